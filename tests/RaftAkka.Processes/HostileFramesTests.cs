@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net.Sockets;
 using RaftAkka.Processes.Support;
 using RaftAkka.Testing.Network;
 
@@ -120,7 +121,7 @@ public sealed class HostileFramesTests
             {
                 var stranger = await Stranger.WithHandshakeAsync(server.Port, n);
                 strangers.Add(stranger);
-                await stranger.SendBytesAsync(half);
+                await SendUntilClosedAsync(stranger, half);
             }
 
             using var silent = await Stranger.ConnectAsync(server.Port);
@@ -137,6 +138,19 @@ public sealed class HostileFramesTests
         finally
         {
             foreach (var stranger in strangers) stranger.Dispose();
+        }
+    }
+
+    // When there are too many bytes, the server may close the connection that sends them.
+    private static async Task SendUntilClosedAsync(Stranger stranger, byte[] bytes)
+    {
+        try
+        {
+            await stranger.SendBytesAsync(bytes);
+        }
+        catch (SocketException)
+        {
+            // It is closed, as it has to be in the end.
         }
     }
 
