@@ -11,7 +11,7 @@ public sealed class BackupTests
         using var folder = new TempFolder();
         using var old = await Cluster.StartThreeAsync();
         await using var client = new TestClient(old.ClientFile);
-        for (var number = 0; number < 100; number++)   // Several parts of a snapshot.
+        for (var number = 0; number < 100; number++)   // Several chunks of a snapshot.
             await client.Keys.PutAsync($"key {number}", $"{number} {new string('x', 5_000)}");
 
         // Writes go on while the backup is made.

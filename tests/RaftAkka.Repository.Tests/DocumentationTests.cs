@@ -123,7 +123,7 @@ public sealed partial class DocumentationTests : IDisposable
         Assert.All(code.Where(name => Identifier().IsMatch(name)).SelectMany(name => name.Split('.')), name => Assert.True(
             NamesInCode.Value.Contains(name), $"{file} names `{name}`, and no code does. Was it renamed?"));
         Assert.All(code.Select(name => name.Split(' ')[0]).Where(name => Setting().IsMatch(name)), key => Assert.True(
-            ReferenceConfig.Default.HasPath(key) || TelemetryTests.Names.Contains(key),
+            ReferenceConfig.Default.HasPath(key) || MetricNamesTests.Names.Contains(key),
             $"{file} names `{key}`, which is neither in reference.conf nor a metric."));
     }
 

@@ -39,7 +39,7 @@ public sealed partial class FolderTests
             Server.Leadership   : Server.StateMachine Server.Reads Server.Membership Server.State Server.Messages Machine
                                   Snapshots Log Dispatch
             Server.StateMachine : Server.Reads Server.Membership Server.State Machine Snapshots Log Settings
-            Server.Reads        : Server.Membership Server.State Server.Messages Machine Settings Dispatch
+            Server.Reads        : Server.Membership Server.State Machine Settings Dispatch
             Server.Membership   : Server.State Snapshots Peers Log Settings
             Server.State        : Server.Messages Snapshots Peers Log Settings Telemetry
             Server.Messages     : Machine

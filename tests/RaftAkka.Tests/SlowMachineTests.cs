@@ -67,7 +67,7 @@ public abstract class SlowMachineTests : Akka.TestKit.Xunit2.TestKit
     [Fact]
     public void A_slow_query_delays_neither_appends_nor_votes_nor_status()
     {
-        _server.Tell(new ReadQueries(1, Batch(), ReadConsistency.Stale), _session.Ref);
+        _server.Tell(new ValidatedQueries(new SendQueries(1, Batch(), ReadConsistency.Stale)), _session.Ref);
 
         GoesOnWhileTheMachineIsBusy();
 
@@ -86,7 +86,7 @@ public abstract class SlowMachineTests : Akka.TestKit.Xunit2.TestKit
     [Fact]
     public void A_slow_capture_delays_neither_appends_nor_votes_nor_status()
     {
-        _server.Tell(new ReadQueries(1, EmptyBatch(), ReadConsistency.Stale), _session.Ref);
+        _server.Tell(new ValidatedQueries(new SendQueries(1, EmptyBatch(), ReadConsistency.Stale)), _session.Ref);
         _session.ExpectMsg<QueriesAnswered>(Patience);   // Behind the entries: they are applied.
         _server.Tell(new TakeSnapshot(_settings.Cluster, _settings.Group), _session.Ref);
 

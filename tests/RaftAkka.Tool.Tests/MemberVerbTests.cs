@@ -10,7 +10,7 @@ public sealed class MemberVerbTests
         new ServerId("n2"), new LogIndex(41), IsSettled: true,
         [Voter("n1", 40, 1), Voter("n2", 41, 0), Voter("n4", 41, 0)])
     {
-        Retired = [new ServerId("n3")],
+        Removed = [new ServerId("n3")],
     };
 
     private static readonly string[] At = ["--seed", "127.0.0.1:4051"];
@@ -51,7 +51,7 @@ public sealed class MemberVerbTests
             "matchIndex":40,"behind":1,"snapshotPercent":null,"silentMilliseconds":0}
             """.ReplaceLineEndings(""),
             json.GetProperty("members")[0].GetRawText());
-        Assert.Equal("n3", json.GetProperty("retired")[0].GetString());
+        Assert.Equal("n3", json.GetProperty("removed")[0].GetString());
     }
 
     [Fact]

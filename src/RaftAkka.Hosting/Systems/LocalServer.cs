@@ -16,7 +16,7 @@ internal sealed class LocalServer(ICanTell server) : ILeadershipProof
     /// </summary>
     /// <returns>Null, or why that is not so.</returns>
     public async Task<string?> CatchUpAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
-        await AskAsync(ReadQueries.Barrier, timeout, cancellationToken).ConfigureAwait(false) switch
+        await AskAsync(ValidatedQueries.Barrier, timeout, cancellationToken).ConfigureAwait(false) switch
         {
             QueriesAnswered => null,
             ProposalRefused { Reason: RefusalReason.NotLeader } => "it knows no leader",

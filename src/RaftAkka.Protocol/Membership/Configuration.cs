@@ -12,12 +12,12 @@ public sealed class Configuration
     public const int MembersMax = 64;
 
     /// <summary>The maximum number of remembered ids of removed servers.</summary>
-    public const int RetiredMax = 10_000;
+    public const int RemovedMax = 10_000;
 
     private Configuration(
-        ImmutableArray<Member> members, ImmutableArray<Member> outgoing, ImmutableArray<ServerId> retired)
+        ImmutableArray<Member> members, ImmutableArray<Member> outgoing, ImmutableArray<ServerId> removed)
     {
-        (Members, Outgoing, Retired) = (members, outgoing, retired);
+        (Members, Outgoing, Removed) = (members, outgoing, removed);
         Incoming = Voters(members);
         OutgoingVoters = Voters(outgoing);
         Servers = [.. members.Concat(outgoing.Where(old => members.All(member => member.Id != old.Id)))
@@ -36,7 +36,7 @@ public sealed class Configuration
     public ImmutableArray<Member> Outgoing { get; }
 
     /// <summary>The ids of removed servers, sorted. They are never used again.</summary>
-    public ImmutableArray<ServerId> Retired { get; }
+    public ImmutableArray<ServerId> Removed { get; }
 
     /// <summary>All servers that get the log: the members, and the old voters of a joint configuration.</summary>
     public ImmutableArray<Member> Servers { get; }
@@ -53,16 +53,16 @@ public sealed class Configuration
 
     /// <summary>Creates a configuration that is not joint.</summary>
     /// <param name="members">The members, in any order.</param>
-    /// <param name="retired">The ids of removed servers.</param>
+    /// <param name="removed">The ids of removed servers.</param>
     /// <exception cref="ArgumentException">The arguments are inconsistent; the message says how.</exception>
-    public static Configuration Of(IEnumerable<Member> members, IEnumerable<ServerId>? retired = null) =>
-        Of(members, [], retired ?? []);
+    public static Configuration Of(IEnumerable<Member> members, IEnumerable<ServerId>? removed = null) =>
+        Of(members, [], removed ?? []);
 
     internal static Configuration Of(
-        IEnumerable<Member> members, IEnumerable<Member> outgoing, IEnumerable<ServerId> retired)
+        IEnumerable<Member> members, IEnumerable<Member> outgoing, IEnumerable<ServerId> removed)
     {
         var configuration = new Configuration(
-            [.. members.OrderBy(member => member.Id)], [.. outgoing.OrderBy(member => member.Id)], [.. retired.Order()]);
+            [.. members.OrderBy(member => member.Id)], [.. outgoing.OrderBy(member => member.Id)], [.. removed.Order()]);
         if (configuration.Problem() is { } problem) throw new ArgumentException(problem, nameof(members));
         return configuration;
     }
@@ -123,7 +123,7 @@ public sealed class Configuration
     {
         Invariant.Holds(IsJoint, "the configuration must be joint");
         var gone = Outgoing.Select(member => member.Id).Where(id => Members.All(member => member.Id != id));
-        return new Configuration(Members, [], [.. Retired.Union(gone).Order()]);
+        return new Configuration(Members, [], [.. Removed.Union(gone).Order()]);
     }
 
     /// <summary>Returns a copy with the disks of members whose disk was unknown.</summary>
@@ -131,7 +131,7 @@ public sealed class Configuration
     public Configuration WithDisks(Func<ServerId, DiskId> diskOf)
     {
         ArgumentNullException.ThrowIfNull(diskOf);
-        return new Configuration([.. Members.Select(Named)], [.. Outgoing.Select(Named)], Retired);
+        return new Configuration([.. Members.Select(Named)], [.. Outgoing.Select(Named)], Removed);
 
         Member Named(Member member) =>
             member.Disk == DiskId.Unknown ? member with { Disk = diskOf(member.Id) } : member;
@@ -145,25 +145,25 @@ public sealed class Configuration
     public bool CanFollow(Configuration earlier)
     {
         ArgumentNullException.ThrowIfNull(earlier);
-        if (earlier.Retired.Length > Retired.Length) return false;
+        if (earlier.Removed.Length > Removed.Length) return false;
 
-        var retired = Retired.ToHashSet();
-        return retired.IsSupersetOf(earlier.Retired) && earlier.Servers.All(server => Find(server.Id) is { } member
+        var removed = Removed.ToHashSet();
+        return removed.IsSupersetOf(earlier.Removed) && earlier.Servers.All(server => Find(server.Id) is { } member
             ? server.Disk == DiskId.Unknown || server.Disk == member.Disk || member.Disk == DiskId.RolledBack
-            : retired.Contains(server.Id));
+            : removed.Contains(server.Id));
     }
 
     /// <summary>Returns a copy with a limited number of removed servers, for display.</summary>
     /// <param name="most">The maximum number of removed servers.</param>
-    public Configuration WithRetiredAtMost(int most) =>
-        Retired.Length <= most ? this : new Configuration(Members, Outgoing, Retired[^most..]);
+    public Configuration WithRemovedAtMost(int most) =>
+        Removed.Length <= most ? this : new Configuration(Members, Outgoing, Removed[^most..]);
 
     /// <summary>Returns a copy with another disk for one member.</summary>
     /// <param name="server">The member.</param>
     /// <param name="disk">The member's new disk.</param>
     public Configuration WithDisk(ServerId server, DiskId disk)
     {
-        return new Configuration([.. Members.Select(Named)], [.. Outgoing.Select(Named)], Retired);
+        return new Configuration([.. Members.Select(Named)], [.. Outgoing.Select(Named)], Removed);
 
         Member Named(Member member) => member.Id == server ? member with { Disk = disk } : member;
     }
@@ -174,15 +174,15 @@ public sealed class Configuration
     internal Configuration With(IEnumerable<Member> members)
     {
         Invariant.Holds(!IsJoint, "there is only one change at a time");
-        var next = Of(members, [], Retired);
+        var next = Of(members, [], Removed);
         var keepsVoters = HasSameVoters(next);
         var voters = Members.Where(member => member.IsVoter);
         var gone = Members.Select(member => member.Id).Where(id => next.Find(id) is null).ToArray();
 
         // Removed voters keep voting until the end of the joint configuration. Removed non-voters leave at once.
         return keepsVoters
-            ? Of(next.Members, [], Retired.Union(gone))
-            : Of(next.Members, voters, Retired.Union(gone.Where(id => !IsVoter(id))));
+            ? Of(next.Members, [], Removed.Union(gone))
+            : Of(next.Members, voters, Removed.Union(gone.Where(id => !IsVoter(id))));
     }
 
     /// <summary>Whether another configuration is equal.</summary>
@@ -190,7 +190,7 @@ public sealed class Configuration
     {
         ArgumentNullException.ThrowIfNull(other);
         return Members.SequenceEqual(other.Members) && Outgoing.SequenceEqual(other.Outgoing)
-            && Retired.SequenceEqual(other.Retired);
+            && Removed.SequenceEqual(other.Removed);
     }
 
     /// <summary>The members by id, for a reader: learners marked with <c>+</c>, replicas with <c>~</c>.</summary>
@@ -216,16 +216,16 @@ public sealed class Configuration
     private string? Problem()
     {
         if (Members.Length > MembersMax) return $"there are {Members.Length} members; the maximum is {MembersMax}";
-        if (Retired.Length > RetiredMax) return $"{Retired.Length} servers were removed; the maximum is {RetiredMax}";
+        if (Removed.Length > RemovedMax) return $"{Removed.Length} servers were removed; the maximum is {RemovedMax}";
         if (Outgoing.Any(member => !member.IsVoter)) return "the outgoing half contains a server without a vote";
         if (Twice(Members.Select(member => member.Id.Value)) is { } id) return $"'{id}' is a member twice";
         if (Twice(Outgoing.Select(member => member.Id.Value)) is { } old) return $"'{old}' is in the outgoing half twice";
-        if (Twice(Retired.Select(server => server.Value)) is { } retired) return $"'{retired}' was removed twice";
+        if (Twice(Removed.Select(server => server.Value)) is { } removed) return $"'{removed}' was removed twice";
         if (Twice(Members.Select(member => member.Address.ToUpperInvariant())) is { } address)
             return $"two members have the address {address.ToLowerInvariant()}";
         if (Members.FirstOrDefault(member => !Addresses.IsAddress(member.Address)) is { } lost)
             return $"invalid server address '{lost.Address}': expected host:port";
-        return Servers.FirstOrDefault(server => Retired.Contains(server.Id)) is { } again
+        return Servers.FirstOrDefault(server => Removed.Contains(server.Id)) is { } again
             ? $"'{again.Id}' was removed, and its id cannot be used again"
             : null;
     }

@@ -36,8 +36,8 @@ public static class ConfigurationCodec
         bytes.WriteByte(Version);
         Write(bytes, configuration.Members);
         Write(bytes, configuration.Outgoing);
-        WriteNumber(bytes, configuration.Retired.Length, sizeof(uint));
-        foreach (var id in configuration.Retired) WriteText(bytes, id.Value, lengthBytes: 1);
+        WriteNumber(bytes, configuration.Removed.Length, sizeof(uint));
+        foreach (var id in configuration.Removed) WriteText(bytes, id.Value, lengthBytes: 1);
         return bytes.ToArray();
     }
 
@@ -54,17 +54,17 @@ public static class ConfigurationCodec
             if (ReadMembers(ref rest) is not { } members || ReadMembers(ref rest) is not { } outgoing) return false;
 
             var count = rest.Number(sizeof(uint));
-            if (count is < 0 or > Configuration.RetiredMax) return false;
-            var retired = new List<ServerId>();
+            if (count is < 0 or > Configuration.RemovedMax) return false;
+            var removed = new List<ServerId>();
             for (var i = 0; i < count; i++)
             {
                 if (rest.Text(1) is not { } id) return false;
-                retired.Add(new ServerId(id));
+                removed.Add(new ServerId(id));
             }
 
             if (!rest.IsEmpty) return false;
 
-            configuration = Configuration.Of(members, outgoing, retired);
+            configuration = Configuration.Of(members, outgoing, removed);
             return true;
         }
         catch (ArgumentException)

@@ -42,7 +42,7 @@ public static class MembershipRules
         if (!members.TryGetValue(change.Id, out var member))
         {
             // Repeating the removal of a removed server succeeds.
-            return change is MemberChange.Remove && current.Retired.Contains(change.Id)
+            return change is MemberChange.Remove && current.Removed.Contains(change.Id)
                 ? null
                 : No(MembershipRefusal.NotMember, $"'{change.Id}' is not a member of {current}");
         }
@@ -75,7 +75,7 @@ public static class MembershipRules
     private static MembershipDecision.Refused? Add(
         Member added, Dictionary<ServerId, Member> members, Configuration current)
     {
-        if (current.Retired.Contains(added.Id))
+        if (current.Removed.Contains(added.Id))
             return No(MembershipRefusal.IdUsedBefore, $"'{added.Id}' was removed from the cluster; give the server another id");
         if (members.TryGetValue(added.Id, out var member))
         {
@@ -122,10 +122,10 @@ public static class MembershipRules
         if (members.Count > Configuration.MembersMax)
             return No(MembershipRefusal.TooMany,
                 $"there would be {members.Count} members; the maximum is {Configuration.MembersMax}");
-        if (current.Retired.Length + current.Members.Count(member => members.All(one => one.Id != member.Id))
-            > Configuration.RetiredMax)
+        if (current.Removed.Length + current.Members.Count(member => members.All(one => one.Id != member.Id))
+            > Configuration.RemovedMax)
             return No(MembershipRefusal.TooMany,
-                $"{current.Retired.Length} servers were removed; the maximum is {Configuration.RetiredMax}");
+                $"{current.Removed.Length} servers were removed; the maximum is {Configuration.RemovedMax}");
         return null;
     }
 

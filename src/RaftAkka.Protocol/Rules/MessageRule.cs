@@ -121,7 +121,7 @@ public static class MessageRule
         if (install.Last.Index.Value > Headroom.SnapshotIndexMax) return $"no snapshot can reach entry {install.Last}";
         if (install.Chunk.Length is 0 or > InstallSnapshot.ChunkBytesMax || install.Offset < 0
             || install.Offset > install.Bytes - install.Chunk.Length)
-            return $"the part of {install.Chunk.Length} bytes at {install.Offset} does not fit a file of {install.Bytes} bytes";
+            return $"the chunk of {install.Chunk.Length} bytes at {install.Offset} does not fit a file of {install.Bytes} bytes";
         if (install.Header.Term < receiver.CurrentTerm) return null;   // The role will reject its old term.
 
         // Terms never decrease in a log, and the leader has the entries that are committed here.

@@ -49,7 +49,7 @@ internal sealed class ServerRun
         try
         {
             var server = _endpoint.ActorOfNode(MemberAddresses.ServerName);
-            return await server.Ask<object>(ReadQueries.Barrier, AnswerTimeout, cancellationToken).ConfigureAwait(false)
+            return await server.Ask<object>(ValidatedQueries.Barrier, AnswerTimeout, cancellationToken).ConfigureAwait(false)
                 is QueriesAnswered;
         }
         catch (AskTimeoutException)

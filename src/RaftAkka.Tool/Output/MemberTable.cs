@@ -25,7 +25,7 @@ internal static class MemberTable
         }
 
         table.Write(output, colours);
-        if (members.Retired.Count > 0) output.WriteLine($"removed: {string.Join(", ", members.Retired)}");
+        if (members.Removed.Count > 0) output.WriteLine($"removed: {string.Join(", ", members.Removed)}");
     }
 
     public static void Write(ClusterMembers members, Utf8JsonWriter json)
@@ -50,8 +50,8 @@ internal static class MemberTable
         }
 
         json.WriteEndArray();
-        json.WriteStartArray("retired");
-        foreach (var server in members.Retired) json.WriteStringValue(server.Value);
+        json.WriteStartArray("removed");
+        foreach (var server in members.Removed) json.WriteStringValue(server.Value);
         json.WriteEndArray();
     }
 

@@ -12,7 +12,7 @@ using RaftAkka.Snapshots;
 namespace RaftAkka.Client;
 
 /// <summary>
-/// Downloads one backup from one server into a file, on a thread of its own. It requests lost parts again; if the server
+/// Downloads one backup from one server into a file, on a thread of its own. It requests lost chunks again; if the server
 /// dies, the backup fails and leaves no file.
 /// </summary>
 internal sealed class BackupDownload(BackupCall call, RaftClientSettings settings, IServers servers) : UntypedActor
@@ -71,7 +71,7 @@ internal sealed class BackupDownload(BackupCall call, RaftClientSettings setting
     {
         switch (message)
         {
-            case BackupPart part: OnPart(opened, part); break;
+            case BackupChunk received: OnChunk(opened, received); break;
             case BackupOpened another: OnOpenedAgain(another); break;
             case ClientRefused refused: OnRefused(refused); break;
             case Tick: OnTick(Continue); break;
@@ -93,11 +93,11 @@ internal sealed class BackupDownload(BackupCall call, RaftClientSettings setting
         Continue();
     }
 
-    private void OnPart(BackupOpened opened, BackupPart part)
+    private void OnChunk(BackupOpened opened, BackupChunk received)
     {
-        // Any other part than the next one is late or repeated, or follows a lost one, which is requested again.
-        if (!Sender.Equals(_sender) || part.Offset != _file!.Length) return;
-        if (part.Chunk.Length > opened.Bytes - part.Offset)
+        // Any other chunk than the next one is late or repeated, or follows a lost one, which is requested again.
+        if (!Sender.Equals(_sender) || received.Offset != _file!.Length) return;
+        if (received.Chunk.Length > opened.Bytes - received.Offset)
         {
             End($"{opened.Server} sent more than the {opened.Bytes} bytes that it had announced.");
             return;
@@ -105,7 +105,7 @@ internal sealed class BackupDownload(BackupCall call, RaftClientSettings setting
 
         Attempt(opened.Server, () =>
         {
-            _file.Write(part.Chunk.Span);
+            _file.Write(received.Chunk.Span);
             _lastProgress = Now;
             Continue();
             if (_file.Length == opened.Bytes) Finish(opened);

@@ -13,12 +13,12 @@ public sealed record ClusterMembers(
     ServerId Leader, LogIndex Index, bool IsSettled, IReadOnlyList<ClusterMember> Members)
 {
     /// <summary>The ids of removed servers, at most 256, sorted. No new server may use them.</summary>
-    public IReadOnlyList<ServerId> Retired { get; init; } = [];
+    public IReadOnlyList<ServerId> Removed { get; init; } = [];
 
     /// <summary>A summary in one line.</summary>
     public override string ToString() =>
         $"{Leader} leads; members of entry {Index}{(IsSettled ? "" : ", changing")}: {string.Join("; ", Members)}"
-        + (Retired.Count > 0 ? $"; removed: {string.Join(", ", Retired)}" : "");
+        + (Removed.Count > 0 ? $"; removed: {string.Join(", ", Removed)}" : "");
 
     /// <summary>Finds a member by its id.</summary>
     public ClusterMember? Find(ServerId server) => Members.FirstOrDefault(member => member.Server == server);
@@ -56,14 +56,14 @@ public sealed record ClusterMember(ServerId Server, string Address, MemberRole R
         report.Server, report.Index, report.IsCommitted && !report.Members.IsJoint,
         [.. report.Members.Members.Select(member => Of(member, report))])
     {
-        Retired = report.Members.Retired,
+        Removed = report.Members.Removed,
     };
 
     internal static ClusterMembers Of(MembersChanged changed) => new(
         changed.Leader, changed.Index, IsSettled: true,
         [.. changed.Members.Members.Select(member => new ClusterMember(member.Id, member.Address, member.Role, member.Priority))])
     {
-        Retired = changed.Members.Retired,
+        Removed = changed.Members.Removed,
     };
 
     private static ClusterMember Of(Member member, MembersReport report)

@@ -32,7 +32,7 @@ internal static class LostQuorum
             throw new OperationRefusedException(Problem(report) + " Nothing was changed.");
 
         var own = report.Members?.Find(identity.Server);
-        if (report.Members?.Retired.Contains(identity.Server) == true)
+        if (report.Members?.Removed.Contains(identity.Server) == true)
             throw new OperationRefusedException(
                 $"{identity.Server} was removed from the cluster {identity.Cluster} and lacks all later changes. Choose a "
                 + $"current member: {report.Members}. Nothing was changed.");
@@ -52,7 +52,7 @@ internal static class LostQuorum
         var gone = before.Servers.Select(server => server.Id).Where(id => id != identity.Server).ToArray();
         return new LostQuorumPlan(
             identity, report.LogLast, report.SnapshotBeyondLog, report.HardState.Term, gone,
-            Configuration.Of([member], before.Retired.Union(gone)));
+            Configuration.Of([member], before.Removed.Union(gone)));
     }
 
     /// <summary>Executes the plan. A crash before the end leaves the data unchanged.</summary>

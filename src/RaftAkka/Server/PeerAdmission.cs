@@ -53,7 +53,7 @@ internal sealed class PeerAdmission(ServerContext server, Members members, DiskI
     {
         if (members.Index <= ask.Index || members.Current.IsEmpty) return;
         server.Tell(
-            ask.Header.Sender, new ConfigurationReply(server.Header, members.Index, members.Current.WithRetiredAtMost(0)));
+            ask.Header.Sender, new ConfigurationReply(server.Header, members.Index, members.Current.WithRemovedAtMost(0)));
     }
 
     public void OnConfigurationReply(ConfigurationReply reply)
@@ -111,7 +111,7 @@ internal sealed class PeerAdmission(ServerContext server, Members members, DiskI
     private bool IsFromRemoved(IPeerMessage message, IActorRef from)
     {
         var header = message.Header;
-        if (!members.IsCommitted || !members.Current.Retired.Contains(header.Sender) || IsLeader(header)) return false;
+        if (!members.IsCommitted || !members.Current.Removed.Contains(header.Sender) || IsLeader(header)) return false;
 
         // The server's current address is not known, so the answer goes to the sender's. As this could be
         // anyone, the number of answers is limited.

@@ -217,8 +217,8 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
             case Propose propose:
                 Server.Refuse(Sender, propose.Batch, RefusalReason.NotLeader, _context.Identity.FactsForClients);
                 return true;
-            case ReadQueries { Consistency: ReadConsistency.Stale } read: _context.Reads.AnswerStale(read, Sender); return true;
-            case ReadQueries read:
+            case ValidatedQueries({ Consistency: ReadConsistency.Stale } read): _context.Reads.AnswerStale(read, Sender); return true;
+            case ValidatedQueries(var read):
                 Server.Refuse(Sender, read.Batch, RefusalReason.NotLeader, _context.Identity.FactsForClients);
                 return true;
             case ChangeMembership change: Sender.Tell(new MembersNotChanged(change.Id, null, "", view)); return true;

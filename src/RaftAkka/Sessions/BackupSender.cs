@@ -6,7 +6,6 @@ using RaftAkka.Machine;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Entries;
 using RaftAkka.Protocol.Messages.Clients;
-using RaftAkka.Protocol.Sessions;
 using RaftAkka.Server.Messages;
 using RaftAkka.Snapshots;
 
@@ -15,7 +14,7 @@ namespace RaftAkka.Sessions;
 /// <summary>
 /// Sends one backup to one client, on its own thread. First it confirms an empty linearizable read. Then the
 /// server provides a snapshot that includes at least what this read saw, and so everything that was
-/// acknowledged before. Then it sends the snapshot's file, with a limited number of unacknowledged parts. The
+/// acknowledged before. Then it sends the snapshot's file, with a limited number of unacknowledged chunks. The
 /// server does not delete the snapshot meanwhile.
 /// </summary>
 internal sealed class BackupSender : UntypedActor
@@ -23,7 +22,7 @@ internal sealed class BackupSender : UntypedActor
     /// <summary>The time without progress after which the client counts as disconnected.</summary>
     public static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(30);
 
-    private const int WindowParts = 16;
+    private const int WindowChunks = 16;
 
     private readonly ServerId _id;
     private readonly SnapshotStore _store;
@@ -56,8 +55,7 @@ internal sealed class BackupSender : UntypedActor
     {
         _lastProgress = Now;
         CheckIdleAfter(IdleTimeout);
-        _server.Tell(new ReadQueries(
-            Batch: 1, CommandBatch.Encode(new SessionId(0), new SequenceNumber(0), []), ReadConsistency.Linearizable));
+        _server.Tell(ValidatedQueries.Barrier);
     }
 
     protected override void PostStop()
@@ -129,7 +127,7 @@ internal sealed class BackupSender : UntypedActor
         if (next.Offset == _acknowledged && _next > _acknowledged && !TryRewind()) return;
 
         _acknowledged = next.Offset;
-        while (_next < file.Snapshot.Bytes && _next - _acknowledged < WindowParts * (long)_chunkBytes)
+        while (_next < file.Snapshot.Bytes && _next - _acknowledged < WindowChunks * (long)_chunkBytes)
             if (!TrySendNext(file)) return;
     }
 
@@ -160,14 +158,14 @@ internal sealed class BackupSender : UntypedActor
             return false;
         }
 
-        _client.Tell(new BackupPart(_next, chunk), Self);
+        _client.Tell(new BackupChunk(_next, chunk), Self);
         _next += chunk.Length;
         return true;
     }
 
     private bool IsSoundSoFar(StoredSnapshot snapshot, ReadOnlySpan<byte> chunk)
     {
-        if (_next != _checksummed) return true;   // A repeated part, which is already included.
+        if (_next != _checksummed) return true;   // A repeated chunk, which is already included.
 
         // The file ends with the checksum, which does not include itself.
         var summed = snapshot.Bytes - SnapshotFileBlocks.ChecksumBytes;

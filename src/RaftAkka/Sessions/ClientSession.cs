@@ -346,8 +346,7 @@ internal sealed class ClientSession : UntypedActor
         // The duration of a poll says nothing about the server.
         var observed = queries.IsLongPoll ? null : _telemetry.OnReceived("queries");
         Begin(queries.Batch, queries.Payload.Length, observed, isLongPoll: queries.IsLongPoll);
-        _server.Tell(
-            new ReadQueries(queries.Batch, queries.Payload, queries.Consistency) { IsLongPoll = queries.IsLongPoll }, Self);
+        _server.Tell(new ValidatedQueries(queries), Self);
     }
 
     private void Refuse(long batch, RefusalReason reason, string facts, IReadOnlyList<SequenceNumber>? causes = null) =>

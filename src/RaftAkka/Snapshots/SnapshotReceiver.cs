@@ -58,7 +58,7 @@ internal sealed class SnapshotReceiver(SnapshotStore store) : UntypedActor
     {
         if (IsOf(chunk, _finished))
         {
-            Sender.Tell(new SnapshotReceived(_finished!));   // The leader sent this part again before it got the answer.
+            Sender.Tell(new SnapshotReceived(_finished!));   // The leader sent this chunk again before it got the answer.
             return;
         }
 
@@ -73,13 +73,13 @@ internal sealed class SnapshotReceiver(SnapshotStore store) : UntypedActor
         }
         catch (DiskException e) when (e.Failure == DiskFailure.NotFound)
         {
-            // The server has caught up through entries, and has deleted the partial file. This part is late.
+            // The server has caught up through entries, and has deleted the partial file. This chunk is late.
             _receiving?.Incoming.Dispose();
             _receiving = null;
         }
         catch (DiskException e) when (e.IsTemporary)
         {
-            // Without an answer, the leader sends the same part again later.
+            // Without an answer, the leader sends the same chunk again later.
             if (!_isRefused)
                 _log.Warning(
                     "no {0} for the snapshot of {1} from {2}: {3}. This server stays behind until this changes, and then "
@@ -105,7 +105,7 @@ internal sealed class SnapshotReceiver(SnapshotStore store) : UntypedActor
         }
     }
 
-    // A leader only switches to newer snapshots, so a part of an older one is late. A new leader may send any
+    // A leader only switches to newer snapshots, so a chunk of an older one is late. A new leader may send any
     // snapshot.
     private bool IsOutdated(InstallSnapshot chunk) =>
         _receiving is { } receiving && chunk.Header.Term <= receiving.Term
@@ -194,7 +194,7 @@ internal sealed class SnapshotReceiver(SnapshotStore store) : UntypedActor
     {
         public IncomingSnapshot Incoming { get; } = incoming;
 
-        /// <summary>The term of the last received part.</summary>
+        /// <summary>The term of the last received chunk.</summary>
         public Term Term { get; set; } = term;
     }
 }

@@ -7,9 +7,9 @@ using RaftAkka.Protocol.Messages.Peers;
 namespace RaftAkka.Snapshots;
 
 /// <summary>
-/// Sends one snapshot to one follower, on its own thread. The number of unacknowledged parts is limited,
+/// Sends one snapshot to one follower, on its own thread. The number of unacknowledged chunks is limited,
 /// which saves memory and keeps heartbeats on the same connection from waiting. The sender starts with a
-/// probe of one part, and repeats this after a time without an answer, because the follower may already have
+/// probe of one chunk, and repeats this after a time without an answer, because the follower may already have
 /// some of the snapshot, or have lost it. If the file cannot be read, the sender reports this to the server
 /// and retries later.
 /// </summary>
@@ -109,8 +109,8 @@ internal sealed class SnapshotSender : UntypedActor
 
         // The follower verifies the whole file, and so detects wrong bytes.
         file.ReadExactly(_next, chunk);
-        var part = new InstallSnapshot(_job.Header, snapshot.Last, snapshot.Bytes, snapshot.Checksum, _next, chunk);
-        _peers.Tell(_job.To, part, _server);
+        var install = new InstallSnapshot(_job.Header, snapshot.Last, snapshot.Bytes, snapshot.Checksum, _next, chunk);
+        _peers.Tell(_job.To, install, _server);
         _next += chunk.Length;
     }
 
@@ -124,9 +124,9 @@ internal sealed class SnapshotSender : UntypedActor
 }
 
 /// <summary>The parameters for sending snapshots.</summary>
-/// <param name="ResendTimeout">The time without an answer after which a part is sent again.</param>
+/// <param name="ResendTimeout">The time without an answer after which a chunk is sent again.</param>
 /// <param name="ChunkBytes">
-/// The size of a part in bytes, at most <see cref="InstallSnapshot.ChunkBytesMax"/>.
+/// The size of a chunk in bytes, at most <see cref="InstallSnapshot.ChunkBytesMax"/>.
 /// </param>
 internal sealed record SendingPace(TimeSpan ResendTimeout, int ChunkBytes = InstallSnapshot.ChunkBytesMax)
 {

@@ -21,15 +21,15 @@ internal sealed class SnapshotStreams(
     public const int BackupsMax = 2;
 
     /// <summary>
-    /// The maximum number of parts that wait for the receiver, two windows of a sender. A leader repeats a part
+    /// The maximum number of chunks that wait for the receiver, two windows of a sender. A leader repeats a chunk
     /// until it is answered, so without a limit a hanging disk would fill the memory.
     /// </summary>
-    public const int WaitingPartsMax = 32;
+    public const int WaitingChunksMax = 32;
 
     private readonly Dictionary<ServerId, IActorRef> _senders = [];
     private readonly Dictionary<IActorRef, (IActorRef Sender, string Host)> _backups = [];   // By client.
     private IActorRef _receiver = ActorRefs.Nobody;
-    private int _waitingParts;
+    private int _waitingChunks;
     private long _senderCount;
 
     /// <summary>The props of the actor.</summary>
@@ -52,7 +52,7 @@ internal sealed class SnapshotStreams(
         switch (message)
         {
             case ReceiveChunk receive: OnReceiveChunk(receive); break;
-            case ChunkHandled: _waitingParts--; break;
+            case ChunkHandled: _waitingChunks--; break;
             case DiscardReceived: _receiver.Forward(message); break;
             case SnapshotChunkStored stored: OnChunkStored(stored); break;
             case SendSnapshot send: OnSendSnapshot(send); break;
@@ -65,9 +65,9 @@ internal sealed class SnapshotStreams(
 
     private void OnReceiveChunk(ReceiveChunk receive)
     {
-        if (_waitingParts >= WaitingPartsMax) return;   // The leader sends it again.
+        if (_waitingChunks >= WaitingChunksMax) return;   // The leader sends it again.
 
-        _waitingParts++;
+        _waitingChunks++;
         _receiver.Forward(receive);
     }
 

@@ -20,8 +20,8 @@ internal sealed record SendSnapshot(ServerId To, MessageHeader Header, StoredSna
 internal sealed record StopSending(ServerId To);
 
 /// <summary>
-/// The server forwards a part of a snapshot from the current leader. Answered with <see
-/// cref="ChunkReceived"/>, or with <see cref="SnapshotReceived"/> after the last part. Not answered if there
+/// The server forwards a chunk of a snapshot from the current leader. Answered with <see
+/// cref="ChunkReceived"/>, or with <see cref="SnapshotReceived"/> after the last chunk. Not answered if there
 /// is no space, or if the same leader is already sending a newer snapshot.
 /// </summary>
 internal sealed record ReceiveChunk(InstallSnapshot Chunk) : INoSerializationVerificationNeeded
@@ -45,10 +45,10 @@ internal sealed record ChunkHandled
     public static readonly ChunkHandled Instance = new();
 }
 
-/// <summary>A part of a snapshot is stored, and the next one is expected.</summary>
+/// <summary>A chunk of a snapshot is stored, and the next one is expected.</summary>
 /// <param name="Term">The term in which it was sent.</param>
 /// <param name="Last">The last entry that the snapshot includes.</param>
-/// <param name="NextOffset">The offset of the next part.</param>
+/// <param name="NextOffset">The offset of the next chunk.</param>
 internal sealed record ChunkReceived(Term Term, EntryId Last, long NextOffset);
 
 /// <summary>A snapshot is completely received, verified and durable.</summary>

@@ -47,16 +47,16 @@ internal static class BackupMessages
         Fields.Number(manifest, "the offset", proto.Offset));
 
     // The bytes need no copy, because the sender created them for this message.
-    public static IMessage ToProto(BackupPart message) => new Proto.BackupPart
+    public static IMessage ToProto(BackupChunk message) => new Proto.BackupChunk
     {
         Offset = message.Offset, Chunk = UnsafeByteOperations.UnsafeWrap(message.Chunk),
     };
 
-    public static BackupPart FromProto(string manifest, Proto.BackupPart proto)
+    public static BackupChunk FromProto(string manifest, Proto.BackupChunk proto)
     {
-        if (proto.Chunk.Length is 0 or > BackupPart.ChunkBytesMax)
+        if (proto.Chunk.Length is 0 or > BackupChunk.ChunkBytesMax)
             throw new WireFormatException(
-                manifest, $"its chunk has {proto.Chunk.Length} bytes; expected 1 to {BackupPart.ChunkBytesMax}");
-        return new BackupPart(Fields.Number(manifest, "the offset", proto.Offset), proto.Chunk.Memory);
+                manifest, $"its chunk has {proto.Chunk.Length} bytes; expected 1 to {BackupChunk.ChunkBytesMax}");
+        return new BackupChunk(Fields.Number(manifest, "the offset", proto.Offset), proto.Chunk.Memory);
     }
 }

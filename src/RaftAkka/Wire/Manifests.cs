@@ -5,7 +5,7 @@ namespace RaftAkka.Wire;
 
 /// <summary>
 /// The manifest of each message on the wire: letters for the message, and a number for the version of its
-/// format. Manifests are never reused: that of a removed message moves to <see cref="Retired"/>.
+/// format. Manifests are never reused: that of a removed message moves to <see cref="Reserved"/>.
 /// </summary>
 internal static class Manifests
 {
@@ -47,7 +47,7 @@ internal static class Manifests
     public const string OpenBackup = "ob1";
     public const string BackupOpened = "bo1";
     public const string ContinueBackup = "cb1";
-    public const string BackupPart = "bp1";
+    public const string BackupChunk = "bp1";
     public const string ChangeMembership = "cm1";
     public const string MembersChanged = "mc1";
     public const string MembersNotChanged = "mn1";
@@ -58,7 +58,7 @@ internal static class Manifests
     public const string LeadershipNotTransferred = "hn1";
 
     /// <summary>The manifests of removed messages, with the last release that had them.</summary>
-    public static readonly IReadOnlyList<string> Retired = [];
+    public static readonly IReadOnlyList<string> Reserved = [];
 
     private static readonly FrozenDictionary<Type, string> ByType = new Dictionary<Type, string>
     {
@@ -99,7 +99,7 @@ internal static class Manifests
         [typeof(Messages.Clients.OpenBackup)] = OpenBackup,
         [typeof(Messages.Clients.BackupOpened)] = BackupOpened,
         [typeof(Messages.Clients.ContinueBackup)] = ContinueBackup,
-        [typeof(Messages.Clients.BackupPart)] = BackupPart,
+        [typeof(Messages.Clients.BackupChunk)] = BackupChunk,
         [typeof(Messages.Clients.ChangeMembership)] = ChangeMembership,
         [typeof(Messages.Clients.MembersChanged)] = MembersChanged,
         [typeof(Messages.Clients.MembersNotChanged)] = MembersNotChanged,

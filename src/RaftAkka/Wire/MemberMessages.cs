@@ -166,7 +166,7 @@ internal static class MemberMessages
     // Clients do not need the ids of removed servers, and ten thousand of them would make the message too
     // long. The last ones are included for display.
     private static ByteString ToProto(Configuration members) =>
-        UnsafeByteOperations.UnsafeWrap(ConfigurationCodec.Encode(members.WithRetiredAtMost(WireLimits.RetiredMax)));
+        UnsafeByteOperations.UnsafeWrap(ConfigurationCodec.Encode(members.WithRemovedAtMost(WireLimits.RemovedMax)));
 
     private static Configuration Members(string manifest, ByteString bytes) =>
         ConfigurationCodec.TryDecode(bytes.Span, out var members)

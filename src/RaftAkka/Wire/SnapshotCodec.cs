@@ -5,7 +5,7 @@ using static RaftAkka.Wire.ProtoWriter;
 namespace RaftAkka.Wire;
 
 /// <summary>
-/// A hand-written codec for the parts of a snapshot. When sending, a chunk is copied once, into the message.
+/// A hand-written codec for the chunks of a snapshot. When sending, a chunk is copied once, into the message.
 /// When receiving, it refers to the message's bytes without a copy.
 /// </summary>
 internal static class SnapshotCodec

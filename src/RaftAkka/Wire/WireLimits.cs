@@ -45,7 +45,7 @@ internal static class WireLimits
     public const int MembersMax = 64;
 
     /// <summary>The maximum number of removed servers in a message to a client, which take up to 16 KiB.</summary>
-    public const int RetiredMax = 256;
+    public const int RemovedMax = 256;
 
     /// <summary>
     /// The maximum number of results in one message, because more commands do not fit into a batch.

@@ -32,7 +32,7 @@ internal static class EnduranceRun
         var collections = nodes.Processes.Select(node => GcWatch.On(node.Process)).ToArray();
         try
         {
-            await using var leader = await LeaderWatch.StartAsync(target);
+            await using var leader = await LeaderMonitor.StartAsync(target);
             var report = new LongReport(nodes, leader, collections, each);
             using var cpu = new CpuMeter();
             foreach (var (name, process) in nodes.Processes) cpu.Add(name, process);
@@ -58,7 +58,7 @@ internal static class EnduranceRun
         return Math.Max(1, Math.Round(most.OperationsPerSecond / 2));
     }
 
-    private static bool Judge(BenchResult result, IReadOnlyList<LongRow> rows, LeaderWatch leader)
+    private static bool Judge(BenchResult result, IReadOnlyList<LongRow> rows, LeaderMonitor leader)
     {
         Console.WriteLine();
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture,

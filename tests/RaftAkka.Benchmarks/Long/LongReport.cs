@@ -14,7 +14,7 @@ namespace RaftAkka.Benchmarks.Long;
 internal sealed class LongReport : IBenchProgress
 {
     private readonly NodeFleet _nodes;
-    private readonly LeaderWatch _leader;
+    private readonly LeaderMonitor _leader;
     private readonly IReadOnlyList<GcWatch> _collections;
     private readonly TimeSpan _each;
     private readonly LongHistogram _latencies = Measurements.Empty();
@@ -22,7 +22,7 @@ internal sealed class LongReport : IBenchProgress
     private TimeSpan _begun;
     private TimeSpan _end;
 
-    public LongReport(NodeFleet nodes, LeaderWatch leader, IReadOnlyList<GcWatch> collections, TimeSpan each)
+    public LongReport(NodeFleet nodes, LeaderMonitor leader, IReadOnlyList<GcWatch> collections, TimeSpan each)
     {
         (_nodes, _leader, _collections, _each) = (nodes, leader, collections, each);
         var names = string.Join(", ", Enumerable.Range(0, nodes.Count).Select(NodeFleet.IdOf));

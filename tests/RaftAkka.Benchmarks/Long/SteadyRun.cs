@@ -28,7 +28,7 @@ internal static class SteadyRun
         using var signals = new StopSignals();
         using var nodes = await NodeFleet.StartAsync(count: 3);
         await using var target = nodes.StartClients(settings);
-        await using var leader = await LeaderWatch.StartAsync(target);
+        await using var leader = await LeaderMonitor.StartAsync(target);
         var leads = NodeFleet.NodeOf(leader.Leader);
         var follower = (leads + 1) % nodes.Count;
 

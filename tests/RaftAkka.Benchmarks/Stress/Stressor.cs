@@ -10,7 +10,7 @@ internal abstract class Stressor(string name, string about) : IDisposable
     public static readonly IReadOnlyList<Func<Stressor>> All =
     [
         () => new SlowDisk(), () => new HungDisk(), () => new FullDisk(), () => new SilentReaders(), () => new Visitors(),
-        () => new ManyClients(), () => new IdleConnections(), () => new HeavyQueries(), () => new LargeLists(), () => new RetiredIds(),
+        () => new ManyClients(), () => new IdleConnections(), () => new HeavyQueries(), () => new LargeLists(), () => new RemovedIds(),
     ];
 
     public string Name { get; } = name;

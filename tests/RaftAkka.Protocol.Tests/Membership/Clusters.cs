@@ -8,8 +8,8 @@ internal static class Clusters
     public static ServerId[] Ids(string names) =>
         [.. names.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(name => new ServerId(name))];
 
-    public static Configuration Of(string members, string retired = "") =>
-        Configuration.Of(members.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(Member), Ids(retired));
+    public static Configuration Of(string members, string removed = "") =>
+        Configuration.Of(members.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(Member), Ids(removed));
 
     public static Member Member(string name) => name[^1] switch
     {

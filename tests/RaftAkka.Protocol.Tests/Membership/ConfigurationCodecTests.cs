@@ -23,7 +23,7 @@ public sealed class ConfigurationCodecTests
 
     [Fact]
     public void A_decoded_configuration_equals_the_encoded_one() =>
-        Assert.All([Everything, Configuration.Empty, Of("a b c+ d~", retired: "x y"), Largest()], written =>
+        Assert.All([Everything, Configuration.Empty, Of("a b c+ d~", removed: "x y"), Largest()], written =>
         {
             Assert.True(ConfigurationCodec.TryDecode(ConfigurationCodec.Encode(written), out var read));
             Assert.True(written.IsSameAs(read));
@@ -31,7 +31,7 @@ public sealed class ConfigurationCodecTests
 
     private static Configuration Largest() => Configuration.Of(
         Enumerable.Range(0, Configuration.MembersMax).Select(n => Member($"n{n}")),
-        Enumerable.Range(0, Configuration.RetiredMax).Select(n => Id($"old{n}")));
+        Enumerable.Range(0, Configuration.RemovedMax).Select(n => Id($"old{n}")));
 
     [Fact]
     public void Truncated_or_extended_bytes_are_refused()

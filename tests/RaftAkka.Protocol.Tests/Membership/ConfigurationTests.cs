@@ -52,13 +52,13 @@ public sealed class ConfigurationTests
         Assert.True(joint.IsVoter(Id("c")));
         Assert.False(joint.IsIncomingVoter(Id("c")));
         Assert.Equal(Ids("a b c d"), joint.Servers.Select(server => server.Id));
-        Assert.Empty(joint.Retired);
+        Assert.Empty(joint.Removed);
 
         var after = joint.LeaveJoint();
         Assert.Equal("(a b d)", $"{after}");
         Assert.False(after.IsVoter(Id("c")));
         Assert.Null(after.Find(Id("c")));
-        Assert.Equal(Ids("c"), after.Retired);
+        Assert.Equal(Ids("c"), after.Removed);
     }
 
     [Fact]
@@ -78,7 +78,7 @@ public sealed class ConfigurationTests
 
         var without = After(with, new MemberChange.Remove(Id("e")));
         Assert.Equal("(a b c d+)", $"{without}");
-        Assert.Equal(Ids("e"), without.Retired);
+        Assert.Equal(Ids("e"), without.Removed);
     }
 
     [Theory]
@@ -107,18 +107,18 @@ public sealed class ConfigurationTests
     [Fact]
     public void Removed_ids_are_kept_in_order()
     {
-        Assert.Equal(Ids("x y z"), Of("a", retired: "y z x").Retired);
-        Assert.Equal(Ids("d x"), After(Of("a d~", retired: "x"), new MemberChange.Remove(Id("d"))).Retired);
-        Assert.Equal(Ids("x"), After(Of("a b", retired: "x"), new MemberChange.Remove(Id("b"))).Retired);
+        Assert.Equal(Ids("x y z"), Of("a", removed: "y z x").Removed);
+        Assert.Equal(Ids("d x"), After(Of("a d~", removed: "x"), new MemberChange.Remove(Id("d"))).Removed);
+        Assert.Equal(Ids("x"), After(Of("a b", removed: "x"), new MemberChange.Remove(Id("b"))).Removed);
     }
 
     [Fact]
     public void The_number_of_displayed_removed_ids_can_be_limited()
     {
-        var all = Of("a", retired: "x y z");
+        var all = Of("a", removed: "x y z");
 
-        Assert.Equal(Ids("y z"), all.WithRetiredAtMost(2).Retired);
-        Assert.Same(all, all.WithRetiredAtMost(3));
+        Assert.Equal(Ids("y z"), all.WithRemovedAtMost(2).Removed);
+        Assert.Same(all, all.WithRemovedAtMost(3));
     }
 
     [Theory]
@@ -126,8 +126,8 @@ public sealed class ConfigurationTests
     [InlineData("a b+ b+")]
     [InlineData("a b", "b")]
     [InlineData("a", "x x")]
-    public void Duplicate_and_retired_members_are_refused(string members, string retired = "") =>
-        Assert.Throws<ArgumentException>(() => Of(members, retired));
+    public void Duplicate_and_removed_members_are_refused(string members, string removed = "") =>
+        Assert.Throws<ArgumentException>(() => Of(members, removed));
 
     // Every two quorums of two configurations in a row have a server in common: nothing is ever decided twice.
     [Theory]
@@ -175,7 +175,7 @@ public sealed class ConfigurationTests
     [InlineData("a b c", "", "a b c d", "", true)]
     [InlineData("a b c", "", "a d", "b c", true)]        // However many changes lie between them.
     [InlineData("a b c", "", "r", "", false)]            // Another cluster.
-    [InlineData("a b c", "", "a b", "", false)]          // Nobody leaves without being retired,
+    [InlineData("a b c", "", "a b", "", false)]          // Nobody leaves without being removed,
     [InlineData("a b", "c", "a b", "", false)]           // nor comes back.
     [InlineData("a b", "c", "a b", "c d", true)]
     public void A_later_configuration_has_the_ids_of_all_removed_members(

@@ -50,7 +50,7 @@ public sealed class MembershipRulesTests
     [Fact]
     public void The_id_of_a_removed_member_is_refused()
     {
-        Assert.Equal(MembershipRefusal.IdUsedBefore, Refusal(Of("a b", retired: "d"), AddD));
+        Assert.Equal(MembershipRefusal.IdUsedBefore, Refusal(Of("a b", removed: "d"), AddD));
         Assert.Equal(MembershipRefusal.AlreadyMember, Refusal(
             Of("a b"), new MemberChange.Add(new Member(Id("b"), "elsewhere:1"))));
     }
@@ -87,7 +87,7 @@ public sealed class MembershipRulesTests
     {
         AlreadySo(Of("a b d+"), AddD);
         AlreadySo(Of("a b d"), AddD);   // It was promoted since.
-        AlreadySo(Of("a b", retired: "c"), new MemberChange.Remove(Id("c")));
+        AlreadySo(Of("a b", removed: "c"), new MemberChange.Remove(Id("c")));
         AlreadySo(Of("a b"), new MemberChange.SetRole(Id("a"), MemberRole.Voter));
         AlreadySo(Of("a b"));
     }
@@ -155,7 +155,7 @@ public sealed class MembershipRulesTests
             Of("a b c"),
             [.. "abc".Select(c => new MemberChange.Remove(Id($"{c}"))), .. "def".Select(c => new MemberChange.Add(Member($"{c}")))]);
         Assert.Equal("(d e f) from (a b c)", $"{replaced}");
-        Assert.Equal(Ids("a b c"), replaced.LeaveJoint().Retired);
+        Assert.Equal(Ids("a b c"), replaced.LeaveJoint().Removed);
     }
 
     [Fact]
@@ -174,7 +174,7 @@ public sealed class MembershipRulesTests
 
         Assert.True(joint.IsVoter(Id("c")));
         Assert.Equal("(a b c~)", $"{joint.LeaveJoint()}");
-        Assert.Empty(joint.LeaveJoint().Retired);
+        Assert.Empty(joint.LeaveJoint().Removed);
     }
 
     [Fact]
@@ -185,7 +185,7 @@ public sealed class MembershipRulesTests
         Assert.Equal(Configuration.MembersMax, After(Of(string.Join(' ', names[1..])), AddD).Members.Length);
 
         var old = Configuration.Of(
-            [Member("a"), Member("b"), Member("e")], Enumerable.Range(0, Configuration.RetiredMax).Select(n => new ServerId($"old{n}")));
+            [Member("a"), Member("b"), Member("e")], Enumerable.Range(0, Configuration.RemovedMax).Select(n => new ServerId($"old{n}")));
         Assert.Equal(MembershipRefusal.TooMany, Refusal(old, new MemberChange.Remove(Id("b"))));
         Assert.Equal("(a b d+ e)", $"{After(old, AddD)}");
     }

@@ -111,7 +111,7 @@ internal sealed partial class ProtocolChecks
     private static bool DifferInDisksOnly(Configuration one, Configuration other) =>
         one.Members.Select(Nameless).SequenceEqual(other.Members.Select(Nameless))
         && one.Outgoing.Select(Nameless).SequenceEqual(other.Outgoing.Select(Nameless))
-        && one.Retired.SequenceEqual(other.Retired);
+        && one.Removed.SequenceEqual(other.Removed);
 
     private static Member Nameless(Member member) => member with { Disk = DiskId.Unknown };
 

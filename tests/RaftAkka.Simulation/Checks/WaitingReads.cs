@@ -21,7 +21,7 @@ internal sealed class WaitingReads(Violations violations, ServerId server, long 
     {
         switch (envelope.Message)
         {
-            case ReadQueries read:
+            case ValidatedQueries(var read):
                 Add(envelope.Sender, read.Batch, read.Payload.Length);
                 break;
             case AnswerQueries queries:

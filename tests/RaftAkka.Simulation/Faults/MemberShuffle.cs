@@ -52,8 +52,8 @@ internal sealed class MemberShuffle(World world, Nemesis nemesis, Dice dice)
         if (_returns.Chance(0.5) && _returns.Pick(Members.Members) is var member)
             return [new MemberChange.Remove(member.Id), new MemberChange.Add(new Member(member.Id, member.Address, MemberRole.Learner))];
 
-        return Members.Retired.Length > 0 && dice.Chance(0.5)
-            ? [new MemberChange.Add(new Member(dice.Pick(Members.Retired), World.AddressAt("again")))]
+        return Members.Removed.Length > 0 && dice.Chance(0.5)
+            ? [new MemberChange.Add(new Member(dice.Pick(Members.Removed), World.AddressAt("again")))]
             : [.. world.Servers.Select(server => new MemberChange.Remove(server.Id))];   // Some may be about to join.
     }
 
@@ -63,7 +63,7 @@ internal sealed class MemberShuffle(World world, Nemesis nemesis, Dice dice)
     private MemberChange.Add Join(MemberRole role, params ServerId[] not)
     {
         var idle = world.Servers.FirstOrDefault(server => server is { Joins: not null, IsDamaged: false }
-            && !not.Contains(server.Id) && Members.Find(server.Id) is null && !Members.Retired.Contains(server.Id));
+            && !not.Contains(server.Id) && Members.Find(server.Id) is null && !Members.Removed.Contains(server.Id));
         var server = idle ?? nemesis.AddServer();
         return new MemberChange.Add(new Member(server.Id, server.Addresses[^1], role));
     }

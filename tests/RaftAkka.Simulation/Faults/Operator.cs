@@ -88,7 +88,7 @@ internal sealed class Operator
     }
 
     private IEnumerable<SimulatedServer> Joining(Task task) => task.Changes.OfType<MemberChange.Add>()
-        .Where(add => !_world.Protocol.Members.Retired.Contains(add.Id)).Select(add => _world[add.Id]);
+        .Where(add => !_world.Protocol.Members.Removed.Contains(add.Id)).Select(add => _world[add.Id]);
 
     private void Ask(Task task, ServerId? leader)
     {
@@ -156,7 +156,7 @@ internal sealed class Operator
         var members = _world.Protocol.Members;
         foreach (var server in _world.Servers)
         {
-            if (members.Retired.Contains(server.Id) && _leaving.Add(server.Id))
+            if (members.Removed.Contains(server.Id) && _leaving.Add(server.Id))
                 After(_dice.Exponential(LeavesAfter), () => TakeAway(server));
             if (server.Addresses.Count > 1 && members.Find(server.Id)?.Address == server.Addresses[^1]) Settle(server);
         }
@@ -164,7 +164,7 @@ internal sealed class Operator
 
     private void TakeAway(SimulatedServer server)
     {
-        if (!_nemesis.IsOver && _world.Protocol.Members.Retired.Contains(server.Id)) server.TakeAway();
+        if (!_nemesis.IsOver && _world.Protocol.Members.Removed.Contains(server.Id)) server.TakeAway();
     }
 
     // From now on only the new address leads there.

@@ -72,7 +72,7 @@ internal static class PeerForgeries
     // The real members, or mallory's.
     private static ConfigurationReply Members(Forger forger) => new(
         forger.Header(), forger.Index(), forger.Dice.Chance(0.5)
-            ? forger.World.Protocol.Members.WithRetiredAtMost(0)
+            ? forger.World.Protocol.Members.WithRemovedAtMost(0)
             : Configuration.Of([new Member(new ServerId(Stranger.Name), Worlds.World.AddressAt(Stranger.Name))]));
 
     private static SnapshotChunkStored Stored(Forger forger) =>

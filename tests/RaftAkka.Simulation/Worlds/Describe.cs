@@ -60,7 +60,7 @@ internal static class Describe
         LogRead read => $"LogRead {read.Entries}",
         LogOutOfSpace => "LogOutOfSpace",
         Propose propose => $"Propose {propose.Kind} batch {propose.Batch}, {propose.Payload.Length} bytes",
-        ReadQueries read => $"ReadQueries {read.Consistency} batch {read.Batch}, {Batch(read.Payload)}",
+        ValidatedQueries(var read) => $"ValidatedQueries {read.Consistency} batch {read.Batch}, {Batch(read.Payload)}",
         AnswerQueries answer => $"AnswerQueries at {answer.At}, {answer.Reads.Count} batches",
         QueriesAnswered answered => $"QueriesAnswered batch {answered.Batch}",
         ProposalApplied applied => $"ProposalApplied batch {applied.Batch} at {applied.Index}",

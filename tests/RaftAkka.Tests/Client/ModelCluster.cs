@@ -80,7 +80,7 @@ internal sealed class ModelCluster : IServers, IStateMachine
         else _pending.Add((from, server, propose));
     }
 
-    private void OnRead(ServerId server, ReadQueries read, IActorRef from)
+    private void OnRead(ServerId server, SendQueries read, IActorRef from)
     {
         if (_view.Leader is null || Hits(Faults))
             from.Tell(new ProposalRefused(read.Batch, RefusalReason.NotLeader, _view, $"{server} knows no leader"));
@@ -168,7 +168,7 @@ internal sealed class ModelCluster : IServers, IStateMachine
     private bool Hits(double probability) => _random.NextDouble() < probability;
 
     private sealed class TestServer(
-        Action<(Propose Proposal, IActorRef From)> onPropose, Action<(ReadQueries Read, IActorRef From)> onRead)
+        Action<(Propose Proposal, IActorRef From)> onPropose, Action<(SendQueries Read, IActorRef From)> onRead)
         : MinimalActorRef
     {
         public override ActorPath Path => ActorRefs.Nobody.Path;
@@ -178,7 +178,7 @@ internal sealed class ModelCluster : IServers, IStateMachine
         protected override void TellInternal(object message, IActorRef sender)
         {
             if (message is Propose propose) onPropose((propose, sender));
-            if (message is ReadQueries read) onRead((read, sender));
+            if (message is ValidatedQueries(var read)) onRead((read, sender));
         }
     }
 }

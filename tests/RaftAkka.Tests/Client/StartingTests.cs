@@ -91,7 +91,7 @@ public sealed class StartingTests : ClientTest
         var members = new ClusterMembers(
             new ServerId("n1"), new LogIndex(7), IsSettled: true, [new(new ServerId("n1"), "h1:1", MemberRole.Voter, 0)])
         {
-            Retired = [new ServerId("n0")],
+            Removed = [new ServerId("n0")],
         };
         Assert.Contains("""{"Leader":"n1","Index":7,""", JsonSerializer.Serialize(members), StringComparison.Ordinal);
         Assert.Equal("n1 leads; members of entry 7: n1 (h1:1) Voter, 0 behind; removed: n0", members.ToString());

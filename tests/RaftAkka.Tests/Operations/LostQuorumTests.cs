@@ -34,7 +34,7 @@ public sealed class LostQuorumTests : IDisposable
         Assert.Equal(new HardState(new Term(4), null), journal.Contents.HardState);
         Assert.True(ConfigurationCodec.TryDecode(journal.Contents.Configurations[^1].Bytes.Span, out var members));
         Assert.Equal(new Member(Ann, "ann:1", Disk: AnnsDisk), Assert.Single(members.Members));
-        Assert.Equal([Bea, Cid], members.Retired.AsEnumerable());
+        Assert.Equal([Bea, Cid], members.Removed.AsEnumerable());
         Assert.False(members.IsJoint);
     }
 

@@ -14,7 +14,7 @@ namespace RaftAkka.Tests.Sessions;
 /// <summary>The server's side of a backup: confirmed first, then sent no faster than the client receives it.</summary>
 public sealed class BackupSenderTests : StreamRig
 {
-    private const int WindowParts = 16;
+    private const int WindowChunks = 16;
 
     private readonly MemoryDisk _disk = new();
     private readonly SnapshotStore _store;
@@ -36,7 +36,7 @@ public sealed class BackupSenderTests : StreamRig
     {
         Ask(_client);
 
-        var read = Sam.ExpectMsg<ReadQueries>();
+        var read = Sam.ExpectMsg<ValidatedQueries>().Request;
         Assert.Equal(ReadConsistency.Linearizable, read.Consistency);
         Assert.True(CommandBatch.TryDecode(read.Payload, out var batch));
         Assert.Empty(batch.Commands);
@@ -51,7 +51,7 @@ public sealed class BackupSenderTests : StreamRig
     public void Without_a_leader_the_client_is_told_to_retry()
     {
         Ask(_client);
-        var read = Sam.ExpectMsg<ReadQueries>();
+        var read = Sam.ExpectMsg<ValidatedQueries>().Request;
 
         Sam.Reply(new ProposalRefused(read.Batch, RefusalReason.NotLeader, ClusterView.Empty, ""));
 
@@ -59,7 +59,7 @@ public sealed class BackupSenderTests : StreamRig
         Assert.Contains("there is no leader to confirm", refused.Reason, StringComparison.Ordinal);
         Assert.False(refused.IsFinal);
         Ask(_client);
-        Sam.ExpectMsg<ReadQueries>();
+        Sam.ExpectMsg<ValidatedQueries>();
     }
 
     [Fact]
@@ -69,7 +69,7 @@ public sealed class BackupSenderTests : StreamRig
         var streams = StartStreams(unopened);
         streams.Tell(new StartBackup(_client.Ref, "10.0.0.1", Sam.Ref));
 
-        Sam.Reply(new ProposalRefused(Sam.ExpectMsg<ReadQueries>().Batch, RefusalReason.NotLeader, ClusterView.Empty, ""));
+        Sam.Reply(new ProposalRefused(Sam.ExpectMsg<ValidatedQueries>().Request.Batch, RefusalReason.NotLeader, ClusterView.Empty, ""));
 
         Assert.False(_client.ExpectMsg<ClientRefused>().IsFinal);
     }
@@ -78,7 +78,7 @@ public sealed class BackupSenderTests : StreamRig
     public void If_the_snapshot_fails_the_client_gets_the_reason()
     {
         Ask(_client);
-        Sam.Reply(new QueriesAnswered(Sam.ExpectMsg<ReadQueries>().Batch, []));
+        Sam.Reply(new QueriesAnswered(Sam.ExpectMsg<ValidatedQueries>().Request.Batch, []));
         Sam.ExpectMsg<RequestBackupSnapshot>();
 
         Sam.Reply(new BackupSnapshotFailed("no space"));
@@ -87,7 +87,7 @@ public sealed class BackupSenderTests : StreamRig
     }
 
     [Fact]
-    public void The_parts_form_the_file_even_if_the_server_has_newer_snapshots_meanwhile()
+    public void The_chunks_form_the_file_even_if_the_server_has_newer_snapshots_meanwhile()
     {
         var bytes = BytesOf(_store, _snapshot);
         Open();
@@ -98,10 +98,10 @@ public sealed class BackupSenderTests : StreamRig
         while (received.Count < bytes.Length)
         {
             Continue(received.Count);
-            foreach (var part in Parts())
+            foreach (var message in Chunks())
             {
-                Assert.Equal(received.Count, part.Offset);
-                received.AddRange(part.Chunk.ToArray());
+                Assert.Equal(received.Count, message.Offset);
+                received.AddRange(message.Chunk.ToArray());
             }
         }
 
@@ -112,33 +112,33 @@ public sealed class BackupSenderTests : StreamRig
     }
 
     [Fact]
-    public void Parts_in_flight_are_limited_by_the_window()
+    public void Chunks_in_flight_are_limited_by_the_window()
     {
         Open();
         Continue(0);
-        Assert.Equal(WindowParts, Parts().Count);
+        Assert.Equal(WindowChunks, Chunks().Count);
 
         Continue(100);
-        Assert.Equal(1600, Assert.Single(Parts()).Offset);
+        Assert.Equal(1600, Assert.Single(Chunks()).Offset);
         Continue(300);
-        Assert.Equal([1700L, 1800], Parts().Select(part => part.Offset));
+        Assert.Equal([1700L, 1800], Chunks().Select(message => message.Offset));
     }
 
     [Fact]
-    public void Lost_parts_are_sent_again_but_not_for_every_message()
+    public void Lost_chunks_are_sent_again_but_not_for_every_message()
     {
         Open();
         Continue(0);
-        Parts();
+        Chunks();
 
         Continue(0);
-        Assert.Equal(WindowParts, Parts().Count);
+        Assert.Equal(WindowChunks, Chunks().Count);
         Times(100, () => Continue(0));
-        Assert.Empty(Parts());
+        Assert.Empty(Chunks());
 
         Pass(ContinueBackup.ResendInterval);
         Continue(0);
-        Assert.Equal(WindowParts, Parts().Count);
+        Assert.Equal(WindowChunks, Chunks().Count);
     }
 
     [Theory]
@@ -147,20 +147,20 @@ public sealed class BackupSenderTests : StreamRig
     {
         Open();
         Continue(0);
-        Parts();
+        Chunks();
 
         Continue(offset);
 
-        Assert.Empty(Parts());
+        Assert.Empty(Chunks());
         Continue(100);
-        Assert.Single(Parts());
+        Assert.Single(Chunks());
     }
 
     [Fact]
     public void A_repeated_request_gets_the_same_backup()
     {
         Ask(_client);
-        var read = Sam.ExpectMsg<ReadQueries>();
+        var read = Sam.ExpectMsg<ValidatedQueries>().Request;
         Ask(_client);
         AssertNothingFor(Sam);
 
@@ -179,14 +179,14 @@ public sealed class BackupSenderTests : StreamRig
         var (second, third) = (CreateTestProbe(), CreateTestProbe());
         Open();
         Ask(second);
-        Sam.ExpectMsg<ReadQueries>();
+        Sam.ExpectMsg<ValidatedQueries>();
 
         Ask(third);
         Assert.False(third.ExpectMsg<ClientRefused>().IsFinal);
 
         _sender.Tell(new DisconnectClient(), _client.Ref);
         Ask(third);
-        Sam.ExpectMsg<ReadQueries>();
+        Sam.ExpectMsg<ValidatedQueries>();
         AssertNothingFor(third);
     }
 
@@ -199,9 +199,9 @@ public sealed class BackupSenderTests : StreamRig
         _sender.Tell(new ContinueBackup(0), stranger.Ref);
         _sender.Tell(new DisconnectClient(), stranger.Ref);
 
-        Assert.Empty(Parts());
+        Assert.Empty(Chunks());
         Continue(0);
-        Assert.Equal(WindowParts, Parts().Count);
+        Assert.Equal(WindowChunks, Chunks().Count);
     }
 
     // Whatever addresses its clients say they have.
@@ -210,14 +210,14 @@ public sealed class BackupSenderTests : StreamRig
     {
         var (first, second, another) = (CreateTestProbe(), CreateTestProbe(), CreateTestProbe());
         _streams.Tell(new StartBackup(first.Ref, "CN=operator-1", Sam.Ref));
-        Sam.ExpectMsg<ReadQueries>();
+        Sam.ExpectMsg<ValidatedQueries>();
 
         _streams.Tell(new StartBackup(second.Ref, "CN=operator-1", Sam.Ref));
         Assert.Contains("allows one per host", second.ExpectMsg<ClientRefused>().Reason, StringComparison.Ordinal);
         AssertNothingFor(Sam);
 
         _streams.Tell(new StartBackup(another.Ref, "CN=operator-2", Sam.Ref));
-        Sam.ExpectMsg<ReadQueries>();
+        Sam.ExpectMsg<ValidatedQueries>();
     }
 
     [Fact]
@@ -225,18 +225,18 @@ public sealed class BackupSenderTests : StreamRig
     {
         Open();
         Continue(0);
-        Assert.Equal(WindowParts, Parts().Count);
+        Assert.Equal(WindowChunks, Chunks().Count);
         Pass(BackupSender.IdleTimeout - Milliseconds(1));
         Continue(100);
-        Assert.Single(Parts());
+        Assert.Single(Chunks());
         Pass(BackupSender.IdleTimeout - Milliseconds(1));
         Continue(100);
-        Assert.NotEmpty(Parts());
+        Assert.NotEmpty(Chunks());
 
         Pass(Milliseconds(1));
         Continue(200);
 
-        Assert.Empty(Parts());
+        Assert.Empty(Chunks());
     }
 
     // The client of a large state waits for minutes, and repeats its request.
@@ -244,7 +244,7 @@ public sealed class BackupSenderTests : StreamRig
     public void Only_a_client_that_still_waits_for_the_snapshot_keeps_its_place()
     {
         Ask(_client);
-        Sam.ExpectMsg<ReadQueries>();
+        Sam.ExpectMsg<ValidatedQueries>();
         Watch(Sam.LastSender);
         Pass(BackupSender.IdleTimeout - Milliseconds(1));
         Ask(_client);
@@ -260,7 +260,7 @@ public sealed class BackupSenderTests : StreamRig
     public void A_snapshot_that_cannot_be_opened_fails_only_the_backup()
     {
         Ask(_client);
-        Sam.Reply(new QueriesAnswered(Sam.ExpectMsg<ReadQueries>().Batch, []));
+        Sam.Reply(new QueriesAnswered(Sam.ExpectMsg<ValidatedQueries>().Request.Batch, []));
         Sam.ExpectMsg<RequestBackupSnapshot>();
         _disk.Delete(SnapshotFileNames.Of(_snapshot.Last));
 
@@ -269,7 +269,7 @@ public sealed class BackupSenderTests : StreamRig
         Assert.True(_client.ExpectMsg<ClientRefused>().IsFinal);
         Assert.Equal(_snapshot, Sam.ExpectMsg<SnapshotNotSent>().Snapshot);
         Ask(_client);
-        Sam.ExpectMsg<ReadQueries>();
+        Sam.ExpectMsg<ValidatedQueries>();
     }
 
     [Fact]
@@ -303,7 +303,7 @@ public sealed class BackupSenderTests : StreamRig
     private void Open()
     {
         Ask(_client);
-        Sam.Reply(new QueriesAnswered(Sam.ExpectMsg<ReadQueries>().Batch, []));
+        Sam.Reply(new QueriesAnswered(Sam.ExpectMsg<ValidatedQueries>().Request.Batch, []));
         Sam.ExpectMsg<RequestBackupSnapshot>();
         Sam.Reply(new BackupSnapshot(_snapshot));
         var opened = _client.ExpectMsg<BackupOpened>();
@@ -318,10 +318,10 @@ public sealed class BackupSenderTests : StreamRig
 
     private void Continue(long offset) => _sender.Tell(new ContinueBackup(offset), _client.Ref);
 
-    private List<BackupPart> Parts()
+    private List<BackupChunk> Chunks()
     {
-        var parts = new List<BackupPart>();
-        while (_client.HasMessages) parts.Add(_client.ExpectMsg<BackupPart>());
-        return parts;
+        var chunks = new List<BackupChunk>();
+        while (_client.HasMessages) chunks.Add(_client.ExpectMsg<BackupChunk>());
+        return chunks;
     }
 }

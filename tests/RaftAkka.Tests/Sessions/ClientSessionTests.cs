@@ -33,7 +33,7 @@ public sealed class ClientSessionTests : SessionTest
         var session = StartSession();
         var payload = Payload();
         session.Tell(new SendQueries(3, payload, ReadConsistency.Stale), Ann.Ref);
-        Assert.Equal(new ReadQueries(3, payload, ReadConsistency.Stale), Server.ExpectMsg<ReadQueries>());
+        Assert.Equal(new ValidatedQueries(new SendQueries(3, payload, ReadConsistency.Stale)), Server.ExpectMsg<ValidatedQueries>());
 
         var results = new[] { new CommandResult(new SequenceNumber(1), CommandStatus.Done, default) };
         Server.Reply(new QueriesAnswered(3, results));
@@ -47,7 +47,7 @@ public sealed class ClientSessionTests : SessionTest
     {
         var session = StartSession();
         session.Tell(new SendQueries(3, Payload()), Ann.Ref);
-        Server.ExpectMsg<ReadQueries>();
+        Server.ExpectMsg<ValidatedQueries>();
         var view = LedBy("n2", term: 9);
         Server.Reply(new ProposalRefused(3, RefusalReason.NotLeader, view, ""));
         Assert.Equal(new BatchRefused(3, RefusalReason.NotLeader, view, ""), Ann.ExpectMsg<BatchRefused>());
@@ -109,7 +109,7 @@ public sealed class ClientSessionTests : SessionTest
         AssertNothingFor(Server);
 
         session.Tell(new SendQueries(2, Payload(bodyMax)), Ann.Ref);
-        Server.ExpectMsg<ReadQueries>();
+        Server.ExpectMsg<ValidatedQueries>();
     }
 
     [Fact]
@@ -182,12 +182,12 @@ public sealed class ClientSessionTests : SessionTest
         Assert.Equal(RefusalReason.Busy, Ann.ExpectMsg<BatchRefused>().Reason);
 
         session.Tell(new SendQueries(301, Payload()), Ann.Ref);
-        Assert.True(Server.ExpectMsg<ReadQueries>().IsLongPoll);
+        Assert.True(Server.ExpectMsg<ValidatedQueries>().Request.IsLongPoll);
         Server.Reply(new QueriesAnswered(1, []));
         session.Tell(new SendQueries(302, large) { IsLongPoll = true }, Ann.Ref);
 
         var accepted = new List<long>();
-        while (Server.HasMessages) accepted.Add(Server.ExpectMsg<ReadQueries>().Batch);
+        while (Server.HasMessages) accepted.Add(Server.ExpectMsg<ValidatedQueries>().Request.Batch);
         Assert.Equal([301, 302], accepted.Where(batch => batch > 300));
     }
 

@@ -156,21 +156,21 @@ public sealed class SnapshotReceiverTests : StreamRig
         Assert.Equal(400, Next(Receive(0, 400)));
     }
 
-    // The leader repeats a part until it is answered.
+    // The leader repeats a chunk until it is answered.
     [Fact]
-    public void Parts_that_arrive_while_the_disk_hangs_are_limited()
+    public void Chunks_that_arrive_while_the_disk_hangs_are_limited()
     {
         _disk.FaultAt = (_, operation) =>
         {
             if (operation != DiskOperation.Write) return DiskFault.None;
             _disk.FaultAt = (_, _) => DiskFault.None;
-            Times(1_000, () => _streams.Tell(Part(0, 100), Sam.Ref));
+            Times(1_000, () => _streams.Tell(Chunk(0, 100), Sam.Ref));
             return DiskFault.None;
         };
 
         Assert.Equal(100, Next(Receive(0, 100)));
 
-        Times(SnapshotStreams.WaitingPartsMax - 1, () => Assert.Equal(100, Next(Sam.ReceiveOne(TimeSpan.Zero))));
+        Times(SnapshotStreams.WaitingChunksMax - 1, () => Assert.Equal(100, Next(Sam.ReceiveOne(TimeSpan.Zero))));
         AssertNothingFor(Sam);
         Assert.Equal(200, Next(Receive(100, 100)));
     }
@@ -214,11 +214,11 @@ public sealed class SnapshotReceiverTests : StreamRig
         int offset, int count, int term = 5, ServerId? from = null, (StoredSnapshot, byte[])? of = null,
         IActorRef? to = null)
     {
-        (to ?? _streams).Tell(Part(offset, count, term, from, of), Sam.Ref);
+        (to ?? _streams).Tell(Chunk(offset, count, term, from, of), Sam.Ref);
         return Sam.ReceiveOne(TimeSpan.Zero);
     }
 
-    private ReceiveChunk Part(
+    private ReceiveChunk Chunk(
         int offset, int count, int term = 5, ServerId? from = null, (StoredSnapshot, byte[])? of = null)
     {
         var (snapshot, bytes) = of ?? (_snapshot, _bytes);

@@ -7,7 +7,7 @@ namespace RaftAkka.Tests.Snapshots;
 
 public sealed class SnapshotSenderTests : StreamRig
 {
-    private const int WindowParts = 16;
+    private const int WindowChunks = 16;
 
     private readonly MemoryDisk _disk = new();
     private readonly SnapshotStore _store;
@@ -26,9 +26,9 @@ public sealed class SnapshotSenderTests : StreamRig
     {
         Begin();
 
-        var part = Assert.Single(Sent());
-        Assert.Equal((_snapshot.Last, _snapshot.Bytes, _snapshot.Checksum), (part.Last, part.Bytes, part.Checksum));
-        Assert.Equal((0, ChunkBytes, new Term(5)), (part.Offset, part.Chunk.Length, part.Header.Term));
+        var message = Assert.Single(Sent());
+        Assert.Equal((_snapshot.Last, _snapshot.Bytes, _snapshot.Checksum), (message.Last, message.Bytes, message.Checksum));
+        Assert.Equal((0, ChunkBytes, new Term(5)), (message.Offset, message.Chunk.Length, message.Header.Term));
     }
 
     [Fact]
@@ -39,11 +39,11 @@ public sealed class SnapshotSenderTests : StreamRig
         var next = 0L;
         for (var sent = Sent(); sent.Count > 0; sent = Sent())
         {
-            foreach (var part in sent)
+            foreach (var message in sent)
             {
-                Assert.Equal(next, part.Offset);
-                part.Chunk.CopyTo(received.AsMemory((int)part.Offset));
-                next += part.Chunk.Length;
+                Assert.Equal(next, message.Offset);
+                message.Chunk.CopyTo(received.AsMemory((int)message.Offset));
+                next += message.Chunk.Length;
             }
 
             Acknowledge(next);
@@ -62,7 +62,7 @@ public sealed class SnapshotSenderTests : StreamRig
         Assert.Equal(1700, Assert.Single(Sent()).Offset);
 
         Acknowledge(700);
-        Assert.Equal([1800L, 1900, 2000, 2100, 2200], Sent().Select(part => part.Offset));
+        Assert.Equal([1800L, 1900, 2000, 2100, 2200], Sent().Select(message => message.Offset));
     }
 
     [Fact]
@@ -72,7 +72,7 @@ public sealed class SnapshotSenderTests : StreamRig
         Sent();
         Acknowledge(100);
 
-        Assert.Equal(WindowParts, Sent().Count);
+        Assert.Equal(WindowChunks, Sent().Count);
         Acknowledge(100);
         Assert.Empty(Sent());
     }
@@ -104,7 +104,7 @@ public sealed class SnapshotSenderTests : StreamRig
         Assert.Equal(300, Assert.Single(Sent()).Offset);
 
         Acknowledge(400);
-        Assert.Equal(WindowParts, Sent().Count);
+        Assert.Equal(WindowChunks, Sent().Count);
     }
 
     [Fact]
@@ -167,7 +167,7 @@ public sealed class SnapshotSenderTests : StreamRig
 
         _streams.Tell(new SendSnapshot(Bea, Header(5), newer), Sam.Ref);
 
-        Assert.Equal((newer.Last, 0), (Assert.Single(Sent()) is var part ? part.Last : default, 0));
+        Assert.Equal((newer.Last, 0), (Assert.Single(Sent()) is var message ? message.Last : default, 0));
         Acknowledge(200);
         Assert.Empty(Sent());
     }

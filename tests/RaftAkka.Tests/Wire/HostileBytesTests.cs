@@ -259,21 +259,21 @@ public sealed class HostileBytesTests
         int index, int term, int leaderTerm, long bytes, long offset, int chunk, string reason)
     {
         var header = new MessageHeader(new("orders"), new("raft"), new("node-1"), new(leaderTerm));
-        var part = new InstallSnapshot(header, new EntryId(new(term), new(index)), bytes, 7, offset, new byte[chunk]);
+        var message = new InstallSnapshot(header, new EntryId(new(term), new(index)), bytes, 7, offset, new byte[chunk]);
 
-        Refused(Manifests.InstallSnapshot, _serializer.ToBinary(part), reason);
+        Refused(Manifests.InstallSnapshot, _serializer.ToBinary(message), reason);
     }
 
     [Fact]
     public void A_checksum_of_more_than_32_bits_is_refused()
     {
-        var part = new Proto.InstallSnapshot
+        var message = new Proto.InstallSnapshot
         {
             Header = Header(), LastTerm = 1, LastIndex = 1, Bytes = 10, Checksum = 1L << 32,
             Chunk = ByteString.CopyFrom(1),
         };
 
-        Refused(Manifests.InstallSnapshot, part.ToByteArray(), "longer than 32 bits");
+        Refused(Manifests.InstallSnapshot, message.ToByteArray(), "longer than 32 bits");
     }
 
     [Fact]
@@ -298,13 +298,13 @@ public sealed class HostileBytesTests
     }
 
     [Theory]
-    [InlineData(0, 0, "its chunk has 0 bytes"), InlineData(0, BackupPart.ChunkBytesMax + 1, "expected 1 to")]
+    [InlineData(0, 0, "its chunk has 0 bytes"), InlineData(0, BackupChunk.ChunkBytesMax + 1, "expected 1 to")]
     [InlineData(-1, 1, "the offset"), InlineData(long.MaxValue, 1, "the offset")]
-    public void An_impossible_part_of_a_backup_is_refused(long offset, int chunk, string reason)
+    public void An_impossible_chunk_of_a_backup_is_refused(long offset, int chunk, string reason)
     {
-        var part = new Proto.BackupPart { Offset = offset, Chunk = ByteString.CopyFrom(new byte[chunk]) };
+        var message = new Proto.BackupChunk { Offset = offset, Chunk = ByteString.CopyFrom(new byte[chunk]) };
 
-        Refused(Manifests.BackupPart, part.ToByteArray(), reason);
+        Refused(Manifests.BackupChunk, message.ToByteArray(), reason);
         Refused(Manifests.ContinueBackup, new Proto.ContinueBackup { Offset = -1 }.ToByteArray(), "the offset");
     }
 

@@ -56,14 +56,14 @@ public sealed class LaterReleaseTests : StillTestKit
     [Fact]
     public void Ten_thousand_removed_servers_do_not_make_a_report_too_long()
     {
-        var gone = Enumerable.Range(0, Configuration.RetiredMax).Select(n => new ServerId($"{n:D6}-7f6a2c30-1d9e-4d2b-9b5a-0c8f1e2d3a4b"));
+        var gone = Enumerable.Range(0, Configuration.RemovedMax).Select(n => new ServerId($"{n:D6}-7f6a2c30-1d9e-4d2b-9b5a-0c8f1e2d3a4b"));
         var members = Configuration.Of([new Member(new("n1"), "h1:1", MemberRole.Voter)], [], gone);
 
         var report = Read(new MembersReport(new("n1"), ClusterView.Empty, new(7), true, members, new(9), []));
         var changed = Read(new MembersChanged(1, new("n1"), new(7), members));
 
-        Assert.Equal(WireLimits.RetiredMax, report.Members.Retired.Length);
-        Assert.Equal(members.Retired[^1], changed.Members.Retired[^1]);
+        Assert.Equal(WireLimits.RemovedMax, report.Members.Removed.Length);
+        Assert.Equal(members.Removed[^1], changed.Members.Removed[^1]);
         Assert.Equal(members.Members.AsEnumerable(), report.Members.Members.AsEnumerable());
     }
 

@@ -18,7 +18,7 @@ public sealed class RaftSerializerTests
 
         Assert.DoesNotContain(null, manifests);
         Assert.Equal(manifests.Count, manifests.Distinct().Count());
-        Assert.Empty(manifests.Intersect(Manifests.Retired));
+        Assert.Empty(manifests.Intersect(Manifests.Reserved));
         Assert.Equal(WireMessages.Types, WireMessages.Golden.Select(golden => golden.GetType())
             .OrderBy(type => type.Name, StringComparer.Ordinal));
     }

@@ -43,7 +43,7 @@ internal static class WireMessages
         new RemovalNotice(Header),
         new TimeoutNow(Header),
         new AskConfiguration(Header, new(41)),
-        new ConfigurationReply(Header, new(41), Members.WithRetiredAtMost(0)),
+        new ConfigurationReply(Header, new(41), Members.WithRemovedAtMost(0)),
         new ConnectClient(new("orders"), new("raft"), "client-1") { Identity = "127.0.0.1" },
         new RequestDenied(2, "no role write") { Causes = [new(7), new(300)] },
         new ClientConnected(new("node-1"), View, RecordCodec.PayloadBytesMax, 64),
@@ -69,7 +69,7 @@ internal static class WireMessages
         new OpenBackup(new("orders"), new("raft")) { Identity = "127.0.0.1" },
         new BackupOpened(new("node-1"), Id(6, 41), 123456, 0xfedcba98),
         new ContinueBackup(61440),
-        new BackupPart(61440, new byte[] { 1, 2, 3 }),
+        new BackupChunk(61440, new byte[] { 1, 2, 3 }),
         new AskMembers(new("orders"), new("raft")),
         new MembersReport(new("node-1"), View, new(41), true, Members, new(43),
             [new(new("node-2"), new(42), null, 7), new(new("node-3"), new(0), 0, 1500)]),
@@ -98,7 +98,7 @@ internal static class WireMessages
         if (type == typeof(AppendEntries)) return RandomAppend(random);
         if (type == typeof(InstallSnapshot)) return RandomInstall(random);
         if (type == typeof(BackupOpened)) return RandomBackup(random);
-        if (type == typeof(BackupPart)) return new BackupPart(Number(random), new byte[random.Next(1, 400)]);
+        if (type == typeof(BackupChunk)) return new BackupChunk(Number(random), new byte[random.Next(1, 400)]);
         if (type == typeof(ConnectClient)) return new ConnectClient(new(Name(random)), new(Name(random)), Name(random));
         return Value(type, random);
     }

@@ -21,7 +21,7 @@ public sealed record OpenBackup(ClusterId Cluster, GroupName Group) : IClusterRe
 }
 
 /// <summary>
-/// A backup is ready. The sender of this message sends it in parts on request (<see cref="ContinueBackup"/>),
+/// A backup is ready. The sender of this message sends it in chunks on request (<see cref="ContinueBackup"/>),
 /// and stops after <see cref="DisconnectClient"/> or half a minute without a message. A duplicate has no
 /// effect.
 /// </summary>
@@ -34,27 +34,27 @@ public sealed record OpenBackup(ClusterId Cluster, GroupName Group) : IClusterRe
 public sealed record BackupOpened(ServerId Server, EntryId Last, long Bytes, uint Checksum) : IClientReply;
 
 /// <summary>
-/// The client has the backup's file up to an offset, and requests the next parts. Late messages and
-/// duplicates have no effect. A repetition after a second means that the next parts were lost. An offset at
+/// The client has the backup's file up to an offset, and requests the next chunks. Late messages and
+/// duplicates have no effect. A repetition after a second means that the next chunks were lost. An offset at
 /// the end of the file ends the backup.
 /// </summary>
 /// <param name="Offset">The number of consecutive bytes that the client has.</param>
 public sealed record ContinueBackup(long Offset) : IClientRequest
 {
     /// <summary>
-    /// The minimum time between two repetitions of the same parts, so that small requests cannot cause much
+    /// The minimum time between two repetitions of the same chunks, so that small requests cannot cause much
     /// traffic: 1 s.
     /// </summary>
     public static readonly TimeSpan ResendInterval = TimeSpan.FromSeconds(1);
 }
 
-/// <summary>A part of a backup's file. Late messages and duplicates have no effect.</summary>
-/// <param name="Offset">The part's offset in the file.</param>
+/// <summary>A chunk of a backup's file. Late messages and duplicates have no effect.</summary>
+/// <param name="Offset">The chunk's offset in the file.</param>
 /// <param name="Chunk">
-/// The bytes of the part, at least one and at most <see cref="ChunkBytesMax"/>; valid as long as the message.
+/// The bytes of the chunk, at least one and at most <see cref="ChunkBytesMax"/>; valid as long as the message.
 /// </param>
-public sealed record BackupPart(long Offset, ReadOnlyMemory<byte> Chunk) : IClientReply
+public sealed record BackupChunk(long Offset, ReadOnlyMemory<byte> Chunk) : IClientReply
 {
-    /// <summary>The maximum size of a part: 60 KiB.</summary>
+    /// <summary>The maximum size of a chunk: 60 KiB.</summary>
     public const int ChunkBytesMax = InstallSnapshot.ChunkBytesMax;
 }

@@ -1,8 +1,8 @@
 namespace RaftAkka.Protocol.Messages.Peers;
 
 /// <summary>
-/// The leader sends a part of a snapshot to a follower that needs entries before the leader's first one (§7).
-/// Duplicates and late or reordered messages are harmless: the follower stores the next expected part, and
+/// The leader sends a chunk of a snapshot to a follower that needs entries before the leader's first one (§7).
+/// Duplicates and late or reordered messages are harmless: the follower stores the next expected chunk, and
 /// answers with the offset that it expects.
 /// </summary>
 /// <param name="Header">Contains the leader's term.</param>
@@ -11,15 +11,15 @@ namespace RaftAkka.Protocol.Messages.Peers;
 /// </param>
 /// <param name="Bytes">The length of the snapshot's file.</param>
 /// <param name="Checksum">The checksum (CRC-32C) of the snapshot's file.</param>
-/// <param name="Offset">The part's offset in the file.</param>
+/// <param name="Offset">The chunk's offset in the file.</param>
 /// <param name="Chunk">
-/// The bytes of the part, at least one and at most <see cref="ChunkBytesMax"/>; valid as long as the message.
+/// The bytes of the chunk, at least one and at most <see cref="ChunkBytesMax"/>; valid as long as the message.
 /// </param>
 public sealed record InstallSnapshot(
     MessageHeader Header, EntryId Last, long Bytes, uint Checksum, long Offset, ReadOnlyMemory<byte> Chunk) : IPeerMessage
 {
     /// <summary>
-    /// The maximum size of a part: 60 KiB. Messages above 64 KB cost Akka.Remote several times as much per
+    /// The maximum size of a chunk: 60 KiB. Messages above 64 KB cost Akka.Remote several times as much per
     /// byte.
     /// </summary>
     public const int ChunkBytesMax = 60 * 1024;
@@ -31,7 +31,7 @@ public sealed record InstallSnapshot(
 /// <param name="Header">Contains the follower's current term.</param>
 /// <param name="Last">The snapshot's last entry.</param>
 /// <param name="NextOffset">
-/// The offset of the next expected part. The offset of the file's end means that the snapshot is durable and
-/// has replaced the log. Before that, any part may be requested again.
+/// The offset of the next expected chunk. The offset of the file's end means that the snapshot is durable and
+/// has replaced the log. Before that, any chunk may be requested again.
 /// </param>
 public sealed record SnapshotChunkStored(MessageHeader Header, EntryId Last, long NextOffset) : IPeerMessage;

@@ -16,10 +16,10 @@ internal sealed class InstallProgress(StoredSnapshot snapshot, TimeSpan now)
     /// <summary>The stored part of the snapshot, in percent.</summary>
     public int Percent => (int)(Math.Min(_nextOffset, Snapshot.Bytes) * 100.0 / Snapshot.Bytes);
 
-    /// <summary>Whether the follower has stored a part.</summary>
+    /// <summary>Whether the follower has stored a chunk.</summary>
     public bool HasStored => _nextOffset > 0;
 
-    /// <summary>Call when the follower has stored a part.</summary>
+    /// <summary>Call when the follower has stored a chunk.</summary>
     public void OnStored(long nextOffset, TimeSpan now)
     {
         if (nextOffset == _nextOffset) return;

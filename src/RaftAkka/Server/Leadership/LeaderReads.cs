@@ -1,6 +1,7 @@
 using Akka.Actor;
 using RaftAkka.Dispatch;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Server.Membership;
 using RaftAkka.Server.Messages;
@@ -24,7 +25,7 @@ internal sealed class LeaderReads(
     /// <summary>The latest round. No follower can have answered a later one.</summary>
     public ReadRound LatestRound => rounds.Latest;
 
-    public void OnRead(ReadQueries read, IActorRef from)
+    public void OnRead(SendQueries read, IActorRef from)
     {
         if (read.Consistency == ReadConsistency.Stale)
         {

@@ -9,7 +9,7 @@ namespace RaftAkka.Server.Leadership;
 
 /// <summary>
 /// Sends snapshots to followers that need entries which the leader's log no longer has (§7). Other actors
-/// send the parts, so that heartbeats and other followers do not wait.
+/// send the chunks, so that heartbeats and other followers do not wait.
 /// </summary>
 internal sealed class SnapshotInstalls(ServerContext server, SnapshotKeeper snapshots)
 {
@@ -35,7 +35,7 @@ internal sealed class SnapshotInstalls(ServerContext server, SnapshotKeeper snap
     public static bool IsImpossible(PeerProgress follower, SnapshotChunkStored stored) =>
         follower.Install?.Snapshot is { } snapshot && snapshot.Last == stored.Last && stored.NextOffset > snapshot.Bytes;
 
-    /// <summary>Call when a follower has stored a part.</summary>
+    /// <summary>Call when a follower has stored a chunk.</summary>
     /// <returns>Whether the follower has the whole snapshot.</returns>
     public bool OnStored(PeerProgress follower, SnapshotChunkStored stored)
     {

@@ -19,7 +19,7 @@ internal sealed class TransferPolicy(
     private const int TimeoutsBetweenPreferences = 20;
     private const int PauseDoublingsMax = 5;
 
-    private readonly YieldAttempts _yields = new(server.Settings.ElectionTimeoutMax);
+    private readonly TransferBackoff _backoff = new(server.Settings.ElectionTimeoutMax);
     private readonly TimeSpan _electedAt = server.Now;
     private TimeSpan? _lastPreference;
     private int _failedPreferences;   // After a successful transfer, this server no longer leads.
@@ -33,31 +33,31 @@ internal sealed class TransferPolicy(
     public bool Check()
     {
         if (disk.HasTrouble)
-            return TryYield(Stores, disk.State == DiskState.Full ? "disk is full" : "disk is slow") || !BlocksFollowers();
+            return TryTransfer(Stores, disk.State == DiskState.Full ? "disk is full" : "disk is slow") || !BlocksFollowers();
 
         if (server.MachineHealth.HasTrouble)
         {
             var needed = _appliedBySuccessor ??= applier.DispatchedIndex;
-            TryYield(follower => follower.Applied >= needed, "state machine does not apply entries");
+            TryTransfer(follower => follower.Applied >= needed, "state machine does not apply entries");
             return true;   // Without a successor, nobody could answer clients earlier.
         }
 
         _appliedBySuccessor = null;
-        _yields.Reset();
+        _backoff.Reset();
         PreferPriority();
         return true;
     }
 
-    private bool TryYield(Func<PeerProgress, bool> works, string reason)
+    private bool TryTransfer(Func<PeerProgress, bool> works, string reason)
     {
-        if (!_yields.IsDue(server.Now)) return true;
+        if (!_backoff.IsDue(server.Now)) return true;
 
         var target = TransferRule.Best(members.Current, server.Id, id =>
             followers.TryFind(id, out var follower) && transfer.IsHeard(follower) && works(follower) ? follower.Match : null);
         if (target is not { } named) return false;
 
-        _yields.OnAttempt(server.Now);
-        server.Events.YieldsLeadership(named, reason);
+        _backoff.OnAttempt(server.Now);
+        server.Events.TransfersAfterFault(named, reason);
         transfer.Begin(named);
         return true;
     }

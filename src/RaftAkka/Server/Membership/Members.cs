@@ -131,7 +131,7 @@ internal sealed class Members
             _server.Events.MembersCommitted(Current);
         }
 
-        if (IsRemoved || !Current.Retired.Contains(_server.Id)) return;
+        if (IsRemoved || !Current.Removed.Contains(_server.Id)) return;
 
         IsRemoved = true;
         _server.Events.Removed(Current);

@@ -1,8 +1,8 @@
 using Akka.Actor;
 using RaftAkka.Dispatch;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Messages.Peers;
-using RaftAkka.Server.Messages;
 using RaftAkka.Server.State;
 
 namespace RaftAkka.Server.Reads;
@@ -18,7 +18,7 @@ internal sealed class FollowerReads(ServerContext server, WaitingReads reads)
     /// <summary>The message that sends a request to the leader.</summary>
     public SelfTick AskTick { get; } = new("AskLeader");
 
-    public void OnRead(ReadQueries read, IActorRef from)
+    public void OnRead(SendQueries read, IActorRef from)
     {
         if (!reads.TryAdmit(read, from, out var queued)) return;
 

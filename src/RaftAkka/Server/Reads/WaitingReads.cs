@@ -2,7 +2,6 @@ using Akka.Actor;
 using RaftAkka.Machine;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Clients;
-using RaftAkka.Server.Messages;
 using RaftAkka.Server.State;
 
 namespace RaftAkka.Server.Reads;
@@ -34,7 +33,7 @@ internal sealed class WaitingReads(ServerContext server)
     public ReadId NextRequest() => _lastRequest = _lastRequest.Next;
 
     /// <returns>Whether the read is accepted. If not, it has been refused as busy.</returns>
-    public bool TryAdmit(ReadQueries read, IActorRef from, out QueuedRead queued)
+    public bool TryAdmit(SendQueries read, IActorRef from, out QueuedRead queued)
     {
         queued = default;
         if (server.MachineHealth.Suspension is { } suspension)
@@ -61,7 +60,7 @@ internal sealed class WaitingReads(ServerContext server)
     }
 
     /// <summary>Lets the machine answer a read from its current state, which may be stale.</summary>
-    public void AnswerStale(ReadQueries read, IActorRef from)
+    public void AnswerStale(SendQueries read, IActorRef from)
     {
         if (TryAdmit(read, from, out var queued)) GiveToMachine(LogIndex.Zero, [queued]);
     }

@@ -49,7 +49,7 @@ internal sealed class Follower : Role
             case TimeoutNow now: OnTimeoutNow(now); break;
             case ElectionTimer timer when timer.Role == this: OnElectionTimer(timer); break;
             case PeerConnectionLost lost: OnConnectionLost(lost); break;
-            case ReadQueries { Consistency: not ReadConsistency.Stale } read when _watch.Leader is not null:
+            case ValidatedQueries({ Consistency: not ReadConsistency.Stale } read) when _watch.Leader is not null:
                 _reads.OnRead(read, Sender);
                 break;
             case SelfTick tick when tick == _reads.AskTick: _reads.OnAsk(_watch.Leader); break;

@@ -42,7 +42,7 @@ internal sealed class PreCandidate : Role
         switch (message)
         {
             case PreVoteReply reply: OnPreVoteReply(reply); break;
-            case RequestPreVote request: AnswerAndYield(request); break;
+            case RequestPreVote request: AnswerAndBreakTie(request); break;
             // Another server has won this term, or the leader is alive.
             case AppendEntries append: FollowAndHandle(append); break;
             case RequestVote request: VoteAndFollow(request); break;
@@ -62,9 +62,9 @@ internal sealed class PreCandidate : Role
 
     // When a leader's process dies, all followers notice it and request pre-votes at the same time. All would
     // succeed, campaign and vote for themselves, so that none wins and an election timeout is lost. So of two
-    // pre-candidates the one with the shorter log yields, or with equal logs the one with the higher id. It
+    // pre-candidates the one with the shorter log withdraws, or with equal logs the one with the higher id. It
     // tries again if the other one does not win in time.
-    private void AnswerAndYield(RequestPreVote request)
+    private void AnswerAndBreakTie(RequestPreVote request)
     {
         if (!Context.Elections.OnRequestPreVote(request, RefusesElections)) return;
         if (request.LastLog > State.Log.Last || request.Header.Sender < Server.Id) BecomeFollower(leader: null);

@@ -41,7 +41,7 @@ internal sealed class Recovering(RoleContext context) : Role(context)
             case SnapshotsOpened opened:
                 Recover(_log!, opened);
                 break;
-            case ReadQueries read:
+            case ValidatedQueries(var read):
                 // This includes stale reads, as there is no state yet.
                 Server.Refuse(Sender, read.Batch, RefusalReason.NotLeader, "");
                 break;

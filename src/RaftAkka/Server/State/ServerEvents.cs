@@ -130,7 +130,7 @@ internal sealed class ServerEvents(
 
     public void DiskIsFastAgain() => log.Info("{0}: the disk is fast again", Prefix);
 
-    public void YieldsLeadership(ServerId target, string reason) =>
+    public void TransfersAfterFault(ServerId target, string reason) =>
         log.Warning("{0}: transferring leadership to {1}, because this server's {2}", Prefix, target, reason);
 
     public void MachineIsSuspended(string problem) => log.Error("{0}: {1}", Prefix, problem);

@@ -33,7 +33,7 @@ internal class Listener(TestProbe probe, Func<IActorRef> server)
     public void Says(object message) => server().Tell(message, probe.Ref);
 
     public void Reads(long batch, ReadConsistency consistency = ReadConsistency.Linearizable, int bytes = 3) =>
-        Says(new ReadQueries(batch, new byte[bytes], consistency));
+        Says(new ValidatedQueries(new SendQueries(batch, new byte[bytes], consistency)));
 
     /// <summary>Proposes so many batches, from the first on.</summary>
     public void ProposesBatches(int count, string payload = "put")

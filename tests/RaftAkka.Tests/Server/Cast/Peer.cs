@@ -56,7 +56,7 @@ internal sealed class Peer(ServerId id, TestProbe probe, Func<IActorRef> server)
     /// <summary>It knows Sam by another disk than this one.</summary>
     public void Refuses(int term, DiskId disk) => Says(new DiskRefused(Header(term), disk));
 
-    /// <summary>A part of a snapshot.</summary>
+    /// <summary>A chunk of a snapshot.</summary>
     public void Sends(int term, StoredSnapshot snapshot, int offset = 0) => Says(new InstallSnapshot(
         Header(term), snapshot.Last, snapshot.Bytes, snapshot.Checksum, offset, new byte[] { 1, 2, 3 }));
 

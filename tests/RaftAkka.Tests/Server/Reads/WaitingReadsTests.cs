@@ -85,5 +85,5 @@ public sealed class WaitingReadsTests
         _sam.Machine.HearsNothing();
     }
 
-    private static ReadQueries Query(long batch) => new(batch, new byte[100], ReadConsistency.Linearizable);
+    private static SendQueries Query(long batch) => new(batch, new byte[100], ReadConsistency.Linearizable);
 }

@@ -102,7 +102,7 @@ public sealed class PreVoteTests : ServerStory
     }
 
     [Fact]
-    public void Of_two_pre_candidates_with_equal_logs_the_later_name_yields()
+    public void Of_two_pre_candidates_with_equal_logs_the_later_name_withdraws()
     {
         AsksForPreVotes(term: 5, log: [5]);
 
@@ -125,7 +125,7 @@ public sealed class PreVoteTests : ServerStory
     }
 
     [Fact]
-    public void Of_two_pre_candidates_the_one_with_the_shorter_log_yields()
+    public void Of_two_pre_candidates_the_one_with_the_shorter_log_withdraws()
     {
         AsksForPreVotes(term: 5, log: [5], servers: 5);
 
@@ -135,7 +135,7 @@ public sealed class PreVoteTests : ServerStory
     }
 
     [Fact]
-    public void A_pre_candidate_does_not_yield_to_a_shorter_log()
+    public void A_pre_candidate_does_not_withdraw_for_a_shorter_log()
     {
         AsksForPreVotes(term: 5, log: [5, 5]);
 
@@ -146,7 +146,7 @@ public sealed class PreVoteTests : ServerStory
     }
 
     [Fact]
-    public void A_pre_candidate_that_yielded_asks_again_after_the_timeout()
+    public void A_pre_candidate_that_withdrew_asks_again_after_the_timeout()
     {
         AsksForPreVotes(term: 5, log: [5]);
         Ann.AsksForPreVote(proposed: 6, last: Id(1, 5));

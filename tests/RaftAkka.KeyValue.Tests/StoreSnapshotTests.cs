@@ -3,7 +3,7 @@ using RaftAkka.Testing;
 namespace RaftAkka.KeyValue.Tests;
 
 /// <summary>The store in a snapshot: what is captured stays as it was, and comes back elsewhere.</summary>
-public sealed class SnapshotTests
+public sealed class StoreSnapshotTests
 {
     [Theory]
     [InlineData(1, 5)]

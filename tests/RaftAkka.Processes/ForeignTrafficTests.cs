@@ -5,7 +5,7 @@ using RaftAkka.Processes.Support;
 namespace RaftAkka.Processes;
 
 /// <summary>What strangers send to a server's port changes nothing.</summary>
-public sealed class StrangersTests
+public sealed class ForeignTrafficTests
 {
     [Fact]
     public async Task Invalid_bytes_on_the_port_neither_stop_a_node_nor_fill_its_log()

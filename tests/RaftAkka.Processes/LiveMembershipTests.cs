@@ -4,7 +4,7 @@ using RaftAkka.Processes.Support;
 namespace RaftAkka.Processes;
 
 /// <summary>Servers come and go while a cluster of real processes serves.</summary>
-public sealed class MembershipTests : IDisposable
+public sealed class LiveMembershipTests : IDisposable
 {
     // Enough that the cluster serves, and not just answers what was under way.
     private const int Some = 50;

@@ -7,7 +7,7 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Repository.Tests;
 
 /// <summary>The documentation and the dashboard name the metrics as they are.</summary>
-public sealed partial class TelemetryTests
+public sealed partial class MetricNamesTests
 {
     private static readonly string[] CommonAttributes = ["raft.cluster", "raft.group", "raft.server"];
 

@@ -5,7 +5,7 @@ using RaftAkka.Tool.Bench;
 namespace RaftAkka.Benchmarks.Watch;
 
 /// <summary>Asks the cluster every second who leads, and counts how often that changes.</summary>
-internal sealed class LeaderWatch : IAsyncDisposable
+internal sealed class LeaderMonitor : IAsyncDisposable
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
@@ -14,7 +14,7 @@ internal sealed class LeaderWatch : IAsyncDisposable
     private readonly Task _watching;
     private readonly Term _first;
 
-    private LeaderWatch(RaftTarget target, ClusterStatus start)
+    private LeaderMonitor(RaftTarget target, ClusterStatus start)
     {
         _target = target;
         (_first, LastTerm, Leader) = (start.Term, start.Term, start.Leader!.Value);
@@ -32,11 +32,11 @@ internal sealed class LeaderWatch : IAsyncDisposable
     public long Elections => LastTerm.Value - _first.Value;
 
     /// <summary>Begins once there is a leader.</summary>
-    public static async Task<LeaderWatch> StartAsync(RaftTarget target)
+    public static async Task<LeaderMonitor> StartAsync(RaftTarget target)
     {
         while (true)
         {
-            if (await target.StatusAsync() is { Leader: not null } status) return new LeaderWatch(target, status);
+            if (await target.StatusAsync() is { Leader: not null } status) return new LeaderMonitor(target, status);
             await Task.Delay(100);
         }
     }

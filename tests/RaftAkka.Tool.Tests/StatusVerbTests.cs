@@ -3,7 +3,7 @@ using RaftAkka.Tool.Output;
 
 namespace RaftAkka.Tool.Tests;
 
-public sealed class StatusTests
+public sealed class StatusVerbTests
 {
     private static readonly ServerReport Leader =
         new("n1", "127.0.0.1:4051", new ServerState("leader", 3, "n1", 9, 9, 9) { Disk = "healthy", Version = "0.1.0" });

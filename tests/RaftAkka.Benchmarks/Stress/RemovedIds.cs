@@ -10,7 +10,7 @@ namespace RaftAkka.Benchmarks.Stress;
 /// Servers that join and leave under new ids all the time. Each id is remembered for ever, in every later configuration,
 /// until there are as many as the cluster takes.
 /// </summary>
-internal sealed class RetiredIds() : Stressor("ids", "ids of servers that have left")
+internal sealed class RemovedIds() : Stressor("ids", "ids of servers that have left")
 {
     private const int AtOnce = 50;
 

@@ -4,7 +4,7 @@ using RaftAkka.Client;
 namespace RaftAkka.Tests.Client;
 
 /// <summary>A client lists the members, changes them, and transfers leadership.</summary>
-public sealed class MembersTests : ClientTest
+public sealed class MemberRequestsTests : ClientTest
 {
     private static readonly MemberChange[] Leaves = [new MemberChange.Remove(new ServerId("n3"))];
 

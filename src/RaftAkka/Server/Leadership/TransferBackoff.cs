@@ -5,7 +5,7 @@ namespace RaftAkka.Server.Leadership;
 /// after 1, 2, 4 … up to 32 intervals. Each attempt blocks new commands for an election timeout.
 /// </summary>
 /// <param name="interval">The first pause.</param>
-internal sealed class YieldAttempts(TimeSpan interval)
+internal sealed class TransferBackoff(TimeSpan interval)
 {
     private const int DoublingsMax = 5;
 

@@ -8,7 +8,7 @@ using RaftAkka.Tests.Support;
 namespace RaftAkka.Tests.Machine;
 
 /// <summary>Queries that wait until the state machine has something new.</summary>
-public sealed class LongPollTests : StillTestKit
+public sealed class WaitingPollsTests : StillTestKit
 {
     private readonly Board _board = new();
     private readonly ReadQuota _quota = new(10_000_000);
@@ -17,7 +17,7 @@ public sealed class LongPollTests : StillTestKit
     private readonly IActorRef _host;
     private int _index;
 
-    public LongPollTests()
+    public WaitingPollsTests()
     {
         (_server, _cora) = (CreateTestProbe(), CreateTestProbe());
         _host = Start(MachineHost.Props(() => _board));

@@ -7,7 +7,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Processes;
 
 /// <summary>The commands of the documentation, run as a reader would run them.</summary>
-public sealed partial class DocumentationTests : IDisposable
+public sealed partial class DocumentedCommandsTests : IDisposable
 {
     private const string Prompt = "raftakka> ";
     private const string StartSampleServers = "for n in 1 2 3 4 5; do raftakka node hocon/node$n.conf & done";

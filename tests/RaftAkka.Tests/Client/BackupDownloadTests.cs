@@ -9,17 +9,17 @@ using RaftAkka.Tests.Snapshots;
 namespace RaftAkka.Tests.Client;
 
 /// <summary>The client's side of a backup: the file is complete, verified and durable, or nothing of it remains.</summary>
-public sealed class BackupTests : ClientTest
+public sealed class BackupDownloadTests : ClientTest
 {
     private const string Name = "friday.backup";
-    private const int PartBytes = 100;
+    private const int ChunkBytes = 100;
 
     private readonly MemoryDisk _disk = new();
     private readonly StoredSnapshot _snapshot;
     private readonly byte[] _bytes;
     private readonly CancellationTokenSource _stop = new();
 
-    public BackupTests()
+    public BackupDownloadTests()
     {
         Settings = Settings with { Cluster = LogRig.Ann.Cluster, Group = LogRig.Ann.Group };
         var rig = SnapshotRig.Opened();
@@ -30,12 +30,12 @@ public sealed class BackupTests : ClientTest
     }
 
     [Fact]
-    public async Task A_backup_gets_its_file_name_after_all_parts_have_arrived()
+    public async Task A_backup_gets_its_file_name_after_all_chunks_have_arrived()
     {
         var call = Backup();
         Opens();
 
-        Assert.All(Enumerable.Range(0, _bytes.Length).Where(at => at % PartBytes == 0), at =>
+        Assert.All(Enumerable.Range(0, _bytes.Length).Where(at => at % ChunkBytes == 0), at =>
         {
             Assert.Equal(at, N1.Session.ExpectMsg<ContinueBackup>().Offset);
             Assert.DoesNotContain(Name, _disk.List());
@@ -51,22 +51,22 @@ public sealed class BackupTests : ClientTest
     }
 
     [Fact]
-    public void Late_repeated_and_foreign_parts_change_nothing()
+    public void Late_repeated_and_foreign_chunks_change_nothing()
     {
         var call = Backup();
         Opens();
         Sends(0);
         Sends(0);
         Sends(300);
-        Asker.Tell(new BackupPart(100, new byte[PartBytes]), N2.Session.Ref);
-        SendsAll(from: PartBytes);
+        Asker.Tell(new BackupChunk(100, new byte[ChunkBytes]), N2.Session.Ref);
+        SendsAll(from: ChunkBytes);
 
         Assert.True(call.Outcome.IsCompletedSuccessfully);
         Assert.Equal(_bytes, _disk.Bytes(Name));
     }
 
     [Fact]
-    public void Lost_parts_are_requested_again()
+    public void Lost_chunks_are_requested_again()
     {
         Backup();
         Pass(Seconds(2));
@@ -74,11 +74,11 @@ public sealed class BackupTests : ClientTest
         Opens();
         N1.Session.ExpectMsg<ContinueBackup>();
         Sends(0);
-        Assert.Equal(PartBytes, N1.Session.ExpectMsg<ContinueBackup>().Offset);
+        Assert.Equal(ChunkBytes, N1.Session.ExpectMsg<ContinueBackup>().Offset);
 
         Pass(Seconds(2));
 
-        Assert.Equal(PartBytes, N1.Session.ExpectMsg<ContinueBackup>().Offset);
+        Assert.Equal(ChunkBytes, N1.Session.ExpectMsg<ContinueBackup>().Offset);
     }
 
     [Fact]
@@ -121,8 +121,8 @@ public sealed class BackupTests : ClientTest
         var call = Backup();
         Asker.Tell(Announcement() with { Bytes = 250 }, N1.Session.Ref);
         Sends(0);
-        Sends(PartBytes);
-        Sends(2 * PartBytes);
+        Sends(ChunkBytes);
+        Sends(2 * ChunkBytes);
 
         Assert.Contains("more than the 250 bytes", Failure(call), StringComparison.Ordinal);
         Assert.Empty(_disk.List());
@@ -212,7 +212,7 @@ public sealed class BackupTests : ClientTest
         Opens();
         Sends(0);
         _disk.Put(Name, [1, 2, 3]);
-        SendsAll(from: PartBytes);
+        SendsAll(from: ChunkBytes);
 
         Assert.Contains("already has a file", Failure(call), StringComparison.Ordinal);
         Assert.Equal([Name], _disk.List());
@@ -227,7 +227,7 @@ public sealed class BackupTests : ClientTest
         Sends(0);
         _disk.FaultAt = (_, operation) => operation == DiskOperation.Write ? DiskFault.FailForSpace : DiskFault.None;
 
-        Sends(PartBytes);
+        Sends(ChunkBytes);
 
         Assert.Contains("no space left", Failure(call), StringComparison.Ordinal);
         Assert.Empty(_disk.List());
@@ -281,11 +281,11 @@ public sealed class BackupTests : ClientTest
     private void Opens() => Asker.Tell(Announcement(), N1.Session.Ref);
 
     private void Sends(int at) => Asker.Tell(
-        new BackupPart(at, _bytes.AsMemory(at, Math.Min(PartBytes, _bytes.Length - at))), N1.Session.Ref);
+        new BackupChunk(at, _bytes.AsMemory(at, Math.Min(ChunkBytes, _bytes.Length - at))), N1.Session.Ref);
 
     private void SendsAll(int from = 0)
     {
-        for (var at = from; at < _bytes.Length; at += PartBytes) Sends(at);
+        for (var at = from; at < _bytes.Length; at += ChunkBytes) Sends(at);
     }
 
     private static string Failure(BackupCall call)
