@@ -63,4 +63,26 @@ public partial interface IKeyValueClient
 
     /// <inheritdoc cref="KeyValueClient.StatusAsync"/>
     Task<KeyValueStatus> StatusAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default);
+
+    /// <inheritdoc cref="KeyValueClient.WithLeasePrefix"/>
+    IKeyValueClient WithLeasePrefix(ReadOnlyMemory<byte> prefix);
+
+    /// <inheritdoc cref="KeyValueClient.GrantLeaseAsync"/>
+    Task<LeaseId> GrantLeaseAsync(
+        TimeSpan timeToLive, LeaseId id = default, TimeSpan? timeout = null, CancellationToken cancellationToken = default);
+
+    /// <inheritdoc cref="KeyValueClient.RenewLeasesAsync"/>
+    Task<IReadOnlyList<LeaseId>> RenewLeasesAsync(
+        IReadOnlyCollection<LeaseId> leases, TimeSpan? timeout = null, CancellationToken cancellationToken = default);
+
+    /// <inheritdoc cref="KeyValueClient.RevokeLeaseAsync"/>
+    Task<DeleteResult> RevokeLeaseAsync(LeaseId lease, TimeSpan? timeout = null, CancellationToken cancellationToken = default);
+
+    /// <inheritdoc cref="KeyValueClient.GetLeaseAsync"/>
+    Task<LeaseDetails?> GetLeaseAsync(
+        LeaseId lease, ReadOnlyMemory<byte> afterKey = default, TimeSpan? timeout = null, CancellationToken cancellationToken = default);
+
+    /// <inheritdoc cref="KeyValueClient.ListLeasesPageAsync"/>
+    Task<IReadOnlyList<LeaseInfo>> ListLeasesPageAsync(
+        LeaseId after = default, TimeSpan? timeout = null, CancellationToken cancellationToken = default);
 }

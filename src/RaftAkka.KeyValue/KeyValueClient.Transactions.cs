@@ -15,7 +15,7 @@ public sealed partial class KeyValueClient
     /// <param name="timeout">The time limit; null for the client's default.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <exception cref="ArgumentException">The transaction is beyond the limits (<see cref="Transaction"/>).</exception>
-    /// <exception cref="KeyValueRefusedException">The store is full.</exception>
+    /// <exception cref="KeyValueRefusedException">The store is full, or a put cannot use its lease.</exception>
     public Task<TransactionResult> TransactAsync(
         Transaction transaction, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {

@@ -29,19 +29,20 @@ public sealed partial class KeyValueClient : IKeyValueClient
 {
     private readonly IRaftClient _raft;
     private readonly ReadConsistency _reads;
+    private readonly byte[] _leasePrefix;
 
     /// <summary>
     /// Creates a client for a cluster with a <see cref="KeyValueMachine"/>.
     /// </summary>
     public KeyValueClient(IRaftClient raft)
-        : this(raft, ReadConsistency.Linearizable)
+        : this(raft, ReadConsistency.Linearizable, leasePrefix: [])
     {
     }
 
-    private KeyValueClient(IRaftClient raft, ReadConsistency reads)
+    private KeyValueClient(IRaftClient raft, ReadConsistency reads, byte[] leasePrefix)
     {
         ArgumentNullException.ThrowIfNull(raft);
-        (_raft, _reads) = (raft, reads);
+        (_raft, _reads, _leasePrefix) = (raft, reads, leasePrefix);
     }
 
     /// <summary>
@@ -50,11 +51,11 @@ public sealed partial class KeyValueClient : IKeyValueClient
     /// cheap.
     /// </summary>
     /// <param name="consistency">The consistency of gets and lists.</param>
-    public KeyValueClient WithReads(ReadConsistency consistency) => new(_raft, consistency);
+    public KeyValueClient WithReads(ReadConsistency consistency) => new(_raft, consistency, _leasePrefix);
 
     IKeyValueClient IKeyValueClient.WithReads(ReadConsistency consistency) => WithReads(consistency);
 
-    /// <summary>Sets a key's value, and creates the key if it does not exist.</summary>
+    /// <summary>Sets a key's value, and creates the key if it does not exist. The key has no lease afterwards.</summary>
     /// <returns>The key's revisions afterwards. Version 1 means that the key was created.</returns>
     public Task<KeyVersion> PutAsync(
         ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> value,
@@ -188,13 +189,18 @@ public sealed partial class KeyValueClient : IKeyValueClient
             ReplyStatus.FutureRevision => throw KeyValueRefusedException.FutureRevision(),
             ReplyStatus.StoreFull => throw KeyValueRefusedException.StoreFull(request),
             ReplyStatus.TooManyEntries => throw KeyValueRefusedException.TooManyEntries(),
+            ReplyStatus.LeaseNotFound => throw KeyValueRefusedException.LeaseNotFound(),
+            ReplyStatus.LeaseExists => throw KeyValueRefusedException.LeaseExists(),
+            ReplyStatus.TooManyLeases => throw KeyValueRefusedException.TooManyLeases(),
+            ReplyStatus.LeaseFull => throw KeyValueRefusedException.LeaseFull(),
+            ReplyStatus.KeyOutsideLease => throw KeyValueRefusedException.KeyOutsideLease(),
             var status => throw new KeyValueException(
                 $"The cluster's key-value machine refused {request} ({status}). Nothing was changed. " +
                 "The client had checked the request, so the servers run another version. " +
                 "Use the same version for clients and servers."),
         };
 
-    private static KeyValueException NoAnswerTo(string request) => new(
+    internal static KeyValueException NoAnswerTo(string request) => new(
         $"The cluster sent an invalid answer to {request}. " +
         "A change may have been applied. " +
         "Check that the servers run KeyValueMachine in this version.");

@@ -12,6 +12,7 @@ public sealed partial class KeyValueMachine
     {
         if (Request.TryDecodeGet(query.Span, out var key)) return Get(key);
         if (!Request.TryDecode(query.Span, out var request)) return Reply.Refused(ReplyStatus.Malformed);
+        if (request.Lease is { } lease) return new LeaseScope(_state, request.Key.ToArray()).Query(lease);
 
         return request.Kind switch
         {

@@ -11,13 +11,19 @@ namespace RaftAkka.KeyValue;
 /// (<see cref="KeyValueSettings"/>). Use <see cref="KeyValueClient"/> to access it. Invalid requests, and requests beyond <see
 /// cref="KeyValueLimits"/>, get a result that says so.
 /// </summary>
-public sealed partial class KeyValueMachine : IStateMachine
+public sealed partial class KeyValueMachine : IStateMachine, ITimedMachine
 {
+    // After this many leases and keys, the other overdue leases wait for the next tick, so that requests run in between.
+    private const int ExpiredPerTickMax = 10_000;
+
     private readonly WaitingWatches _watches = new();
     private KeyValueState _state;
 
     /// <summary>Creates an empty store.</summary>
     public KeyValueMachine() => _state = new KeyValueState { Watches = _watches };
+
+    /// <inheritdoc/>
+    public TimeSpan? NextTick => _state.Leases.NextTick;
 
     /// <summary>The number of changes to the store.</summary>
     internal long Revision => _state.Revision;
@@ -33,6 +39,7 @@ public sealed partial class KeyValueMachine : IStateMachine
         if (Request.TryDecodePut(body, out var key, out var value)) return Put(key, value);
 
         if (!Request.TryDecode(body, out var request)) return Reply.Refused(ReplyStatus.Malformed);
+        if (request.Lease is { } lease) return new LeaseScope(_state, request.Key.ToArray()).Apply(lease);
 
         switch (request.Kind)
         {
@@ -61,7 +68,19 @@ public sealed partial class KeyValueMachine : IStateMachine
     }
 
     /// <inheritdoc/>
-    public ISnapshotSource CaptureSnapshot() => new StateSnapshot(_state.Capture());
+    public void Tick(TimeSpan elapsed, DateTimeOffset time)
+    {
+        _state.Time = time.UtcTicks;
+        _state.Leases.Tick(elapsed);
+        for (var expired = 0; expired < ExpiredPerTickMax && _state.Leases.Overdue is { } lease;)
+        {
+            expired += 1 + lease.KeyCount;
+            _state.Revoke(lease);
+        }
+    }
+
+    /// <inheritdoc/>
+    public ISnapshotSource CaptureSnapshot() => new StateSnapshot(_state.Capture(), _state.Leases.Capture());
 
     /// <inheritdoc/>
     public void Restore(Stream snapshot)

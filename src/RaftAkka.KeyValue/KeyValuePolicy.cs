@@ -30,7 +30,7 @@ public sealed class KeyValuePolicy : IKeyPolicy
                 return prefixes.Any(prefix => watched.IsWithin(prefix));
         }
 
-        // The key, or the prefix of a list. A query for the store's status has none, and needs the right for all keys.
+        // The key, or the prefix of a list or of leases. A query for the store's status has none, and needs the right for all keys.
         foreach (var prefix in prefixes)
             if (decoded.Key.StartsWith(prefix)) return true;
         return false;

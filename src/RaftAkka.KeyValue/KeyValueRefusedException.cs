@@ -27,6 +27,21 @@ public enum KeyValueRefusal
     /// entries together. Use smaller ranges.
     /// </summary>
     TooManyEntries,
+
+    /// <summary>The lease has expired, was revoked, or was never granted.</summary>
+    LeaseNotFound,
+
+    /// <summary>Another lease has the requested id.</summary>
+    LeaseExists,
+
+    /// <summary>The store has <see cref="KeyValueLimits.LeasesMax"/> leases.</summary>
+    TooManyLeases,
+
+    /// <summary>The lease has <see cref="KeyValueLimits.LeaseKeysMax"/> keys.</summary>
+    LeaseFull,
+
+    /// <summary>The key does not start with the lease's prefix (<see cref="IKeyValueClient.WithLeasePrefix"/>).</summary>
+    KeyOutsideLease,
 }
 
 /// <summary>The store refused a request for a reason that the caller can deal with. Nothing was changed.</summary>
@@ -56,4 +71,25 @@ public sealed class KeyValueRefusedException : Exception
         KeyValueRefusal.StoreFull,
         $"The store is full, so it refused {request}. Nothing was changed. "
         + "Delete keys, or raise the limit of the store's size (StoreBytesMax).");
+
+    internal static KeyValueRefusedException LeaseNotFound() => new(
+        KeyValueRefusal.LeaseNotFound,
+        "The lease does not exist: it has expired, was revoked, or was never granted. Nothing was changed. Grant a new lease.");
+
+    internal static KeyValueRefusedException LeaseExists() => new(
+        KeyValueRefusal.LeaseExists, "Another lease has the requested id. Nothing was granted. Leave out the id to get a random one.");
+
+    internal static KeyValueRefusedException TooManyLeases() => new(
+        KeyValueRefusal.TooManyLeases,
+        $"The store has {KeyValueLimits.LeasesMax} leases, which is the maximum. Nothing was granted. "
+        + "Revoke unused leases, or attach several keys to one lease.");
+
+    internal static KeyValueRefusedException LeaseFull() => new(
+        KeyValueRefusal.LeaseFull,
+        $"The lease has reached the maximum of {KeyValueLimits.LeaseKeysMax} keys. Nothing was changed. Use several leases.");
+
+    internal static KeyValueRefusedException KeyOutsideLease() => new(
+        KeyValueRefusal.KeyOutsideLease,
+        "The key does not start with the prefix that its lease was granted for. Nothing was changed. "
+        + "Grant a lease for a prefix of this key.");
 }

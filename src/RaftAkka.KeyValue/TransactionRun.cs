@@ -16,11 +16,13 @@ internal sealed class TransactionRun(KeyValueState state)
     private int _rangeBytes;
     private long _growth;
     private long _scanned;
+    private ReplyStatus? _leaseRefusal;
 
     public byte[] Execute(Transaction transaction)
     {
         Choose(transaction);
         if (_scanned > KeyValueLimits.ScannedEntriesMax) return Reply.Refused(ReplyStatus.TooManyEntries);
+        if (_leaseRefusal is { } refusal) return Reply.Refused(refusal);
         if (!state.HasRoomFor(_growth)) return Reply.Refused(ReplyStatus.StoreFull);
 
         var succeeded = _outcomes.Peek();
@@ -40,7 +42,7 @@ internal sealed class TransactionRun(KeyValueState state)
         foreach (var operation in holds ? transaction.Then : transaction.Else)
         {
             if (operation is Operation.NestedOperation nested) Choose(nested.Transaction);
-            else if (operation is Operation.PutOperation put) _growth += GrowthBy(put);
+            else if (operation is Operation.PutOperation put) Prepare(put);
             else if (operation is Operation.DeleteOperation delete) CountScan(delete.Keys);
             else if (operation is Operation.RangeOperation { Query: { CountOnly: false, ReadsAll: true } query }) CountScan(query.Keys);
         }
@@ -72,6 +74,7 @@ internal sealed class TransactionRun(KeyValueState state)
             ConditionTarget.Value => entry!.Value.AsSpan().SequenceCompareTo(condition.ExpectedValue.Span),
             ConditionTarget.Version => (entry?.Version.Version ?? 0).CompareTo(condition.ExpectedNumber),
             ConditionTarget.CreateRevision => (entry?.Version.CreateRevision ?? 0).CompareTo(condition.ExpectedNumber),
+            ConditionTarget.Lease => (entry?.Version.Lease.Value ?? 0).CompareTo(condition.ExpectedNumber),
             _ => (entry?.Version.ModRevision ?? 0).CompareTo(condition.ExpectedNumber),
         };
         return condition.Comparison switch
@@ -84,8 +87,20 @@ internal sealed class TransactionRun(KeyValueState state)
     }
 
     // Deletes of the same transaction make no room for its puts.
-    private int GrowthBy(Operation.PutOperation put) =>
-        put.Key.Length + put.Value.Length - (state.Find(put.Key.Span)?.Bytes ?? 0);
+    private void Prepare(Operation.PutOperation put)
+    {
+        var current = state.Find(put.Key.Span);
+        _growth += put.Key.Length + put.Value.Length - (current?.Bytes ?? 0);
+        if (put.Lease.IsNone || put.Lease == current?.Version.Lease) return;
+
+        _leaseRefusal ??= state.Leases.Find(put.Lease) switch
+        {
+            null => ReplyStatus.LeaseNotFound,
+            var lease when !put.Key.Span.StartsWith(lease.Prefix) => ReplyStatus.KeyOutsideLease,
+            { KeyCount: >= KeyValueLimits.LeaseKeysMax } => ReplyStatus.LeaseFull,
+            _ => null,
+        };
+    }
 
     private void Run(Transaction transaction)
     {
@@ -95,7 +110,7 @@ internal sealed class TransactionRun(KeyValueState state)
             {
                 case Operation.PutOperation put:
                     var current = state.Find(put.Key.Span, out var place);
-                    Reply.WritePut(_results, state.Put(put.Key.Span, put.Value.Span, current, place));
+                    Reply.WritePut(_results, state.Put(put.Key.Span, put.Value.Span, current, place, put.Lease));
                     break;
                 case Operation.DeleteOperation delete:
                     var deleted = state.In(delete.Keys).ToList();

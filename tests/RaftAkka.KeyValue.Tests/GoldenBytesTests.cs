@@ -27,6 +27,33 @@ public sealed class GoldenBytesTests
     }
 
     [Fact]
+    public void Leases()
+    {
+        const string zero = "0000000000000000", seven = "0700000000000000", second = "8096980000000000", prefix = "01006B";
+        const string leased = One + One + "FFFFFFFFFFFFFFFF" + seven, lease = seven + second + second + "01000000";
+        var id = new LeaseId(7);
+        var put = new Transaction { Then = [Operation.Put("k", "", id)] };
+
+        ShouldBe("0100" + zero, _store.Apply(Sent("0108" + prefix + seven + second, new GrantLease(id, TimeSpan.FromSeconds(1)))));
+        ShouldBe("0105" + "00" + "01" + "05" + "01006B" + "00000000" + seven + "00", Request.Transact(put));
+        ShouldBe("0100" + "01" + One + "01" + "01" + leased, _store.Apply(Request.Transact(put)));
+        ShouldBe("0100" + One + "01" + leased + "00000000", _store.Machine.Query(Request.Get("k"u8)));
+        ShouldBe("0100" + One + "01000000" + One,
+            _store.Apply(Sent("0109" + prefix + "02000000" + seven + One, new RenewLeases([id, new LeaseId(1)]))));
+        ShouldBe("0100" + One + "01" + lease + "00" + "01000000" + "01006B",
+            _store.Machine.Query(Sent("0115" + prefix + seven + "0000", new GetLease(id, []))));
+        ShouldBe("0100" + One + "01000000" + lease, _store.Machine.Query(Sent("0116" + prefix + zero, new ListLeases(default))));
+        ShouldBe("0100" + "01" + "0200000000000000", _store.Apply(Sent("010A" + prefix + seven, new RevokeLease(id))));
+        ShouldBe("010A", _store.Apply(Request.Transact(put)));
+
+        static byte[] Sent(string hex, LeaseRequest request)
+        {
+            ShouldBe(hex, Request.Leasing(request, "k"u8));
+            return Convert.FromHexString(hex);
+        }
+    }
+
+    [Fact]
     public void Results()
     {
         const string two = "0200000000000000";

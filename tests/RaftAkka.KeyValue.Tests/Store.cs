@@ -18,6 +18,29 @@ internal sealed class Store
     public KeyVersion Put(string key, string value) =>
         ReplyReader.Put(Apply(Request.Put(Bytes(key), Bytes(value))))!.Value;
 
+    public TransactionResult Put(string key, string value, LeaseId lease) => Run(new() { Then = [Operation.Put(key, value, lease)] });
+
+    public LeaseId Grant(long id, double seconds, string prefix = "")
+    {
+        var grant = new GrantLease(new LeaseId(id), TimeSpan.FromSeconds(seconds));
+        Assert.Equal(ReplyStatus.Done, StatusOf(Request.Leasing(grant, Bytes(prefix))));
+        return grant.Id;
+    }
+
+    /// <summary>Applies one tick of the log's clock.</summary>
+    public void Tick(double seconds)
+    {
+        Machine.Tick(TimeSpan.FromSeconds(seconds), Now);
+        Applied?.Invoke();
+    }
+
+    /// <summary>Applies a tick at once, as a leader does after a renewal, and another one after a time.</summary>
+    public void Pass(double seconds)
+    {
+        Tick(0);
+        Tick(seconds);
+    }
+
     /// <summary>Puts the same value under each key, in this order.</summary>
     public void PutEach(IEnumerable<string> keys, string value = "v")
     {

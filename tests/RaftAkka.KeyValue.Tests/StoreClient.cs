@@ -7,11 +7,22 @@ internal sealed class StoreClient(Store store) : IRaftClient
 {
     public int Commands { get; private set; }
 
+    /// <summary>Whether commands fail without reaching the store.</summary>
+    public bool IsCutOff { get; set; }
+
+    /// <summary>Runs once, between the next command and its answer.</summary>
+    public Action? BeforeNextAnswer { get; set; }
+
     public Task<ReadOnlyMemory<byte>> ExecuteAsync(
         ReadOnlyMemory<byte> command, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         Commands++;
-        return Task.FromResult(store.Apply(command.ToArray()));
+        if (IsCutOff) return Task.FromException<ReadOnlyMemory<byte>>(new OutcomeUnknownException("No server answers."));
+
+        var (result, meanwhile) = (store.Apply(command.ToArray()), BeforeNextAnswer);
+        BeforeNextAnswer = null;
+        meanwhile?.Invoke();
+        return Task.FromResult(result);
     }
 
     public Task<ReadOnlyMemory<byte>> QueryAsync(

@@ -99,26 +99,45 @@ public sealed class StoreSnapshotTests
     }
 
     [Fact]
-    public void Small_snapshots_have_these_bytes()
+    public void Small_snapshots_have_these_bytes_and_version_2_is_still_read()
     {
         const string settings = "00BCA06501000000" + "1027000000000000" + "0000000100000000" + "FFFFFFFFFFFFFF7F";
         var store = new Store { Now = new DateTimeOffset(0x0102030405060708, TimeSpan.Zero) };
-        ShouldBe("02" + "0000000000000000" + "00000000" + "0000000000000000" + settings + "00000000", Snapshot(store));
+        ShouldBe("03" + "0000000000000000" + "00000000" + "0000000000000000" + settings + "00000000" + "00000000", Snapshot(store));
 
         store.Put("b", "");
         store.Put("a", "1");
         store.Apply(Request.Compact(1));
         store.Put("a", "23");
 
-        ShouldBe("02" + "0300000000000000" + "02000000" + "0100000000000000" + settings
-            + "0200000000000000" + "0300000000000000" + "0200000000000000" + "0100" + "02000000" + "61" + "3233"
+        const string head = "0300000000000000" + "02000000" + "0100000000000000" + settings;
+        const string keysAndHistory =
+            "0200000000000000" + "0300000000000000" + "0200000000000000" + "0100" + "02000000" + "61" + "3233"
             + "0100000000000000" + "0100000000000000" + "0100000000000000" + "0100" + "00000000" + "62"
             + "02000000"
             + "0200000000000000" + "0807060504030201" + "00"
             + "0000000000000000" + "0000000000000000" + "0000000000000000" + "0100" + "00000000" + "61"
             + "0300000000000000" + "0807060504030201" + "00"
-            + "0200000000000000" + "0200000000000000" + "0100000000000000" + "0100" + "01000000" + "61" + "31",
-            Snapshot(store));
+            + "0200000000000000" + "0200000000000000" + "0100000000000000" + "0100" + "01000000" + "61" + "31";
+        ShouldBe("03" + head + "00000000" + keysAndHistory, Snapshot(store));
+        Assert.Equal(store.Machine.Digest(), Restored(new MemoryStream(Convert.FromHexString("02" + head + keysAndHistory))).Digest());
+    }
+
+    [Fact]
+    public void Leases_have_these_bytes_after_the_head()
+    {
+        var store = new Store();
+        store.Put("ab", "1", store.Grant(9, seconds: 2, prefix: "a"));
+        store.Pass(seconds: 1);
+        store.Grant(7, seconds: 1);
+        store.Apply(Request.Compact(1));
+
+        Assert.Equal("02000000"
+            + "0700000000000000" + "8096980000000000" + "FFFFFFFFFFFFFF7F" + "0000"
+            + "0900000000000000" + "002D310100000000" + "8096980000000000" + "0100" + "61"
+            + "0100000000000000" + "0100000000000000" + "FFFFFFFFFFFFFFFF" + "0200" + "01000000" + "0900000000000000" + "6162" + "31"
+            + "00000000",
+            Convert.ToHexString(Snapshot(store).ToArray().AsSpan(53)));
     }
 
     [Fact]
@@ -173,7 +192,7 @@ public sealed class StoreSnapshotTests
     }
 
     [Theory]
-    [InlineData("03" + "0000000000000000" + "00000000", "format version 3")]
+    [InlineData("04" + "0000000000000000" + "00000000", "format version 4")]
     [InlineData("01" + "FFFFFFFFFFFFFFFF" + "00000000", "revision -1")]
     [InlineData("01" + "0100000000000000" + "FFFFFFFF", "4294967295 keys")]
     [InlineData("01" + "0100000000000000" + "FFFFFF7F", "is truncated")]
@@ -193,6 +212,7 @@ public sealed class StoreSnapshotTests
     {
         var store = new Store();
         for (var i = 0; i < 5; i++) store.Put($"key {i}", $"value {i}");
+        store.Put("leased", "", store.Grant(7, seconds: 10, prefix: "l"));
         return store;
     }
 

@@ -14,6 +14,9 @@ public enum ConditionTarget
 
     /// <summary>The value, by its bytes. No comparison holds for an absent key.</summary>
     Value,
+
+    /// <summary>The id of the key's lease; 0 for a key without one, and for an absent key.</summary>
+    Lease,
 }
 
 /// <summary>How a <see cref="Condition"/> compares.</summary>
@@ -81,7 +84,13 @@ public sealed class Condition
     public static Condition Unchanged(KeyRange keys, long modRevision) =>
         Compare(keys, ConditionTarget.ModRevision, Comparison.Equal, modRevision);
 
-    /// <summary>Any comparison of a revision or the version.</summary>
+    /// <summary>The key exists and is attached to a lease, which therefore has not expired.</summary>
+    /// <param name="keys">The key.</param>
+    /// <param name="lease">The lease. With <see cref="LeaseId.None"/>, the key has no lease or is absent.</param>
+    public static Condition HasLease(KeyRange keys, LeaseId lease) =>
+        Compare(keys, ConditionTarget.Lease, Comparison.Equal, lease.Value);
+
+    /// <summary>Any comparison of a revision, the version or the lease.</summary>
     /// <param name="keys">The key or keys.</param>
     /// <param name="target">The number to compare: anything but the value.</param>
     /// <param name="comparison">How to compare it.</param>

@@ -11,7 +11,16 @@ namespace RaftAkka.KeyValue.Data;
 /// </param>
 /// <param name="ModRevision">The revision that last changed the key.</param>
 /// <param name="Version">The number of puts since the key was created, including the first.</param>
-public readonly record struct KeyVersion(long CreateRevision, long ModRevision, long Version);
+public readonly record struct KeyVersion(long CreateRevision, long ModRevision, long Version)
+{
+    /// <summary>The lease that the last put attached the key to. Default: none.</summary>
+    public LeaseId Lease { get; init; }
+
+    /// <summary>
+    /// The version in replies and snapshots. It is negative if the lease follows, so that a key without a lease needs no bytes for one.
+    /// </summary>
+    internal long EncodedVersion => Lease.IsNone ? Version : -Version;
+}
 
 /// <summary>A key with its value and revisions.</summary>
 public sealed class KeyValueEntry
@@ -40,6 +49,9 @@ public sealed class KeyValueEntry
 
     /// <summary>The number of puts since the key was created, including the first.</summary>
     public long Version => KeyVersion.Version;
+
+    /// <summary>The lease whose end deletes the key; <see cref="LeaseId.None"/> if the key has none.</summary>
+    public LeaseId Lease => KeyVersion.Lease;
 
     /// <summary>The key as text. Invalid UTF-8 becomes U+FFFD.</summary>
     public string KeyText => Encoding.UTF8.GetString(Key.Span);

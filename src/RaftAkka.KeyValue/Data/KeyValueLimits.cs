@@ -42,4 +42,26 @@ public static class KeyValueLimits
     /// 1,000,000. No other request is applied meanwhile.
     /// </summary>
     public const int ScannedEntriesMax = 1_000_000;
+
+    /// <summary>The maximum number of leases in the store: 250,000.</summary>
+    public const int LeasesMax = 250_000;
+
+    /// <summary>
+    /// The number of keys at which a lease accepts no further ones: 100,000. The transaction that reaches it is applied whole.
+    /// </summary>
+    public const int LeaseKeysMax = 100_000;
+
+    /// <summary>The maximum size of a lease's key prefix, in bytes: 256.</summary>
+    public const int LeasePrefixBytesMax = 256;
+
+    /// <summary>The maximum number of leases that one request renews: 100,000.</summary>
+    public const int RenewalsMax = 100_000;
+
+    /// <summary>The minimum time to live of a lease: 100 ms. A lease only outlasts a change of leader with a few seconds.</summary>
+    public static TimeSpan TimeToLiveMin => TimeSpan.FromMilliseconds(100);
+
+    /// <summary>The maximum time to live of a lease: 365 days.</summary>
+    public static TimeSpan TimeToLiveMax => TimeSpan.FromDays(365);
+
+    internal static bool IsTimeToLive(TimeSpan time) => time >= TimeToLiveMin && time <= TimeToLiveMax;
 }

@@ -10,10 +10,16 @@ public abstract record Operation
     /// <summary>Sets a key's value, and creates the key if it does not exist. The result is a <see cref="PutResult"/>.</summary>
     /// <param name="key">The key.</param>
     /// <param name="value">The new value.</param>
-    public static Operation Put(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> value) => new PutOperation(key, value);
+    /// <param name="lease">
+    /// The lease whose end deletes the key. It replaces the key's earlier lease. If it does not exist, the store refuses the whole
+    /// transaction. Default: none.
+    /// </param>
+    public static Operation Put(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> value, LeaseId lease = default) =>
+        new PutOperation(key, value, lease);
 
-    /// <inheritdoc cref="Put(ReadOnlyMemory{byte}, ReadOnlyMemory{byte})"/>
-    public static Operation Put(string key, string value) => Put(Utf8.GetBytes(key), Utf8.GetBytes(value));
+    /// <inheritdoc cref="Put(ReadOnlyMemory{byte}, ReadOnlyMemory{byte}, LeaseId)"/>
+    public static Operation Put(string key, string value, LeaseId lease = default) =>
+        Put(Utf8.GetBytes(key), Utf8.GetBytes(value), lease);
 
     /// <summary>Deletes a key, or all keys of a range. The result is a <see cref="DeleteRangeResult"/>.</summary>
     /// <param name="keys">The key or keys. Absent keys are no error.</param>
@@ -33,7 +39,7 @@ public abstract record Operation
     /// </param>
     public static Operation Run(Transaction transaction) => new NestedOperation(transaction);
 
-    internal sealed record PutOperation(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Value) : Operation;
+    internal sealed record PutOperation(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Value, LeaseId Lease) : Operation;
 
     internal sealed record DeleteOperation(KeyRange Keys) : Operation;
 

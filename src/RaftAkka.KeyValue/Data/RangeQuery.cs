@@ -37,7 +37,7 @@ public sealed record RangeQuery(KeyRange Keys)
     public int Limit { get; init; } = KeyValueLimits.PageEntriesMax;
 
     /// <summary>
-    /// What the entries are sorted by. Every order except ascending keys reads the whole range. Default: the keys.
+    /// What the entries are sorted by. Every order except by keys reads the whole range. Default: the keys.
     /// </summary>
     public RangeSort SortBy { get; init; }
 
@@ -62,10 +62,11 @@ public sealed record RangeQuery(KeyRange Keys)
     /// <summary>Only keys whose last change was at this revision or earlier. Default: all.</summary>
     public long MaxModRevision { get; init; } = long.MaxValue;
 
-    internal bool IsSortedByKey => SortBy == RangeSort.Key && !Descending;
+    /// <summary>Whether the store reads the range from its end.</summary>
+    internal bool ReadsBackwards => SortBy == RangeSort.Key && Descending;
 
     /// <summary>Whether the first entries of the answer are only known when all of the range were read.</summary>
-    internal bool ReadsAll => !IsSortedByKey || MinCreateRevision > 0 || MinModRevision > 0
+    internal bool ReadsAll => SortBy != RangeSort.Key || MinCreateRevision > 0 || MinModRevision > 0
         || MaxCreateRevision < long.MaxValue || MaxModRevision < long.MaxValue;
 
     internal bool Accepts(KeyVersion version) =>

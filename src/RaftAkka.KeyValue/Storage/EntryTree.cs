@@ -135,6 +135,32 @@ internal sealed partial class EntryTree
         }
     }
 
+    /// <summary>The entries before a key, or all without one, in descending order.</summary>
+    public IEnumerable<StoredEntry> Before(ReadOnlyMemory<byte>? end)
+    {
+        // The path to the current entry, with the number of entries that are left at each node.
+        var path = new Stack<(Node Node, int Left)>();
+        for (var node = _root; node is not null;)
+        {
+            var at = node.Count;
+            if (end is { } key) node.Search(key.Span, out at);
+            path.Push((node, at));
+            node = node.Children?[at];
+        }
+
+        while (path.TryPop(out var place))
+        {
+            if (place.Left == 0) continue;
+
+            var at = place.Left - 1;
+            yield return place.Node.Entries[at];
+
+            path.Push((place.Node, at));
+            for (var below = place.Node.Children?[at]; below is not null; below = below.Children?[below.Count])
+                path.Push((below, below.Count));
+        }
+    }
+
     /// <summary>The position of an entry.</summary>
     internal readonly record struct Place(Node Node, int At);
 

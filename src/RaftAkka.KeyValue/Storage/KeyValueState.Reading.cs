@@ -11,11 +11,12 @@ internal sealed partial class KeyValueState
     /// <summary>The entries of a range, sorted by the bytes of their keys.</summary>
     /// <param name="range">The range.</param>
     /// <param name="revision">The revision, from <see cref="CompactedRevision"/> to <see cref="Revision"/>.</param>
-    public IEnumerable<StoredEntry> In(KeyRange range, long revision) =>
-        revision >= Revision ? In(_entries, range) : EarlierIn(range, revision);
+    /// <param name="backwards">Whether the last key comes first.</param>
+    public IEnumerable<StoredEntry> In(KeyRange range, long revision, bool backwards) =>
+        revision >= Revision ? In(range, backwards) : EarlierIn(range, revision, backwards);
 
     /// <summary>The current entries of a range, with the changes of the current command.</summary>
-    public IEnumerable<StoredEntry> In(KeyRange range) => In(_entries, range);
+    public IEnumerable<StoredEntry> In(KeyRange range, bool backwards = false) => In(_entries, range, backwards);
 
     /// <summary>The current entries from a key on, sorted by the bytes of their keys.</summary>
     public IEnumerable<StoredEntry> From(ReadOnlyMemory<byte> key) => _entries.From(key);
@@ -48,21 +49,25 @@ internal sealed partial class KeyValueState
         return Math.Max(0, end - _entries.CountBefore(range.First.Span));
     }
 
-    private static IEnumerable<StoredEntry> In(EntryTree tree, KeyRange range)
+    private static IEnumerable<StoredEntry> In(EntryTree tree, KeyRange range, bool backwards)
     {
         if (range.IsKey) return tree.Find(range.First.Span) is { } entry ? [entry] : [];
 
-        return tree.From(range.First).TakeWhile(found => range.EndsAfter(found.Key));
+        return backwards
+            ? tree.Before(range.End).TakeWhile(found => range.First.Span.SequenceCompareTo(found.Key) <= 0)
+            : tree.From(range.First).TakeWhile(found => range.EndsAfter(found.Key));
     }
 
     // No key is in both trees.
-    private IEnumerable<StoredEntry> EarlierIn(KeyRange range, long revision)
+    private IEnumerable<StoredEntry> EarlierIn(KeyRange range, long revision, bool backwards)
     {
-        using var deleted = In(_deleted, range).GetEnumerator();
+        var direction = backwards ? -1 : 1;
+        using var deleted = In(_deleted, range, backwards).GetEnumerator();
         var hasDeleted = deleted.MoveNext();
-        foreach (var present in In(_entries, range))
+        foreach (var present in In(range, backwards))
         {
-            for (; hasDeleted && deleted.Current.Key.AsSpan().SequenceCompareTo(present.Key) < 0; hasDeleted = deleted.MoveNext())
+            for (; hasDeleted && direction * deleted.Current.Key.AsSpan().SequenceCompareTo(present.Key) < 0;
+                hasDeleted = deleted.MoveNext())
                 if (Earlier(deleted.Current, revision) is { } before) yield return before;
             if (Earlier(present, revision) is { } entry) yield return entry;
         }

@@ -28,6 +28,9 @@ internal sealed partial class KeyValueState
 
     public KeyValueSettings Settings { get; private set; } = new();
 
+    /// <summary>The leases. A captured state has none: <see cref="LeaseTable.Capture"/> returns them.</summary>
+    public LeaseTable Leases { get; init; } = new();
+
     /// <summary>The time of the current command, in ticks.</summary>
     public long Time { get; set; }
 
@@ -59,13 +62,16 @@ internal sealed partial class KeyValueState
     /// <param name="value">The new value.</param>
     /// <param name="current">The key's entry, or null.</param>
     /// <param name="place">The position of the entry.</param>
-    public KeyVersion Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, StoredEntry? current, EntryTree.Place place)
+    /// <param name="lease">The key's lease from now on: an existing one, or none.</param>
+    public KeyVersion Put(
+        ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, StoredEntry? current, EntryTree.Place place, LeaseId lease = default)
     {
         _hasChanged = true;
-        if (current is null) return Create(key, value);
+        if (current is null) return Create(key, value, lease);
+        if (current.Version.Lease.Value != lease.Value) Leases.Move(current.Key, current.Version.Lease, lease);
 
         var isShared = current.Version.ModRevision <= _sharedThrough;
-        var changed = current.Version with { ModRevision = NextRevision, Version = current.Version.Version + 1 };
+        var changed = current.Version with { ModRevision = NextRevision, Version = current.Version.Version + 1, Lease = lease };
         var change = Record(current, deletes: false);
         Bytes += value.Length - current.Value.Length;
         if (isShared) _entries.Replace(place, new StoredEntry(current.Key, value.ToArray(), changed, change));
@@ -80,10 +86,19 @@ internal sealed partial class KeyValueState
         var change = Record(current, deletes: true);
         Bytes -= current.Bytes;
         _entries.Remove(current.Key);
+        if (!current.Version.Lease.IsNone) Leases.Move(current.Key, current.Version.Lease, LeaseId.None);
         _deleted.Put(new StoredEntry(current.Key, [], new KeyVersion(0, NextRevision, 0), change));
 
         // Commit would drop it anyway. Until then, a command that deletes a large range would need memory for all old values.
         while (_history.Bytes > Settings.HistoryBytesMax) Compact(_history.Oldest.Revision);
+    }
+
+    /// <summary>Ends a lease, and deletes its keys in one revision. A lease without keys costs no revision.</summary>
+    public void Revoke(StoredLease lease)
+    {
+        Leases.Remove(lease);   // First, so that the deletes leave its list of keys alone.
+        foreach (var key in lease.KeysAfter([])) Delete(Find(key)!);
+        Commit();
     }
 
     /// <summary>Ends a command: its changes, if any, become the next revision.</summary>
@@ -114,9 +129,9 @@ internal sealed partial class KeyValueState
         DropOldHistory();
     }
 
-    private KeyVersion Create(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    private KeyVersion Create(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, LeaseId lease)
     {
-        var created = new KeyVersion(NextRevision, NextRevision, 1);
+        var created = new KeyVersion(NextRevision, NextRevision, 1) { Lease = lease };
         var deleted = _deleted.Count > 0 ? _deleted.Find(key) : null;
         var change = _history.Add(new PastChange
         {
@@ -127,6 +142,7 @@ internal sealed partial class KeyValueState
         var entry = new StoredEntry(key.ToArray(), value.ToArray(), created, change);
         Bytes += entry.Bytes;
         _entries.Put(entry);
+        if (!lease.IsNone) Leases.Move(entry.Key, LeaseId.None, lease);
         return created;
     }
 

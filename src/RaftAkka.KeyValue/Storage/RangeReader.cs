@@ -15,8 +15,6 @@ internal static class RangeReader
     // Length fields and revisions.
     private const int EntryHeadBytes = 30;
 
-    private static readonly Comparer<byte[]> ByBytes = Comparer<byte[]>.Create((a, b) => a.AsSpan().SequenceCompareTo(b));
-
     /// <summary>Reads a range.</summary>
     /// <param name="state">The store.</param>
     /// <param name="query">The query. The store must have its revision.</param>
@@ -24,7 +22,7 @@ internal static class RangeReader
     public static FoundRange Read(KeyValueState state, RangeQuery query, int bytesBefore = 0)
     {
         var isCurrent = query.Revision == 0;
-        var all = isCurrent ? state.In(query.Keys) : state.In(query.Keys, query.Revision);
+        var all = isCurrent ? state.In(query.Keys, query.ReadsBackwards) : state.In(query.Keys, query.Revision, query.ReadsBackwards);
         var count = isCurrent ? state.CountIn(query.Keys) : state.CountIn(query.Keys, query.Revision);
         if (query.CountOnly) return new FoundRange([], 0, count, HasMore: false);
 
@@ -32,7 +30,8 @@ internal static class RangeReader
         var bytes = 0;
         foreach (var entry in Sorted(all.Where(entry => query.Accepts(entry.Version)), query))
         {
-            var size = EntryHeadBytes + entry.Key.Length + (query.KeysOnly ? 0 : entry.Value.Length);
+            var size = EntryHeadBytes + entry.Key.Length + (query.KeysOnly ? 0 : entry.Value.Length)
+                + (entry.Version.Lease.IsNone ? 0 : sizeof(long));
 
             // An entry that is larger than an answer may be sent, but only alone.
             var isFirst = bytesBefore + bytes == 0;
@@ -48,10 +47,10 @@ internal static class RangeReader
     // The entries are sorted by their keys, and equal ones keep that order.
     private static IEnumerable<StoredEntry> Sorted(IEnumerable<StoredEntry> entries, RangeQuery query) => query.SortBy switch
     {
-        RangeSort.Key => query.Descending ? entries.Reverse() : entries,
+        RangeSort.Key => entries,
         RangeSort.Value => query.Descending
-            ? entries.OrderByDescending(entry => entry.Value, ByBytes)
-            : entries.OrderBy(entry => entry.Value, ByBytes),
+            ? entries.OrderByDescending(entry => entry.Value, ByteOrder.Instance)
+            : entries.OrderBy(entry => entry.Value, ByteOrder.Instance),
         _ => query.Descending
             ? entries.OrderByDescending(entry => NumberOf(entry.Version, query.SortBy))
             : entries.OrderBy(entry => NumberOf(entry.Version, query.SortBy)),

@@ -12,6 +12,7 @@ internal sealed class SnapshotReader
 
     private readonly Stream _snapshot;
     private readonly byte[] _head = new byte[StateSnapshot.HeadBytes];
+    private readonly LeaseTable _leases = new();
     private long _revision;
     private long _compacted;
     private byte[] _lastKey = [];
@@ -40,7 +41,7 @@ internal sealed class SnapshotReader
     private KeyValueState Read()
     {
         var version = _snapshot.ReadByte();
-        Require(version is 1 or StateSnapshot.FormatVersion,
+        Require(version is >= 1 and <= StateSnapshot.FormatVersion,
             $"has format version {version}; this program supports versions 1 to {StateSnapshot.FormatVersion}");
         _snapshot.ReadExactly(_head, 1, StateSnapshot.FirstHeadBytes - 1);
         _revision = NumberAt(1);
@@ -49,8 +50,9 @@ internal sealed class SnapshotReader
 
         _compacted = _revision;
         var settings = version == 1 ? new KeyValueSettings() : ReadSettings();
+        if (version > 2) ReadLeases();
         var entries = EntryTree.FromSorted((int)count, ReadCurrent);
-        var state = new KeyValueState(_revision, _compacted, settings, entries, _bytes);
+        var state = new KeyValueState(_revision, _compacted, settings, entries, _bytes) { Leases = _leases };
         if (version > 1) ReadHistory(state);
         Require(_snapshot.ReadByte() < 0, "continues after its end");
         return state;
@@ -70,6 +72,26 @@ internal sealed class SnapshotReader
         return settings;
     }
 
+    private void ReadLeases()
+    {
+        _snapshot.ReadExactly(_head, 0, sizeof(uint));
+        var count = BinaryPrimitives.ReadUInt32LittleEndian(_head);
+        Require(count <= KeyValueLimits.LeasesMax, $"has {count} leases");
+        for (long? last = null; count > 0; count--)
+        {
+            _snapshot.ReadExactly(_head, 0, StateSnapshot.LeaseHeadBytes);
+            var (id, timeToLive) = (new LeaseId(NumberAt(0)), new TimeSpan(NumberAt(8)));
+            TimeSpan? remaining = NumberAt(16) == StateSnapshot.NotStarted ? null : new TimeSpan(NumberAt(16));
+            var prefixBytes = BinaryPrimitives.ReadUInt16LittleEndian(_head.AsSpan(24));
+            Require(!id.IsNone && (last is null || id.Value > last), "has leases that are not in order");
+            Require(KeyValueLimits.IsTimeToLive(timeToLive) && prefixBytes <= KeyValueLimits.LeasePrefixBytesMax
+                && (remaining is null || (remaining <= timeToLive && remaining > TimeSpan.MinValue / 2)),
+                "has a lease beyond the limits");
+            _leases.Add(new StoredLease(id, timeToLive, ReadBytes(prefixBytes)), remaining);
+            last = id.Value;
+        }
+    }
+
     private StoredEntry ReadCurrent()
     {
         var entry = ReadEntry();
@@ -78,6 +100,11 @@ internal sealed class SnapshotReader
             && version.ModRevision <= _revision && version.Version >= 1,
             $"has a key of {version} at revision {_revision}");
         Require(entry.Key.AsSpan().SequenceCompareTo(_lastKey) > 0, "has keys that are not in order");
+        if (!version.Lease.IsNone)
+        {
+            Require(_leases.Find(version.Lease) is { } lease && entry.Key.AsSpan().StartsWith(lease.Prefix), "has a key without its lease");
+            _leases.Move(entry.Key, LeaseId.None, version.Lease);
+        }
 
         _lastKey = entry.Key;
         _bytes += entry.Bytes;
@@ -118,6 +145,13 @@ internal sealed class SnapshotReader
         var valueBytes = BinaryPrimitives.ReadUInt32LittleEndian(_head.AsSpan(26));
         Require(keyBytes is > 0 and <= KeyValueLimits.KeyBytesMax && valueBytes <= KeyValueLimits.ValueBytesMax,
             $"has a key of {keyBytes} bytes with a value of {valueBytes} bytes");
+        if (version.Version < 0)
+        {
+            _snapshot.ReadExactly(_head, 0, sizeof(long));
+            version = version with { Version = unchecked(-version.Version), Lease = new LeaseId(NumberAt(0)) };
+            Require(version is { Version: > 0, Lease.IsNone: false }, "has a key without its lease");
+        }
+
         return new StoredEntry(ReadBytes(keyBytes), ReadBytes((int)valueBytes), version);
     }
 

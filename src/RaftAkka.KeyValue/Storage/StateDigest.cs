@@ -5,8 +5,8 @@ using RaftAkka.KeyValue.Data;
 namespace RaftAkka.KeyValue.Storage;
 
 /// <summary>
-/// SHA-256 of the revision, all entries in order, the settings, and the history. Each field has a length or a fixed size, so that different
-/// states never hash the same bytes.
+/// SHA-256 of the revision, all entries in order, the settings, the history and the leases. Each field has a length or a fixed size,
+/// so that different states never hash the same bytes.
 /// </summary>
 internal static class StateDigest
 {
@@ -32,6 +32,16 @@ internal static class StateDigest
             Append(hash, change.Key, change.ValueBefore, change.VersionBefore);
         }
 
+        foreach (var (lease, remaining) in state.Leases.Capture().OrderBy(captured => captured.Lease.Id.Value))
+        {
+            Append(hash, lease.Id.Value);
+            Append(hash, lease.TimeToLive.Ticks);
+            Append(hash, remaining?.Ticks ?? StateSnapshot.NotStarted);
+            Append(hash, lease.KeyCount);
+            Append(hash, lease.Prefix.Length);
+            hash.AppendData(lease.Prefix);
+        }
+
         return Convert.ToHexStringLower(hash.GetHashAndReset());
     }
 
@@ -43,7 +53,8 @@ internal static class StateDigest
         hash.AppendData(value);
         Append(hash, version.CreateRevision);
         Append(hash, version.ModRevision);
-        Append(hash, version.Version);
+        Append(hash, version.EncodedVersion);
+        if (!version.Lease.IsNone) Append(hash, version.Lease.Value);
     }
 
     private static void Append(IncrementalHash hash, long number)

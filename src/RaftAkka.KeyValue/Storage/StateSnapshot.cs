@@ -7,7 +7,7 @@ namespace RaftAkka.KeyValue.Storage;
 /// <summary>
 /// The format of the store in a snapshot. Equal stores have equal bytes. All numbers are little-endian:
 /// <code>
-/// offset  0  u8   version of this format, 2
+/// offset  0  u8   version of this format, 3
 ///         1  i64  revision of the store
 ///         9  u32  number of entries
 ///        13  i64  earliest revision that can be read
@@ -15,12 +15,19 @@ namespace RaftAkka.KeyValue.Storage;
 ///        29  i64  setting: history revisions
 ///        37  i64  setting: history bytes
 ///        45  i64  setting: store bytes
-///        53  the entries, sorted by the bytes of their keys:
+///        53  u32  number of leases; for each, sorted by their ids:
+///                 i64  id
+///                 i64  time to live in ticks of 100 ns
+///                 i64  remaining time in ticks of 100 ns; the largest i64 if the next clock tick starts it
+///                 u16  length of the key prefix
+///                      key prefix
+///            the entries, sorted by the bytes of their keys:
 ///                 i64  revision that created it
 ///                 i64  revision that last changed it
-///                 i64  version
+///                 i64  version, negated if the key has a lease
 ///                 u16  length of the key
 ///                 u32  length of the value
+///                 i64  lease, only if the key has one
 ///                      key
 ///                      value
 ///            u32  number of changes in the history; for each, oldest first:
@@ -29,15 +36,17 @@ namespace RaftAkka.KeyValue.Storage;
 ///                 u8   whether it deleted the key: 0 or 1
 ///                      the entry before the change, as above; with zeros and without a value if the key did not exist
 /// </code>
-/// Version 1, which is still read, ends its head at offset 13 and has no history.
+/// Earlier versions are still read. Version 2 has no leases. Version 1 also ends its head at offset 13 and has no history.
 /// </summary>
-internal sealed class StateSnapshot(KeyValueState state) : ISnapshotSource
+internal sealed class StateSnapshot(KeyValueState state, CapturedLease[] leases) : ISnapshotSource
 {
-    public const byte FormatVersion = 2;
+    public const byte FormatVersion = 3;
     public const int FirstHeadBytes = 13;
     public const int HeadBytes = 53;
     public const int EntryHeadBytes = 30;
     public const int ChangeHeadBytes = 17;
+    public const int LeaseHeadBytes = 26;
+    public const long NotStarted = long.MaxValue;
 
     /// <inheritdoc/>
     public void WriteTo(Stream destination)
@@ -52,6 +61,7 @@ internal sealed class StateSnapshot(KeyValueState state) : ISnapshotSource
         BinaryPrimitives.WriteInt64LittleEndian(head[37..], state.Settings.HistoryBytesMax);
         BinaryPrimitives.WriteInt64LittleEndian(head[45..], state.Settings.StoreBytesMax);
         destination.Write(head);
+        WriteLeases(destination);
         foreach (var entry in state.Entries) Write(destination, entry.Key, entry.Value, entry.Version);
 
         BinaryPrimitives.WriteInt32LittleEndian(head, state.History.Count);
@@ -72,15 +82,32 @@ internal sealed class StateSnapshot(KeyValueState state) : ISnapshotSource
     {
     }
 
+    private void WriteLeases(Stream destination)
+    {
+        Span<byte> head = stackalloc byte[LeaseHeadBytes];
+        BinaryPrimitives.WriteInt32LittleEndian(head, leases.Length);
+        destination.Write(head[..sizeof(int)]);
+        foreach (var (lease, remaining) in leases.OrderBy(captured => captured.Lease.Id.Value))
+        {
+            BinaryPrimitives.WriteInt64LittleEndian(head, lease.Id.Value);
+            BinaryPrimitives.WriteInt64LittleEndian(head[8..], lease.TimeToLive.Ticks);
+            BinaryPrimitives.WriteInt64LittleEndian(head[16..], remaining?.Ticks ?? NotStarted);
+            BinaryPrimitives.WriteUInt16LittleEndian(head[24..], (ushort)lease.Prefix.Length);
+            destination.Write(head);
+            destination.Write(lease.Prefix);
+        }
+    }
+
     private static void Write(Stream destination, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, KeyVersion version)
     {
-        Span<byte> head = stackalloc byte[EntryHeadBytes];
+        Span<byte> head = stackalloc byte[EntryHeadBytes + sizeof(long)];
         BinaryPrimitives.WriteInt64LittleEndian(head, version.CreateRevision);
         BinaryPrimitives.WriteInt64LittleEndian(head[8..], version.ModRevision);
-        BinaryPrimitives.WriteInt64LittleEndian(head[16..], version.Version);
+        BinaryPrimitives.WriteInt64LittleEndian(head[16..], version.EncodedVersion);
         BinaryPrimitives.WriteUInt16LittleEndian(head[24..], (ushort)key.Length);
         BinaryPrimitives.WriteInt32LittleEndian(head[26..], value.Length);
-        destination.Write(head);
+        BinaryPrimitives.WriteInt64LittleEndian(head[EntryHeadBytes..], version.Lease.Value);
+        destination.Write(version.Lease.IsNone ? head[..EntryHeadBytes] : head);
         destination.Write(key);
         destination.Write(value);
     }

@@ -50,6 +50,16 @@ internal ref struct ByteReader(ReadOnlySpan<byte> bytes)
 
     public ReadOnlySpan<byte> Value() => Take(U32());
 
+    /// <summary>Reads the u32 length of a list. The list must fit into the remaining bytes, so that it is safe to allocate.</summary>
+    public int Count(int max, int bytesEach)
+    {
+        var count = U32();
+        if (count <= Math.Min(max, _rest.Length / bytesEach)) return (int)count;
+
+        _failed = true;
+        return 0;
+    }
+
     private ReadOnlySpan<byte> Take(uint length)
     {
         if (_failed || length > _rest.Length)

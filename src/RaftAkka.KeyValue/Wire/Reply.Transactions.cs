@@ -89,7 +89,7 @@ internal static partial class Reply
         writer.U8((byte)count);
     }
 
-    private static GrowingWriter BeginGrowing(long revision)
+    public static GrowingWriter BeginGrowing(long revision)
     {
         var writer = new GrowingWriter();
         writer.U8(FormatVersion);
@@ -98,10 +98,11 @@ internal static partial class Reply
         return writer;
     }
 
-    private static void Write(GrowingWriter writer, KeyVersion version)
+    public static void Write(GrowingWriter writer, KeyVersion version)
     {
         writer.I64(version.CreateRevision);
         writer.I64(version.ModRevision);
-        writer.I64(version.Version);
+        writer.I64(version.EncodedVersion);
+        if (!version.Lease.IsNone) writer.I64(version.Lease.Value);
     }
 }

@@ -33,11 +33,26 @@ internal enum ReplyStatus : byte
 
     /// <summary>A transaction would have to read too many entries.</summary>
     TooManyEntries = 9,
+
+    /// <summary>A put names a lease that does not exist.</summary>
+    LeaseNotFound = 10,
+
+    /// <summary>A grant names an id that is in use.</summary>
+    LeaseExists = 11,
+
+    TooManyLeases = 12,
+
+    /// <summary>A put names a lease that has too many keys.</summary>
+    LeaseFull = 13,
+
+    /// <summary>A put names a lease whose prefix the key does not have.</summary>
+    KeyOutsideLease = 14,
 }
 
 /// <summary>
 /// The format of the machine's results, with numbers, keys, values and flags as in <see cref="Request"/>.
-/// Three i64 are a key's create revision, mod revision and version:
+/// Three i64 are a key's create revision, mod revision and version. If the key has a lease, the version is negated, and the
+/// lease follows as a fourth:
 /// <code>
 /// u8 version of this format, 1
 /// u8 status; unless it is Done, nothing follows
@@ -52,6 +67,7 @@ internal enum ReplyStatus : byte
 /// Compact, Configure  i64 revision of the store
 /// Status  i64 revision, compacted revision, keys, bytes and history bytes, then <see cref="SettingsCodec"/>
 /// Watch   as in <see cref="WatchCodec"/>
+/// …Lease…  as in <see cref="LeaseCodec"/>
 /// Transaction  flag (succeeded), i64 revision of the store, u8 results, then each result:
 ///              u8 1 (put), three i64
 ///              u8 2 (delete), i64 deleted keys
@@ -64,13 +80,12 @@ internal static partial class Reply
     public const byte FormatVersion = 1;
 
     private const int HeaderBytes = 2;
-    private const int VersionBytes = 3 * sizeof(long);
 
     public static byte[] Refused(ReplyStatus status) => [FormatVersion, (byte)status];
 
     public static byte[] Put(KeyVersion version)
     {
-        var writer = Begin(VersionBytes);
+        var writer = Begin(BytesOf(version));
         Write(ref writer, version);
         return writer.Done();
     }
@@ -94,7 +109,7 @@ internal static partial class Reply
     {
         var writer = Begin(
             1 + sizeof(long)
-            + 1 + (version is null ? 0 : VersionBytes)
+            + 1 + (version is null ? 0 : BytesOf(version.Value))
             + 1 + (value is null ? 0 : sizeof(uint) + value.Length));
         writer.Flag(swapped);
         writer.I64(revision);
@@ -108,7 +123,7 @@ internal static partial class Reply
     public static byte[] Get(long revision, StoredEntry? entry)
     {
         var writer = Begin(
-            sizeof(long) + 1 + (entry is null ? 0 : VersionBytes + sizeof(uint) + entry.Value.Length));
+            sizeof(long) + 1 + (entry is null ? 0 : BytesOf(entry.Version) + sizeof(uint) + entry.Value.Length));
         writer.I64(revision);
         writer.Flag(entry is not null);
         if (entry is not null)
@@ -141,7 +156,9 @@ internal static partial class Reply
 
     /// <summary>The size of an entry in a page, in bytes.</summary>
     public static int BytesInList(StoredEntry entry) =>
-        sizeof(ushort) + entry.Key.Length + VersionBytes + sizeof(uint) + entry.Value.Length;
+        sizeof(ushort) + entry.Key.Length + BytesOf(entry.Version) + sizeof(uint) + entry.Value.Length;
+
+    private static int BytesOf(KeyVersion version) => (version.Lease.IsNone ? 3 : 4) * sizeof(long);
 
     private static ByteWriter Begin(int bodyBytes)
     {
@@ -155,6 +172,7 @@ internal static partial class Reply
     {
         writer.I64(version.CreateRevision);
         writer.I64(version.ModRevision);
-        writer.I64(version.Version);
+        writer.I64(version.EncodedVersion);
+        if (!version.Lease.IsNone) writer.I64(version.Lease.Value);
     }
 }

@@ -9,7 +9,7 @@ namespace RaftAkka.KeyValue.Wire;
 internal static partial class ReplyReader
 {
     public static ReplyStatus? Status(ReadOnlyMemory<byte> bytes) =>
-        bytes.Span is [Reply.FormatVersion, <= (byte)ReplyStatus.TooManyEntries and var status, ..]
+        bytes.Span is [Reply.FormatVersion, <= (byte)ReplyStatus.KeyOutsideLease and var status, ..]
             ? (ReplyStatus)status
             : null;
 
@@ -83,7 +83,7 @@ internal static partial class ReplyReader
         return entries;
     }
 
-    private static ByteReader Body(ReadOnlyMemory<byte> bytes)
+    public static ByteReader Body(ReadOnlyMemory<byte> bytes)
     {
         // Skips version and status, which Status has read.
         var reader = new ByteReader(bytes.Span);
@@ -91,5 +91,11 @@ internal static partial class ReplyReader
         return reader;
     }
 
-    private static KeyVersion Version(ref ByteReader reader) => new(reader.I64(), reader.I64(), reader.I64());
+    private static KeyVersion Version(ref ByteReader reader)
+    {
+        var (created, changed, version) = (reader.I64(), reader.I64(), reader.I64());
+        return version >= 0
+            ? new KeyVersion(created, changed, version)
+            : new KeyVersion(created, changed, unchecked(-version)) { Lease = LeaseCodec.ReadId(ref reader) };
+    }
 }

@@ -15,11 +15,16 @@ internal enum RequestKind : byte
     Transaction = 5,
     Compact = 6,
     Configure = 7,
+    GrantLease = 8,
+    RenewLeases = 9,
+    RevokeLease = 10,
     Get = 16,
     List = 17,
     Range = 18,
     Status = 19,
     Watch = 20,
+    GetLease = 21,
+    ListLeases = 22,
 }
 
 /// <summary>
@@ -40,6 +45,7 @@ internal enum RequestKind : byte
 /// Range           as in <see cref="RangeCodec"/>
 /// Status          nothing
 /// Watch           as in <see cref="WatchCodec"/>
+/// …Lease…         prefix of the leases (a key, may be empty), then as in <see cref="LeaseCodec"/>
 /// </code>
 /// </summary>
 internal readonly ref struct Request
@@ -49,7 +55,7 @@ internal readonly ref struct Request
 
     public RequestKind Kind { get; private init; }
 
-    /// <summary>The key, or the prefix of a list.</summary>
+    /// <summary>The key, or the prefix of a list or of leases.</summary>
     public ReadOnlySpan<byte> Key { get; private init; }
 
     /// <summary>The value to put.</summary>
@@ -78,6 +84,8 @@ internal readonly ref struct Request
     public KeyValueSettings? Settings { get; private init; }
 
     public WatchRequest Watch { get; private init; }
+
+    public LeaseRequest? Lease { get; private init; }
 
     public static byte[] Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
@@ -179,6 +187,14 @@ internal readonly ref struct Request
         return writer.Done();
     }
 
+    public static byte[] Leasing(LeaseRequest request, ReadOnlySpan<byte> prefix = default)
+    {
+        var writer = BeginGrowing(request.Kind);
+        writer.Key(prefix);
+        LeaseCodec.Write(writer, request);
+        return writer.Done();
+    }
+
     public static byte[] Status() => Begin(RequestKind.Status, 0).Done();
 
     /// <summary>
@@ -214,6 +230,9 @@ internal readonly ref struct Request
             RequestKind.Range => new Request { Kind = RequestKind.Range, Range = RangeCodec.ReadQuery(ref reader) },
             RequestKind.Status => new Request { Kind = RequestKind.Status },
             RequestKind.Watch => new Request { Kind = RequestKind.Watch, Watch = WatchCodec.Read(ref reader) },
+            (RequestKind.GrantLease or RequestKind.RenewLeases or RequestKind.RevokeLease or RequestKind.GetLease
+                or RequestKind.ListLeases) and var kind =>
+                new Request { Kind = kind, Key = reader.Key(), Lease = LeaseCodec.Read(kind, ref reader) },
             _ => default,
         };
         if (decoded.Kind == RequestKind.None || !reader.EndsHere) return false;

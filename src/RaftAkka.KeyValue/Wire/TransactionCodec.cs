@@ -7,7 +7,8 @@ namespace RaftAkka.KeyValue.Wire;
 /// the number of its members:
 /// <code>
 /// If          range, u8 target, u8 comparison, then the expected value or, for other targets, an i64
-/// Then, Else  u8 operation: 1 put (key, value), 2 delete (range), 3 range query, 4 nested transaction
+/// Then, Else  u8 operation: 1 put (key, value), 2 delete (range), 3 range query, 4 nested transaction,
+///             5 put with a lease (key, value, i64 lease)
 /// </code>
 /// </summary>
 internal static class TransactionCodec
@@ -16,6 +17,7 @@ internal static class TransactionCodec
     private const byte Delete = 2;
     private const byte Range = 3;
     private const byte Nested = 4;
+    private const byte LeasedPut = 5;
 
     public static void Write(GrowingWriter writer, Transaction transaction)
     {
@@ -58,9 +60,10 @@ internal static class TransactionCodec
             switch (operation)
             {
                 case Operation.PutOperation put:
-                    writer.U8(Put);
+                    writer.U8(put.Lease.IsNone ? Put : LeasedPut);
                     writer.Key(put.Key.Span);
                     writer.Value(put.Value.Span);
+                    if (!put.Lease.IsNone) writer.I64(put.Lease.Value);
                     break;
                 case Operation.DeleteOperation delete:
                     writer.U8(Delete);
@@ -81,7 +84,7 @@ internal static class TransactionCodec
     private static Condition ReadCondition(ref ByteReader reader)
     {
         var keys = RangeCodec.ReadRange(ref reader);
-        var target = (ConditionTarget)reader.U8(max: (int)ConditionTarget.Value);
+        var target = (ConditionTarget)reader.U8(max: (int)ConditionTarget.Lease);
         var comparison = (Comparison)reader.U8(max: (int)Comparison.Less);
         return target == ConditionTarget.Value
             ? Condition.Compare(keys, comparison, reader.Value().ToArray())
@@ -93,9 +96,10 @@ internal static class TransactionCodec
         var operations = new Operation[reader.U8(max: levels > 0 ? KeyValueLimits.OperationsMax : 0)];
         for (var i = 0; i < operations.Length; i++)
         {
-            operations[i] = reader.U8(max: Nested) switch
+            operations[i] = reader.U8(max: LeasedPut) switch
             {
                 Put => Operation.Put(reader.Key().ToArray(), reader.Value().ToArray()),
+                LeasedPut => Operation.Put(reader.Key().ToArray(), reader.Value().ToArray(), LeaseCodec.ReadId(ref reader)),
                 Delete => Operation.Delete(RangeCodec.ReadRange(ref reader)),
                 Range => Operation.Range(RangeCodec.ReadQuery(ref reader)),
                 Nested => Operation.Run(Read(ref reader, levels - 1)),

@@ -74,9 +74,7 @@ internal sealed class WatchReply(KeyValueState state, WatchQuery query, WatchCur
     {
         _items.U8(kind);
         if (kind == WatchCodec.Put) _items.Key(key);
-        _items.I64(version.CreateRevision);
-        _items.I64(version.ModRevision);
-        _items.I64(version.Version);
+        Reply.Write(_items, version);
         _items.Value(value);
     }
 

@@ -27,7 +27,7 @@ public sealed class LogEntry
     public EntryKind Kind { get; }
 
     /// <summary>
-    /// The time at which a leader created the entry, in UTC, by the leader's clock. Only entries with commands
+    /// The time at which a leader created the entry, in UTC, by the leader's clock. Only commands and clock ticks
     /// have one, and not those from before times existed.
     /// </summary>
     public DateTimeOffset? Time { get; }

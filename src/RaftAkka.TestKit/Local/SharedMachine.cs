@@ -3,10 +3,12 @@ using RaftAkka.Protocol;
 namespace RaftAkka.TestKit.Local;
 
 /// <summary>A server's state machine, which a test may read between two commands.</summary>
-internal sealed class SharedMachine<TMachine>(TMachine machine) : IStateMachine, ICommandValidator, ILongPolling
+internal sealed class SharedMachine<TMachine>(TMachine machine) : IStateMachine, ICommandValidator, ILongPolling, ITimedMachine
     where TMachine : class, IStateMachine
 {
     private readonly Lock _lock = new();
+
+    public TimeSpan? NextTick => Read(static inner => (inner as ITimedMachine)?.NextTick);
 
     public T Read<T>(Func<TMachine, T> read)
     {
@@ -16,6 +18,11 @@ internal sealed class SharedMachine<TMachine>(TMachine machine) : IStateMachine,
     public ReadOnlyMemory<byte> Apply(in CommittedCommand command)
     {
         lock (_lock) return machine.Apply(command);
+    }
+
+    public void Tick(TimeSpan elapsed, DateTimeOffset time)
+    {
+        lock (_lock) (machine as ITimedMachine)?.Tick(elapsed, time);
     }
 
     public string? Validate(ReadOnlySpan<byte> command) => (machine as ICommandValidator)?.Validate(command);

@@ -56,7 +56,11 @@ internal sealed partial class MachineHost
     private bool HasLongCommand(LogSlice entries)
     {
         for (var i = 0; i < entries.Count; i++)   // Without an enumerator, because this runs for every write.
+        {
             if (entries[i].Kind == EntryKind.Commands && CommandBatch.Any(entries[i].Payload.Span, _isLong!)) return true;
+            if (entries[i].Kind == EntryKind.Clock && _timed?.NextTick is not null) return true;   // Much may expire at once.
+        }
+
         return false;
     }
 

@@ -19,6 +19,7 @@ internal sealed partial class MachineHost : UntypedActor
 {
     private readonly IActorRef _self;   // For the thread pool, where an actor has no context.
     private readonly IStateMachine _machine;
+    private readonly ITimedMachine? _timed;
     private readonly MachineSnapshots _snapshots;
     private readonly MachineFailureLog _failedQueries;
     private readonly MachineFailureLog _failedCaptures;
@@ -30,6 +31,7 @@ internal sealed partial class MachineHost : UntypedActor
     public MachineHost(Func<IStateMachine> createMachine, MachineSnapshots snapshots)
     {
         (_self, _machine, _snapshots) = (Self, Create(createMachine), snapshots);
+        _timed = _machine as ITimedMachine;
         if (Context.Dispatcher is CallerRunsDispatcher && _machine is ILongRequests requests) _isLong = requests.IsLong;
         var (log, scheduler) = (Context.GetLogger(), Context.System.Scheduler);
         _failedQueries = new MachineFailureLog(log, () => scheduler.MonotonicClock);
@@ -41,7 +43,7 @@ internal sealed partial class MachineHost : UntypedActor
     public static Props Props(Func<IStateMachine> createMachine, MachineSnapshots snapshots) =>
         Akka.Actor.Props.Create(() => new MachineHost(createMachine, snapshots));
 
-    private SessionsNow SessionsNow => new(_sessions.Count, _sessions.Time);
+    private SessionsNow SessionsNow => new(_sessions.Count, _sessions.Time, _timed?.NextTick);
 
     // An exception from the machine stops this actor, and its supervisors log it.
     protected override bool AroundReceive(Receive receive, object message)
@@ -176,7 +178,9 @@ internal sealed partial class MachineHost : UntypedActor
                 return [];
 
             case EntryKind.Clock:
+                var before = _sessions.Time;
                 _sessions.Tick(DecodeTick(entry));
+                _timed?.Tick(_sessions.Time - before, entry.Time ?? default);
                 return [];
 
             case EntryKind.Queries:

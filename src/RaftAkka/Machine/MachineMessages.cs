@@ -38,7 +38,8 @@ internal sealed record ClientsNotServed(IReadOnlyList<Waiter> Commands, IReadOnl
 /// <summary>The state of the sessions after the applied entries.</summary>
 /// <param name="Count">The number of sessions.</param>
 /// <param name="Time">The cluster time.</param>
-internal readonly record struct SessionsNow(int Count, TimeSpan Time);
+/// <param name="NextTick">How long after that time the state machine needs a tick; null if it needs none.</param>
+internal readonly record struct SessionsNow(int Count, TimeSpan Time, TimeSpan? NextTick = null);
 
 /// <summary>A proposal's entry is committed and applied.</summary>
 /// <param name="Batch">The proposal's number.</param>

@@ -2,6 +2,7 @@ using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
 using RaftAkka.Hosting.Leadership;
 using RaftAkka.Protocol;
+using RaftAkka.Testing;
 
 namespace RaftAkka.Hosting.Tests.Leadership;
 

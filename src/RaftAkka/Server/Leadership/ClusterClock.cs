@@ -6,8 +6,8 @@ namespace RaftAkka.Server.Leadership;
 
 /// <summary>
 /// The cluster time, which the leader advances: the time in the log plus the time that the leader has
-/// measured since. A <see cref="ClockTick"/> writes it to the log once per quarter of the session timeout, and
-/// every 10 seconds if there are many sessions.
+/// measured since. A <see cref="ClockTick"/> writes it to the log once per quarter of the session timeout,
+/// every 10 seconds if there are many sessions, and when an <see cref="ITimedMachine"/> needs one.
 /// Each leader starts to measure at its election, so time without a leader does not count, and no session
 /// expires before its client had time to find the new leader and renew the session.
 /// </summary>
@@ -52,7 +52,7 @@ internal sealed class ClusterClock(TimeSpan sessionTimeout, TimeSpan beatMax, Ti
     /// <param name="applied">The sessions in the state machine, after at least the leader's first entry.</param>
     public byte[]? TakeDue(SessionsNow applied)
     {
-        if (applied.Count == 0)
+        if (applied is { Count: 0, NextTick: null })
         {
             // There is nothing to expire. This keeps the log of an idle cluster from growing, and gives the
             // first session a full interval.
@@ -61,7 +61,8 @@ internal sealed class ClusterClock(TimeSpan sessionTimeout, TimeSpan beatMax, Ti
             return null;
         }
 
-        if (_elapsed < IntervalFor(applied.Count) || applied.Time < _proposed) return null;
+        var isDue = _elapsed >= IntervalFor(applied.Count) || _elapsed >= applied.NextTick;
+        if (!isDue || applied.Time < _proposed) return null;
 
         _proposed = WholeMilliseconds(applied.Time + _elapsed);
         var tick = ClockTick.Encode(_proposed, sessionTimeout, _renewed);

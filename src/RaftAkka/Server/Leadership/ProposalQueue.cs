@@ -64,7 +64,7 @@ internal sealed class ProposalQueue(ServerContext server, DiskMonitor disk, Awai
         {
             var proposal = _queued[i];
             var id = new EntryId(server.State.Term, server.State.Log.Last.Index + i + 1);
-            DateTimeOffset? time = proposal.Kind == EntryKind.Commands ? now : null;
+            DateTimeOffset? time = proposal.Kind is EntryKind.Commands or EntryKind.Clock ? now : null;
             entries[i] = LogEntry.Create(id, proposal.Kind, proposal.Payload.Span, time);
             if (proposal.Trace is { } trace) server.Times.Trace(id.Index, trace.Context);
             awaited.Add(new Waiter(id.Index, proposal.From, proposal.Batch), proposal.RecordBytes);

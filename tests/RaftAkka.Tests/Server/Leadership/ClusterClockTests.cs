@@ -82,6 +82,17 @@ public sealed class ClusterClockTests
     }
 
     [Fact]
+    public void A_state_machine_gets_the_tick_that_it_needs_also_without_sessions()
+    {
+        var applied = new SessionsNow(0, TimeSpan.FromSeconds(70), NextTick: TimeSpan.FromMilliseconds(250));
+        Beats(2);
+        Assert.Null(_clock.TakeDue(applied));
+
+        Beats(1);
+        Assert.Equal(TimeSpan.FromMilliseconds(70_300), Taken(applied).Time);
+    }
+
+    [Fact]
     public void The_time_of_a_paused_leader_does_not_count()
     {
         Beats(9);

@@ -1,7 +1,7 @@
-namespace RaftAkka.Hosting.Tests.Leadership;
+namespace RaftAkka.Testing;
 
 /// <summary>A clock that only moves when a test moves it, and that tells the test when a timer is set.</summary>
-internal sealed class ManualClock : TimeProvider
+public sealed class ManualClock : TimeProvider
 {
     private readonly Lock _lock = new();
     private readonly List<Timer> _timers = [];

@@ -1,0 +1,26 @@
+using System.Globalization;
+
+namespace RaftAkka.KeyValue.Data;
+
+/// <summary>The id of a lease. It is not a secret: every reader of a key sees the key's lease.</summary>
+/// <param name="Value">Any number; 0 means no lease.</param>
+public readonly record struct LeaseId(long Value)
+{
+    /// <summary>No lease.</summary>
+    public static LeaseId None => default;
+
+    /// <summary>Whether this is <see cref="None"/>.</summary>
+    public bool IsNone => Value == 0;
+
+    /// <summary>Reads the output of <see cref="ToString"/>. Leading zeros are optional.</summary>
+    /// <returns>Whether the text is a hexadecimal number of up to 64 bits.</returns>
+    public static bool TryParse(string? text, out LeaseId lease)
+    {
+        var isValid = long.TryParse(text, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var value);
+        lease = new LeaseId(value);
+        return isValid;
+    }
+
+    /// <summary>The id as 16 hexadecimal digits.</summary>
+    public override string ToString() => Value.ToString("x16", CultureInfo.InvariantCulture);
+}
