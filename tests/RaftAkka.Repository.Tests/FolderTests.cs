@@ -66,10 +66,17 @@ public sealed partial class FolderTests
             Leadership    :
             """,
         ["RaftAkka.TestKit"] = """
-            .      : Local
-            Local  : Disks
-            Disks  : Chance
-            Chance :
+            .       : Local Users Runs Faults Worlds Engine
+            Local   : Disks
+            Users   : Runs Faults Worlds Checks Chance
+            Runs    : Faults Worlds Checks Chance
+            Faults  : Worlds Checks Disks Engine Chance
+            Worlds  : Checks Disks Network Engine Chance
+            Checks  : Disks Engine
+            Disks   : Engine Chance
+            Network : Engine Chance
+            Engine  : Chance
+            Chance  :
             """,
         ["RaftAkka.Tool"] = """
             .                : Verbs Up Node Bench Cluster Output Cli
@@ -133,18 +140,13 @@ public sealed partial class FolderTests
             Sessions   :
             """,
         ["RaftAkka.Simulation"] = """
-            .         : Runs
+            .         : Cli
             Judging   :
-            Scenarios : Runs Breaks Faults Worlds Disks Engine
-            Tests     : Runs Breaks Faults Worlds Checks Disks Network Engine
-            Runs      : Breaks Faults Worlds Checks
-            Breaks    : Faults Worlds Network Engine
-            Faults    : Worlds Checks Disks Engine
-            Worlds    : Checks Disks Network Engine
-            Checks    : Disks Engine
-            Disks     : Engine
-            Network   : Engine
-            Engine    :
+            Scenarios : Breaks Workloads
+            Tests     : Cli Breaks Workloads
+            Cli       : Breaks Workloads
+            Breaks    : Workloads
+            Workloads :
             """,
         ["RaftAkka.Processes"] = """
             .       : Support
@@ -201,7 +203,7 @@ public sealed partial class FolderTests
 
     [Fact]
     public void No_two_types_have_the_same_name() =>
-        Assert.Empty(Plans.Keys.SelectMany(Sources)
+        Assert.Empty(Plans.Keys.Concat(["RaftAkka.Simulation", "RaftAkka.Testing"]).SelectMany(Sources)
             .SelectMany(source => source.Types.Select(type => (Type: type, source.Folder))).Distinct()
             .GroupBy(found => found.Type).Where(found => found.Count() > 1).Select(found => found.Key));
 

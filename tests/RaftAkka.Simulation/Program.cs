@@ -1,4 +1,4 @@
-using RaftAkka.Simulation.Runs;
+using RaftAkka.Simulation.Cli;
 using RaftAkka.Testing.Judging;
 
 if (args.Contains(JudgeCommand.Verb)) return JudgeCommand.Run(args, Console.Out, Console.Error);

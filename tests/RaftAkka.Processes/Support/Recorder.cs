@@ -16,14 +16,14 @@ internal sealed class Recorder(KeyValueClient keys)
     // A round of each writer. Without a limit, the writers take the processors from the servers that start.
     private static readonly TimeSpan RoundMin = TimeSpan.FromMilliseconds(5);
 
-    private readonly List<Operation> _history = [];
+    private readonly List<KeyOperation> _history = [];
     private readonly List<(int Acknowledged, TaskCompletionSource Reached)> _awaited = [];
     private readonly long _start = TimeProvider.System.GetTimestamp();
     private int _acknowledged;
     private volatile bool _stop;
 
     /// <summary>Works until <paramref name="faults"/> are over, then reads everything once more and judges.</summary>
-    public async Task<IReadOnlyList<Operation>> DuringAsync(Func<Task> faults)
+    public async Task<IReadOnlyList<KeyOperation>> DuringAsync(Func<Task> faults)
     {
         var writers = Enumerable.Range(0, Writers).Select(WriteAsync).ToArray();
         try
@@ -44,7 +44,7 @@ internal sealed class Recorder(KeyValueClient keys)
     /// <param name="victims">The target of each fault.</param>
     /// <param name="acknowledged">How many writes are acknowledged before each fault, and after the last.</param>
     /// <param name="fault">What happens.</param>
-    public Task<IReadOnlyList<Operation>> DuringEachAsync<T>(
+    public Task<IReadOnlyList<KeyOperation>> DuringEachAsync<T>(
         IEnumerable<T> victims, int acknowledged, Func<T, Task> fault) => DuringAsync(async () =>
     {
         foreach (var victim in victims)
@@ -88,15 +88,15 @@ internal sealed class Recorder(KeyValueClient keys)
         try
         {
             await keys.PutAsync(key, value);
-            Record(Operation.Put(writer, key, value, call, Now), isWrite: true);
+            Record(KeyOperation.Put(writer, key, value, call, Now), isWrite: true);
         }
         catch (OutcomeUnknownException)
         {
-            Record(Operation.Put(writer, key, value, call, Now).WithoutAnswer(), isWrite: false);
+            Record(KeyOperation.Put(writer, key, value, call, Now).WithoutAnswer(), isWrite: false);
         }
         catch (CommandNotAppliedException)
         {
-            Record(Operation.Put(writer, key, value, call, Now).Refused(), isWrite: false);
+            Record(KeyOperation.Put(writer, key, value, call, Now).Refused(), isWrite: false);
         }
     }
 
@@ -106,11 +106,11 @@ internal sealed class Recorder(KeyValueClient keys)
         try
         {
             var read = await keys.GetAsync(key);
-            Record(Operation.Get(writer, key, read?.ValueText, call, Now), isWrite: false);
+            Record(KeyOperation.Get(writer, key, read?.ValueText, call, Now), isWrite: false);
         }
         catch (QueryFailedException)
         {
-            Record(Operation.Get(writer, key, null, call, Now).WithoutAnswer(), isWrite: false);
+            Record(KeyOperation.Get(writer, key, null, call, Now).WithoutAnswer(), isWrite: false);
         }
     }
 
@@ -124,11 +124,11 @@ internal sealed class Recorder(KeyValueClient keys)
         lock (_history)
         {
             foreach (var key in _history.Select(operation => operation.Key).Distinct().ToArray())
-                _history.Add(Operation.Get(Writers, key, found.GetValueOrDefault(key), call, Now));
+                _history.Add(KeyOperation.Get(Writers, key, found.GetValueOrDefault(key), call, Now));
         }
     }
 
-    private void Record(Operation operation, bool isWrite)
+    private void Record(KeyOperation operation, bool isWrite)
     {
         lock (_history)
         {

@@ -1,5 +1,6 @@
-using RaftAkka.Simulation.Faults;
-using RaftAkka.Simulation.Worlds;
+using RaftAkka.Simulation.Workloads;
+using RaftAkka.TestKit.Faults;
+using RaftAkka.TestKit.Worlds;
 
 namespace RaftAkka.Simulation.Breaks;
 
@@ -46,10 +47,15 @@ internal static class AllBreaks
         ["rolled-back-disk-counts"] = FaultKinds.Rollback,
     };
 
+    // For bugs that are caught by another workload than the default.
+    private static readonly Dictionary<string, string> WorkloadByName = [];
+
     public static IReadOnlyCollection<string> Names => ByName.Keys;
 
     /// <summary>The faults that show a bug soon.</summary>
     public static FaultKinds FaultsOf(string name) => FaultsByName.GetValueOrDefault(name, FaultKinds.All);
+
+    public static string WorkloadOf(string name) => WorkloadByName.GetValueOrDefault(name, AllWorkloads.Default);
 
     public static Breakage Make(string name) => ByName[name]();
 }

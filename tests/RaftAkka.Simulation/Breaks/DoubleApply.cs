@@ -1,4 +1,5 @@
-using RaftAkka.Simulation.Worlds;
+using RaftAkka.TestKit.Checks;
+using RaftAkka.TestKit.Worlds;
 
 namespace RaftAkka.Simulation.Breaks;
 
@@ -7,18 +8,12 @@ internal sealed class DoubleApply : Breakage
 {
     public override IStateMachine Machine(IStateMachine machine) => new Forgetful(machine);
 
-    private sealed class Forgetful(IStateMachine machine) : IStateMachine
+    private sealed class Forgetful(IStateMachine machine) : MachineDecorator(machine)
     {
-        public ReadOnlyMemory<byte> Apply(in CommittedCommand command)
+        public override ReadOnlyMemory<byte> Apply(in CommittedCommand command)
         {
-            var result = machine.Apply(command);
-            return command.Sequence.Value % 10 == 0 ? machine.Apply(command) : result;
+            var result = base.Apply(command);
+            return command.Sequence.Value % 10 == 0 ? base.Apply(command) : result;
         }
-
-        public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => machine.Query(query);
-
-        public ISnapshotSource CaptureSnapshot() => machine.CaptureSnapshot();
-
-        public void Restore(Stream snapshot) => machine.Restore(snapshot);
     }
 }

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using RaftAkka.Protocol.Messages.Peers;
-using RaftAkka.Simulation.Engine;
-using RaftAkka.Simulation.Worlds;
+using RaftAkka.TestKit.Engine;
+using RaftAkka.TestKit.Worlds;
 
 namespace RaftAkka.Simulation.Breaks;
 

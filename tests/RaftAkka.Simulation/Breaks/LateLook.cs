@@ -1,7 +1,7 @@
 using Akka.Actor;
 using RaftAkka.Log;
 using RaftAkka.Protocol.Messages.Peers;
-using RaftAkka.Simulation.Worlds;
+using RaftAkka.TestKit.Worlds;
 
 namespace RaftAkka.Simulation.Breaks;
 

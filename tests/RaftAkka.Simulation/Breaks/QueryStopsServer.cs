@@ -1,7 +1,7 @@
 using Akka.Actor;
 using RaftAkka.Machine;
 using RaftAkka.Protocol.Sessions;
-using RaftAkka.Simulation.Worlds;
+using RaftAkka.TestKit.Worlds;
 
 namespace RaftAkka.Simulation.Breaks;
 

@@ -1,5 +1,5 @@
 using RaftAkka.Server.State;
-using RaftAkka.Simulation.Worlds;
+using RaftAkka.TestKit.Worlds;
 
 namespace RaftAkka.Simulation.Breaks;
 

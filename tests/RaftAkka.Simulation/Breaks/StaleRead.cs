@@ -1,8 +1,8 @@
 using Akka.Actor;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Sessions;
-using RaftAkka.Simulation.Engine;
-using RaftAkka.Simulation.Worlds;
+using RaftAkka.TestKit.Engine;
+using RaftAkka.TestKit.Worlds;
 
 namespace RaftAkka.Simulation.Breaks;
 

@@ -1,9 +1,9 @@
 using Akka.Actor;
 using RaftAkka.Peers;
 using RaftAkka.Protocol.Messages.Peers;
-using RaftAkka.Simulation.Faults;
-using RaftAkka.Simulation.Network;
-using RaftAkka.Simulation.Worlds;
+using RaftAkka.TestKit.Faults;
+using RaftAkka.TestKit.Network;
+using RaftAkka.TestKit.Worlds;
 
 namespace RaftAkka.Simulation.Breaks;
 

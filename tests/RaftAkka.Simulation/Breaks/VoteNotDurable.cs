@@ -1,6 +1,6 @@
 using Akka.Actor;
 using RaftAkka.Log;
-using RaftAkka.Simulation.Worlds;
+using RaftAkka.TestKit.Worlds;
 
 namespace RaftAkka.Simulation.Breaks;
 

@@ -1,7 +1,7 @@
 using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Protocol.Rules;
 using RaftAkka.Server.State;
-using RaftAkka.Simulation.Worlds;
+using RaftAkka.TestKit.Worlds;
 
 namespace RaftAkka.Simulation.Breaks;
 

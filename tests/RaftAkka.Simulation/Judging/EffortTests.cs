@@ -10,7 +10,7 @@ public sealed class EffortTests
     [InlineData(0.05)]
     public void A_hundred_thousand_operations_take_a_few_steps_each(double unknown)
     {
-        var history = new Workload(seed: 7) { Clients = 16, Keys = 100, Unknown = unknown }.Run(100_000);
+        var history = new PerfectStore(seed: 7) { Clients = 16, Keys = 100, Unknown = unknown }.Run(100_000);
 
         var verdict = Judge.Check(history, Budget.Steps(1_000_000));
 
@@ -23,19 +23,19 @@ public sealed class EffortTests
     [InlineData(0.05)]
     public void A_violation_among_a_hundred_thousand_operations_is_found_and_small(double unknown)
     {
-        var history = new Workload(seed: 8) { Clients = 16, Keys = 100, Unknown = unknown }.Run(100_000);
+        var history = new PerfectStore(seed: 8) { Clients = 16, Keys = 100, Unknown = unknown }.Run(100_000);
         var spoiled = Sabotage.ReadsStale(history, new Random(8))!;
 
         var verdict = Judge.Check(spoiled, Budget.Steps(2_000_000));
 
         Assert.Equal(Answer.NotLinearizable, verdict.Answer);
-        Assert.InRange(verdict.Violation!.Window.Count, 2, 10);
+        Assert.InRange(verdict.Counterexample!.Window.Count, 2, 10);
     }
 
     [Fact]
     public void One_key_with_eight_clients_and_unknown_writes_is_checked_quickly()
     {
-        var workload = new Workload(seed: 9) { Clients = 8, Keys = 1, Unknown = 0.02 };
+        var workload = new PerfectStore(seed: 9) { Clients = 8, Keys = 1, Unknown = 0.02 };
 
         Assert.Equal(Answer.Linearizable, Judge.Check(workload.Run(5_000), Budget.Steps(1_000_000)).Answer);
     }
@@ -43,7 +43,7 @@ public sealed class EffortTests
     [Fact]
     public void Appends_of_eight_clients_are_checked_quickly()
     {
-        var workload = new Workload(seed: 10)
+        var workload = new PerfectStore(seed: 10)
         {
             Clients = 8, Keys = 1, Mix = [OperationKind.Append, OperationKind.Append, OperationKind.Get],
         };
@@ -54,7 +54,7 @@ public sealed class EffortTests
     [Fact]
     public void The_same_history_takes_the_same_steps()
     {
-        var history = new Workload(seed: 11) { Clients = 8, Keys = 3, Unknown = 0.05 }.Run(1_000);
+        var history = new PerfectStore(seed: 11) { Clients = 8, Keys = 3, Unknown = 0.05 }.Run(1_000);
 
         var first = Judge.Check(history, Budget.Steps(1_000_000));
         var second = Judge.Check(history, Budget.Steps(1_000_000));
@@ -70,17 +70,17 @@ public sealed class EffortTests
 
         Assert.Equal(Answer.Undecided, verdict.Answer);
         Assert.Equal(["k"], verdict.UndecidedKeys);
-        Assert.Null(verdict.Violation);
+        Assert.Null(verdict.Counterexample);
     }
 
     [Fact]
     public void A_key_that_is_too_hard_does_not_hide_a_violation_of_another()
     {
         var history = HardHistory.WithoutAnOrder(writers: 12);
-        history.Add(Operation.Get(1, "z", "x", 0, 1));
+        history.Add(KeyOperation.Get(1, "z", "x", 0, 1));
 
         var verdict = Judge.Check(history, Budget.Steps(200_000));
 
-        Assert.Equal("z", verdict.Violation?.Key);
+        Assert.Equal("z", verdict.Counterexample?.Key);
     }
 }

@@ -203,7 +203,7 @@ public sealed class HandMadeHistoryTests
     [Fact]
     public void A_violation_on_one_key_is_found_among_others()
     {
-        var other = Operation.Put(Bea, "other", "2", 0, 1);
+        var other = KeyOperation.Put(Bea, "other", "2", 0, 1);
 
         var violation = Illegal(1, other, Get(Ann, "2", 2, 3));
 
@@ -218,34 +218,34 @@ public sealed class HandMadeHistoryTests
         Assert.Throws<ArgumentException>(() => Legal(Put(Ann, "1", 5, 6) with { Value = null }));
     }
 
-    private static Operation Get(int process, string? read, long call, long @return) =>
-        Operation.Get(process, "k", read, call, @return);
+    private static KeyOperation Get(int process, string? read, long call, long @return) =>
+        KeyOperation.Get(process, "k", read, call, @return);
 
-    private static Operation Put(int process, string value, long call, long @return) =>
-        Operation.Put(process, "k", value, call, @return);
+    private static KeyOperation Put(int process, string value, long call, long @return) =>
+        KeyOperation.Put(process, "k", value, call, @return);
 
-    private static Operation Append(int process, string value, long call, long @return) =>
-        Operation.Append(process, "k", value, call, @return);
+    private static KeyOperation Append(int process, string value, long call, long @return) =>
+        KeyOperation.Append(process, "k", value, call, @return);
 
-    private static Operation Delete(int process, long call, long @return) =>
-        Operation.Delete(process, "k", call, @return);
+    private static KeyOperation Delete(int process, long call, long @return) =>
+        KeyOperation.Delete(process, "k", call, @return);
 
-    private static Operation Cas(
+    private static KeyOperation Cas(
         int process, string? expect, string value, bool swapped, long call, long @return) =>
-        Operation.Cas(process, "k", expect, value, swapped, call, @return);
+        KeyOperation.Cas(process, "k", expect, value, swapped, call, @return);
 
-    private static void Legal(params Operation[] history)
+    private static void Legal(params KeyOperation[] history)
     {
         Assert.Equal(Answer.Linearizable, Judge.Check(history, Budget.Steps(10_000)).Answer);
     }
 
     // The window is the smallest part of the history that shows the violation.
-    private static Violation Illegal(int window, params Operation[] history)
+    private static Counterexample Illegal(int window, params KeyOperation[] history)
     {
         var verdict = Judge.Check(history, Budget.Steps(10_000));
 
         Assert.Equal(Answer.NotLinearizable, verdict.Answer);
-        Assert.Equal(window, verdict.Violation!.Window.Count);
-        return verdict.Violation;
+        Assert.Equal(window, verdict.Counterexample!.Window.Count);
+        return verdict.Counterexample;
     }
 }

@@ -13,14 +13,14 @@ public sealed class HistoryFileTests : IDisposable
     [Fact]
     public void A_history_that_is_read_back_equals_the_written_one()
     {
-        Operation[] history =
+        KeyOperation[] history =
         [
-            Operation.Get(1, "k", null, 0, 1), Operation.Get(1, "k", "é\n\"", 2, 3),
-            Operation.Put(-2, "", "", long.MinValue, long.MaxValue), Operation.Append(3, "k", "a", 4, 4),
-            Operation.Delete(4, "k", 5, 6), Operation.Cas(5, "k", null, "b", true, 7, 8),
-            Operation.Cas(5, "k", "b", "c", false, 9, 10), Operation.Put(6, "k", "d", 11, 12).WithoutAnswer(),
-            Operation.Put(7, "k", "e", 13, 14).Refused(),
-            Operation.Cas(5, "k", "b", "c", false, 15, 16).WithoutAnswer(),
+            KeyOperation.Get(1, "k", null, 0, 1), KeyOperation.Get(1, "k", "é\n\"", 2, 3),
+            KeyOperation.Put(-2, "", "", long.MinValue, long.MaxValue), KeyOperation.Append(3, "k", "a", 4, 4),
+            KeyOperation.Delete(4, "k", 5, 6), KeyOperation.Cas(5, "k", null, "b", true, 7, 8),
+            KeyOperation.Cas(5, "k", "b", "c", false, 9, 10), KeyOperation.Put(6, "k", "d", 11, 12).WithoutAnswer(),
+            KeyOperation.Put(7, "k", "e", 13, 14).Refused(),
+            KeyOperation.Cas(5, "k", "b", "c", false, 15, 16).WithoutAnswer(),
         ];
 
         HistoryFile.Write(path, history);

@@ -18,7 +18,7 @@ public sealed class JudgeCommandTests : IDisposable
     [Fact]
     public void A_linearizable_history_is_one_line()
     {
-        HistoryFile.Write(path, [Operation.Put(1, "k", "v", 0, 1), Operation.Get(2, "other", null, 2, 3)]);
+        HistoryFile.Write(path, [KeyOperation.Put(1, "k", "v", 0, 1), KeyOperation.Get(2, "other", null, 2, 3)]);
 
         Assert.Equal(0, Run("--judge", path));
         var line = @"^linearizable: 2 operations, 2 keys, 2 clients, \d+\.\d\d s\r?\n$";
@@ -31,9 +31,9 @@ public sealed class JudgeCommandTests : IDisposable
     {
         HistoryFile.Write(path,
         [
-            Operation.Put(1, "k", "old", 0, 5), Operation.Put(1, "k", "new", 6, 8),
-            Operation.Get(2, "k", "new", 9, 10), Operation.Get(3, "k", "old", 11, 12),
-            Operation.Put(1, "k", "later", 13, 14), Operation.Get(3, "k", "later", 15, 16),
+            KeyOperation.Put(1, "k", "old", 0, 5), KeyOperation.Put(1, "k", "new", 6, 8),
+            KeyOperation.Get(2, "k", "new", 9, 10), KeyOperation.Get(3, "k", "old", 11, 12),
+            KeyOperation.Put(1, "k", "later", 13, 14), KeyOperation.Get(3, "k", "later", 15, 16),
         ]);
 
         Assert.Equal(1, Run("--timeout", "5", "--judge", path));
@@ -52,8 +52,8 @@ public sealed class JudgeCommandTests : IDisposable
     [Fact]
     public void A_read_of_a_refused_write_is_reported()
     {
-        var refused = Operation.Put(1, "k", "v", 0, 5).Refused();
-        HistoryFile.Write(path, [refused, Operation.Get(2, "k", "v", 6, 7)]);
+        var refused = KeyOperation.Put(1, "k", "v", 0, 5).Refused();
+        HistoryFile.Write(path, [refused, KeyOperation.Get(2, "k", "v", 6, 7)]);
 
         Assert.Equal(1, Run("--judge", path));
         Assert.Contains("definitely failed", output.ToString(), StringComparison.Ordinal);

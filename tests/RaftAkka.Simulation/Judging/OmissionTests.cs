@@ -51,17 +51,17 @@ public sealed class OmissionTests
     [Fact]
     public void A_write_that_a_concurrent_read_may_have_seen_is_not_omitted()
     {
-        var write = Operation.Put(1, "k", "a", 4, 5);
-        List<Operation> history =
+        var write = KeyOperation.Put(1, "k", "a", 4, 5);
+        List<KeyOperation> history =
         [
-            Operation.Put(1, "k", "a", 0, 1), Operation.Put(1, "k", "b", 2, 3), write,
-            Operation.Put(1, "k", "b", 6, 9), Operation.Get(2, "k", "a", 7, 8),
+            KeyOperation.Put(1, "k", "a", 0, 1), KeyOperation.Put(1, "k", "b", 2, 3), write,
+            KeyOperation.Put(1, "k", "b", 6, 9), KeyOperation.Get(2, "k", "a", 7, 8),
         ];
 
         Assert.Empty(Omission.Of(history, [write]));
     }
 
-    private static IEnumerable<List<Operation>> LegalHistories(int seed, int count)
+    private static IEnumerable<List<KeyOperation>> LegalHistories(int seed, int count)
     {
         var source = new RandomHistories(seed, FewValues);
         return Enumerable.Range(0, count * 20).Select(_ => source.Next(operations: 6, time: 14))
@@ -69,6 +69,6 @@ public sealed class OmissionTests
             .Where(Oracle.IsLinearizable).Take(count);
     }
 
-    private static string Story(List<Operation> history, List<Operation> kept) =>
+    private static string Story(List<KeyOperation> history, List<KeyOperation> kept) =>
         $"{string.Join('\n', history.Select(Report.Of))}\nkept:\n{string.Join('\n', kept.Select(Report.Of))}";
 }

@@ -8,10 +8,10 @@ namespace RaftAkka.Simulation.Judging;
 /// </summary>
 internal static class Oracle
 {
-    public static bool IsLinearizable(IReadOnlyList<Operation> history) =>
+    public static bool IsLinearizable(IReadOnlyList<KeyOperation> history) =>
         SomeOrderExplains(history.Where(operation => operation.Outcome != Outcome.Failed).ToList(), null);
 
-    private static bool SomeOrderExplains(List<Operation> left, string? holds)
+    private static bool SomeOrderExplains(List<KeyOperation> left, string? holds)
     {
         if (left.TrueForAll(operation => operation.Outcome == Outcome.Unknown)) return true;
         return left.Exists(operation => MayComeFirst(operation, left)
@@ -19,10 +19,10 @@ internal static class Oracle
             && SomeOrderExplains(left.FindAll(other => !ReferenceEquals(other, operation)), after));
     }
 
-    private static bool MayComeFirst(Operation operation, List<Operation> left) =>
+    private static bool MayComeFirst(KeyOperation operation, List<KeyOperation> left) =>
         left.TrueForAll(other => other.Outcome == Outcome.Unknown || other.Return >= operation.Call);
 
-    private static bool Explains(Operation operation, string? holds, out string? after)
+    private static bool Explains(KeyOperation operation, string? holds, out string? after)
     {
         var equal = holds == operation.Expect;
         after = operation.Kind switch

@@ -4,7 +4,7 @@ namespace RaftAkka.Simulation.Judging;
 
 public sealed class RandomHistoryTests
 {
-    private static readonly Func<List<Operation>, Random, List<Operation>?>[] Violations =
+    private static readonly Func<List<KeyOperation>, Random, List<KeyOperation>?>[] Violations =
     [
         Sabotage.ReadsStale, Sabotage.ReadsWhatNobodyWrote, Sabotage.AppendsTwice,
         Sabotage.ReadsWhatWasRefused, Sabotage.SwapsTwice,
@@ -46,7 +46,7 @@ public sealed class RandomHistoryTests
             var story = string.Join('\n', history.Select(Report.Of));
             Assert.True(verdict.Answer == (expected ? Answer.Linearizable : Answer.NotLinearizable), story);
             // The window alone must be proof enough.
-            if (!expected) Assert.False(Oracle.IsLinearizable(verdict.Violation!.Window), story);
+            if (!expected) Assert.False(Oracle.IsLinearizable(verdict.Counterexample!.Window), story);
         }
         Assert.InRange(legal, histories / 20, histories - (histories / 20));   // Else it compares little.
     }
@@ -74,14 +74,14 @@ public sealed class RandomHistoryTests
                 var verdict = Judge.Check(spoiled, Budget.Steps(5_000_000));
 
                 Assert.Equal(Answer.NotLinearizable, verdict.Answer);
-                Assert.InRange(verdict.Violation!.Window.Count, 1, 40);
-                var again = Judge.Check(verdict.Violation.Window, Budget.Steps(5_000_000));
+                Assert.InRange(verdict.Counterexample!.Window.Count, 1, 40);
+                var again = Judge.Check(verdict.Counterexample.Window, Budget.Steps(5_000_000));
                 Assert.Equal(Answer.NotLinearizable, again.Answer);
             }
         }
         Assert.All(planted, times => Assert.InRange(times, 50, 100));   // Else some kind is hardly tried.
     }
 
-    private static Workload SmallWorkload(int seed) =>
+    private static PerfectStore SmallWorkload(int seed) =>
         new(seed) { Clients = 8, Keys = 4, Unknown = 0.05, Failed = 0.05 };
 }

@@ -2,7 +2,7 @@ using RaftAkka.Testing.Judging;
 
 namespace RaftAkka.Simulation.Judging;
 
-/// <summary>Plants one violation in a history of a <see cref="Workload"/>, whose values are unique.</summary>
+/// <summary>Plants one violation in a history of a <see cref="PerfectStore"/>, whose values are unique.</summary>
 internal static class Sabotage
 {
     public const string NeverWritten = "never written";
@@ -10,7 +10,7 @@ internal static class Sabotage
     /// <summary>
     /// A get returns what two acknowledged puts, one after the other, have made impossible.
     /// </summary>
-    public static List<Operation>? ReadsStale(List<Operation> history, Random random)
+    public static List<KeyOperation>? ReadsStale(List<KeyOperation> history, Random random)
     {
         var gets = KnownOf(history, OperationKind.Get);
         var puts = KnownOf(history, OperationKind.Put);
@@ -22,12 +22,12 @@ internal static class Sabotage
         });
     }
 
-    public static List<Operation>? ReadsWhatNobodyWrote(List<Operation> history, Random random) =>
+    public static List<KeyOperation>? ReadsWhatNobodyWrote(List<KeyOperation> history, Random random) =>
         WithOne(history, KnownOf(history, OperationKind.Get), random,
             get => get with { Value = NeverWritten });
 
     /// <summary>A get finds the last append of its value twice.</summary>
-    public static List<Operation>? AppendsTwice(List<Operation> history, Random random)
+    public static List<KeyOperation>? AppendsTwice(List<KeyOperation> history, Random random)
     {
         var appends = KnownOf(history, OperationKind.Append);
         return WithOne(history, KnownOf(history, OperationKind.Get), random, get =>
@@ -39,7 +39,7 @@ internal static class Sabotage
     }
 
     /// <summary>A get finds what only a refused put would have written.</summary>
-    public static List<Operation>? ReadsWhatWasRefused(List<Operation> history, Random random)
+    public static List<KeyOperation>? ReadsWhatWasRefused(List<KeyOperation> history, Random random)
     {
         var refused = history.FindAll(one => one is { Kind: OperationKind.Put, Outcome: Outcome.Failed });
         return WithOne(history, KnownOf(history, OperationKind.Get), random, get =>
@@ -47,7 +47,7 @@ internal static class Sabotage
     }
 
     /// <summary>Two cas find the same value, which was written once, and both replace it.</summary>
-    public static List<Operation>? SwapsTwice(List<Operation> history, Random random)
+    public static List<KeyOperation>? SwapsTwice(List<KeyOperation> history, Random random)
     {
         var swaps = KnownOf(history, OperationKind.Cas).FindAll(cas => cas.Swapped && cas.Expect is not null);
         return WithOne(history, KnownOf(history, OperationKind.Cas), random, cas =>
@@ -57,11 +57,11 @@ internal static class Sabotage
         });
     }
 
-    private static List<Operation> KnownOf(List<Operation> history, OperationKind kind) =>
+    private static List<KeyOperation> KnownOf(List<KeyOperation> history, OperationKind kind) =>
         history.FindAll(operation => operation.Kind == kind && operation.Outcome == Outcome.Known);
 
-    private static List<Operation>? WithOne(
-        List<Operation> history, List<Operation> victims, Random random, Func<Operation, Operation?> spoil)
+    private static List<KeyOperation>? WithOne(
+        List<KeyOperation> history, List<KeyOperation> victims, Random random, Func<KeyOperation, KeyOperation?> spoil)
     {
         var first = random.Next(Math.Max(1, victims.Count));
         foreach (var victim in victims.Skip(first).Concat(victims.Take(first)))

@@ -1,4 +1,4 @@
-using RaftAkka.Simulation.Worlds;
+using RaftAkka.Simulation.Workloads;
 
 namespace RaftAkka.Simulation.Scenarios;
 

@@ -1,8 +1,9 @@
 using RaftAkka.Log;
 using RaftAkka.Protocol.Messages.Clients;
-using RaftAkka.Simulation.Runs;
-using RaftAkka.Simulation.Worlds;
+using RaftAkka.Simulation.Workloads;
 using RaftAkka.TestKit.Disks;
+using RaftAkka.TestKit.Runs;
+using RaftAkka.TestKit.Worlds;
 
 namespace RaftAkka.Simulation.Scenarios;
 
@@ -26,7 +27,7 @@ public sealed class FoundBugs
     [InlineData(700140)]   // A wiped server named a leader without an address to a client that reached nobody else.
     [InlineData(700165)]   // Clients only knew the view of a server that had been down, and then disappeared.
     public void A_seed_that_found_a_bug_keeps_every_promise(ulong seed) =>
-        Assert.Empty(new SeedRun(seed, new RunSettings()).Run().Violations);
+        Assert.Empty(new SeedRun(seed, AllWorkloads.Registers).Run().Violations);
 
     // It came back in the old term, where the old leader could replace what the new one took for matched.
     [Fact]

@@ -1,6 +1,6 @@
 using Akka.Event;
-using RaftAkka.Simulation.Disks;
-using RaftAkka.Simulation.Faults;
+using RaftAkka.TestKit.Disks;
+using RaftAkka.TestKit.Faults;
 using RaftAkka.Testing.Judging;
 
 namespace RaftAkka.Simulation.Scenarios;
@@ -49,7 +49,7 @@ public sealed class OutsideTheModel
 
         Assert.NotEqual(Outcome.Known, ann.LastOutcome);
         story.Puts("ann", "k");
-        Assert.All(story.World.History.Epochs, operations =>
+        Assert.All(story.History.Epochs, operations =>
             Assert.True(Judge.Check(operations, Budget.Steps(10_000)).IsLinearizable));
     }
 

@@ -1,5 +1,5 @@
-using RaftAkka.Simulation.Worlds;
 using RaftAkka.TestKit.Disks;
+using RaftAkka.TestKit.Worlds;
 
 namespace RaftAkka.Simulation.Scenarios;
 

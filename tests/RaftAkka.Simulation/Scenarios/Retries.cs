@@ -2,7 +2,7 @@ using Akka.Actor;
 using RaftAkka.Protocol.Sessions;
 using RaftAkka.Server.Messages;
 using RaftAkka.Simulation.Breaks;
-using RaftAkka.Simulation.Worlds;
+using RaftAkka.TestKit.Worlds;
 using RaftAkka.Testing.Judging;
 
 namespace RaftAkka.Simulation.Scenarios;

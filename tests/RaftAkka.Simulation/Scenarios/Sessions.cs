@@ -1,4 +1,4 @@
-using RaftAkka.Simulation.Worlds;
+using RaftAkka.TestKit.Worlds;
 
 namespace RaftAkka.Simulation.Scenarios;
 

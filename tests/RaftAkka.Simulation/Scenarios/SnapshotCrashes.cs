@@ -1,6 +1,6 @@
 using RaftAkka.Settings;
-using RaftAkka.Simulation.Worlds;
 using RaftAkka.TestKit.Disks;
+using RaftAkka.TestKit.Worlds;
 
 namespace RaftAkka.Simulation.Scenarios;
 

@@ -1,8 +1,9 @@
 using RaftAkka.Log;
 using RaftAkka.Settings;
-using RaftAkka.Simulation.Engine;
-using RaftAkka.Simulation.Worlds;
+using RaftAkka.Simulation.Workloads;
 using RaftAkka.TestKit.Disks;
+using RaftAkka.TestKit.Engine;
+using RaftAkka.TestKit.Worlds;
 using RaftAkka.Testing.Judging;
 
 namespace RaftAkka.Simulation.Scenarios;
@@ -19,10 +20,13 @@ internal sealed class Story
         RaftClientSettings? client = null)
     {
         var settings = new WorldSettings { Seed = seed, Servers = servers, Break = breakage ?? Breakage.None };
-        World = new World(settings with { Node = node ?? settings.Node, Client = client ?? settings.Client });
+        World = new World(RegisterWorkload.Store, settings with { Node = node ?? settings.Node, Client = client ?? settings.Client });
+        History = new KeyValueHistory(World);
     }
 
     public World World { get; }
+
+    public KeyValueHistory History { get; }
 
     public SimulatedServer Leader
     {
@@ -91,7 +95,7 @@ internal sealed class Story
     public KeyValueUser User(string name)
     {
         if (_users.TryGetValue(name, out var user)) return user;
-        return _users[name] = new KeyValueUser(World, World.AddClient(name), _users.Count + 1);
+        return _users[name] = new KeyValueUser(World, History, World.AddClient(name), _users.Count + 1);
     }
 
     /// <summary>Puts a new value and waits until it is acknowledged.</summary>
@@ -157,7 +161,7 @@ internal sealed class Story
         User(user).Get(key);
         RunUntil(() => !User(user).IsWaiting, $"{user} hears of the get");
         Assert.Equal(Outcome.Known, User(user).LastOutcome);
-        return World.History.Operations.Last(operation => operation.Kind == OperationKind.Get).Value;
+        return History.Operations.Last(operation => operation.Kind == OperationKind.Get).Value;
     }
 
     public void Isolate(SimulatedServer server)
@@ -210,7 +214,7 @@ internal sealed class Story
 
         Puts("last", "end");
         RunUntil(HaveAllTheSame, "all servers have the same log and state");
-        var verdict = Judge.Check(World.History.Operations, Budget.Steps(1_000_000));
+        var verdict = Judge.Check(History.Operations, Budget.Steps(1_000_000));
         Assert.True(verdict.IsLinearizable, Report.Of(verdict, TimeSpan.Zero));
         Assert.Equal(0, World.Loop.ForeignCalls);
     }

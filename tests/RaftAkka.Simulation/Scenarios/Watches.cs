@@ -1,6 +1,7 @@
 using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Wire;
-using RaftAkka.Simulation.Worlds;
+using RaftAkka.Simulation.Workloads;
+using RaftAkka.TestKit.Worlds;
 
 namespace RaftAkka.Simulation.Scenarios;
 

@@ -1,4 +1,5 @@
-using RaftAkka.Simulation.Worlds;
+using RaftAkka.Simulation.Workloads;
+using RaftAkka.TestKit.Worlds;
 using RaftAkka.Testing.Judging;
 
 namespace RaftAkka.Simulation.Tests;
@@ -10,9 +11,10 @@ public sealed class ClusterTests
     [Fact]
     public void Three_servers_elect_a_leader_and_serve()
     {
-        var world = new World(new WorldSettings { Seed = 1, Servers = 3 });
+        var world = new World(RegisterWorkload.Store, new WorldSettings { Seed = 1, Servers = 3 });
         world.StartServers();
-        var ann = new KeyValueUser(world, world.AddClient("ann"), process: 1);
+        var history = new KeyValueHistory(world);
+        var ann = new KeyValueUser(world, history, world.AddClient("ann"), process: 1);
 
         ann.Put("k");
         Assert.True(world.RunUntil(() => !ann.IsWaiting, 5 * Second), string.Join('\n', world.Events.Recent()));
@@ -20,7 +22,7 @@ public sealed class ClusterTests
 
         ann.Get("k");
         Assert.True(world.RunUntil(() => !ann.IsWaiting, 5 * Second));
-        Assert.Equal("1.1", world.History.Operations[^1].Value);
+        Assert.Equal("1.1", history.Operations[^1].Value);
         Assert.Equal(0, world.Loop.ForeignCalls);
     }
 }

@@ -1,6 +1,6 @@
 using RaftAkka.Simulation.Breaks;
-using RaftAkka.Simulation.Faults;
-using RaftAkka.Simulation.Runs;
+using RaftAkka.Simulation.Cli;
+using RaftAkka.TestKit.Faults;
 
 namespace RaftAkka.Simulation.Tests;
 
@@ -9,7 +9,7 @@ public sealed class CommandLineTests
     [Fact]
     public void Without_arguments_two_hundred_seeds_run_with_all_faults()
     {
-        var line = CommandLine.Parse([]);
+        var line = SimulatorArguments.Parse([]);
 
         Assert.Equal((1ul, 200ul), (line.First, line.Last));
         Assert.Equal(FaultKinds.All, line.Run.Faults);
@@ -19,14 +19,14 @@ public sealed class CommandLineTests
     [Fact]
     public void Every_argument_is_understood()
     {
-        var line = CommandLine.Parse([
+        var line = SimulatorArguments.Parse([
             "--seeds", "7..9", "--servers", "5", "--steps", "123", "--faults", "network,crash",
             "--break", "stale-read", "--campaign", "1.5", "--workers", "3",
         ]);
 
         Assert.Equal((7ul, 9ul, 3), (line.First, line.Last, line.Workers));
         Assert.Equal(FaultKinds.Network | FaultKinds.Crash, line.Run.Faults);
-        Assert.Equal((5, 123, "stale-read"), (line.Run.Servers, line.Run.Steps, line.Run.Break));
+        Assert.Equal((5, 123, "stale-read"), (line.Run.Servers, line.Run.Steps, line.Break));
         Assert.Equal(TimeSpan.FromSeconds(90), line.Campaign);
     }
 
@@ -38,6 +38,7 @@ public sealed class CommandLineTests
     [InlineData("--servers", "0")]
     [InlineData("--steps", "-1")]
     [InlineData("--break", "everything")]
+    [InlineData("--workload", "everything")]
     [InlineData("--speed", "9")]
     [InlineData("--trace", "file")]
     [InlineData("--seeds")]
@@ -65,8 +66,8 @@ public sealed class CommandLineTests
     [Fact]
     public void A_campaign_runs_fresh_seeds()
     {
-        Assert.True(CommandLine.Parse(["--campaign", "1"]).First > 1_000_000);
-        Assert.Equal(7ul, CommandLine.Parse(["--campaign", "1", "--seeds", "7..7"]).First);
+        Assert.True(SimulatorArguments.Parse(["--campaign", "1"]).First > 1_000_000);
+        Assert.Equal(7ul, SimulatorArguments.Parse(["--campaign", "1", "--seeds", "7..7"]).First);
     }
 
     [Fact]
@@ -136,9 +137,9 @@ public sealed class CommandLineTests
     [Fact]
     public void The_command_that_replays_a_seed_works_and_prints_the_same()
     {
-        var line = CommandLine.Parse(["--servers", "7", "--steps", "99", "--faults", "disk,network"]);
+        var line = SimulatorArguments.Parse(["--servers", "7", "--steps", "99", "--faults", "disk,network"]);
 
-        var replayed = CommandLine.Parse(line.Replay(12).Split(" -- ")[1].Split(' '));
+        var replayed = SimulatorArguments.Parse(line.Replay(12).Split(" -- ")[1].Split(' '));
 
         Assert.Equal(line.Run, replayed.Run);
         Assert.Equal((12ul, 12ul), (replayed.First, replayed.Last));

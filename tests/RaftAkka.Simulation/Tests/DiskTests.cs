@@ -1,13 +1,12 @@
 using RaftAkka.Log;
-using RaftAkka.Simulation.Disks;
-using RaftAkka.Simulation.Engine;
 using RaftAkka.TestKit.Disks;
+using RaftAkka.TestKit.Engine;
 
 namespace RaftAkka.Simulation.Tests;
 
 public sealed class DiskTests
 {
-    private readonly Loop _loop = new(seed: 1);
+    private readonly EventLoop _loop = new(seed: 1);
     private readonly SimulatedDisk _disk = new("disk of s1", new Dice(1));
     private readonly Host _host;
     private readonly MountedDisk _mounted;

@@ -1,6 +1,6 @@
 using RaftAkka.Repository.Tests;
 using RaftAkka.Simulation.Breaks;
-using RaftAkka.Simulation.Runs;
+using RaftAkka.Simulation.Cli;
 using RaftAkka.Testing.Judging;
 
 namespace RaftAkka.Simulation.Tests;
@@ -17,7 +17,7 @@ public sealed class DocumentationTests
 
         Assert.NotEmpty(shown);
         Assert.All(shown.Where(arguments => arguments[0] != JudgeCommand.Verb && arguments is not ["--help"]),
-            arguments => Assert.NotNull(CommandLine.Parse(arguments)));
+            arguments => Assert.NotNull(SimulatorArguments.Parse(arguments)));
     }
 
     [Fact]

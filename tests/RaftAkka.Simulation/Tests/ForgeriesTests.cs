@@ -1,6 +1,6 @@
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Messages.Peers;
-using RaftAkka.Simulation.Faults;
+using RaftAkka.TestKit.Faults;
 
 namespace RaftAkka.Simulation.Tests;
 

@@ -1,12 +1,12 @@
 using Akka.Actor;
-using RaftAkka.Simulation.Engine;
+using RaftAkka.TestKit.Engine;
 using static RaftAkka.Simulation.Tests.ToyHosts;
 
 namespace RaftAkka.Simulation.Tests;
 
 public sealed class LoopTests
 {
-    private readonly Loop _loop = new(seed: 1);
+    private readonly EventLoop _loop = new(seed: 1);
 
     [Fact]
     public void A_seed_always_gives_the_same_trace()
@@ -193,7 +193,7 @@ public sealed class LoopTests
 
     private static string TraceOfTwoPlayers(ulong seed)
     {
-        var loop = new Loop(seed) { Preemption = (0.05, Ms(3)) };
+        var loop = new EventLoop(seed) { Preemption = (0.05, Ms(3)) };
         var trace = new StringWriter();
         var log = new EventLog(loop, about => (string)about) { Trace = trace };
         var host = new Host(loop, "s1");

@@ -1,13 +1,13 @@
 using Akka.Actor;
-using RaftAkka.Simulation.Engine;
-using RaftAkka.Simulation.Network;
+using RaftAkka.TestKit.Engine;
+using RaftAkka.TestKit.Network;
 using static RaftAkka.Simulation.Tests.ToyHosts;
 
 namespace RaftAkka.Simulation.Tests;
 
 public sealed class NetworkTests
 {
-    private readonly Loop _loop = new(seed: 1);
+    private readonly EventLoop _loop = new(seed: 1);
     private readonly NetworkModel _network;
     private readonly Remoting _remoting;
     private readonly Dictionary<string, Host> _hosts = [];

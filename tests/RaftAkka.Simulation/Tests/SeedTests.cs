@@ -1,9 +1,11 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using RaftAkka.Simulation.Breaks;
-using RaftAkka.Simulation.Faults;
-using RaftAkka.Simulation.Runs;
+using RaftAkka.Simulation.Cli;
+using RaftAkka.Simulation.Workloads;
 using RaftAkka.Telemetry;
+using RaftAkka.TestKit.Faults;
+using RaftAkka.TestKit.Runs;
 
 namespace RaftAkka.Simulation.Tests;
 
@@ -13,32 +15,57 @@ public sealed class SeedTests
 
     public static TheoryData<string> EveryBreak => [.. AllBreaks.Names];
 
+    public static TheoryData<string> OtherWorkloads => [.. AllWorkloads.Names.Where(name => name != AllWorkloads.Default)];
+
     [Fact]
     public void Two_hundred_seeds_with_all_faults_keep_every_promise()
     {
         var output = new StringWriter();
-        var line = CommandLine.Parse(["--seeds", "1..200"]);
 
-        var exit = new Campaign(line, output, ProgressBar.None).Run();
+        var exit = SimulateCommand.Run(["--seeds", "1..200"], output, output);
 
-        Assert.True(exit == Campaign.Held, output.ToString());
+        Assert.True(exit == SimulateCommand.Held, output.ToString());
         Assert.Contains("violations: 0", output.ToString(), StringComparison.Ordinal);
+    }
+
+    [Theory, MemberData(nameof(OtherWorkloads))]
+    public void Twenty_seeds_of_another_workload_keep_every_promise(string name)
+    {
+        var output = new StringWriter();
+
+        var exit = SimulateCommand.Run(["--seeds", "1..20", "--workload", name], output, output);
+
+        Assert.True(exit == SimulateCommand.Held, output.ToString());
+    }
+
+    [Fact]
+    public void The_judge_for_any_state_machine_catches_stale_reads()
+    {
+        var output = new StringWriter();
+
+        SimulateCommand.Run(["--workload", "counters", "--break", "stale-read"], output, output);
+
+        Assert.Contains("linearizability: ", output.ToString(), StringComparison.Ordinal);
+        Assert.Contains("--workload counters --break stale-read", output.ToString(), StringComparison.Ordinal);
     }
 
     [Theory, MemberData(nameof(EveryBreak))]
     public void Every_known_bug_is_caught_within_two_hundred_seeds(string name)
     {
-        var settings = new RunSettings { Break = name, Faults = AllBreaks.FaultsOf(name) };
+        var campaign = new Campaign(SimulatorArguments.Parse(["--break", name]).Run, 1, SeedsToCatchIn)
+        {
+            Workers = Environment.ProcessorCount,
+        };
 
-        // On all cores, each from another seed on.
-        Assert.True(ParallelEnumerable.Range(1, SeedsToCatchIn).Any(
-            seed => new SeedRun((ulong)seed, settings).Run().Violations.Count > 0));
+        campaign.Run();
+
+        Assert.NotEmpty(campaign.Broken);
     }
 
     [Fact]
     public void An_exception_outside_of_actors_is_reported_with_its_seed()
     {
-        var result = new SeedRun(5, new RunSettings { Steps = 500 }, new UnwritableTrace()).Run();
+        var result = new SeedRun(5, AllWorkloads.Registers with { Steps = 500 }, new UnwritableTrace()).Run();
 
         Assert.Equal(5ul, result.Seed);
         var told = Assert.Single(result.Violations);
@@ -92,7 +119,7 @@ public sealed class SeedTests
     [Fact]
     public void Parallel_seeds_give_the_same_results_as_single_ones()
     {
-        var settings = new RunSettings { Steps = 3000 };
+        var settings = AllWorkloads.Registers with { Steps = 3000 };
         var alone = Enumerable.Range(1, 12).Select(seed => Fingerprint(seed, settings)).ToArray();
         var together = new ulong[alone.Length];
 
@@ -107,10 +134,10 @@ public sealed class SeedTests
     [Fact]
     public void Without_faults_nothing_is_lost_and_one_election_is_enough()
     {
-        var result = new SeedRun(1, new RunSettings { Faults = FaultKinds.None }).Run();
+        var result = new SeedRun(1, AllWorkloads.Registers with { Faults = FaultKinds.None }).Run();
 
         Assert.Empty(result.Violations);
-        Assert.Equal((1, 0), (result.Elections, result.Unknown));
+        Assert.Equal((1, 0), (result.Elections, result.Clients.Unknown));
         Assert.All(result.Faults.Values, count => Assert.Equal(0, count));
     }
 
@@ -129,7 +156,7 @@ public sealed class SeedTests
     private static string TraceOf(ulong seed)
     {
         var trace = new StringWriter();
-        new SeedRun(seed, new RunSettings { Steps = 5000 }, trace).Run();
+        new SeedRun(seed, AllWorkloads.Registers with { Steps = 5000 }, trace).Run();
         return trace.ToString();
     }
 
@@ -141,14 +168,14 @@ public sealed class SeedTests
             RedirectStandardError = true,
             ArgumentList =
             {
-                typeof(SeedRun).Assembly.Location, "--seeds", "5..5", "--steps", "5000", "--trace", file,
+                typeof(SeedTests).Assembly.Location, "--seeds", "5..5", "--steps", "5000", "--trace", file,
             },
         };
         using var process = Process.Start(start)!;
         var errors = process.StandardError.ReadToEndAsync();
         var output = process.StandardOutput.ReadToEnd();
         process.WaitForExit();
-        Assert.True(process.ExitCode == Campaign.Held, output + errors.Result);
+        Assert.True(process.ExitCode == SimulateCommand.Held, output + errors.Result);
         return File.ReadAllBytes(file);
     }
 }

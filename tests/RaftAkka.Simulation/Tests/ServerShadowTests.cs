@@ -1,5 +1,5 @@
 using RaftAkka.Log;
-using RaftAkka.Simulation.Checks;
+using RaftAkka.TestKit.Checks;
 
 namespace RaftAkka.Simulation.Tests;
 

@@ -1,19 +1,20 @@
-using RaftAkka.Simulation.Checks;
-using RaftAkka.Simulation.Engine;
+using RaftAkka.Simulation.Workloads;
+using RaftAkka.TestKit.Checks;
+using RaftAkka.TestKit.Engine;
 using RaftAkka.Testing.Judging;
 
 namespace RaftAkka.Simulation.Tests;
 
 public sealed class StaleReadsTests
 {
-    private static readonly Operation[] History =
+    private static readonly KeyOperation[] History =
     [
-        Operation.Put(1, "k", "old", 10, 20),
-        Operation.Put(1, "k", "new", 30, 40),
-        Operation.Cas(2, "k", "new", "swapped", true, 50, 60),
-        Operation.Cas(2, "k", "old", "not swapped", false, 50, 60),
-        Operation.Put(3, "k", "unknown", 50, 60).WithoutAnswer(),
-        Operation.Put(3, "k", "refused", 50, 60).Refused(),
+        KeyOperation.Put(1, "k", "old", 10, 20),
+        KeyOperation.Put(1, "k", "new", 30, 40),
+        KeyOperation.Cas(2, "k", "new", "swapped", true, 50, 60),
+        KeyOperation.Cas(2, "k", "old", "not swapped", false, 50, 60),
+        KeyOperation.Put(3, "k", "unknown", 50, 60).WithoutAnswer(),
+        KeyOperation.Put(3, "k", "refused", 50, 60).Refused(),
     ];
 
     [Theory]
@@ -36,7 +37,7 @@ public sealed class StaleReadsTests
 
     private static bool IsViolation(string key, string? value, long at)
     {
-        var violations = new Violations(new EventLog(new Loop(1), message => $"{message}"));
+        var violations = new Violations(new EventLog(new EventLoop(1), message => $"{message}"));
         var reads = new StaleReads();
         reads.Add(key, value, at);
         reads.Check(History, violations);

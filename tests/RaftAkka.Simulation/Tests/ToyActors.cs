@@ -1,5 +1,5 @@
 using Akka.Actor;
-using RaftAkka.Simulation.Engine;
+using RaftAkka.TestKit.Engine;
 
 namespace RaftAkka.Simulation.Tests;
 

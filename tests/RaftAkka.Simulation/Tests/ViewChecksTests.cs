@@ -1,8 +1,8 @@
 using RaftAkka.Log;
 using RaftAkka.Protocol.Messages.Peers;
-using RaftAkka.Simulation.Checks;
-using RaftAkka.Simulation.Engine;
-using RaftAkka.Simulation.Worlds;
+using RaftAkka.TestKit.Checks;
+using RaftAkka.TestKit.Engine;
+using RaftAkka.TestKit.Worlds;
 
 namespace RaftAkka.Simulation.Tests;
 
@@ -15,7 +15,7 @@ public sealed class ViewChecksTests
     private static readonly Configuration WithLearner =
         Configuration.Of([.. Two.Members, new(new ServerId("s3"), "s3:1", MemberRole.Learner)]);
 
-    private readonly Violations _violations = new(new EventLog(new Loop(1), Describe.Message));
+    private readonly Violations _violations = new(new EventLog(new EventLoop(1), Describe.Message));
     private readonly ProtocolChecks _checks;
 
     public ViewChecksTests()

@@ -21,22 +21,22 @@ internal sealed class Explanation
 
     private Explanation(Budget budget) => this.budget = budget;
 
-    public static Violation Of(string key, IReadOnlyList<Operation> operations)
+    public static Counterexample Of(string key, IReadOnlyList<KeyOperation> operations)
     {
         var relevant = Relevant(operations);
         var window = new Explanation(Budget.Steps(StepsMax))
             .Reduce(WindowOfAWitness(relevant, Budget.Steps(StepsMax)) ?? relevant)
             .ConvertAll(one => one.AsItWas);
-        return new Violation(key, window, RefusedWritersOf(window, operations));
+        return new Counterexample(key, window, RefusedWritersOf(window, operations));
     }
 
     /// <summary>
     /// Whether a single read is proof enough: often so where the whole key is hard to search.
     /// </summary>
-    public static bool HasWitness(IReadOnlyList<Operation> operations, Budget budget) =>
+    public static bool HasWitness(IReadOnlyList<KeyOperation> operations, Budget budget) =>
         WindowOfAWitness(Relevant(operations), budget, WitnessStepsMax) is not null;
 
-    private static List<Kept> Relevant(IReadOnlyList<Operation> operations) => operations
+    private static List<Kept> Relevant(IReadOnlyList<KeyOperation> operations) => operations
         .Where(operation => operation.Matters)
         .OrderBy(operation => operation.Call).Select(operation => new Kept(operation)).ToList();
 
@@ -144,8 +144,8 @@ internal sealed class Explanation
         return answer == Answer.NotLinearizable;
     }
 
-    private static List<Operation> RefusedWritersOf(
-        List<Operation> window, IReadOnlyList<Operation> operations)
+    private static List<KeyOperation> RefusedWritersOf(
+        List<KeyOperation> window, IReadOnlyList<KeyOperation> operations)
     {
         var read = window.Where(operation => operation.Kind == OperationKind.Get)
             .Select(operation => operation.Value).OfType<string>().ToList();

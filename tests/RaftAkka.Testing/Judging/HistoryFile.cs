@@ -24,12 +24,12 @@ internal static class HistoryFile
     /// </summary>
     /// <exception cref="HistoryFormatException">A line is not an operation.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
-    public static List<Operation> Read(string path)
+    public static List<KeyOperation> Read(string path)
     {
         ReadOnlyMemory<byte> rest = File.ReadAllBytes(path);
         if (rest.Span.StartsWith("\uFEFF"u8)) rest = rest[3..];
 
-        var history = new List<Operation>();
+        var history = new List<KeyOperation>();
         for (var number = 1; !rest.IsEmpty; number++)
         {
             var end = rest.Span.IndexOf((byte)'\n');
@@ -41,7 +41,7 @@ internal static class HistoryFile
         return history;
     }
 
-    public static void Write(string path, IEnumerable<Operation> history)
+    public static void Write(string path, IEnumerable<KeyOperation> history)
     {
         using var file = File.Create(path);
         foreach (var operation in history)
@@ -51,7 +51,7 @@ internal static class HistoryFile
         }
     }
 
-    private static Operation ReadLine(ReadOnlyMemory<byte> line, int number)
+    private static KeyOperation ReadLine(ReadOnlyMemory<byte> line, int number)
     {
         if (!Utf8.IsValid(line.Span)) throw new HistoryFormatException(number, "not valid UTF-8");
         try
@@ -69,7 +69,7 @@ internal static class HistoryFile
         }
     }
 
-    private static void WriteLine(Utf8JsonWriter json, Operation operation)
+    private static void WriteLine(Utf8JsonWriter json, KeyOperation operation)
     {
         json.WriteStartObject();
         json.WriteNumber("process", operation.Process);

@@ -29,7 +29,7 @@ internal sealed class HistoryLine
     };
 
     /// <exception cref="HistoryFormatException">A field is missing, or wrong, or contradicts one.</exception>
-    public Operation ToOperation()
+    public KeyOperation ToOperation()
     {
         var kind = Kind();
         var (call, @return) = (RequiredInteger("call"), OptionalInteger("return"));
@@ -37,7 +37,7 @@ internal sealed class HistoryLine
 
         var outcome = Outcome(@return);
         var isCas = kind == OperationKind.Cas;
-        return new Operation(
+        return new KeyOperation(
             RequiredInteger("process"), kind, RequiredString("key"), Value(kind, outcome),
             isCas ? OptionalString("expect", mustBeThere: true) : null,
             isCas && (OptionalBoolean("swapped", mustBeThere: outcome == Judging.Outcome.Known) ?? false),

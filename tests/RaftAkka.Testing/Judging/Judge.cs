@@ -10,7 +10,7 @@ internal static class Judge
 
     /// <summary>Judges a history, in any order of its operations. Every key starts absent.</summary>
     /// <exception cref="ArgumentException">An operation contradicts itself.</exception>
-    public static Verdict Check(IReadOnlyList<Operation> history, Budget budget)
+    public static Judgement Check(IReadOnlyList<KeyOperation> history, Budget budget)
     {
         foreach (var operation in history) operation.Validate();
         var keys = history.GroupBy(operation => operation.Key)
@@ -23,14 +23,14 @@ internal static class Judge
             : undecided.Count > 0 ? Answer.Undecided
             : Answer.Linearizable;
         var violation = violated is null ? null : Explanation.Of(violated, keys[violated]);
-        return new Verdict(
+        return new Judgement(
             answer, history.Count, keys.Count, clients, budget.StepsSpent, violation, undecided);
     }
 
     // First a little of every key, then a look for simple violations, then the rest in slices that double, so
     // that one hard key does not hide a violation on an easy one behind it.
     private static (string? Violated, List<string> Undecided) SearchAll(
-        Dictionary<string, List<Operation>> keys, Budget budget)
+        Dictionary<string, List<KeyOperation>> keys, Budget budget)
     {
         var open = new List<(string Key, Search Search)>();
         foreach (var (key, operations) in keys)

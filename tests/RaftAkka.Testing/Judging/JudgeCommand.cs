@@ -33,7 +33,7 @@ internal static class JudgeCommand
         }
 
         var watch = Stopwatch.StartNew();
-        List<Operation> history;
+        List<KeyOperation> history;
         try
         {
             history = HistoryFile.Read(path);

@@ -4,9 +4,9 @@ namespace RaftAkka.Testing.Judging;
 /// An operation of a violation: as it was, and as it counts. It may count for less than it was (its answer
 /// not known yet, or a cas as the write it was): what has no legal order then has none with more said.
 /// </summary>
-internal readonly record struct Kept(Operation AsItWas, Operation Counted)
+internal readonly record struct Kept(KeyOperation AsItWas, KeyOperation Counted)
 {
-    public Kept(Operation operation) : this(operation, operation) { }
+    public Kept(KeyOperation operation) : this(operation, operation) { }
 
     public bool OnlyReads => Counted.OnlyReads;
 

@@ -32,7 +32,7 @@ internal sealed class KeyHistory
 {
     private const int NoTwin = -1;
 
-    public KeyHistory(IEnumerable<Operation> operations)
+    public KeyHistory(IEnumerable<KeyOperation> operations)
     {
         var relevant = WithoutEmptyMisses(operations.Where(operation => operation.Matters).ToList());
         var known = relevant.Where(operation => operation.Outcome == Outcome.Known)
@@ -89,7 +89,7 @@ internal sealed class KeyHistory
     internal readonly record struct Point(int Operation, bool IsReturn, int KnownCalls, int UnknownCalls);
 
     // A cas that did not swap says nothing if nobody could have written what it asked for.
-    private static List<Operation> WithoutEmptyMisses(List<Operation> operations)
+    private static List<KeyOperation> WithoutEmptyMisses(List<KeyOperation> operations)
     {
         var writes = operations.FindAll(operation => !operation.OnlyReads && operation.Value is not null);
         var written = writes.Select(write => write.Value!).ToHashSet(StringComparer.Ordinal);
@@ -99,18 +99,18 @@ internal sealed class KeyHistory
             || written.Contains(operation.Expect) || endings.Of(operation.Expect).Any());
     }
 
-    private static bool IsMiss(Operation operation) =>
+    private static bool IsMiss(KeyOperation operation) =>
         operation.Kind == OperationKind.Cas && operation.OnlyReads;
 
-    private static IEnumerable<string> SeenIn(List<Operation> operations) => operations
+    private static IEnumerable<string> SeenIn(List<KeyOperation> operations) => operations
         .Select(operation => operation.Kind == OperationKind.Get ? operation.Value : operation.Expect)
         .OfType<string>();
 
-    private bool CanBeOfUse(Operation unknown) => HasMisses
+    private bool CanBeOfUse(KeyOperation unknown) => HasMisses
         || unknown.Kind is OperationKind.Delete or OperationKind.Append
         || Values.Of(unknown.Value) != Values.Unseen;
 
-    private Effect EffectOf(Operation operation)
+    private Effect EffectOf(KeyOperation operation)
     {
         var value = Values.Of(operation.Value);
         var expect = Values.Of(operation.Expect);
@@ -127,7 +127,7 @@ internal sealed class KeyHistory
         };
     }
 
-    private Point[] LineUp(List<Operation> all)
+    private Point[] LineUp(List<KeyOperation> all)
     {
         var events = new List<(long Time, bool IsReturn, int Operation)>();
         for (var number = 0; number < all.Count; number++)

@@ -11,9 +11,9 @@ namespace RaftAkka.Testing.Judging;
 internal static class Omission
 {
     /// <summary>The largest part of the wanted operations that can go together.</summary>
-    public static HashSet<Operation> Of(IReadOnlyList<Operation> all, IEnumerable<Operation> wanted)
+    public static HashSet<KeyOperation> Of(IReadOnlyList<KeyOperation> all, IEnumerable<KeyOperation> wanted)
     {
-        var gone = new HashSet<Operation>(wanted, ReferenceEqualityComparer.Instance);
+        var gone = new HashSet<KeyOperation>(wanted, ReferenceEqualityComparer.Instance);
         while (true)
         {
             var kept = all.Where(operation => !gone.Contains(operation)).ToList();
@@ -24,7 +24,7 @@ internal static class Omission
 
     private sealed class Readers
     {
-        public Readers(List<Operation> kept)
+        public Readers(List<KeyOperation> kept)
         {
             var readers = kept.FindAll(one => one.Kind is OperationKind.Get or OperationKind.Cas);
             Seen = readers.Select(one => one.Kind == OperationKind.Get ? one.Value : one.Expect).ToHashSet();
@@ -39,7 +39,7 @@ internal static class Omission
         public bool SomeMissed { get; }
     }
 
-    private static bool CanGo(Operation operation, List<Operation> kept, Readers readers) =>
+    private static bool CanGo(KeyOperation operation, List<KeyOperation> kept, Readers readers) =>
         operation.OnlyReads
         || Unnoticed(operation, kept, readers)
         || OverwrittenUnseen(operation, kept, readers);
@@ -49,7 +49,7 @@ internal static class Omission
     // nothing, or nothing but kept appends). No kept read saw that and no kept cas swapped it, so without the
     // dropped writes this stretch is as legal as before, and so is all that follows. A cas that did not swap
     // could notice anything, so with one kept no write goes.
-    private static bool Unnoticed(Operation write, List<Operation> kept, Readers readers)
+    private static bool Unnoticed(KeyOperation write, List<KeyOperation> kept, Readers readers)
     {
         if (readers.SomeMissed) return false;
         if (write.Kind == OperationKind.Delete)
@@ -62,7 +62,7 @@ internal static class Omission
     // Or the write is over before a put or delete begins, and all kept reads and cas begin after that one:
     // by then nothing is left of the write. One write of each value stays all the same, since a value that
     // seems to come from nowhere would lead the reader of the window astray.
-    private static bool OverwrittenUnseen(Operation write, List<Operation> kept, Readers readers) =>
+    private static bool OverwrittenUnseen(KeyOperation write, List<KeyOperation> kept, Readers readers) =>
         write.Outcome == Outcome.Known
         && kept.Exists(one => one.Kind is OperationKind.Put or OperationKind.Delete
             && one.Outcome == Outcome.Known && write.Return < one.Call && one.Return < readers.FirstCall)

@@ -13,31 +13,31 @@ internal static class Report
     private const int CharactersMax = 160;
     private const int KeysMax = 5;
 
-    public static string Of(Verdict verdict, TimeSpan elapsed)
+    public static string Of(Judgement verdict, TimeSpan elapsed)
     {
         var text = new StringBuilder();
         var seconds = elapsed.TotalSeconds.ToString("F2", CultureInfo.InvariantCulture);
         text.AppendLine($"{Headline(verdict)}: {Counts(verdict)}, {seconds} s");
-        if (verdict.Violation is { } violation) Explain(text, violation);
+        if (verdict.Counterexample is { } violation) Explain(text, violation);
         if (verdict.Answer == Answer.Undecided) AdmitDefeat(text, verdict.UndecidedKeys);
         return text.ToString();
     }
 
     /// <summary>One operation on one line, such as <c>process 3  put "v"  12–19</c>.</summary>
-    public static string Of(Operation operation) =>
+    public static string Of(KeyOperation operation) =>
         $"process {operation.Process}  {Action(operation)}  {Interval(operation)}";
 
-    private static string Headline(Verdict verdict) => verdict.Answer switch
+    private static string Headline(Judgement verdict) => verdict.Answer switch
     {
         Answer.Linearizable => "linearizable",
         Answer.NotLinearizable => "NOT linearizable",
         _ => "undecided",
     };
 
-    private static string Counts(Verdict verdict) =>
+    private static string Counts(Judgement verdict) =>
         $"{verdict.Operations} operations, {verdict.Keys} keys, {verdict.Clients} clients";
 
-    private static void Explain(StringBuilder text, Violation violation)
+    private static void Explain(StringBuilder text, Counterexample violation)
     {
         text.AppendLine($"Key {Quote(violation.Key)}: no order of these {violation.Window.Count} operations "
             + "explains what their clients saw (call–return in ns; by time of call; the key starts absent):");
@@ -56,7 +56,7 @@ internal static class Report
             + "or record with fewer calls in flight per key and unique values.");
     }
 
-    private static string Action(Operation operation) => operation switch
+    private static string Action(KeyOperation operation) => operation switch
     {
         { Kind: OperationKind.Get, Outcome: Outcome.Known } => $"get → {Quote(operation.Value)}",
         { Kind: OperationKind.Get } => "get",
@@ -67,10 +67,10 @@ internal static class Report
         _ => CasOf(operation) + (operation.Swapped ? " → swapped" : " → not swapped"),
     };
 
-    private static string CasOf(Operation operation) =>
+    private static string CasOf(KeyOperation operation) =>
         $"cas {Quote(operation.Expect)} to {Quote(operation.Value)}";
 
-    private static string Interval(Operation operation) => operation.Outcome switch
+    private static string Interval(KeyOperation operation) => operation.Outcome switch
     {
         Outcome.Known => $"{operation.Call}–{operation.Return}",
         Outcome.Unknown => $"{operation.Call}– (outcome unknown)",

@@ -59,12 +59,12 @@ internal sealed class Witness
         return window.OrderBy(one => one.Counted.Call).ToList();
     }
 
-    private static bool Overwrites(Operation one, Operation witness) =>
+    private static bool Overwrites(KeyOperation one, KeyOperation witness) =>
         one.Outcome == Outcome.Known && one.Return < witness.Call
         && (one.Kind is OperationKind.Put or OperationKind.Delete
             || one is { Kind: OperationKind.Cas, Swapped: true });
 
-    private static bool IsSource(Operation one, string? found) => one.Kind switch
+    private static bool IsSource(KeyOperation one, string? found) => one.Kind switch
     {
         OperationKind.Get => false,
         OperationKind.Delete => true,

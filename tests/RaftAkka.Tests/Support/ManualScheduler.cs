@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
-using RaftAkka.Testing;
+using RaftAkka.TestKit.Engine;
 
 namespace RaftAkka.Tests.Support;
 
@@ -9,7 +9,7 @@ namespace RaftAkka.Tests.Support;
 /// Time that stands still until a test moves it, <see cref="IScheduler"/> and clock in one. What falls due
 /// while it moves happens in order, each at its own time, also what is scheduled on the way.
 /// </summary>
-public sealed class ManualScheduler(Config config, ILoggingAdapter log) : VirtualScheduler(config, log)
+internal sealed class ManualScheduler(Config config, ILoggingAdapter log) : VirtualScheduler(config, log)
 {
     private readonly PriorityQueue<Action, (TimeSpan Due, long Order)> _actions = new();
     private readonly Lock _gate = new();

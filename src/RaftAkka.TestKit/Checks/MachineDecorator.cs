@@ -1,0 +1,21 @@
+using RaftAkka.Protocol;
+
+namespace RaftAkka.TestKit.Checks;
+
+/// <summary>Forwards every call to a state machine, also the calls of its optional interfaces.</summary>
+internal abstract class MachineDecorator(IStateMachine machine) : IStateMachine, ICommandValidator, ILongPolling
+{
+    protected IStateMachine Inner => machine;
+
+    public virtual ReadOnlyMemory<byte> Apply(in CommittedCommand command) => machine.Apply(command);
+
+    public virtual ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => machine.Query(query);
+
+    public virtual ISnapshotSource CaptureSnapshot() => machine.CaptureSnapshot();
+
+    public virtual void Restore(Stream snapshot) => machine.Restore(snapshot);
+
+    public string? Validate(ReadOnlySpan<byte> command) => (machine as ICommandValidator)?.Validate(command);
+
+    public virtual ILongPoll? BeginPoll(ReadOnlyMemory<byte> query, Action wake) => (machine as ILongPolling)?.BeginPoll(query, wake);
+}

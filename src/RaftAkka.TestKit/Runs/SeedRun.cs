@@ -1,0 +1,140 @@
+using RaftAkka.TestKit.Chance;
+using RaftAkka.TestKit.Faults;
+using RaftAkka.TestKit.Worlds;
+
+namespace RaftAkka.TestKit.Runs;
+
+/// <summary>The life of one seed: faults under load, then healing, then the promises that must hold at the end.</summary>
+internal sealed class SeedRun
+{
+    private static readonly TimeSpan SlowWriteMax = TimeSpan.FromMinutes(10);
+
+    private readonly RunSettings _settings;
+    private readonly World _world;
+    private readonly FaultPlan _plan;
+    private readonly Nemesis _nemesis;
+    private readonly Dice _dice;
+    private readonly IWorkload _workload;
+    private TimeSpan _servedAfter;
+
+    public SeedRun(ulong seed, RunSettings settings, TextWriter? trace = null)
+    {
+        (_settings, _workload) = (settings, settings.Workload());
+        _dice = new Dice(seed).Fork("run");
+        var sizes = _dice.Fork("sizes");
+        var usual = new WorldSettings();
+        _world = new World(_workload.Machine, usual with
+        {
+            Seed = seed,
+            Servers = settings.Servers ?? _dice.Pick([3, 3, 5]),
+            Break = settings.Break(),
+            Node = Sizes.Draw(sizes, usual.Node),
+            Client = Sizes.Draw(sizes, usual.Client),
+            SnapshotChunkBytes = Sizes.DrawSnapshotChunk(sizes),
+            ServerTimeouts = Sizes.ServerTimeouts,
+        });
+        _world.Events.Trace = trace;
+        _plan = FaultPlan.Draw(_dice.Fork("plan"), settings.Faults & _workload.Tolerated);
+        _nemesis = new Nemesis(_world, _plan);
+    }
+
+    public RunResult Run()
+    {
+        try
+        {
+            Live();
+        }
+        catch (Exception failure)
+        {
+            // Nothing is known of the promises then; but the seed and its events are, and show it again.
+            _world.Events.Trace = null;
+            _world.Violations.Report(RunResult.SimulatorFails, $"{failure}");
+        }
+
+        return Result();
+    }
+
+    private void Live()
+    {
+        _world.Events.Add("plan", _plan.ToString());
+        _nemesis.Begin();
+        _world.StartServers();
+        _workload.Start(_world, _dice, _plan);
+        _world.Run(TimeSpan.MaxValue / 4, _settings.Steps);
+
+        if (!_world.Violations.Any) HealAndSettle();
+        if (!_world.Violations.Any) _workload.Check();
+        _world.Violations.Require(_world.Loop.ForeignCalls == 0, "one thread",
+            $"{_world.Loop.ForeignCalls} calls came from other threads: the seed does not decide everything");
+    }
+
+    private void HealAndSettle()
+    {
+        _nemesis.Heal();
+        _workload.Stop();
+
+        // A disk that was slow has yet to end what it began: that is the last of the faults.
+        WaitForDisks();
+
+        // A cluster that was torn down is first set up; and the disk that stays sick is the leader's.
+        if (_world.IsTornDown || _plan.LeavesOneDiskSick)
+            _world.RunUntil(() => !_world.IsTornDown && _world.Leader is not null, RunSettings.ServesAgainWithin);
+        _nemesis.LetOneDiskBeSick();
+        var healed = _world.Loop.Now;
+
+        _workload.Drain();
+        _servedAfter = _world.Loop.Now - healed;
+        if (!_world.Violations.Any) Agree();
+    }
+
+    private void WaitForDisks() => _world.RunUntil(
+        () => _world.Servers.All(server => !(server.Host?.BusyUntil > _world.Loop.Now)), SlowWriteMax);
+
+    private void Agree()
+    {
+        if (_nemesis.Sick is not null)
+        {
+            _nemesis.HealTheSick();
+            WaitForDisks();
+        }
+
+        var agree = _world.RunUntil(
+            () => _world.Protocol.IsMembershipSettledFor(_world.Protocol.Members)
+                && Members().All(server => server.IsUp && server.Applied == _world.Machines.CommandsApplied),
+            _workload.CatchUpTimeout);
+        if (_world.Violations.Any) return;
+
+        var servers = Members();
+        _world.Violations.Require(agree, "every server catches up",
+            $"of {_world.Protocol.Members} after {_workload.CatchUpTimeout.TotalSeconds} s: "
+            + $"{string.Join(", ", servers.Select(Progress))}, of {_world.Machines.CommandsApplied} commands");
+        if (!agree) return;
+
+        var digests = servers.Select(server => server.Digest).Distinct().Count();
+        _world.Violations.Require(digests == 1, "every server has the same state",
+            $"the servers have {digests} different states after {_world.Machines.CommandsApplied} commands");
+
+        // One with a damaged disk may find that out at any start, and stay away for good.
+        SimulatedServer[] Members() =>
+            [.. _world.Protocol.Members.Members.Select(member => _world[member.Id]).Where(server => !server.IsDamaged)];
+
+        static string Progress(SimulatedServer server) => server.IsUp ? $"{server.Id} {server.Applied}" : $"{server.Id} down";
+    }
+
+    private RunResult Result() => new(_world.Settings.Seed, _plan.ToString())
+    {
+        Servers = _world.Servers.Count,
+        Steps = _world.Loop.Steps,
+        Simulated = _world.Loop.Now,
+        ServedAfter = _servedAfter,
+        Elections = _world.Protocol.Elections,
+        Clients = _workload.Result(),
+        Compactions = _world.Protocol.Compactions,
+        Installations = _world.Protocol.Installations,
+        MemberChanges = _world.Protocol.MemberChanges,
+        Faults = FaultCounts.Of(_world, _nemesis),
+        Violations = [.. _world.Violations.Found],
+        Fingerprint = _world.Events.Fingerprint,
+        LastEvents = _world.Violations.Any ? [.. _world.Events.Recent()] : [],
+    };
+}

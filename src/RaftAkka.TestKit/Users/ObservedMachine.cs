@@ -1,0 +1,31 @@
+using RaftAkka.Protocol;
+using RaftAkka.TestKit.Checks;
+
+namespace RaftAkka.TestKit.Users;
+
+/// <summary>Checks a user's promises whenever the state of a server's machine has changed.</summary>
+internal sealed class ObservedMachine(IStateMachine machine, ServerId server, StatePromises promises, Violations violations)
+    : MachineDecorator(machine)
+{
+    public override ReadOnlyMemory<byte> Apply(in CommittedCommand command)
+    {
+        var body = command.Body;
+        try
+        {
+            var result = base.Apply(command);
+            promises.Check(Inner, violations, () => $"on {server} after {Printable.Of(body.Span)}");
+            return result;
+        }
+        catch (Exception e)
+        {
+            violations.Report("no command throws", $"{Printable.Of(body.Span)} would stop every server: {e}");
+            throw;
+        }
+    }
+
+    public override void Restore(Stream snapshot)
+    {
+        base.Restore(snapshot);
+        promises.Check(Inner, violations, () => $"on {server} after it restored a snapshot");
+    }
+}

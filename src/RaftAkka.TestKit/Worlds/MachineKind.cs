@@ -1,0 +1,15 @@
+using RaftAkka.Protocol;
+
+namespace RaftAkka.TestKit.Worlds;
+
+/// <summary>The state machine that the servers of a world run.</summary>
+/// <param name="Create">Creates an empty machine, at each start of a server.</param>
+/// <param name="Digest">Returns equal texts for machines with equal states.</param>
+internal sealed record MachineKind(Func<World, ServerId, IStateMachine> Create, Func<IStateMachine, string> Digest)
+{
+    /// <summary>A command for forged messages. The checks of the workload should notice if it is applied.</summary>
+    public byte[] ForgedCommand { get; init; } = [.. "forged"u8];
+
+    /// <summary>Whether the machine leaves the bytes of <see cref="TroublesomeQueries"/> to the simulator.</summary>
+    public bool HasTroublesomeQueries { get; init; }
+}

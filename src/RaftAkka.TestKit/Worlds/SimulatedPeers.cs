@@ -1,0 +1,66 @@
+using Akka.Actor;
+using RaftAkka.Client.Connections;
+using RaftAkka.Peers;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.TestKit.Engine;
+using RaftAkka.TestKit.Network;
+
+namespace RaftAkka.TestKit.Worlds;
+
+/// <summary>
+/// A server's way to the others: the simulated network, and as in production the addresses that the server goes by.
+/// </summary>
+internal sealed class SimulatedPeers(World world, SimulatedServer server, Host host) : IPeers
+{
+    private readonly Dictionary<ServerId, string> _addresses = [];
+
+    public void Tell(ServerId peer, IPeerMessage message, IActorRef sender)
+    {
+        if (!host.IsAlive) return;
+        if (IsWatched) Note(peer, message);
+        if (_addresses.TryGetValue(peer, out var address))
+            world.Remoting.Send(
+                host, world.ServerAt(address)?.Name ?? address, () => world.ServerAt(address)?.Receiver(forPeers: true),
+                message, sender);
+    }
+
+    /// <summary>Whether the checks hear what is said; a second process of a server is not the server.</summary>
+    public bool IsWatched { get; init; } = true;
+
+    // What a turn says after it waited leaves later, and so does what it writes.
+    private void Note(ServerId peer, IPeerMessage message)
+    {
+        if (host.IsStalled) host.AfterStall(() => world.Protocol.OnPeerMessage(server.Id, peer, message));
+        else world.Protocol.OnPeerMessage(server.Id, peer, message);
+    }
+
+    public void SetAddress(ServerId peer, string address) => _addresses[peer] = address;
+
+    public void Forget(ServerId peer) => _addresses.Remove(peer);
+
+    // A machine that moves is reached at both of its addresses for a while, and sends from either.
+    public bool IsAt(string address, IActorRef sender) =>
+        world.Break.IsAt(sender is RemoteRef { Home: var home } && world.ServerAt(address)?.Name == home.Name);
+
+    public void Answer(IActorRef sender, IPeerMessage message, IActorRef self)
+    {
+        if (host.IsAlive) sender.Tell(message, self);
+    }
+}
+
+/// <summary>A client's way to the servers: the simulated network.</summary>
+internal sealed class SimulatedServers(World world, Host host) : IServers
+{
+    public ICanTell At(string address) => new ServerAtAddress(world, host, address);
+
+    private sealed class ServerAtAddress(World world, Host host, string address) : ICanTell
+    {
+        // The name of a removed server leads to another member, so that older clients still find the cluster.
+        private SimulatedServer? Server => world.ServerAt(address)
+            ?? world.Servers.FirstOrDefault(server => world.Protocol.Members.Find(server.Id) is not null);
+
+        public void Tell(object message, IActorRef sender) =>
+            world.Remoting.Send(host, Server?.Name ?? address, () => Server?.Receiver(forPeers: false), message, sender);
+    }
+}

@@ -1,0 +1,24 @@
+using RaftAkka.KeyValue;
+using RaftAkka.TestKit;
+using RaftAkka.TestKit.Runs;
+
+namespace RaftAkka.Simulation.Workloads;
+
+/// <summary>The workloads, by their names on the command line.</summary>
+internal static class AllWorkloads
+{
+    public const string Default = "registers";
+
+    private static readonly SortedDictionary<string, Func<IWorkload>> ByName = new(StringComparer.Ordinal)
+    {
+        ["counters"] = Simulator.WorkloadOf(() => new KeyValueMachine(), SharedCounter.SetUp),
+        [Default] = () => new RegisterWorkload(),
+    };
+
+    public static IReadOnlyCollection<string> Names => ByName.Keys;
+
+    /// <summary>The default workload with default settings.</summary>
+    public static RunSettings Registers { get; } = new(Named(Default));
+
+    public static Func<IWorkload> Named(string name) => ByName[name];
+}
