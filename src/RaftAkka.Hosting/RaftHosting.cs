@@ -182,10 +182,10 @@ public static class RaftHosting
     private static void ListenOn(this AkkaConfigurationBuilder builder, string reachedAt, string? listen)
     {
         var address = MemberAddresses.ToAkka(reachedAt, system: "any");
-        var door = MemberAddresses.ToAkka(listen ?? reachedAt, system: "any");
+        var bound = MemberAddresses.ToAkka(listen ?? reachedAt, system: "any");
         builder.WithRemoting(new RemoteOptions
         {
-            HostName = door.Host, Port = door.Port, PublicHostName = address.Host, PublicPort = address.Port,
+            HostName = bound.Host, Port = bound.Port, PublicHostName = address.Host, PublicPort = address.Port,
         });
     }
 }

@@ -64,13 +64,13 @@ internal static class OwnSystem
     {
         var address = settings.Members.Single(member => member.Server == settings.Server).Address;
         var own = MemberAddresses.ToAkka(address, ServerName);
-        var door = MemberAddresses.ToAkka(settings.Listen ?? address, ServerName);
+        var bound = MemberAddresses.ToAkka(settings.Listen ?? address, ServerName);
         var decided =
             $$"""
             {{Logging}}
             akka.remote.dot-netty.tcp {
-              hostname = "{{door.Host}}"
-              port = {{door.Port}}
+              hostname = "{{bound.Host}}"
+              port = {{bound.Port}}
               public-hostname = "{{own.Host}}"
               public-port = {{own.Port}}
             }

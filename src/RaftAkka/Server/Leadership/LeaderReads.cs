@@ -62,15 +62,15 @@ internal sealed class LeaderReads(
     }
 
     /// <summary>Code in this process asks whether the server leads.</summary>
-    public void OnConfirmLeadership(IActorRef asker)
+    public void OnConfirmLeadership(IActorRef requester)
     {
         if (lease.IsHeld)
         {
-            asker.Tell(LeadershipConfirmed.Instance);
+            requester.Tell(LeadershipConfirmed.Instance);
             return;
         }
 
-        rounds.Add(asker);
+        rounds.Add(requester);
         BeginRoundSoon();
     }
 
@@ -120,7 +120,7 @@ internal sealed class LeaderReads(
         {
             reads.Refuse(readers.Local);
             foreach (var (follower, id) in readers.Followers) server.Tell(follower, new ReadIndexRefused(server.Header, id));
-            foreach (var asker in readers.Askers) asker.Tell(LeadershipNotConfirmed.Instance);
+            foreach (var requester in readers.Requesters) requester.Tell(LeadershipNotConfirmed.Instance);
         }
     }
 
@@ -138,7 +138,7 @@ internal sealed class LeaderReads(
             reads.Answer(index, readers.Local);
             foreach (var (follower, id) in readers.Followers)
                 server.Tell(follower, new ReadIndexReply(server.Header, id, index));
-            foreach (var asker in readers.Askers) asker.Tell(LeadershipConfirmed.Instance);
+            foreach (var requester in readers.Requesters) requester.Tell(LeadershipConfirmed.Instance);
         }
 
         BeginRoundSoon();

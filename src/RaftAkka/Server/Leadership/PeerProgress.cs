@@ -41,7 +41,7 @@ internal sealed class PeerProgress(ServerId peer, LogIndex last, TimeSpan now)
 
     public PeerMode Mode { get; private set; } = PeerMode.Probing;
 
-    /// <summary>The unacknowledged entries.</summary>
+    /// <summary>The unacknowledged entries, and the commit index that was sent.</summary>
     public SendWindow Window { get; } = new();
 
     /// <summary>The snapshot that is being sent; null unless <see cref="PeerMode.Installing"/>.</summary>
@@ -52,9 +52,6 @@ internal sealed class PeerProgress(ServerId peer, LogIndex last, TimeSpan now)
 
     /// <summary>The time of the last message to the follower; long ago if there was none.</summary>
     public TimeSpan LastSent { get; private set; } = now - TimeSpan.FromDays(1);
-
-    /// <summary>The highest commit index sent to the follower.</summary>
-    public LogIndex CommitSent { get; private set; }
 
     /// <summary>The suspicion that the follower has lost acknowledged entries; null if there is none.</summary>
     public RollbackDoubt? Doubt { get; private set; }
@@ -88,14 +85,12 @@ internal sealed class PeerProgress(ServerId peer, LogIndex last, TimeSpan now)
     public void OnSent(LogSlice entries, LogIndex commit, TimeSpan now)
     {
         LastSent = now;
-        OnAnnounced(commit);
+        Window.OnAnnounced(commit);
         if (entries.IsEmpty) return;
 
         Window.OnSent(entries);
         if (Mode == PeerMode.Pipelining) Next = entries.Last.Index.Next;
     }
-
-    public void OnAnnounced(LogIndex commit) => CommitSent = LogIndex.Max(CommitSent, commit);
 
     public void OnHeard(TimeSpan now) => LastHeard = now;
 

@@ -89,9 +89,9 @@ internal sealed class Replicator(
     public void AnnounceCommit(PeerProgress follower)
     {
         var committed = server.State.CommitIndex;
-        if (follower.Mode != PeerMode.Pipelining || follower.CommitSent >= LogIndex.Min(committed, follower.Match)) return;
+        if (follower.Mode != PeerMode.Pipelining || follower.Window.CommitSent >= LogIndex.Min(committed, follower.Match)) return;
 
-        follower.OnAnnounced(committed);
+        follower.Window.OnAnnounced(committed);
         server.Tell(follower.Peer, new AppendEntries(
             server.Header, server.State.Log.IdAt(follower.Next.Previous), LogSlice.Empty, committed, rounds.Latest)
         {

@@ -3,7 +3,7 @@ using RaftAkka.Protocol.Entries;
 
 namespace RaftAkka.Server.Leadership;
 
-/// <summary>The unacknowledged entries of a follower.</summary>
+/// <summary>What the leader has sent to a follower: the unacknowledged entries, and the commit index.</summary>
 internal sealed class SendWindow
 {
     private readonly Queue<Sent> _inFlight = new();
@@ -15,6 +15,9 @@ internal sealed class SendWindow
     /// <summary>Whether more entries are being read from disk.</summary>
     public bool IsReading { get; set; }
 
+    /// <summary>The highest commit index sent to the follower.</summary>
+    public LogIndex CommitSent { get; private set; }
+
     public bool HasRoom(int entriesMax, int bytesMax) => _entries < entriesMax && _bytes < bytesMax;
 
     public void OnSent(LogSlice entries)
@@ -23,6 +26,8 @@ internal sealed class SendWindow
         _bytes += entries.RecordBytes;
         _entries += entries.Count;
     }
+
+    public void OnAnnounced(LogIndex commit) => CommitSent = LogIndex.Max(CommitSent, commit);
 
     /// <summary>Call when the follower has acknowledged all entries up to an index.</summary>
     public void OnAcknowledged(LogIndex through)

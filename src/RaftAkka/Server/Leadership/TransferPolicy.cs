@@ -32,10 +32,10 @@ internal sealed class TransferPolicy(
     /// <returns>Whether this server continues to lead; otherwise it must step down.</returns>
     public bool Check()
     {
-        if (disk.HasTrouble)
+        if (disk.IsImpaired)
             return TryTransfer(Stores, disk.State == DiskState.Full ? "disk is full" : "disk is slow") || !BlocksFollowers();
 
-        if (server.MachineHealth.HasTrouble)
+        if (server.MachineHealth.IsImpaired)
         {
             var needed = _appliedBySuccessor ??= applier.DispatchedIndex;
             TryTransfer(follower => follower.Applied >= needed, "state machine does not apply entries");

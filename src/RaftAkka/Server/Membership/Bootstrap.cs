@@ -25,16 +25,16 @@ internal sealed class Bootstrap(ServerContext server, Members members)
         members.Current.Servers.Where(member => member.IsVoter && member.Id != server.Id);
 
     /// <summary>Whether a candidate's list of members matches this server's.</summary>
-    public bool AgreesOnMembers(ServerId asker, Configuration? list)
+    public bool AgreesOnMembers(ServerId requester, Configuration? list)
     {
         if (!IsAwaited) return true;
 
-        _wait.Hear(asker, server.Now);
+        _wait.Hear(requester, server.Now);
         // The candidate's release does not send the list yet, or its log already has the members.
         if (list is null) return true;
 
         var difference = BootstrapLists.Difference(members.Current, list);
-        if (_wait.Compare(asker, difference)) server.Events.BootstrapListsDiffer(asker, difference!);
+        if (_wait.Compare(requester, difference)) server.Events.BootstrapListsDiffer(requester, difference!);
         return difference is null;
     }
 

@@ -37,7 +37,7 @@ internal sealed class ReadIndexRounds
     public void Add(ServerId follower, ReadId id) => _waiting.Add(new FollowerRead(follower, id));
 
     /// <summary>Adds a question whether this server leads, which needs no index.</summary>
-    public void Add(IActorRef asker) => _waiting.Askers.Add(asker);
+    public void Add(IActorRef requester) => _waiting.Requesters.Add(requester);
 
     /// <summary>Starts a round for all waiting reads.</summary>
     /// <param name="committed">The commit index, which covers everything that was acknowledged before now.</param>
@@ -88,9 +88,9 @@ internal sealed class ReadIndexRounds
         public List<FollowerRead> Followers { get; } = [];
 
         /// <summary>Actors that only ask whether this server leads.</summary>
-        public List<IActorRef> Askers { get; } = [];
+        public List<IActorRef> Requesters { get; } = [];
 
-        public bool IsEmpty => Local.Count == 0 && Followers.Count == 0 && Askers.Count == 0;
+        public bool IsEmpty => Local.Count == 0 && Followers.Count == 0 && Requesters.Count == 0;
 
         public void Add(FollowerRead read)
         {

@@ -71,7 +71,7 @@ internal sealed class Candidate : Role
     private void OnTimer()
     {
         CheckWaiting();
-        if (Disk.HasTrouble) BecomeFollower(leader: null);   // Its own vote may not be durable.
+        if (Disk.IsImpaired) BecomeFollower(leader: null);   // Its own vote may not be durable.
         else BecomePreCandidate();
     }
 

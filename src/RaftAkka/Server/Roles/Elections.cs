@@ -49,7 +49,7 @@ internal sealed class Elections(
     public bool OnRequestPreVote(RequestPreVote request, bool refusesElections)
     {
         var granted = IsOfSameCluster(request.Header.Sender, request.Bootstrap, request.RestoredFrom)
-            && !refusesElections && !lease.IsGranted && !disk.HasTrouble
+            && !refusesElections && !lease.IsGranted && !disk.IsImpaired
             && VoteRule.WouldGrant(server.State.Term, server.State.Log.Last, request.ProposedTerm, request.LastLog);
         server.Tell(request.Header.Sender, new PreVoteReply(server.Header, request.ProposedTerm, granted));
         return granted;

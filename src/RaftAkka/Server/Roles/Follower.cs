@@ -140,7 +140,7 @@ internal sealed class Follower : Role
         if (now.Header.Term != State.Term || _watch.Leader != now.Header.Sender || !Identity.IsVoter || !State.HasNextTerm) return;
 
         // This server could not store its own vote, or not answer clients. The leader continues and chooses another target.
-        if (Disk.HasTrouble || Server.MachineHealth.HasTrouble) return;
+        if (Disk.IsImpaired || Server.MachineHealth.IsImpaired) return;
 
         Server.Events.CampaignsForTransfer(now.Header.Sender);
         BecomeCandidate(isTransfer: true);
@@ -175,7 +175,7 @@ internal sealed class Follower : Role
     }
 
     // Voters campaign first. A non-voter that wins only commits its own removal, and then steps down.
-    private bool MayCampaign(TimeSpan now) => !Disk.HasTrouble && Identity.CampaignRight switch
+    private bool MayCampaign(TimeSpan now) => !Disk.IsImpaired && Identity.CampaignRight switch
     {
         CampaignRight.Full => true,
         CampaignRight.LastResort =>

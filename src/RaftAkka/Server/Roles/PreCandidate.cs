@@ -57,7 +57,7 @@ internal sealed class PreCandidate : Role
         if (!reply.Granted || reply.ProposedTerm != _proposed || !Identity.IsTrusted(reply.Header)) return;
 
         _ballot.Grant(reply.Header.Sender, reply.Header.Disk);
-        if (_ballot.HasQuorum && !Disk.HasTrouble) BecomeCandidate();
+        if (_ballot.HasQuorum && !Disk.IsImpaired) BecomeCandidate();
     }
 
     // When a leader's process dies, all followers notice it and request pre-votes at the same time. All would
@@ -79,7 +79,7 @@ internal sealed class PreCandidate : Role
     {
         CheckWaiting();
         Context.Bootstrap.WarnIfDue();
-        if (Disk.HasTrouble) BecomeFollower(leader: null);   // It could not store its own vote.
+        if (Disk.IsImpaired) BecomeFollower(leader: null);   // It could not store its own vote.
         else BecomePreCandidate();
     }
 

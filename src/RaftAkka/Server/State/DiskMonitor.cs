@@ -18,7 +18,7 @@ internal sealed class DiskMonitor(ServerContext server)
     /// <summary>The state at the last <see cref="Check"/>, which other threads may read.</summary>
     public DiskState LastState { get; private set; } = DiskState.Healthy;
 
-    public bool HasTrouble => State is DiskState.Full or DiskState.Slow;
+    public bool IsImpaired => State is DiskState.Full or DiskState.Slow;
 
     /// <summary>Whether more bytes are waiting for the disk than the settings allow.</summary>
     public bool IsBacklogged => server.State.Ledger.PendingBytes >= server.Settings.UnsyncedBytesMax;

@@ -16,7 +16,7 @@ internal sealed class MachineHealth(Func<TimeSpan> now, TimeSpan timeout)
     public string? Suspension { get; private set; }
 
     /// <summary>Whether the state machine hangs, restores a snapshot, or is suspended.</summary>
-    public bool HasTrouble => Suspension is not null || _restoring > 0 || IsHanging;
+    public bool IsImpaired => Suspension is not null || _restoring > 0 || IsHanging;
 
     /// <summary>The state machine's problem, for the operator; null if there is none.</summary>
     public string? Problem => Suspension ?? (IsHanging && _restoring == 0 ? ServerProblems.MachineHangs(timeout) : null);

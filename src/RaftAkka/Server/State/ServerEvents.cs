@@ -216,10 +216,10 @@ internal sealed class ServerEvents(
 
     public void AwaitsBootstrap(string problem) => log.Warning("{0}: {1}.", Prefix, problem);
 
-    public void BootstrapListsDiffer(ServerId asker, string difference) =>
+    public void BootstrapListsDiffer(ServerId requester, string difference) =>
         log.Warning(
             "{0}: refusing to bootstrap a cluster with {1}, whose settings have other members: {2}. Give all "
-            + "servers the same list, and restart those whose list you change.", Prefix, asker, difference);
+            + "servers the same list, and restart those whose list you change.", Prefix, requester, difference);
 
     public void AddressesDiffer(string problem) => log.Warning("{0}: {1}.", Prefix, problem);
 
