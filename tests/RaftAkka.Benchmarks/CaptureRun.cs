@@ -41,7 +41,7 @@ internal sealed class CaptureRun(int keys, int valueBytes)
             + $"{Mib(GC.GetTotalMemory(forceFullCollection: true) - before)} MiB of memory");
     }
 
-    // Each time after as many puts as make a fresh set of nodes, so that a capture disowns something.
+    // Enough puts precede each capture to replace the tree's nodes, so that the capture has work to do.
     private void CaptureAlone()
     {
         var random = new Random(2);

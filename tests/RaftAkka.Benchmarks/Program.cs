@@ -12,7 +12,7 @@ using RaftAkka.Benchmarks.State;
 using RaftAkka.Benchmarks.Stress;
 using RaftAkka.Settings;
 
-// As raftakka itself has it; but not where clients of others are compared with ours in this process.
+// The same setting as in raftakka, except when this process compares our client with others.
 const string InlineCompletions = "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS";
 if (args is not ["compare" or DotNextPeer.NodeCommand, ..] && Environment.GetEnvironmentVariable(InlineCompletions) is null)
     Environment.SetEnvironmentVariable(InlineCompletions, "1");

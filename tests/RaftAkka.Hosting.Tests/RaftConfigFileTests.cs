@@ -48,7 +48,7 @@ public sealed class RaftConfigFileTests : IDisposable
 
         var settings = RaftConfigFile.Load(file).NodeSettings();
 
-        Assert.Equal("other", settings.Cluster.Value);   // What comes later wins.
+        Assert.Equal("other", settings.Cluster.Value);   // The later value wins.
         Assert.Equal(TimeSpan.FromMilliseconds(33), settings.HeartbeatInterval);
         Assert.Equal(Path.Combine(_folder, "nodes", "data", "n1"), settings.DataDirectory);
     }
@@ -163,7 +163,7 @@ public sealed class RaftConfigFileTests : IDisposable
     [InlineData("client.conf")]
     public void The_samples_show_the_actual_defaults(string name)
     {
-        // Every commented setting is put to work: it must be a setting, and change nothing.
+        // Uncomments every setting: it must exist, and change nothing.
         var shown = File.ReadAllLines(Sample(name)).Select(line =>
             System.Text.RegularExpressions.Regex.Replace(line, @"^( *)# ([a-z-]+ (= \S+( \S+)?|\{ .* \}))$", "$1$2"));
         var file = Write(name, string.Join('\n', shown));

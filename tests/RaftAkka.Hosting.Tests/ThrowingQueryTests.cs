@@ -9,7 +9,7 @@ using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Hosting.Tests;
 
-/// <summary>Three servers in applications of their own, whose state machine throws where a query is no number.</summary>
+/// <summary>Three servers in applications of their own, whose state machine throws if a query is not a number.</summary>
 public sealed class ThrowingQueryTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("raftakka-throwing-").FullName;

@@ -14,7 +14,7 @@ public sealed class BackupTests
         for (var number = 0; number < 100; number++)   // Several chunks of a snapshot.
             await client.Keys.PutAsync($"key {number}", $"{number} {new string('x', 5_000)}");
 
-        // Writes go on while the backup is made.
+        // Writes continue while the backup is made.
         var recorder = new Recorder(client.Keys);
         Ended backup = null!;
         await recorder.DuringAsync(async () =>
@@ -39,7 +39,7 @@ public sealed class BackupTests
 
         await other.Keys.PutAsync("after", "2");
 
-        // It is a cluster like any other: all have it after a restart of each.
+        // The restored cluster is durable: every server has the data after a restart.
         foreach (var id in again.Ids)
         {
             await again.KillAsync(id);

@@ -3,7 +3,9 @@ using RaftAkka.Processes.Support;
 
 namespace RaftAkka.Processes;
 
-/// <summary>The load generator against a real server. What it measures is the machine's business.</summary>
+/// <summary>
+/// The load generator against a real server. The measured figures depend on the machine, so the tests ignore them.
+/// </summary>
 public sealed class BenchTests
 {
     [Fact]

@@ -6,7 +6,7 @@ namespace RaftAkka.Processes;
 /// <summary>A disk that fails: nothing is acknowledged any more, and the node stops and says why.</summary>
 public sealed class DiskFailureTests
 {
-    // Behind what the start needs, so that the node becomes ready and acknowledges some writes first.
+    // After the operations of the start, so that the node becomes ready and acknowledges some writes first.
     private const int FirstFailure = 40;
 
     [SkippableFact]
@@ -32,7 +32,7 @@ public sealed class DiskFailureTests
         await AssertKeptAsync(server, acknowledged);
     }
 
-    // The kernel sends SIGXFSZ, which would end the process without a word.
+    // The kernel sends SIGXFSZ, which would end the process without a message.
     [Fact]
     public async Task A_limit_on_file_sizes_is_reported_and_does_not_kill_the_process()
     {

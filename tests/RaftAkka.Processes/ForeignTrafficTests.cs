@@ -22,7 +22,7 @@ public sealed class ForeignTrafficTests
             chance.NextBytes(noise);
             await SendAsync(server.Port, noise);
             await SendAsync(server.Port, Encoding.ASCII.GetBytes("GET / HTTP/1.1\r\nHost: x\r\n\r\n"));
-            await SendAsync(server.Port, [0xff, 0xff, 0xff, 0x7f, 1, 2, 3]);   // A frame of two gigabytes, it says.
+            await SendAsync(server.Port, [0xff, 0xff, 0xff, 0x7f, 1, 2, 3]);   // Announces a frame of two gigabytes.
             await SendAsync(server.Port, [4, 0, 0, 0, 0xff, 0xff, 0xff, 0xff]);
         }
 
@@ -71,7 +71,7 @@ public sealed class ForeignTrafficTests
         }
         catch (IOException)
         {
-            // The node closed the connection before it had all: as good an answer as any.
+            // The node may close the connection before it has read everything.
             return;
         }
     }

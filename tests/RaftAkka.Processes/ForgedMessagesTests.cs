@@ -22,7 +22,7 @@ public sealed class ForgedMessagesTests
     private static readonly GroupName Group = new("raft");
     private static readonly Term Greatest = new(Headroom.TermMax);
 
-    // What each attack once did, sent under the name of a member and under one that nobody has.
+    // Attacks that once succeeded, sent under a member's id and under an unknown one.
     internal static readonly (string Effect, Func<MessageHeader, IPeerMessage> Forge)[] Attacks =
     [
         ("two leaders of a term end the process",
@@ -112,7 +112,7 @@ public sealed class ForgedMessagesTests
             await stranger.TellAsync(
                 "/user/raft/server", RaftPayload.Of(forge(new MessageHeader(Cluster, Group, new ServerId(name), term))));
 
-        // It says so of each one: otherwise nothing has arrived, and this would prove nothing.
+        // The server logs each attack, which proves that it arrived.
         foreach (var name in names)
             await cluster[server].ComplainsAsync($"ignoring messages from {name} at akka.tcp://stranger@127.0.0.1:{port}:");
         Assert.True(cluster[server].IsRunning, effect);

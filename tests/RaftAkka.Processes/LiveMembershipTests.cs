@@ -68,7 +68,7 @@ public sealed class LiveMembershipTests : IDisposable
         using var up = await UpAsync(nodes: 3);
         await using var client = new TestClient(_folder["client.conf"]);
         KeepFile("n1");
-        up.Type("kill n1", "remove n1", "get done");   // It is not there to hear of it.
+        up.Type("kill n1", "remove n1", "get done");   // The server is down, and misses its removal.
         await up.ComplainsAsync("done: no such key");
         var before = await client.SettledAsync();
 
@@ -105,7 +105,7 @@ public sealed class LiveMembershipTests : IDisposable
         await EndedAsync(up);
     }
 
-    // As an operator's files are, which nobody changes when the server has left.
+    // An operator does not update the files of a removed server.
     private void KeepFile(string id) => File.WriteAllText(
         _folder[$"{id}-left.conf"], File.ReadAllText(_folder["cluster.conf"]) + $"raft {{ id = {id}, data-directory = {id} }}\n");
 
@@ -116,7 +116,7 @@ public sealed class LiveMembershipTests : IDisposable
         return up;
     }
 
-    /// <summary>A line is carried out, and the cluster serves on.</summary>
+    /// <summary>Runs a command line, and checks that the cluster still serves.</summary>
     private async Task DoneAsync(RunningTool up, Recorder recorder, string line)
     {
         var step = $"step-{++_steps}";

@@ -16,7 +16,7 @@ public sealed class OperatingTests
         var recorder = new Recorder(client.Keys);
         await client.SettledAsync();
 
-        // A transfer fails where another server leads then.
+        // A transfer fails if another server leads then.
         var history = await recorder.DuringEachAsync(cluster.Ids, Some, id => DoneAsync(cluster, "transfer", id));
 
         AssertHistory.IsLinearizable(history);
@@ -37,7 +37,7 @@ public sealed class OperatingTests
             await cluster.StopAsync(before.Leader!.Value.Value);
             await recorder.MoreAcknowledgedAsync(Some);
 
-            // One election, by a server that the leader chose; had it just gone, others would have missed it first.
+            // One election, by the server that the leader chose. Without a transfer, the others would have timed out first.
             Assert.Contains("transferring leadership to", cluster[before.Leader.Value.Value].Error, StringComparison.Ordinal);
         });
 

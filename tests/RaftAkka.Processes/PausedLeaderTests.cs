@@ -6,8 +6,8 @@ using RaftAkka.Settings;
 namespace RaftAkka.Processes;
 
 /// <summary>
-/// A leader's process is stopped, as by a debugger or a machine that swaps, and continues when another server leads: what it
-/// answers then must not be what was true before.
+/// A leader's process is stopped, as by a debugger or a machine that swaps, and continues when another server leads: it
+/// must not answer with stale data.
 /// </summary>
 public sealed class PausedLeaderTests
 {

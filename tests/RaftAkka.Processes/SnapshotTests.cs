@@ -53,7 +53,7 @@ public sealed class SnapshotTests
         var status = (await client.Raft.StatusAsync()).Servers.Single(server => server.Server?.Value == away).Status!;
         Assert.True(status.FirstIndex.Value > 300, $"its log begins with {status.FirstIndex}, so it was not sent a snapshot");
 
-        // It counts: a majority with it, and without two others, serves.
+        // The server counts for the quorum: the cluster serves without two others.
         await cluster.KillAsync((await NotLeading(cluster, client)).Where(id => id != away).Take(2));
         await client.Keys.PutAsync("after", "2");
         Assert.Equal("1", (await client.Keys.GetAsync("before"))?.ValueText);
@@ -84,7 +84,7 @@ public sealed class SnapshotTests
         using var cluster = await Cluster.StartThreeAsync(Often);
         await using var client = new TestClient(cluster.ClientFile);
         await client.Keys.ConfigureAsync(NoHistory);
-        await PutAsync(client, count: 200, bytes: 10_000);   // A snapshot of some dozen parts.
+        await PutAsync(client, count: 200, bytes: 10_000);   // A snapshot of some dozen chunks.
         var recorder = new Recorder(client.Keys);
 
         var history = await recorder.DuringAsync(async () =>

@@ -60,7 +60,7 @@ public sealed class TerminalTests : IDisposable
     {
         try
         {
-            // In the place of the shell that 'script' starts: that one would get Ctrl-C as well, and answer in its stead.
+            // Replaces the shell that 'script' starts, which would also get Ctrl-C and report its own exit status.
             var command = $"exec env {environment}{Built.Executable} up --nodes 1 --dir {_folder.Path}";
             return RunningTool.StartProgram("script", "-qec", command, "/dev/null");
         }

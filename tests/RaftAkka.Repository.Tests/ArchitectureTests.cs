@@ -3,9 +3,7 @@ using System.Xml.Linq;
 
 namespace RaftAkka.Repository.Tests;
 
-/// <summary>
-/// Which project may lean on which. An arrow that is not here is not to be drawn by a convenient using.
-/// </summary>
+/// <summary>The allowed dependencies between projects, and the size of the server's classes.</summary>
 public sealed class ArchitectureTests
 {
     private static readonly Dictionary<string, Arrows> Allowed = new()
@@ -39,7 +37,7 @@ public sealed class ArchitectureTests
         Assert.Empty(Included(file, "PackageReference").Except(Allowed[project].Packages));
     }
 
-    // References are transitive: a project file without an arrow does not mean that no code draws it.
+    // References are transitive, so code can use a project that its project file does not name.
     [Theory, MemberData(nameof(Projects))]
     public void A_project_uses_only_allowed_assemblies(string project)
     {

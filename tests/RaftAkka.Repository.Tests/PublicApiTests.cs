@@ -28,7 +28,7 @@ public sealed class PublicApiTests
 
         if (approved.SequenceEqual(received))
         {
-            File.Delete(receivedFile);   // One of a change that was taken back.
+            File.Delete(receivedFile);   // Left over from a reverted change.
             return;
         }
 

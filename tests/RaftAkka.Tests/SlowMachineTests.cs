@@ -28,7 +28,7 @@ public abstract class SlowMachineTests : Akka.TestKit.Xunit2.TestKit
         Server = Ann,
         Members = [new MemberAddress(Ann, "127.0.0.1:1"), new MemberAddress(Bea, "127.0.0.1:2"), new MemberAddress(Cid, "127.0.0.1:3")],
         DataDirectory = "nowhere",
-        ElectionTimeoutMin = TimeSpan.FromMinutes(5),   // It does not stand while the test talks to it.
+        ElectionTimeoutMin = TimeSpan.FromMinutes(5),   // The server does not campaign during the test.
         ElectionTimeoutMax = TimeSpan.FromMinutes(10),
     };
 
@@ -87,7 +87,7 @@ public abstract class SlowMachineTests : Akka.TestKit.Xunit2.TestKit
     public void A_slow_capture_delays_neither_appends_nor_votes_nor_status()
     {
         _server.Tell(new ValidatedQueries(new SendQueries(1, EmptyBatch(), ReadConsistency.Stale)), _session.Ref);
-        _session.ExpectMsg<QueriesAnswered>(Patience);   // Behind the entries: they are applied.
+        _session.ExpectMsg<QueriesAnswered>(Patience);   // The answer shows that the earlier entries are applied.
         _server.Tell(new TakeSnapshot(_settings.Cluster, _settings.Group), _session.Ref);
 
         GoesOnWhileTheMachineIsBusy();

@@ -62,7 +62,7 @@ internal sealed class Calling
     }
 }
 
-/// <summary>What came of a call.</summary>
+/// <summary>The outcome of a call.</summary>
 internal sealed record Called(int Status, byte[] OutBytes, string Error)
 {
     public string Out => Encoding.UTF8.GetString(OutBytes);

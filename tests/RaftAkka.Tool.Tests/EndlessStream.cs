@@ -1,6 +1,6 @@
 namespace RaftAkka.Tool.Tests;
 
-/// <summary>Input that neither comes nor ends.</summary>
+/// <summary>Input that blocks forever.</summary>
 internal sealed class EndlessStream : MemoryStream
 {
     private readonly ManualResetEventSlim _never = new(false);

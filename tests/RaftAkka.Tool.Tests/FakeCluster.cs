@@ -21,16 +21,16 @@ internal sealed class FakeCluster : IClusterCommands
 
     public (string File, string? Server, bool Overwrite)? BackupAsked { get; private set; }
 
-    /// <summary>What is said of the members, one after the other; the last again and again.</summary>
+    /// <summary>The answers to requests for the members, in order. The last one repeats.</summary>
     public Queue<ClusterMembers> Members { get; } = new();
 
-    /// <summary>The answer to a change; null where it is what is said of the members next.</summary>
+    /// <summary>The answer to a change; null for the next list of members.</summary>
     public ClusterMembers? Changed { get; set; }
 
-    /// <summary>Cancelled in the middle of a change, as by Ctrl-C; null where it is not.</summary>
+    /// <summary>Cancelled in the middle of a change, as by Ctrl-C; null for no cancellation.</summary>
     public CancellationTokenSource? Cancel { get; set; }
 
-    /// <summary>Cancelled at the call of this number for the members; null where it is not.</summary>
+    /// <summary>Cancelled at the call of this number for the members; null for no cancellation.</summary>
     public (CancellationTokenSource Cancel, int Call)? CancelAtMembers { get; set; }
 
     public string? TransferAsked { get; private set; }

@@ -171,7 +171,7 @@ public sealed class MemberVerbTests
     [Fact]
     public void The_table_after_a_change_is_the_leaders_current_one()
     {
-        // The answer to the change itself says who belongs to the cluster, and nothing of how far each is.
+        // The answer to the change lists the members, but not their progress.
         _call.Cluster.Changed = Three with
         {
             Members = [.. Three.Members.Select(member => member with { IsProgressKnown = false, Match = default, Behind = 0 })],

@@ -5,8 +5,8 @@ using RaftAkka.Tool.Bench;
 namespace RaftAkka.Benchmarks.Compare;
 
 /// <summary>
-/// The same work for several systems, in turn and again and again, so that a slow minute of the machine meets all of
-/// them. Each turn is a fresh cluster on an empty directory.
+/// Runs the same work on several systems in alternating turns, so that a slow minute affects all of them. Each turn uses a
+/// new cluster in an empty directory.
 /// </summary>
 internal sealed class CompareRun(IReadOnlyList<PeerKind> peers, IReadOnlyList<Case> cases, BenchSettings settings)
 {

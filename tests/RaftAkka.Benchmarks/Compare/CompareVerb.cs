@@ -5,10 +5,10 @@ using RaftAkka.Tool.Bench;
 
 namespace RaftAkka.Benchmarks.Compare;
 
-/// <summary>What is compared as the command line asks for it, and the report.</summary>
+/// <summary>Runs the comparison that the command line selects, and prints the report.</summary>
 internal static class CompareVerb
 {
-    /// <summary>Only ours, once.</summary>
+    /// <summary>Measures only RaftAkka, once.</summary>
     public static Task OursAsync(bool reads, int seconds, int valueBytes) =>
         ShowAsync([RaftAkkaPeer.Kind], reads, seconds, repeats: 1, valueBytes);
 
@@ -22,7 +22,7 @@ internal static class CompareVerb
         Console.WriteLine(await HandshakeRun.MeasureAsync(TimeSpan.FromSeconds(seconds)));
     }
 
-    /// <summary>All that are installed, or those that are asked for.</summary>
+    /// <summary>Measures the selected systems, or all installed ones.</summary>
     public static async Task RunAsync(Arguments arguments)
     {
         var only = arguments.Option("--only")?.Split(',');

@@ -13,7 +13,7 @@ internal readonly record struct Case(bool Reads, int InFlight)
     public string Operation => Reads ? "reads" : "writes";
 }
 
-/// <summary>What the repeats of a case came to for one system.</summary>
+/// <summary>The results of all runs of a case on one system.</summary>
 internal sealed class Measured(string system, Case @case)
 {
     private readonly List<BenchResult> _runs = [];
@@ -37,7 +37,7 @@ internal sealed class Measured(string system, Case @case)
     public Spread CpuMicros => Spread.Of(_runs.Select(run => run.MicrosecondsEach(run.CpuOfAll) ?? double.NaN));
 }
 
-/// <summary>The median of some runs, and how far they lie apart.</summary>
+/// <summary>The median and the spread of some runs.</summary>
 internal readonly record struct Spread(double Median, double Least, double Most)
 {
     public static Spread Of(IEnumerable<double> numbers)

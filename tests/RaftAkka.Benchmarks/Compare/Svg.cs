@@ -3,7 +3,7 @@ using System.Net;
 
 namespace RaftAkka.Benchmarks.Compare;
 
-/// <summary>The parts of which our plots are drawn.</summary>
+/// <summary>The elements of the plots.</summary>
 internal static class Svg
 {
     public static readonly string[] Colours = ["#0b6e4f", "#c8553d", "#3d5a80", "#8d6a9f"];

@@ -7,8 +7,8 @@ using RaftAkka.Tool.Cli;
 namespace RaftAkka.Benchmarks.Counters;
 
 /// <summary>
-/// What one write makes the machine do, over all processes: the numbers to compare before a change and after it. They
-/// depend on the machine's speed much less than rates and latencies do.
+/// The cost of one write, over all processes: the numbers to compare before a change and after it. They depend on the
+/// machine's speed much less than rates and latencies do.
 /// </summary>
 internal static class CountersRun
 {
@@ -66,7 +66,7 @@ internal static class CountersRun
             target, settings with { Duration = duration }, MachineClock.Instance, NoProgress.Instance, cpu, stop);
     }
 
-    // The nodes tell once a second, so what they tell is a rate: over the whole seconds in which the load ran.
+    // The nodes report once a second, so this is a rate over the whole seconds of the load.
     private static async Task<(double Nodes, double Client)?> AllocatedAsync(
         NodeFleet nodes, Func<Task<BenchResult>> run, CancellationToken stop)
     {

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace RaftAkka.Benchmarks.Fleet;
 
-/// <summary>What the program was called with: words by their place, and options by their name.</summary>
+/// <summary>The positional arguments and named options of the program.</summary>
 internal sealed class Arguments(string[] words)
 {
     public string? Option(string name) =>

@@ -14,7 +14,7 @@ using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Benchmarks.Fleet;
 
-/// <summary>Real node processes of the executable, on free ports and in a directory that goes when they go.</summary>
+/// <summary>Real node processes of the executable, on free ports and in a directory that is deleted with them.</summary>
 internal sealed class NodeFleet : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("raftakka-bench-").FullName;
@@ -135,14 +135,14 @@ internal sealed class NodeFleet : IDisposable
         await _nodes[node]!.WaitForExitAsync();
     }
 
-    /// <summary>Sends a signal by its name: STOP pauses a node, CONT lets it go on.</summary>
+    /// <summary>Sends a signal by its name: STOP pauses a node, CONT resumes it.</summary>
     public async Task SignalAsync(int node, string signal)
     {
         using var kill = Process.Start("kill", [$"-{signal}", $"{_nodes[node]!.Id}"]);
         await kill.WaitForExitAsync();
     }
 
-    /// <summary>What a node's files hold.</summary>
+    /// <summary>The size of a node's files.</summary>
     public long DiskBytes(int node) => new DirectoryInfo(DataOf(node))
         .EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Exists ? file.Length : 0);
 
@@ -211,12 +211,12 @@ internal sealed class NodeFleet : IDisposable
     }
 }
 
-/// <summary>Where nodes are.</summary>
+/// <summary>The placement of the nodes.</summary>
 /// <param name="HostOf">The address at which a node listens.</param>
 /// <param name="PrefixOf">The command that starts a node's command, and then is that node's process.</param>
 internal sealed record Places(Func<int, string> HostOf, Func<int, string[]> PrefixOf)
 {
-    /// <summary>The data directory of a node that has a disk of its own; null where it has none.</summary>
+    /// <summary>The data directory of a node that has a disk of its own; null if it has none.</summary>
     public Func<int, string?> DataOf { get; init; } = _ => null;
 
     public static readonly Places Here = new(_ => "127.0.0.1", _ => []);

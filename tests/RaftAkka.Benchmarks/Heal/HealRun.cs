@@ -101,6 +101,6 @@ internal sealed record HealCase(string Name, string About, bool Leader, bool Fro
 /// <param name="FirstWriteMs">From healing to the first write through the server that was cut off.</param>
 /// <param name="AgreeMs">From healing until all servers follow one leader and have applied what was committed.</param>
 /// <param name="GapAfterMs">The longest time without an acknowledged write after healing.</param>
-/// <param name="LeaderChanges">How often healing made another one lead: it should not.</param>
+/// <param name="LeaderChanges">How often healing changed the leader; expected 0.</param>
 internal readonly record struct HealTimes(
     double GapDuringMs, double FirstWriteMs, double AgreeMs, double GapAfterMs, int LeaderChanges);

@@ -6,10 +6,9 @@ using RaftAkka.Benchmarks.Fleet;
 namespace RaftAkka.Benchmarks.Heal;
 
 /// <summary>
-/// A network for nodes on this machine: each in a network namespace with a card and an address of its own, and a bridge
-/// on which the clients are. A node is cut off by rules of its own namespace that drop packets in silence, as a broken
-/// switch does; connections of either side's making are hit alike. The machine's own rules are never touched, and all of
-/// this goes with the namespaces.
+/// A network on this machine: each node has its own network namespace, interface and address, and the clients are on a
+/// bridge. Rules in a node's namespace cut it off by silently dropping packets in both directions, like a broken switch.
+/// The machine's own rules do not change, and deleting the namespaces removes everything.
 /// </summary>
 internal sealed class NodeNetwork : IDisposable
 {
@@ -38,7 +37,7 @@ internal sealed class NodeNetwork : IDisposable
 
     public Places Places => new(HostOf, node => ["ip", "netns", "exec", SpaceOf(node)]);
 
-    /// <summary>Why there can be no such network here; null where there can.</summary>
+    /// <summary>Why this machine cannot create the network; null if it can.</summary>
     public static string? Obstacle()
     {
         if (!OperatingSystem.IsLinux()) return "heal cuts nodes off by iptables in network namespaces: it runs on Linux only.";
@@ -71,7 +70,7 @@ internal sealed class NodeNetwork : IDisposable
     {
         for (var node = 0; node < _nodes; node++)
         {
-            // The near end first: it keeps its name until the kernel has got round to the namespace.
+            // The near end first: it keeps its name until the kernel has deleted the namespace.
             TryRun("ip", "link", "del", CableOf(node));
             TryRun("ip", "netns", "del", SpaceOf(node));
         }

@@ -33,7 +33,7 @@ internal sealed class Partition : IAsyncDisposable
         var leader = NodeFleet.NodeOf((await LeaderAsync(_raft, stop)).Leader!.Value);
         var cutOff = one.Leader ? leader : (leader + 1) % _nodes.Count;
 
-        // A system of its own, made before: its first connections are those of a program that starts when all is well.
+        // A separate system, created in advance, so that it connects like a program that starts after the partition.
         var settings = _nodes.ClientSettings with { Seeds = [_nodes.Addresses[cutOff]] };
         using var fresh = RaftCommands.StartSystem(new ClientFile(settings, Akka.Configuration.Config.Empty));
 

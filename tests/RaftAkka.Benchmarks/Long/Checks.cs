@@ -3,7 +3,7 @@ using RaftAkka.Tool.Bench;
 
 namespace RaftAkka.Benchmarks.Long;
 
-/// <summary>What a long run promises, line by line, and whether all of it held.</summary>
+/// <summary>The checks of a long run, and whether all of them passed.</summary>
 internal sealed class Checks
 {
     public bool AllHold { get; private set; } = true;

@@ -7,8 +7,8 @@ using RaftAkka.Tool.Cli;
 namespace RaftAkka.Benchmarks.Long;
 
 /// <summary>
-/// Half of the greatest rate for half an hour, in an open loop: what creeps (latencies, memory, disks) shows in the
-/// minutes, and what stalls shows in the latencies.
+/// Half of the maximum rate for half an hour, in an open loop. The rows show slow growth of latency, memory and disk use,
+/// and the latencies show stalls.
 /// </summary>
 internal static class EnduranceRun
 {

@@ -54,7 +54,7 @@ internal sealed class LongReport : IBenchProgress
         // Rows stay.
     }
 
-    /// <summary>Writes what there is since the last row.</summary>
+    /// <summary>Writes a row for the time since the last one.</summary>
     public void Close()
     {
         if (_latencies.TotalCount == 0) return;

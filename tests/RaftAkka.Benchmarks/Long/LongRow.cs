@@ -34,7 +34,7 @@ internal sealed record LongRow
     public required long Elections { get; init; }
 }
 
-/// <summary>Whether something stayed as it was: the median of the first third of a run, and that of the last third.</summary>
+/// <summary>The trend of a value: its medians in the first and the last third of a run.</summary>
 internal readonly record struct Thirds(double First, double Last)
 {
     public static Thirds Of(IReadOnlyList<LongRow> rows, Func<LongRow, double> number)
@@ -44,6 +44,6 @@ internal readonly record struct Thirds(double First, double Last)
             Spread.Of(rows.Take(third).Select(number)).Median, Spread.Of(rows.TakeLast(third).Select(number)).Median);
     }
 
-    /// <summary>Whether it grew by no more than this share of itself, or no more than so much.</summary>
+    /// <summary>Whether the growth is within a relative or an absolute limit.</summary>
     public bool IsFlat(double share, double atLeast) => Last <= First + Math.Max(First * share, atLeast);
 }

@@ -8,8 +8,8 @@ using RaftAkka.Tool.Cli;
 namespace RaftAkka.Benchmarks.Long;
 
 /// <summary>
-/// Full load for ten minutes: load alone must not cause an election, and a follower that does not take what the leader
-/// has for it must not make the leader grow.
+/// Full load for ten minutes: load alone must not cause an election, and a stalled follower must not increase the leader's
+/// memory.
 /// </summary>
 internal static class SteadyRun
 {

@@ -4,7 +4,7 @@ using RaftAkka.Protocol.Sessions;
 
 namespace RaftAkka.Benchmarks.Micro;
 
-/// <summary>What becomes of a committed batch of a hundred puts; the numbers are for one command.</summary>
+/// <summary>Applies a committed batch of a hundred puts; the numbers are for one command.</summary>
 public class ApplyBenchmarks
 {
     private readonly KeyValueMachine _machine = new();

@@ -8,7 +8,7 @@ namespace RaftAkka.Benchmarks.Micro;
 /// <summary>An entry on its way to a disk that costs nothing: the log's own work.</summary>
 public class LogBenchmarks
 {
-    // Enough that they are not all in the nearest cache; begun anew in a fresh log.
+    // Enough entries to exceed the CPU's first cache. Then a new log starts.
     private const int Entries = 256;
 
     private readonly WriteLog[] _writes =

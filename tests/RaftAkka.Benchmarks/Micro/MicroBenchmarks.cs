@@ -9,7 +9,7 @@ using RaftAkka.Protocol.Sessions;
 
 namespace RaftAkka.Benchmarks.Micro;
 
-/// <summary>The hot pieces alone. A batch is what a busy client sends: a hundred commands of 256 bytes.</summary>
+/// <summary>Benchmarks of single hot paths. A batch is what a busy client sends: a hundred commands of 256 bytes.</summary>
 internal static class MicroBenchmarks
 {
     public const int BatchCommands = 100;

@@ -6,8 +6,8 @@ using RaftAkka.Protocol.Sessions;
 namespace RaftAkka.Benchmarks.Micro;
 
 /// <summary>
-/// Batches of a hundred puts that go round and round ten thousand keys in an order that no cache foresees, as a load
-/// does. Encoded beforehand; only the numbers in them move on, and what is acknowledged stays a batch behind.
+/// Batches of a hundred puts that cycle through ten thousand keys in an unpredictable order. They are encoded in advance;
+/// only their numbers change, and acknowledgements lag by one batch.
 /// </summary>
 internal sealed class PutBatches
 {
@@ -34,7 +34,7 @@ internal sealed class PutBatches
 
     public SessionId Session { get; }
 
-    /// <summary>Where the batch taken last stands in the log.</summary>
+    /// <summary>The log position of the latest batch.</summary>
     public LogIndex Index => new(_next + 1);
 
     public Command[] NextCommands() => _commands[_next++ % _commands.Length];

@@ -19,7 +19,7 @@ public class RuleBenchmarks
     private readonly Func<ServerId, LogIndex> _durable =
         server => new LogIndex(server == Ann ? 1_000_000 : server == Bea ? 999_990 : 999_900);
 
-    // A log of a thousand terms: an unhappy year.
+    // A log of a thousand terms, as after a year of frequent elections.
     public RuleBenchmarks() => _terms = new LogTerms(
         Enumerable.Range(1, 1000).Select(term => new EntryId(new Term(term), new LogIndex(1 + (term - 1) * 1000))),
         new EntryId(new Term(1000), new LogIndex(1_000_000)));

@@ -124,7 +124,7 @@ internal sealed class DotNextNode(RaftCluster cluster, DotNextStore store)
     }
 }
 
-/// <summary>What a client asks.</summary>
+/// <summary>The kinds of requests.</summary>
 internal enum DotNextCall : byte
 {
     Put = 1,
@@ -132,7 +132,7 @@ internal enum DotNextCall : byte
     DoYouLead = 3,
 }
 
-/// <summary>How it went.</summary>
+/// <summary>The outcomes of a request.</summary>
 internal enum DotNextAnswer : byte
 {
     Done = 0,

@@ -22,7 +22,7 @@ internal sealed class DotNextStore : IStateMachine
     {
         if (!entry.IsConfiguration && entry.TryGetPayload(out var payload) && payload.Length >= BenchKey.Bytes)
         {
-            // On the leader, who applies it is who asked for it, and has the bytes already.
+            // The leader proposed the write, so it already has the bytes.
             var write = entry.Context as DotNextWrite ?? new DotNextWrite(payload.ToArray(), 0);
             write.Index = entry.Index;
             _entries[write.Key] = new Reading(entry.Index, write.Value);

@@ -29,7 +29,7 @@ internal sealed class EtcdPeer : IPeer, IBenchTarget
 
     public IBenchTarget Target => this;
 
-    /// <summary>Whether the program is there; it is not ours to install.</summary>
+    /// <summary>Whether etcd is installed.</summary>
     public static bool IsInstalled =>
         (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Any(folder => File.Exists(Path.Combine(folder, "etcd")));
 

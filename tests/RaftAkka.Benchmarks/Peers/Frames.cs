@@ -99,5 +99,5 @@ internal sealed class Frames : IDisposable
     }
 }
 
-/// <summary>Takes a frame; the body is its own.</summary>
+/// <summary>Handles a frame, and may keep its body.</summary>
 internal delegate void FrameHandler(Frames connection, int number, byte[] body);

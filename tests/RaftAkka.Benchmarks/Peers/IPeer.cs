@@ -14,7 +14,7 @@ internal interface IPeer : IAsyncDisposable
     IBenchTarget Target { get; }
 }
 
-/// <summary>How to start one.</summary>
+/// <summary>Describes how to start a system.</summary>
 /// <param name="Name">What the tables call it.</param>
 /// <param name="Start">Starts it on a fresh directory, and ends when it serves.</param>
 /// <param name="How">What exactly is compared, in a line.</param>

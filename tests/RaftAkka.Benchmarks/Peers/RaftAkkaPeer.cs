@@ -3,7 +3,7 @@ using RaftAkka.Tool.Bench;
 
 namespace RaftAkka.Benchmarks.Peers;
 
-/// <summary>Ours: three processes of the executable, one client in this process.</summary>
+/// <summary>RaftAkka: three processes of the executable, one client in this process.</summary>
 internal sealed class RaftAkkaPeer : IPeer
 {
     public static readonly PeerKind Kind = new(

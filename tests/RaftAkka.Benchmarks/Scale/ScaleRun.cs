@@ -10,14 +10,14 @@ internal static class ScaleRun
 {
     private const int InFlight = 1000;
 
-    // More would measure how the machine's memory holds it, and not how the cluster writes it.
+    // More data would measure the machine's memory instead of the cluster.
     private const long InFlightBytesMax = 64 * 1024 * 1024;
 
     // All servers keep all values in memory, and their snapshots hold them again.
     private const long StoredBytesMax = 128 * 1024 * 1024;
     private const int KeysMax = 10_000;
 
-    // A thousand systems that connect at once are a storm of their own: it has to be over before the measurement.
+    // A thousand systems connect at once, and must finish before the measurement.
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan WarmUpForEachClient = TimeSpan.FromMilliseconds(30);
 
@@ -101,9 +101,9 @@ internal static class ScaleRun
     }
 }
 
-/// <summary>What is measured along one of the things that vary.</summary>
-/// <param name="Name">What varies.</param>
-/// <param name="About">And what stays as it is.</param>
+/// <summary>The measurements for one parameter.</summary>
+/// <param name="Name">The parameter that varies.</param>
+/// <param name="About">The parameters that stay constant.</param>
 /// <param name="Points">From few to many.</param>
 internal sealed record Curve(string Name, string About, IReadOnlyList<ScalePoint> Points);
 

@@ -74,7 +74,7 @@ internal static class StateRuns
                 + $"{StateFleet.Mb(fleet.Nodes.ResidentBytes(node))} MB of memory");
     }
 
-    /// <summary>Writes in a loop; fails where a disk grows beyond a bound that has nothing to do with the time.</summary>
+    /// <summary>Writes in a loop, and fails if the disk use exceeds a fixed limit.</summary>
     public static async Task<int> SoakAsync(double minutes)
     {
         const int Keys = 1_000;
@@ -130,7 +130,7 @@ internal static class StateRuns
     }
 }
 
-/// <summary>The greatest value that something had, looked at ten times a second.</summary>
+/// <summary>The maximum of a value, sampled ten times a second.</summary>
 internal sealed class PeakMeter : IDisposable
 {
     private readonly Timer _timer;

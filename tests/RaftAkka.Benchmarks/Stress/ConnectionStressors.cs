@@ -86,7 +86,7 @@ internal sealed class ManyClients() : Stressor("clients", "many clients")
         }
     }
 
-    // The oldest one goes for each that is too many.
+    // Each client above the limit replaces the oldest one.
     private static void Keep(Queue<Stranger> clients, Stranger client, ref int most)
     {
         lock (clients)

@@ -9,8 +9,8 @@ using RaftAkka.Tool.Cli;
 namespace RaftAkka.Benchmarks.Stress;
 
 /// <summary>
-/// Three servers with little memory, under one thing after the other that could wear them out: they live, serve others
-/// meanwhile, and have their memory back afterwards.
+/// Three servers with little memory face one stressor after another. They must stay alive, serve other clients, and release
+/// the memory afterwards.
 /// </summary>
 internal static class StressRun
 {
@@ -83,7 +83,7 @@ internal static class StressRun
     }
 
     /// <summary>Waits until a new write is applied by every server.</summary>
-    /// <returns>How long that took; null if it did not come to that.</returns>
+    /// <returns>How long that took; null after a timeout.</returns>
     private static async Task<TimeSpan?> ServeAsync(StateFleet cluster)
     {
         var watch = Stopwatch.StartNew();

@@ -2,7 +2,7 @@ using RaftAkka.Benchmarks.State;
 
 namespace RaftAkka.Benchmarks.Stress;
 
-/// <summary>One thing from outside that could wear three servers out.</summary>
+/// <summary>An external load that could exhaust three servers.</summary>
 /// <param name="name">What <c>--only</c> calls it.</param>
 /// <param name="about">What it is, for the table.</param>
 internal abstract class Stressor(string name, string about) : IDisposable
@@ -23,7 +23,7 @@ internal abstract class Stressor(string name, string about) : IDisposable
     /// <summary>Whether servers and clients have certificates.</summary>
     public virtual bool UsesTls => false;
 
-    /// <summary>Why it cannot be done here; null where it can.</summary>
+    /// <summary>Why this machine cannot run the stressor; null if it can.</summary>
     public virtual string? Obstacle() => null;
 
     /// <summary>Where a node's data is; null for the usual place.</summary>

@@ -36,7 +36,7 @@ internal sealed class GcWatch : IDisposable
     public static GcWatch On(int process) =>
         new(new DiagnosticsClient(process).StartEventPipeSession(Providers, requestRundown: false, circularBufferMB: 16));
 
-    /// <summary>What was seen since the last time. It arrives about a second after it happened.</summary>
+    /// <summary>The collections since the last call. Events arrive about a second late.</summary>
     public GcSeen Take()
     {
         lock (_lock)
@@ -107,8 +107,8 @@ internal sealed class GcWatch : IDisposable
 /// <summary>What a process's garbage collector did in some time.</summary>
 /// <param name="Collections">How often it ran.</param>
 /// <param name="PauseMs">How long it stopped all threads, in total.</param>
-/// <param name="LongestMs">And at most.</param>
+/// <param name="LongestMs">The longest pause.</param>
 /// <param name="AllocatedBytes">What the process allocated in the seconds that it reported.</param>
-/// <param name="Reports">How many seconds that are.</param>
+/// <param name="Reports">The number of reported seconds.</param>
 internal readonly record struct GcSeen(
     int Collections, double PauseMs, double LongestMs, double AllocatedBytes, int Reports);

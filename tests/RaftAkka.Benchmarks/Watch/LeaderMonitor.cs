@@ -28,7 +28,7 @@ internal sealed class LeaderMonitor : IAsyncDisposable
 
     public int LeaderChanges { get; private set; }
 
-    /// <summary>Each election has a term of its own, those too that nobody won and those between two looks.</summary>
+    /// <summary>Each election has its own term, including failed ones and those between two polls.</summary>
     public long Elections => LastTerm.Value - _first.Value;
 
     /// <summary>Begins once there is a leader.</summary>
@@ -41,7 +41,7 @@ internal sealed class LeaderMonitor : IAsyncDisposable
         }
     }
 
-    /// <summary>Looks now.</summary>
+    /// <summary>Polls now.</summary>
     public async Task LookAsync()
     {
         var status = await _target.StatusAsync();

@@ -84,8 +84,8 @@ internal sealed class ConfigurationTarget() : FuzzTarget("configurations")
 }
 
 /// <summary>
-/// Mutation breaks every checksum, so a fuzzer would never get past one. The targets put them right first: what is behind
-/// a checksum has to bear any bytes, too, for a peer computes it as easily as we do.
+/// Mutation breaks every checksum, so a fuzzer would never get past one. The targets repair checksums first: a peer can
+/// compute them too, so the decoder must survive any bytes.
 /// </summary>
 internal static class Checksums
 {

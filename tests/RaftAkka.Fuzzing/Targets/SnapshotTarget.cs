@@ -55,7 +55,7 @@ internal sealed class SnapshotTarget() : FuzzTarget("snapshots")
         }
     }
 
-    // Puts the checksums of the header, the configuration, each block and the whole right, as far as lengths make sense.
+    // Repairs the checksums of the header, the configuration, each block and the file, as far as the lengths are valid.
     private static void Repair(byte[] input)
     {
         if (input.Length < FixedBytes) return;

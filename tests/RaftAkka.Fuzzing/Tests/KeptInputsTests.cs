@@ -3,7 +3,7 @@ using Xunit;
 
 namespace RaftAkka.Fuzzing.Tests;
 
-/// <summary>What the fuzzer found once, and what it starts from, passes on every run.</summary>
+/// <summary>The fuzzer's earlier findings and its start inputs pass on every run.</summary>
 public sealed class KeptInputsTests
 {
     public static TheoryData<string> Targets => [.. FuzzTargets.All.Select(target => target.Name)];
@@ -29,7 +29,7 @@ public sealed class KeptInputsTests
     public void An_input_that_once_failed_passes(string target, string file) =>
         FuzzTargets.Named(target).Run(File.ReadAllBytes(Path.Combine(Folder, target, file)));
 
-    // A short random walk around the well-formed inputs: it keeps each target honest where no fuzzer runs.
+    // A short random walk around the well-formed inputs tests each target without a fuzzer.
     [Theory, MemberData(nameof(Targets))]
     public void Damaged_inputs_pass(string name)
     {

@@ -128,8 +128,7 @@ public sealed class EntryTreeTests
     [InlineData(23, 256)]
     public void Keys_with_long_common_prefixes_keep_their_order(int seed, int alphabet)
     {
-        // Few different bytes make long common beginnings, keys that begin others, and zeros at the end of
-        // keys.
+        // A small alphabet gives long common prefixes, keys that are prefixes of others, and trailing zeros.
         var random = new Random(seed);
         var tree = new EntryTree();
         var model = new SortedDictionary<string, StoredEntry>(StringComparer.Ordinal);

@@ -96,7 +96,7 @@ internal sealed partial class Cluster : IDisposable
     /// <summary>A server's data directory.</summary>
     public string DataOf(string id) => _folder[Path.Combine("data", id)];
 
-    /// <summary>The bytes that a server's disk holds for it.</summary>
+    /// <summary>The size of a server's data.</summary>
     public long BytesOf(string id) => Directory
         .EnumerateFiles(_folder[Path.Combine("data", id)], "*", SearchOption.AllDirectories)
         .Sum(BytesOrNone);

@@ -26,7 +26,7 @@ internal static class ProcessList
         return found;
     }
 
-    /// <summary>The memory that a process has of the machine's.</summary>
+    /// <summary>The resident memory of a process.</summary>
     public static int ResidentMegabytes(int process)
     {
         var status = File.ReadLines(string.Create(CultureInfo.InvariantCulture, $"/proc/{process}/status"));

@@ -10,8 +10,7 @@ using RaftAkka.Settings;
 namespace RaftAkka.Processes.Support;
 
 /// <summary>
-/// Asks one server by the messages themselves. Unlike a client it does not go elsewhere when that server is silent, or
-/// leads no more.
+/// Sends raw messages to one server. Unlike a client, it stays there if the server is silent or no longer leads.
 /// </summary>
 internal sealed class RawReader
 {
@@ -45,12 +44,12 @@ internal sealed class RawReader
             _ear);
     }
 
-    /// <summary>What the server says to the question that waits longest.</summary>
+    /// <summary>The server's answer to the oldest open query.</summary>
     public async Task<IClientReply> AnswerAsync()
     {
         while (true)
         {
-            // Unasked, it says who leads when that changes.
+            // The server also announces leader changes.
             if ((await NextAsync()).Message is IClientReply answer and not KeepAliveReply) return answer;
         }
     }

@@ -4,12 +4,11 @@ using RaftAkka.Testing.Judging;
 namespace RaftAkka.Processes.Support;
 
 /// <summary>
-/// Keeps writers at work and records what every call came to, on one clock, so that a judge can say afterwards
-/// whether the cluster kept its promises.
+/// Runs writers and records the outcome of every call on one clock, so that the judge can check the history afterwards.
 /// </summary>
 internal sealed class Recorder(KeyValueClient keys)
 {
-    // A few keys that all write, so that the judge has an order to find; not more writers than it can think through.
+    // All writers share a few keys, so that the judge has an order to find. More writers would take it too long.
     private const int SharedKeys = 3;
     private const int Writers = 6;
 
@@ -56,7 +55,7 @@ internal sealed class Recorder(KeyValueClient keys)
         await MoreAcknowledgedAsync(acknowledged);
     });
 
-    /// <summary>Waits until so many more writes are acknowledged: the cluster serves.</summary>
+    /// <summary>Waits until this many more writes are acknowledged.</summary>
     public async Task MoreAcknowledgedAsync(int count)
     {
         Task reached;

@@ -126,7 +126,7 @@ internal sealed class RunningTool : IDisposable
         var shown = lines.ShowsAsync(text);
         try
         {
-            // What comes just before the end is still read after it.
+            // The last output may arrive after the process has exited.
             await Task.WhenAny(shown, _read).WaitAsync(Within.Deadline);
         }
         catch (TimeoutException)
@@ -140,7 +140,7 @@ internal sealed class RunningTool : IDisposable
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int SendSignal(int process, int signal);
 
-    /// <summary>One stream of a process, as far as it has come.</summary>
+    /// <summary>The output of one stream of a process so far.</summary>
     private sealed class Lines
     {
         private readonly StringBuilder _text = new();

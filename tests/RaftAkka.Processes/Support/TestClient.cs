@@ -47,7 +47,7 @@ internal sealed class TestClient : IAsyncDisposable
         return status.Leader!.Value.Value;
     }
 
-    /// <summary>Waits until all servers answer and say the same of who leads.</summary>
+    /// <summary>Waits until all servers answer and name the same leader.</summary>
     public Task<ClusterStatus> SettledAsync() => Within.Eventually(
         "every server answers and follows one leader", () => Raft.StatusAsync(),
         status => status.HasQuorum && status.Servers.All(server => server.Status?.View.Leader == status.Leader));

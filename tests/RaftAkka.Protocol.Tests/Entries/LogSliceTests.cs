@@ -46,7 +46,7 @@ public sealed class LogSliceTests
 
         Assert.All(Corrupted.InOneBit(bytes), damaged => Assert.False(LogSlice.TryDecode(damaged, out _)));
 
-        // Cut between two records it is a shorter slice; anywhere else it is none.
+        // A cut between two records leaves a shorter slice; any other cut leaves an invalid one.
         Assert.All(Corrupted.CutShort(bytes).Skip(1), part => Assert.Equal(part.Length is 29 or 57, LogSlice.TryDecode(part, out _)));
     }
 

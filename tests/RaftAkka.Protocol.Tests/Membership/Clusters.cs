@@ -18,7 +18,7 @@ internal static class Clusters
         _ => new Member(new ServerId(name), $"{name}:4051"),
     };
 
-    /// <summary>The configuration after changes that are taken.</summary>
+    /// <summary>The configuration after accepted changes.</summary>
     public static Configuration After(Configuration current, params MemberChange[] changes) =>
         ((MembershipDecision.Accepted)MembershipRules.Decide(current, true, true, changes)).Next;
 }

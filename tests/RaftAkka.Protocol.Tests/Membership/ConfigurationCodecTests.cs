@@ -68,7 +68,7 @@ public sealed class ConfigurationCodecTests
     }
 
     [Theory]
-    [InlineData("01FFFF")]                       // 65,535 members, it says.
+    [InlineData("01FFFF")]                       // Announces 65,535 members.
     [InlineData("0100000000FFFFFFFF")]           // Four billion ids.
     [InlineData("01010002206E")]                 // An id of 32 letters, of which there is one.
     public void Counts_and_lengths_are_checked_before_use(string hex) =>

@@ -69,7 +69,7 @@ public sealed class ConfigurationHistoryTests
     [InlineData("a", 7, CampaignRight.None)]   // The change that took its vote is committed.
     [InlineData("a", 8, CampaignRight.None)]
     [InlineData("b", 8, CampaignRight.Full)]
-    [InlineData("o", 0, CampaignRight.None)]   // The change before the last one is: leaders begin no other before.
+    [InlineData("o", 0, CampaignRight.None)]   // The previous change is committed, or no leader would have started the last one.
     [InlineData("x", 0, CampaignRight.None)]
     public void A_voter_that_an_uncommitted_change_removes_can_campaign_as_a_last_resort(string server, int committed, CampaignRight right)
     {

@@ -10,7 +10,7 @@ public sealed class ConfigurationTests
     [InlineData("a b c", "a b", true)]
     [InlineData("a b c", "c", false)]
     [InlineData("a b c d", "a b", false)]
-    [InlineData("a b+ c+ d~", "a", true)]                // Who learns does not count.
+    [InlineData("a b+ c+ d~", "a", true)]                // A learner does not count.
     [InlineData("a b c+ d~", "a c d", false)]
     public void A_majority_of_the_voters_decides(string members, string agreeing, bool decides) =>
         Assert.Equal(decides, Of(members).HasMajority(Among(agreeing)));
@@ -18,7 +18,7 @@ public sealed class ConfigurationTests
     [Theory]
     [InlineData("a b c", "d", "a b d", true)]            // Two of three, and three of four.
     [InlineData("a b c", "d", "a b", false)]             // Two of three, and two of four.
-    [InlineData("a b c", "d e", "d e c", false)]         // Three of five, and one of the three that were.
+    [InlineData("a b c", "d e", "d e c", false)]         // Three of five, and one of the three old voters.
     [InlineData("a b c", "d e", "a b", false)]           // Two of three, and two of five.
     [InlineData("a b c", "d e", "a b d", true)]
     public void A_joint_configuration_needs_both_majorities(string members, string added, string agreeing, bool decides)

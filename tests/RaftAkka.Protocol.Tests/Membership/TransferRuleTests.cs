@@ -8,7 +8,7 @@ public sealed class TransferRuleTests
     [InlineData("a b c", "b=5 c=7", "c")]
     [InlineData("a b c", "b=7 c=7", "b")]
     [InlineData("a b c", "c=1", "c")]              // Nothing was heard of b.
-    [InlineData("a b c+ d~", "b=1 c=9 d=9", "b")]  // Who does not vote cannot lead.
+    [InlineData("a b c+ d~", "b=1 c=9 d=9", "b")]  // Only a voter can lead.
     [InlineData("a b c", "", null)]
     [InlineData("a", "a=9", null)]
     public void The_most_up_to_date_voter_is_preferred(string members, string matched, string? best) =>

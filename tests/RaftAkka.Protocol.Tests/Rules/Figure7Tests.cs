@@ -52,7 +52,7 @@ public sealed class Figure7Tests
         }
     }
 
-    /// <returns>How often the follower said no.</returns>
+    /// <returns>The number of rejections.</returns>
     private static int Repair(LogTerms leader, int[] leaderTerms, LogTerms follower)
     {
         var next = leader.Last.Index;   // The leader begins with its newest entry.

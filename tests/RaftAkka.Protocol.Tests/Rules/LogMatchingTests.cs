@@ -30,7 +30,7 @@ public sealed class LogMatchingTests
     [Fact]
     public void Known_entries_are_not_appended_again()
     {
-        // A late message with a part of what is here: what is behind it must not be cut off (§5.3).
+        // A late message repeats some entries. The entries after them must remain (§5.3).
         Assert.Equal(new LogMatch.Known(At(3)), LogMatching.Compare(LogOf(1, 1, 1, 1), Id(1, 1), Logs.Entries(2, 1, 1)));
     }
 
@@ -124,7 +124,7 @@ public sealed class LogMatchingTests
     {
         var follower = Compacted(3, 1, 1, 2, 2, 2);
 
-        // No leader sends this; who does is not followed any further (MessageRule).
+        // No leader sends this, and MessageRule refuses it.
         Assert.IsType<LogMatch.Gap>(LogMatching.Compare(follower, Id(3, 1), LogSlice.Empty));
         Assert.IsType<LogMatch.Gap>(LogMatching.Compare(follower, Id(2, 1), Logs.Entries(3, 3, 3)));
     }
@@ -141,7 +141,7 @@ public sealed class LogMatchingTests
     public void The_leader_continues_after_its_base_if_the_follower_may_have_it() =>
         Assert.Equal(At(4), LogMatching.NextAfter(Compacted(3, 1, 1, 3, 5, 5), conflict: Id(5, 3)));
 
-    // A compacted log is to answer as the whole one would, wherever it can know.
+    // A compacted log answers like the complete one, as far as it has the entries.
     [Theory]
     [InlineData(21)]
     [InlineData(22)]
@@ -150,7 +150,7 @@ public sealed class LogMatchingTests
         var random = new Random(seed);
         for (var round = 0; round < 3000; round++)
         {
-            // Two logs that part somewhere behind what is committed.
+            // Two logs that diverge after the commit index.
             int[] common = [.. Terms(random, random.Next(1, 6), 1)];
             int[] leader = [.. common, .. Terms(random, random.Next(5), common[^1] + random.Next(3))];
             int[] follower = [.. common, .. Terms(random, random.Next(5), common[^1] + random.Next(3))];

@@ -70,7 +70,7 @@ public sealed class LogTermsTests
         Assert.Null(log.TermAt(At(2)));
         Assert.Null(log.TermAt(At(0)));
         Assert.True(log.Holds(Id(3, 2)));
-        Assert.Equal(Id(4, 2), log.RunAt(At(4)));   // Of a run that the base cuts, what is left.
+        Assert.Equal(Id(4, 2), log.RunAt(At(4)));   // The remainder of a run that the base cuts.
         Assert.Throws<ArgumentOutOfRangeException>(() => log.RunAt(At(3)));
         Assert.Equal(EntryId.Zero, log.LastOfTermAtMost(new Term(1)));
     }
@@ -87,7 +87,7 @@ public sealed class LogTermsTests
     }
 
     [Theory]
-    [InlineData(9, 3)]   // Behind the last entry.
+    [InlineData(9, 3)]   // After the last entry.
     [InlineData(3, 3)]   // In a suffix that another leader replaced.
     [InlineData(4, 3)]
     public void A_base_that_is_not_in_the_log_replaces_the_whole_log(int index, int term)

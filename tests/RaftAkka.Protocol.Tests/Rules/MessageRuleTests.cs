@@ -5,8 +5,8 @@ using static RaftAkka.Testing.Logs;
 namespace RaftAkka.Protocol.Tests.Rules;
 
 /// <summary>
-/// Messages that cannot be, each beside the nearest one that can. The receiver is Sam in term 5; its log is 1@1, 2@1, 3@4,
-/// 4@5, and the first three are committed.
+/// Invalid messages, each beside the most similar valid one. The receiver is Sam in term 5; its log is 1@1, 2@1, 3@4, 4@5,
+/// and the first three are committed.
 /// </summary>
 public sealed class MessageRuleTests
 {
@@ -96,7 +96,7 @@ public sealed class MessageRuleTests
         Assert.Null(Problem(Install(Id(3, 3), term: 4), leader: Ann));
     }
 
-    // Where the log begins, the terms of what was before are gone.
+    // The terms before the log's base are unknown.
     [Fact]
     public void A_snapshot_before_the_base_is_checked_by_the_order_of_terms()
     {

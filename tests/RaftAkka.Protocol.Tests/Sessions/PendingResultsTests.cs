@@ -32,7 +32,7 @@ public sealed class PendingResultsTests
                 results.Insert(at, sequence, model[sequence]);
             }
 
-            // Now and then, so that the ring both grows and turns round.
+            // Now and then, so that the ring both grows and wraps around.
             if (random.Next(20) == 0)
             {
                 acknowledged += random.Next(spread / 2);

@@ -75,7 +75,7 @@ public sealed class SessionBytesTests
     [Fact]
     public void Small_results_count_with_the_memory_that_they_need()
     {
-        // An array and a place in the table: less than any table can do with.
+        // An array and a slot: a lower bound for any table.
         const int memoryPerResult = 56;
         _machine.ResultBytes = 2;
         for (var n = 0; n < 320; n++) Assert.Equal(CommandStatus.Done, Fill(Registered()));

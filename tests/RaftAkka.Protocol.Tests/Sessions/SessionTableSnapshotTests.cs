@@ -128,7 +128,7 @@ public sealed class SessionTableSnapshotTests
             + "0300000000000000" + "03000000" + "313A79");
     }
 
-    // Of the release before clients drew tokens: its sessions live on without one.
+    // A snapshot of the release before session tokens. Its sessions continue without one.
     [Fact]
     public void A_table_of_version_1_is_read()
     {

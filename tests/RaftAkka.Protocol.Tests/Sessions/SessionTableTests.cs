@@ -141,7 +141,7 @@ public sealed class SessionTableTests
         Assert.Equal((CommandStatus.Done, "1:put"), Send(ann, 1, "put"));   // A retry still gets its result.
         Assert.Equal(SessionTable.ResultsMax, _machine.Applied.Count);
 
-        // Refused is not spent: the same number is applied when there is room.
+        // A refusal does not use up the number: the command is applied when there is room.
         Assert.Equal(
             [(CommandStatus.Done, $"{SessionTable.ResultsMax + 1}:put")],
             Execute(ann, acknowledged: 1, (SessionTable.ResultsMax + 1, "put")));

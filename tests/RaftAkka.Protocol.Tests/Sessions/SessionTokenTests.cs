@@ -3,7 +3,7 @@ using RaftAkka.Protocol.Messages.Clients;
 
 namespace RaftAkka.Protocol.Tests.Sessions;
 
-/// <summary>A session is its client's alone: the index says which is meant, and the token that it is the client's.</summary>
+/// <summary>A session belongs to one client: the index identifies it, and the token proves the ownership.</summary>
 public sealed class SessionTokenTests
 {
     private static readonly SessionToken Secret = new(0x1122334455667788, 0x99AABBCCDDEEFF00);
@@ -107,7 +107,7 @@ public sealed class SessionTokenTests
         Assert.True(SessionClosing.TryDecode(new SessionClosing(new(7, Secret)).Encode(), out var closing));
         Assert.Equal(new SessionClosing(new(7, Secret)), closing);
 
-        // A host's name comes from outside; what none can be counts as none.
+        // A host name is untrusted input; an invalid one counts as missing.
         string[] impossible = ["a b", "h\n1", "hé", new string('h', 254)];
         Assert.All(impossible, owner =>
         {
@@ -170,7 +170,7 @@ public sealed class SessionTokenTests
         Assert.False(CommandBatch.TryDecode(bytes, out _));
     }
 
-    // A client sends only what it has no result of, so it cannot have acknowledged everything that it sends.
+    // A client sends only commands without a result, so it cannot have acknowledged all of them.
     [Theory]
     [InlineData(3, false)]
     [InlineData(1L << 50, false)]

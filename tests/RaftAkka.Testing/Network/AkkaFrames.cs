@@ -59,7 +59,7 @@ internal static class AkkaFrames
     public static byte[] Ack(ulong sequence) => Message(frame => Bytes(frame, 1, Message(container =>
         Bytes(container, 1, Message(ack => Fixed(ack, 1, sequence))))));
 
-    /// <summary>A message's bytes with what says how to read them.</summary>
+    /// <summary>A message's bytes with its serializer id and manifest.</summary>
     public static byte[] Payload(int serializer, string manifest, byte[]? message = null) => Message(output =>
     {
         Bytes(output, 1, message ?? []);
@@ -78,7 +78,7 @@ internal static class AkkaFrames
         }));
     }));
 
-    /// <summary>A frame as it goes over the wire: behind its length.</summary>
+    /// <summary>A frame with its length prefix.</summary>
     public static byte[] OnTheWire(byte[] frame)
     {
         var bytes = new byte[sizeof(int) + frame.Length];

@@ -8,7 +8,7 @@ internal static class RaftPayload
 {
     private static readonly Lazy<ActorSystem> System = new(() => ActorSystem.Create("encoder", ReferenceConfig.Default));
 
-    /// <summary>A message's bytes with what says how to read them.</summary>
+    /// <summary>A message's bytes with its serializer id and manifest.</summary>
     public static byte[] Of(object message)
     {
         var serializer = (SerializerWithStringManifest)System.Value.Serialization.FindSerializerFor(message);

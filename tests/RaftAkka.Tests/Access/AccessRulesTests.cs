@@ -21,7 +21,7 @@ public sealed class AccessRulesTests
     [InlineData("DNS:*.example.com", true)]
     [InlineData("DNS:N1.Example.com", true)]
     [InlineData("DNS:example.com", false)]
-    [InlineData("DNS:orders", false)]   // The common name is no host name.
+    [InlineData("DNS:orders", false)]   // The common name is not a host name.
     [InlineData("URI:spiffe://example.com/*/orders", true)]
     [InlineData("URI:spiffe://example.com/prod", false)]
     public void A_rule_matches_names_and_parts_of_names(string name, bool matches)

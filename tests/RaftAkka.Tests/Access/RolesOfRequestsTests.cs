@@ -67,7 +67,7 @@ public sealed class RolesOfRequestsTests
         Assert.Equal(Frame("/user/raft/sessions/1-ann", new RequestDenied(
             7, "the certificate CN=ann has the role read, and this needs the role write (raft.tls.access)")), gate.Replacement);
 
-        // The same for a selection, by which clients begin.
+        // The same rules apply to an actor selection, which a client's first message uses.
         Assert.Equal(Verdict.Deny, gate.Check(AkkaFrames.To(Own + "/", AkkaFrames.Selection(commands, "user", "raft", "sessions"))));
         Assert.Equal(
             AkkaFrames.To(Own + "/", AkkaFrames.Selection(

@@ -233,7 +233,7 @@ public sealed class BackupDownloadTests : ClientTest
         Assert.Empty(_disk.List());
     }
 
-    // What a crash leaves under the name is the whole, or there is no such name.
+    // After a crash, the file is either complete or absent.
     [Fact]
     public void A_crash_at_any_step_leaves_the_complete_file_or_none()
     {

@@ -124,7 +124,7 @@ public sealed class BatchingTests : ClientTest
     [Fact]
     public void Queries_with_large_answers_are_sent_in_small_batches()
     {
-        const int resultBytes = 388;   // With what goes with it, 400.
+        const int resultBytes = 388;   // 400 bytes with its overhead.
         Settings = Settings with { BatchBytesMax = 1000 };
         StartClientWithLeader();
         Query("a");
@@ -137,7 +137,7 @@ public sealed class BatchingTests : ClientTest
         Assert.Equal(["b", "c"], first.Texts);
         Assert.Equal(["d", "e"], N1.ExpectQueries().Texts);
 
-        // These bring little, so the next ones may be many.
+        // These results are small, so the next batch may be large.
         N1.AnswersDone(first);
         QueryTogether("f", "g", "h");
         Assert.Equal(["f", "g", "h"], N1.ExpectQueries().Texts);

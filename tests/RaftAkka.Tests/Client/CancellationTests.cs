@@ -33,7 +33,7 @@ public sealed class CancellationTests : ClientTest
         _source.Cancel();
         Assert.True(AssertFails<CallCanceledException>(call).OutcomeUnknown);
 
-        N1.AnswersDone(sent);   // Nobody waits for it; its number is finished all the same.
+        N1.AnswersDone(sent);   // The call is canceled, but its sequence number still counts as finished.
         Call("b");
         Assert.Equal(2, N1.ExpectCommands().Batch.Acknowledged.Value);
     }

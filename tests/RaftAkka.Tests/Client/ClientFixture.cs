@@ -47,7 +47,7 @@ internal sealed class ClientFixture : IServers, IClientFrame
 
     public void Pass(int milliseconds) => _scheduler.Advance(TimeSpan.FromMilliseconds(milliseconds));
 
-    /// <summary>The addresses that were asked to accept the client, since the last look.</summary>
+    /// <summary>The addresses that were asked to accept the client, since the last call.</summary>
     public string[] Asked()
     {
         string[] asked = [.. _asked];

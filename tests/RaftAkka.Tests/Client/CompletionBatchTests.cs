@@ -24,7 +24,7 @@ public sealed class CompletionBatchTests
         using var isGivenOut = new ManualResetEventSlim();
         var next = Waits();
         GiveOut();
-        isGivenOut.Set();   // Never, if the caller's next step had run in GiveOut.
+        isGivenOut.Set();   // This times out if the caller's continuation runs on the completing thread.
         await next.WaitAsync(Patience);
 
         async Task Waits()
@@ -46,7 +46,7 @@ public sealed class CompletionBatchTests
         async Task BlocksForAll(ClientCall call)
         {
             await call.Outcome.ConfigureAwait(false);
-#pragma warning disable xUnit1031   // What the test is about: a caller who does what he should not.
+#pragma warning disable xUnit1031   // The test needs a caller that blocks.
             Assert.True(Task.WaitAll([.. _calls.Select(other => other.Outcome)], Patience));
 #pragma warning restore xUnit1031
         }

@@ -28,7 +28,7 @@ public sealed class DeadlineWheelTests
     {
         var calls = new[] { Add(100), Add(100), Add(100) };
         _wheel.Remove(calls[1]);
-        _wheel.Remove(calls[1]);   // Twice is once.
+        _wheel.Remove(calls[1]);   // The second call has no effect.
 
         Assert.Equal([calls[2], calls[0]], Due(200));
     }

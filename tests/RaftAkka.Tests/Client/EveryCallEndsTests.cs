@@ -4,7 +4,7 @@ using RaftAkka.Settings;
 
 namespace RaftAkka.Tests.Client;
 
-/// <summary>Whatever becomes of the client, no call of any kind is left without its end.</summary>
+/// <summary>Every call ends, whatever happens to the client.</summary>
 public sealed class EveryCallEndsTests : ClientTest
 {
     [Fact]

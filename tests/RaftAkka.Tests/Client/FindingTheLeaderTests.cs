@@ -12,7 +12,7 @@ public sealed class FindingTheLeaderTests : ClientTest
         N1.ExpectConnect();
         N1.Takes(View(term: 3, leader: N2));
 
-        N2.ExpectConnect();   // Learned from n1: it is no seed.
+        N2.ExpectConnect();   // The client learned this address from n1: it is not a seed.
         N2.Takes(View(term: 3, leader: N2));
 
         Call("a");
@@ -58,11 +58,11 @@ public sealed class FindingTheLeaderTests : ClientTest
         AllIgnoreQuestions();
 
         Pass(Milliseconds(950));
-        Assert.False(N1.Sessions.HasMessages);   // It says so when it learns of a leader; a thousand clients must not drown it.
+        Assert.False(N1.Sessions.HasMessages);   // The server announces a new leader, so clients need not poll it.
         N2.ExpectConnect();
 
         Pass(Milliseconds(300));
-        N1.ExpectConnect();                  // What it said may have been lost.
+        N1.ExpectConnect();                  // The server's announcement may have been lost.
     }
 
     [Fact]
@@ -79,8 +79,8 @@ public sealed class FindingTheLeaderTests : ClientTest
         N1.ExpectConnect();
     }
 
-    // The only server that answers is one that was wiped, and names members that are gone; or it names a leader
-    // that it gives no address of. The client knew others before.
+    // The only server that answers was wiped, and names removed members or a leader without an address. The client knew
+    // other servers before.
     [Fact]
     public void If_no_known_address_answers_a_client_asks_former_addresses()
     {
@@ -93,7 +93,7 @@ public sealed class FindingTheLeaderTests : ClientTest
         N2.IgnoresQuestions();
         N3.IgnoresQuestions();
 
-        // Now n1 knows nobody but itself and one that is gone, and a leader without an address.
+        // Now n1 knows only itself, a removed member, and a leader without an address.
         var term = 20;
         Times(5, () =>
         {

@@ -44,7 +44,7 @@ public sealed class KeepAliveTests : ClientTest
         Assert.Equal(new SessionId(10, Tokens.Number(1)), N1.Session.ExpectMsg<KeepAlive>().Session);
     }
 
-    // They are no part of the session, which would expire under a client that only reads for a while.
+    // Queries do not renew the session, which would expire while a client only reads.
     [Fact]
     public void A_client_that_only_reads_renews_its_session()
     {

@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace RaftAkka.Tests.Client;
 
-/// <summary>Loses, doubles and delays messages between actors, by a seed. Delays also reorder.</summary>
+/// <summary>Loses, duplicates and delays messages between actors, by a seed. Delays also reorder.</summary>
 internal sealed class LossyNetwork(ActorSystem system, Random random)
 {
     public double Faults { get; set; } = 0.05;

@@ -56,7 +56,7 @@ internal sealed class ModelCluster : IServers, IStateMachine
 
     void IStateMachine.Restore(Stream snapshot) => throw new NotSupportedException();
 
-    /// <summary>What may happen between two moments of a test.</summary>
+    /// <summary>The faults that may happen between two steps of a test.</summary>
     public void Live()
     {
         Settle(everything: false);
@@ -92,7 +92,7 @@ internal sealed class ModelCluster : IServers, IStateMachine
     {
         foreach (var pending in _pending.ToArray())
         {
-            if (!everything && Hits(0.3)) break;   // It takes a while yet, and so do those behind it.
+            if (!everything && Hits(0.3)) break;   // This proposal is delayed, and so are the later ones.
             _pending.Remove(pending);
             Commit(pending.From, pending.Proposal);
         }
@@ -103,7 +103,7 @@ internal sealed class ModelCluster : IServers, IStateMachine
         _view = new ClusterView(_view.Term.Next, null, _members);
         foreach (var (from, _, proposal) in _pending.ToArray())
         {
-            // The outcome is unknown to the old leader. Some of it is committed by the next one.
+            // The old leader does not know the outcome. The next leader commits some of the proposals.
             if (Hits(0.5)) Commit(ActorRefs.Nobody, proposal);
             Refuse(from, proposal, RefusalReason.LeadershipLost);
         }

@@ -4,7 +4,7 @@ using RaftAkka.Protocol.Sessions;
 
 namespace RaftAkka.Tests.Client;
 
-/// <summary>A session is its client's alone, and what it does where it seems not to be.</summary>
+/// <summary>A session belongs to one client. These tests show how the client reacts if another one seems to use it.</summary>
 public sealed class OwnSessionTests : ClientTest
 {
     [Fact]
@@ -30,7 +30,7 @@ public sealed class OwnSessionTests : ClientTest
         AssertFails<OutcomeUnknownException>(a);
         AssertWaits(b);
 
-        // What is on its way ends in the old session; what comes is sent in a new one, under a new token.
+        // Commands in flight end in the old session. New commands use a new session and a new token.
         N1.AnswersDone(sentB);
         AssertResult("b!", b);
         Call("c");

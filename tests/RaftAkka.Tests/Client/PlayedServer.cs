@@ -49,7 +49,7 @@ internal sealed class PlayedServer(ClientTest test, string name, string address)
         return new Sent(message.Batch, message.Payload);
     }
 
-    /// <summary>All that the client has sent to its session here and was not expected yet.</summary>
+    /// <summary>The client's messages to this session that the test has not read yet.</summary>
     public IReadOnlyList<object> Heard()
     {
         var heard = new List<object>();

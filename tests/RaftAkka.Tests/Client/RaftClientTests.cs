@@ -86,7 +86,7 @@ public sealed class RaftClientTests : StillTestKit
         GC.Collect();
         Assert.All(calls, call => Assert.False(call.TryGetTarget(out _)));
 
-        // Apart, so that no local of this method keeps a call alive.
+        // A separate method, so that no local variable keeps a call alive.
         [MethodImpl(MethodImplOptions.NoInlining)]
         WeakReference<ClientCall>[] Register() => [.. Enumerable.Range(0, 10).Select(_ =>
         {

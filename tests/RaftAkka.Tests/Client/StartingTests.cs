@@ -7,7 +7,7 @@ using RaftAkka.Settings;
 
 namespace RaftAkka.Tests.Client;
 
-/// <summary>What a client says where its actor system cannot work, and what its reports look like elsewhere.</summary>
+/// <summary>The errors of a client whose actor system cannot work, and the text of its reports.</summary>
 public sealed class StartingTests : ClientTest
 {
     private static readonly RaftClientSettings OrdersSettings =

@@ -1,6 +1,6 @@
 namespace RaftAkka.Tests.Client;
 
-/// <summary>Where a test's client gets the tokens of its sessions from.</summary>
+/// <summary>Creates session tokens for the clients of tests.</summary>
 internal static class Tokens
 {
     /// <summary>The n-th token that <see cref="InOrder"/> draws.</summary>

@@ -49,7 +49,7 @@ public sealed class ReferenceDispatchersTests() : Akka.TestKit.Xunit2.TestKit(Re
         ExpectMsg("done", Patience);
     }
 
-    // With more than one message in a row, the server would hear of a flush when the ones behind it are done too.
+    // With more than one message in a row, the server would learn of a flush only after the later flushes.
     [Fact]
     public void The_server_learns_of_a_flush_before_the_next_one_starts()
     {
@@ -135,7 +135,7 @@ public sealed class ReferenceDispatchersTests() : Akka.TestKit.Xunit2.TestKit(Re
         Assert.Equal(2, ExpectMsg<QueriesAnswered>(Patience).Batch);
     }
 
-    // As every exception of a command, which must stop the node.
+    // Every exception of a command must stop the node.
     [Fact]
     public void An_exception_of_a_long_command_stops_the_machine()
     {

@@ -13,7 +13,7 @@ public sealed class Alone
     public const string Name = "alone";
 }
 
-/// <summary>Connections that have gone leave next to nothing behind, in this transport and in Akka.</summary>
+/// <summary>Closed connections leak almost no memory, in this transport or in Akka.</summary>
 [Collection(Alone.Name)]
 public sealed class ComingAndGoingTests() : Akka.TestKit.Xunit2.TestKit(ConfigurationFactory.ParseString(
     """
@@ -42,12 +42,12 @@ public sealed class ComingAndGoingTests() : Akka.TestKit.Xunit2.TestKit(Configur
     [InlineData(Leaving.WithADisassociate)]
     public async Task A_closed_connection_leaks_almost_no_memory(Leaving leaving)
     {
-        for (var n = 0; n < 100; n++) await ComeAndGoAsync(n, leaving);   // What is made once is made.
+        for (var n = 0; n < 100; n++) await ComeAndGoAsync(n, leaving);   // Warms up, so that one-time allocations do not count.
         var before = await LiveBytesAsync();
 
         for (var n = 100; n < 100 + Count; n++) await ComeAndGoAsync(n, leaving);
 
-        // A thread may hold what ended last for a moment more.
+        // A thread may briefly keep the last connection alive.
         await AwaitAssertAsync(
             async () => Assert.InRange((await LiveBytesAsync() - before) / Count, long.MinValue, BytesKeptMax), Patience);
     }

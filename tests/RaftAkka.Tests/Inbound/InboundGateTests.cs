@@ -335,7 +335,7 @@ public sealed class InboundGateTests
         Assert.Equal(Verdict.Close, gate.Check("garbage"u8));
     }
 
-    // Every frame that can be, cut or changed at every place: no exception, and no message that was changed into another.
+    // Every kind of frame is truncated or changed at every byte. None may throw, or turn into another message.
     [Fact]
     public void Damaged_or_truncated_frames_never_throw()
     {

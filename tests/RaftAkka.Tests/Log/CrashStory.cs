@@ -11,8 +11,10 @@ internal static class CrashStory
     public static TheoryData<string> Crashes => [.. Enum.GetNames<DiskFault>().Where(name => name.StartsWith("Crash"))];
 
     /// <summary>Crashes at each operation, and continues from what a kill and several power losses leave.</summary>
-    /// <param name="crashesAt">Tells the story until it crashes at an operation, from 1 on; null where it has fewer.</param>
-    /// <param name="restarts">What happens next, with the loss of power's seed.</param>
+    /// <param name="crashesAt">
+    /// Runs the story until it crashes at an operation, counted from 1. Returns null if the story has fewer operations.
+    /// </param>
+    /// <param name="restarts">Continues after the crash. It gets the seed of the power loss.</param>
     /// <returns>How many operations there are.</returns>
     public static int AtEachOperation(Func<int, LogRig?> crashesAt, Action<LogRig, int> restarts)
     {

@@ -151,7 +151,7 @@ public sealed class DurableLogCompactionTests() : Akka.TestKit.Xunit2.TestKit(Du
         Assert.Equal("21@1", Read(log, 21, 21));
     }
 
-    // Whatever waits, a reader sees the log that it will be.
+    // A reader sees the log with all waiting writes.
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
@@ -289,7 +289,7 @@ public sealed class DurableLogCompactionTests() : Akka.TestKit.Xunit2.TestKit(Du
         }
     }
 
-    // The log tells itself to go on deleting; each answer shows that it came by once more.
+    // The log deletes one step per message to itself; each answer shows that it took another step.
     private void LetDelete(IActorRef log)
     {
         for (var i = 0; i < 10; i++) Read(log, 1, 0);

@@ -6,7 +6,7 @@ using RaftAkka.Testing;
 
 namespace RaftAkka.Tests.Log;
 
-/// <summary>What the log does where the system refuses it something that is not the disk's fault.</summary>
+/// <summary>The operating system refuses an operation, although the disk is healthy.</summary>
 public sealed class DurableLogRefusalTests() : Akka.TestKit.Xunit2.TestKit(DurableLogTests.Config)
 {
     private static readonly LogSettings Settings = new()
@@ -106,7 +106,7 @@ public sealed class DurableLogRefusalTests() : Akka.TestKit.Xunit2.TestKit(Durab
             Repeat.Times(6, n =>
             {
                 log.Tell(Write(LogRig.Entry(n + 3, 1, 10)), TestActor);
-                Read(log, n + 3, n + 3);   // What the log told itself meanwhile came before this.
+                Read(log, n + 3, n + 3);   // The log has handled its own earlier messages by now.
             });
         });
     }

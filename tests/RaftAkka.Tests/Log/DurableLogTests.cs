@@ -203,7 +203,7 @@ public sealed class DurableLogTests() : Akka.TestKit.Xunit2.TestKit(Config)
         log.Tell(Write(1, null, LogRig.Entry(1, 1)));
         ExpectMsg<LogWritten>();
         var syncs = _disk.Syncs;
-        Read(log, 1, 1);   // What the log told itself after the write came before this.
+        Read(log, 1, 1);   // The log has handled its own earlier messages by now.
 
         Assert.Equal(JournalRecords.SyncMark, LastRecord(_disk.Bytes("00000001.seg")).Kind);
         Assert.Equal(syncs, _disk.Syncs);

@@ -144,7 +144,7 @@ public sealed class FileDiskTests : IDisposable
 
         disk.DeleteInBackground("00000001.seg");
         if (isDurable) disk.SyncDirectory();
-        disk.Dispose();   // Which waits for the deletion's thread.
+        disk.Dispose();   // This waits for the thread that deletes.
 
         Assert.Equal(isDurable, file.Length < Length);
     }

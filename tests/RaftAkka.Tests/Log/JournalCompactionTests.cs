@@ -12,7 +12,7 @@ public sealed class JournalCompactionTests
         {
             rig.Open();
 
-            // The next start finishes what was begun, and after another crash there is still all.
+            // The next start finishes the compaction, and another crash loses nothing.
             rig.DeleteUnneeded();
             rig.LosePower(new Random(seed));
         });
@@ -186,8 +186,8 @@ public sealed class JournalCompactionTests
         Assert.Contains("00000003.seg is missing", refusal, StringComparison.Ordinal);
     }
 
-    // A disk is full where no segment can be created, which is when the active one is full: each keeps room for
-    // a base, whatever the sizes of what came before.
+    // The log notices a full disk when the active segment is full and no new one can be created. So each segment reserves
+    // space for a base, whatever the sizes of its records.
     [Fact]
     public void A_full_segment_on_a_full_disk_has_room_for_a_base()
     {
@@ -272,8 +272,8 @@ public sealed class JournalCompactionTests
         rig.DeleteUnneeded();
     }
 
-    // A story with every kind of base in it: in the middle, of all there is, in a suffix that another leader
-    // replaced, behind the last entry; some in one sync with writes; and a restart between base and deletion.
+    // A story with every kind of base: in the middle, at the end, in a replaced suffix, and after the last entry. Some
+    // share a sync with writes, and one restart falls between a base and its deletion.
     private static LogRig? CrashesAt(int operation, DiskFault crash)
     {
         var rig = new LogRig(4096);

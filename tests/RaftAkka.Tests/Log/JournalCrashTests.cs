@@ -59,7 +59,7 @@ public sealed class JournalCrashTests
         rig.Open();                             // and the server acts on what it finds here,
         Assert.Equal(1, rig.Journal.Contents.Last.Index.Value);
 
-        rig.LosePower(new Random(seed));        // so it must be there for good.
+        rig.LosePower(new Random(seed));        // so these entries must be durable.
         Assert.Equal(1, rig.Journal.Contents.Last.Index.Value);
     }
 
@@ -110,7 +110,7 @@ public sealed class JournalCrashTests
             operation == DiskOperation.Sync ? DiskFault.Fail : DiskFault.None;
         Assert.Throws<DiskException>(() => rig.Flush());
 
-        // The kernel has the bytes and takes them for written; the disk does not have them.
+        // The kernel has the bytes and considers them written, but the disk does not have them.
         rig.Disk = rig.Disk.AfterFailedSync();
         rig.Open();
         rig.LosePower(new Random(1));

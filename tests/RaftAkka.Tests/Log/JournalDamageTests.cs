@@ -19,7 +19,7 @@ public sealed class JournalDamageTests
             (_, journal) => rig.Model.ShouldBe(journal));
 
         Assert.True(refused > 50_000, $"{refused} refused");
-        // The room that was never written, marks and seals.
+        // Unwritten space, marks and seals.
         Assert.True(harmless > 5_000, $"{harmless} harmless");
     }
 
@@ -46,8 +46,8 @@ public sealed class JournalDamageTests
         Assert.Equal(0, started);
     }
 
-    // Zeros up to the end look like room that was never written: nothing on the disk can tell that the newest
-    // part of the last segment is gone. It is still a log that was, and everywhere else it stops the start.
+    // Trailing zeros look like unwritten space, so recovery cannot detect that the end of the last segment is gone. The
+    // result is still an earlier state of the log. Anywhere else, zeros stop the start.
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -218,7 +218,7 @@ public sealed class JournalDamageTests
         Assert.Equal(["00000001.seg"], disk.List());
     }
 
-    // With a compaction the second half stands behind two bases, one of them the last but one record.
+    // With a compaction, the second half follows two bases. One of them is the second to last record.
     private static LogRig Written(bool finished = true, bool compacted = false)
     {
         var rig = new LogRig(SegmentBytes, keepsHistory: true);
@@ -244,7 +244,7 @@ public sealed class JournalDamageTests
         return rig;
     }
 
-    /// <summary>Starts from each segment damaged at each place, and looks at the logs of those starts that are not refused.</summary>
+    /// <summary>Damages each segment at each offset, starts the log, and checks the starts that succeed.</summary>
     private static (int Refused, int Started) Starts(
         LogRig rig, int places, Action<MemoryDisk, string, int> damage, Action<string, Journal>? check = null)
     {

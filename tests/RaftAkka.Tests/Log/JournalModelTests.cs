@@ -111,8 +111,7 @@ public sealed class JournalModelTests
         var tail = rig.Journal.ReadTail(bytesMax);
 
         Assert.Equal(200, tail.Last.Index.Value);
-        // A mark and a segment's start lie between entries: what surely fits may be fewer than what would
-        // fit.
+        // Marks and segment headers lie between entries, so a read may return fewer entries than would fit.
         Assert.InRange(tail.Count, bytesMax > 50_000 ? 1 : Math.Min(expected, 1), expected);
     }
 
@@ -232,7 +231,7 @@ public sealed class JournalModelTests
         }
         catch (SimulatedCrashException)
         {
-            // As planned; where fewer steps were taken there is no crash but the power's.
+            // The planned crash. With fewer steps, only the power loss happens.
         }
 
         rig.LosePower(random);

@@ -84,7 +84,7 @@ public sealed class JournalSpaceTests
 
         Assert.DoesNotContain(next, rig.Disk.List());
         Assert.Equal(index - 1, rig.Journal.Contents.Base.Index.Value);
-        Assert.Single(rig.Disk.List());   // The old segments went, which is what the base was for.
+        Assert.Single(rig.Disk.List());   // The base has let the log delete the old segments.
     }
 
     [Fact]
@@ -153,7 +153,7 @@ public sealed class JournalSpaceTests
 
         rig.Disk = ending < 4 ? isBroken ? rig.Disk.AfterFailedSync() : rig.Disk.AfterKill()
             : rig.Disk.AfterPowerLoss(new Random(ending));
-        rig.Open();   // It holds what was acknowledged, and nothing that was never submitted.
+        rig.Open();   // The log has all acknowledged entries, and only submitted ones.
 
         var last = rig.Journal.Contents.Last.Index.Value;
         rig.Write(null, LogRig.Entry(last + 1, 1, 3000), LogRig.Entry(last + 2, 1, 100));
@@ -173,14 +173,14 @@ public sealed class JournalSpaceTests
         return rig;
     }
 
-    /// <summary>A fault at the operation of a number, of those that it can happen to.</summary>
+    /// <summary>Injects a fault into the n-th operation to which the fault applies.</summary>
     private sealed class Step(DiskFault fault, int number)
     {
         private int _seen;
 
         public bool IsTaken => _seen >= number;
 
-        // A sync that fails is never "no space": after it nobody knows what the disk holds.
+        // A failed sync never counts as "no space", because the disk's contents are unknown afterwards.
         private bool IsForSpace => fault
             is DiskFault.FailForSpace or DiskFault.FailHalfwayForSpace or DiskFault.FailForResources;
 

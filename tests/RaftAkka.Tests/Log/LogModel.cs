@@ -2,19 +2,19 @@ using RaftAkka.Log;
 
 namespace RaftAkka.Tests.Log;
 
-/// <summary>What a log has to be: the term, vote, base and entries after each record that was submitted.</summary>
+/// <summary>The expected log: the term, vote, base and entries after each record that was submitted.</summary>
 internal sealed class LogModel(bool keepsHistory = false)
 {
     private readonly List<object> _unacknowledged = [];   // HardState, LogEntry, or the EntryId of a base
     private State _acknowledged = new(default, EntryId.Zero, []);
     private State _now = new(default, EntryId.Zero, []);
-    private EntryId? _ahead;   // A base that was written before others of the records.
+    private EntryId? _ahead;   // A base that overtook other records.
 
     public HardState HardState => _now.HardState;
 
     public EntryId Base => _now.Base;
 
-    /// <summary>The entries behind the base.</summary>
+    /// <summary>The entries after the base.</summary>
     public List<LogEntry> Entries => _now.Entries;
 
     public EntryId Last => _now.Last;
@@ -35,7 +35,7 @@ internal sealed class LogModel(bool keepsHistory = false)
 
     public void Submit(CompactLog compact) => Submit(compact.Base);
 
-    /// <summary>All that was submitted is durable.</summary>
+    /// <summary>All submitted records are durable.</summary>
     public void Acknowledge()
     {
         _acknowledged = _now.Copy();
@@ -44,8 +44,8 @@ internal sealed class LogModel(bool keepsHistory = false)
     }
 
     /// <summary>
-    /// A recovered log must be what it was after some record, with all that was acknowledged. The model goes
-    /// on from there: a log that has been opened is durable.
+    /// A recovered log must equal the model after some record, and include all acknowledged ones. The model continues from
+    /// there, because an opened log is durable.
     /// </summary>
     public void ShouldHaveRecoveredTo(Journal journal)
     {
@@ -59,7 +59,7 @@ internal sealed class LogModel(bool keepsHistory = false)
             journal.Contents.Configurations.Select(found => (found.Index, Convert.ToHexString(found.Bytes.Span))));
     }
 
-    /// <summary>A base goes ahead of others of the records that wait.</summary>
+    /// <summary>A base overtakes the waiting records.</summary>
     public void SubmitAhead(EntryId @base) => _ahead = @base;
 
     /// <summary>A log must hold exactly what was submitted.</summary>
@@ -85,7 +85,7 @@ internal sealed class LogModel(bool keepsHistory = false)
         return entries;
     }
 
-    /// <summary>All that was acknowledged, and some of the rest in its order, is in the log, and is durable.</summary>
+    /// <summary>The log has all acknowledged records and a prefix of the others, and they are durable.</summary>
     public void ShouldBeDurable(Journal journal)
     {
         var durable = State.Of(journal).ToString();

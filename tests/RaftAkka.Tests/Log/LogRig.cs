@@ -3,7 +3,7 @@ using RaftAkka.TestKit.Disks;
 
 namespace RaftAkka.Tests.Log;
 
-/// <summary>A journal on a <see cref="MemoryDisk"/>, with the model of what it has to be.</summary>
+/// <summary>A journal on a <see cref="MemoryDisk"/>, with a model of its expected contents.</summary>
 /// <param name="segmentBytes">The length of a segment.</param>
 /// <param name="keepsHistory">Whether the model remembers every state.</param>
 /// <param name="markKey">Every segment's mark key; 0 writes segments of version 1, which have none.</param>
@@ -61,7 +61,7 @@ internal sealed class LogRig(int segmentBytes, bool keepsHistory = false, long m
         while (Journal.HasObsoleteSegments) Journal.DeleteOldest(isSpaceNeeded: false);
     }
 
-    /// <summary>What the log does where the disk is full.</summary>
+    /// <summary>Reacts to a full disk as the log does.</summary>
     public void FreeSpace()
     {
         try
@@ -100,7 +100,7 @@ internal sealed class LogRig(int segmentBytes, bool keepsHistory = false, long m
         if (!Flush()) throw new InvalidOperationException("no space");
     }
 
-    /// <summary>Writes entries, each by itself.</summary>
+    /// <summary>Writes entries one at a time.</summary>
     public void WriteEach(IEnumerable<LogEntry> entries)
     {
         foreach (var entry in entries) Write(null, entry);
@@ -123,7 +123,7 @@ internal sealed class LogRig(int segmentBytes, bool keepsHistory = false, long m
     {
         var payload = new byte[payloadBytes];
         payload.AsSpan().Fill(fill);
-        var kind = index % 5 == 0 ? EntryKind.Configuration : EntryKind.Commands;   // Which a start tells apart.
+        var kind = index % 5 == 0 ? EntryKind.Configuration : EntryKind.Commands;   // Recovery distinguishes this case.
         return LogEntry.Create(new EntryId(new Term(term), new LogIndex(index)), kind, payload);
     }
 

@@ -118,7 +118,7 @@ public sealed class SegmentFormatTests
         rig.Write(LogRig.State(2, "bea"), LogRig.Entry(1, 2, 3000), LogRig.Entry(2, 2, 3000));
         var end = 512 + 28 + 31 + 3028;
 
-        // Its successor names where it ends, its last entry, and begins with term and vote.
+        // The next segment names the end and the last entry of this one, and starts with term and vote.
         ShouldBe(
             rig.Disk.Bytes("00000001.seg"), end + 24, "f2010000" + "0100000000000000" + "0f0e000000000000");
         ShouldBe(rig.Disk.Bytes("00000002.seg"), 16, "0200000000000000" + "00100000" + "0f0e0000");

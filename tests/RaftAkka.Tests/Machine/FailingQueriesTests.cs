@@ -9,7 +9,7 @@ using RaftAkka.UserCode;
 
 namespace RaftAkka.Tests.Machine;
 
-/// <summary>A query that the state machine cannot answer is that query's failure, and costs its client alone.</summary>
+/// <summary>A query that the state machine cannot answer fails, and affects only its own client.</summary>
 public sealed class FailingQueriesTests : StillTestKit
 {
     private readonly Machine _machine = new();

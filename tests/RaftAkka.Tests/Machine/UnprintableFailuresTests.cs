@@ -11,8 +11,8 @@ using RaftAkka.Tests.Support;
 namespace RaftAkka.Tests.Machine;
 
 /// <summary>
-/// Akka's logger restarts over an exception whose text throws, and fills the memory with its own errors from then on. So no
-/// exception of the user's code may reach a logger or a supervisor unless its text can be had.
+/// If an exception's text throws, Akka's logger restarts and fills the memory with its own errors. So only printable
+/// exceptions of the user's code may reach a logger or a supervisor.
 /// </summary>
 public sealed class UnprintableFailuresTests : StillTestKit
 {

@@ -7,7 +7,9 @@ using RaftAkka.Tests.Snapshots;
 
 namespace RaftAkka.Tests.Operations;
 
-/// <summary>A server's data directory on a real disk: entries 1 to 60, snapshots of 20 and 40, a log behind 20.</summary>
+/// <summary>
+/// A server's data directory on a real disk: entries 1 to 60, snapshots of 20 and 40, and a log that starts after 20.
+/// </summary>
 internal sealed class DataFolder : IDisposable
 {
     public const int SegmentBytes = 4096;

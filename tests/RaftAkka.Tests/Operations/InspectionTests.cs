@@ -187,7 +187,7 @@ public sealed class InspectionTests : IDisposable
         return report;
     }
 
-    // Something behind the last mark that is no whole record.
+    // An incomplete record after the last mark.
     private void TearLastWrite()
     {
         var last = _data.Segments()[^1];

@@ -103,7 +103,7 @@ public sealed class LostQuorumTests : IDisposable
             isPossible ? "Delete the file" : "A start renames it", Assert.Single(report.Damages), StringComparison.Ordinal);
     }
 
-    // A forged message had brought the term, in a release that took it. The server would lead nobody, and say nothing.
+    // An earlier release accepted this term from a forged message. The server would never lead, and log no reason.
     [Theory]
     [InlineData(-2, true)]
     [InlineData(-1, false)]
@@ -123,7 +123,7 @@ public sealed class LostQuorumTests : IDisposable
         else Assert.Contains("'raftakka restore'", Assert.IsType<OperationRefusedException>(refused).Message, StringComparison.Ordinal);
     }
 
-    // A follower died between the rename of a snapshot that it received and its log's beginning behind it.
+    // A follower crashed after it renamed a received snapshot, and before it wrote the log's new base.
     [Fact]
     public void A_snapshot_newer_than_the_log_is_kept()
     {

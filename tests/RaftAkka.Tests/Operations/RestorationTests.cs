@@ -9,7 +9,7 @@ using RaftAkka.Tests.Snapshots;
 
 namespace RaftAkka.Tests.Operations;
 
-/// <summary>A backup becomes the data of a new server whole, or not at all.</summary>
+/// <summary>A restore is atomic: a new server gets the whole backup or nothing.</summary>
 public sealed class RestorationTests
 {
     private const int Restarts = 8;
@@ -80,8 +80,7 @@ public sealed class RestorationTests
         Assert.Equal(0, log.Operations);
     }
 
-    // With every fault on either disk: what is there is the whole, or no node starts with it; and the same restore
-    // again ends with the whole.
+    // After any fault on either disk, the data is complete or no node starts with it. Repeating the restore completes it.
     [Theory, MemberData(nameof(Crashes))]
     public void After_a_crash_at_any_step_the_data_is_complete_or_unusable(string crash)
     {

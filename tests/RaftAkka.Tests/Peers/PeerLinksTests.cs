@@ -61,7 +61,7 @@ public sealed class PeerLinksTests : StillTestKit
     {
         var warnings = CreateTestProbe();
         Sys.EventStream.Subscribe(warnings.Ref, typeof(Warning));
-        var links = StartLinks(ActorRefs.Nobody);   // A probe would answer by itself.
+        var links = StartLinks(ActorRefs.Nobody);   // A probe would answer automatically.
         void Answer(MemberAddress member) => links.Tell(new ActorIdentity(null, NodeOf(member)));
 
         Times(3, () =>
@@ -100,7 +100,7 @@ public sealed class PeerLinksTests : StillTestKit
         Times(3, () =>
         {
             links.Tell(new ActorIdentity(null, null));
-            links.Tell(new ActorIdentity(null, ActorRefs.Nobody));   // As dead letters answer.
+            links.Tell(new ActorIdentity(null, ActorRefs.Nobody));   // The dead letter actor answers like this.
             links.Tell(new ActorIdentity(null, NodeOf(new MemberAddress(new ServerId("zoe"), "10.0.0.9:7000"))));
             Pass(PeerLinks.Interval);
         });

@@ -9,8 +9,8 @@ using static RaftAkka.Testing.Logs;
 namespace RaftAkka.Tests.Server;
 
 /// <summary>
-/// What other servers send, and what is sent under their names: every type of message, to every role. A message that does
-/// not count, or cannot be, changes nothing and leaves at most one warning.
+/// Every type of peer message, genuine or forged, to every role. An untrusted or invalid message changes nothing, and
+/// causes at most one warning.
 /// </summary>
 public sealed class PeerAdmissionTests : ServerStory
 {
@@ -95,7 +95,7 @@ public sealed class PeerAdmissionTests : ServerStory
         Assert.All(ofLeaders, type => Tells(Cid, ImpossibleMessages.Plain(type, HeaderOf(Cid.Id, before.Term, Cid.Disk)), before));
     }
 
-    // The disk is slow: what Ann appended is still to be acknowledged to her, and to no other leader of the term.
+    // The disk is slow. Sam still has to acknowledge Ann's entries to her, and to no other leader of the term.
     [Fact]
     public void A_second_leader_of_a_term_is_ignored_even_if_the_first_is_silent()
     {
@@ -119,9 +119,9 @@ public sealed class PeerAdmissionTests : ServerStory
         Tells(Cid, new AppendRejected(HeaderOf(Cid.Id, before.Term, Cid.Disk), Id(2, 5), Id(2, 0), new ReadRound(7)), before);
     }
 
-    // Members that lie in whatever they send: terms and places are wrong, payloads are malformed, two lead a term. The
-    // server may follow them anywhere that a real cluster could go; it must not stop over a broken invariant. Only one of them
-    // says that the server was removed: a majority would be right.
+    // Members send wrong terms and indexes and malformed payloads, and two of them lead one term. The server may reach any
+    // state that a real cluster could, but must not break an invariant. Only one member claims that the server was removed,
+    // because a majority would be believed.
     [Theory, MemberData(nameof(Seeds))]
     public void Arbitrary_messages_of_members_break_no_invariant(ServerRole role, int seed)
     {
@@ -179,7 +179,7 @@ public sealed class PeerAdmissionTests : ServerStory
         Assert.True(warnings.ReceiveOne(TimeSpan.Zero) is null, $"{message} leads to two warnings");
     }
 
-    // The disk, the machine and those who receive snapshots do what they are told.
+    // The disk, the state machine and the snapshot receiver answer their requests.
     private void TheRestWorks()
     {
         foreach (var told in Streams.HearsAll())

@@ -204,7 +204,7 @@ public sealed class BackupSenderTests : StreamRig
         Assert.Equal(WindowChunks, Chunks().Count);
     }
 
-    // Whatever addresses its clients say they have.
+    // The addresses that the clients claim do not matter.
     [Fact]
     public void One_certificate_cannot_use_all_places()
     {

@@ -67,7 +67,7 @@ public sealed class ClientSessionsTests : SessionTest
         Assert.Equal(expected, Ann.ExpectMsg<ClientRefused>());
     }
 
-    // By what their connections prove: a client could name any host as its own.
+    // Only the connection counts, because a client could claim any host.
     [Fact]
     public void Clients_of_one_certificate_share_its_limit_wherever_they_say_they_are()
     {
@@ -125,7 +125,7 @@ public sealed class ClientSessionsTests : SessionTest
         Assert.False(refused.IsFinal);
         Assert.Contains("(clients-max)", refused.Reason, StringComparison.Ordinal);
 
-        Connect(Ann);   // Taken already: it is not one more.
+        Connect(Ann);   // An accepted client does not count twice.
         session.Tell(new DisconnectClient(), Ann.Ref);
         Connect(bea, "bea");
     }
@@ -141,7 +141,7 @@ public sealed class ClientSessionsTests : SessionTest
         Connect(bea, "bea");
 
         Assert.False(Ann.ExpectMsg<ClientRefused>().IsFinal);
-        Assert.Equal(session, Ann.LastSender);   // From what was its own actor, so that it looks for another server.
+        Assert.Equal(session, Ann.LastSender);   // The sender is its former session actor, so the client searches for another server.
         session.Tell(new SendCommands(1, Payload()), Ann.Ref);
         AssertNothingFor(Server);
     }

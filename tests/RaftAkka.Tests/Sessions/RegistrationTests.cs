@@ -4,7 +4,7 @@ using RaftAkka.Server.Messages;
 
 namespace RaftAkka.Tests.Sessions;
 
-/// <summary>How a client's session in the cluster begins and ends: with its token, and by its owner's share.</summary>
+/// <summary>How a client session starts and ends, with its token and within its owner's quota.</summary>
 public sealed class RegistrationTests : SessionTest
 {
     [Fact]
@@ -22,7 +22,7 @@ public sealed class RegistrationTests : SessionTest
         Assert.Equal(new SessionRegistered(3, new LogIndex(42)), Ann.ExpectMsg<SessionRegistered>());
     }
 
-    // It would be known by the index alone, which anybody can guess, and which a cluster that is set up anew uses again.
+    // Only its index would identify the session. Clients can guess an index, and a recreated cluster reuses it.
     [Fact]
     public void A_registration_without_a_token_is_refused_with_advice()
     {

@@ -171,7 +171,7 @@ public sealed class NodeSettingsTests
     [Fact]
     public void An_invalid_setting_causes_no_second_mistake_through_its_default()
     {
-        // The default heartbeat of 50 ms would be too slow for this timeout; but nobody wrote 50 ms.
+        // The default heartbeat of 50 ms would be too slow for this timeout, but the user did not set it.
         var mistake = Written.MistakeIn(() => Written.Node(
             "heartbeat-interval = 5 mss\nelection-timeout { min = 40 ms }"));
 

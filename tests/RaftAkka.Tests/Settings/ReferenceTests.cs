@@ -61,7 +61,7 @@ public sealed class ReferenceTests
     [Fact]
     public void A_servers_defaults_are_those_of_the_reference()
     {
-        // Over the reference every value is read from it; without, each is the property's own default.
+        // With the reference, every value comes from it. Without it, each property has its own default.
         var own = Written.Parse(RequiredOfNode);
         var fromReference = RaftConfiguration.NodeSettings(own.WithFallback(ReferenceConfig.Default), "reference");
         var fromProperties = RaftConfiguration.NodeSettings(own, "properties");

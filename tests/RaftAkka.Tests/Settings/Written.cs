@@ -3,7 +3,7 @@ using RaftAkka.Settings;
 
 namespace RaftAkka.Tests.Settings;
 
-/// <summary>Configurations that differ from a good one in what a test is about.</summary>
+/// <summary>Configurations that differ from a valid one in the setting under test.</summary>
 internal static class Written
 {
     public const string Members = """

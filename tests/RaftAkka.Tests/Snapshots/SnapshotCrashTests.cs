@@ -127,10 +127,10 @@ public sealed class SnapshotCrashTests
                 if (found.Last == SnapshotRig.Last(20)) ends.New++;
                 else ends.Old++;
 
-                // What was found may be built upon at once, so that no loss of power takes it back.
+                // The server may rely on the snapshot at once, so it must survive a power loss.
                 Assert.Equal(found.Last, new SnapshotRig(again.Disk.AfterPowerLoss(new Random(seed))).Open()?.Last);
 
-                // Whatever was left, the same can be done again.
+                // The operation can be repeated after any crash.
                 act(again);
                 Assert.Equal(SnapshotRig.Last(20), again.LosePower(new Random(seed))?.Last);
                 again.ShouldHold(again.Found!);

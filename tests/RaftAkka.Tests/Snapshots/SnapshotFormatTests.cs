@@ -117,7 +117,7 @@ public sealed class SnapshotFormatTests
             [.. one, .. two, .. three, .. three], [.. one, .. two],
         ];
         Assert.All(orders, blocks => ShouldBeDamaged([.. head, .. blocks, .. end]));
-        // By the block itself, so that what was received is not gone on with from there.
+        // The block's own check finds it, so that a stream does not resume from there.
         Assert.Contains("there is block 1 instead of block 0", ShouldBeDamaged([.. head, .. two, .. one, .. three, .. end]));
 
         byte[] Of(int number) => bytes.AsSpan(192 + number * Block, Block).ToArray();

@@ -72,7 +72,7 @@ public sealed class SnapshotReceiverTests : StreamRig
         Receive(0, 400, term: 5);
         var other = Other(index: 7);
 
-        // An older one, even: it is what this leader has.
+        // Even an older snapshot, because this leader has no other.
         Assert.Equal(100, Next(Receive(0, 100, term: 6, from: Bea, of: other)));
         Assert.IsType<SnapshotReceived>(
             Receive(100, (int)other.Snapshot.Bytes - 100, term: 6, from: Bea, of: other));
@@ -107,7 +107,7 @@ public sealed class SnapshotReceiverTests : StreamRig
         Sys.Stop(_streams);
         var again = StartStreams(OpenStore(_disk.AfterKill()));
 
-        // As far as whole blocks are sound: what is behind the last of them may be torn.
+        // Up to the last valid block: the bytes after it may be torn.
         var next = Next(Receive(0, 100, to: again));
         Assert.InRange(next, 1, _bytes.Length - 10);
         Assert.IsType<SnapshotReceived>(Receive((int)next, _bytes.Length - (int)next, to: again));

@@ -39,7 +39,7 @@ internal sealed class SnapshotRig(MemoryDisk? disk = null)
         return Open(identity);
     }
 
-    /// <summary>The same after a sync failed: what was not durable is in the page cache alone, and reads well.</summary>
+    /// <summary>Restarts after a failed sync: the unsynced bytes are readable, but only in the page cache.</summary>
     public StoredSnapshot? RestartAfterFailedSync()
     {
         Disk = Disk.AfterFailedSync();
@@ -68,7 +68,7 @@ internal sealed class SnapshotRig(MemoryDisk? disk = null)
     /// <summary>The bytes of a snapshot's file.</summary>
     public byte[] Bytes(StoredSnapshot snapshot) => Disk.Bytes(SnapshotFileNames.Of(snapshot.Last));
 
-    /// <summary>Flips a bit of a snapshot's file where it lies.</summary>
+    /// <summary>Flips a bit of a snapshot's file in place.</summary>
     public void Damage(StoredSnapshot snapshot, Index at) => Disk.Damage(SnapshotFileNames.Of(snapshot.Last), at);
 
     public (byte[] Sessions, byte[] Machine) Contents(StoredSnapshot snapshot)
@@ -79,7 +79,7 @@ internal sealed class SnapshotRig(MemoryDisk? disk = null)
         return contents;
     }
 
-    /// <summary>A snapshot that was written by <see cref="Write"/> without more is there, whole.</summary>
+    /// <summary>Asserts that a snapshot with the defaults of <see cref="Write"/> is complete.</summary>
     public void ShouldHold(StoredSnapshot snapshot)
     {
         var (sessions, machine) = Contents(snapshot);

@@ -145,7 +145,7 @@ public sealed class SnapshotStoreTests
         Assert.Equal([SnapshotRig.NameOf(50)], _rig.Disk.List());
     }
 
-    // The space of a large one, given back at once, stops every sync of the log meanwhile.
+    // Freeing a large file at once blocks every sync of the log.
     [Fact]
     public void Older_snapshots_are_deleted_in_the_background()
     {
@@ -186,7 +186,7 @@ public sealed class SnapshotStoreTests
         Write(store, 20, [1]);
 
         Assert.Equal(0, store.Prune(1, []));
-        store.Dispose();   // Which waits for the deletion's thread.
+        store.Dispose();   // This waits for the thread that deletes.
 
         Assert.Equal(state, SnapshotRig.All(file.Open(SnapshotSection.Machine)));
     }

@@ -62,7 +62,7 @@ public abstract class StreamRig : StillTestKit
         Ann, store, new Post(this), new SendingPace(Milliseconds(500), ChunkBytes),
         (server, client) => BackupSender.Props(Ann, store, server, client, ChunkBytes)));
 
-    /// <summary>The chunks that were sent since the last look.</summary>
+    /// <summary>The chunks that were sent since the last call.</summary>
     internal IReadOnlyList<InstallSnapshot> Sent()
     {
         var sent = _sent.ToArray();

@@ -6,8 +6,8 @@ using RaftAkka.TestKit.Engine;
 namespace RaftAkka.Tests.Support;
 
 /// <summary>
-/// Time that stands still until a test moves it, <see cref="IScheduler"/> and clock in one. What falls due
-/// while it moves happens in order, each at its own time, also what is scheduled on the way.
+/// An <see cref="IScheduler"/> and a clock that stand still until a test advances them. Due actions run in order, each at
+/// its own time, including those that are scheduled meanwhile.
 /// </summary>
 internal sealed class ManualScheduler(Config config, ILoggingAdapter log) : VirtualScheduler(config, log)
 {
@@ -18,7 +18,7 @@ internal sealed class ManualScheduler(Config config, ILoggingAdapter log) : Virt
 
     public override TimeSpan MonotonicClock => PassesWithALook is { } passes ? _now += passes() : _now;
 
-    /// <summary>How much time passes during a look at the clock, as if the thread were preempted; null for none.</summary>
+    /// <summary>How much time passes during a clock read, as if the thread were preempted; null for none.</summary>
     public Func<TimeSpan>? PassesWithALook { get; set; }
 
     public override TimeSpan HighResMonotonicClock => _now;

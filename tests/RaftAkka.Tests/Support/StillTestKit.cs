@@ -5,9 +5,8 @@ using Akka.TestKit;
 namespace RaftAkka.Tests.Support;
 
 /// <summary>
-/// A TestKit in which nothing happens by itself: time moves when the test moves it, and every actor runs on
-/// the test's own thread, so that a message told is a message handled. What a probe did not get by then does
-/// not come.
+/// A deterministic TestKit: only the test advances the time, and every actor runs on the test's thread. A message is
+/// handled when <c>Tell</c> returns, so probes never have to wait.
 /// </summary>
 public abstract class StillTestKit : Akka.TestKit.Xunit2.TestKit
 {
@@ -27,20 +26,20 @@ public abstract class StillTestKit : Akka.TestKit.Xunit2.TestKit
 
     protected void Pass(TimeSpan time) => ((ManualScheduler)Sys.Scheduler).Advance(time);
 
-    /// <summary>The same happens several times.</summary>
+    /// <summary>Runs an action several times.</summary>
     protected static void Times(int count, Action happens)
     {
         for (var time = 0; time < count; time++) happens();
     }
 
-    /// <summary>Time passes, and at the end of each interval the same happens.</summary>
+    /// <summary>Advances the time, and runs an action at the end of each interval.</summary>
     protected void Every(TimeSpan interval, int times, Action happens) => Times(times, () =>
     {
         Pass(interval);
         happens();
     });
 
-    /// <summary>Time passes until something holds, which must be within a minute.</summary>
+    /// <summary>Advances the time until a condition holds, for at most a minute.</summary>
     protected void PassUntil(Func<bool> holds)
     {
         for (var step = 0; step < 1200 && !holds(); step++) Pass(Milliseconds(50));
@@ -68,6 +67,6 @@ public abstract class StillTestKit : Akka.TestKit.Xunit2.TestKit
 
     protected static TimeSpan Seconds(double count) => TimeSpan.FromSeconds(count);
 
-    /// <summary>Everything told so far has been handled: what is not there yet does not come.</summary>
+    /// <summary>All messages so far have been handled, so there is no need to wait.</summary>
     protected static void AssertNothingFor(TestProbe probe) => Assert.False(probe.HasMessages);
 }

@@ -5,7 +5,7 @@ using RaftAkka.Tcp;
 
 namespace RaftAkka.Tests.Tcp;
 
-/// <summary>Akka.Remote over this transport, and with others that have Akka's own.</summary>
+/// <summary>Akka.Remote over this transport, also with peers that use Akka's own transport.</summary>
 public sealed class RemotingOverTcpTests() : Akka.TestKit.Xunit2.TestKit("akka { loglevel = WARNING, stdout-loglevel = OFF }")
 {
     private const string Ours = "RaftAkka.Tcp.TcpTransport, RaftAkka";

@@ -8,7 +8,7 @@ using RaftAkka.Testing.Network;
 
 namespace RaftAkka.Tests.Tcp;
 
-/// <summary>Servers that others know by a host name: who connects under that name must come from there.</summary>
+/// <summary>A connection under a server's host name must come from that host.</summary>
 public sealed class ServerNamesTests() : Akka.TestKit.Xunit2.TestKit(
     "akka { loglevel = OFF, stdout-loglevel = OFF, test.single-expect-default = 20 s, test.default-timeout = 20 s }")
 {

@@ -231,7 +231,7 @@ public sealed class TcpTransportTests() : Akka.TestKit.Xunit2.TestKit(
     {
         var here = await ListenAsync("connection-timeout = 100 ms");
 
-        // Nobody accepts, and the queue is full: the kernel drops what knocks.
+        // The listener does not accept and its backlog is full, so the kernel drops new connections.
         using var listenSocket = OpenListenSocket(backlog: 0);
         var queued = new List<Socket>();
         for (var n = 0; n < 4; n++)
@@ -348,7 +348,7 @@ public sealed class TcpTransportTests() : Akka.TestKit.Xunit2.TestKit(
 
     private const int Count = 5_000;
 
-    // Now and then the largest that there is.
+    // Some frames have the maximum size.
     private static ByteString Payload(int n) => ByteString.CopyFrom(
         [.. BitConverter.GetBytes(n), .. new byte[n % 1_000 == 500 ? 1_310_716 : n % 300]]);
 

@@ -5,7 +5,7 @@ using RaftAkka.Tcp;
 
 namespace RaftAkka.Tests.Tcp;
 
-/// <summary>Much that is written to a connection, and read from it.</summary>
+/// <summary>Writes and reads large amounts of data on a connection.</summary>
 internal static class Traffic
 {
     /// <summary>Writes more than the kernel takes.</summary>

@@ -97,7 +97,7 @@ public sealed class TlsCredentialTests : StillTestKit
         Assert.Contains("revoked.pem is out of date", $"{ExpectMsg<Warning>().Message}", StringComparison.Ordinal);
     }
 
-    // A list that is passed over would make its certificates valid again.
+    // An ignored list would make its certificates valid again.
     [Theory]
     [InlineData("revoked.pem", "X509 CRL", "one of its revocation lists is damaged")]
     [InlineData("ca.pem", "CERTIFICATE", "one of its certificates is damaged")]

@@ -179,7 +179,7 @@ public sealed class HostileBytesTests
             new Proto.RequestVote { Header = Header() }.ToByteArray(), "the last entry is missing");
     }
 
-    // What a client asks for has to be known; of what servers answer, see LaterReleaseTests.
+    // Values in a client's request must be known. LaterReleaseTests covers the servers' answers.
     [Fact]
     public void A_consistency_of_a_later_release_is_refused() =>
         Refused(Manifests.SendQueries,

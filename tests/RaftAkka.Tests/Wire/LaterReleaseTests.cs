@@ -6,8 +6,8 @@ using RaftAkka.Wire;
 namespace RaftAkka.Tests.Wire;
 
 /// <summary>
-/// A server of a later release may answer with a value that this one does not know. One such value costs its own meaning,
-/// and not the rest of the message.
+/// A server of a later release may answer with a value that this one does not know. The rest of the message remains
+/// readable.
 /// </summary>
 public sealed class LaterReleaseTests : StillTestKit
 {

@@ -84,7 +84,7 @@ public sealed class RaftSerializerTests
         new SendQueries(3, new byte[] { 7 }, ReadConsistency.Stale),
         _serializer.FromBinary(Convert.FromHexString("080310017a0107"), Manifests.SendQueries));
 
-    // What the release before clients drew tokens writes of sessions: they have none.
+    // Sessions of the release before session tokens.
     [Fact]
     public void Session_messages_without_a_token_are_decoded()
     {
@@ -156,8 +156,7 @@ public sealed class RaftSerializerTests
             Same.Message(message, _serializer.FromBinary(_serializer.ToBinary(message), _serializer.Manifest(message))));
     }
 
-    // The messages that carry bulk are written and read by hand. They are protobuf all the same: what the
-    // generated code writes is what we write, and read.
+    // Bulk messages have hand-written codecs, which must write and read the same bytes as the generated protobuf code.
     [Theory, MemberData(nameof(TypesAndSeeds))]
     public void The_generated_code_decodes_the_same_bytes(string type, int seed)
     {

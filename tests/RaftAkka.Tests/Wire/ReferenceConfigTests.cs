@@ -25,7 +25,7 @@ public sealed class ReferenceConfigTests
         }.Select(key => $"akka.remote.dot-netty.tcp.{key}"),
     ];
 
-    // Akka passes over a key that it does not know without a word.
+    // Akka silently ignores an unknown key.
     [Fact]
     public void Every_changed_setting_of_Akka_exists_in_its_reference()
     {

@@ -17,7 +17,7 @@ public sealed class RemotePeersTests : TwoSystems
         _server = CreateTestProbe(Node);
         var server = _server.Ref;
         var place = Node.ActorOf(Props.Create(() => new Place(server)), "raft");
-        _server.Send(place, new Identify(null));   // Its child is there once it answers; a path that leads nowhere stays so.
+        _server.Send(place, new Identify(null));   // The child exists once its parent answers. Akka does not resolve a failed path again.
         _server.ExpectMsg<ActorIdentity>();
         _peers = new RemotePeers(Node, new GroupName("raft"));
     }

@@ -6,9 +6,7 @@ using Akka.Serialization;
 
 namespace RaftAkka.Tests.Wire;
 
-/// <summary>
-/// A sender that does not keep to our rules: Akka as it comes, and a serializer under our number.
-/// </summary>
+/// <summary>A sender that ignores our rules: plain Akka, and a serializer with our identifier.</summary>
 public sealed class StrangersTests() : TwoSystems(Akka)
 {
     private static readonly Config Akka = ConfigurationFactory.ParseString(

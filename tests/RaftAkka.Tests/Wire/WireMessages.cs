@@ -89,7 +89,7 @@ internal static class WireMessages
     /// <summary>
     /// A random instance of a type, made from its constructor: no message can be forgotten.
     /// </summary>
-    /// <summary>So many messages of a type, with anything in them.</summary>
+    /// <summary>A number of random messages of a type.</summary>
     public static IEnumerable<object> Random(Type type, Random random, int count) =>
         Enumerable.Range(0, count).Select(_ => Random(type, random));
 

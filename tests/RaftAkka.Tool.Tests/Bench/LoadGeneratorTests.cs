@@ -45,7 +45,7 @@ public sealed class LoadGeneratorTests
 
         var result = await RunAsync(OneInFlight with { Rate = 100 });
 
-        // Fifty were to begin in that half second. They counted from then on, so one in ten took 250 ms or more.
+        // Fifty calls were due in that half second. Latency counts from the due time, so one in ten took 250 ms or more.
         Assert.Equal(200, result.Operations);
         Assert.Equal(500, result.MaxMilliseconds, tolerance: 1);
         Assert.InRange(result.Milliseconds(90), 200, 350);
@@ -66,7 +66,7 @@ public sealed class LoadGeneratorTests
     [Fact]
     public async Task An_open_loop_reports_operations_that_never_started()
     {
-        _store.Takes = _ => 20 * BenchClock.Millisecond;   // Fifty in a second, where a hundred are to begin.
+        _store.Takes = _ => 20 * BenchClock.Millisecond;   // Fifty per second, while a hundred are due.
 
         var result = await RunAsync(OneInFlight with { Rate = 100 });
 
@@ -81,7 +81,7 @@ public sealed class LoadGeneratorTests
 
         Assert.Equal(800, result.Operations);
         Assert.Equal(400, result.OperationsPerSecond);
-        Assert.InRange(result.MaxMilliseconds, 1, 1.3);   // What wakes it may be late by 0.2 ms, and says so.
+        Assert.InRange(result.MaxMilliseconds, 1, 1.3);   // The timer may be 0.2 ms late, and the report says so.
     }
 
     [Fact]
@@ -116,7 +116,7 @@ public sealed class LoadGeneratorTests
             Operation = BenchOperation.Mixed, Keys = 1, Verify = false, MixedReadsPercent = 50,
         });
 
-        // Of a hundred calls in a row about half are writes that nobody keeps, and the others reads that miss them.
+        // Of a hundred calls in a row about half are lost writes, and the others reads that miss them.
         Assert.InRange(result.WrongReads, 20, 80);
         Assert.False(result.IsIntact);
     }

@@ -128,7 +128,7 @@ public sealed class LiveFeedTests : IDisposable
         return question.Task;
     }
 
-    // Apart, so that no local of the test keeps an event alive.
+    // A separate method, so that no local variable keeps an event alive.
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static async Task<(Viewer, IAsyncEnumerator<ReadOnlyMemory<byte>>, WeakReference<LiveEvent>)> ReadSomeAsync()
     {

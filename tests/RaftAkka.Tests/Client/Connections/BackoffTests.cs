@@ -25,7 +25,7 @@ public sealed class BackoffTests
     public void Without_calls_the_delay_doubles_up_to_the_keep_alive_interval(int failures, int milliseconds) =>
         AssertUpTo(milliseconds, new Backoff(Settings, new Random(7), () => false), failures);
 
-    // At random up to half of it less.
+    // Jitter shortens the delay by up to half.
     private static void AssertUpTo(int milliseconds, Backoff backoff, int failures)
     {
         var waits = Enumerable.Range(0, 100).Select(_ => backoff.After(failures).TotalMilliseconds).ToArray();

@@ -28,7 +28,7 @@ public sealed class ClusterMapTests
         Assert.Equal(B, _map.Leader);
     }
 
-    // A cluster that was set up anew begins with low terms; or it is an old word of the leader, whose own claim follows.
+    // A recreated cluster starts with low terms. The message may also be an old one, and the leader's own claim follows.
     [Fact]
     public void A_leader_that_reports_an_earlier_term_must_confirm_its_leadership()
     {

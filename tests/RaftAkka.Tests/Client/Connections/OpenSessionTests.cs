@@ -29,7 +29,7 @@ public sealed class OpenSessionTests
         _session.Finish(1);
         Assert.True(_session.HasRoom);
         Assert.Equal(4, _session.TakeNumber());
-        Assert.Equal(3, _session.Acknowledged.Value);   // Its slot was another number's before.
+        Assert.Equal(3, _session.Acknowledged.Value);   // Another sequence number used this slot before.
     }
 
     private void TakeNumbers(int count)

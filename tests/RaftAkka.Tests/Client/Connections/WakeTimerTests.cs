@@ -28,7 +28,7 @@ public sealed class WakeTimerTests
     {
         WakeIn(100);
         _client.Pass(100);
-        WakeIn(-1);   // Earlier: the client has not come to its tick yet.
+        WakeIn(-1);   // An earlier time, before the client has handled its tick.
 
         Assert.False(_client.Parts.Timer.TryAccept(_client.Self.Hears<WakeTimer.Tick>()));
 

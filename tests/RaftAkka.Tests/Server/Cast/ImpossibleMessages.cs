@@ -3,7 +3,7 @@ using RaftAkka.Testing;
 
 namespace RaftAkka.Tests.Server.Cast;
 
-/// <summary>Messages between servers that cannot be, for every type of message; and any that can be written at all.</summary>
+/// <summary>Invalid and arbitrary messages between servers, of every type.</summary>
 internal static class ImpossibleMessages
 {
     private static readonly LogEntry[] Malformed =
@@ -20,8 +20,8 @@ internal static class ImpossibleMessages
         .OrderBy(type => type.Name, StringComparer.Ordinal)];
 
     /// <summary>
-    /// For each type what cannot be in its fields, from a member, at a server whose last entry is 2@5, and committed. None
-    /// where a message has no field that could contradict anything; its header still can.
+    /// The invalid messages of each type, from a member to a server whose last entry 2@5 is committed. A type without
+    /// constrained fields has none, but its header can still be invalid.
     /// </summary>
     public static readonly IReadOnlyDictionary<Type, Func<MessageHeader, IEnumerable<IPeerMessage>>> Impossible =
         new Dictionary<Type, Func<MessageHeader, IEnumerable<IPeerMessage>>>
@@ -87,7 +87,7 @@ internal static class ImpossibleMessages
             [typeof(VoteReply)] = header => [],
         };
 
-    /// <summary>A message of a type with this header, and nothing in it that would be wrong by itself.</summary>
+    /// <summary>A message of a type with this header, whose other fields are valid.</summary>
     public static IPeerMessage Plain(Type type, MessageHeader header) => type.Name switch
     {
         nameof(AppendEntries) => Append(header, Logs.Id(2, 5)),

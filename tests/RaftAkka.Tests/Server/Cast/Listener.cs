@@ -22,7 +22,7 @@ internal class Listener(TestProbe probe, Func<IActorRef> server)
 
     public void HearsNothing() => Assert.Empty(HearsAll());
 
-    /// <summary>Everything that was said and not yet heard.</summary>
+    /// <summary>All messages that the test has not read yet.</summary>
     public IReadOnlyList<object> HearsAll()
     {
         var messages = new List<object>();
@@ -35,7 +35,7 @@ internal class Listener(TestProbe probe, Func<IActorRef> server)
     public void Reads(long batch, ReadConsistency consistency = ReadConsistency.Linearizable, int bytes = 3) =>
         Says(new ValidatedQueries(new SendQueries(batch, new byte[bytes], consistency)));
 
-    /// <summary>Proposes so many batches, from the first on.</summary>
+    /// <summary>Proposes a number of batches, starting with the first.</summary>
     public void ProposesBatches(int count, string payload = "put")
     {
         for (var batch = 1; batch <= count; batch++) Proposes(batch, payload);

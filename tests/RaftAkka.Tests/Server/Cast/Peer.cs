@@ -9,10 +9,10 @@ internal sealed class Peer(ServerId id, TestProbe probe, Func<IActorRef> server)
 {
     public ServerId Id => id;
 
-    /// <summary>Where it is, and sends from.</summary>
+    /// <summary>The peer's address.</summary>
     public string Address { get; set; } = $"{id}:4053";
 
-    /// <summary>The disk that it speaks from; none where its log is older than the names of disks.</summary>
+    /// <summary>The peer's disk id; none if its log is older than disk ids.</summary>
     public DiskId Disk { get; set; }
 
     public void AsksForPreVote(int proposed, EntryId last, int? term = null) =>

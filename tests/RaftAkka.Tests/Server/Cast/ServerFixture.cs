@@ -61,7 +61,7 @@ internal sealed class ServerFixture : ITimeProvider, IPeers
 
     public void Pass(int milliseconds) => MonotonicClock += TimeSpan.FromMilliseconds(milliseconds);
 
-    /// <summary>What was sent to another server and not looked at yet.</summary>
+    /// <summary>The messages to another server that the test has not read yet.</summary>
     public IReadOnlyList<IPeerMessage> SentTo(ServerId peer)
     {
         IPeerMessage[] sent = [.. _post.Where(letter => letter.To == peer).Select(letter => letter.Message)];

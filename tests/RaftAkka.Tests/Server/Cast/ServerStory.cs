@@ -60,13 +60,13 @@ public abstract class ServerStory : StillTestKit
     /// <summary>The peers of this story, by name.</summary>
     internal IReadOnlyList<Peer> Peers { get; private set; } = [];
 
-    /// <summary>Where the server knows others to be.</summary>
+    /// <summary>The addresses that the server knows for its peers.</summary>
     internal IReadOnlyDictionary<ServerId, string> Known => _known;
 
-    /// <summary>What becomes of the server when it fails.</summary>
+    /// <summary>The supervisor's decision when the server fails.</summary>
     internal Directive OnFailure { get; set; } = Directive.Stop;
 
-    /// <summary>A server that is to lead rather than the others.</summary>
+    /// <summary>A server with a higher priority than the others.</summary>
     internal ServerId? Preferred { get; set; }
 
     internal long Incarnation { get; set; } = 1000;
@@ -80,7 +80,7 @@ public abstract class ServerStory : StillTestKit
 
     internal void Wait(int milliseconds) => Pass(Milliseconds(milliseconds));
 
-    /// <summary>Time passes, and the same happens at every heartbeat.</summary>
+    /// <summary>Advances the time, and runs an action at every heartbeat.</summary>
     internal void ForBeats(int beats, Action happens) => Every(Milliseconds(50), beats, happens);
 
     internal ServerStatus Status()
@@ -109,7 +109,7 @@ public abstract class ServerStory : StillTestKit
         _server.Tell(new AskStatus(Cluster, Group), _doorman);
     }
 
-    /// <summary>What happens leads to exactly one warning, which says all this, and to no failure.</summary>
+    /// <summary>Asserts that an action causes no failure and exactly one warning, which contains all of these texts.</summary>
     internal void DropsWithOneWarning(string fact, Action happens)
     {
         var warnings = CreateTestProbe();
@@ -124,7 +124,7 @@ public abstract class ServerStory : StillTestKit
 
     internal void NothingFailed() => Assert.Empty(_failures);
 
-    /// <summary>The server must have stopped over this broken invariant.</summary>
+    /// <summary>Asserts that this broken invariant has stopped the server.</summary>
     internal void StoppedOver(string invariant)
     {
         var failure = Assert.Single(_failures);
@@ -132,7 +132,7 @@ public abstract class ServerStory : StillTestKit
             StringComparison.Ordinal);
     }
 
-    /// <summary>The server must have stopped with a message that says all this.</summary>
+    /// <summary>Asserts that the server has stopped with a message that contains all of these texts.</summary>
     internal void StoppedBecause(params string[] facts)
     {
         var failure = Assert.Single(_failures);
@@ -140,7 +140,7 @@ public abstract class ServerStory : StillTestKit
             fact, (failure.InnerException ?? failure).Message, StringComparison.Ordinal));
     }
 
-    /// <summary>Starts the server; its log is still to be opened.</summary>
+    /// <summary>Starts the server; its log is not open yet.</summary>
     internal void Starts(int servers = 3)
     {
         Peers = [.. new[] { Ann, Bea, Cid, Tim }.Take(servers - 1)];
@@ -166,7 +166,7 @@ public abstract class ServerStory : StillTestKit
         Observer.HearsAll();
     }
 
-    /// <summary>A follower that continues from a snapshot, and from the entries behind a base; the machine is restored.</summary>
+    /// <summary>A follower that continues from a snapshot, and from the entries after a base; the machine is restored.</summary>
     internal void FollowsFrom(StoredSnapshot snapshot, int term, EntryId @base, int[] log, int cached = int.MaxValue)
     {
         Starts();
@@ -179,7 +179,7 @@ public abstract class ServerStory : StillTestKit
         Observer.HearsAll();
     }
 
-    /// <summary>A leader of the next term, that went on from a snapshot.</summary>
+    /// <summary>A leader of the next term that started from a snapshot.</summary>
     internal void LeadsFrom(StoredSnapshot snapshot, int term, EntryId @base, int[] log, int cached = int.MaxValue)
     {
         FollowsFrom(snapshot, term - 1, @base, log, cached);
@@ -221,7 +221,7 @@ public abstract class ServerStory : StillTestKit
         ForgetAllThatWasSaid();
     }
 
-    /// <summary>A candidate of a term, whose own vote is durable and who has asked everyone for theirs.</summary>
+    /// <summary>A candidate whose own vote is durable, and which has requested the other votes.</summary>
     internal void Campaigns(int term, int[]? log = null, int servers = 3, int cached = int.MaxValue)
     {
         AsksForPreVotes(term - 1, log, servers, cached);
@@ -230,7 +230,7 @@ public abstract class ServerStory : StillTestKit
         ForgetAllThatWasSaid();
     }
 
-    /// <summary>A leader of a term whose first entry (§8), right behind <paramref name="log"/>, is on its own disk.</summary>
+    /// <summary>A leader of a term whose first entry (§8), right after <paramref name="log"/>, is on its own disk.</summary>
     internal void Leads(int term, int[]? log = null, int servers = 3, int cached = int.MaxValue)
     {
         Campaigns(term, log, servers, cached);
@@ -240,7 +240,7 @@ public abstract class ServerStory : StillTestKit
         Assert.Equal((ServerRole.Leader, term), Role());
     }
 
-    /// <summary>A leader whose followers have all it has, committed and applied.</summary>
+    /// <summary>A leader whose whole log is replicated, committed and applied.</summary>
     internal void LeadsInHarmony(int term, int[]? log = null, int servers = 3)
     {
         Leads(term, log, servers);

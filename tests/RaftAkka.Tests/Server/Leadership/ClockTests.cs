@@ -74,7 +74,7 @@ public sealed class ClockTests : ServerStory
     public void A_new_leader_measures_from_its_own_start_and_renews_only_its_own_sessions()
     {
         FollowsAnn(term: 4);
-        Cora.Says(new SessionAlive(new SessionId(7)));   // To a follower: nobody's business.
+        Cora.Says(new SessionAlive(new SessionId(7)));   // A follower ignores it.
         Wait(60_000);
         WaitUntil(ServerRole.PreCandidate);
         ElectedIn(Role().Term + 1);

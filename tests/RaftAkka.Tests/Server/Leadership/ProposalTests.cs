@@ -187,7 +187,7 @@ public sealed class ProposalTests : ServerStory
     [Fact]
     public void Uncommitted_bytes_are_limited()
     {
-        // With their records' headers: a million empty commands are not nothing.
+        // Record headers count, because a million empty commands need memory too.
         Settings = Settings with { UncommittedBytesMax = 2 * (RecordCodec.HeaderBytes + 5) };
         LeadsInHarmony(term: 5);
         Cora.Proposes(batch: 1, "12345");
@@ -199,14 +199,14 @@ public sealed class ProposalTests : ServerStory
         Assert.Equal((3, RefusalReason.Busy), Refusal(refused));
         Assert.Contains("66", refused.Facts, StringComparison.Ordinal);
 
-        // What is committed makes room.
+        // Committed entries free their space.
         Disk.CatchesUp();
         Ann.Accepts(term: 5, matched: 2);
         Cora.Proposes(batch: 4, "1");
         Cora.HearsNothing();
     }
 
-    // Or its queue would grow without bound, committed as everything in it is.
+    // Otherwise its queue of committed entries would grow without bound.
     [Fact]
     public void A_slow_state_machine_makes_the_leader_busy()
     {
@@ -223,7 +223,7 @@ public sealed class ProposalTests : ServerStory
         Assert.Equal((7, RefusalReason.Busy), Refusal(refused));
         Assert.Contains("committed and applied", refused.Facts, StringComparison.Ordinal);
 
-        MachineApplies();   // Which takes the next.
+        MachineApplies();   // The next one is accepted.
         Cora.Proposes(batch: 8, "1");
         Cora.HearsNothing();
     }

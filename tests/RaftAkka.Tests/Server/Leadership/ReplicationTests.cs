@@ -41,7 +41,7 @@ public sealed class ReplicationTests : ServerStory
         Cora.ProposesBatches(5);
         Assert.Equal([Id(2, 5), Id(3, 5)], SentTo(Ann));
 
-        Ann.Accepts(term: 5, matched: 2);   // One place is free; what waited goes together.
+        Ann.Accepts(term: 5, matched: 2);   // One slot is free, and the waiting entries share a message.
         Assert.Equal([Id(4, 5), Id(5, 5)], SentTo(Ann));
 
         Ann.Accepts(term: 5, matched: 5);
@@ -250,7 +250,7 @@ public sealed class ReplicationTests : ServerStory
         Ann.Rejects(term: 5, rejected: Id(4, 4), conflict: Id(3, 0));
         var read = Disk.Hears<ReadLog>();
 
-        Ann.Accepts(term: 5, matched: 4);   // An answer that was on its way: Ann has more than was thought.
+        Ann.Accepts(term: 5, matched: 4);   // A late answer: Ann has more entries than Sam assumed.
         ForgetAllThatWasSaid();
         Disk.Returns(read, Entries(3, 4, 4));
 

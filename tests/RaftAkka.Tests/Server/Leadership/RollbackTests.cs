@@ -4,7 +4,7 @@ using static RaftAkka.Testing.Logs;
 
 namespace RaftAkka.Tests.Server.Leadership;
 
-/// <summary>A follower's disk that went back in time, or that two processes run on copies of.</summary>
+/// <summary>A follower's disk was rolled back, or two processes run on copies of it.</summary>
 public sealed class RollbackTests : ServerStory
 {
     private static readonly DiskId AnnsDisk = new(21);
@@ -21,7 +21,7 @@ public sealed class RollbackTests : ServerStory
         Assert.Equal(DiskId.RolledBack, Members().Find(Ann.Id)!.Disk);
         Assert.Contains(Status().Problems, problem => problem.Contains("ann", StringComparison.Ordinal));
 
-        // What it acknowledges makes nothing committed: Bea alone is no majority with what Ann says.
+        // Ann's acknowledgements no longer count, so Bea and Ann do not form a majority.
         Cora.Proposes(9);
         Disk.CatchesUp();
         var before = Indexes().Commit;
@@ -45,7 +45,7 @@ public sealed class RollbackTests : ServerStory
         Assert.Contains(refused.View!.Members, member => member.Server == Bea.Id);
     }
 
-    // The leader has sent more by then, which it rejects as well; how long its log is says enough.
+    // The follower also rejects the entries that the leader has sent since. The length of its log is proof enough.
     [Fact]
     public void A_follower_whose_log_ends_before_its_acknowledgement_no_longer_counts()
     {
@@ -60,7 +60,7 @@ public sealed class RollbackTests : ServerStory
         Assert.Equal(DiskId.RolledBack, Members().Find(Ann.Id)!.Disk);
     }
 
-    // The network is slow, out of order, and doubles messages: the rejection left before the acknowledgement did.
+    // The network delays, reorders and duplicates messages: the rejection is older than the acknowledgement.
     [Fact]
     public void Repeated_old_rejections_prove_nothing()
     {
@@ -111,7 +111,7 @@ public sealed class RollbackTests : ServerStory
         Assert.Equal((ServerRole.Follower, 5), Role());
     }
 
-    // It was wiped, or away for long: the members that it knows may all be gone.
+    // The server was wiped or down for a long time, so all members that it knows may have been removed.
     [Fact]
     public void A_server_that_does_not_count_sends_clients_to_the_members()
     {

@@ -82,7 +82,7 @@ public sealed class SnapshotInstallsTests : ServerStory
     {
         SendsToAnn();
 
-        Ann.Accepts(term: 5, matched: 8);   // It answers a heartbeat: it holds what the log begins behind.
+        Ann.Accepts(term: 5, matched: 8);   // The answer to a heartbeat shows that the follower has the log's base.
 
         Streams.Hears<StopSending>();
         Assert.Equal([Id(9, 4), Id(10, 5)], Ann.Hears<AppendEntries>().Entries.Ids());
@@ -260,7 +260,7 @@ public sealed class SnapshotInstallsTests : ServerStory
         LeadsInHarmony(term: 5, log: [1]);
         Machine.HearsAll();
 
-        // Ann answers nothing any more, and one entry is all that is sent ahead of her answers.
+        // Ann no longer answers, and the window holds one entry.
         CommitsBatches(4, with: Bea);
 
         Machine.Says(new SnapshotWritten(Snapshot(6, 5)));
@@ -307,7 +307,7 @@ public sealed class SnapshotInstallsTests : ServerStory
 
     private SendSnapshot _sent = null!;
 
-    // A leader of term 5 whose log begins behind 8, with a snapshot of 9; entry 10 is its own first. Ann has two entries.
+    // A leader of term 5 whose log starts after 8, with a snapshot of 9; entry 10 is its own first. Ann has two entries.
     private void SendsToAnn()
     {
         Settings = Settings with { SnapshotEveryEntries = 3, SnapshotKeepEntries = 0, SnapshotsKept = 1 };

@@ -202,7 +202,7 @@ public sealed class TransferTests : ServerStory
         Wait(50);
         AllGrantLeases();
         Cora.Reads(1);
-        Machine.Hears<AnswerQueries>();   // By lease, and nobody was asked.
+        Machine.Hears<AnswerQueries>();   // The lease confirms the read without a round.
 
         Clem.Says(new TransferLeadership(Cluster, Group, 7, Bea.Id));
         Cora.Reads(2);
@@ -232,7 +232,7 @@ public sealed class TransferTests : ServerStory
         Clem.HearsNothing();
         Assert.Contains(Ann.HearsAll(), message => message is TimeoutNow);
         Ann.AsksForVote(6, Id(1, 5), isTransfer: true);
-        Clem.HearsNothing();   // The clients are to hear from it who leads.
+        Clem.HearsNothing();   // The server has to tell its clients the new leader.
 
         Ann.Beats(6, Id(1, 5));
         Assert.Contains(Observer.HearsAll(), message => message is ViewChanged { View.Leader: { } leader } && leader == Ann.Id);

@@ -73,12 +73,12 @@ public sealed class MembershipChangesTests : ServerStory
     }
 
     [Theory]
-    [InlineData("cid tim")]   // Of those who come two, and Sam alone of those who go.
-    [InlineData("bea")]       // Of those who go two, and nobody of those who come.
+    [InlineData("cid tim")]   // Two of the new voters, but only Sam of the old ones.
+    [InlineData("bea")]       // Two of the old voters, but none of the new ones.
     [InlineData("ann")]
     public void A_joint_configuration_commits_only_with_both_majorities(string accepting)
     {
-        // Sam goes and Cid and Tim come, for Bea: (ann cid tim) from (ann bea sam).
+        // Cid and Tim replace Bea and Sam: from (ann bea sam) to (ann cid tim).
         IsReplacingTwo();
 
         Each(accepting, peer => peer.Accepts(5, 5));
@@ -87,7 +87,7 @@ public sealed class MembershipChangesTests : ServerStory
     }
 
     [Theory]
-    [InlineData("ann cid")]          // Ann and Cid of those who come; Ann and Sam of those who go.
+    [InlineData("ann cid")]          // Ann and Cid of the new voters; Ann and Sam of the old ones.
     [InlineData("bea cid tim")]
     public void A_committed_joint_configuration_is_left_at_once(string accepting)
     {
@@ -117,7 +117,7 @@ public sealed class MembershipChangesTests : ServerStory
         Tim.Accepts(5, 6);
         Assert.Equal("(ann cid tim)", $"{Clem.Hears<MembersChanged>().Members}");
 
-        // One who has everything campaigns at once.
+        // An up-to-date voter campaigns at once.
         Assert.Contains(Ann.HearsAll(), message => message is TimeoutNow);
         Assert.DoesNotContain(Cid.HearsAll().Concat(Tim.HearsAll()), message => message is TimeoutNow);
         Ann.AsksForVote(6, Id(6, 5), isTransfer: true);
@@ -172,7 +172,8 @@ public sealed class MembershipChangesTests : ServerStory
         DropsWithOneWarning("the disk is slow or hangs", () => Wait(1000));
     }
 
-    // The thread is preempted behind the answer that commits its leaving: then it hears no server that could take over.
+    // The thread is preempted after the answer that commits the leader's removal. By then, no successor has answered
+    // recently.
     [Fact]
     public void A_leader_that_steps_down_while_it_handles_an_answer_sends_no_entries()
     {
@@ -206,7 +207,7 @@ public sealed class MembershipChangesTests : ServerStory
 
         Ann.PreVotes(6);
         Disk.CatchesUp();
-        Ann.Votes(6);   // Of both halves a majority.
+        Ann.Votes(6);   // A majority of both sets.
         Disk.CatchesUp();
         Assert.Equal((ServerRole.Leader, 6), Role());
         Ann.Accepts(6, 3);
@@ -215,12 +216,12 @@ public sealed class MembershipChangesTests : ServerStory
     }
 
     [Theory]
-    [InlineData("bea", ServerRole.PreCandidate)]       // Two of the three that go, one of the three that come.
-    [InlineData("cid tim", ServerRole.PreCandidate)]   // Not of those that go.
+    [InlineData("bea", ServerRole.PreCandidate)]       // Two of the three old voters, one of the three new ones.
+    [InlineData("cid tim", ServerRole.PreCandidate)]   // No majority of the old voters.
     [InlineData("bea cid", ServerRole.Candidate)]
     public void An_election_in_a_joint_configuration_needs_both_majorities(string granting, ServerRole role)
     {
-        Cid.Disk = Tim.Disk = DiskId.Unknown;   // As of old logs.
+        Cid.Disk = Tim.Disk = DiskId.Unknown;   // As in logs of earlier releases.
         FollowsAnn(5, log: [5], servers: 5);
         Ann.Appends(5, Id(1, 5), LogSlice.Of(OfMembers(2, 5, Joint("cid sam tim", "ann bea sam"))), commit: 1);
         Disk.CatchesUp();
@@ -353,7 +354,7 @@ public sealed class MembershipChangesTests : ServerStory
         ForgetAllThatWasSaid();
     }
 
-    /// <summary>Sam's leaving is committed, and an election timeout goes by.</summary>
+    /// <summary>Sam's removal is committed, and an election timeout passes.</summary>
     private void LeavesAndNobodyTakesOver(bool diskHangs = false)
     {
         IsReplacingTwo();

@@ -21,7 +21,7 @@ public sealed class MembershipTests : ServerStory
         Assert.Equal("ann bea sam", Told());
     }
 
-    // Cid was never a member for the leader of term 6. What contradicts it is replaced by the same message.
+    // For the leader of term 6, Cid was never a member. The same message replaces the conflicting entries.
     [Fact]
     public void A_replaced_configuration_does_not_contradict_later_ones()
     {
@@ -50,7 +50,7 @@ public sealed class MembershipTests : ServerStory
         Assert.Equal("ann cid sam", Told());
     }
 
-    // The append begins before the log does, where a late message of the leader begins. Cid never left.
+    // A late append of the leader starts before the log's base. Cid was never removed.
     [Fact]
     public void A_configuration_without_a_current_member_is_dropped_also_before_the_base()
     {
@@ -65,7 +65,7 @@ public sealed class MembershipTests : ServerStory
         Assert.Equal(At(9), Indexes().Last);
     }
 
-    // What the leader sends again is older than the snapshot, and says less than that.
+    // The leader repeats entries that the snapshot has superseded.
     [Fact]
     public void A_configuration_older_than_the_snapshot_contradicts_nothing()
     {
@@ -130,7 +130,7 @@ public sealed class MembershipTests : ServerStory
         WaitUntil(ServerRole.PreCandidate);
         Bea.HearsNothing();
         Bea.PreVotes(6);
-        Assert.Equal(ServerRole.PreCandidate, Role().Role);   // Only who votes by the change counts.
+        Assert.Equal(ServerRole.PreCandidate, Role().Role);   // Only the voters of the new configuration count.
         Ann.PreVotes(6);
         Disk.CatchesUp();
         Ann.Votes(6);

@@ -39,7 +39,7 @@ public sealed class RemovedMembersTests : ServerStory
         Assert.Equal(At(1), Indexes().Commit);
         Ann.HearsAll();
 
-        Ann.Appends(5, Id(1, 5), Entries(2, 5), commit: 1);   // The last of what it took from clients.
+        Ann.Appends(5, Id(1, 5), Entries(2, 5), commit: 1);   // The last proposals that it accepted.
         Disk.CatchesUp();
         Assert.Equal(At(2), Ann.HearsAll().OfType<AppendAccepted>().Last().Matched);
 
@@ -56,7 +56,7 @@ public sealed class RemovedMembersTests : ServerStory
         Bea.Says(new RemovalNotice(new MessageHeader(Cluster, Group, Bea.Id, new Term(3))));
 
         Bea.HearsNothing();
-        WaitUntil(ServerRole.PreCandidate);   // Nor does one that has left decide about others.
+        WaitUntil(ServerRole.PreCandidate);   // A removed member cannot decide about others either.
     }
 
     [Theory]

@@ -71,7 +71,7 @@ public sealed class FollowerReadsTests : ServerStory
         Cora.Reads(batch: 1);
         var before = Ann.Hears<AskReadIndex>();
 
-        // The same server, started again: with the numbers of before, the first question would look like this one.
+        // The server has restarted. If it reused its numbers, its first request would look like this one.
         Incarnation = 1L << 40;
         FollowsAnn(term: 5);
         Cora.Reads(batch: 2);
@@ -90,7 +90,7 @@ public sealed class FollowerReadsTests : ServerStory
         Cora.Reads(batch: 2);
 
         Wait(50);
-        Ann.HearsNothing();   // It needs no timer: the leader's next word reminds it.
+        Ann.HearsNothing();   // No timer is needed: the leader's next message triggers the retry.
         Ann.Beats(term: 5, previous: Id(0, 0));
         var second = Ann.HearsAll().OfType<AskReadIndex>().Single();
 

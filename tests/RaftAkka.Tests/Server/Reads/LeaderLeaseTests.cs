@@ -4,7 +4,7 @@ using RaftAkka.Tests.Server.Cast;
 
 namespace RaftAkka.Tests.Server.Reads;
 
-/// <summary>What a leader holds of its followers' promises: leases of 250 ms, of which the clocks' drift takes 50.</summary>
+/// <summary>The leader's view of its followers' vote leases: 250 ms, minus 50 ms for clock drift.</summary>
 public sealed class LeaderLeaseTests
 {
     private static readonly ReadRound Round = new(1);

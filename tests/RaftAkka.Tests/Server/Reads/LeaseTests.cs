@@ -7,8 +7,8 @@ using static RaftAkka.Testing.Logs;
 namespace RaftAkka.Tests.Server.Reads;
 
 /// <summary>
-/// Leases (dissertation §6.4.1), with election timeouts from 250 ms and a drift of 50 ms: what a follower promises
-/// with its answer counts for 200 ms from when its round began.
+/// Leases (dissertation §6.4.1), with election timeouts from 250 ms and a drift of 50 ms: a follower's lease counts for 200
+/// ms from the start of its round.
 /// </summary>
 public sealed class LeaseTests : ServerStory
 {
@@ -38,7 +38,7 @@ public sealed class LeaseTests : ServerStory
 
         Ann.AsksForReadIndex(term: 5, id: 300);
 
-        // There is no round that would tell it, and without the commit index it could not answer before the next heartbeat.
+        // No round carries the commit index, and without it the follower could not answer before the next heartbeat.
         Assert.Equal(At(2), Ann.Hears<AppendEntries>().LeaderCommit);
         Assert.Equal(At(2), Ann.Hears<ReadIndexReply>().Index);
     }
@@ -152,7 +152,7 @@ public sealed class LeaseTests : ServerStory
         Assert.Equal(250, Ann.Hears<AppendRejected>().LeaseMilliseconds);
     }
 
-    // It would not keep the promise: alone, as far as it knows, it has nobody to refuse a vote to.
+    // A server that believes it is alone would not keep the promise.
     [Fact]
     public void A_joining_server_grants_no_vote_lease()
     {
@@ -180,7 +180,7 @@ public sealed class LeaseTests : ServerStory
         Wait(149);
         Assert.Equal((ServerRole.Follower, 5), Role());
         Wait(1);
-        Assert.Equal(ServerRole.PreCandidate, Role().Role);   // And no later: nobody waits out a whole timeout.
+        Assert.Equal(ServerRole.PreCandidate, Role().Role);   // The server does not wait for a whole timeout.
         Bea.AsksForVote(term: 6, last: Id(1, 5));
         Disk.CatchesUp();
         Assert.Contains(Bea.HearsAll(), message => message is VoteReply { Granted: true });

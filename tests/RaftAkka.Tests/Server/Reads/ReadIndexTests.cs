@@ -41,7 +41,7 @@ public sealed class ReadIndexTests : ServerStory
         Cora.Reads(batch: 7);
 
         Ann.Accepts(term: 5, matched: 1, round: 1);
-        Ann.Accepts(term: 5, matched: 1, round: 1);   // One who says it twice is not two.
+        Ann.Accepts(term: 5, matched: 1, round: 1);   // A duplicate answer counts once.
         Machine.HearsNothing();
 
         Bea.Accepts(term: 5, matched: 1, round: 1);
@@ -262,7 +262,7 @@ public sealed class ReadIndexTests : ServerStory
         FillsTheFeed(out var last);
         Clem.Reads(batch: 9);
         Ann.Accepts(term: 5, matched: last, round: 1);
-        Assert.DoesNotContain(Machine.HearsAll(), message => message is AnswerQueries);   // Behind what it must reflect.
+        Assert.DoesNotContain(Machine.HearsAll(), message => message is AnswerQueries);   // After the entries that the read must see.
 
         Bea.Beats(term: 6, previous: Id(last, 5), commit: last);
         Clem.HearsNothing();
@@ -279,7 +279,7 @@ public sealed class ReadIndexTests : ServerStory
         Ann.Accepts(term: 5, matched: 1, round: 3);
         Cora.Reads(batch: 1);
 
-        Machine.HearsNothing();   // Round 1 is to be answered after it began.
+        Machine.HearsNothing();   // Round 1 needs answers that were sent after its start.
     }
 
     [Fact]

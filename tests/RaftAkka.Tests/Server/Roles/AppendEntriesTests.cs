@@ -57,7 +57,7 @@ public sealed class AppendEntriesTests : ServerStory
 
         Ann.Beats(term: 5, previous: Id(1, 3));
 
-        Assert.Equal(At(1), Ann.Hears<AppendAccepted>().Matched);   // What is behind it may differ from Ann's log.
+        Assert.Equal(At(1), Ann.Hears<AppendAccepted>().Matched);   // The later entries may differ from Ann's log.
     }
 
     [Fact]
@@ -144,7 +144,7 @@ public sealed class AppendEntriesTests : ServerStory
     [Fact]
     public void Entries_are_not_acknowledged_before_the_new_term_is_on_disk()
     {
-        // A server that forgot term 6 could let Ann, in term 5, replace what Bea takes for matched ever after.
+        // If the server forgot term 6, Ann could replace entries in term 5 that Bea considers matched.
         FollowsAnn(term: 5, log: [4]);
         Bea.Beats(term: 6, previous: Id(1, 4));
         Bea.HearsNothing();
@@ -174,7 +174,7 @@ public sealed class AppendEntriesTests : ServerStory
         Assert.Equal([Id(1, 5), Id(2, 5), Id(3, 5)], MachineApplies().Entries.Ids());
         Assert.Equal((At(3), At(3), At(3)), Indexes());
 
-        Ann.Beats(term: 5, previous: Id(3, 5), commit: 1);   // A late one takes nothing back.
+        Ann.Beats(term: 5, previous: Id(3, 5), commit: 1);   // A late message reverts nothing.
         Assert.Equal(At(3), Status().CommitIndex);
     }
 

@@ -3,7 +3,7 @@ using static RaftAkka.Testing.Logs;
 
 namespace RaftAkka.Tests.Server.Roles;
 
-/// <summary>What is true of a server whatever it is at the moment: the gate, and messages meant for another role.</summary>
+/// <summary>Behaviour that all roles share: the gate for terms, and messages for another role.</summary>
 public sealed class EveryRoleTests : ServerStory
 {
     [Theory, MemberData(nameof(Roles))]

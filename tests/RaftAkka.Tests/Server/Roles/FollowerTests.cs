@@ -55,7 +55,7 @@ public sealed class FollowerTests : ServerStory
     {
         FollowsAnn(term: 5, log: [5]);
 
-        // The timer comes first into the mailbox, the heartbeat behind it, and this process runs only then.
+        // The timer and then the heartbeat reach the mailbox before this process runs again.
         AllAtOnce(() =>
         {
             Wait(600);

@@ -83,7 +83,7 @@ public sealed class LeaderTests : ServerStory
     [Fact]
     public void Figure_8_an_older_entry_is_committed_only_with_one_of_the_own_term()
     {
-        // (c): Sam leads term 4 and has brought entry 2@2 to a majority of five; who leads next may replace it.
+        // (c): Sam leads term 4 and has brought entry 2@2 to a majority of five; the next leader may replace it.
         Leads(term: 4, log: [1, 2], servers: 5);
         Ann.Accepts(term: 4, matched: 2);
         Bea.Accepts(term: 4, matched: 2);
@@ -108,7 +108,7 @@ public sealed class LeaderTests : ServerStory
 
         Ann.Accepts(term: 5, matched: 2);
         Assert.Equal(At(2), Status().CommitIndex);
-        Ann.HearsNothing();   // A message for each commit would be a fifth of all, for followers that nobody asks.
+        Ann.HearsNothing();   // A message per commit would be a fifth of all messages, and only followers that serve reads need it.
 
         Wait(30);
         var announcement = Ann.Hears<AppendEntries>();
@@ -206,7 +206,7 @@ public sealed class LeaderTests : ServerStory
 
         Wait(400);
         Ann.Accepts(term: 5, matched: 1);
-        Bea.Rejects(term: 5, rejected: Id(1, 5), conflict: Id(1, 0));   // A no is a sign of life, too.
+        Bea.Rejects(term: 5, rejected: Id(1, 5), conflict: Id(1, 0));   // A rejection also shows that the follower is alive.
         Wait(400);
 
         Assert.Equal((ServerRole.Leader, 5), Role());

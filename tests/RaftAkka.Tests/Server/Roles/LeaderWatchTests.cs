@@ -3,7 +3,7 @@ using RaftAkka.Tests.Server.Cast;
 
 namespace RaftAkka.Tests.Server.Roles;
 
-/// <summary>How long a server waits for its leader: 300 ms, or where the connection broke, until its lease of 100 ms ends.</summary>
+/// <summary>How long a server waits for its leader: 300 ms, or if the connection broke, until its lease of 100 ms ends.</summary>
 public sealed class LeaderWatchTests
 {
     private readonly LeaderWatch _watch = new(ServerFixture.Ann, now: default, Ms(300), voteLease: Ms(100));

@@ -6,7 +6,7 @@ using static RaftAkka.Testing.Logs;
 
 namespace RaftAkka.Tests.Server.Roles;
 
-/// <summary>Starts from a snapshot and a log, whatever the crash before left of the two.</summary>
+/// <summary>Starts from a snapshot and a log, in every state that a crash can leave.</summary>
 public sealed class RecoveringSnapshotsTests : ServerStory
 {
     // Opening deletes incomplete snapshots, and those may be the last trace of a lost log.
@@ -32,7 +32,7 @@ public sealed class RecoveringSnapshotsTests : ServerStory
         OpensSnapshots(Snapshot(3, 1));
 
         Assert.Equal(Id(3, 1), Machine.Hears<RestoreSnapshot>().Snapshot.Last);
-        Assert.Equal((At(5), At(3), At(0)), Indexes());   // Applied is nothing before the machine says so.
+        Assert.Equal((At(5), At(3), At(0)), Indexes());   // Nothing counts as applied until the machine reports it.
         Machine.Says(new SnapshotRestored(At(3)));
         Assert.Equal((At(5), At(3), At(3)), Indexes());
 

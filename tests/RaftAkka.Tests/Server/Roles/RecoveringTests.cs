@@ -105,7 +105,7 @@ public sealed class RecoveringTests : ServerStory
         StoppedOver("the term on disk is at least that of the last entry");
     }
 
-    // As forged messages left it, in a release that took them: its own next messages would be impossible.
+    // An earlier release accepted this state from forged messages. The server's own next messages would be invalid.
     [Fact]
     public void A_server_with_the_highest_possible_term_does_not_campaign()
     {

@@ -6,7 +6,7 @@ using static RaftAkka.Testing.Logs;
 
 namespace RaftAkka.Tests.Server.Roles;
 
-/// <summary>Time passes between two looks at the clock: the thread is preempted, or a garbage collection runs.</summary>
+/// <summary>Time passes between two clock reads: the thread is preempted, or a garbage collection runs.</summary>
 public sealed class TimePassesTests : ServerStory
 {
     private ManualScheduler Scheduler => (ManualScheduler)Sys.Scheduler;

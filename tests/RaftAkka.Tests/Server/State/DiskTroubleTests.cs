@@ -49,9 +49,9 @@ public sealed class DiskTroubleTests : ServerStory
 
         Ann.Appends(5, Id(2, 5), LogSlice.Of(Entry(3, 5, "more")));
         Disk.HearsNothing();
-        Assert.Equal(At(0), Ann.Hears<AppendAccepted>().Matched);   // It lives, and proves nothing new.
+        Assert.Equal(At(0), Ann.Hears<AppendAccepted>().Matched);   // The answer shows that the server is alive, and acknowledges nothing new.
 
-        // What comes behind the entries that were dropped is a gap. To name it would bring all of them again.
+        // The dropped entries leave a gap. Reporting it would make the leader send them all again.
         Ann.Beats(5, Id(3, 5));
         Assert.DoesNotContain(Ann.HearsAll(), message => message is AppendRejected);
 
@@ -113,7 +113,7 @@ public sealed class DiskTroubleTests : ServerStory
         Assert.Equal(DiskState.Healthy, Status().Disk);
     }
 
-    // As where all disks are full: nobody has the entry, and the term does not climb.
+    // As if all disks were full: no server has the entry, and the term does not grow.
     [Fact]
     public void Without_a_possible_successor_the_leader_keeps_leading()
     {
@@ -247,7 +247,7 @@ public sealed class DiskTroubleTests : ServerStory
         {
             Ann.Beats(5, Id(2, 5));
             Ann.Appends(5, Id(2, 5), LogSlice.Empty, round: round);
-            Ann.HearsAll();   // At once, what is durable already.
+            Ann.HearsAll();   // The durable entries are acknowledged at once.
         }
     }
 

@@ -39,7 +39,7 @@ public sealed class BackupRequestsTests : ServerStory
         Machine.HearsNothing();
     }
 
-    // It may have been captured before the read was confirmed, and then lack what that saw.
+    // The snapshot may have been captured before the read was confirmed, and lack entries that the read saw.
     [Fact]
     public void A_snapshot_in_progress_is_used_only_if_it_has_all_applied_entries()
     {
