@@ -62,6 +62,21 @@ public sealed class ArchitectureTests
             Assembly.Load("RaftAkka.Protocol").GetReferencedAssemblies(),
             name => Assert.StartsWith("System.", name.Name!, StringComparison.Ordinal));
 
+    // Reflection also counts the fields behind properties and captured constructor parameters.
+    [Theory]
+    [InlineData("RaftAkka.Server.", 12)]
+    [InlineData("RaftAkka.Server.RaftServer", 10)]
+    [InlineData("RaftAkka.Client.RaftClientActor", 10)]
+    public void A_class_has_few_fields(string prefix, int fieldsMax)
+    {
+        const BindingFlags own = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+        var classes = Assembly.Load("RaftAkka").GetTypes()
+            .Where(type => type.FullName!.StartsWith(prefix, StringComparison.Ordinal) && !type.Name.StartsWith('<')).ToList();
+
+        Assert.NotEmpty(classes);
+        Assert.All(classes, type => Assert.InRange(type.GetFields(own).Length, 0, fieldsMax));
+    }
+
     private static IEnumerable<string> Reached(string project) =>
         Allowed[project].Projects.SelectMany(next => Reached(next).Prepend(next));
 

@@ -103,7 +103,7 @@ public sealed partial class FolderTests
             .       :
             """,
         ["RaftAkka.Tests"] = """
-            .                   :
+            .                   : Support
             Access              : Wire
             Client.Connections  : Client
             Client              : Server.Cast Snapshots Log Support

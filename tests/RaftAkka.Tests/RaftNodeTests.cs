@@ -1,9 +1,9 @@
 using Akka.Actor;
 using RaftAkka.Log;
-using RaftAkka.Peers;
 using RaftAkka.Settings;
 using RaftAkka.Snapshots;
 using RaftAkka.TestKit.Disks;
+using RaftAkka.Tests.Support;
 
 namespace RaftAkka.Tests;
 
@@ -103,27 +103,6 @@ public sealed class RaftNodeTests() : Akka.TestKit.Xunit2.TestKit(ReferenceConfi
                 case WriteLog write: Sender.Tell(new LogWritten(write.Ticket)); break;
                 case Exception cause: throw cause;
             }
-        }
-    }
-
-    private sealed class NoPeers : IPeers
-    {
-        public void Tell(ServerId peer, IPeerMessage message, IActorRef sender)
-        {
-        }
-
-        public void SetAddress(ServerId peer, string address)
-        {
-        }
-
-        public void Forget(ServerId peer)
-        {
-        }
-
-        public bool IsAt(string address, IActorRef sender) => true;
-
-        public void Answer(IActorRef sender, IPeerMessage message, IActorRef self)
-        {
         }
     }
 

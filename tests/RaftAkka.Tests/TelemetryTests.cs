@@ -4,11 +4,11 @@ using System.Diagnostics.Metrics;
 using Akka.Actor;
 using RaftAkka.Client;
 using RaftAkka.Log;
-using RaftAkka.Peers;
 using RaftAkka.Settings;
 using RaftAkka.Snapshots;
 using RaftAkka.Telemetry;
 using RaftAkka.TestKit.Disks;
+using RaftAkka.Tests.Support;
 
 namespace RaftAkka.Tests;
 
@@ -171,26 +171,5 @@ public sealed class TelemetryTests : Akka.TestKit.Xunit2.TestKit
         public ISnapshotSource CaptureSnapshot() => throw new NotSupportedException();
 
         public void Restore(Stream snapshot) => throw new NotSupportedException();
-    }
-
-    private sealed class NoPeers : IPeers
-    {
-        public void Tell(ServerId peer, IPeerMessage message, IActorRef sender)
-        {
-        }
-
-        public void SetAddress(ServerId peer, string address)
-        {
-        }
-
-        public void Forget(ServerId peer)
-        {
-        }
-
-        public bool IsAt(string address, IActorRef sender) => true;
-
-        public void Answer(IActorRef sender, IPeerMessage message, IActorRef self)
-        {
-        }
     }
 }

@@ -29,9 +29,7 @@ public sealed class Crc32CTests
     public void A_checksum_can_be_continued()
     {
         var bytes = Encoding.ASCII.GetBytes("some bytes that come in pieces, each of another length");
-        var checksum = 0u;
-        for (int at = 0, length = 0; at < bytes.Length; at += length++)
-            checksum = Crc32C.Continue(checksum, bytes.AsSpan(at, Math.Min(length, bytes.Length - at)));
+        var checksum = Samples.GrowingPieces(bytes).Aggregate(0u, (sum, piece) => Crc32C.Continue(sum, piece));
 
         Assert.Equal(Crc32C.Compute(bytes), checksum);
     }

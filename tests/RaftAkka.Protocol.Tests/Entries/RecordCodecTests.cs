@@ -104,14 +104,16 @@ public sealed class RecordCodecTests
     [Fact]
     public void Random_bytes_are_refused_without_an_exception()
     {
-        var random = new Random(1);
-        for (var i = 0; i < 100_000; i++)
-        {
-            var bytes = new byte[random.Next(100)];
-            random.NextBytes(bytes);
-            if (bytes.Length > 4 && i % 2 == 0)
-                BitConverter.TryWriteBytes(bytes, random.Next(-1, bytes.Length + 2));
-            Assert.False(RecordCodec.TryReadHeader(bytes, out _));
-        }
+        var samples = Samples.Draw(seed: 1, count: 100_000, RandomRecord);
+
+        Assert.All(samples, bytes => Assert.False(RecordCodec.TryReadHeader(bytes, out _)));
+    }
+
+    // Half of the records have a plausible length field.
+    private static byte[] RandomRecord(Random random)
+    {
+        var bytes = Samples.Bytes(random, lengthLimit: 100);
+        if (bytes.Length > 4 && random.Next(2) == 0) BitConverter.TryWriteBytes(bytes, random.Next(-1, bytes.Length + 2));
+        return bytes;
     }
 }

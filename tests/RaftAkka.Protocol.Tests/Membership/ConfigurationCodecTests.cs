@@ -56,15 +56,11 @@ public sealed class ConfigurationCodecTests
     [InlineData(2)]
     public void Damaged_bytes_never_throw(int seed)
     {
-        var random = new Random(seed);
-        for (var round = 0; round < 20_000; round++)
+        Assert.All(Samples.Draw(seed, count: 20_000, Damaged), bytes =>
         {
-            var bytes = ConfigurationCodec.Encode(Everything);
-            for (var flips = random.Next(1, 4); flips > 0; flips--) bytes[random.Next(bytes.Length)] = (byte)random.Next(256);
-
             if (ConfigurationCodec.TryDecode(bytes, out var read))
                 Assert.True(ConfigurationCodec.TryDecode(ConfigurationCodec.Encode(read), out _));
-        }
+        });
     }
 
     [Theory]
@@ -73,4 +69,11 @@ public sealed class ConfigurationCodecTests
     [InlineData("01010002206E")]                 // An id of 32 letters, of which there is one.
     public void Counts_and_lengths_are_checked_before_use(string hex) =>
         Assert.False(ConfigurationCodec.TryDecode(Convert.FromHexString(hex), out _));
+
+    private static byte[] Damaged(Random random)
+    {
+        var bytes = ConfigurationCodec.Encode(Everything);
+        for (var flips = random.Next(1, 4); flips > 0; flips--) bytes[random.Next(bytes.Length)] = (byte)random.Next(256);
+        return bytes;
+    }
 }

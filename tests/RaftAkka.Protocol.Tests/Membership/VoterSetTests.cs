@@ -54,22 +54,20 @@ public sealed class VoterSetTests
         Assert.False(VoterSet.AreSame(Voters(2), Voters(3)));
     }
 
-    [Theory]
-    [InlineData(21)]
-    [InlineData(22)]
-    public void Counting_by_index_and_counting_by_votes_agree(int seed)
+    [Theory, Numbers(1, 8)]
+    public void Counting_by_index_and_counting_by_votes_agree(int count)
     {
-        var random = new Random(seed);
-        for (var round = 0; round < 500; round++)
-        {
-            var voters = Voters(random.Next(1, 9));
-            var has = voters.Voters.ToDictionary(voter => voter, _ => new LogIndex(random.Next(6)));
+        var voters = Voters(count);
+        var samples = Samples.Draw(
+            seed: 21, count: 200, random => voters.Voters.ToDictionary(voter => voter, _ => new LogIndex(random.Next(6))));
 
+        Assert.All(samples, has =>
+        {
             var onMajority = voters.OnMajority(voter => has[voter]);
 
             Assert.True(voters.HasMajority(voter => has[voter] >= onMajority));
             Assert.False(voters.HasMajority(voter => has[voter] > onMajority));
-        }
+        });
     }
 
     [Fact]

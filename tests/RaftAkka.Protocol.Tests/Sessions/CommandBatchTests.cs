@@ -79,14 +79,11 @@ public sealed class CommandBatchTests
     [InlineData(33)]
     public void Every_batch_has_exactly_one_encoding(int seed)
     {
-        var random = new Random(seed);
-        for (var round = 0; round < 5_000; round++)
+        Assert.All(Samples.Draw(seed, count: 5_000, Damaged), bytes =>
         {
-            var bytes = Damaged(random);
-
             if (CommandBatch.TryDecode(bytes, out var batch))
                 Assert.Equal(bytes, CommandBatch.Encode(batch.Session, batch.Acknowledged, batch.Commands));
-        }
+        });
     }
 
     private static byte[] Damaged(Random random)

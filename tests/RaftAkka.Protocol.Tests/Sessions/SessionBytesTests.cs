@@ -78,7 +78,7 @@ public sealed class SessionBytesTests
         // An array and a slot: a lower bound for any table.
         const int memoryPerResult = 56;
         _machine.ResultBytes = 2;
-        for (var n = 0; n < 320; n++) Assert.Equal(CommandStatus.Done, Fill(Registered()));
+        FillNewSessions(count: 320);
 
         Assert.InRange(_table.Count, 100, SessionTable.AllResultBytesMax / SessionTable.ResultsMax / memoryPerResult);
     }
@@ -113,6 +113,11 @@ public sealed class SessionBytesTests
         Assert.Equal(CommandStatus.Done, Send(ann, 1));
         _machine.ResultBytes = 0;
         Assert.Equal(CommandStatus.Done, Send(other, 1));
+    }
+
+    private void FillNewSessions(int count)
+    {
+        for (var n = 0; n < count; n++) Assert.Equal(CommandStatus.Done, Fill(Registered()));
     }
 
     private SessionId Registered() => _table.Register(new LogIndex(++_index));

@@ -70,14 +70,19 @@ public sealed class SessionOwnerTests
         UseEach(all.Where(_ => random.Next(3) == 0));
 
         var twin = SessionTable.Restore(new MemoryStream(Bytes(_table)));
-        for (var n = 0; n < 200; n++)
+        RegisterInBoth(twin, Samples.Draw(seed, count: 200, owners => $"h{owners.Next(60)}"));
+
+        Assert.Equal(Bytes(_table), Bytes(twin));
+    }
+
+    private void RegisterInBoth(SessionTable twin, IEnumerable<string> owners)
+    {
+        foreach (var owner in owners)
         {
-            var (index, owner) = (new LogIndex(++_index), $"h{random.Next(60)}");
+            var index = new LogIndex(++_index);
             _table.Register(index, Token, owner);
             twin.Register(index, Token, owner);
         }
-
-        Assert.Equal(Bytes(_table), Bytes(twin));
     }
 
     private SessionId Open(string owner) => _table.Register(new LogIndex(++_index), Token, owner);

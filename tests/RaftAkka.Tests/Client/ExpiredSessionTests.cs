@@ -86,24 +86,7 @@ public sealed class ExpiredSessionTests : ClientTest
         StartClientWithSession();
         Call("a");
         var registered = 0;
-        for (var passed = 0; passed < 100; passed++)
-        {
-            while (N1.Session.HasMessages)
-            {
-                switch (N1.Session.ReceiveOne(TimeSpan.Zero))
-                {
-                    case SendCommands commands:
-                        N1.Answers(new Sent(commands.Batch, commands.Payload), CommandStatus.SessionExpired);
-                        break;
-                    case RegisterSession register:
-                        registered++;
-                        N1.Says(new SessionRegistered(register.Batch, new LogIndex(100 + registered)));
-                        break;
-                }
-            }
-
-            Pass(Milliseconds(10));
-        }
+        Every(Milliseconds(10), times: 100, () => ExpireEverySession(ref registered));
 
         Assert.InRange(registered, 3, 20);   // Within one second.
     }
@@ -126,5 +109,22 @@ public sealed class ExpiredSessionTests : ClientTest
         N1.Registers(session: 77);
         Call("b");
         Assert.Equal(["b"], N1.ExpectCommands().Texts);
+    }
+
+    private void ExpireEverySession(ref int registered)
+    {
+        while (N1.Session.HasMessages)
+        {
+            switch (N1.Session.ReceiveOne(TimeSpan.Zero))
+            {
+                case SendCommands commands:
+                    N1.Answers(new Sent(commands.Batch, commands.Payload), CommandStatus.SessionExpired);
+                    break;
+                case RegisterSession register:
+                    registered++;
+                    N1.Says(new SessionRegistered(register.Batch, new LogIndex(100 + registered)));
+                    break;
+            }
+        }
     }
 }

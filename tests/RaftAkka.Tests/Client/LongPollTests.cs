@@ -148,7 +148,9 @@ public sealed class LongPollTests : ClientTest
     {
         Settings = Settings with { ReadFrom = ReadFrom.Any, Seeds = ["h1:1", "h2:2", "h3:3"] };
         StartClient();
-        foreach (var server in Servers) server.Takes(View(term: 1, leader: N1));
+        N1.Takes(View(term: 1, leader: N1));
+        N2.Takes(View(term: 1, leader: N1));
+        N3.Takes(View(term: 1, leader: N1));
 
         Times(6, () => Poll("p"));
 

@@ -183,18 +183,12 @@ public sealed class RetryTests : ClientTest
         StartClientWithSession();
         Call("a");
         var tries = 0;
-        for (var passed = 0; passed < 100; passed++)
+        Every(Milliseconds(10), times: 100, () =>
         {
-            while (N1.Session.HasMessages)
-            {
-                tries++;
-                N1.Refuses(N1.ExpectCommands(), RefusalReason.NotLeader, View(term: 1, leader: N1));
-            }
-
+            tries += RefuseAllCommands();
             N1.IgnoresQuestions();
             N1.Takes(View(term: 1, leader: N1));
-            Pass(Milliseconds(10));
-        }
+        });
 
         Assert.InRange(tries, 3, 20);   // Within one second.
     }
@@ -289,5 +283,12 @@ public sealed class RetryTests : ClientTest
         var call = Call("a");
         N1.AnswersDone(N1.ExpectCommands());
         AssertResult("a!", call);
+    }
+
+    private int RefuseAllCommands()
+    {
+        var refused = 0;
+        for (; N1.Session.HasMessages; refused++) N1.Refuses(N1.ExpectCommands(), RefusalReason.NotLeader, View(term: 1, leader: N1));
+        return refused;
     }
 }

@@ -42,14 +42,19 @@ public sealed class ComingAndGoingTests() : Akka.TestKit.Xunit2.TestKit(Configur
     [InlineData(Leaving.WithADisassociate)]
     public async Task A_closed_connection_leaks_almost_no_memory(Leaving leaving)
     {
-        for (var n = 0; n < 100; n++) await ComeAndGoAsync(n, leaving);   // Warms up, so that one-time allocations do not count.
+        await ManyComeAndGoAsync(first: 0, count: 100, leaving);   // Warms up, so that one-time allocations do not count.
         var before = await LiveBytesAsync();
 
-        for (var n = 100; n < 100 + Count; n++) await ComeAndGoAsync(n, leaving);
+        await ManyComeAndGoAsync(first: 100, Count, leaving);
 
         // A thread may briefly keep the last connection alive.
         await AwaitAssertAsync(
             async () => Assert.InRange((await LiveBytesAsync() - before) / Count, long.MinValue, BytesKeptMax), Patience);
+    }
+
+    private async Task ManyComeAndGoAsync(int first, int count, Leaving leaving)
+    {
+        for (var n = first; n < first + count; n++) await ComeAndGoAsync(n, leaving);
     }
 
     private async Task ComeAndGoAsync(int n, Leaving leaving)

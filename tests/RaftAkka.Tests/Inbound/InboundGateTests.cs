@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
 using RaftAkka.Inbound;
+using RaftAkka.Testing;
 using RaftAkka.Testing.Network;
 using RaftAkka.Wire;
 
@@ -342,16 +343,10 @@ public sealed class InboundGateTests
         var frame = AkkaFrames.To(Own + "/", AkkaFrames.Selection(Known, "user", "raft", "sessions"), Caller + "/user/c");
         var gate = WithHandshake();
 
-        for (var at = 0; at < frame.Length; at++)
-        {
-            gate.Check(frame.AsSpan(0, at));
-            for (var change = 1; change < 256; change++)
-            {
-                var changed = frame.ToArray();
-                changed[at] ^= (byte)change;
-                gate.Check(changed);
-            }
-        }
+        byte[] everyChange = [.. Enumerable.Range(1, 255).Select(change => (byte)change)];
+
+        Assert.All(Corrupted.CutShort(frame), cut => gate.Check(cut));
+        Assert.All(Corrupted.InOneByte(frame, everyChange), changed => gate.Check(changed));
     }
 
     private static InboundGate Gate(IPAddress? from = null, bool onlyRaft = true, bool checksOrigin = true) => new(

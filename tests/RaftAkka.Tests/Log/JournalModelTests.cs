@@ -86,9 +86,7 @@ public sealed class JournalModelTests
     {
         var rig = new LogRig(16 * 1024 * 1024);
         rig.Open();
-        for (var first = 1; first < 1_000_000; first += 10_000)
-            rig.Write(
-                null, [.. Enumerable.Range(first, 10_000).Select(i => LogRig.Entry(i, 1 + i / 300_000, 8))]);
+        WriteMany(rig, count: 1_000_000, perTerm: 300_000);
 
         rig.Reopen();
 
@@ -151,6 +149,13 @@ public sealed class JournalModelTests
 
         Assert.Equal([1L, 3L], rig.Journal.Contents.Terms.Select(first => first.Term.Value));
         Assert.Equal(4, rig.Journal.Contents.Last.Index.Value);
+    }
+
+    private static void WriteMany(LogRig rig, int count, int perTerm)
+    {
+        for (var first = 1; first < count; first += 10_000)
+            rig.Write(
+                null, [.. Enumerable.Range(first, 10_000).Select(i => LogRig.Entry(i, 1 + i / perTerm, 8))]);
     }
 
     private static void SubmitSomething(LogRig rig, Random random)

@@ -94,7 +94,7 @@ public sealed class WaitingPollsTests : StillTestKit
     [Fact]
     public void One_change_can_be_news_for_thousands()
     {
-        for (var batch = 1; batch <= 3_000; batch++) Poll(batch, "red");
+        PollMany(3_000, "red");
 
         Write("red");
 
@@ -123,6 +123,11 @@ public sealed class WaitingPollsTests : StillTestKit
         Poll(1, "?");
 
         Assert.Equal((1, "0 colours"), Answer());
+    }
+
+    private void PollMany(int count, string colour)
+    {
+        for (var batch = 1; batch <= count; batch++) Poll(batch, colour);
     }
 
     private void Poll(long batch, string colour, TestProbe? client = null)

@@ -94,16 +94,7 @@ public sealed class BackupSenderTests : StreamRig
         Write(_store, index: 20, term: 4);
         _store.Prune(keep: 1, inUse: []);
 
-        var received = new List<byte>();
-        while (received.Count < bytes.Length)
-        {
-            Continue(received.Count);
-            foreach (var message in Chunks())
-            {
-                Assert.Equal(received.Count, message.Offset);
-                received.AddRange(message.Chunk.ToArray());
-            }
-        }
+        var received = Download(bytes.Length);
 
         Assert.Equal(bytes, received);
         Watch(_sender);
@@ -296,6 +287,22 @@ public sealed class BackupSenderTests : StreamRig
         Assert.Contains("cannot be read", _client.ExpectMsg<ClientRefused>().Reason, StringComparison.Ordinal);
         Assert.Contains("cannot be read", Sam.ExpectMsg<SnapshotNotSent>().Reason, StringComparison.Ordinal);
         AssertNothingFor(_client);
+    }
+
+    private List<byte> Download(int length)
+    {
+        var received = new List<byte>();
+        while (received.Count < length)
+        {
+            Continue(received.Count);
+            foreach (var message in Chunks())
+            {
+                Assert.Equal(received.Count, message.Offset);
+                received.AddRange(message.Chunk.ToArray());
+            }
+        }
+
+        return received;
     }
 
     private void Ask(TestProbe client) => _streams.Tell(new StartBackup(client.Ref, "", Sam.Ref));

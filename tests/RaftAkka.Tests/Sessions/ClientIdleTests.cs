@@ -74,21 +74,19 @@ public sealed class ClientIdleTests : SessionTest
         Assert.NotEqual(session, Connect(Ann));
     }
 
-    [Fact]
-    public void Every_message_of_the_client_restarts_the_idle_timeout()
+    public static TheoryData<object> Requests =>
+    [
+        new KeepAlive(), new SendCommands(1, Payload()), new SendQueries(2, Payload()), new RegisterSession(3, Token),
+        new SendCommands(4, default),
+    ];
+
+    [Theory, MemberData(nameof(Requests), DisableDiscoveryEnumeration = true)]
+    public void Every_message_of_the_client_restarts_the_idle_timeout(object request)
     {
         var session = StartSession();
         Watch(session);
-        IClientRequest[] requests =
-        [
-            new KeepAlive(), new SendCommands(1, Payload()), new SendQueries(2, Payload()),
-            new RegisterSession(3, Token), new SendCommands(4, default),
-        ];
-        foreach (var request in requests)
-        {
-            Pass(Seconds(29));
-            session.Tell(request, Ann.Ref);
-        }
+        Pass(Seconds(29));
+        session.Tell(request, Ann.Ref);
 
         Pass(Seconds(29));
         Sessions.Tell(new ConnectClient(Cluster, Group, "ann"), Ann.Ref);

@@ -268,22 +268,20 @@ public sealed class ClientSessionTests : SessionTest
         AssertNothingFor(Ann);
     }
 
+    public static TheoryData<object> Requests =>
+    [
+        new SendCommands(1, Payload()), new SendQueries(2, Payload()), new RegisterSession(3, Token), new KeepAlive(),
+        new DisconnectClient(new SessionId(7, Token)),
+    ];
+
     // With one of Akka's wildcards, a single message could otherwise end or block the sessions of all clients.
-    [Fact]
-    public void Only_its_own_client_can_use_or_end_a_session()
+    [Theory, MemberData(nameof(Requests), DisableDiscoveryEnumeration = true)]
+    public void Only_its_own_client_can_use_or_end_a_session(object request)
     {
         var session = StartSession();
         var eve = CreateTestProbe("eve");
-        IClientRequest[] requests =
-        [
-            new SendCommands(1, Payload()), new SendQueries(2, Payload()), new RegisterSession(3, Token), new KeepAlive(),
-            new DisconnectClient(new SessionId(7, Token)),
-        ];
-        foreach (var request in requests)
-        {
-            session.Tell(request, eve.Ref);
-            session.Tell(request, ActorRefs.NoSender);
-        }
+        session.Tell(request, eve.Ref);
+        session.Tell(request, ActorRefs.NoSender);
 
         AssertNothingFor(Server);
         AssertNothingFor(eve);

@@ -74,13 +74,7 @@ public sealed class IncomingSnapshotTests
     [InlineData(3)]
     public void After_a_power_loss_it_continues_after_the_last_durable_block(int seed)
     {
-        var random = new Random(seed);
-        for (var round = 0; round < 20; round++)
-        {
-            using (var receipt = _receiver.Store.BeginReceive(_announced))
-                Rest(receipt, to: (int)receipt.NextOffset + random.Next(2 * Chunk));
-            _receiver.LosePower(random);
-        }
+        ReceiveWithPowerLosses(count: 20, seed);
 
         using var last = _receiver.Store.BeginReceive(_announced);
         Rest(last);
@@ -247,6 +241,17 @@ public sealed class IncomingSnapshotTests
         Assert.Equal(last, snapshot.Last);
         Assert.Equal(last, SnapshotFileNames.FinishedIn(SnapshotFileNames.Of(last)));
         Assert.InRange(SnapshotFileNames.SetAsideOf(last).Length, 1, 64);
+    }
+
+    private void ReceiveWithPowerLosses(int count, int seed)
+    {
+        var random = new Random(seed);
+        for (var round = 0; round < count; round++)
+        {
+            using (var receipt = _receiver.Store.BeginReceive(_announced))
+                Rest(receipt, to: (int)receipt.NextOffset + random.Next(2 * Chunk));
+            _receiver.LosePower(random);
+        }
     }
 
     private IncomingSnapshot Received(int bytes)

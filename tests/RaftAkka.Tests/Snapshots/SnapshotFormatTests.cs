@@ -65,9 +65,7 @@ public sealed class SnapshotFormatTests
     {
         var expected = SnapshotRig.Pattern(500_000, 3);
         using var file = _rig.Store.Begin(SnapshotRig.Head(1));
-        var stream = file.Begin(SnapshotSection.Machine);
-        for (int at = 0, length = 0; at < expected.Length; at += length++)
-            stream.Write(expected, at, length = Math.Min(length, expected.Length - at));
+        WriteInGrowingPieces(file.Begin(SnapshotSection.Machine), expected);
 
         Assert.Equal(expected, _rig.Contents(file.Commit()).Machine);
     }
@@ -196,6 +194,11 @@ public sealed class SnapshotFormatTests
         var damage = Assert.Throws<DamagedSnapshotException>(() => _rig.Contents(snapshot));
 
         Assert.Contains("snapshot-00000000000000000007-0000000001.raft in /memory is damaged at byte", damage.Message);
+    }
+
+    private static void WriteInGrowingPieces(Stream stream, byte[] bytes)
+    {
+        foreach (var piece in Samples.GrowingPieces(bytes)) stream.Write(bytes, piece.Offset, piece.Count);
     }
 
     private static string ShouldBeDamaged(byte[] bytes)

@@ -35,19 +35,7 @@ public sealed class SnapshotSenderTests : StreamRig
     public void The_chunks_form_the_file()
     {
         Begin();
-        var received = new byte[_snapshot.Bytes];
-        var next = 0L;
-        for (var sent = Sent(); sent.Count > 0; sent = Sent())
-        {
-            foreach (var message in sent)
-            {
-                Assert.Equal(next, message.Offset);
-                message.Chunk.CopyTo(received.AsMemory((int)message.Offset));
-                next += message.Chunk.Length;
-            }
-
-            Acknowledge(next);
-        }
+        var received = ReceiveAll();
 
         Assert.Equal(BytesOf(_store, _snapshot), received);
     }
@@ -212,6 +200,25 @@ public sealed class SnapshotSenderTests : StreamRig
 
         Assert.Contains($"ends after {_snapshot.Bytes - 1} bytes", Sam.ExpectMsg<SnapshotNotSent>().Reason, StringComparison.Ordinal);
         Assert.Single(Sent());
+    }
+
+    private byte[] ReceiveAll()
+    {
+        var received = new byte[_snapshot.Bytes];
+        var next = 0L;
+        for (var sent = Sent(); sent.Count > 0; sent = Sent())
+        {
+            foreach (var message in sent)
+            {
+                Assert.Equal(next, message.Offset);
+                message.Chunk.CopyTo(received.AsMemory((int)message.Offset));
+                next += message.Chunk.Length;
+            }
+
+            Acknowledge(next);
+        }
+
+        return received;
     }
 
     private void Begin() => _streams.Tell(new SendSnapshot(Bea, Header(5), _snapshot), Sam.Ref);

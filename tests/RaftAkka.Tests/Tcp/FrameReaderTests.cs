@@ -40,13 +40,7 @@ public sealed class FrameReaderTests
         new Random(1).NextBytes(large);
         var bytes = Frame(large, littleEndian: true).Concat(Frame([9], littleEndian: true)).ToArray();
 
-        var found = new List<byte[]>();
-        for (var at = 0; at < bytes.Length;)
-        {
-            var some = Math.Min(Math.Min(50_000, reader.Free.Count), bytes.Length - at);
-            found.AddRange(Take(reader, bytes[at..(at + some)]));
-            at += some;
-        }
+        var found = TakeInPieces(reader, bytes, pieceBytesMax: 50_000);
 
         Assert.Equal(2, found.Count);
         Assert.True(large.AsSpan().SequenceEqual(found[0]));
@@ -98,6 +92,19 @@ public sealed class FrameReaderTests
         Assert.Equal(FrameReader.FrameStatus.InvalidLength, reader.Next(out var announced, out _));
         Assert.Equal(length, announced);
         Assert.True(reader.Free.Count < FrameReader.BusyBytes);
+    }
+
+    private static List<byte[]> TakeInPieces(FrameReader reader, byte[] bytes, int pieceBytesMax)
+    {
+        var found = new List<byte[]>();
+        for (var at = 0; at < bytes.Length;)
+        {
+            var some = Math.Min(Math.Min(pieceBytesMax, reader.Free.Count), bytes.Length - at);
+            found.AddRange(Take(reader, bytes[at..(at + some)]));
+            at += some;
+        }
+
+        return found;
     }
 
     private static byte[] Frame(byte[] payload, bool littleEndian)

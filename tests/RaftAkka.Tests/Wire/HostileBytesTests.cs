@@ -21,14 +21,10 @@ public sealed class HostileBytesTests
     [Theory, MemberData(nameof(Names))]
     public void Random_bytes_are_decoded_or_refused_with_a_reason(string type)
     {
-        var random = new Random(4711);
         var manifest = ManifestOf(type);
-        for (var i = 0; i < 2000; i++)
-        {
-            var bytes = new byte[random.Next(120)];
-            random.NextBytes(bytes);
-            Read(manifest, bytes);
-        }
+        var samples = Samples.Draw(seed: 4711, count: 2000, random => Samples.Bytes(random, lengthLimit: 120));
+
+        Assert.All(samples, bytes => Read(manifest, bytes));
     }
 
     [Theory, MemberData(nameof(Names))]

@@ -66,7 +66,7 @@ public sealed class RemovedMembersTests : ServerStory
     {
         AsksForPreVotes(term: 4, log: [4]);
 
-        foreach (var peer in Peers) peer.Says(new RemovalNotice(peer.Header(term)));
+        AllReportTheRemoval(term);
         Wait(2000);
 
         Assert.Equal((ServerRole.Follower, 4), Role());
@@ -180,7 +180,7 @@ public sealed class RemovedMembersTests : ServerStory
     public void A_server_takes_part_again_if_another_leader_still_sends_it_entries()
     {
         AsksForPreVotes(term: 4, log: [4]);
-        foreach (var peer in Peers) peer.Says(new RemovalNotice(peer.Header(5)));
+        AllReportTheRemoval(term: 5);
 
         Wait(500);
         Ann.Appends(term: 5, previous: Id(1, 4), Entries(2, 5), commit: 1);
@@ -190,5 +190,10 @@ public sealed class RemovedMembersTests : ServerStory
         Ann.Appends(term: 5, previous: Id(1, 4), Entries(2, 5), commit: 1);
         Assert.Empty(Status().Problems);
         Assert.Equal((ServerRole.Follower, 5), Role());
+    }
+
+    private void AllReportTheRemoval(int term)
+    {
+        foreach (var peer in Peers) peer.Says(new RemovalNotice(peer.Header(term)));
     }
 }

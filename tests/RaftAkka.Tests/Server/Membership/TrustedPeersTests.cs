@@ -30,7 +30,7 @@ public sealed class TrustedPeersTests : IPeers
     {
         Names("ann", from: 0);
 
-        for (var speaker = 0; speaker < 10 * Named; speaker++) Names($"s{speaker}", from: (speaker + 1) * Named);
+        EachNamesOthers(speakers: 10 * Named);
 
         Assert.Equal(Named * Named + 1, _trusted.All.Count());
     }
@@ -46,6 +46,11 @@ public sealed class TrustedPeersTests : IPeers
 
         Assert.Equal(["ann"], _trusted.All.Select(server => server.Value));
         Assert.InRange(_addresses.Count, 1, Named + 1);   // The last ones, so that a leader that left still gets answers.
+    }
+
+    private void EachNamesOthers(int speakers)
+    {
+        for (var speaker = 0; speaker < speakers; speaker++) Names($"s{speaker}", from: (speaker + 1) * Named);
     }
 
     private void Names(string speaker, int from)

@@ -21,12 +21,9 @@ public sealed class TimePassesTests : ServerStory
         Wait(1);
         Ann.Beats(5, Id(1, 5));   // The last that it hears of Ann: 1 ms after its timer was started.
 
-        for (var step = 0; step < 600; step++)
-        {
-            var looks = 0;
-            Scheduler.PassesWithALook = () => ++looks == look ? Milliseconds(2) : TimeSpan.Zero;
-            Wait(1);
-        }
+        var looks = 0;
+        Scheduler.PassesWithALook = () => ++looks == look ? Milliseconds(2) : TimeSpan.Zero;
+        Every(Milliseconds(1), times: 600, () => looks = 0);
 
         Scheduler.PassesWithALook = null;
         Assert.NotEqual(ServerRole.Follower, Role().Role);

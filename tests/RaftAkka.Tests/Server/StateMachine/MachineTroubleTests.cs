@@ -49,11 +49,7 @@ public sealed class MachineTroubleTests : ServerStory
         Cora.ProposesBatches(4);
         Disk.CatchesUp();
         AllAccept(5, 5);
-        for (var applied = 2; applied <= 5; applied++)
-        {
-            ForBeats(BeatsUntilItHangs - 5, () => Ann.Accepts(5, 5, applied: 5));
-            Machine.Says(new Applied(At(applied)));
-        }
+        AppliesJustInTime(from: 2, through: 5);
 
         ForBeats(200, () => Ann.Accepts(5, 5, applied: 5));
 
@@ -122,6 +118,15 @@ public sealed class MachineTroubleTests : ServerStory
         Machine.Says(new MachineSuspended("It is from version 2."));
 
         Assert.Equal((1, RefusalReason.Busy), Refusal(Cora.Hears<ProposalRefused>()));
+    }
+
+    private void AppliesJustInTime(int from, int through)
+    {
+        for (var applied = from; applied <= through; applied++)
+        {
+            ForBeats(BeatsUntilItHangs - 5, () => Ann.Accepts(5, through, applied: through));
+            Machine.Says(new Applied(At(applied)));
+        }
     }
 
     /// <summary>A committed command that the machine gets, and does not finish.</summary>
