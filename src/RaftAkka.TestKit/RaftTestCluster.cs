@@ -213,7 +213,7 @@ public sealed class RaftTestCluster<TMachine> : IAsyncDisposable
     {
         if (Servers.FirstOrDefault(server => server.Failure is not null) is { Failure: { } failure } failed)
             throw new InvalidOperationException(
-                $"Server {failed} has failed: {failure.Message} Correct the state machine, or call Start to go on.", failure);
+                $"Server {failed} has failed: {failure.Message} Correct the state machine, or call Start to continue.", failure);
     }
 
     private async Task WaitAsync(

@@ -4,7 +4,7 @@
 #   tests/RaftAkka.Fuzzing/fuzz.sh [MINUTES [TARGET...]]      20 minutes for each target by default
 #
 # Needs afl-fuzz (package afl++). Findings stay in the printed folder; keep an input by copying it to
-# tests/RaftAkka.Fuzzing/Kept/TARGET/ once the fault is mended: a test runs it from then on.
+# tests/RaftAkka.Fuzzing/Kept/TARGET/ once the bug is fixed: a test runs it from then on.
 set -eu -o pipefail
 cd "$(dirname "$0")"
 

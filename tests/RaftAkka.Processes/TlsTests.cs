@@ -18,7 +18,7 @@ public sealed class TlsTests : IDisposable
 
     // One cluster for all of it: five processes take seconds to start.
     [Fact]
-    public async Task The_example_serves_each_certificate_by_its_role_and_goes_on_with_a_bad_one_and_new_ones()
+    public async Task The_example_serves_each_certificate_by_its_role_and_continues_with_a_bad_one_and_new_ones()
     {
         using var cluster = await Cluster.StartWithTlsAsync(directory => Certify(directory));
         var (app, admin) = (cluster.ClientFile, cluster["operator", "conf"]);

@@ -53,7 +53,7 @@ public sealed class RaftTestClusterTests
     }
 
     [Fact]
-    public async Task What_was_acknowledged_survives_the_death_of_all_servers()
+    public async Task Acknowledged_commands_survive_a_crash_of_all_servers()
     {
         await using var cluster = await RaftTestCluster.StartAsync(() => new Tally());
         await Add(cluster, 4);

@@ -15,13 +15,13 @@ namespace RaftAkka.Tests;
 /// <summary>A node whose state machine blocks: the server and the log continue.</summary>
 public abstract class SlowMachineTests : Akka.TestKit.Xunit2.TestKit
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
     private static readonly ServerId Ann = new("ann");
     private static readonly ServerId Bea = new("bea");
     private static readonly ServerId Cid = new("cid");
 
     private readonly ManualResetEventSlim _isBusy = new();
-    private readonly ManualResetEventSlim _mayGoOn = new();
+    private readonly ManualResetEventSlim _mayContinue = new();
     private readonly RaftNodeSettings _settings = new()
     {
         Cluster = new ClusterId("test"),
@@ -50,18 +50,18 @@ public abstract class SlowMachineTests : Akka.TestKit.Xunit2.TestKit
             Incarnation = 1,
             Random = new Random(1),
         }), "raft");
-        ExpectMsg<RaftNodeReady>(Patience);
-        _server = Sys.ActorSelection(node.Path / "server").ResolveOne(Patience).GetAwaiter().GetResult();
+        ExpectMsg<RaftNodeReady>(WaitMax);
+        _server = Sys.ActorSelection(node.Path / "server").ResolveOne(WaitMax).GetAwaiter().GetResult();
         BeaAppends(EntryId.Zero, commit: 2, Entry(1, EntryKind.RegisterSession, [1]), Entry(2, EntryKind.NoOp, []));
     }
 
     protected override void Dispose(bool disposing)
     {
-        _mayGoOn.Set();
+        _mayContinue.Set();
         base.Dispose(disposing);
         if (!disposing) return;
         _isBusy.Dispose();
-        _mayGoOn.Dispose();
+        _mayContinue.Dispose();
     }
 
     [Fact]
@@ -69,10 +69,10 @@ public abstract class SlowMachineTests : Akka.TestKit.Xunit2.TestKit
     {
         _server.Tell(new ValidatedQueries(new SendQueries(1, Batch(), ReadConsistency.Stale)), _session.Ref);
 
-        GoesOnWhileTheMachineIsBusy();
+        ContinuesWhileTheMachineIsBusy();
 
-        _mayGoOn.Set();
-        Assert.Equal(CommandStatus.Done, Assert.Single(_session.ExpectMsg<QueriesAnswered>(Patience).Results).Status);
+        _mayContinue.Set();
+        Assert.Equal(CommandStatus.Done, Assert.Single(_session.ExpectMsg<QueriesAnswered>(WaitMax).Results).Status);
     }
 
     [Fact]
@@ -80,41 +80,41 @@ public abstract class SlowMachineTests : Akka.TestKit.Xunit2.TestKit
     {
         BeaAppends(Id(2), commit: 3, Entry(3, EntryKind.Commands, Batch(session: 1)));
 
-        GoesOnWhileTheMachineIsBusy(last: 3);
+        ContinuesWhileTheMachineIsBusy(last: 3);
     }
 
     [Fact]
     public void A_slow_capture_delays_neither_appends_nor_votes_nor_status()
     {
         _server.Tell(new ValidatedQueries(new SendQueries(1, EmptyBatch(), ReadConsistency.Stale)), _session.Ref);
-        _session.ExpectMsg<QueriesAnswered>(Patience);   // The answer shows that the earlier entries are applied.
+        _session.ExpectMsg<QueriesAnswered>(WaitMax);   // The answer shows that the earlier entries are applied.
         _server.Tell(new TakeSnapshot(_settings.Cluster, _settings.Group), _session.Ref);
 
-        GoesOnWhileTheMachineIsBusy();
+        ContinuesWhileTheMachineIsBusy();
 
-        _mayGoOn.Set();
-        Assert.Contains("not today", _session.ExpectMsg<SnapshotTaken>(Patience).Problem, StringComparison.Ordinal);
+        _mayContinue.Set();
+        Assert.Contains("not today", _session.ExpectMsg<SnapshotTaken>(WaitMax).Problem, StringComparison.Ordinal);
     }
 
-    private void GoesOnWhileTheMachineIsBusy(int last = 2)
+    private void ContinuesWhileTheMachineIsBusy(int last = 2)
     {
-        Assert.True(_isBusy.Wait(Patience));
+        Assert.True(_isBusy.Wait(WaitMax));
 
         BeaAppends(Id(last), commit: last, Entry(last + 1, EntryKind.NoOp, []));
         _server.Tell(new AskStatus(_settings.Cluster, _settings.Group), _session.Ref);
-        Assert.Equal(new LogIndex(last + 1), _session.ExpectMsg<ServerStatus>(Patience).LastIndex);
+        Assert.Equal(new LogIndex(last + 1), _session.ExpectMsg<ServerStatus>(WaitMax).LastIndex);
         _server.Tell(
             new RequestVote(Header(Cid, term: 2), new EntryId(new Term(1), new LogIndex(last + 1))) { IsTransfer = true },
             _peers.Ref);
-        Assert.True(_peers.FishForMessage<VoteReply>(_ => true, Patience).Granted);
-        Assert.False(_mayGoOn.IsSet);
+        Assert.True(_peers.FishForMessage<VoteReply>(_ => true, WaitMax).Granted);
+        Assert.False(_mayContinue.IsSet);
     }
 
     private void BeaAppends(EntryId previous, int commit, params LogEntry[] entries)
     {
         _server.Tell(
             new AppendEntries(Header(Bea, term: 1), previous, LogSlice.Of(entries), new LogIndex(commit), ReadRound.None), _peers.Ref);
-        _peers.FishForMessage<AppendAccepted>(accepted => accepted.Matched == entries[^1].Index, Patience);
+        _peers.FishForMessage<AppendAccepted>(accepted => accepted.Matched == entries[^1].Index, WaitMax);
     }
 
     private MessageHeader Header(ServerId sender, int term) =>
@@ -146,7 +146,7 @@ public abstract class SlowMachineTests : Akka.TestKit.Xunit2.TestKit
         private ReadOnlyMemory<byte> Busy()
         {
             test._isBusy.Set();
-            test._mayGoOn.Wait(Patience);
+            test._mayContinue.Wait(WaitMax);
             return default;
         }
     }

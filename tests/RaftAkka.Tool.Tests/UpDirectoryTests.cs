@@ -78,8 +78,8 @@ public sealed class UpDirectoryTests : IDisposable
         string before;
         using (var directory = await Open(nodes: 2)) before = Members(directory);
         var taken = RaftConfigFile.Load(Path.Combine(_path, "n1.conf")).NodeSettings().Members[0].Address;
-        using var somebody = new TcpListener(IPEndPoint.Parse(taken));
-        somebody.Start();
+        using var other = new TcpListener(IPEndPoint.Parse(taken));
+        other.Start();
 
         using var again = await Open();
 

@@ -59,7 +59,7 @@ internal sealed class WaitingWatches
 
         foreach (var watch in _found)
         {
-            // A watch whose client has a later revision from another server goes on waiting. One can be found for several keys.
+            // A watch whose client has a later revision from another server keeps waiting. One can be found for several keys.
             if (state.Revision <= watch.Cursor.After || watch.Place is null) continue;
 
             Remove(watch);

@@ -7,7 +7,7 @@ namespace RaftAkka.KeyValue.Wire;
 /// <param name="Cursor">The changes that the client has.</param>
 /// <param name="IsCurrent">
 /// Whether the state that answers has every revision that a client can know. If it does not have that of the cursor, the cluster was
-/// restored from a backup, and the watch would wait in vain.
+/// restored from a backup, and the watch would wait forever.
 /// </param>
 internal readonly record struct WatchRequest(WatchQuery Query, WatchCursor Cursor, bool IsCurrent = false);
 

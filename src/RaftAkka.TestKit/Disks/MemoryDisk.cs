@@ -48,10 +48,10 @@ internal sealed class MemoryDisk : IDisk
         lock (_lock) return [.. _names.Current.Keys];
     }
 
-    /// <summary>Says what opening a file that is there comes to; null where it succeeds.</summary>
+    /// <summary>Says what opening a file that is there comes to; null if it succeeds.</summary>
     public Func<string, DiskFailure?> RefusesToOpen { get; set; } = _ => null;
 
-    /// <summary>Says what reading a file comes to; null where it succeeds.</summary>
+    /// <summary>Says what reading a file comes to; null if it succeeds.</summary>
     public Func<string, DiskFailure?> RefusesToRead { get; set; } = _ => null;
 
     public IDiskFile Open(string name)
@@ -76,11 +76,11 @@ internal sealed class MemoryDisk : IDisk
     }
 
     /// <summary>The files that were deleted so that their space may be given back slowly.</summary>
-    public List<string> DeletedWithoutHurry { get; } = [];
+    public List<string> DeletedInBackground { get; } = [];
 
     public void DeleteInBackground(string name)
     {
-        lock (_lock) DeletedWithoutHurry.Add(name);
+        lock (_lock) DeletedInBackground.Add(name);
         Delete(name);
     }
 

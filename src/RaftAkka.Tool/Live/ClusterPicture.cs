@@ -39,7 +39,7 @@ internal sealed record ServerPicture(string Id, string Address, MemberRole Membe
     /// <summary>How many entries of the leader's log the server does not have; null without a leader.</summary>
     public long? Lag { get; init; }
 
-    /// <summary>How much the server has of the snapshot that the leader sends it, in percent; null where it is sent none.</summary>
+    /// <summary>How much the server has of the snapshot that the leader sends it, in percent; null if it is sent none.</summary>
     public int? SnapshotPercent { get; init; }
 
     public DiskState Disk { get; init; }

@@ -55,11 +55,11 @@ public sealed class BackupFailedException(string reason, Exception? inner = null
     : RaftClientException(reason, inner);
 
 /// <summary>The members of the cluster were not changed, and this call will not change them; the message says why.</summary>
-/// <param name="reason">Why the leader refused; null where no leader accepted the change.</param>
+/// <param name="reason">Why the leader refused; null if no leader accepted the change.</param>
 /// <param name="message">The same reason, for a person.</param>
 public sealed class MembersNotChangedException(MembershipRefusal? reason, string message) : RaftClientException(message)
 {
-    /// <summary>Why the leader refused; null where no leader accepted the change.</summary>
+    /// <summary>Why the leader refused; null if no leader accepted the change.</summary>
     public MembershipRefusal? Reason { get; } = reason;
 }
 

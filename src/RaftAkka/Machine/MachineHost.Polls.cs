@@ -24,7 +24,7 @@ internal sealed partial class MachineHost
 
     protected override void PostStop() => _dueCheck?.Cancel();
 
-    // A client sends each poll by itself. It repeats queries without a result, should there be more.
+    // A client sends one poll per batch. If there are more, it repeats those without a result.
     private int OnPoll(QueuedRead read, IActorRef server)
     {
         if (_isOnPool)

@@ -21,7 +21,7 @@ internal sealed class DotNextPeer : IPeer, IBenchTarget
 
     private const int Nodes = 3;
     private const int CallersMax = 100_000;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
 
     private readonly string _directory = Directory.CreateTempSubdirectory("raftakka-bench-dotnext-").FullName;
     private readonly List<Process> _nodes = [];
@@ -115,14 +115,14 @@ internal sealed class DotNextPeer : IPeer, IBenchTarget
 
     private static async Task<Frames> LeaderAsync(int[] ports)
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var deadline = new CancellationTokenSource(WaitMax);
         while (true)
         {
             foreach (var port in ports)
             {
-                if (await LeadsAsync(port, patience.Token)) return await ConnectAsync(port, patience.Token);
+                if (await LeadsAsync(port, deadline.Token)) return await ConnectAsync(port, deadline.Token);
             }
-            await Task.Delay(TimeSpan.FromMilliseconds(200), patience.Token);
+            await Task.Delay(TimeSpan.FromMilliseconds(200), deadline.Token);
         }
     }
 

@@ -17,7 +17,7 @@ internal sealed class EtcdPeer : IPeer, IBenchTarget
 
     private const int Members = 3;
     private const int Connections = 10;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
 
     private readonly string _directory = Directory.CreateTempSubdirectory("raftakka-bench-etcd-").FullName;
     private readonly List<Process> _members = [];
@@ -103,14 +103,14 @@ internal sealed class EtcdPeer : IPeer, IBenchTarget
 
     private static async Task<int> LeaderAsync(int[] ports)
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var deadline = new CancellationTokenSource(WaitMax);
         while (true)
         {
             foreach (var port in ports)
             {
-                if (await IsLeaderAsync(port, patience.Token)) return port;
+                if (await IsLeaderAsync(port, deadline.Token)) return port;
             }
-            await Task.Delay(TimeSpan.FromMilliseconds(200), patience.Token);
+            await Task.Delay(TimeSpan.FromMilliseconds(200), deadline.Token);
         }
     }
 

@@ -12,14 +12,14 @@ namespace RaftAkka.Benchmarks.Stress;
 /// <param name="Live">What is in use on the managed heaps, after a full collection.</param>
 internal sealed record NodeMemory(IReadOnlyList<double> Resident, IReadOnlyList<double> Live)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(20);
 
     /// <summary>Has every node collect its garbage, and reads what is left.</summary>
     public static async Task<NodeMemory> ReadAsync(NodeFleet nodes)
     {
         var live = new List<double>();
         foreach (var (name, process) in nodes.Processes)
-            live.Add(await Task.Run(() => CollectAsync(process)).WaitAsync(Patience) is { } bytes
+            live.Add(await Task.Run(() => CollectAsync(process)).WaitAsync(WaitMax) is { } bytes
                 ? bytes / 1e6
                 : throw new InvalidOperationException($"{name} does not say what its garbage collection left."));
         return new NodeMemory(ResidentOf(nodes), live);

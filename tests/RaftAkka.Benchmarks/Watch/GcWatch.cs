@@ -12,7 +12,7 @@ namespace RaftAkka.Benchmarks.Watch;
 /// </summary>
 internal sealed class GcWatch : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(3);
 
     private static readonly EventPipeProvider[] Providers =
     [
@@ -50,8 +50,8 @@ internal sealed class GcWatch : IDisposable
     public void Dispose()
     {
         // A process that is stopped, or gone, does not answer; its session ends with this process at the latest.
-        Task.Run(_session.Stop).ContinueWith(_ => { }, TaskScheduler.Default).Wait(Patience);
-        _reader.Join(Patience);
+        Task.Run(_session.Stop).ContinueWith(_ => { }, TaskScheduler.Default).Wait(WaitMax);
+        _reader.Join(WaitMax);
         _session.Dispose();
     }
 

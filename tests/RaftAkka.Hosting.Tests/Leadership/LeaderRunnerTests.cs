@@ -37,7 +37,7 @@ public sealed class LeaderRunnerTests : IAsyncDisposable
 
     // The old leader's service may run for a lease after its last confirmation, and then take 2 s to stop.
     [Fact]
-    public async Task A_new_leader_waits_until_the_service_of_the_one_before_has_surely_stopped()
+    public async Task A_new_leader_waits_until_the_service_of_the_one_before_has_certainly_stopped()
     {
         Assert.Equal(TimeSpan.FromMilliseconds(3300), _clock.NextTimer);
 

@@ -8,7 +8,7 @@ public sealed class RangeIndexTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public void It_finds_the_same_ranges_as_a_look_at_all_of_them(int seed)
+    public void It_finds_the_same_ranges_as_a_linear_scan(int seed)
     {
         var random = new Random(seed);
         var index = new RangeIndex<int>();

@@ -6,15 +6,15 @@ namespace RaftAkka.Processes.Support;
 /// <summary>Takes connections at one address and passes them on to another, like a port mapping.</summary>
 internal sealed class TcpForwarder : IDisposable
 {
-    private readonly TcpListener _door;
+    private readonly TcpListener _listener;
     private readonly int _target;
     private readonly CancellationTokenSource _stop = new();
     private int _connections;
 
     public TcpForwarder(IPAddress address, int port, int target)
     {
-        (_door, _target) = (new TcpListener(address, port), target);
-        _door.Start();
+        (_listener, _target) = (new TcpListener(address, port), target);
+        _listener.Start();
         _ = AcceptAllAsync();
     }
 
@@ -23,7 +23,7 @@ internal sealed class TcpForwarder : IDisposable
     public void Dispose()
     {
         _stop.Cancel();
-        _door.Dispose();
+        _listener.Dispose();
         _stop.Dispose();
     }
 
@@ -31,7 +31,7 @@ internal sealed class TcpForwarder : IDisposable
     {
         try
         {
-            while (true) _ = PassOnAsync(await _door.AcceptTcpClientAsync(_stop.Token), _stop.Token);
+            while (true) _ = PassOnAsync(await _listener.AcceptTcpClientAsync(_stop.Token), _stop.Token);
         }
         catch (Exception ended) when (ended is OperationCanceledException or SocketException or ObjectDisposedException)
         {

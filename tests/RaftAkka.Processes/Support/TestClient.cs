@@ -10,7 +10,7 @@ namespace RaftAkka.Processes.Support;
 internal sealed class TestClient : IAsyncDisposable
 {
     // Longer than any fault of these tests lasts: what is not acknowledged by then never will be.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
 
     private const string Akka = """
         akka {
@@ -27,7 +27,7 @@ internal sealed class TestClient : IAsyncDisposable
     public TestClient(string clientFile, Func<RaftClientSettings, RaftClientSettings>? change = null)
     {
         var file = RaftConfigFile.Load(clientFile);
-        _settings = file.ClientSettings() with { Timeout = Patience };
+        _settings = file.ClientSettings() with { Timeout = WaitMax };
         if (change is not null) _settings = change(_settings);
         _system = ActorSystem.Create(
             "test-client", ConfigurationFactory.ParseString(Akka).WithFallback(file.Config).WithFallback(ReferenceConfig.Default));

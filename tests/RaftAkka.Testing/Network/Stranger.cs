@@ -135,7 +135,7 @@ internal sealed partial class Stranger : IDisposable
         }
     }
 
-    /// <summary>The next frame that the server sends; empty where it has closed the connection.</summary>
+    /// <summary>The next frame that the server sends; empty if it has closed the connection.</summary>
     public async Task<byte[]> FrameAsync()
     {
         var length = await ReadAsync(sizeof(int));

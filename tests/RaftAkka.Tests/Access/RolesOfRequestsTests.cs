@@ -129,7 +129,7 @@ public sealed class RolesOfRequestsTests
     [Theory]
     [InlineData("")]
     [InlineData("CN=someone-else")]
-    public void A_client_is_who_its_connection_proves_and_not_who_it_says(string claimed)
+    public void The_connection_identifies_a_client_and_its_own_claim_does_not(string claimed)
     {
         var gate = GateFor(GrantWith(Roles.Admin));
         var connect = new ConnectClient(new("c"), new("raft"), "ann") { Identity = claimed };

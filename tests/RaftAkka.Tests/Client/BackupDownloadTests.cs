@@ -58,7 +58,7 @@ public sealed class BackupDownloadTests : ClientTest
         Sends(0);
         Sends(0);
         Sends(300);
-        Asker.Tell(new BackupChunk(100, new byte[ChunkBytes]), N2.Session.Ref);
+        Requester.Tell(new BackupChunk(100, new byte[ChunkBytes]), N2.Session.Ref);
         SendsAll(from: ChunkBytes);
 
         Assert.True(call.Outcome.IsCompletedSuccessfully);
@@ -87,7 +87,7 @@ public sealed class BackupDownloadTests : ClientTest
         Backup();
         Opens();
 
-        Asker.Tell(Announcement(), N2.Session.Ref);
+        Requester.Tell(Announcement(), N2.Session.Ref);
 
         N2.Session.ExpectMsg<DisconnectClient>();
     }
@@ -108,7 +108,7 @@ public sealed class BackupDownloadTests : ClientTest
     public void A_backup_with_another_checksum_than_announced_leaves_no_file()
     {
         var call = Backup();
-        Asker.Tell(Announcement() with { Checksum = 1 }, N1.Session.Ref);
+        Requester.Tell(Announcement() with { Checksum = 1 }, N1.Session.Ref);
         SendsAll();
 
         Assert.Contains("was announced", Failure(call), StringComparison.Ordinal);
@@ -119,7 +119,7 @@ public sealed class BackupDownloadTests : ClientTest
     public void More_bytes_than_announced_are_refused()
     {
         var call = Backup();
-        Asker.Tell(Announcement() with { Bytes = 250 }, N1.Session.Ref);
+        Requester.Tell(Announcement() with { Bytes = 250 }, N1.Session.Ref);
         Sends(0);
         Sends(ChunkBytes);
         Sends(2 * ChunkBytes);
@@ -134,7 +134,7 @@ public sealed class BackupDownloadTests : ClientTest
     {
         var call = Backup();
 
-        Asker.Tell(Announcement() with { Bytes = bytes }, N1.Session.Ref);
+        Requester.Tell(Announcement() with { Bytes = bytes }, N1.Session.Ref);
 
         Assert.Contains("not a possible size", Failure(call), StringComparison.Ordinal);
     }
@@ -156,7 +156,7 @@ public sealed class BackupDownloadTests : ClientTest
     public void A_temporary_refusal_is_retried_until_the_timeout()
     {
         var call = Backup();
-        Asker.Tell(new ClientRefused(N1.Id, "no leader", IsFinal: false), N1.Sessions.Ref);
+        Requester.Tell(new ClientRefused(N1.Id, "no leader", IsFinal: false), N1.Sessions.Ref);
         Assert.False(call.Outcome.IsCompleted);
 
         Pass(Seconds(2));
@@ -170,7 +170,7 @@ public sealed class BackupDownloadTests : ClientTest
     {
         var call = Backup();
 
-        Asker.Tell(new ClientRefused(N1.Id, "another cluster", IsFinal: true), N1.Sessions.Ref);
+        Requester.Tell(new ClientRefused(N1.Id, "another cluster", IsFinal: true), N1.Sessions.Ref);
 
         Assert.Contains("another cluster", Failure(call), StringComparison.Ordinal);
     }
@@ -270,17 +270,17 @@ public sealed class BackupDownloadTests : ClientTest
         if (call.Outcome.IsCompleted) return call;
 
         N1.Sessions.ExpectMsg<OpenBackup>();
-        Asker = N1.Sessions.LastSender;
+        Requester = N1.Sessions.LastSender;
         return call;
     }
 
-    private IActorRef Asker { get; set; } = ActorRefs.Nobody;
+    private IActorRef Requester { get; set; } = ActorRefs.Nobody;
 
     private BackupOpened Announcement() => new(N1.Id, _snapshot.Last, _bytes.Length, _snapshot.Checksum);
 
-    private void Opens() => Asker.Tell(Announcement(), N1.Session.Ref);
+    private void Opens() => Requester.Tell(Announcement(), N1.Session.Ref);
 
-    private void Sends(int at) => Asker.Tell(
+    private void Sends(int at) => Requester.Tell(
         new BackupChunk(at, _bytes.AsMemory(at, Math.Min(ChunkBytes, _bytes.Length - at))), N1.Session.Ref);
 
     private void SendsAll(int from = 0)

@@ -5,32 +5,32 @@ namespace RaftAkka.Tests.Client;
 /// <summary>Callers whose results arrived together continue on the thread pool.</summary>
 public sealed class CompletionBatchTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
 
     private readonly ClientCall[] _calls = [.. Enumerable.Range(0, 100).Select(_ =>
-        new ClientCall(ClientCallKind.Command, default, Patience, completesInBatch: true))];
+        new ClientCall(ClientCallKind.Command, default, WaitMax, completesInBatch: true))];
 
     [Fact]
     public async Task Every_call_gets_its_own_result()
     {
         GiveOut();
-        var results = await Task.WhenAll(_calls.Select(call => call.Outcome)).WaitAsync(Patience);
+        var results = await Task.WhenAll(_calls.Select(call => call.Outcome)).WaitAsync(WaitMax);
         Assert.Equal(Enumerable.Range(0, _calls.Length).Select(call => (byte)call), results.Select(result => result.Span[0]));
     }
 
     [Fact]
     public async Task The_dispatching_thread_does_not_run_the_callers_continuations()
     {
-        using var isGivenOut = new ManualResetEventSlim();
+        using var isDispatched = new ManualResetEventSlim();
         var next = Waits();
         GiveOut();
-        isGivenOut.Set();   // This times out if the caller's continuation runs on the completing thread.
-        await next.WaitAsync(Patience);
+        isDispatched.Set();   // This times out if the caller's continuation runs on the completing thread.
+        await next.WaitAsync(WaitMax);
 
         async Task Waits()
         {
             await _calls[0].Outcome.ConfigureAwait(false);
-            Assert.True(isGivenOut.Wait(Patience));
+            Assert.True(isDispatched.Wait(WaitMax));
         }
     }
 
@@ -40,14 +40,14 @@ public sealed class CompletionBatchTests
         var first = BlocksForAll(_calls[0]);
         var third = BlocksForAll(_calls[2]);
         GiveOut();
-        await first.WaitAsync(Patience);
-        await third.WaitAsync(Patience);
+        await first.WaitAsync(WaitMax);
+        await third.WaitAsync(WaitMax);
 
         async Task BlocksForAll(ClientCall call)
         {
             await call.Outcome.ConfigureAwait(false);
 #pragma warning disable xUnit1031   // The test needs a caller that blocks.
-            Assert.True(Task.WaitAll([.. _calls.Select(other => other.Outcome)], Patience));
+            Assert.True(Task.WaitAll([.. _calls.Select(other => other.Outcome)], WaitMax));
 #pragma warning restore xUnit1031
         }
     }
@@ -65,8 +65,8 @@ public sealed class CompletionBatchTests
         _calls[1].CompleteTogether(default, together);
         together.Dispatch();
 
-        Assert.Equal([7], (await _calls[0].Outcome.WaitAsync(Patience)).ToArray());
-        await Assert.ThrowsAsync<CommandNotAppliedException>(() => _calls[1].Outcome.WaitAsync(Patience));
+        Assert.Equal([7], (await _calls[0].Outcome.WaitAsync(WaitMax)).ToArray());
+        await Assert.ThrowsAsync<CommandNotAppliedException>(() => _calls[1].Outcome.WaitAsync(WaitMax));
     }
 
     private void GiveOut()

@@ -103,7 +103,7 @@ public sealed class ExpiredSessionTests : ClientTest
         N1.Answers(sent, CommandStatus.SessionExpired);
         source.Cancel();
 
-        // Its only try surely did not reach the log.
+        // Its only try certainly did not reach the log.
         Assert.False(AssertFails<CallCanceledException>(call).OutcomeUnknown);
 
         N1.Registers(session: 77);

@@ -8,7 +8,7 @@ public sealed class MemberRequestsTests : ClientTest
 {
     private static readonly MemberChange[] Leaves = [new MemberChange.Remove(new ServerId("n3"))];
 
-    private IActorRef _asker = ActorRefs.Nobody;
+    private IActorRef _requester = ActorRefs.Nobody;
     private long _try;
 
     [Fact]
@@ -252,7 +252,7 @@ public sealed class MemberRequestsTests : ClientTest
     private MembersCall Ask(MembersCall call)
     {
         N1.IgnoresQuestions();
-        _asker = Start(MembershipRequest.Props(call, Settings, this, Settings.Seeds), $"asker-{++_try}");
+        _requester = Start(MembershipRequest.Props(call, Settings, this, Settings.Seeds), $"requester-{++_try}");
         return call;
     }
 
@@ -267,7 +267,7 @@ public sealed class MemberRequestsTests : ClientTest
         return call.Outcome.Result;
     }
 
-    private void Says(PlayedServer server, object reply) => _asker.Tell(reply, server.Sessions.Ref);
+    private void Says(PlayedServer server, object reply) => _requester.Tell(reply, server.Sessions.Ref);
 
     private MembersReport Report(PlayedServer server, PlayedServer leader) => new(
         server.Id, View(term: 5, leader), new LogIndex(7), true, Known("n1", "n2", "n3"), new LogIndex(9), []);

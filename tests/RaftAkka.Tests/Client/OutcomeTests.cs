@@ -36,7 +36,7 @@ public sealed class OutcomeTests : ClientTest
     [Theory]
     [InlineData(RefusalReason.NotLeader)]
     [InlineData(RefusalReason.Busy)]
-    internal void A_command_whose_every_try_was_refused_was_surely_not_applied(RefusalReason reason)
+    internal void A_command_whose_every_try_was_refused_was_certainly_not_applied(RefusalReason reason)
     {
         StartClientWithSession();
         var call = Call("a", seconds: 1);

@@ -9,7 +9,7 @@ public sealed class BlockingPinnedDispatcherTests() : Akka.TestKit.Xunit2.TestKi
     own.shutdown-timeout = 1 ms
     """)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
 
     [Fact]
     public void Each_actor_keeps_its_own_thread()
@@ -32,7 +32,7 @@ public sealed class BlockingPinnedDispatcherTests() : Akka.TestKit.Xunit2.TestKi
 
         Repeat.Times(10_000, n => worker.Tell(n));
 
-        Repeat.Times(10_000, n => ExpectMsg(n, Patience));
+        Repeat.Times(10_000, n => ExpectMsg(n, WaitMax));
     }
 
     [Fact]
@@ -44,8 +44,8 @@ public sealed class BlockingPinnedDispatcherTests() : Akka.TestKit.Xunit2.TestKi
         Watch(worker);
         Sys.Stop(worker);
 
-        ExpectTerminated(worker, Patience);
-        Assert.True(thread.Join(Patience));
+        ExpectTerminated(worker, WaitMax);
+        Assert.True(thread.Join(WaitMax));
     }
 
     private IActorRef Worker() => Sys.ActorOf(Props.Create(() => new ReportsItsThread()).WithDispatcher("own"));
@@ -53,7 +53,7 @@ public sealed class BlockingPinnedDispatcherTests() : Akka.TestKit.Xunit2.TestKi
     private Thread ThreadOf(IActorRef worker)
     {
         worker.Tell("which?");
-        return ExpectMsg<Thread>(Patience);
+        return ExpectMsg<Thread>(WaitMax);
     }
 
     private sealed class ReportsItsThread : UntypedActor

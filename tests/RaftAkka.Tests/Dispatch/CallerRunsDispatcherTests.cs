@@ -21,7 +21,7 @@ public sealed class CallerRunsDispatcherTests() : Akka.TestKit.Xunit2.TestKit(
     }
     """)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentQueue<string> _story = [];
 
@@ -41,9 +41,9 @@ public sealed class CallerRunsDispatcherTests() : Akka.TestKit.Xunit2.TestKit(
 
         first.Tell("go");
 
-        var thread = ExpectMsg<Thread>(Patience);
-        Assert.Same(thread, ExpectMsg<Thread>(Patience));
-        Assert.Same(thread, ExpectMsg<Thread>(Patience));
+        var thread = ExpectMsg<Thread>(WaitMax);
+        Assert.Same(thread, ExpectMsg<Thread>(WaitMax));
+        Assert.Same(thread, ExpectMsg<Thread>(WaitMax));
         Assert.Equal(["first", "next", "last"], _story);
     }
 
@@ -54,7 +54,7 @@ public sealed class CallerRunsDispatcherTests() : Akka.TestKit.Xunit2.TestKit(
 
         actor.Tell("go");
 
-        var thread = ExpectMsg<Thread>(Patience);
+        var thread = ExpectMsg<Thread>(WaitMax);
         Assert.NotSame(Thread.CurrentThread, thread);
     }
 
@@ -76,7 +76,7 @@ public sealed class CallerRunsDispatcherTests() : Akka.TestKit.Xunit2.TestKit(
 
         first.Tell("go");
 
-        ExpectMsg<Thread>(Patience);
+        ExpectMsg<Thread>(WaitMax);
         Assert.Equal(["soon", "output", "late"], _story);
     }
 
@@ -87,7 +87,7 @@ public sealed class CallerRunsDispatcherTests() : Akka.TestKit.Xunit2.TestKit(
 
         ThreadThat(() => RunQueue.Current!.FlushOnDrain(new Given(() => actor.Tell("go"))));
 
-        ExpectMsg<Thread>(Patience);
+        ExpectMsg<Thread>(WaitMax);
     }
 
     [Fact]
@@ -102,8 +102,8 @@ public sealed class CallerRunsDispatcherTests() : Akka.TestKit.Xunit2.TestKit(
             dispatcher.Schedule(() => Tells("handled"));
         });
 
-        Assert.Contains("broken on purpose", ExpectMsg<Error>(Patience).ToString(), StringComparison.Ordinal);
-        Assert.Same(thread, ExpectMsg<Thread>(Patience));
+        Assert.Contains("broken on purpose", ExpectMsg<Error>(WaitMax).ToString(), StringComparison.Ordinal);
+        Assert.Same(thread, ExpectMsg<Thread>(WaitMax));
     }
 
     [Fact]
@@ -115,8 +115,8 @@ public sealed class CallerRunsDispatcherTests() : Akka.TestKit.Xunit2.TestKit(
         var thread = ThreadThat(() => dispatcher.Schedule(Again));
 
         Assert.All(
-            Enumerable.Range(0, 1_000).Reverse(), n => Assert.Equal(n, ExpectMsg<(int Left, Thread Thread)>(Patience, "an item").Left));
-        Assert.True(thread.Join(Patience));
+            Enumerable.Range(0, 1_000).Reverse(), n => Assert.Equal(n, ExpectMsg<(int Left, Thread Thread)>(WaitMax, "an item").Left));
+        Assert.True(thread.Join(WaitMax));
 
         // Each item schedules the next one, so without a limit the first thread would never return.
         void Again()
@@ -147,7 +147,7 @@ public sealed class CallerRunsDispatcherTests() : Akka.TestKit.Xunit2.TestKit(
             }
         });
 
-        ExpectMsg("all", Patience);
+        ExpectMsg("all", WaitMax);
         Assert.Equal((256, 44), (byFirst, byOthers));
     }
 
@@ -166,7 +166,7 @@ public sealed class CallerRunsDispatcherTests() : Akka.TestKit.Xunit2.TestKit(
             dispatcher.Schedule(() => Tells("next"));
         });
 
-        Assert.NotSame(first, ExpectMsg<Thread>(Patience));
+        Assert.NotSame(first, ExpectMsg<Thread>(WaitMax));
     }
 
     [Theory]
@@ -177,7 +177,7 @@ public sealed class CallerRunsDispatcherTests() : Akka.TestKit.Xunit2.TestKit(
         foreach (var actor in actors)
         {
             actor.Tell("warm up");
-            ExpectMsg<Thread>(Patience);
+            ExpectMsg<Thread>(WaitMax);
         }
 
         _story.Clear();
@@ -187,7 +187,7 @@ public sealed class CallerRunsDispatcherTests() : Akka.TestKit.Xunit2.TestKit(
                 for (var n = 0; n < 5; n++) actor.Tell(n);
         }).Tell("go"));
 
-        for (var n = 0; n < 10; n++) ExpectMsg<Thread>(Patience);
+        for (var n = 0; n < 10; n++) ExpectMsg<Thread>(WaitMax);
         Assert.Equal(order, string.Concat(_story));
     }
 
@@ -212,8 +212,8 @@ public sealed class CallerRunsDispatcherTests() : Akka.TestKit.Xunit2.TestKit(
         })).ToArray();
         foreach (var thread in threads) thread.Start();
 
-        ExpectMsg("all", Patience);
-        foreach (var thread in threads) Assert.True(thread.Join(Patience));
+        ExpectMsg("all", WaitMax);
+        foreach (var thread in threads) Assert.True(thread.Join(WaitMax));
     }
 
     [Fact]
@@ -227,8 +227,8 @@ public sealed class CallerRunsDispatcherTests() : Akka.TestKit.Xunit2.TestKit(
 
         log.Tell("go");
 
-        var thread = ExpectMsg<Thread>(Patience);
-        Assert.Same(thread, ExpectMsg<Thread>(Patience));
+        var thread = ExpectMsg<Thread>(WaitMax);
+        Assert.Same(thread, ExpectMsg<Thread>(WaitMax));
         Assert.False(thread.IsThreadPoolThread);
         Assert.Equal(["log", "next"], _story);
     }
@@ -246,10 +246,10 @@ public sealed class CallerRunsDispatcherTests() : Akka.TestKit.Xunit2.TestKit(
         });
         own.Schedule(() => Tells("own"));
 
-        ExpectMsg<Error>(Patience);
-        var thread = ExpectMsg<Thread>(Patience);
+        ExpectMsg<Error>(WaitMax);
+        var thread = ExpectMsg<Thread>(WaitMax);
         Assert.False(thread.IsThreadPoolThread);
-        Assert.Same(thread, ExpectMsg<Thread>(Patience));
+        Assert.Same(thread, ExpectMsg<Thread>(WaitMax));
         Assert.Equal(["next", "own"], _story);
     }
 

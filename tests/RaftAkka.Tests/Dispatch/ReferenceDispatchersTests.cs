@@ -17,15 +17,15 @@ public sealed class ReferenceDispatchersTests() : Akka.TestKit.Xunit2.TestKit(Re
     shared { type = "RaftAkka.Dispatch.CallerRunsDispatcherConfigurator, RaftAkka", deferred = on, throughput = 1 }
     """))
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
 
-    private readonly ManualResetEventSlim _mayGoOn = new();
+    private readonly ManualResetEventSlim _mayContinue = new();
 
     protected override void Dispose(bool disposing)
     {
-        _mayGoOn.Set();
+        _mayContinue.Set();
         base.Dispose(disposing);
-        if (disposing) _mayGoOn.Dispose();
+        if (disposing) _mayContinue.Dispose();
     }
 
     // A regression: a backup that was verified on this thread blocked all of remoting, and the leader lost its leadership.
@@ -36,17 +36,17 @@ public sealed class ReferenceDispatchersTests() : Akka.TestKit.Xunit2.TestKit(Re
         var works = Actor("raft.snapshot-dispatcher", _ =>
         {
             told.Tell("news");
-            Assert.True(_mayGoOn.Wait(Patience));
+            Assert.True(_mayContinue.Wait(WaitMax));
             TestActor.Tell("done");
         });
 
         works.Tell("go");
-        ExpectMsg("news", Patience);
+        ExpectMsg("news", WaitMax);
         told.Tell("from another thread");
-        ExpectMsg("from another thread", Patience);
+        ExpectMsg("from another thread", WaitMax);
 
-        _mayGoOn.Set();
-        ExpectMsg("done", Patience);
+        _mayContinue.Set();
+        ExpectMsg("done", WaitMax);
     }
 
     // With more than one message in a row, the server would learn of a flush only after the later flushes.
@@ -57,7 +57,7 @@ public sealed class ReferenceDispatchersTests() : Akka.TestKit.Xunit2.TestKit(Re
         var server = Actor("raft.dispatcher", message => TestActor.Tell(message));
         var log = Actor("raft.log-dispatcher", message =>
         {
-            Assert.True((message is 1 ? bothAreTold : _mayGoOn).Wait(Patience));   // The flush.
+            Assert.True((message is 1 ? bothAreTold : _mayContinue).Wait(WaitMax));   // The flush.
             server.Tell($"{message} is written");
         });
 
@@ -65,9 +65,9 @@ public sealed class ReferenceDispatchersTests() : Akka.TestKit.Xunit2.TestKit(Re
         log.Tell(2);
         bothAreTold.Set();
 
-        ExpectMsg("1 is written", Patience);
-        _mayGoOn.Set();
-        ExpectMsg("2 is written", Patience);
+        ExpectMsg("1 is written", WaitMax);
+        _mayContinue.Set();
+        ExpectMsg("2 is written", WaitMax);
     }
 
     // The threads of the log and of sockets run other actors, too, so a restore must not block them.
@@ -78,7 +78,7 @@ public sealed class ReferenceDispatchersTests() : Akka.TestKit.Xunit2.TestKit(Re
         using var restores = new ManualResetEventSlim();
         var rig = SnapshotRig.Opened();
         var snapshot = Written(rig);
-        var machine = new Slow(restores, _mayGoOn);
+        var machine = new Slow(restores, _mayContinue);
         var snapshots = new MachineSnapshots(rig.Store, ActorRefs.Nobody, new ServerId("n1"));
         var host = Sys.ActorOf(MachineHost.Props(() => machine, snapshots).WithDispatcher(dispatcher));
         var other = Actor("raft.dispatcher", message => TestActor.Tell(message));
@@ -91,16 +91,16 @@ public sealed class ReferenceDispatchersTests() : Akka.TestKit.Xunit2.TestKit(Re
         });
         thread.Start();
 
-        Assert.True(restores.Wait(Patience));
-        Assert.True(thread.Join(Patience));
+        Assert.True(restores.Wait(WaitMax));
+        Assert.True(thread.Join(WaitMax));
         var entry = LogEntry.Create(new EntryId(new Term(1), snapshot.Last.Index.Next), EntryKind.NoOp, []);
         host.Tell(new ApplyEntries(LogSlice.Of(entry), []), TestActor);
         other.Tell("meanwhile");
-        ExpectMsg("meanwhile", Patience);
+        ExpectMsg("meanwhile", WaitMax);
 
-        _mayGoOn.Set();
-        Assert.Equal(snapshot.Last.Index, ExpectMsg<SnapshotRestored>(Patience).Through);
-        Assert.Equal(entry.Index, ExpectMsg<Applied>(Patience).Through);
+        _mayContinue.Set();
+        Assert.Equal(snapshot.Last.Index, ExpectMsg<SnapshotRestored>(WaitMax).Through);
+        Assert.Equal(entry.Index, ExpectMsg<Applied>(WaitMax).Through);
     }
 
     // A sorted list of a large store blocked a socket's thread for a second, and the leader lost its leadership.
@@ -109,10 +109,10 @@ public sealed class ReferenceDispatchersTests() : Akka.TestKit.Xunit2.TestKit(Re
     public void A_long_request_blocks_only_its_own_thread(bool isCommand)
     {
         using var works = new ManualResetEventSlim();
-        var machine = new Slow(works, _mayGoOn);
+        var machine = new Slow(works, _mayContinue);
         var host = Sys.ActorOf(MachineHost.Props(() => machine).WithDispatcher("shared"));
         host.Tell(Apply(Entry(1, EntryKind.RegisterSession, [1])), TestActor);
-        ExpectMsg<Applied>(Patience);
+        ExpectMsg<Applied>(WaitMax);
 
         var thread = new Thread(() =>
         {
@@ -122,24 +122,24 @@ public sealed class ReferenceDispatchersTests() : Akka.TestKit.Xunit2.TestKit(Re
         });
         thread.Start();
 
-        Assert.True(works.Wait(Patience));
-        Assert.True(thread.Join(Patience));
+        Assert.True(works.Wait(WaitMax));
+        Assert.True(thread.Join(WaitMax));
         host.Tell(Query(2, Slow.Quick), TestActor);   // It waits for its turn.
         var other = Actor("raft.dispatcher", message => TestActor.Tell(message));
         other.Tell("meanwhile");
-        ExpectMsg("meanwhile", Patience);
+        ExpectMsg("meanwhile", WaitMax);
 
-        _mayGoOn.Set();
-        if (isCommand) Assert.Equal(2, ExpectMsg<Applied>(Patience).Through.Value);
-        else Assert.Equal(1, ExpectMsg<QueriesAnswered>(Patience).Batch);
-        Assert.Equal(2, ExpectMsg<QueriesAnswered>(Patience).Batch);
+        _mayContinue.Set();
+        if (isCommand) Assert.Equal(2, ExpectMsg<Applied>(WaitMax).Through.Value);
+        else Assert.Equal(1, ExpectMsg<QueriesAnswered>(WaitMax).Batch);
+        Assert.Equal(2, ExpectMsg<QueriesAnswered>(WaitMax).Batch);
     }
 
     // Every exception of a command must stop the node.
     [Fact]
     public void An_exception_of_a_long_command_stops_the_machine()
     {
-        var machine = MachineHost.Props(() => new Slow(_mayGoOn, _mayGoOn)).WithDispatcher("shared");
+        var machine = MachineHost.Props(() => new Slow(_mayContinue, _mayContinue)).WithDispatcher("shared");
         var entries = Apply(Entry(1, EntryKind.RegisterSession, [1]), Entry(2, EntryKind.Commands, Batch(Slow.Failing)));
         Action<IActorRef> apply = host => host.Tell(entries, TestActor);
         Func<Exception, Directive> decide = failure =>
@@ -149,7 +149,7 @@ public sealed class ReferenceDispatchersTests() : Akka.TestKit.Xunit2.TestKit(Re
         };
         Sys.ActorOf(Props.Create(() => new Supervisor(machine, apply, decide)));
 
-        Assert.Equal("no such request", ExpectMsg<NotSupportedException>(Patience).Message);
+        Assert.Equal("no such request", ExpectMsg<NotSupportedException>(WaitMax).Message);
     }
 
     private static ApplyEntries Apply(params LogEntry[] entries) => new(LogSlice.Of(entries), []);
@@ -179,7 +179,7 @@ public sealed class ReferenceDispatchersTests() : Akka.TestKit.Xunit2.TestKit(Re
         protected override void OnReceive(object message) => handles(message);
     }
 
-    private sealed class Slow(ManualResetEventSlim works, ManualResetEventSlim mayGoOn) : IStateMachine, ILongRequests
+    private sealed class Slow(ManualResetEventSlim works, ManualResetEventSlim mayContinue) : IStateMachine, ILongRequests
     {
         public const byte Quick = 0, Long = 1, Failing = 2;
 
@@ -194,7 +194,7 @@ public sealed class ReferenceDispatchersTests() : Akka.TestKit.Xunit2.TestKit(Re
         public void Restore(Stream snapshot)
         {
             works.Set();
-            Assert.True(mayGoOn.Wait(Patience));
+            Assert.True(mayContinue.Wait(WaitMax));
             Assert.Equal(1, snapshot.ReadByte());
         }
 
@@ -204,7 +204,7 @@ public sealed class ReferenceDispatchersTests() : Akka.TestKit.Xunit2.TestKit(Re
             if (request.Span[0] == Quick) return default;
 
             works.Set();
-            Assert.True(mayGoOn.Wait(Patience));
+            Assert.True(mayContinue.Wait(WaitMax));
             return default;
         }
     }

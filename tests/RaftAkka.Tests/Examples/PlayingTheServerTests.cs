@@ -39,7 +39,7 @@ public sealed class PlayingTheServerTests : Akka.TestKit.Xunit2.TestKit
         Assert.Equal(first.Payload.ToArray(), second.Payload.ToArray());
         LastSender.Tell(Results(second, CommandStatus.SessionExpired));
 
-        register = ExpectMsg<RegisterSession>();   // The expired session surely did not apply it.
+        register = ExpectMsg<RegisterSession>();   // The expired session certainly did not apply it.
         LastSender.Tell(new SessionRegistered(register.Batch, new LogIndex(8)));
 
         var third = ExpectMsg<SendCommands>();

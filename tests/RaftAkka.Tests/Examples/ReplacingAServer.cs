@@ -10,7 +10,7 @@ public static class ReplacingAServer
     {
         var admin = new RaftAdminClient(cluster);
         await admin.AddAsync(server, address);
-        await admin.CaughtUpAsync(server);   // It gets the state, and becomes a voter by itself.
+        await admin.CaughtUpAsync(server);   // It gets the state, and becomes a voter automatically.
         return await admin.RemoveAsync(old);
     }
 }

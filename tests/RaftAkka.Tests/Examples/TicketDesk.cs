@@ -24,7 +24,7 @@ public sealed class TicketDesk(RaftClient cluster)
         }
         catch (CommandNotAppliedException)
         {
-            return Reservation.TryAgain;    // Surely not reserved: trying again cannot reserve twice.
+            return Reservation.TryAgain;    // Certainly not reserved: trying again cannot reserve twice.
         }
         catch (OutcomeUnknownException)
         {

@@ -29,7 +29,7 @@ public sealed class ComingAndGoingTests() : Akka.TestKit.Xunit2.TestKit(Configur
     // Far below a buffer, and below an actor of Akka's with its mailbox.
     private const int BytesKeptMax = 1_500;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
 
     public enum Leaving
     {
@@ -49,7 +49,7 @@ public sealed class ComingAndGoingTests() : Akka.TestKit.Xunit2.TestKit(Configur
 
         // A thread may briefly keep the last connection alive.
         await AwaitAssertAsync(
-            async () => Assert.InRange((await LiveBytesAsync() - before) / Count, long.MinValue, BytesKeptMax), Patience);
+            async () => Assert.InRange((await LiveBytesAsync() - before) / Count, long.MinValue, BytesKeptMax), WaitMax);
     }
 
     private async Task ManyComeAndGoAsync(int first, int count, Leaving leaving)
@@ -87,9 +87,9 @@ public sealed class ComingAndGoingTests() : Akka.TestKit.Xunit2.TestKit(Configur
     // Akka's actors stop after the socket has closed.
     private async Task<long> LiveBytesAsync()
     {
-        var manager = await Sys.ActorSelection("/system/endpointManager").ResolveOne(Patience);
+        var manager = await Sys.ActorSelection("/system/endpointManager").ResolveOne(WaitMax);
         await AwaitConditionAsync(
-            () => Task.FromResult(!((ActorRefWithCell)manager).Children.Any()), Patience);
+            () => Task.FromResult(!((ActorRefWithCell)manager).Children.Any()), WaitMax);
         return GC.GetTotalMemory(forceFullCollection: true);
     }
 }

@@ -18,12 +18,12 @@ public sealed class UnprintableFailuresTests : StillTestKit
 {
     private readonly SnapshotRig _rig = SnapshotRig.Opened();
     private readonly TestProbe _log;
-    private readonly TestProbe _asker;
+    private readonly TestProbe _requester;
     private readonly List<Exception> _failures = [];
 
     public UnprintableFailuresTests()
     {
-        (_log, _asker) = (CreateTestProbe(), CreateTestProbe());
+        (_log, _requester) = (CreateTestProbe(), CreateTestProbe());
         Sys.EventStream.Subscribe(_log.Ref, typeof(LogEvent));
     }
 
@@ -64,16 +64,16 @@ public sealed class UnprintableFailuresTests : StillTestKit
     private void Run(Machine machine)
     {
         var writer = StartSupervised(SnapshotWriter.Props(new SnapshotStore(() => _rig.Disk)), _failures.Add);
-        writer.Tell(new OpenSnapshots(SnapshotRig.Ann), _asker.Ref);
+        writer.Tell(new OpenSnapshots(SnapshotRig.Ann), _requester.Ref);
 
         var host = StartSupervised(
             MachineHost.Props(machine.Made, new MachineSnapshots(_rig.Store, writer, new ServerId("n1"))), _failures.Add);
         var entry = LogEntry.Create(Id(1), EntryKind.RegisterSession, [1]);
-        host.Tell(new ApplyEntries(LogSlice.Of([entry, Command(2)]), []), _asker.Ref);
-        var query = new QueuedRead(_asker.Ref, 1, Batch(1));
-        host.Tell(new AnswerQueries(new LogIndex(2), [query], new ReadQuota(1_000_000)), _asker.Ref);
-        host.Tell(CaptureSnapshot.Instance, _asker.Ref);
-        if (_rig.Open() is { } snapshot) host.Tell(new RestoreSnapshot(snapshot), _asker.Ref);
+        host.Tell(new ApplyEntries(LogSlice.Of([entry, Command(2)]), []), _requester.Ref);
+        var query = new QueuedRead(_requester.Ref, 1, Batch(1));
+        host.Tell(new AnswerQueries(new LogIndex(2), [query], new ReadQuota(1_000_000)), _requester.Ref);
+        host.Tell(CaptureSnapshot.Instance, _requester.Ref);
+        if (_rig.Open() is { } snapshot) host.Tell(new RestoreSnapshot(snapshot), _requester.Ref);
     }
 
     private void AssertAllPrintable(string named)

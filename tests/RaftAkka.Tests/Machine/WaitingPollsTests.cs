@@ -92,7 +92,7 @@ public sealed class WaitingPollsTests : StillTestKit
     }
 
     [Fact]
-    public void One_change_can_be_news_for_thousands()
+    public void One_change_can_answer_thousands_of_polls()
     {
         PollMany(3_000, "red");
 

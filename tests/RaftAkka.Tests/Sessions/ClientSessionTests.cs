@@ -222,7 +222,7 @@ public sealed class ClientSessionTests : SessionTest
 
         Server.Reply(new ProposalRefused(1, RefusalReason.NotLeader, ClusterView.Empty, ""));
         Ann.ExpectMsg<BatchRefused>();
-        session.Tell(request, Ann.Ref);   // The client counts on it: this try is surely not in the log.
+        session.Tell(request, Ann.Ref);   // The client counts on it: this try is certainly not in the log.
         AssertNothingFor(Server);
         AssertNothingFor(Ann);
     }

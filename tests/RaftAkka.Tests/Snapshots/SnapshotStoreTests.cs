@@ -153,7 +153,7 @@ public sealed class SnapshotStoreTests
 
         _rig.Store.Prune(keep: 1, inUse: []);
 
-        Assert.Equal([SnapshotRig.NameOf(10), SnapshotRig.NameOf(20)], _rig.Disk.DeletedWithoutHurry.Order());
+        Assert.Equal([SnapshotRig.NameOf(10), SnapshotRig.NameOf(20)], _rig.Disk.DeletedInBackground.Order());
     }
 
     [Fact]

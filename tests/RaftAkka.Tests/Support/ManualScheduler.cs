@@ -16,10 +16,10 @@ internal sealed class ManualScheduler(Config config, ILoggingAdapter log) : Virt
     private TimeSpan _now = TimeSpan.FromHours(1);
     private long _order;
 
-    public override TimeSpan MonotonicClock => PassesWithALook is { } passes ? _now += passes() : _now;
+    public override TimeSpan MonotonicClock => TimePerClockRead is { } passes ? _now += passes() : _now;
 
     /// <summary>How much time passes during a clock read, as if the thread were preempted; null for none.</summary>
-    public Func<TimeSpan>? PassesWithALook { get; set; }
+    public Func<TimeSpan>? TimePerClockRead { get; set; }
 
     public override TimeSpan HighResMonotonicClock => _now;
 

@@ -12,7 +12,7 @@ public sealed class RemotingOverTcpTests() : Akka.TestKit.Xunit2.TestKit("akka {
     private const string AkkaTransport = "Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote";
     private const int Count = 3_000;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(60);
 
     private readonly List<ActorSystem> _systems = [];
 
@@ -48,21 +48,21 @@ public sealed class RemotingOverTcpTests() : Akka.TestKit.Xunit2.TestKit("akka {
 
         bea.Terminate();
 
-        FishForMessage(message => message is DisassociatedEvent lost && lost.RemoteAddress.Equals(gone), Patience);
+        FishForMessage(message => message is DisassociatedEvent lost && lost.RemoteAddress.Equals(gone), WaitMax);
     }
 
     private void ExpectThatItAnswers(ActorSystem from, ActorSystem to)
     {
         to.ActorOf(Props.Create(() => new Echo()), "echo");
-        var asker = from.ActorOf(Props.Create(() => new Asker(TestActor)));
+        var requester = from.ActorOf(Props.Create(() => new Requester(TestActor)));
         var selection = from.ActorSelection(new RootActorPath(AddressOf(to)) / "user" / "echo");
         var large = new string('x', 1_000_000);
 
-        for (var n = 0; n < Count; n++) selection.Tell($"{n}", asker);
-        selection.Tell(large, asker);
+        for (var n = 0; n < Count; n++) selection.Tell($"{n}", requester);
+        selection.Tell(large, requester);
 
-        for (var n = 0; n < Count; n++) ExpectMsg($"{n}", Patience);
-        ExpectMsg(large, Patience);
+        for (var n = 0; n < Count; n++) ExpectMsg($"{n}", WaitMax);
+        ExpectMsg(large, WaitMax);
     }
 
     private static Address AddressOf(ActorSystem system) => ((ExtendedActorSystem)system).Provider.DefaultAddress;
@@ -89,7 +89,7 @@ public sealed class RemotingOverTcpTests() : Akka.TestKit.Xunit2.TestKit("akka {
 
     protected override void AfterAll()
     {
-        foreach (var system in _systems) Shutdown(system, Patience);
+        foreach (var system in _systems) Shutdown(system, WaitMax);
         base.AfterAll();
     }
 
@@ -98,7 +98,7 @@ public sealed class RemotingOverTcpTests() : Akka.TestKit.Xunit2.TestKit("akka {
         protected override void OnReceive(object message) => Sender.Tell(message);
     }
 
-    private sealed class Asker(IActorRef to) : UntypedActor
+    private sealed class Requester(IActorRef to) : UntypedActor
     {
         protected override void OnReceive(object message) => to.Tell(message);
     }

@@ -17,7 +17,7 @@ public sealed class TcpTransportTests() : Akka.TestKit.Xunit2.TestKit(
     akka { loglevel = WARNING, stdout-loglevel = OFF, test.single-expect-default = 20 s, test.default-timeout = 20 s }
     """)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(20);
 
     [Theory]
     [InlineData("little-endian")]
@@ -69,7 +69,7 @@ public sealed class TcpTransportTests() : Akka.TestKit.Xunit2.TestKit(
         Assert.All(Enumerable.Range(0, Written), _ => Assert.True(handle.Write(payload)));
 
         await peer.ReadAsync(Written * (100_000L + sizeof(int)));
-        await AwaitConditionAsync(() => Task.FromResult(here.Transport.Unsent == 0), Patience);
+        await AwaitConditionAsync(() => Task.FromResult(here.Transport.Unsent == 0), WaitMax);
     }
 
     [Fact]
@@ -117,7 +117,7 @@ public sealed class TcpTransportTests() : Akka.TestKit.Xunit2.TestKit(
         // The kernel takes some of it.
         handle.Flood();
 
-        events.ExpectMsg<Disassociated>(Patience);
+        events.ExpectMsg<Disassociated>(WaitMax);
     }
 
     [Theory]
@@ -137,7 +137,7 @@ public sealed class TcpTransportTests() : Akka.TestKit.Xunit2.TestKit(
         else stranger.Close();
 
         events.ExpectMsg<Disassociated>();
-        await AwaitConditionAsync(() => Task.FromResult(connection.Held == 0), Patience);
+        await AwaitConditionAsync(() => Task.FromResult(connection.Held == 0), WaitMax);
     }
 
     [Fact]
@@ -151,13 +151,13 @@ public sealed class TcpTransportTests() : Akka.TestKit.Xunit2.TestKit(
         using var third = await StrangerAsync(here);
 
         Assert.Equal(0, await third.ReceiveAsync(new byte[1]));
-        var warning = ExpectMsg<Warning>(Patience);
+        var warning = ExpectMsg<Warning>(WaitMax);
         Assert.Contains("connections-per-host-max", warning.ToString(), StringComparison.Ordinal);
         Accepted(here);
         var (gone, _) = Accepted(here);
         gone.Disassociate("for the test", Sys.Log);
         second.Close();
-        await AwaitConditionAsync(() => Task.FromResult(here.Transport.Incoming < 2), Patience);
+        await AwaitConditionAsync(() => Task.FromResult(here.Transport.Incoming < 2), WaitMax);
         using var fourth = await StrangerAsync(here);
         Accepted(here);
     }
@@ -289,7 +289,7 @@ public sealed class TcpTransportTests() : Akka.TestKit.Xunit2.TestKit(
         using var stranger = await StrangerAsync(here);
         var (_, events) = Accepted(here);
 
-        Assert.True(await here.Transport.Shutdown().WaitAsync(Patience));
+        Assert.True(await here.Transport.Shutdown().WaitAsync(WaitMax));
 
         events.ExpectMsg<Disassociated>();
     }
@@ -343,7 +343,7 @@ public sealed class TcpTransportTests() : Akka.TestKit.Xunit2.TestKit(
 
     private static void ExpectAll(TestProbe events)
     {
-        for (var n = 0; n < Count; n++) Assert.Equal(Payload(n), events.ExpectMsg<InboundPayload>(Patience).Payload);
+        for (var n = 0; n < Count; n++) Assert.Equal(Payload(n), events.ExpectMsg<InboundPayload>(WaitMax).Payload);
     }
 
     private const int Count = 5_000;
@@ -385,7 +385,7 @@ public sealed class TcpTransportTests() : Akka.TestKit.Xunit2.TestKit(
 
     protected override void AfterAll()
     {
-        foreach (var transport in _open) transport.Shutdown().Wait(Patience);
+        foreach (var transport in _open) transport.Shutdown().Wait(WaitMax);
         base.AfterAll();
     }
 

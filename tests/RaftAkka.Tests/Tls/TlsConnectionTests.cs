@@ -12,7 +12,7 @@ public sealed class TlsConnectionTests() : Akka.TestKit.Xunit2.TestKit("akka { l
     private const string Server = "raftakka";
     private const string Client = "client";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(60);
     private static readonly byte[] HandshakeHeader = [0x16, 3, 1, 4, 0];
 
     private readonly CertificateFolder _certificates = new();
@@ -69,7 +69,7 @@ public sealed class TlsConnectionTests() : Akka.TestKit.Xunit2.TestKit("akka { l
         FishForMessage(
             message => message is AssociationErrorEvent failed
                 && failed.Cause.ToString().Contains("its certificate (CN=cid, ", StringComparison.Ordinal),
-            Patience);
+            WaitMax);
     }
 
     // Clients listen, too, and would send their requests to the latest connection from a server's address.
@@ -114,11 +114,11 @@ public sealed class TlsConnectionTests() : Akka.TestKit.Xunit2.TestKit("akka { l
         FishForMessage(
             message => message is AssociationErrorEvent failed
                 && failed.Cause.ToString().Contains("does not use TLS", StringComparison.Ordinal),
-            Patience);
+            WaitMax);
     }
 
     [Fact]
-    public async Task Bytes_that_are_no_handshake_keep_nobody_out()
+    public async Task Invalid_handshakes_do_not_block_other_clients()
     {
         var server = StartServer();
         var port = ((ExtendedActorSystem)server).Provider.DefaultAddress.Port!.Value;
@@ -150,15 +150,15 @@ public sealed class TlsConnectionTests() : Akka.TestKit.Xunit2.TestKit("akka { l
     }
 
     private void FishForWarning(string text) =>
-        FishForMessage(message => $"{(message as Warning)?.Message}".Contains(text, StringComparison.Ordinal), Patience);
+        FishForMessage(message => $"{(message as Warning)?.Message}".Contains(text, StringComparison.Ordinal), WaitMax);
 
     private void ExpectAnswers(ActorSystem from, ActorSystem to)
     {
-        var asker = from.ActorOf(Props.Create(() => new Asker(TestActor)));
+        var requester = from.ActorOf(Props.Create(() => new Requester(TestActor)));
         foreach (var size in (int[])[1, 1_000, 1_000_000])
         {
-            from.ActorSelection(PathTo(to)).Tell(new string('x', size), asker);
-            FishForMessage(message => message is string { Length: var length } && length == size, Patience);
+            from.ActorSelection(PathTo(to)).Tell(new string('x', size), requester);
+            FishForMessage(message => message is string { Length: var length } && length == size, WaitMax);
         }
     }
 
@@ -198,7 +198,7 @@ public sealed class TlsConnectionTests() : Akka.TestKit.Xunit2.TestKit("akka { l
 
     protected override void AfterAll()
     {
-        foreach (var system in _systems) Shutdown(system, Patience);
+        foreach (var system in _systems) Shutdown(system, WaitMax);
         base.AfterAll();
         _certificates.Dispose();
     }
@@ -208,7 +208,7 @@ public sealed class TlsConnectionTests() : Akka.TestKit.Xunit2.TestKit("akka { l
         protected override void OnReceive(object message) => Sender.Tell(message);
     }
 
-    private sealed class Asker(IActorRef to) : UntypedActor
+    private sealed class Requester(IActorRef to) : UntypedActor
     {
         protected override void OnReceive(object message) => to.Tell(message);
     }

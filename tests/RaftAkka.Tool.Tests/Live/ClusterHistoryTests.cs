@@ -83,7 +83,7 @@ public sealed class ClusterHistoryTests
     }
 
     [Fact]
-    public void The_lag_is_that_behind_the_leader()
+    public void The_lag_is_relative_to_the_leader()
     {
         var picture = See(Observed.Cluster(commit: 100, term: 3, "n1", "n2").With("n2", n2 => n2 with { LastIndex = new(60) }));
 
@@ -100,7 +100,7 @@ public sealed class ClusterHistoryTests
     }
 
     [Fact]
-    public void Nothing_is_told_about_a_time_that_nobody_observed()
+    public void An_unobserved_period_produces_no_events()
     {
         See(Observed.Cluster(commit: 100, term: 3, "n1", "n2"));
 

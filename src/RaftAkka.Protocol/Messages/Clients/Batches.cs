@@ -56,7 +56,7 @@ public sealed record SendQueries(
 /// <summary>The results of a batch.</summary>
 /// <param name="Batch">The number of the request.</param>
 /// <param name="Results">
-/// The results of the commands or queries, in order. Those without a result are to be repeated.
+/// The results of the commands or queries, in order. The client repeats those without a result.
 /// </param>
 public sealed record BatchResults(long Batch, IReadOnlyList<CommandResult> Results) : IClientReply;
 

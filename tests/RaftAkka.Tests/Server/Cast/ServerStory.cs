@@ -85,9 +85,9 @@ public abstract class ServerStory : StillTestKit
 
     internal ServerStatus Status()
     {
-        var asker = CreateTestProbe();
-        _server.Tell(new AskStatus(Cluster, Group), asker.Ref);
-        return (ServerStatus)asker.ReceiveOne(TimeSpan.Zero);
+        var requester = CreateTestProbe();
+        _server.Tell(new AskStatus(Cluster, Group), requester.Ref);
+        return (ServerStatus)requester.ReceiveOne(TimeSpan.Zero);
     }
 
     internal (ServerRole Role, int Term) Role()

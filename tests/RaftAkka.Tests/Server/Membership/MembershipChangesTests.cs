@@ -187,9 +187,9 @@ public sealed class MembershipChangesTests : ServerStory
         Tim.HearsAll();
 
         var scheduler = (ManualScheduler)Sys.Scheduler;
-        scheduler.PassesWithALook = () => Milliseconds(260);
+        scheduler.TimePerClockRead = () => Milliseconds(260);
         Tim.Accepts(5, 6);
-        scheduler.PassesWithALook = null;
+        scheduler.TimePerClockRead = null;
 
         Assert.Equal((ServerRole.Follower, 5), Role());
         Assert.All(Tim.HearsAll(), message => Assert.True(Assert.IsType<AppendEntries>(message).Entries.IsEmpty));

@@ -22,10 +22,10 @@ public sealed class TimePassesTests : ServerStory
         Ann.Beats(5, Id(1, 5));   // The last that it hears of Ann: 1 ms after its timer was started.
 
         var looks = 0;
-        Scheduler.PassesWithALook = () => ++looks == look ? Milliseconds(2) : TimeSpan.Zero;
+        Scheduler.TimePerClockRead = () => ++looks == look ? Milliseconds(2) : TimeSpan.Zero;
         Every(Milliseconds(1), times: 600, () => looks = 0);
 
-        Scheduler.PassesWithALook = null;
+        Scheduler.TimePerClockRead = null;
         Assert.NotEqual(ServerRole.Follower, Role().Role);
     }
 
@@ -36,11 +36,11 @@ public sealed class TimePassesTests : ServerStory
         FollowsAnn(term: 5, log: [5]);
         Wait(249);   // A millisecond before its promise ends.
         var looks = 0;
-        Scheduler.PassesWithALook = () => ++looks == 2 ? Milliseconds(2) : TimeSpan.Zero;
+        Scheduler.TimePerClockRead = () => ++looks == 2 ? Milliseconds(2) : TimeSpan.Zero;
 
         Ann.Says(new RaftAkka.Peers.PeerConnectionLost(Ann.Id));
 
-        Scheduler.PassesWithALook = null;
+        Scheduler.TimePerClockRead = null;
         Assert.Equal(5, Role().Term);
     }
 

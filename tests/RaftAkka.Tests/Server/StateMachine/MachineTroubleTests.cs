@@ -43,7 +43,7 @@ public sealed class MachineTroubleTests : ServerStory
     }
 
     [Fact]
-    public void A_machine_that_is_slow_but_goes_on_does_not_hang()
+    public void A_machine_that_is_slow_but_continues_does_not_hang()
     {
         LeadsInHarmony(term: 5);
         Cora.ProposesBatches(4);
