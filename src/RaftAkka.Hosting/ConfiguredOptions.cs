@@ -82,7 +82,7 @@ internal sealed class ConfiguredOptions(IEnumerable<RaftRegistration> registrati
             ? (registration, configuration.GetSection(registration.Section))
             : null;
 
-    // What no registration reads has no effect. Only the first registration reports it.
+    // A setting that no registration reads has no effect. Only the first registration reports it.
     private IEnumerable<string> WithoutReader(RaftRegistration registration)
     {
         if (registration != registrations.First()) yield break;

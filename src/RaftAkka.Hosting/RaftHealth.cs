@@ -42,7 +42,7 @@ public static class RaftHealth
 
     private sealed class ReadyCheck(HostedServer server) : IHealthCheck
     {
-        // Long enough for an election, and short enough for those who wait for the report.
+        // Long enough for an election, and short enough for the caller of a health check.
         private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
         public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken)

@@ -15,7 +15,7 @@ namespace RaftAkka.Hosting;
 /// <summary>
 /// Hosts Raft servers and clients in the application's own actor system. Most applications use <see cref="RaftServices"/>
 /// instead. Here, Raft shares the remoting, dispatchers and settings of the application, and only adds a serializer for its
-/// own messages. What else it needs is in the log once, at the start.
+/// own messages. At the start, it logs the other settings that it needs.
 /// </summary>
 /// <remarks>
 /// The <c>raft</c> section of the HOCON that the application has added before these calls applies, below the options.

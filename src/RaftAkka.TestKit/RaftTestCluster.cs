@@ -37,7 +37,7 @@ public static class RaftTestCluster
 
 /// <summary>
 /// One to five real servers with a state machine each, and a client, in one process: with disks in memory, and without
-/// sockets. Use it from one thread at a time, but for <see cref="Client"/>.
+/// sockets. Use it from one thread at a time, except for <see cref="Client"/>.
 /// </summary>
 /// <typeparam name="TMachine">The type of the state machine.</typeparam>
 public sealed class RaftTestCluster<TMachine> : IAsyncDisposable

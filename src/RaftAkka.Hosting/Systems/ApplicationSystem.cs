@@ -17,7 +17,7 @@ internal static class ApplicationSystem
     private static readonly string OwnTransport =
         $"{typeof(TcpTransport).FullName}, {typeof(TcpTransport).Assembly.GetName().Name}";
 
-    // What Raft runs without, but badly. ReferenceConfig.Default has all of them, and the reasons.
+    // Settings that Raft needs to run well. ReferenceConfig.Default has all of them, and the reasons.
     private static readonly (string Key, string Wanted, Func<Config, string, bool> IsSet, string Otherwise)[] Wishes =
     [
         ("akka.remote.dot-netty.tcp.maximum-frame-size", "1310720b",
@@ -33,7 +33,7 @@ internal static class ApplicationSystem
             "everybody who can connect can speak for any server, and each client that leaves takes memory for days"),
     ];
 
-    /// <summary>The settings that are added behind those of the application.</summary>
+    /// <summary>The fallback for the application's settings.</summary>
     public static Config Additions { get; } = new[]
     {
         "akka.actor.serializers.raft", "akka.actor.serialization-bindings",

@@ -23,7 +23,7 @@ internal sealed class WatchReply(KeyValueState state, WatchQuery query, WatchCur
             if (!TryWrite(change, found.Next)) return Done(new WatchCursor(_revision - 1, _itemsOfRevision));
         }
 
-        // A server that is behind does not have the revision yet of which the client has a part.
+        // A lagging server may not have the revision that the client has partly read.
         return Done(changes.Through == cursor.After ? cursor : new WatchCursor(changes.Through));
     }
 

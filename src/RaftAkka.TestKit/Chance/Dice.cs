@@ -1,8 +1,8 @@
 namespace RaftAkka.TestKit.Chance;
 
 /// <summary>
-/// All chance in a simulation. Its own generator (SplitMix64), so that a seed means the same on every runtime.
-/// Each concern takes its own <see cref="Fork"/>: what one of them draws never shifts what another one gets.
+/// The only source of randomness in a simulation. It has its own generator (SplitMix64), so that a seed gives the same run
+/// on every runtime. Each concern uses its own <see cref="Fork"/>, so its draws do not affect the others.
 /// </summary>
 internal sealed class Dice(ulong seed)
 {

@@ -48,10 +48,10 @@ internal sealed class MemoryDisk : IDisk
         lock (_lock) return [.. _names.Current.Keys];
     }
 
-    /// <summary>Says what opening a file that is there comes to; null if it succeeds.</summary>
+    /// <summary>Returns the failure of opening an existing file; null if it succeeds.</summary>
     public Func<string, DiskFailure?> RefusesToOpen { get; set; } = _ => null;
 
-    /// <summary>Says what reading a file comes to; null if it succeeds.</summary>
+    /// <summary>Returns the failure of reading a file; null if it succeeds.</summary>
     public Func<string, DiskFailure?> RefusesToRead { get; set; } = _ => null;
 
     public IDiskFile Open(string name)
@@ -97,7 +97,7 @@ internal sealed class MemoryDisk : IDisk
     {
     }
 
-    /// <summary>What a process finds that starts after this one was killed: all that it wrote.</summary>
+    /// <summary>The disk after its process was killed: all writes survive.</summary>
     public MemoryDisk AfterKill() => Copy(_ => { });
 
     /// <summary>
@@ -105,7 +105,7 @@ internal sealed class MemoryDisk : IDisk
     /// </summary>
     public MemoryDisk AfterFailedSync() => Copy(file => file.FailSync());
 
-    /// <summary>What is there after a power loss that took everything that was not synced.</summary>
+    /// <summary>The disk after a power loss that discards all unsynced writes.</summary>
     public MemoryDisk AfterPowerLoss()
     {
         var disk = Copy(file => file.LosePower(CrashMode.LoseUnsynced, new Dice(0)));
@@ -114,8 +114,8 @@ internal sealed class MemoryDisk : IDisk
     }
 
     /// <summary>
-    /// What is there after the power failed: of what was not synced anything, whole, torn or not at all. Names
-    /// come in order, but any of them may still be there that was deleted.
+    /// The disk after a power loss: each unsynced write is complete, torn or lost. New names survive in order, and deleted
+    /// files may return.
     /// </summary>
     public MemoryDisk AfterPowerLoss(Random random)
     {

@@ -7,7 +7,7 @@ namespace RaftAkka.TestKit.Local;
 
 /// <summary>
 /// Carries messages between the actor systems of one process, without sockets. Each message is serialized as for a real
-/// network, so that no two servers share memory. What cannot arrive is lost silently.
+/// network, so that no two servers share memory. Undeliverable messages are lost silently.
 /// </summary>
 /// <param name="client">The client, which reaches every server.</param>
 internal sealed class LocalNetwork(Endpoint client)

@@ -7,6 +7,6 @@ internal sealed record ServerDisks(MemoryDisk Log, MemoryDisk Snapshots)
 {
     public static ServerDisks Empty => new(new MemoryDisk(), new MemoryDisk { DeletesOpenFiles = true });
 
-    /// <summary>What the next run finds after the last one was killed: what was synced. What the last one still writes is lost.</summary>
+    /// <summary>The next run finds only the synced data of the killed one, whose later writes are lost.</summary>
     public ServerDisks AfterPowerLoss() => new(Log.AfterPowerLoss(), Snapshots.AfterPowerLoss());
 }

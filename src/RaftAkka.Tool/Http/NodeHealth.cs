@@ -8,7 +8,7 @@ namespace RaftAkka.Tool.Http;
 /// <param name="failure">Completes when the server has failed.</param>
 internal sealed class NodeHealth(ICanTell server, Task<Exception> failure)
 {
-    // Long enough for an election, and short enough for those who poll.
+    // Long enough for an election, and short enough for callers that poll.
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
     private readonly LocalServer _local = new(server);

@@ -119,7 +119,7 @@ internal sealed class ClusterHistory(ClusterId name, ServerId observer)
         return id is { } leader && _known.TryGetValue(leader, out var known) && IsRecent(known.At, now) ? known.Status : null;
     }
 
-    // A single missing answer is no news, as on a busy machine.
+    // A single missing answer is normal on a busy machine.
     private static bool IsRecent(DateTimeOffset at, DateTimeOffset now) => now - at < SilentAfter;
 
     // The leader knows the members best, and otherwise the server with the latest configuration.

@@ -10,8 +10,8 @@ internal static class Handshake
     private const int NameLengthMax = 255;
 
     /// <summary>
-    /// Reads the address in a handshake; null if it is missing or contains characters that no address has,
-    /// since Akka uses it as an actor's name. On the wire the protocol stands without the prefix "akka.".
+    /// Reads the address in a handshake; null if it is missing or contains characters that no address has, since Akka uses
+    /// it as an actor's name. On the wire the protocol lacks the prefix "akka.".
     /// </summary>
     public static Address? ReadAddress(ReadOnlySpan<byte> bytes)
     {

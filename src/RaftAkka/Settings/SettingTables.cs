@@ -5,7 +5,7 @@ namespace RaftAkka.Settings;
 
 /// <summary>
 /// All settings below <c>raft</c>. A new setting needs a property in its record, a row here, and an entry in
-/// <c>reference.conf</c>, where its unit, its default and the reason for it stand.
+/// <c>reference.conf</c> with its unit, its default and the reason.
 /// </summary>
 internal static class SettingTables
 {

@@ -21,7 +21,7 @@ internal static class HostNames
         return new IPEndPoint(address, port);
     }
 
-    /// <summary>A host as it stands in an actor system's address: IPv6 addresses have brackets.</summary>
+    /// <summary>A host as it appears in an actor system's address: IPv6 addresses have brackets.</summary>
     public static string InAddress(string host) =>
         IPAddress.TryParse(host, out var ip) && ip.AddressFamily == AddressFamily.InterNetworkV6 ? $"[{ip}]" : host;
 }

@@ -24,8 +24,8 @@ internal sealed class TransferPolicy(
     private TimeSpan? _lastPreference;
     private int _failedPreferences;   // After a successful transfer, this server no longer leads.
 
-    // What a successor must have applied: everything on which this server's state machine worked when its trouble was noticed. If all
-    // state machines are equally slow, there is no successor.
+    // A successor must have applied the entries on which this server's state machine was stuck. If all state machines are
+    // equally slow, there is no successor.
     private LogIndex? _appliedBySuccessor;
 
     /// <summary>Call with each heartbeat, unless a transfer is in progress.</summary>
