@@ -28,7 +28,7 @@ internal sealed class Dice(ulong seed)
         return z ^ (z >> 31);
     }
 
-    /// <summary>A number from 0 up to, and without, <paramref name="limit"/>.</summary>
+    /// <summary>A number from 0 up to, but excluding, <paramref name="limit"/>.</summary>
     public int Below(int limit)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(limit);
@@ -45,7 +45,7 @@ internal sealed class Dice(ulong seed)
 
     public T Pick<T>(IReadOnlyList<T> from) => from[Below(from.Count)];
 
-    /// <summary>A wait of this mean, as between independent events.</summary>
+    /// <summary>A delay with this mean, as between independent events.</summary>
     public TimeSpan Exponential(TimeSpan mean) => mean * -Math.Log(1 - Fraction());
 
     public void Shuffle<T>(IList<T> items)

@@ -7,7 +7,7 @@ namespace RaftAkka.TestKit.Checks;
 /// <summary>All configurations that any log has contained, so that the checks know which one is in effect.</summary>
 internal sealed class Configurations(Configuration initial)
 {
-    // By index, the latest last; of one index, entries of several terms.
+    // Sorted by index. One index can have entries of several terms.
     private readonly SortedDictionary<(LogIndex Index, Term Term), Configuration> _known = [];
 
     /// <summary>The first configuration of the cluster.</summary>

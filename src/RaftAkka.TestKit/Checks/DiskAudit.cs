@@ -33,7 +33,7 @@ internal sealed class DiskAudit(Violations violations, Func<ServerId, (Simulated
         }
     }
 
-    // The journal's format, read by hand: every record in order, an entry replacing that of its index and all behind.
+    // Parses the journal independently: an entry replaces the one with its index, and all later ones.
     private static EntryStamp? StampAt(SimulatedDisk disk, LogIndex index)
     {
         EntryStamp? stamp = null;

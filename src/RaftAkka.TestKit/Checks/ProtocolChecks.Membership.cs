@@ -42,7 +42,7 @@ internal sealed partial class ProtocolChecks
         && _servers.Values.All(server => members.Find(server.Server) is null
             || _configurations.Latest(server.Submitted).Entry.Index <= CommittedIndex);
 
-    /// <summary>Another server is there, of which no log says anything yet.</summary>
+    /// <summary>Adds a server that no log mentions yet.</summary>
     public void AddServer(ServerId server) => _servers.Add(server, new ServerShadow(server, StampOf));
 
     /// <summary>Call when a server publishes its view.</summary>
@@ -56,8 +56,8 @@ internal sealed partial class ProtocolChecks
         && (shadow.Durable.Holds(index, stamp) || shadow.LostWithDisks.Any(lost => lost.Holds(index, stamp)));
 
     /// <summary>
-    /// Those by one of which an entry that a server applies was committed: the one at the entry, or a later one of that
-    /// log or its leader's, which may be ahead; which, messages do not tell.
+    /// The configurations that may have committed an applied entry: the one at the entry, or a later one in this log or the
+    /// leader's. Messages do not show which one it was.
     /// </summary>
     private Configuration[] DecidersOf(ServerShadow shadow, LogIndex index) =>
     [
@@ -84,7 +84,7 @@ internal sealed partial class ProtocolChecks
             $"{leader.Server} goes from {old} of {before} to {next} in {entry.Id}");
     }
 
-    // An entry of the leader's own term lies on the majorities of the configuration, and with it all before it.
+    // An entry of the leader's own term is on the configuration's majorities, and so are all earlier entries.
     private bool IsDecided(ServerShadow leader, EntryId entry, Configuration configuration, Term term)
     {
         for (var index = leader.Submitted.LastIndex; index > LogIndex.Zero && index >= entry.Index; index = index.Previous)
@@ -152,13 +152,13 @@ internal sealed partial class ProtocolChecks
     private void OnPreVote(ServerId voter, ServerId candidate, Term term) => Ballots(_preVotes, candidate, term).Add(voter);
 
     /// <summary>
-    /// A server asks for votes. By its own log it votes itself, and enough others have said before that they would vote
-    /// for it: so no server that has left, or was cut off, raises the term of a cluster that has a leader (§4.2.3, §9.6).
+    /// A server that requests votes must be a voter in its own log, and must have won the pre-vote. So a removed or
+    /// partitioned server never raises the term of a cluster that has a leader (§4.2.3, §9.6).
     /// </summary>
     private void OnCampaign(ServerId candidate, RequestVote request)
     {
         var (term, last) = (request.Header.Term, request.LastLog);
-        // The request waits for the disk; the log may have gone on since, behind another leader of the term.
+        // The request waits for the disk. Meanwhile, another leader of the term may have extended the log.
         var log = _servers[candidate].Submitted;
         if (log.IdAt(last.Index) != last) return;
 
@@ -205,7 +205,7 @@ internal sealed partial class ProtocolChecks
         if (!_views.TryGetValue(server, out var view)) return;
 
         var (entry, configuration) = _configurations.Latest(_servers[server].Submitted);
-        if (entry == EntryId.Zero) return;   // What the settings say, which differs for those who join.
+        if (entry == EntryId.Zero) return;   // The members in the settings, which differ for joining servers.
 
         var told = view.Members.OrderBy(member => member.Server).ToArray();
         _violations.Require(
@@ -214,8 +214,8 @@ internal sealed partial class ProtocolChecks
             $"{server} tells that the members are {string.Join(' ', view.Members)}; its log says {configuration} in {entry}");
     }
 
-    // A server that does not count tells its clients what the server said that told it so: what is in that one's log, or in
-    // its snapshot, which names its last entry in place of the configuration's.
+    // A refused server passes on the view of the server that refused it. That view comes from the other server's log, or
+    // from its snapshot, which names its last entry instead of the configuration's.
     private IEnumerable<Configuration> HeardElsewhere(LogIndex index, EntryId latest) =>
         from other in _servers.Values
         where index > latest.Index && other.Submitted.LastIndex >= index

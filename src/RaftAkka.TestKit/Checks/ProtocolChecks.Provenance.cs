@@ -6,8 +6,7 @@ using RaftAkka.Snapshots;
 namespace RaftAkka.TestKit.Checks;
 
 /// <summary>
-/// Where everything comes from: terms, votes, entries and snapshots come from members. What others send, in whatever name,
-/// changes nothing.
+/// Terms, votes, entries and snapshots come only from members. Messages of other senders change nothing, under any name.
 /// </summary>
 internal sealed partial class ProtocolChecks
 {

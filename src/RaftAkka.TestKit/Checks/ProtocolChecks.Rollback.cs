@@ -6,12 +6,12 @@ namespace RaftAkka.TestKit.Checks;
 /// <summary>Servers whose disks were reset to an earlier state.</summary>
 internal sealed partial class ProtocolChecks
 {
-    /// <summary>What is known of a server now.</summary>
+    /// <summary>A copy of the checks' current record of a server.</summary>
     public ServerShadow CopyOf(ServerId server) => _servers[server].Copy();
 
     /// <summary>
-    /// Whether nothing is lost if a server becomes what it was: it has promised no other term and vote since, and nothing
-    /// that is not committed; and whatever is committed is on the disks of a majority without it.
+    /// Whether a rollback of a server loses nothing: since the copy, it has promised no new term, vote or uncommitted
+    /// entry, and a majority without it stores all committed entries.
     /// </summary>
     public bool OutlivesRollback(ServerShadow before)
     {
@@ -25,7 +25,7 @@ internal sealed partial class ProtocolChecks
         return Members.HasMajority(voter => voter != before.Server && _servers[voter].Durable.Holds(CommittedIndex, stamp));
     }
 
-    // Where the configuration says that a member's disk went back, nothing that the member says counts.
+    // A member does not count if the configuration marks its disk as rolled back.
     private static bool CountsIn(Configuration members, ServerId voter) => members.Find(voter)?.Disk != DiskId.RolledBack;
 
     public void OnRolledBack(ServerShadow before) => _servers[before.Server].RollBackTo(before);

@@ -24,7 +24,7 @@ internal sealed partial class ProtocolChecks
         shadow.Submit(compact);
     }
 
-    // A snapshot is said to be durable.
+    // Call when a snapshot is reported as durable.
     private void OnSnapshot(ServerId server, StoredSnapshot snapshot)
     {
         CheckCommitted(server, snapshot.Last, "has a snapshot of");
@@ -32,12 +32,11 @@ internal sealed partial class ProtocolChecks
         _servers[server].Store(snapshot.Last);
     }
 
-    /// <summary>A server hears which snapshot it has.</summary>
+    /// <summary>Call when a server learns which snapshot it has.</summary>
     /// <param name="server">The server.</param>
-    /// <param name="opened">What it hears.</param>
+    /// <param name="opened">The report of the snapshot store.</param>
     /// <param name="readsFailed">
-    /// Whether the disk refused to read while the server looked: an older snapshot is right then. The newest one stays
-    /// on the disk.
+    /// Whether reads failed during the start. Then an older snapshot is correct, and the newest one stays on the disk.
     /// </param>
     public void OnSnapshotsOpened(ServerId server, SnapshotsOpened opened, bool readsFailed)
     {
@@ -49,7 +48,7 @@ internal sealed partial class ProtocolChecks
 
         _snapshots.Add((newest, opened.Newest!.Bytes, opened.Newest.Checksum));
 
-        // It may be newer: the crash came before the promise was heard.
+        // The snapshot may be newer, if the crash came before its acknowledgement.
         CheckCommitted(server, newest, "found a snapshot of");
         CheckConfiguration(server, opened.Newest!);
         shadow.Store(newest);

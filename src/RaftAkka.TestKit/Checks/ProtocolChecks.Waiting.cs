@@ -6,11 +6,11 @@ namespace RaftAkka.TestKit.Checks;
 /// <summary>The queues of a server stay within their documented limits, regardless of slow disks and peers.</summary>
 internal sealed partial class ProtocolChecks
 {
-    // What goes beyond a limit: the message or the command that reaches it, and a leader's entries besides commands.
+    // The allowance above a limit: the message or command that reaches it, and a leader's entries other than commands.
     private const long MessageSlack = 64 * 1024;
     private const long CommandSlack = 8 * 1024;
 
-    // Of the server that handles a LogWritten: how many of its acceptances may have waited for that.
+    // While a server handles a LogWritten: the number of acceptances that may have waited for it.
     private (ServerId Server, long Left)? _releases;
 
     /// <summary>The most bytes of records that may wait for a server's disk (unsynced-bytes-max).</summary>
@@ -32,7 +32,7 @@ internal sealed partial class ProtocolChecks
     {
         if (write.Entries.IsEmpty) return;
 
-        // A leader has taken commands before they are written, so that both limits hold them together.
+        // A leader accepts commands before it writes them, so the sum of both limits applies.
         var leads = LeaderOf(shadow.State.Term) == shadow.Server;
         var limit = UnsyncedBytesMax + MessageSlack + (leads ? UncommittedBytesMax : 0);
         _violations.Require(shadow.WaitingBytes <= limit, "what waits for a disk is bounded",
@@ -44,7 +44,7 @@ internal sealed partial class ProtocolChecks
             + $"{UncommittedBytesMax}");
     }
 
-    // A follower that its disk keeps waiting hears of its leader all the time. One answer for each write says all there is to say.
+    // A follower with a slow disk keeps receiving appends, but needs only one answer per write.
     private void CheckKept(ServerId follower)
     {
         if (_releases is not var (server, left) || server != follower) return;

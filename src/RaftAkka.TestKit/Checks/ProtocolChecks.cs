@@ -28,7 +28,7 @@ internal sealed partial class ProtocolChecks
         foreach (var server in initial.Servers) AddServer(server.Id);
     }
 
-    /// <summary>Hears of every entry that is committed, once, with the configurations by one of which it is.</summary>
+    /// <summary>Called once for each committed entry, with the configurations that may have committed it.</summary>
     public Action<ServerId, LogEntry, IReadOnlyList<Configuration>>? Committed { get; set; }
 
     /// <summary>How many terms had a leader.</summary>
@@ -112,7 +112,7 @@ internal sealed partial class ProtocolChecks
         foreach (var vote in _votes.Keys.Where(vote => vote.Voter == server).ToArray()) _votes.Remove(vote);
     }
 
-    // Zero where nothing is committed: then it is said elsewhere that a snapshot holds too much.
+    // Zero if nothing is committed. Another check then reports that the snapshot contains too much.
     private EntryStamp StampOf(LogIndex index) =>
         index >= new LogIndex(1) && index <= CommittedIndex ? _committed[(int)index.Value - 1].Stamp : default;
 
@@ -226,7 +226,7 @@ internal sealed partial class ProtocolChecks
 
     private void CheckCompleteness(Term term, LeaderTerm reign)
     {
-        // What the leader lacks, it lacks at the end or where another entry stands; look at all, from the newest.
+        // A missing entry is beyond the end of the leader's log, or was replaced. Check all entries, newest first.
         for (var index = CommittedIndex; index > LogIndex.Zero; index = index.Previous)
         {
             var (stamp, committedIn) = _committed[(int)index.Value - 1];

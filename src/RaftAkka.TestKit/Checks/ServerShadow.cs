@@ -66,8 +66,8 @@ internal sealed class ServerShadow(ServerId server, Func<LogIndex, EntryStamp> c
         }
     }
 
-    /// <summary>The server itself hears that writes are durable.</summary>
-    /// <returns>Of how many it had not heard.</returns>
+    /// <summary>Call when the server learns that writes are durable.</summary>
+    /// <returns>The number of newly acknowledged writes.</returns>
     public long Hear(LogWritten written)
     {
         var news = Math.Max(0, written.Through.Value - _heard);
@@ -75,7 +75,7 @@ internal sealed class ServerShadow(ServerId server, Func<LogIndex, EntryStamp> c
         return news;
     }
 
-    /// <summary>The same as it is now.</summary>
+    /// <summary>A copy of the current state.</summary>
     public ServerShadow Copy()
     {
         var copy = new ServerShadow(server, committed);
@@ -125,8 +125,8 @@ internal sealed class ServerShadow(ServerId server, Func<LogIndex, EntryStamp> c
     }
 
     /// <summary>
-    /// Whether the server may have recovered this: everything that was promised, and any first part of what was
-    /// still on its way to the disk. Where there is no space, a base may have gone ahead of the writes before it.
+    /// Whether the server may have recovered this state: all acknowledged writes, and any prefix of the pending ones. On a
+    /// full disk, a base may have overtaken earlier writes.
     /// </summary>
     public bool MayRecover(LogOpened opened)
     {
@@ -171,7 +171,7 @@ internal sealed class ServerShadow(ServerId server, Func<LogIndex, EntryStamp> c
 
     public void Recover(LogOpened opened)
     {
-        // What was pending may be there or not: from now on it is what was found.
+        // Pending writes may have survived or not, so the recovered state counts from now on.
         var found = new LogTerms(opened.Base, opened.Terms, opened.Last);
         var stamps = new ShadowLog(Durable);
         stamps.CompactTo(opened.Base, committed);

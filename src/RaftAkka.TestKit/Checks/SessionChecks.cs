@@ -6,8 +6,8 @@ using RaftAkka.Snapshots;
 namespace RaftAkka.TestKit.Checks;
 
 /// <summary>
-/// Sessions are the same on every server at the same place of the log: how many there are and how late it is, wherever a
-/// machine reports it, and every byte of the table, wherever two servers take a snapshot of the same entry.
+/// Checks that all servers have the same sessions at the same log index. Reports must agree on the count and the cluster
+/// time, and snapshots of the same entry on every byte of the table.
 /// </summary>
 internal sealed class SessionChecks(Violations violations)
 {
@@ -19,16 +19,16 @@ internal sealed class SessionChecks(Violations violations)
     /// <summary>Cluster time, after the last entry that any server has reported.</summary>
     public TimeSpan Time { get; private set; }
 
-    /// <summary>How many there are after the last entry that any server has reported.</summary>
+    /// <summary>The number of sessions after the last entry that any server has reported.</summary>
     public int Count { get; private set; }
 
-    /// <summary>The most that there were at any time.</summary>
+    /// <summary>The highest number of sessions so far.</summary>
     public int CountMax { get; private set; }
 
     /// <summary>How often two servers were compared.</summary>
     public int Compared { get; private set; }
 
-    /// <summary>A machine says how its sessions are after an entry.</summary>
+    /// <summary>Call when a machine reports its sessions after an entry.</summary>
     public void OnReport(ServerId server, LogIndex through, SessionsNow sessions)
     {
         if (through > _last) (_last, Count, Time) = (through, sessions.Count, sessions.Time);

@@ -6,8 +6,8 @@ using RaftAkka.TestKit.Engine;
 namespace RaftAkka.TestKit.Checks;
 
 /// <summary>
-/// What went wrong. It is collected, not thrown: the checks run inside the turns of actors, whose supervisors would
-/// swallow an exception.
+/// Collects violations instead of throwing them: the checks run inside actors, whose supervisors would swallow an
+/// exception.
 /// </summary>
 internal sealed class Violations(EventLog events)
 {
@@ -25,7 +25,7 @@ internal sealed class Violations(EventLog events)
         events.Add("check", $"VIOLATION of {promise}: {facts}");
     }
 
-    /// <summary>Checks a promise; the facts are only put into words where it is broken.</summary>
+    /// <summary>Checks a promise, and formats the facts only if it is broken.</summary>
     public void Require(
         bool holds, string promise, [InterpolatedStringHandlerArgument(nameof(holds))] Facts facts)
     {

@@ -6,12 +6,12 @@ using RaftAkka.Server.Messages;
 namespace RaftAkka.TestKit.Checks;
 
 /// <summary>
-/// The queries that wait at one running server, from when it takes them until its machine comes to them: their bytes stay
-/// within the documented limit (reads-waiting-bytes-max), however many clients ask.
+/// Checks that the queries that wait for one server's machine stay within the documented limit (reads-waiting-bytes-max),
+/// for any number of clients.
 /// </summary>
 internal sealed class WaitingReadChecks(Violations violations, ServerId server, long bytesMax)
 {
-    // What goes beyond the limit: the batch that reaches it, and the one that is refused. Here all are small.
+    // The allowance above the limit: the batch that reaches it, and the refused one. All batches here are small.
     private const long Slack = 4 * 1024;
 
     private readonly Dictionary<(IActorRef From, long Batch), int> _bytes = [];
@@ -39,7 +39,7 @@ internal sealed class WaitingReadChecks(Violations violations, ServerId server, 
             case ProposalRefused refused:
                 Remove(receiver, refused.Batch);
                 break;
-            case AnswerQueries queries:   // Also what the machine leaves for later.
+            case AnswerQueries queries:   // This includes queries that the machine defers.
                 foreach (var read in queries.Reads) Add(read.From, read.Batch, read.Payload.Length);
                 break;
         }

@@ -1,6 +1,6 @@
 namespace RaftAkka.TestKit.Disks;
 
-/// <summary>What becomes of bytes and names that were not synced when a machine loses its power.</summary>
+/// <summary>What happens to bytes and names that were not synced when a machine loses its power.</summary>
 internal enum CrashMode
 {
     /// <summary>All of it is lost.</summary>
@@ -9,6 +9,6 @@ internal enum CrashMode
     /// <summary>All of it had reached the disk by chance.</summary>
     KeepUnsynced,
 
-    /// <summary>Each sector holds what any moment since the last sync left in it, and some names are old.</summary>
+    /// <summary>Each sector has its contents from some moment since the last sync, and some names are old.</summary>
     TearUnsynced,
 }

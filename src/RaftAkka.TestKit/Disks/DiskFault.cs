@@ -13,7 +13,7 @@ internal enum DiskFault
     FailForResources,
 }
 
-/// <summary>What changes something on a <see cref="MemoryDisk"/>, and so can fail.</summary>
+/// <summary>The operations that change a <see cref="MemoryDisk"/>, and so can fail.</summary>
 internal enum DiskOperation
 {
     Create,

@@ -30,7 +30,7 @@ internal sealed class DiskFaults
     /// <summary>No space is left: creating, growing and writing fail.</summary>
     public bool IsFull { get; set; }
 
-    /// <summary>How likely a write finds no space, whatever <see cref="IsFull"/> says.</summary>
+    /// <summary>The probability that a write finds no space, regardless of <see cref="IsFull"/>.</summary>
     public double FullRate { get; set; }
 
     /// <summary>Whether a sync reports success without syncing. This is not a fault of real disks, but a bug to be caught.</summary>

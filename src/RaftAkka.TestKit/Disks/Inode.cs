@@ -29,7 +29,7 @@ internal sealed class Inode
         return inode;
     }
 
-    /// <summary>A file in the same state, which goes its own way from now on.</summary>
+    /// <summary>An independent copy of the file.</summary>
     public Inode Copy()
     {
         var copy = new Inode { _cache = _cache.Copy(), _disk = _disk.Copy() };
@@ -52,10 +52,10 @@ internal sealed class Inode
 
     public void Sync() => EndSync(BeginSync());
 
-    /// <summary>Begins to bring what was changed so far to the disk.</summary>
+    /// <summary>Starts a sync of all changes so far.</summary>
     public SyncUnderWay BeginSync() => new(_unsynced.Count, _syncsEnded);
 
-    /// <summary>Ends a sync; in vain if the power was lost, and needlessly if another one was quicker.</summary>
+    /// <summary>Completes a sync. It has no effect after a power loss, or if a later sync has completed.</summary>
     public void EndSync(SyncUnderWay sync)
     {
         if (sync.SyncsEnded != _syncsEnded) return;
@@ -64,8 +64,7 @@ internal sealed class Inode
     }
 
     /// <summary>
-    /// A sync that failed: some of it reached the disk, and the kernel takes the rest for clean from now on, so
-    /// that no later sync writes it.
+    /// A failed sync: some changes reach the disk. The kernel marks the others as clean, so no later sync writes them.
     /// </summary>
     public void FailSync(Dice dice)
     {
@@ -73,7 +72,7 @@ internal sealed class Inode
         FailSync();
     }
 
-    /// <summary>The same where nothing reached the disk.</summary>
+    /// <summary>A failed sync in which nothing reaches the disk.</summary>
     public void FailSync() => Forget(_unsynced.Count);
 
     public void LosePower(CrashMode mode, Dice dice)
@@ -84,7 +83,7 @@ internal sealed class Inode
         _cache = _disk.Copy();
     }
 
-    /// <summary>Flips bits of a byte where it lies.</summary>
+    /// <summary>Flips bits of a byte in place.</summary>
     public void Flip(long offset, byte bits)
     {
         _cache.Bytes[(int)offset] ^= bits;
@@ -110,7 +109,7 @@ internal sealed class Inode
         foreach (var change in _unsynced)
             for (var sector = change.Offset / SectorBytes; sector * SectorBytes < change.End; sector++)
                 sectors.TryAdd(sector, 0);
-        // Write-back that had got far, or hardly begun: not only the even mix in between.
+        // Also draws write-backs that are almost complete or have barely started.
         var progress = dice.Pick([0.1, 0.5, 0.9]);
         foreach (var sector in sectors.Keys.ToArray()) sectors[sector] = Reached(dice, progress);
         var lengthReached = Reached(dice, progress);

@@ -15,7 +15,7 @@ internal sealed class MemoryDisk : IDisk
     private FileNames _names = new();
     private bool _dead;
 
-    /// <summary>Whether a process that does this crashes on the way.</summary>
+    /// <summary>Whether an action ends in a simulated crash.</summary>
     public static bool Crashes(Action action)
     {
         try
@@ -150,7 +150,7 @@ internal sealed class MemoryDisk : IDisk
 
     public void Wipe() => _names = new FileNames();
 
-    /// <summary>Flips bits of a byte where it lies.</summary>
+    /// <summary>Flips bits of a byte in place.</summary>
     public void Damage(string name, Index at, byte bits = 1)
     {
         var file = Find(name);

@@ -85,14 +85,13 @@ internal sealed class MountedDisk : IDisk
 
     internal void Step(string what, string? name = null)
     {
-        // The code has gone on, so that the sync before this has ended.
+        // The code has continued, so the previous sync has ended.
         if (what != "synced") _endSync?.Invoke();
         _host.Step(what, name);
     }
 
     /// <summary>
-    /// A sync whose time has passed when the turn's other effects show: until then a power loss takes what was
-    /// to be synced, for all that the others have heard.
+    /// The sync completes when the turn's other effects become visible. Until then, a power loss discards its data.
     /// </summary>
     internal void Sync(Inode inode)
     {

@@ -34,7 +34,7 @@ internal sealed class SimulatedDisk(string location, Dice dice)
     public void LosePower()
     {
         var mode = Faults.CrashMode ?? Dice.Pick(Enum.GetValues<CrashMode>());
-        // A journal keeps the order of the names' changes: some of the first ones are there.
+        // The file system's journal keeps changes of names in order, so a prefix of them survives.
         var kept = mode switch
         {
             CrashMode.LoseUnsynced => 0,
@@ -43,7 +43,7 @@ internal sealed class SimulatedDisk(string location, Dice dice)
         };
         _names.LosePower(_ => kept-- > 0);
 
-        // A file that was opened and renamed has two names until the directory is synced; its bytes are one.
+        // A file that was opened and renamed has two names until the directory is synced; both share its bytes.
         foreach (var inode in DurableFiles.Values.Distinct()) inode.LosePower(mode, Dice);
     }
 

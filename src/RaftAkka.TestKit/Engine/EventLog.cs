@@ -3,8 +3,8 @@ using System.Globalization;
 namespace RaftAkka.TestKit.Engine;
 
 /// <summary>
-/// Everything that happened, a line each: the last of it kept for the report of a violation, all of it written to
-/// <see cref="Trace"/> where there is one, and a fingerprint by which two runs are compared.
+/// Records each event as one line. It keeps the last lines for the report of a violation, writes all lines to
+/// <see cref="Trace"/> if that is set, and computes a fingerprint to compare runs.
 /// </summary>
 internal sealed class EventLog(EventLoop loop, Func<object, string> describe, int recentMax = 400)
 {
@@ -24,7 +24,7 @@ internal sealed class EventLog(EventLoop loop, Func<object, string> describe, in
     {
         var happened = new Event(loop.Now, who, what, about);
         _recent[_count++ % _recent.Length] = happened;
-        // Every draw of chance moves a time or the number of steps, so that these tell two runs apart.
+        // Every random draw changes a time or the number of steps, so these two distinguish runs.
         Fingerprint = (Fingerprint ^ (ulong)happened.At.Ticks) * FnvPrime;
         Fingerprint = (Fingerprint ^ (ulong)loop.Steps) * FnvPrime;
         Trace?.Write(Line(happened) + "\n");

@@ -9,7 +9,7 @@ namespace RaftAkka.TestKit.Engine;
 /// </summary>
 internal sealed class EventLoop(ulong seed)
 {
-    // Whatever computes takes a little time, so that timers may fire between two turns.
+    // Each turn takes a little time, so that timers may fire between two turns.
     private const int TurnTicksMax = 60;
 
     private readonly int _thread = Environment.CurrentManagedThreadId;
@@ -26,13 +26,13 @@ internal sealed class EventLoop(ulong seed)
     /// <summary>Turns of actors and appointments, so far.</summary>
     public long Steps { get; private set; }
 
-    /// <summary>How often a thread besides the loop's own interfered: more than 0, and the seed means nothing.</summary>
+    /// <summary>How often another thread has interfered. Above 0, the seed does not reproduce the run.</summary>
     public int ForeignCalls => Volatile.Read(ref _foreignCalls);
 
     /// <summary>How likely it is that a runnable actor must wait for a processor first, and how long at most.</summary>
     public (double Probability, TimeSpan Max) Preemption { get; set; }
 
-    /// <summary>Does the one next thing.</summary>
+    /// <summary>Runs the next step.</summary>
     /// <returns>Whether there was one, due by <paramref name="until"/>.</returns>
     public bool Step(TimeSpan until)
     {

@@ -56,7 +56,7 @@ internal sealed class Host
     /// <summary>The address by which actors on other hosts know those of this one.</summary>
     public Address Address => new("akka.tcp", HostConfig.SystemName, Machine ?? Name, HostConfig.Port);
 
-    /// <summary>The name in its address, where that is not its own.</summary>
+    /// <summary>The name in the host's address, if it differs from the host's own.</summary>
     public string? Machine { get; init; }
 
     /// <summary>The host's monotonic clock.</summary>
@@ -68,7 +68,7 @@ internal sealed class Host
     /// <summary>The number of delayed clock reads.</summary>
     public Action? LookedLate { get; init; }
 
-    /// <summary>The clock as running code reads it. Between two looks in one turn time may pass.</summary>
+    /// <summary>The clock as running code reads it. Time may pass between two reads in one turn.</summary>
     public TimeSpan ReadClock()
     {
         if (LateLooks.Probability > 0 && _turn is not null && _lookDice.Chance(LateLooks.Probability))
@@ -102,7 +102,7 @@ internal sealed class Host
         foreach (var type in types) Run(() => System.EventStream.Subscribe(listener, type));
     }
 
-    /// <summary>Hears of every step that the host's code takes outside its memory.</summary>
+    /// <summary>Called for each I/O step of the host's code.</summary>
     public Action<string, string?>? Watched { get; set; }
 
     /// <summary>Is called when the host's code gets to the step at which it crashes.</summary>
@@ -177,8 +177,8 @@ internal sealed class Host
     }
 
     /// <summary>
-    /// Every write, sync and send of the host's code passes here, before and after: the places to crash at. The
-    /// code of a dead process gets no further.
+    /// Every write, sync and send passes here before and after it runs. These are the crash points, and a dead process
+    /// stops here.
     /// </summary>
     /// <exception cref="ProcessDiedException">The host is, or now was, killed.</exception>
     public void Step(string what, string? about = null)
@@ -192,13 +192,13 @@ internal sealed class Host
         throw new ProcessDiedException(Name);
     }
 
-    /// <summary>Tells those who watch what the host's code does.</summary>
+    /// <summary>Reports a step of the host's code to the observers.</summary>
     public void Watch(string what, string? about) => Watched?.Invoke(what, about);
 
     /// <summary>Arms a crash at the host's step of this number from now.</summary>
     public void CrashAtStep(int steps, Action<string> crash) => CrashWhen((_, _) => --steps == 0, crash);
 
-    /// <summary>Arms a crash at the first step of which this is true: what is done, and to which file.</summary>
+    /// <summary>Arms a crash at the first step whose operation and file match.</summary>
     public void CrashWhen(Func<string, string?, bool> isTime, Action<string> crash) =>
         (_isTimeToCrash, _crash) = (isTime, crash);
 
@@ -214,7 +214,7 @@ internal sealed class Host
         }
         finally
         {
-            // Its mailbox may be empty now: also what comes later must wait.
+            // The mailbox may be empty now, but later messages must wait too.
             if (IsAlive && IsStalled) StallFurtherTurns();
             _turn = null;
             _stall = TimeSpan.Zero;
@@ -223,7 +223,7 @@ internal sealed class Host
         TurnTaken?.Invoke();
     }
 
-    /// <summary>Keeps what fell due until the host runs again.</summary>
+    /// <summary>Defers a due action until the host runs again.</summary>
     public void HoldWhilePaused(Action action) => _heldByPause.Enqueue(action);
 
     internal void Submit(IRunnable run)

@@ -34,7 +34,7 @@ internal sealed class SimulatedDispatcher : MessageDispatcher
 
     public override void Dispatch(ActorCell cell, Envelope envelope)
     {
-        // What a turn says after it waited is seen, by those who watch and by the receiver, when that is over.
+        // If a turn has waited, observers and the receiver see its messages after the wait.
         if (_host.IsStalled) _host.AfterStall(() => Send(cell, envelope));
         else Send(cell, envelope);
     }

@@ -20,8 +20,8 @@ internal sealed class BuggyMember
     private readonly Dice _dice;
     private readonly TimeSpan _every;
 
-    // A leader that was restarted meanwhile cannot know that it led that term, and follows who says so. From the same
-    // member it would then take leadership, too.
+    // A restarted leader does not know that it led that term, and follows any member that claims it. It would then also
+    // accept a leadership transfer from that member.
     private readonly bool _claimsToLead;
 
     // Dice of their own, so that the other messages of a seed stay as they are.
@@ -59,7 +59,7 @@ internal sealed class BuggyMember
         if (_world[_excluder.Value].Receiver(forPeers: true) is not var (host, actor)) return;
 
         var header = HeaderOf(_excluder.Value);
-        var notice = new RemovalNotice(header);   // Without a view: what it says of the members would pass for the truth.
+        var notice = new RemovalNotice(header);   // No view, because the receiver would believe its members.
         if (_world.Forgeries.Send(host, target, forPeers: true, notice, actor)) Sent++;
     }
 
@@ -76,14 +76,14 @@ internal sealed class BuggyMember
     {
         var forger = new Forger(_world, _dice, target) { Speaker = speaker.Id };
         var (state, header) = (_world.Protocol[speaker.Id].State, HeaderOf(speaker.Id));
-        // Of its own term: others may have gone on to a later one, and what a leader says there counts.
+        // Uses its own term: the others may be in a later one, where a leader's claims count.
         var leader = _world.Protocol.LeaderOf(state.Term);
         var (leads, isLed) = (leader == speaker.Id, leader == target.Id && _world.Protocol[target.Id].State.Term == state.Term);
         var beyond = _world.Protocol[target.Id].Submitted.LastIndex + 1000 + _dice.Below(1000);
         var far = header with { Term = new Term(long.MaxValue - _dice.Below(3)) };
         return _dice.Below(10) switch
         {
-            // It takes itself for the leader of the term that the receiver leads.
+            // The member claims to lead the receiver's own term.
             0 when isLed && _claimsToLead => new AppendEntries(header, forger.Entry(), LogSlice.Empty, LogIndex.Zero, ReadRound.None),
             1 when isLed && _claimsToLead => new InstallSnapshot(header, new EntryId(state.Term, beyond), 10, 1, 0, new byte[10]),
 
@@ -91,10 +91,10 @@ internal sealed class BuggyMember
             2 when isLed => new AppendAccepted(header, beyond, ReadRound.None),
             3 when isLed => new SnapshotChunkStored(header, new EntryId(state.Term, beyond), 1L << 40),
 
-            // A leader says what no leader's log or disk can hold.
+            // A leader sends data that no log or disk can contain.
             >= 4 and <= 7 when leads => OfLeader(header, forger, _world.Protocol[target.Id].Submitted, beyond),
 
-            // Terms beyond all numbers.
+            // Terms beyond the limit.
             8 => new RequestVote(far, new EntryId(far.Term, beyond)),
             9 => new AppendEntries(far, EntryId.Zero, LogSlice.Empty, beyond, ReadRound.None),
 
@@ -119,17 +119,17 @@ internal sealed class BuggyMember
 
         return _dice.Below(4) switch
         {
-            // Entries that say nothing.
+            // Malformed entries.
             0 => Append(last, forger.Entries(last, areMalformed: true)),
 
-            // All other servers are gone, and none of them has left.
+            // The configuration drops all other servers without removing them.
             1 => Append(last, LogSlice.Of(LogEntry.Create(
                 new EntryId(header.Term, last.Index.Next), EntryKind.Configuration, ConfigurationCodec.Encode(Alone(header.Sender))))),
 
-            // An entry of the leader's own term stands where an older one is committed. No log has it.
+            // An entry of the leader's own term replaces a committed one. No log has it.
             2 when committed.Term < header.Term => Append(committed with { Term = header.Term }, LogSlice.Empty),
 
-            // The bytes of a snapshot are none.
+            // The bytes are not a snapshot.
             _ => new InstallSnapshot(header, new EntryId(header.Term, beyond), 500, 1, 0, new byte[500]),
         };
 

@@ -44,7 +44,8 @@ internal static partial class Catalogue
         }),
         new("flipped reads", FaultKinds.Disk, (nemesis, _) =>
         {
-            // Not of snapshots: one that looks damaged is set aside for good, and with it perhaps the server.
+            // Snapshots are spared: a server permanently sets aside one that looks damaged, and may then be unable to
+            // start.
             var faults = nemesis.Victim().Disk.Faults;
             faults.ReadFlipRate = ErrorRate;
             return () => faults.ReadFlipRate = 0;
@@ -77,7 +78,7 @@ internal static partial class Catalogue
         };
     }
 
-    // A bit of a synced file turns over where it lies. The server may refuse to start for good.
+    // A bit of a synced file flips. The server may never start again.
     private static Action? Rot(Nemesis nemesis, World world)
     {
         var server = nemesis.AnyServer();

@@ -14,7 +14,7 @@ internal static partial class Catalogue
         new("twin", FaultKinds.Twin, StartTwin),
     ];
 
-    // Longer than elections, and than clients wait; a leader's as often as not.
+    // Longer than an election and a client's timeout. In half of the cases it hits the leader.
     private static Action Hang(Nemesis nemesis, World world)
     {
         var victim = nemesis.Victim();

@@ -34,10 +34,9 @@ internal static partial class Catalogue
         return CutAll(world, Between([victim], [.. Names(world).Where(name => name != victim)]));
     }
 
-    // The others elect a new leader while this one still takes itself for it: in a network that works otherwise, or
-    // they could not. Some clients reach both, and stay where
-    // they are; the others have to look for the new one, and write there. Its connections may be half open: the far
-    // ends know at once that they broke, and it has to wait for answers that do not come.
+    // The others elect a new leader while this one believes that it still leads, so the rest of the network has to work.
+    // Some clients reach both leaders and stay; the others find the new one and write there. The old leader's connections
+    // may be half-open: its peers notice the break at once, while it waits for answers.
     private static Action? Depose(Nemesis nemesis, World world)
     {
         if (world.Leader?.Host is not { } leader) return null;
@@ -53,7 +52,7 @@ internal static partial class Catalogue
         return mend;
     }
 
-    // The victim hears and is not heard, or the other way round; or that with one other server only.
+    // The victim receives but cannot send, or the reverse. The cut may affect only one other server.
     private static Action? CutOneWay(Nemesis nemesis, World world)
     {
         var victim = nemesis.Victim().Name;

@@ -24,7 +24,7 @@ internal static class ClientForgeries
     public static IClientRequest Draw(Forger forger) =>
         ByType[forger.Dice.Pick([.. ByType.Keys.OrderBy(type => type.Name, StringComparer.Ordinal)])](forger);
 
-    /// <summary>Draws what a client asks that has been let in.</summary>
+    /// <summary>Draws a request of an accepted client.</summary>
     public static IClientRequest DrawForConnection(Forger forger) => forger.Dice.Below(20) switch
     {
         < 6 => Register(forger),

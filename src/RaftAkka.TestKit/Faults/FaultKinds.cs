@@ -18,13 +18,13 @@ internal enum FaultKinds
     /// <summary>Servers restart with an empty disk, and are refused from then on.</summary>
     Wipe = 8,
 
-    /// <summary>Not a fault: servers join, leave, move and change their parts meanwhile.</summary>
+    /// <summary>Not a fault: servers join, leave, move and change their roles meanwhile.</summary>
     Members = 16,
 
-    /// <summary>A host that is no member sends forged messages.</summary>
+    /// <summary>A host that is not a member sends forged messages.</summary>
     Stranger = 32,
 
-    /// <summary>Time passes between two looks at the clock in one event.</summary>
+    /// <summary>Time passes between two clock reads in one event.</summary>
     Clock = 64,
 
     /// <summary>Disks hang for longer than elections take, and one is still hung or full when everything else is well.</summary>
@@ -36,13 +36,13 @@ internal enum FaultKinds
     /// <summary>Queries throw and stall in the state machine.</summary>
     Query = 512,
 
-    /// <summary>The cluster is set up anew, under its old name and under clients that live on.</summary>
+    /// <summary>The cluster is recreated under its old name, while its clients keep running.</summary>
     Anew = 1024,
 
-    /// <summary>A member also sends what no member may.</summary>
+    /// <summary>A member also sends invalid messages.</summary>
     Buggy = 2048,
 
-    /// <summary>A client takes what it can get, and others' sessions.</summary>
+    /// <summary>A client uses as many resources as it can, and attacks other sessions.</summary>
     Greedy = 4096,
 
     /// <summary>Second processes run with a server's identity, on copies of its disk.</summary>

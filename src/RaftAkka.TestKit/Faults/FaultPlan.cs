@@ -4,8 +4,8 @@ using RaftAkka.TestKit.Chance;
 namespace RaftAkka.TestKit.Faults;
 
 /// <summary>
-/// How hostile one seed is. Drawn from it, with each fault absent in many seeds: a world in which everything fails
-/// all the time gets nowhere and finds little.
+/// The faults of one seed. Each fault is absent in many seeds, because a cluster in which everything fails makes no
+/// progress and reveals few bugs.
 /// </summary>
 internal sealed record FaultPlan
 {
@@ -38,10 +38,10 @@ internal sealed record FaultPlan
     /// <summary>The mean time between two forged messages of a stranger; null for none.</summary>
     public TimeSpan? StrangerEvery { get; init; }
 
-    /// <summary>How likely it is that a look at the clock comes late.</summary>
+    /// <summary>The probability that a clock read is delayed.</summary>
     public double LateLookRate { get; init; }
 
-    /// <summary>Whether one server's disk hangs or is full while the cluster is to serve again.</summary>
+    /// <summary>Whether one server's disk still hangs or is full after the other faults have ended.</summary>
     public bool LeavesOneDiskSick { get; init; }
 
     /// <summary>The mean time between two wrong messages of a member; null for none.</summary>
@@ -50,10 +50,10 @@ internal sealed record FaultPlan
     /// <summary>The mean time between two requests of a greedy client; null for none.</summary>
     public TimeSpan? GreedyEvery { get; init; }
 
-    /// <summary>How likely it is that a user asks what the machine throws or stalls at.</summary>
+    /// <summary>The probability that a user sends a query that throws or stalls.</summary>
     public double QueryTroubleRate { get; init; }
 
-    /// <summary>The mean time after which the cluster is set up anew; null for never.</summary>
+    /// <summary>The mean time after which the cluster is recreated; null for never.</summary>
     public TimeSpan? SetsUpAnewAfter { get; init; }
 
     public static FaultPlan Draw(Dice dice, FaultKinds kinds)
@@ -100,7 +100,7 @@ internal sealed record FaultPlan
         bool IsDrawn(Strike strike) =>
             strike.Kind <= FaultKinds.Members ? dice.Chance(0.6) : DrawRate(strike.Kind, 1) > 0;
 
-        // Each from dice of its own, so that what one draws changes nothing for the others. Alone, in every seed.
+        // Each kind has its own dice, so its draws do not affect the others. If it is the only kind, every seed has it.
         double DrawRate(FaultKinds kind, params double[] rates)
         {
             var its = dice.Fork($"{kind}");
@@ -127,7 +127,7 @@ internal sealed record FaultPlan
             : "no strikes");
     }
 
-    // What comes from outside of a cluster, or of what it may take for granted.
+    // Faults from outside the cluster, or outside Raft's model.
     private string DescribeOutside()
     {
         var text = "";
@@ -144,7 +144,7 @@ internal sealed record FaultPlan
             string.Create(CultureInfo.InvariantCulture, $"{what} every {every.TotalMilliseconds} ms, ");
     }
 
-    // Alone, in every seed.
+    // If it is the only kind, every seed has it.
     private static TimeSpan? DrawChanges(Dice dice, FaultKinds kinds) =>
         kinds.HasFlag(FaultKinds.Members) && (kinds == FaultKinds.Members || dice.Chance(0.4))
             ? Ms(dice.Pick([100.0, 300, 1000]))

@@ -20,10 +20,10 @@ internal sealed class Forger(World world, Dice dice, SimulatedServer target)
 
     public World World => world;
 
-    /// <summary>The message's sender where that is to be one server; null draws one.</summary>
+    /// <summary>The message's sender; null draws one.</summary>
     public ServerId? Speaker { get; init; }
 
-    /// <summary>Some member, some server that has left, the receiver itself, or a name that nobody has.</summary>
+    /// <summary>A member, a removed member, the receiver itself, or an unknown id.</summary>
     public ServerId Server() => Speaker ?? dice.Below(10) switch
     {
         < 7 => dice.Pick(world.Protocol.Members.Members).Id,
@@ -86,7 +86,7 @@ internal sealed class Forger(World world, Dice dice, SimulatedServer target)
         return bytes;
     }
 
-    /// <summary>Up to three entries from a place on: of every kind, also of kinds that there are not, sound and malformed.</summary>
+    /// <summary>Up to three entries from an index on: of known and unknown kinds, valid and malformed.</summary>
     public LogSlice Entries(EntryId previous, bool areMalformed = false)
     {
         var first = Math.Clamp(previous.Index.Value, 0, long.MaxValue - 10) + 1;

@@ -6,9 +6,9 @@ using RaftAkka.TestKit.Worlds;
 namespace RaftAkka.TestKit.Faults;
 
 /// <summary>
-/// A host that is no member and knows everything: cluster, group, server ids, disks, terms and logs. It sends forged
-/// messages of every kind, in members' names and in its own, from its own address; and continues when the faults stop,
-/// since nothing that it does may matter.
+/// A host that is not a member but knows the cluster, group, server ids, disks, terms and logs. It sends forged messages of
+/// every kind from its own address, under members' ids and its own. It continues after the faults end, because it must have
+/// no effect.
 /// </summary>
 internal sealed class ForgingHost
 {
@@ -31,7 +31,7 @@ internal sealed class ForgingHost
     /// <summary>How many forged messages were sent to servers.</summary>
     public long Forged { get; private set; }
 
-    /// <summary>How many messages went wrong on the way already: their bytes were refused.</summary>
+    /// <summary>The number of messages that the serializer refused.</summary>
     public long Unreadable { get; private set; }
 
     private void PlanNext() => _world.Loop.Agenda.Plan(_world.Loop.Now + _dice.Exponential(_every), null, () =>
@@ -46,13 +46,13 @@ internal sealed class ForgingHost
         var forger = new Forger(_world, _dice, target);
         object message = _dice.Chance(0.8) ? PeerForgeries.Draw(forger) : ClientForgeries.Draw(forger);
 
-        // Most come to the actor that takes such messages, some to the other one.
+        // Most messages go to the right actor, and some to the other one.
         var forPeers = message is Protocol.Messages.Peers.IPeerMessage == _dice.Chance(0.95);
         if (_world.Forgeries.Send(_host, target, forPeers, message, _actor)) Forged++;
         else Unreadable++;
     }
 
-    /// <summary>Takes no answers.</summary>
+    /// <summary>Ignores all answers.</summary>
     private sealed class IgnoringActor : UntypedActor
     {
         protected override void OnReceive(object message)

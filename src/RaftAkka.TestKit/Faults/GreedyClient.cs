@@ -7,8 +7,8 @@ using RaftAkka.TestKit.Worlds;
 namespace RaftAkka.TestKit.Faults;
 
 /// <summary>
-/// A client host that takes what it can get: it connects under many names, registers sessions in bursts, guesses others'
-/// sessions and renews, uses and acknowledges them, asks for everything there is, and takes no answers. Only its own
+/// A client host that uses as many resources as it can. It connects under many names, registers sessions in bursts, queries
+/// all data, and reads no answers. It also guesses other sessions, and renews, uses and acknowledges them. Only its own
 /// calls may suffer.
 /// </summary>
 internal sealed class GreedyClient

@@ -5,10 +5,7 @@ using RaftAkka.TestKit.Worlds;
 
 namespace RaftAkka.TestKit.Faults;
 
-/// <summary>
-/// Chooses changes of membership: any that leave a voter, and a majority of disks that are sound, and that
-/// people make, wisely or not.
-/// </summary>
+/// <summary>Chooses membership changes, including unwise ones, that leave a voter and a majority of intact disks.</summary>
 internal sealed class MemberShuffle(World world, Nemesis nemesis, Dice dice)
 {
     private const int VotersMax = 7;
@@ -28,7 +25,7 @@ internal sealed class MemberShuffle(World world, Nemesis nemesis, Dice dice)
     // Learners vote sooner or later.
     private int CountAfter => Members.Members.Count(member => member.Role != MemberRole.Replica);
 
-    /// <returns>A change by its name; null where the dice found none that may be.</returns>
+    /// <returns>A change and its name; null if the dice found no allowed one.</returns>
     public (string Name, IReadOnlyList<MemberChange> Changes)? Choose()
     {
         if (Broken() is { } broken && dice.Chance(0.5)) return ("replace a broken server", Replace([broken]));
@@ -48,10 +45,10 @@ internal sealed class MemberShuffle(World world, Nemesis nemesis, Dice dice)
         return choice.Item2 is { } changes && nemesis.MayBecome(changes) ? (choice.Item1, changes) : null;
     }
 
-    /// <summary>What nobody may be granted.</summary>
+    /// <summary>Changes that the leader must refuse.</summary>
     public IReadOnlyList<MemberChange> Nonsense()
     {
-        // A server with a lost disk is to leave and to return in one step.
+        // Removes a server with a lost disk and adds it again in one step.
         if (_returns.Chance(0.5) && _returns.Pick(Members.Members) is var member)
             return [new MemberChange.Remove(member.Id), new MemberChange.Add(new Member(member.Id, member.Address, MemberRole.Learner))];
 
@@ -62,7 +59,7 @@ internal sealed class MemberShuffle(World world, Nemesis nemesis, Dice dice)
 
     private Member? Broken() => Members.Members.FirstOrDefault(member => world[member.Id].IsDamaged);
 
-    // One that nobody has taken in yet is as good as a new one.
+    // A server that was never added counts as a new one.
     private MemberChange.Add Join(MemberRole role, params ServerId[] not)
     {
         var idle = world.Servers.FirstOrDefault(server => server is { Joins: not null, IsDamaged: false }
@@ -76,7 +73,7 @@ internal sealed class MemberShuffle(World world, Nemesis nemesis, Dice dice)
         var leader = world.Leader is { } known ? Members.Find(known.Id) : null;
         var goes = leader is not null && dice.Chance(0.4) ? leader : dice.Pick(Members.Members);
 
-        // A cluster of one or two is left alone as a rule: it can do without nobody.
+        // A cluster of one or two servers usually stays as it is, because it needs all of them.
         var isLastFew = goes.IsVoter && Voters.Count() <= 3 && !dice.Chance(0.3);
         return isLastFew ? null : [new MemberChange.Remove(goes.Id)];
     }
@@ -91,7 +88,7 @@ internal sealed class MemberShuffle(World world, Nemesis nemesis, Dice dice)
             changes.Add(Join(member.IsVoter ? MemberRole.Learner : member.Role, taken));
         }
 
-        // Several voters go and several come in one step, where there are any to come.
+        // Replaces several voters in one step, if there are servers to promote.
         if (dice.Chance(0.7)) changes.AddRange(Promote([.. old.Select(member => member.Id)]) ?? []);
         return changes;
     }
@@ -116,7 +113,7 @@ internal sealed class MemberShuffle(World world, Nemesis nemesis, Dice dice)
         var server = world[dice.Pick(Members.Members).Id];
         if (server.Addresses.Count > 1 || server.IsDamaged) return null;
 
-        // Its machine is reached at both addresses until everybody can know.
+        // The machine has both addresses until all servers can know the new one.
         var address = World.AddressAt($"{server.Name}-{++_moves}");
         server.Addresses = [server.Addresses[0], address];
         return [new MemberChange.SetAddress(server.Id, address)];

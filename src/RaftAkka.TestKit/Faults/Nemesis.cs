@@ -49,7 +49,7 @@ internal sealed class Nemesis
         return Operator?.HasNothingOpen != false && IsSafe(_world.Protocol.Members.Members, server);
     }
 
-    /// <summary>Whether the members may be changed so, for all that was damaged.</summary>
+    /// <summary>Whether a membership change is safe with the disks that are damaged.</summary>
     public bool MayBecome(IReadOnlyList<MemberChange> changes) =>
         MembershipRules.Decide(_world.Protocol.Members, true, true, changes) is MembershipDecision.Accepted next
         && IsSafe(next.Next.Members, null);
@@ -62,7 +62,7 @@ internal sealed class Nemesis
         return server;
     }
 
-    // A learner that is damaged counts as a voter that it may be by the time, one that is not does not.
+    // A damaged learner counts as a voter, because it may be promoted by then. An intact learner does not count.
     private bool IsSafe(IReadOnlyCollection<Member> members, SimulatedServer? next)
     {
         var voters = members.Count(member => member.IsVoter);
@@ -93,8 +93,7 @@ internal sealed class Nemesis
             _world.Loop.Agenda.Plan(_world.Loop.Now + _world.Loop.Dice.Fork("anew").Exponential(anew), null, SetUpAnew);
     }
 
-    // An operator deletes everything and starts again under the old names. It takes a while, and nothing that is still on its
-    // way between hosts outlasts it.
+    // An operator deletes everything and starts again under the old names. This takes longer than any message in flight.
     private void SetUpAnew()
     {
         if (IsOver || _world.Protocol.CommittedIndex == LogIndex.Zero) return;
@@ -107,10 +106,10 @@ internal sealed class Nemesis
         });
     }
 
-    /// <summary>A server's disk went back.</summary>
+    /// <summary>Call when a server's disk was rolled back.</summary>
     public void CountRollback() => Hits["disk rolled back"] = Hits.GetValueOrDefault("disk rolled back") + 1;
 
-    /// <summary>One server's disk hangs, or is full, from now on: the leader's, where the others are enough without it.</summary>
+    /// <summary>Makes one server's disk hang or fill up: the leader's, if the others form a majority.</summary>
     public void LetOneDiskBeSick()
     {
         if (!_plan.LeavesOneDiskSick || _world.Leader is not { IsDamaged: false } leader) return;

@@ -9,8 +9,8 @@ using RaftAkka.TestKit.Worlds;
 namespace RaftAkka.TestKit.Faults;
 
 /// <summary>
-/// Changes the cluster's members while everything else fails: asks for one change after another, asks
-/// again where no answer comes, and takes away removed servers after a while.
+/// Changes the members during the faults: requests one change after another, retries without an answer, and shuts down
+/// removed servers after a while.
 /// </summary>
 internal sealed class Operator
 {
@@ -42,7 +42,7 @@ internal sealed class Operator
     /// <summary>How often each kind of change was asked for.</summary>
     public SortedDictionary<string, long> Asked { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Nothing that was asked for can still come into effect.</summary>
+    /// <summary>Whether no requested change can still take effect.</summary>
     public bool HasNothingOpen
     {
         get
@@ -62,7 +62,7 @@ internal sealed class Operator
         PlanNext();
     });
 
-    // The cluster was set up anew: what was to be done to the one before is of no use to it.
+    // Call when the cluster was recreated. Drops the plans for the old cluster.
     private void BeginAnew()
     {
         _cluster = _world.Protocol;
@@ -83,7 +83,7 @@ internal sealed class Operator
         Asked[task.Name] = Asked.GetValueOrDefault(task.Name) + 1;
         _world.Events.Add("operator", $"is to {task.Name}");
 
-        // Most people start a new server before they have it taken in, some after.
+        // Most operators start a new server before they add it, and some afterwards.
         foreach (var server in Joining(task))
             if (_dice.Chance(0.8)) server.Start();
             else _nemesis.StartLater(server);

@@ -4,7 +4,7 @@ using RaftAkka.Protocol.Messages.Peers;
 
 namespace RaftAkka.TestKit.Faults;
 
-/// <summary>Well-formed forgeries of every message that servers say to each other.</summary>
+/// <summary>Well-formed forgeries of every message that servers send to each other.</summary>
 internal static class PeerForgeries
 {
     private static readonly Dictionary<Type, Func<Forger, IPeerMessage>> ByType = new Func<Forger, IPeerMessage>[]

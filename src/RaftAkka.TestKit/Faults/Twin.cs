@@ -26,7 +26,7 @@ internal sealed class Twin
         world.Events.Add(name, "starts");
     }
 
-    /// <summary>What the names of all twins of a server begin with.</summary>
+    /// <summary>The prefix of the names of a server's twins.</summary>
     public static string NameOf(SimulatedServer server) => $"{server.Name}-twin-";
 
     public void End() => _host.Kill();

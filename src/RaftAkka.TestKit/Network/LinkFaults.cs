@@ -11,7 +11,7 @@ internal sealed class LinkFaults
 
     public double DuplicateRate { get; set; }
 
-    /// <summary>How likely a message does not wait for those that were sent before it.</summary>
+    /// <summary>The probability that a message overtakes earlier ones.</summary>
     public double ReorderRate { get; set; }
 
     /// <summary>How likely a message takes up to <see cref="LateMax"/>: long enough to meet another term.</summary>

@@ -4,8 +4,8 @@ using RaftAkka.TestKit.Engine;
 namespace RaftAkka.TestKit.Network;
 
 /// <summary>
-/// Carries messages between named machines. A link, from one machine to another, keeps the order of messages but
-/// for those that are reordered, late or repeated, and carries nothing while it is cut.
+/// Carries messages between named machines. A link, from one machine to another, keeps the order of messages except for
+/// those that are reordered, late or repeated, and carries nothing while it is cut.
 /// </summary>
 internal sealed class NetworkModel(EventLoop loop)
 {
@@ -17,7 +17,7 @@ internal sealed class NetworkModel(EventLoop loop)
 
     public NetworkCounts Counts { get; } = new();
 
-    /// <summary>Hears of every message that is lost.</summary>
+    /// <summary>Called for each lost message.</summary>
     public Action<string, string, object>? Lost { get; set; }
 
     public bool IsCut(string from, string to) => _cut.Contains((from, to));
@@ -47,13 +47,13 @@ internal sealed class NetworkModel(EventLoop loop)
                     Cut(left, right);
     }
 
-    /// <summary>Mends every link.</summary>
+    /// <summary>Restores every link.</summary>
     public void MendAll() => _cut.Clear();
 
-    /// <summary>Takes a message to be delivered never, once or more often.</summary>
+    /// <summary>Sends a message, which may arrive never, once or several times.</summary>
     /// <param name="from">The sending machine.</param>
     /// <param name="to">The receiving machine.</param>
-    /// <param name="message">What it is, for those who watch.</param>
+    /// <param name="message">The message, for observers.</param>
     /// <param name="deliver">Hands it to the receiver.</param>
     public void Send(string from, string to, object message, Action deliver)
     {

@@ -11,7 +11,7 @@ internal sealed class Remoting(NetworkModel network)
 {
     private readonly Dictionary<(Host Viewer, IActorRef Actor), RemoteRef> _refs = [];
 
-    /// <summary>What serialization makes of a message.</summary>
+    /// <summary>Serializes and deserializes a message.</summary>
     public Func<Host, object, object> Codec { get; set; } = (_, message) => message;
 
     /// <summary>May change what arrives at a host, or (by null) swallow it.</summary>
@@ -29,7 +29,7 @@ internal sealed class Remoting(NetworkModel network)
     public void Send(Host from, Host to, IActorRef receiver, object message, IActorRef sender) =>
         Send(from, to.Name, () => (to, receiver), message, sender);
 
-    /// <summary>Sends to whatever a name stands for when the message arrives.</summary>
+    /// <summary>Sends to a name, which is resolved when the message arrives.</summary>
     public void Send(
         Host from, string to, Func<(Host Host, IActorRef Actor)?> resolve, object message, IActorRef sender)
     {
@@ -38,7 +38,7 @@ internal sealed class Remoting(NetworkModel network)
         from.Step("sent");
     }
 
-    /// <summary>The same, for what has come through serialization already.</summary>
+    /// <summary>Sends a message that has already passed the serializer.</summary>
     public void SendDecoded(
         Host from, string to, Func<(Host Host, IActorRef Actor)?> resolve, object decoded, IActorRef sender)
     {
@@ -75,7 +75,7 @@ internal sealed class Remoting(NetworkModel network)
         }
         catch (ProcessDiedException)
         {
-            // Who tampers may send in the receiver's name, and that may be the step at which it crashes.
+            // The tampering code may send as the receiver, and the receiver may crash at that step.
         }
     }
 

@@ -24,7 +24,7 @@ internal sealed record RunResult(ulong Seed, string Plan)
     /// <summary>How often a server got a snapshot of another one.</summary>
     public required int Installations { get; init; }
 
-    /// <summary>How many changes of membership were committed; one of voters is two.</summary>
+    /// <summary>The number of committed configurations. A voter change counts twice.</summary>
     public required int MemberChanges { get; init; }
 
     /// <summary>How often each fault was injected.</summary>
@@ -35,13 +35,13 @@ internal sealed record RunResult(ulong Seed, string Plan)
     /// <summary>Tells two runs apart: the same for every run of a seed.</summary>
     public required ulong Fingerprint { get; init; }
 
-    /// <summary>The last events, where something was violated.</summary>
+    /// <summary>The last events, if a promise was broken.</summary>
     public required IReadOnlyList<string> LastEvents { get; init; }
 
-    /// <summary>What is broken where an exception came out of no actor.</summary>
+    /// <summary>The name of the violation for an exception outside of all actors.</summary>
     public const string SimulatorFails = "the simulation runs to its end";
 
-    /// <summary>A seed of which nothing is known but that the simulator failed at it.</summary>
+    /// <summary>The result of a seed at which the simulator itself failed.</summary>
     public static RunResult Failed(ulong seed, Exception failure) => new(seed, "unknown")
     {
         Servers = 0,

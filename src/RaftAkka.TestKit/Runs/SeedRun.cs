@@ -46,7 +46,7 @@ internal sealed class SeedRun
         }
         catch (Exception failure)
         {
-            // Nothing is known of the promises then; but the seed and its events are, and show it again.
+            // The promises remain unchecked, but the seed and its events reproduce the failure.
             _world.Events.Trace = null;
             _world.Violations.Report(RunResult.SimulatorFails, $"{failure}");
         }
@@ -73,10 +73,10 @@ internal sealed class SeedRun
         _nemesis.Heal();
         _workload.Stop();
 
-        // A disk that was slow has yet to end what it began: that is the last of the faults.
+        // A slow disk still has to finish its operation, which is the last fault.
         WaitForDisks();
 
-        // A cluster that was torn down is first set up; and the disk that stays sick is the leader's.
+        // Wait until a torn-down cluster is recreated and has a leader, whose disk may keep failing.
         if (_world.IsTornDown || _plan.LeavesOneDiskSick)
             _world.RunUntil(() => !_world.IsTornDown && _world.Leader is not null, RunSettings.ServesAgainWithin);
         _nemesis.LetOneDiskBeSick();
@@ -114,7 +114,7 @@ internal sealed class SeedRun
         _world.Violations.Require(digests == 1, "every server has the same state",
             $"the servers have {digests} different states after {_world.Machines.CommandsApplied} commands");
 
-        // One with a damaged disk may find that out at any start, and stay away for good.
+        // A server may detect its damaged disk at any start, and never return.
         SimulatedServer[] Members() =>
             [.. _world.Protocol.Members.Members.Select(member => _world[member.Id]).Where(server => !server.IsDamaged)];
 

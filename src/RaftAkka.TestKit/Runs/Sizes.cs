@@ -9,8 +9,7 @@ namespace RaftAkka.TestKit.Runs;
 /// </summary>
 internal static class Sizes
 {
-    // What the plan's clocks can come apart within the shortest election timeout: one a fifth too slow, one a fifth
-    // too fast.
+    // The maximum drift of two clocks within the shortest election timeout: one 20 % slow, one 20 % fast.
     private static readonly TimeSpan Drift = TimeSpan.FromMilliseconds(90);
 
     // In 10 s, and as many again at once after a rest. The slowest of these clusters commits one entry at a time, 250 in

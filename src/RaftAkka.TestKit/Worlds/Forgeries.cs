@@ -41,7 +41,7 @@ internal sealed class Forgeries(World world)
         }
         catch (Exception refused) when (refused is ArgumentException or OverflowException or WireFormatException)
         {
-            return null;   // No bytes say so, and bytes are what a stranger sends.
+            return null;   // The message has no encoding, so a stranger could not send it.
         }
 
         try

@@ -5,8 +5,8 @@ using RaftAkka.TestKit.Disks;
 namespace RaftAkka.TestKit.Worlds;
 
 /// <summary>
-/// How far a log file's bytes are proven to be complete by what follows them. Damage up to there can be told from an
-/// interrupted last write; damage to a last record that nothing follows cannot, by no log, so that it is not done.
+/// Finds how many bytes of a log file later records prove to be complete. Only these bytes get damaged, because no log can
+/// distinguish damage to its last record from an interrupted write.
 /// </summary>
 internal static class JournalProofs
 {

@@ -9,8 +9,8 @@ using RaftAkka.TestKit.Engine;
 namespace RaftAkka.TestKit.Worlds;
 
 /// <summary>
-/// A client's machine: the real client actor, and in front of it some users who call one thing after another and
-/// note what they saw. The answers are looked at after every turn of the host, so that no other thread is needed.
+/// A client's host: the real client actor, and users that make one call at a time. The host checks for answers after every
+/// turn, so it needs no other thread.
 /// </summary>
 internal sealed class SimulatedClient
 {
@@ -50,11 +50,11 @@ internal sealed class SimulatedClient
     /// <summary>How many calls wait for their answers.</summary>
     public int Open => _waiting.Count;
 
-    /// <summary>Calls, and hears later what came of it: the result, or why there is none.</summary>
+    /// <summary>Starts a call, and later reports its result or its error.</summary>
     public void Call(ClientCallKind kind, byte[] body, TimeSpan timeout, Action<ReadOnlyMemory<byte>?, Exception?> answered) =>
         Call(new ClientCall(kind, body, timeout), answered);
 
-    /// <summary>The same, for a query with a promise of its own.</summary>
+    /// <summary>Starts a query with a given consistency.</summary>
     public void Call(ClientCall call, Action<ReadOnlyMemory<byte>?, Exception?> answered)
     {
         _waiting.Add(new Waiting(call, answered));

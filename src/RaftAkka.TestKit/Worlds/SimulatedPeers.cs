@@ -9,7 +9,8 @@ using RaftAkka.TestKit.Network;
 namespace RaftAkka.TestKit.Worlds;
 
 /// <summary>
-/// A server's way to the others: the simulated network, and as in production the addresses that the server goes by.
+/// Connects a server to its peers over the simulated network. As in production, it uses the addresses that the server
+/// knows.
 /// </summary>
 internal sealed class SimulatedPeers(World world, SimulatedServer server, Host host) : IPeers
 {
@@ -25,10 +26,10 @@ internal sealed class SimulatedPeers(World world, SimulatedServer server, Host h
                 message, sender);
     }
 
-    /// <summary>Whether the checks hear what is said; a second process of a server is not the server.</summary>
+    /// <summary>Whether the checks observe the messages; false for a second process of a server.</summary>
     public bool IsWatched { get; init; } = true;
 
-    // What a turn says after it waited leaves later, and so does what it writes.
+    // If a turn has waited, its messages and writes are delayed too.
     private void Note(ServerId peer, IPeerMessage message)
     {
         if (host.IsStalled) host.AfterStall(() => world.Protocol.OnPeerMessage(server.Id, peer, message));

@@ -44,10 +44,10 @@ internal sealed class SimulatedServer
 
     public string Name => Id.Value;
 
-    /// <summary>Where it is reached; while it moves, at two addresses, of which the last is the new one.</summary>
+    /// <summary>The server's addresses. During a move it has two, and the last one is new.</summary>
     public IReadOnlyList<string> Addresses { get; set; }
 
-    /// <summary>The members of which it was told when it was set up to join; null for who was there from the beginning.</summary>
+    /// <summary>The members in the settings of a joining server; null for an initial member.</summary>
     public IReadOnlyList<MemberAddress>? Joins { get; init; }
 
     /// <summary>The members that an operator has written into its settings since; null if there are none.</summary>
@@ -56,19 +56,19 @@ internal sealed class SimulatedServer
     /// <summary>Whether the server was shut down after its removal from the cluster.</summary>
     public bool IsGone { get; private set; }
 
-    /// <summary>Where the log is.</summary>
+    /// <summary>The disk of the log.</summary>
     public SimulatedDisk Disk { get; }
 
-    /// <summary>Where the snapshots are: another directory of the same machine, which loses its power with it.</summary>
+    /// <summary>The disk of the snapshots. It loses its power together with the log's.</summary>
     public SimulatedDisk SnapshotDisk { get; }
 
     /// <summary>How fast its clock runs, from its next start on.</summary>
     public double ClockRate { get; set; } = 1;
 
-    /// <summary>How likely it is that a look at the clock comes late, from its next start on.</summary>
+    /// <summary>The probability that a clock read is delayed, from the next start on.</summary>
     public double LateLookRate { get; set; }
 
-    /// <summary>How often a look at the clock came late.</summary>
+    /// <summary>The number of delayed clock reads.</summary>
     public long LateLooks { get; private set; }
 
     /// <summary>The process that runs; null while there is none.</summary>
@@ -76,7 +76,7 @@ internal sealed class SimulatedServer
 
     public bool IsUp => Host is not null;
 
-    /// <summary>Why the last process ended by itself; null where it was killed or runs.</summary>
+    /// <summary>Why the last process failed; null if it was killed or still runs.</summary>
     public Exception? Failure { get; private set; }
 
     /// <summary>Whether the disk is so damaged that the server may refuse to start permanently.</summary>
@@ -95,8 +95,8 @@ internal sealed class SimulatedServer
     public long Applied { get; private set; }
 
     /// <summary>
-    /// Whether a node may stop over this: its disk broke, or was damaged. Where the newest snapshot cannot be read, the log
-    /// may begin behind the one before it.
+    /// Whether a disk error or damage justifies this failure of the node. If the newest snapshot is unreadable, the log may
+    /// start after the previous one.
     /// </summary>
     public bool MayFailOf(Exception cause) => IsTheDisks(cause)
         || (cause is UnusableLogException && (IsDamaged || Disk.Counts.Flips > 0 || SnapshotReadsFailed));
@@ -105,7 +105,7 @@ internal sealed class SimulatedServer
     public static bool IsTheDisks(Exception? cause) =>
         cause is not null && (cause is DiskException or ProcessDiedException || IsTheDisks(cause.InnerException));
 
-    /// <summary>Asks the machine as it is now, past the log.</summary>
+    /// <summary>Queries the state machine directly, without the log.</summary>
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => Machine.Query(query);
 
     public void Start()
@@ -142,7 +142,7 @@ internal sealed class SimulatedServer
         _world.OnHostGone(host);
     }
 
-    /// <summary>The machine loses its power, and its disk what was not synced.</summary>
+    /// <summary>The machine loses its power, and its disk loses the unsynced data.</summary>
     public void LosePower(string why)
     {
         Kill(why);
@@ -151,7 +151,7 @@ internal sealed class SimulatedServer
         _world.Events.Add(Name, "loses its power");
     }
 
-    /// <summary>The cluster is set up anew: one that was not there from the beginning has no part in it.</summary>
+    /// <summary>Call when the cluster is recreated. Only initial members take part in the new one.</summary>
     public void BeginAnew(bool isInitialMember)
     {
         (IsGone, IsDamaged, Failure, Named) = (!isInitialMember, false, null, null);
@@ -165,8 +165,8 @@ internal sealed class SimulatedServer
         IsGone = true;
     }
 
-    /// <summary>Says something to the running server itself, and hears what it answers; the answer may never come.</summary>
-    /// <returns>Whether there was a server to hear it.</returns>
+    /// <summary>Sends a message directly to the running server, and reports its answer, which may never come.</summary>
+    /// <returns>Whether the server was running.</returns>
     public bool Ask(object question, Action<object> answered)
     {
         if (Receiver(forPeers: true) is not var (host, actor)) return false;
@@ -314,7 +314,7 @@ internal sealed class SimulatedServer
         if (error.Cause is not null) _world.OnActorFailed(Name, error.Cause);
     }
 
-    // Stands outside of every actor, and acts when the turn that answers it is over.
+    // A receiver outside the actor system. It runs its callback after the answering turn.
     private sealed class Asker(Host host, Action<object> answered) : MinimalActorRef
     {
         public override ActorPath Path { get; } = new RootActorPath(Address.AllSystems) / "operator";

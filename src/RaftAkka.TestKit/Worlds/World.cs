@@ -70,7 +70,7 @@ internal sealed class World
 
     public Forgeries Forgeries => field ??= new Forgeries(this);
 
-    /// <summary>Is called when the cluster is set up anew, without its state.</summary>
+    /// <summary>Called when the cluster is recreated without its state.</summary>
     public Action? Recreated { get; set; }
 
     public Breakage Break => Settings.Break;
@@ -89,7 +89,7 @@ internal sealed class World
 
     public IReadOnlyList<SimulatedClient> Clients => _clients;
 
-    /// <summary>What is done about a server whose process ended by itself.</summary>
+    /// <summary>Handles a server whose process has failed.</summary>
     public Action<SimulatedServer>? Stopped { get; set; }
 
     public SimulatedServer this[ServerId id] => _servers[id];
@@ -99,7 +99,7 @@ internal sealed class World
     public SimulatedServer? Leader =>
         Protocol.LatestLeader is { } leader && _servers[leader].IsUp ? _servers[leader] : null;
 
-    /// <summary>The server that listens at an address; null where none does.</summary>
+    /// <summary>The server that listens at an address; null if there is none.</summary>
     public SimulatedServer? ServerAt(string address) =>
         _servers.Values.FirstOrDefault(server => !server.IsGone && server.Addresses.Contains(address));
 
@@ -130,13 +130,13 @@ internal sealed class World
         return server;
     }
 
-    /// <summary>All servers are stopped, and their disks emptied. Nothing starts until the cluster is set up anew.</summary>
+    /// <summary>All servers are stopped, and their disks emptied. Nothing starts until the cluster is recreated.</summary>
     public void TearDown()
     {
         IsTornDown = true;
         foreach (var server in Servers) server.LosePower("for good");
 
-        // Also those of servers that were taken away: one that the cluster began with comes back.
+        // This includes removed servers, because initial members return.
         foreach (var server in _servers.Values)
         {
             server.Disk.Wipe();
@@ -147,8 +147,8 @@ internal sealed class World
     }
 
     /// <summary>
-    /// The cluster begins again with its first servers, under the same names, at the same addresses. What was before is no
-    /// promise any more, but for this: no session of then is a session of now.
+    /// Recreates the cluster with its initial servers, names and addresses. Only one promise carries over: no old session
+    /// is valid in the new cluster.
     /// </summary>
     public void SetUpAnew()
     {
@@ -174,7 +174,7 @@ internal sealed class World
     /// <summary>Runs until something is wrong, a number of steps are done, or nothing is left to do in time.</summary>
     public void Run(TimeSpan time, long stepsMax = long.MaxValue) => RunUntil(() => false, time, stepsMax);
 
-    /// <returns>Whether it came to be, in time and with nothing wrong.</returns>
+    /// <returns>Whether the condition became true in time and without a violation.</returns>
     public bool RunUntil(Func<bool> condition, TimeSpan within, long stepsMax = long.MaxValue)
     {
         var (end, lastStep) = (Loop.Now + within, stepsMax == long.MaxValue ? stepsMax : Loop.Steps + stepsMax);
@@ -201,7 +201,7 @@ internal sealed class World
 
     internal void OnHandling(string host, IActorRef owner, Envelope envelope)
     {
-        // Akka's own actors are numbered across all systems of the process, which is not the seed's doing.
+        // Akka numbers its own actors across all systems of the process, so the seed does not decide their names.
         if (owner.Path.Elements[0] != "user") return;
         Events.Add($"{host} {owner.Path.Name}", "<-", envelope.Message);
     }
@@ -217,7 +217,7 @@ internal sealed class World
                     () => server.NoticeLostConnection(host.Address));
     }
 
-    /// <summary>A node says that it cannot go on. Its process ends a moment later.</summary>
+    /// <summary>A node reports a fatal error. Its process ends a moment later.</summary>
     internal void OnServerFailed(SimulatedServer server, Exception cause)
     {
         if (!server.MayFailOf(cause))
@@ -233,7 +233,7 @@ internal sealed class World
 
     internal void OnActorFailed(string host, Exception cause)
     {
-        // The node itself says what it makes of a failed disk or log.
+        // The node itself reports a failed disk or log.
         if (SimulatedServer.IsTheDisks(cause) || cause is RaftAkka.Log.UnusableLogException) return;
         Violations.Report("no actor fails", $"{host}: {Words(cause)}");
     }

@@ -12,7 +12,7 @@ internal sealed record WorldSettings
 
     public Breakage Break { get; init; } = Breakage.None;
 
-    /// <summary>The nodes' settings, but for what names them.</summary>
+    /// <summary>The nodes' settings, except for their ids and members.</summary>
     public RaftNodeSettings Node { get; init; } = new()
     {
         Cluster = new ClusterId("unnamed"),
@@ -28,10 +28,10 @@ internal sealed record WorldSettings
     /// <summary>The bytes of a snapshot that go in one message: few, so that it takes several.</summary>
     public int SnapshotChunkBytes { get; init; } = 500;
 
-    /// <summary>How long a client waits for a server, each client as it likes.</summary>
+    /// <summary>The server timeouts from which each client chooses.</summary>
     public IReadOnlyList<TimeSpan> ServerTimeouts { get; init; } =
         [new RaftClientSettings { Cluster = new("unnamed"), Seeds = [] }.ServerTimeout];
 
-    /// <summary>The clients' settings, but for what names the cluster.</summary>
+    /// <summary>The clients' settings, except for the cluster's id and seeds.</summary>
     public RaftClientSettings Client { get; init; } = new() { Cluster = new ClusterId("unnamed"), Seeds = [] };
 }

@@ -1,6 +1,6 @@
 namespace RaftAkka.Simulation.Cli;
 
-/// <summary>Shows a person at a terminal how far a run has come, and nothing to anyone else.</summary>
+/// <summary>Shows the progress of a run, but only at a terminal.</summary>
 internal sealed class ProgressBar(TextWriter terminal, bool isShown)
 {
     private const int Width = 30;
@@ -12,7 +12,7 @@ internal sealed class ProgressBar(TextWriter terminal, bool isShown)
         terminal.Write($"\r[{new string('#', filled)}{new string('.', Width - filled)}] {seeds} seeds");
     }
 
-    /// <summary>Leaves the line free for what comes.</summary>
+    /// <summary>Clears the line for the next output.</summary>
     public void Clear()
     {
         if (isShown) terminal.Write("\r\e[K");

@@ -55,7 +55,7 @@ internal static class SimulateCommand
         };
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, signal =>
         {
-            signal.Cancel = true;   // What was run so far is worth its summary.
+            signal.Cancel = true;   // Print the summary of the seeds so far.
             campaign.Stop();
         });
         campaign.Run();

@@ -40,7 +40,7 @@ internal sealed class PerfectStore(int seed)
             free[count % Clients] = plan.Return + 1;
             plans.Add(plan);
         }
-        // What never took effect must not touch the store, but its client recorded it all the same.
+        // An operation without effect must not change the store, but its client still records it.
         return plans.OrderBy(plan => plan.Effect).Select(Play).OrderBy(operation => operation.Call).ToList();
     }
 

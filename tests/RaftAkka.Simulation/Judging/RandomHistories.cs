@@ -2,7 +2,7 @@ using RaftAkka.Testing.Judging;
 
 namespace RaftAkka.Simulation.Judging;
 
-/// <summary>Histories without any sense, on one key and few values: about as many legal as not.</summary>
+/// <summary>Arbitrary histories of one key and few values. About half of them are legal.</summary>
 internal sealed class RandomHistories(int seed, string?[] values)
 {
     // Histories must not depend on the machine: a seeded Random is the same sequence everywhere.

@@ -5,10 +5,10 @@ namespace RaftAkka.Simulation.Scenarios;
 public sealed class Churn
 {
     private const int Servers = 7;
-    private const int DownMax = 2;   // One more, and every one of the others had to be heard.
+    private const int DownMax = 2;   // With one more failure, a quorum would need every remaining server.
 
-    // Leaders that fail as soon as they have taken something, so that entries of many terms lie about, and a network
-    // that brings them late and in any order.
+    // Leaders fail as soon as they accept a command, so the logs have entries of many terms. The network delays and
+    // reorders them.
     [Fact]
     public void A_thousand_rounds_of_figure_8_on_an_unreliable_network()
     {

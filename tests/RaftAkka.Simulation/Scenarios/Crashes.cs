@@ -118,7 +118,7 @@ public sealed class Crashes
 
         Assert.NotEqual(leader, story.Leader);
         leader.Disk.Faults.SlowedBy = TimeSpan.Zero;
-        story.RunFor(10 * Story.Second);   // What it had begun takes as long as it takes.
+        story.RunFor(10 * Story.Second);   // An operation that has started keeps its delay.
         story.EndsWell();
     }
 

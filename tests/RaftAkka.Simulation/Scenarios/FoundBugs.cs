@@ -20,16 +20,16 @@ public sealed class FoundBugs
     [InlineData(5)]     // Acknowledged before the term was on disk.
     [InlineData(268)]   // A segment was sealed before the name of the next one was durable.
     [InlineData(748)]   // The next segment's header vouched for a mark that was not synced.
-    [InlineData(862)]   // The one voter that a change left lacked it, and nobody who had it campaigned.
+    [InlineData(862)]   // The only remaining voter lacked the configuration, and no server that had it campaigned.
     [InlineData(1192)]  // A follower received the same snapshot forever.
-    [InlineData(3382)]  // A server that was behind led a client back to servers long gone.
-    [InlineData(44)]    // A round that asked after a rolled-back disk answered reads before an entry of the term was committed.
+    [InlineData(3382)]  // A lagging server sent a client back to removed servers.
+    [InlineData(44)]    // A round that checked for a rolled-back disk answered reads before an entry of the term was committed.
     [InlineData(700140)]   // A wiped server named a leader without an address to a client that reached nobody else.
     [InlineData(700165)]   // Clients only knew the view of a server that had been down, and then disappeared.
     public void A_seed_that_found_a_bug_keeps_every_promise(ulong seed) =>
         Assert.Empty(new SeedRun(seed, AllWorkloads.Registers).Run().Violations);
 
-    // It came back in the old term, where the old leader could replace what the new one took for matched.
+    // The follower restarted in the old term, so the old leader could replace entries that the new one considered matched.
     [Fact]
     public void Entries_are_not_acknowledged_before_the_new_term_is_on_disk()
     {
@@ -46,7 +46,7 @@ public sealed class FoundBugs
         var term = story.World.Protocol[story.Leader.Id].State.Term;
         story.RunFor(Story.Second / 20);
 
-        // It hears a heartbeat, whose term is to be on its disk in two seconds; and loses its power before that.
+        // The follower gets a heartbeat, and loses its power in the two seconds before the new term is durable.
         follower.Disk.Faults.SlowedBy = 2 * Story.Second;
         follower.Disk.Faults.CrashMode = CrashMode.LoseUnsynced;
         story.World.Network.MendAll();
@@ -76,7 +76,7 @@ public sealed class FoundBugs
         story.EndsWell();
     }
 
-    // A mark does not wait for the disk; a header that says where the records end says so of it, too.
+    // The log does not sync a mark, but the next header's end offset includes it.
     [Fact]
     public void A_mark_is_on_disk_before_the_next_segments_header_relies_on_it()
     {
@@ -90,7 +90,7 @@ public sealed class FoundBugs
         story.EndsWell();
     }
 
-    // All that it knew were gone but one, and that one named a leader of which it gave no address, for ever.
+    // Only one of the client's known servers remained, and it always named a leader without an address.
     [Fact]
     public void A_client_that_reaches_only_a_wiped_server_learns_the_members_from_it()
     {
@@ -114,7 +114,7 @@ public sealed class FoundBugs
         story.EndsWell();
     }
 
-    // By then it had forgotten where the cluster was, over the word of a server that was behind and then went, too.
+    // The client had replaced its addresses by those from a lagging server, which then disappeared too.
     [Fact]
     public void A_client_with_only_outdated_members_returns_to_former_addresses()
     {
@@ -138,8 +138,8 @@ public sealed class FoundBugs
 
     /// <summary>New servers take the place of others, one after the other.</summary>
     /// <param name="story">The story.</param>
-    /// <param name="goes">The servers that go.</param>
-    /// <param name="away">A server that hears nothing of it.</param>
+    /// <param name="goes">The servers to remove.</param>
+    /// <param name="away">A server that misses the changes.</param>
     private static List<SimulatedServer> Replace(Story story, SimulatedServer[] goes, SimulatedServer? away = null)
     {
         var came = new List<SimulatedServer>();

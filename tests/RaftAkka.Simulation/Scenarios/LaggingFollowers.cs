@@ -46,8 +46,8 @@ public sealed class LaggingFollowers
         story.EndsWell();
     }
 
-    // Two servers commit entry 3 of term 6. The third has another one there, of term 3, and the first it hears is an
-    // empty append behind entry 2 with a commit index of at least 3: what they sent before was lost while it was down.
+    // Two servers commit entry 3 of term 6. The third has another one there, of term 3, and its first message is an empty
+    // append after entry 2 with a commit index of at least 3: what they sent before was lost while it was down.
     private static Story WithAStaleFollower(Breakage breakage)
     {
         var story = new Story(servers: 3, breakage: breakage);

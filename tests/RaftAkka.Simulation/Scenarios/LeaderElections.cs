@@ -5,8 +5,8 @@ namespace RaftAkka.Simulation.Scenarios;
 
 public sealed class LeaderElections
 {
-    // The votes that make it leader, its own durable vote, and commands of clients who think that it leads already:
-    // all of it waits in its mailbox, and is handled in any order that a seed can think of.
+    // The winning votes, the server's own durable vote, and early commands of clients all wait in its mailbox. The seed
+    // decides their order.
     [Theory, Numbers(1, 20)]
     public void Commands_that_arrive_during_an_election_reach_the_new_leader(int seed)
     {

@@ -120,7 +120,7 @@ public sealed class Memberships
         story.EndsWell();
     }
 
-    // The one voter that is left lacks the entry that says so; those who have it vote no more by it.
+    // The only remaining voter lacks the new configuration, and the servers that have it no longer vote.
     [Fact]
     public void Servers_that_a_change_removes_can_still_complete_it()
     {
@@ -129,7 +129,7 @@ public sealed class Memberships
         var (goes, stays) = (story.Followers[0], story.Followers[1]);
         leader.Ask(Asks(new MemberChange.Remove(leader.Id), new MemberChange.Remove(goes.Id)), _ => { });
         story.RunUntil(() => HaveJoint(story, atLeast: 3), "all have the joint configuration");
-        story.World.Network.Cut(leader.Name, stays.Name);   // Its word still reaches the leader.
+        story.World.Network.Cut(leader.Name, stays.Name);   // Its messages still reach the leader.
         story.World.Network.Cut(goes.Name, stays.Name);
         story.RunUntil(() => story.World.Protocol.MembersOf(goes.Id) is { IsJoint: false, Members.Length: 1 }, "it is left");
         leader.Kill("before the voter that is left has heard");

@@ -102,7 +102,7 @@ public sealed class Partitions
         story.EndsWell();
     }
 
-    // Every way in which links between five servers can be cut, up to the servers' names, that leaves one who sees
+    // Every way in which links between five servers can be cut, up to the servers' names, that leaves a server that reaches
     // two others. The logs are the same when it happens: a hub that lacks entries could not win.
     [Fact]
     public void A_server_that_reaches_a_majority_is_elected_whatever_links_are_cut()

@@ -124,13 +124,12 @@ public sealed class Retries
             batch, EntryKind.OpenSession, new SessionOpening(new(7, (ulong)batch), $"host{batch}").Encode()), ActorRefs.NoSender));
     }
 
-    // A follower had five entries of an old leader. Its slow disk is writing the next leader's term while it gets that
-    // leader's entry for the first of their places: the write of the term must not vouch for this one, though the last of
-    // the five is on disk.
+    // A follower has five durable entries of an old leader. While its slow disk writes the next term, the new leader
+    // replaces the first of them. The term's acknowledgement must not count for that new entry.
     private static Story WithAnOldWriteUnderWay(ulong seed, Breakage breakage)
     {
         var story = Story.WithServers(5, seed, breakage);
-        string[] writers = ["ann", "cid", "dan"];   // Of one alone, no more than two small batches would be on their way.
+        string[] writers = ["ann", "cid", "dan"];   // A single client has at most two small batches in flight.
         foreach (var writer in writers) story.Puts(writer, "k");
         var (leader, slow) = (story.Leader, story.Followers[0]);
         var last = story.World.Protocol[leader.Id].Submitted.LastIndex;

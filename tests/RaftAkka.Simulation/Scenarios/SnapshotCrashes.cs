@@ -5,8 +5,8 @@ using RaftAkka.TestKit.Worlds;
 namespace RaftAkka.Simulation.Scenarios;
 
 /// <summary>
-/// Snapshots of every dozen entries, in parts of a few hundred bytes, and a crash at every step of taking, sending and
-/// installing one: between two parts, before and after each sync, rename and compaction.
+/// Snapshots of every dozen entries, in chunks of a few hundred bytes, and a crash at every step of taking, sending and
+/// installing one: between two chunks, before and after each sync, rename and compaction.
 /// </summary>
 public sealed class SnapshotCrashes
 {

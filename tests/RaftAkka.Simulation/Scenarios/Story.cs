@@ -67,7 +67,7 @@ internal sealed class Story
         journal.Sync();
         journal.Finish();
 
-        // The checks are to know that it is there.
+        // Tells the checks about this log.
         var ticket = WriteTicket.None.Next;
         World.Protocol.OnGiven(state.Term, entries);
         World.Protocol.OnWrite(target.Id, new WriteLog(ticket, state, entries));
@@ -106,7 +106,7 @@ internal sealed class Story
         Assert.Equal(Outcome.Known, User(user).LastOutcome);
     }
 
-    /// <summary>The same so many times, with a pause after each put.</summary>
+    /// <summary>Puts several values, with a pause after each.</summary>
     public void Puts(string user, string key, int times, TimeSpan pause = default) =>
         Puts(user, Enumerable.Repeat(key, times), pause);
 
@@ -149,7 +149,7 @@ internal sealed class Story
         foreach (var user in users) Puts(user, user);
     }
 
-    /// <summary>The same without waiting for what comes of it.</summary>
+    /// <summary>Starts these puts without waiting for their results.</summary>
     public void EachCallsPut(IEnumerable<string> users)
     {
         foreach (var user in users) User(user).Put(user);

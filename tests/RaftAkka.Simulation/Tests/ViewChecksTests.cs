@@ -25,8 +25,8 @@ public sealed class ViewChecksTests
         Writes(S2, Entry(1, term: 1, Two), Entry(2, term: 1, WithLearner));
     }
 
-    // Seeds 17, 142 and 170, when hung disks and twins were new. A snapshot says who the members were at its last entry, not
-    // since when; and another server's log had a configuration at just that index, which came to nothing.
+    // Seeds 17, 142 and 170. A snapshot names the members at its last entry, but not the index of their configuration.
+    // Another server's log had a configuration at exactly that index, which was never committed.
     [Fact]
     public void The_members_in_a_snapshot_are_those_of_the_log_that_it_replaces()
     {

@@ -33,12 +33,12 @@ internal sealed class KeyValueHistory
         [.. _done.Select(done => done.Operation), .. _open.Select(open => open.Called.WithoutAnswer())];
 
     /// <summary>
-    /// The operations as the judge is to see them: those of each time that a cluster was set up. What was called before
-    /// that and ended after it may have had its effect in either, and its answer proves nothing in any.
+    /// The operations for the judge, one list for each incarnation of the cluster. A call that spans a recreation may have
+    /// affected either one, so its answer proves nothing.
     /// </summary>
     public IEnumerable<IReadOnlyList<KeyOperation>> Epochs => Enumerable.Range(0, _epoch + 1).Select(OperationsOf);
 
-    /// <summary>The cluster is set up anew: all state is gone.</summary>
+    /// <summary>Call when the cluster is recreated without its state.</summary>
     private void BeginEpoch()
     {
         _epoch++;
@@ -53,7 +53,7 @@ internal sealed class KeyValueHistory
                 : done.Operation.WithoutAnswer() with { Call = Math.Max(done.Operation.Call, _begins[epoch]) })];
     }
 
-    /// <summary>Nanoseconds, and no two moments are the same: what came first, came before.</summary>
+    /// <summary>Nanoseconds that strictly increase, so that they keep the order of events.</summary>
     public long Now() => _clock = Math.Max(_clock + 1, _loop.Now.Ticks * TimeSpan.NanosecondsPerTick);
 
     public OpenOperation Begin(Func<long, KeyOperation> call)

@@ -19,7 +19,7 @@ internal sealed class KeyValueUser(World world, KeyValueHistory history, Simulat
 
     public bool IsWaiting { get; private set; }
 
-    /// <summary>Does nothing more of its own accord.</summary>
+    /// <summary>Whether the user has stopped making its own calls.</summary>
     public bool IsAtRest { get; set; }
 
     public Action? Answered { get; set; }
@@ -29,7 +29,7 @@ internal sealed class KeyValueUser(World world, KeyValueHistory history, Simulat
     /// <summary>How the last call ended.</summary>
     public Outcome LastOutcome { get; private set; }
 
-    /// <summary>The key that the last call changed, or would have; null where it only read, or failed.</summary>
+    /// <summary>The key that the last call changed, or would have; null if it only read, or failed.</summary>
     public string? LastWrote { get; private set; }
 
     public void Get(string key) => Do(
@@ -37,7 +37,7 @@ internal sealed class KeyValueUser(World world, KeyValueHistory history, Simulat
         ClientCallKind.Query, Request.Get(Bytes(key)),
         (called, at, reply) => called with { Return = at, Value = ValueIn(key, reply) });
 
-    /// <summary>Reads what some server has, of any age: not for the judge of linearizable histories.</summary>
+    /// <summary>Makes a stale read, which the linearizability judge does not see.</summary>
     public void GetStale(string key)
     {
         (IsWaiting, LastWrote) = (true, null);
@@ -56,7 +56,7 @@ internal sealed class KeyValueUser(World world, KeyValueHistory history, Simulat
         });
     }
 
-    /// <summary>Asks what the machine throws at, or what takes it long.</summary>
+    /// <summary>Sends a query that throws or stalls.</summary>
     public void AskForTrouble(bool throws)
     {
         (IsWaiting, LastWrote) = (true, null);

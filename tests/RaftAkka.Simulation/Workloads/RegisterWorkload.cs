@@ -106,8 +106,8 @@ internal sealed class RegisterWorkload : IWorkload
             _users.Add(NewUser(client, ++process, think, nap, onlyReads: true));
         }
 
-        // A whole client that only reads: nothing of it hangs where a leader is cut off or paused, so that it stays
-        // there. Some of its users read every now and then, and some what they hear that others have just written.
+        // This client only reads, so no hanging command makes it leave a partitioned or paused leader. Some of its users
+        // read periodically, and some read the keys that others have just written.
         var reader = _world.AddClient("dot", ReadFrom.Leader);
         for (var user = 0; user < 3; user++)
             _users.Add(NewUser(reader, ++process, TimeSpan.FromMilliseconds(300), nap: default, onlyReads: true));
@@ -156,8 +156,8 @@ internal sealed class RegisterWorkload : IWorkload
         }
     }
 
-    // The client's session expired during the faults, and the first try got lost with the last of them: it cannot be
-    // known. The next command has a new session.
+    // The client's session expired and the first try was lost, so the outcome is unknown. The next command has a new
+    // session.
     private void PutAgainIfUnknown(KeyValueUser user)
     {
         user.Answered = null;

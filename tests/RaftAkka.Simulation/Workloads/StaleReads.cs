@@ -4,8 +4,8 @@ using RaftAkka.Testing.Judging;
 namespace RaftAkka.Simulation.Workloads;
 
 /// <summary>
-/// What stale reads saw. They promise a state that the cluster once had: so a value that a client had begun to write
-/// by then, and that was not refused. Every value is written once.
+/// Checks stale reads. Each must return a state that the cluster once had: a value whose write had started by then, and was
+/// not refused. Every value is written once.
 /// </summary>
 internal sealed class StaleReads
 {
@@ -14,7 +14,7 @@ internal sealed class StaleReads
     public int Count => _seen.Count;
 
     /// <param name="key">The key that was read.</param>
-    /// <param name="value">What was read, or null where the key was absent; any key once was.</param>
+    /// <param name="value">The value; null if the key was absent, as every key once was.</param>
     /// <param name="at">When the answer came.</param>
     public void Add(string key, string? value, long at) => _seen.Add((key, value, at));
 

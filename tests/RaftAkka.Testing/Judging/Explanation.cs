@@ -1,8 +1,8 @@
 namespace RaftAkka.Testing.Judging;
 
 /// <summary>
-/// Makes a violation small: the shortest beginning of the key's history that has no legal order, less the
-/// operations that it has no legal order without.
+/// Shrinks a violation: finds the shortest prefix of the key's history without a legal order, and removes the operations
+/// that the violation does not need.
 /// </summary>
 /// <remarks>
 /// The work is bounded by steps, not by time, so that the same history always gives the same window; when
@@ -30,9 +30,7 @@ internal sealed class Explanation
         return new Counterexample(key, window, RefusedWritersOf(window, operations));
     }
 
-    /// <summary>
-    /// Whether a single read is proof enough: often so where the whole key is hard to search.
-    /// </summary>
+    /// <summary>Whether a single read proves the violation. This often works if the whole key is hard to search.</summary>
     public static bool HasWitness(IReadOnlyList<KeyOperation> operations, Budget budget) =>
         WindowOfAWitness(Relevant(operations), budget, WitnessStepsMax) is not null;
 
@@ -50,12 +48,12 @@ internal sealed class Explanation
             .FirstOrDefault(attempts.IsViolated);
     }
 
-    // Few and cheap attempts first: what they leave may be small enough for many and dear ones.
+    // A few cheap attempts come first. Their result may be small enough for many expensive ones.
     private List<Kept> Reduce(List<Kept> kept)
     {
         for (var round = 0; round < RoundsMax; round++, stepsPerAttempt *= 4, partsMax *= 4)
         {
-            if (!IsViolated(kept)) continue;   // Too dear for this round, and so is most of what follows.
+            if (!IsViolated(kept)) continue;   // Too expensive for this round, and so is most of what follows.
             for (var before = int.MaxValue; kept.Count < before && !budget.Exhausted;)
             {
                 before = kept.Count;
@@ -69,8 +67,8 @@ internal sealed class Explanation
         return kept;
     }
 
-    // Beginnings of a linearizable history are linearizable, so the shortest one that is not is found by
-    // halving; an attempt without an answer only makes it longer.
+    // Prefixes of a linearizable history are linearizable, so a binary search finds the shortest one that is not. An
+    // undecided attempt only makes the result longer.
     private List<Kept> ShortestBeginning(List<Kept> operations)
     {
         var returns = operations.Where(one => one.Counted.Outcome == Outcome.Known)
@@ -85,7 +83,7 @@ internal sealed class Explanation
         return Until(returns[high], operations);
     }
 
-    /// <summary>The beginning of a history in order of calls; what is under way has no answer yet.</summary>
+    /// <summary>A prefix of a history, in the order of calls. Operations in progress have no answer yet.</summary>
     public static List<Kept> Until(long end, List<Kept> operations) => operations
         .TakeWhile(one => one.Counted.Call <= end)
         .Select(one => one.Counted.Return > end ? one.WithoutAnswer() : one)

@@ -86,7 +86,7 @@ internal sealed class HistoryLine
         throw Problem($"\"{name}\" must be true or false, it is {Describe(field)}");
     }
 
-    // Here null says something (an absent key), so that a field which must be there may still be null.
+    // Null means an absent key here, so a required field may still be null.
     private string? OptionalString(string name, bool mustBeThere = false)
     {
         if (mustBeThere && !fields.TryGetProperty(name, out _)) throw Missing(name, "a string or null");

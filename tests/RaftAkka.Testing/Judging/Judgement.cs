@@ -11,8 +11,7 @@ internal sealed record Counterexample(
     string Key, IReadOnlyList<KeyOperation> Window, IReadOnlyList<KeyOperation> Refused);
 
 /// <summary>
-/// The answer; with the violation exactly where the history is not linearizable, and with the keys whose
-/// search did not end within the budget where it is undecided.
+/// The answer. It includes the violation if the history is not linearizable, and the unfinished keys if it is undecided.
 /// </summary>
 internal sealed record Judgement(
     Answer Answer, int Operations, int Keys, int Clients, long StepsSpent,

@@ -1,8 +1,8 @@
 namespace RaftAkka.Testing.Judging;
 
 /// <summary>
-/// An operation of a violation: as it was, and as it counts. It may count for less than it was (its answer
-/// not known yet, or a cas as the write it was): what has no legal order then has none with more said.
+/// An operation of a violation, in its original and its weakened form: without its answer, or a cas as a plain write. If
+/// the weakened operations have no legal order, the original ones have none either.
 /// </summary>
 internal readonly record struct Kept(KeyOperation AsItWas, KeyOperation Counted)
 {

@@ -2,12 +2,10 @@ namespace RaftAkka.Testing.Judging;
 
 internal enum EffectKind : byte
 {
-    /// <summary>Legal where the key holds Expect; changes nothing.</summary>
+    /// <summary>Legal if the key holds Expect; changes nothing.</summary>
     Reads,
 
-    /// <summary>
-    /// Legal where the key does not hold Expect (a cas that did not swap); changes nothing.
-    /// </summary>
+    /// <summary>Legal if the key does not hold Expect (a cas that did not swap); changes nothing.</summary>
     ReadsOtherThan,
 
     /// <summary>Always legal; the key then holds Value (a delete: absent).</summary>
@@ -16,7 +14,7 @@ internal enum EffectKind : byte
     /// <summary>Always legal; Text is added to what the key holds.</summary>
     Appends,
 
-    /// <summary>Legal where the key holds Expect; the key then holds Value.</summary>
+    /// <summary>Legal if the key holds Expect; the key then holds Value.</summary>
     Swaps,
 }
 
@@ -75,7 +73,7 @@ internal sealed class KeyHistory
     /// <summary>Of known operations only: an unknown one never returns.</summary>
     public int[] ReturnPosition { get; }
 
-    /// <summary>By position: whose call or return it is. Position 0 is nobody's.</summary>
+    /// <summary>The operation whose call or return is at each position. Position 0 is unused.</summary>
     public Point[] Line { get; }
 
     /// <summary>

@@ -12,16 +12,16 @@ internal enum Outcome
     /// </summary>
     Unknown,
 
-    /// <summary>A definite failure: the operation surely had no effect.</summary>
+    /// <summary>A definite failure: the operation certainly had no effect.</summary>
     Failed,
 }
 
 /// <summary>One call of a client, as the client saw it.</summary>
 /// <remarks>
-/// <c>Value</c> is what was written; for a get what was read, null where the key was absent.
-/// <c>Expect</c> is what a cas asked for, null where it asked for an absent key; <c>Swapped</c> is its
-/// answer, if the outcome is known. <c>Call</c> and <c>Return</c> are nanoseconds on the one clock that all
-/// clients share; only a known outcome needs a return, and only there it counts.
+/// <c>Value</c> is what was written; for a get what was read, null if the key was absent. <c>Expect</c> is what a cas asked
+/// for, null if it asked for an absent key; <c>Swapped</c> is its answer, if the outcome is known. <c>Call</c> and
+/// <c>Return</c> are nanoseconds on the one clock that all clients share; only a known outcome needs a return, and only
+/// there it counts.
 /// </remarks>
 internal sealed record KeyOperation(
     long Process, OperationKind Kind, string Key, string? Value, string? Expect, bool Swapped,
@@ -43,7 +43,7 @@ internal sealed record KeyOperation(
         long process, string key, string? expect, string value, bool swapped, long call, long @return) =>
         new(process, OperationKind.Cas, key, value, expect, swapped, call, @return);
 
-    /// <summary>The same call, had the client never heard of it again.</summary>
+    /// <summary>The same call with an unknown outcome.</summary>
     public KeyOperation WithoutAnswer() => this with { Outcome = Outcome.Unknown, Return = null };
 
     /// <summary>The same call, had it been refused.</summary>

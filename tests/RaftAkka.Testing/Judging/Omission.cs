@@ -10,7 +10,7 @@ namespace RaftAkka.Testing.Judging;
 /// </remarks>
 internal static class Omission
 {
-    /// <summary>The largest part of the wanted operations that can go together.</summary>
+    /// <summary>The largest subset of the wanted operations that can be omitted together.</summary>
     public static HashSet<KeyOperation> Of(IReadOnlyList<KeyOperation> all, IEnumerable<KeyOperation> wanted)
     {
         var gone = new HashSet<KeyOperation>(wanted, ReferenceEqualityComparer.Instance);

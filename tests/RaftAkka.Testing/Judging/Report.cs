@@ -5,9 +5,7 @@ using System.Text.Json;
 
 namespace RaftAkka.Testing.Judging;
 
-/// <summary>
-/// A verdict for people: one line, and where the history is not linearizable the reason below it.
-/// </summary>
+/// <summary>A verdict for people: one line, and if the history is not linearizable the reason below it.</summary>
 internal static class Report
 {
     private const int CharactersMax = 160;

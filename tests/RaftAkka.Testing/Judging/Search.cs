@@ -62,7 +62,7 @@ internal sealed partial class Search
         previous[Head] = last;
     }
 
-    /// <summary>Searches on from where the last call stopped.</summary>
+    /// <summary>Continues the search from where the last call stopped.</summary>
     public Answer Run(long stepsMax)
     {
         for (var left = stepsMax; left > 0; left--)

@@ -21,7 +21,7 @@ internal sealed class Witness
             latestReturn[at] = latest = Math.Max(latest, operations[at].Counted.Return ?? long.MinValue);
     }
 
-    /// <summary>The reads to try, each with all that bears on it alone, by the time they returned.</summary>
+    /// <summary>The reads to try, in the order of their returns, each with the operations that affect it.</summary>
     public IEnumerable<List<Kept>> Windows() => Enumerable.Range(0, operations.Count)
         .Where(at => operations[at].Counted is { Outcome: Outcome.Known } one
             && (one.Kind == OperationKind.Get || (one.Kind == OperationKind.Cas && one.Swapped)))
