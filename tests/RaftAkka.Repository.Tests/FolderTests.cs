@@ -203,13 +203,16 @@ public sealed partial class FolderTests
 
     [Fact]
     public void No_two_types_have_the_same_name() =>
-        Assert.Empty(Plans.Keys.Concat(["RaftAkka.Simulation", "RaftAkka.Testing"]).SelectMany(Sources)
+        Assert.Empty(Plans.Keys.Concat(TestProjects()).SelectMany(Sources)
             .SelectMany(source => source.Types.Select(type => (Type: type, source.Folder))).Distinct()
             .GroupBy(found => found.Type).Where(found => found.Count() > 1).Select(found => found.Key));
 
     internal static List<(string Folder, string[] Used)> Plan(string project) =>
         [.. PlanEntry().Matches(Plans.GetValueOrDefault(project) ?? PlansOfTests[project]).Select(entry => (
             entry.Groups["folder"].Value, entry.Groups["used"].Value.Split((char[])[' ', '\n'], StringSplitOptions.RemoveEmptyEntries)))];
+
+    private static IEnumerable<string> TestProjects() =>
+        new DirectoryInfo(Repository.PathOf("tests")).EnumerateDirectories("RaftAkka.*").Select(folder => folder.Name);
 
     private static IEnumerable<string> Folders(string project) =>
         Sources(project).Select(source => NameOf(project, source.Folder)).Distinct();

@@ -6,7 +6,7 @@ using RaftAkka.Testing.Judging;
 namespace RaftAkka.Simulation.Tests;
 
 /// <summary>What the documentation says of the simulator.</summary>
-public sealed class DocumentationTests
+public sealed class SimulatorDocumentationTests
 {
     [Fact]
     public void Every_documented_command_is_valid()
