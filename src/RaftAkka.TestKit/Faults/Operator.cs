@@ -16,7 +16,7 @@ internal sealed class Operator
 {
     private const int AttemptsMax = 12;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan LeavesAfter = TimeSpan.FromSeconds(2);
 
@@ -108,7 +108,7 @@ internal sealed class Operator
         var host = server.Host;
         var request = new ChangeMembership(_world.Cluster, _world.Group, id, task.Changes);
         if (server.Ask(request, answer => OnAnswer(task, id, answer))) _unanswered.Add(id, host!);
-        After(Patience, () =>
+        After(AnswerTimeout, () =>
         {
             if (_task == task && task.Attempts == attempt) Ask(task, null);
         });

@@ -12,7 +12,7 @@ namespace RaftAkka.TestKit.Faults;
 internal sealed class SettingsUpdates
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(3);
 
     private readonly World _world;
     private readonly Dictionary<ServerId, TimeSpan> _lost = [];
@@ -38,7 +38,7 @@ internal sealed class SettingsUpdates
         }
 
         if (!_lost.TryGetValue(server.Id, out var since)) _lost[server.Id] = _world.Loop.Now;
-        if (since == default || _world.Loop.Now - since < Patience) return;
+        if (since == default || _world.Loop.Now - since < GracePeriod) return;
 
         _lost.Remove(server.Id);
         server.Named = [.. _world.Protocol.Members.Servers.Select(

@@ -26,7 +26,8 @@ internal sealed class SessionByIndex : Breakage
             _tokens[entry.Index.Value] = opening.Token;
         if (entry.Kind != EntryKind.Commands || !CommandBatch.TryDecode(entry.Payload, out var batch)) return entry;
         if (!_tokens.TryGetValue(batch.Session.Value, out var token) || token == batch.Session.Token) return entry;
-        if (!batch.Commands.Any(command => command.Sequence > batch.Acknowledged)) return entry;   // No client has this session, so the server refuses it.
+        // No client has this session, so the server refuses it.
+        if (!batch.Commands.Any(command => command.Sequence > batch.Acknowledged)) return entry;
 
         var session = new SessionId(batch.Session.Value, token);
         return LogEntry.Create(entry.Id, entry.Kind, CommandBatch.Encode(session, batch.Acknowledged, [.. batch.Commands]));

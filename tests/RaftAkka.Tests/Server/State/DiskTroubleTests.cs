@@ -49,7 +49,8 @@ public sealed class DiskTroubleTests : ServerStory
 
         Ann.Appends(5, Id(2, 5), LogSlice.Of(Entry(3, 5, "more")));
         Disk.HearsNothing();
-        Assert.Equal(At(0), Ann.Hears<AppendAccepted>().Matched);   // The answer shows that the server is alive, and acknowledges nothing new.
+        // The answer shows that the server is alive, and acknowledges nothing new.
+        Assert.Equal(At(0), Ann.Hears<AppendAccepted>().Matched);
 
         // The dropped entries leave a gap. Reporting it would make the leader send them all again.
         Ann.Beats(5, Id(3, 5));
