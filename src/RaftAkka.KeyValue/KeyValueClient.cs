@@ -20,7 +20,7 @@ namespace RaftAkka.KeyValue;
 /// is full or no longer has the requested revision.
 /// </para>
 /// <para>
-/// Keys have 1 to 1024 bytes and values up to 1 MiB (<see cref="KeyValueLimits"/>). Larger arguments throw an
+/// Keys have 1 to 1024 bytes and values up to 2 MiB (<see cref="KeyValueLimits"/>). Larger arguments throw an
 /// <see cref="ArgumentException"/> and are not sent. The methods for text send it as UTF-8, and throw an <see
 /// cref="ArgumentException"/> for text without a UTF-8 form (an unpaired surrogate).
 /// </para>
@@ -89,7 +89,7 @@ public sealed partial class KeyValueClient : IKeyValueClient
     /// <summary>Sets a key's value if it has the expected value.</summary>
     /// <param name="key">The key.</param>
     /// <param name="expected">The expected value; null if the key must not exist.</param>
-    /// <param name="value">The new value. The expected and the new value may have 1 MiB together.</param>
+    /// <param name="value">The new value. The expected and the new value may have 2 MiB together.</param>
     /// <param name="timeout">The time limit; null for the client's default.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     public Task<CompareAndSwapResult> CompareAndSwapAsync(

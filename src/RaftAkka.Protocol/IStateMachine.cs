@@ -27,8 +27,8 @@ namespace RaftAkka.Protocol;
 /// </remarks>
 public interface IStateMachine
 {
-    /// <summary>The maximum size of the result of a command or query, in bytes: 1 MiB and 64 KiB.</summary>
-    const int ResultBytesMax = (1024 + 64) * 1024;
+    /// <summary>The maximum size of the result of a command or query, in bytes: 2 MiB and 64 KiB.</summary>
+    const int ResultBytesMax = (2048 + 64) * 1024;
 
     /// <summary>Applies a committed command.</summary>
     /// <returns>

@@ -20,8 +20,8 @@ internal static class ApplicationSystem
     // Settings that Raft needs to run well. ReferenceConfig.Default has all of them, and the reasons.
     private static readonly (string Key, string Wanted, Func<Config, string, bool> IsSet, string Otherwise)[] Wishes =
     [
-        ("akka.remote.dot-netty.tcp.maximum-frame-size", "1310720b",
-            (config, key) => config.GetByteSize(key) >= 1310720, "larger commands are lost"),
+        ("akka.remote.dot-netty.tcp.maximum-frame-size", "2359296b",
+            (config, key) => config.GetByteSize(key) >= 2359296, "larger commands are lost"),
         ("akka.remote.retry-gate-closed-for", "100 ms",
             (config, key) => config.GetTimeSpan(key) <= TimeSpan.FromSeconds(1), "a restarted server is cut off for as long"),
         ("akka.remote.transport-failure-detector.acceptable-heartbeat-pause", "4 s",

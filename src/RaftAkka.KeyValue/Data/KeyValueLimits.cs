@@ -11,10 +11,10 @@ public static class KeyValueLimits
     public const int KeyBytesMax = 1024;
 
     /// <summary>
-    /// The maximum size of a value, in bytes: 1 MiB. A value may be empty. A compare-and-swap by value
+    /// The maximum size of a value, in bytes: 2 MiB. A value may be empty. A compare-and-swap by value
     /// contains two values, for which this limit applies together.
     /// </summary>
-    public const int ValueBytesMax = 1024 * 1024;
+    public const int ValueBytesMax = 2 * 1024 * 1024;
 
     /// <summary>The maximum number of entries in one page of a list: 10,000.</summary>
     public const int PageEntriesMax = 10_000;

@@ -25,7 +25,7 @@ public static class RecordCodec
     public const int RecordBytesMax = HeaderBytes + TimeBytes + PayloadBytesMax;
 
     /// <summary>
-    /// The maximum size of a record's payload: a command of 1 MiB and 64 KiB of overhead. A result may have
+    /// The maximum size of a record's payload: a command of 2 MiB and 64 KiB of overhead. A result may have
     /// the same size.
     /// </summary>
     public const int PayloadBytesMax = IStateMachine.ResultBytesMax;

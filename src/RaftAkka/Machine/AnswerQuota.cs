@@ -15,6 +15,9 @@ internal sealed class AnswerQuota(long bytesMax)
     /// <summary>The default limit.</summary>
     public const long DefaultBytesMax = 16 * 1024 * 1024;
 
+    /// <summary>The maximum size of the results that share a message, in bytes. A larger result travels alone.</summary>
+    public const int SharedMessageBytesMax = 1088 * 1024;
+
     // Smaller answers are not counted: the number of unanswered batches per client limits them, and counting would
     // cost more than it saves.
     private const int CountedBytesMin = 4 * 1024;

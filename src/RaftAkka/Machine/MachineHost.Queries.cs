@@ -85,7 +85,7 @@ internal sealed partial class MachineHost
         for (var i = 0; i < results.Length; i++)
         {
             var result = Query(commands[i]);
-            if (i > 0 && bytes + result.Result.Length > IStateMachine.ResultBytesMax) return results[..i];
+            if (i > 0 && bytes + result.Result.Length > AnswerQuota.SharedMessageBytesMax) return results[..i];
 
             results[i] = result;
             bytes += result.Result.Length;

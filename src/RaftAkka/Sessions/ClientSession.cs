@@ -242,7 +242,7 @@ internal sealed class ClientSession : UntypedActor
         foreach (var result in results)
         {
             bytes += Math.Min(result.Result.Length, IStateMachine.ResultBytesMax);
-            if (count > 0 && bytes > IStateMachine.ResultBytesMax) break;
+            if (count > 0 && bytes > AnswerQuota.SharedMessageBytesMax) break;
             count++;
         }
 

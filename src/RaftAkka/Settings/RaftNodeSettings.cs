@@ -140,7 +140,7 @@ public sealed record RaftNodeSettings
     public int SnapshotsKept { get; init; } = 2;
 
     /// <summary>
-    /// The maximum size of a client's batch of commands, in bytes. Default 1088 KiB, which is also the upper
+    /// The maximum size of a client's batch of commands, in bytes. Default 2112 KiB, which is also the upper
     /// limit.
     /// </summary>
     public int BatchBytesMax { get; init; } = RecordCodec.PayloadBytesMax;

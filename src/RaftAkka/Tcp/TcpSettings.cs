@@ -150,7 +150,7 @@ internal sealed record TcpSettings
             ConnectionsPerHostMax = AtLeastOne(config, "connections-per-host-max", 2_500),
             HandshakesMax = AtLeastOne(config, "handshakes-max", 1_000),
             HandshakeTimeout = config.GetTimeSpan("handshake-timeout", TimeSpan.FromSeconds(1.5)),
-            UnsentBytesMax = config.GetByteSize("unsent-bytes-max", null) ?? 24 * 1024 * 1024,
+            UnsentBytesMax = config.GetByteSize("unsent-bytes-max", null) ?? 36 * 1024 * 1024,
             UnsentBytesTotalMax = config.GetByteSize("unsent-bytes-total-max", null) ?? 64 * 1024 * 1024,
             SendTimeout = config.GetTimeSpan("send-timeout", TimeSpan.FromSeconds(15)),
             IncompleteFrameBytesMax = config.GetByteSize("incomplete-frame-bytes-max", null) ?? 32 * 1024 * 1024,

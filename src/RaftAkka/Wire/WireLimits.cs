@@ -11,13 +11,13 @@ internal static class WireLimits
 {
     /// <summary>
     /// The maximum size of a message in bytes. Akka's <c>maximum-frame-size</c> in <c>reference.conf</c>
-    /// (1.25 MiB) also includes 8 KiB for Akka's envelope with the paths of receiver and sender. The largest
-    /// entry takes 1.0625 MiB.
+    /// (2.25 MiB) also includes 8 KiB for Akka's envelope with the paths of receiver and sender. The largest
+    /// entry takes 2.0625 MiB.
     /// </summary>
     public const int MessageBytesMax = FrameBytesMax - 8 * 1024;
 
     /// <summary>The <c>maximum-frame-size</c> that these limits need, in bytes.</summary>
-    public const int FrameBytesMax = 1280 * 1024;
+    public const int FrameBytesMax = 2304 * 1024;
 
     /// <summary>
     /// The maximum size of a message without entries, commands, queries or results, in bytes.

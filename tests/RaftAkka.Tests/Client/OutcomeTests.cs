@@ -218,7 +218,7 @@ public sealed class OutcomeTests : ClientTest
 
         var failure = AssertFails<QueryFailedException>(call);
         Assert.True(failure.IsFinal);
-        Assert.StartsWith("The query's answer has more than 1114112 bytes, and is not sent.", failure.Message);
+        Assert.StartsWith("The query's answer has more than 2162688 bytes, and is not sent.", failure.Message);
     }
 
     [Fact]

@@ -100,7 +100,7 @@ public sealed class FailingQueriesTests : StillTestKit
     [Fact]
     public void Queries_run_only_until_the_answer_is_full()
     {
-        _machine.AnswerBytes = IStateMachine.ResultBytesMax / 2;
+        _machine.AnswerBytes = AnswerQuota.SharedMessageBytesMax / 2;
 
         Ask([.. Enumerable.Repeat("large", 800)]);
 

@@ -58,7 +58,7 @@ public sealed class ClientSettingsTests
     [InlineData("client.timeout = 1 s", "(1 s) is not less than raft.client.timeout (1 s)")]
     [InlineData("client.keep-alive-interval = 0 ms", "raft.client.keep-alive-interval is 0 ms")]
     [InlineData("client.server-system = \"a b\"", "raft.client.server-system is 'a b'.")]
-    [InlineData("client.batch-bytes-max = 1", "raft.client.batch-bytes-max is 1 B; expected 1 KiB to 1088 KiB.")]
+    [InlineData("client.batch-bytes-max = 1", "raft.client.batch-bytes-max is 1 B; expected 1 KiB to 2112 KiB.")]
     [InlineData("client.read-from = nobody", "raft.client.read-from is 'nobody'. Expected leader or any.")]
     [InlineData("client.calls-in-flight-max = 0", "raft.client.calls-in-flight-max is 0; expected 1 or more.")]
     [InlineData("client.batches-in-flight-max = 0", "raft.client.batches-in-flight-max is 0; expected 1 or more.")]

@@ -46,7 +46,7 @@ internal static class WireMessages
         new ConfigurationReply(Header, new(41), Members.WithRemovedAtMost(0)),
         new ConnectClient(new("orders"), new("raft"), "client-1") { Identity = "127.0.0.1" },
         new RequestDenied(2, "no role write") { Causes = [new(7), new(300)] },
-        new ClientConnected(new("node-1"), View, RecordCodec.PayloadBytesMax, 64),
+        new ClientConnected(new("node-1"), View, 1088 * 1024, 64),
         new ClientRefused(new("node-1"), "another cluster", true) { IsNotPermitted = true },
         new KeepAlive(new(42, new(7, 8))),
         new KeepAliveReply(View),
