@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using RaftAkka.KeyValue.Data;
+using RaftAkka.KeyValue.Storage;
 
 namespace RaftAkka.KeyValue;
 
@@ -87,7 +88,8 @@ public static partial class KeyValueClientExtensions
     /// </summary>
     /// <param name="store">The store.</param>
     /// <param name="query">
-    /// The query, sorted by keys. Its limit applies to each page. Without a revision, all pages have that of the first one.
+    /// The query. Its limit applies to each page. Without a revision, all pages have that of the first one. If it sorts by anything
+    /// but keys, and the list needs several pages, this process reads the whole range into its memory and sorts it.
     /// </param>
     /// <param name="limit">The maximum number of entries, at least 1. Default: all.</param>
     /// <param name="timeout">The time limit for each page; null for the client's default.</param>
@@ -101,13 +103,31 @@ public static partial class KeyValueClientExtensions
     {
         Check.Range(query);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(limit);
-        if (query.SortBy != RangeSort.Key)
-            throw new ArgumentException(
-                $"The query sorts by {query.SortBy}, and only a list sorted by keys has pages. Nothing was sent. "
-                + "Read its first entries with RangeAsync.",
-                nameof(query));
+        return query.SortBy == RangeSort.Key
+            ? FollowPagesAsync(store, query, limit, timeout, cancellationToken)
+            : SortAsync(store, query, limit, timeout, cancellationToken);
+    }
 
-        return FollowPagesAsync(store, query, limit, timeout, cancellationToken);
+    // A server would have to read the whole range again for each page, while all other requests wait.
+    private static async IAsyncEnumerable<KeyValueEntry> SortAsync(
+        IKeyValueClient store, RangeQuery query, int limit, TimeSpan? timeout,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        if (limit <= query.Limit)
+        {
+            var page = await store.RangeAsync(query with { Limit = limit }, timeout, cancellationToken).ConfigureAwait(false);
+            if (!page.HasMore || page.Entries.Count == limit)
+            {
+                foreach (var entry in page.Entries) yield return entry;
+                yield break;
+            }
+        }
+
+        var byKey = query with { SortBy = RangeSort.Key, Descending = false, KeysOnly = query.KeysOnly && query.SortBy != RangeSort.Value };
+        var all = await FollowPagesAsync(store, byKey, int.MaxValue, timeout, cancellationToken)
+            .ToListAsync(cancellationToken).ConfigureAwait(false);
+        foreach (var entry in RangeReader.Sorted(all, query, entry => entry.Value, entry => entry.KeyVersion).Take(limit))
+            yield return query.KeysOnly ? new KeyValueEntry(entry.Key, default, entry.KeyVersion) : entry;
     }
 
     private static async IAsyncEnumerable<KeyValueEntry> FollowPagesAsync(

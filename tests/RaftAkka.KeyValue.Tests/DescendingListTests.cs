@@ -19,6 +19,29 @@ public sealed class DescendingListTests
         Assert.Equal(_store.Range(query).Entries.Reverse().Select(e => e.KeyText), await descending.Select(e => e.KeyText).ToListAsync());
     }
 
+    [Theory]
+    [InlineData(RangeSort.Value, true), InlineData(RangeSort.Value, false), InlineData(RangeSort.ModRevision, true)]
+    public async Task A_sorted_list_of_many_pages_has_the_order_of_a_single_answer(RangeSort sort, bool keysOnly)
+    {
+        _store.PutEach(["0500", "0007", "9000"], "w");
+        var query = new RangeQuery(KeyRange.All) { SortBy = sort, Descending = true, KeysOnly = keysOnly };
+
+        var paged = new KeyValueClient(new StoreClient(_store)).ListAsync(query with { Limit = 97 }, limit: 500);
+
+        Assert.Equal(_store.Range(query).Entries.Take(500).Select(e => $"{e}"), await paged.Select(e => $"{e}").ToListAsync());
+    }
+
+    [Fact]
+    public async Task A_short_sorted_list_is_complete_although_its_values_exceed_one_answer()
+    {
+        _store.PutEach(["b", "c", "a"], new string('v', KeyValueLimits.PageBytesMax));
+        var query = new RangeQuery(KeyRange.All) { SortBy = RangeSort.ModRevision, Descending = true };
+
+        var latest = new KeyValueClient(new StoreClient(_store)).ListAsync(query, limit: 3);
+
+        Assert.Equal(["a", "c", "b"], await latest.Select(entry => entry.KeyText).ToListAsync());
+    }
+
     [Fact]
     public void A_page_does_not_copy_the_range()
     {

@@ -27,12 +27,11 @@ internal sealed partial class KeyValueState
         var count = CountIn(range);
         if (revision >= Revision) return count;
 
-        foreach (var position in _history.Positions)
+        foreach (var position in _history.PositionsAfter(revision))
         {
             var change = _history[position];
             var isInRange = change.Key.SequenceCompareTo(range.First.Span) >= 0 && range.EndsAfter(change.Key);
-            var isFirstSince = change.Revision > revision
-                && !(_history.Has(change.Previous) && _history.RevisionAt(change.Previous) > revision);
+            var isFirstSince = !(_history.Has(change.Previous) && _history.RevisionAt(change.Previous) > revision);
             if (isInRange && isFirstSince) count += (change.ExistedBefore ? 1 : 0) - (Find(change.Key) is null ? 0 : 1);
         }
 

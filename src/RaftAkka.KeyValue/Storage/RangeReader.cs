@@ -15,6 +15,9 @@ internal static class RangeReader
     // Length fields and revisions.
     private const int EntryHeadBytes = 30;
 
+    private static readonly Comparer<ReadOnlyMemory<byte>> ByBytes =
+        Comparer<ReadOnlyMemory<byte>>.Create((a, b) => a.Span.SequenceCompareTo(b.Span));
+
     /// <summary>Reads a range.</summary>
     /// <param name="state">The store.</param>
     /// <param name="query">The query. The store must have its revision.</param>
@@ -28,7 +31,7 @@ internal static class RangeReader
 
         var found = new List<StoredEntry>();
         var bytes = 0;
-        foreach (var entry in Sorted(all.Where(entry => query.Accepts(entry.Version)), query))
+        foreach (var entry in Sorted(all.Where(entry => query.Accepts(entry.Version)), query, entry => entry.Value, entry => entry.Version))
         {
             var size = EntryHeadBytes + entry.Key.Length + (query.KeysOnly ? 0 : entry.Value.Length)
                 + (entry.Version.Lease.IsNone ? 0 : sizeof(long));
@@ -44,16 +47,15 @@ internal static class RangeReader
         return new FoundRange(found, bytes, count, HasMore: false);
     }
 
-    // The entries are sorted by their keys, and equal ones keep that order.
-    private static IEnumerable<StoredEntry> Sorted(IEnumerable<StoredEntry> entries, RangeQuery query) => query.SortBy switch
+    /// <summary>Brings entries that are sorted by their keys into the order of a query. Equal ones keep their order.</summary>
+    public static IEnumerable<T> Sorted<T>(
+        IEnumerable<T> entries, RangeQuery query, Func<T, ReadOnlyMemory<byte>> value, Func<T, KeyVersion> version) => query.SortBy switch
     {
         RangeSort.Key => entries,
-        RangeSort.Value => query.Descending
-            ? entries.OrderByDescending(entry => entry.Value, ByteOrder.Instance)
-            : entries.OrderBy(entry => entry.Value, ByteOrder.Instance),
+        RangeSort.Value => query.Descending ? entries.OrderByDescending(value, ByBytes) : entries.OrderBy(value, ByBytes),
         _ => query.Descending
-            ? entries.OrderByDescending(entry => NumberOf(entry.Version, query.SortBy))
-            : entries.OrderBy(entry => NumberOf(entry.Version, query.SortBy)),
+            ? entries.OrderByDescending(entry => NumberOf(version(entry), query.SortBy))
+            : entries.OrderBy(entry => NumberOf(version(entry), query.SortBy)),
     };
 
     private static long NumberOf(KeyVersion version, RangeSort sort) => sort switch

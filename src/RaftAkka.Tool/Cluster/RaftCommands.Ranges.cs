@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using RaftAkka.KeyValue;
 using RaftAkka.KeyValue.Data;
-using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Output;
 
 namespace RaftAkka.Tool.Cluster;
@@ -21,18 +20,6 @@ internal sealed partial class RaftCommands
     public async IAsyncEnumerable<KeyEntry> ListAsync(
         RangeQuery query, int limit, [EnumeratorCancellation] CancellationToken stop)
     {
-        // Only a list sorted by keys has further pages.
-        if (query.SortBy != RangeSort.Key)
-        {
-            var only = await MapErrorsAsync(() => _store.RangeAsync(
-                query with { Limit = Math.Min(limit, query.Limit) }, _timeout, stop));
-            if (only.HasMore && only.Entries.Count < limit)
-                throw ToolException.Failed(
-                    $"The list has more than {only.Entries.Count} keys, which is too much for this order. Use --limit, or --sort key.");
-            foreach (var entry in only.Entries) yield return Stored(entry);
-            yield break;
-        }
-
         await using var entries = _store.ListAsync(query, limit, _timeout, stop).GetAsyncEnumerator(stop);
         while (await MapErrorsAsync(async () => await entries.MoveNextAsync())) yield return Stored(entries.Current);
     }

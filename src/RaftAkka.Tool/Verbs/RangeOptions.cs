@@ -16,8 +16,8 @@ internal sealed class RangeOptions
 
     private readonly Option<RangeSort> _sort = new("--sort")
     {
-        Description = "What to sort by: key, version, created, modified or value. Only a list sorted by keys can be longer than "
-            + "10,000 entries or 512 KiB. Default: key.",
+        Description = "What to sort by: key, version, created, modified or value. In any order but by key, a long list has to fit "
+            + "into the memory of this process. Default: key.",
         HelpName = "WHAT",
         CustomParser = result => Parse.OneOf(
             result, ("key", RangeSort.Key), ("version", RangeSort.Version), ("created", RangeSort.CreateRevision),
