@@ -6,6 +6,9 @@ namespace RaftAkka.KeyValue;
 // Leases.
 public sealed partial class KeyValueClient
 {
+    /// <summary>The source of lease ids. A simulation replaces it, so that a seed repeats.</summary>
+    internal Random LeaseIds { get; init; } = Random.Shared;
+
     /// <summary>
     /// Returns a client, on the same connection, whose leases only hold keys with a prefix. It does not see leases that can hold other
     /// keys. A client whose certificate is limited to certain keys needs this, because revoking a lease deletes its keys.
@@ -15,7 +18,7 @@ public sealed partial class KeyValueClient
     public KeyValueClient WithLeasePrefix(ReadOnlyMemory<byte> prefix)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(prefix.Length, KeyValueLimits.LeasePrefixBytesMax);
-        return new KeyValueClient(_raft, _reads, prefix.ToArray());
+        return new KeyValueClient(_raft, _reads, prefix.ToArray()) { LeaseIds = LeaseIds };
     }
 
     IKeyValueClient IKeyValueClient.WithLeasePrefix(ReadOnlyMemory<byte> prefix) => WithLeasePrefix(prefix);
@@ -37,7 +40,7 @@ public sealed partial class KeyValueClient
         ArgumentOutOfRangeException.ThrowIfGreaterThan(timeToLive, KeyValueLimits.TimeToLiveMax);
 
         // A counter in the store would repeat ids after a restore from a backup.
-        if (id.IsNone) id = new LeaseId(Random.Shared.NextInt64(1, long.MaxValue));
+        if (id.IsNone) id = new LeaseId(LeaseIds.NextInt64(1, long.MaxValue));
         var reply = await ExecuteAsync(new GrantLease(id, timeToLive), timeout, cancellationToken).ConfigureAwait(false);
         return ReplyReader.Revision(Done(reply, "a lease grant")) is null ? throw NoAnswerTo("a lease grant") : id;
     }

@@ -51,7 +51,7 @@ public sealed partial class KeyValueClient : IKeyValueClient
     /// cheap.
     /// </summary>
     /// <param name="consistency">The consistency of gets and lists.</param>
-    public KeyValueClient WithReads(ReadConsistency consistency) => new(_raft, consistency, _leasePrefix);
+    public KeyValueClient WithReads(ReadConsistency consistency) => new(_raft, consistency, _leasePrefix) { LeaseIds = LeaseIds };
 
     IKeyValueClient IKeyValueClient.WithReads(ReadConsistency consistency) => WithReads(consistency);
 

@@ -16,7 +16,7 @@ internal sealed class LeaseTable
     private readonly SortedSet<long> _ids = [];
 
     // Each lease is in one of these two.
-    private readonly SortedSet<(TimeSpan Deadline, long Id)> _running = [];
+    private readonly LeaseDeadlines _running = new();
     private readonly HashSet<StoredLease> _renewed = [];
 
     // Starts again with each restore, so only differences may reach a result or a snapshot.
@@ -30,15 +30,15 @@ internal sealed class LeaseTable
         get
         {
             if (_leases.Count == 0) return null;
-            if (_renewed.Count > 0 || Overdue is not null) return TimeSpan.Zero;
+            if (_renewed.Count > 0 || _running.Earliest < _now) return TimeSpan.Zero;
 
-            var remaining = _running.Min.Deadline - _now;
+            var remaining = _running.Earliest!.Value - _now;
             return new TimeSpan(Math.Min(remaining.Ticks, Math.Max(remaining.Ticks / TicksPerRemainingTime, TickIntervalMin.Ticks)));
         }
     }
 
     /// <summary>The lease whose deadline passed first; null if none has passed.</summary>
-    public StoredLease? Overdue => _running.Count > 0 && _running.Min.Deadline < _now ? _leases[_running.Min.Id] : null;
+    public StoredLease? Overdue => _running.Earliest < _now ? _running.First() : null;
 
     public StoredLease? Find(LeaseId id) => _leases.GetValueOrDefault(id.Value);
 
@@ -54,19 +54,19 @@ internal sealed class LeaseTable
     {
         _leases.Add(lease.Id.Value, lease);
         _ids.Add(lease.Id.Value);
-        if (remaining is { } time) Start(lease, time);
+        if (remaining is { } time) _running.Start(lease, _now + time);
         else _renewed.Add(lease);
     }
 
     public void Renew(StoredLease lease)
     {
-        Stop(lease);
+        _running.Stop(lease);
         _renewed.Add(lease);
     }
 
     public void Remove(StoredLease lease)
     {
-        Stop(lease);
+        _running.Stop(lease);
         _renewed.Remove(lease);
         _ids.Remove(lease.Id.Value);
         _leases.Remove(lease.Id.Value);
@@ -83,7 +83,7 @@ internal sealed class LeaseTable
     public void Tick(TimeSpan elapsed)
     {
         _now += elapsed;
-        foreach (var lease in _renewed) Start(lease, lease.TimeToLive);
+        foreach (var lease in _renewed) _running.Start(lease, _now + lease.TimeToLive);
         _renewed.Clear();
     }
 
@@ -93,17 +93,5 @@ internal sealed class LeaseTable
         var (captured, next) = (new CapturedLease[Count], 0);
         foreach (var lease in _leases.Values) captured[next++] = new CapturedLease(lease, lease.Deadline - _now);
         return captured;
-    }
-
-    private void Start(StoredLease lease, TimeSpan remaining)
-    {
-        lease.Deadline = _now + remaining;
-        _running.Add((_now + remaining, lease.Id.Value));
-    }
-
-    private void Stop(StoredLease lease)
-    {
-        if (lease.Deadline is { } deadline) _running.Remove((deadline, lease.Id.Value));
-        lease.Deadline = null;
     }
 }

@@ -17,6 +17,9 @@ internal sealed class StoredLease(LeaseId id, TimeSpan timeToLive, byte[] prefix
     /// <summary>The end of the lease by the clock of its <see cref="LeaseTable"/>; null from a renewal until the next tick.</summary>
     public TimeSpan? Deadline { get; set; }
 
+    /// <summary>The position among the leases with the same deadline, in <see cref="LeaseDeadlines"/>.</summary>
+    public int Slot { get; set; }
+
     public int KeyCount => _keys?.Count ?? 0;
 
     /// <summary>The keys after one, sorted by their bytes. All keys are after the empty one.</summary>

@@ -66,7 +66,7 @@ internal sealed class ClusterClock(TimeSpan sessionTimeout, TimeSpan beatMax, Ti
 
         _proposed = WholeMilliseconds(applied.Time + _elapsed);
         var tick = ClockTick.Encode(_proposed, sessionTimeout, _renewed);
-        _elapsed = TimeSpan.Zero;
+        _elapsed -= _proposed - applied.Time;   // With a tick per heartbeat, lost fractions would slow the clock by a percent.
         _renewed.Clear();
         return tick;
     }

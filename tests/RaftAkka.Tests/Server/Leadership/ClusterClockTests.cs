@@ -122,6 +122,17 @@ public sealed class ClusterClockTests
         Assert.True(table.Contains(living));
     }
 
+    [Fact]
+    public void The_fraction_of_a_millisecond_that_a_tick_leaves_out_counts_in_the_next_one()
+    {
+        _clock.Beat(_now += TimeSpan.FromMilliseconds(50.5));
+        var first = Taken(new SessionsNow(0, TimeSpan.Zero, NextTick: TimeSpan.Zero));
+
+        _clock.Beat(_now += TimeSpan.FromMilliseconds(50.5));
+
+        Assert.Equal(TimeSpan.FromMilliseconds(101), Taken(new SessionsNow(0, first.Time, NextTick: TimeSpan.Zero)).Time);
+    }
+
     private void Beats(int times)
     {
         for (; times > 0; times--) _clock.Beat(_now += TimeSpan.FromMilliseconds(100));
