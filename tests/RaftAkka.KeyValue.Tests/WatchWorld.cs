@@ -1,3 +1,5 @@
+using RaftAkka.Testing.Model;
+
 namespace RaftAkka.KeyValue.Tests;
 
 /// <summary>Known bugs of watches, each of which breaks one of their promises.</summary>
@@ -31,6 +33,12 @@ internal sealed class WatchWorld
     {
         (_random, _bug) = (new Random(seed), bug);
         _requests = new RandomRequests(_random);
+        for (var id = 1; id <= RandomRequests.Leases; id++)
+        {
+            _model.Grant(new LeaseId(id), TimeSpan.FromMinutes(1));
+            Append(Request.Leasing(new GrantLease(new LeaseId(id), TimeSpan.FromMinutes(1))));
+        }
+
         _watchers = [.. Enumerable.Range(0, 8).Select(_ => new Watcher(this))];
     }
 
@@ -79,7 +87,8 @@ internal sealed class WatchWorld
                 break;
             case < 22:
                 var transaction = _requests.Transaction(depth: 1);
-                if (_model.Run(transaction) is not null) Append(Request.Transact(transaction));
+                _model.Run(transaction);
+                Append(Request.Transact(transaction));
                 break;
             case < 24:
                 watcher.TimeIsOver();
@@ -118,26 +127,21 @@ internal sealed class WatchWorld
     {
         private readonly WatchWorld _world;
         private readonly WatchQuery _query;
+        private readonly WatchCheck _check;
         private WatchProgress _progress;
         private ILongPoll? _poll;
         private bool _isWoken;
-        private long _last;   // Everything up to this revision was returned.
 
         public Watcher(WatchWorld world)
         {
-            var random = world._random;
-            _world = world;
-            _query = new WatchQuery(world._requests.Range())
-            {
-                From = 1, Only = random.Next(3) == 0 ? (ChangeKind)random.Next(2) : null, WithPrevious = random.Next(2) == 0,
-                WithProgress = random.Next(2) == 0,
-            };
+            (_world, _query) = (world, world._requests.Watch(from: 1));
+            _check = new WatchCheck(world._model, _query);
             (_progress, Server) = (new WatchProgress(_query), world.Leader);
         }
 
         public Replica Server { get; private set; }
 
-        public string? Broken { get; private set; }
+        public string? Broken => _check.Broken;
 
         public int Revisions { get; private set; }
 
@@ -184,7 +188,7 @@ internal sealed class WatchWorld
                 TimeIsOver();
             }
 
-            if (Broken is null) ExpectNothingUpTo(_world._model.Revision);
+            _check.ExpectNothingUpTo(_world._model.Revision);
         }
 
         private void Begin()
@@ -222,52 +226,15 @@ internal sealed class WatchWorld
         private void OnCompacted(long earliest)
         {
             Compactions++;
-            if (_progress.Cursor.After >= earliest) Broken ??= $"hears that {earliest} was compacted, and has it";
+            Assert.True(_progress.Cursor.After < earliest, $"hears that {earliest} was compacted, and has it");
             _progress = new WatchProgress(_query with { From = earliest + 1 });
-            if (_world._bug != WatchBug.CompactionEatsDelete) _last = earliest;
+            if (_world._bug != WatchBug.CompactionEatsDelete) _check.Compacted(earliest);
         }
 
         private void Check(RevisionChanges returned)
         {
             Revisions++;
-            if (returned.Revision <= _last) Broken ??= $"revision {returned.Revision} comes after {_last}";
-            if (Broken is not null) return;
-
-            if (returned.Changes.Count == 0)
-            {
-                ExpectNothingUpTo(returned.Revision);
-                return;
-            }
-
-            ExpectNothingUpTo(returned.Revision - 1);
-            var expected = Expected(returned.Revision);
-            var actual = string.Join(' ', returned.Changes.Select(Show).Order(StringComparer.Ordinal));
-            if (expected != actual) Broken ??= $"revision {returned.Revision} has {expected}, and the client got {actual}";
-            _last = returned.Revision;
+            _check.Received(returned);
         }
-
-        private void ExpectNothingUpTo(long revision)
-        {
-            for (; _last < Math.Min(revision, _world._model.Revision); _last++)
-                if (Expected(_last + 1) is { Length: > 0 } missed) Broken ??= $"missed {missed} of revision {_last + 1}";
-            _last = Math.Max(_last, revision);
-        }
-
-        private string Expected(long revision) => string.Join(' ', _world._model.ChangesOf(revision)
-            .Where(change => _query.Only is not { } kind || kind == (change.After is null ? ChangeKind.Delete : ChangeKind.Put))
-            .Where(change => string.CompareOrdinal(change.Key, Text(_query.Keys.First)) >= 0
-                && _query.Keys.EndsAfter(Store.Bytes(change.Key)))
-            .Select(change => Show(
-                change.Key, change.After?.Value ?? "", change.After?.Version ?? new KeyVersion(0, revision, 0),
-                _query.WithPrevious && change.Before is { } before ? $"{before.Value}{before.Version}" : ""))
-            .Order(StringComparer.Ordinal));
-
-        private static string Show(KeyValueChange change) => Show(
-            change.KeyText, change.ValueText, change.Entry.KeyVersion,
-            change.Previous is { } before ? $"{before.ValueText}{before.KeyVersion}" : "");
-
-        private static string Show(string key, string value, KeyVersion version, string before) => $"{key}={value}{version}<{before}";
-
-        private static string Text(ReadOnlyMemory<byte> bytes) => System.Text.Encoding.ASCII.GetString(bytes.Span);
     }
 }

@@ -99,6 +99,7 @@ public sealed partial class FolderTests
         ["RaftAkka.Testing"] = """
             Disks   :
             Judging :
+            Model   :
             Network : .
             .       :
             """,

@@ -1,0 +1,79 @@
+using RaftAkka.KeyValue.Data;
+using RaftAkka.KeyValue.Wire;
+using RaftAkka.Protocol;
+
+namespace RaftAkka.Testing.Model;
+
+/// <summary>Runs a <see cref="StoreModel"/> beside a machine. Each method returns the first difference, or null.</summary>
+internal sealed class ModelCheck
+{
+    public StoreModel Model { get; } = new();
+
+    /// <summary>Gives the model a command that the machine has applied, and compares result and state.</summary>
+    public string? Applied(ReadOnlySpan<byte> command, ReadOnlyMemory<byte> reply, IStateMachine machine)
+    {
+        if (!Request.TryDecode(command, out var request)) return "the command is malformed";
+
+        return Compare($"the result of {request.Kind}", Run(request), Show(request.Kind, reply)) ?? CompareState(machine);
+    }
+
+    /// <summary>Gives the model a tick that the machine has applied, and compares the state.</summary>
+    public string? Ticked(TimeSpan elapsed, IStateMachine machine)
+    {
+        Model.Tick(elapsed);
+        return CompareState(machine);
+    }
+
+    /// <summary>Compares the answer to a query with the model's state at that revision.</summary>
+    public string? Answered(RangeQuery query, RangeResult answer) =>
+        Compare("a range", Model.Read(query, query.Revision == 0 ? answer.Revision : query.Revision), Show(answer));
+
+    private string? CompareState(IStateMachine machine)
+    {
+        var all = new RangeQuery(KeyRange.All);
+        var status = ReplyReader.StoreStatus(machine.Query(Request.Status()))!;
+        var leases = LeaseCodec.ReadPage(machine.Query(Request.Leasing(new ListLeases(LeaseId.None))))!;
+        return Compare("the revisions", $"{Model.CompactedRevision}..{Model.Revision}", $"{status.CompactedRevision}..{status.Revision}")
+            ?? Compare("the leases", string.Join(' ', Model.Leases), string.Join(' ', leases.AsEnumerable()))
+            ?? Answered(all, ReplyReader.Range(machine.Query(Request.ReadRange(all)))!);
+    }
+
+    private string Run(in Request request)
+    {
+        if (request.Transaction is { } transaction) return Model.Run(transaction);
+
+        switch (request.Lease)
+        {
+            case GrantLease grant: return Model.Grant(grant.Id, grant.TimeToLive) ? $"{Model.Revision}" : "LeaseExists";
+            case RenewLeases renew: return string.Join(' ', renew.Ids.Where(lease => !Model.Renew(lease)));
+            case RevokeLease revoke: return $"{new DeleteResult(Model.Revoke(revoke.Id), Model.Revision)}";
+            case null when request.Kind == RequestKind.Compact:
+                Model.CompactedRevision = Math.Max(Model.CompactedRevision, request.Revision);
+                return $"{Model.Revision}";
+            default: throw new ArgumentException($"The model has no {request.Kind}. Use a transaction.", nameof(request));
+        }
+    }
+
+    private string? Compare(string what, string expected, string actual) =>
+        expected == actual ? null : $"{what} at revision {Model.Revision}: the model has '{expected}', the machine '{actual}'";
+
+    private static string Show(RequestKind kind, ReadOnlyMemory<byte> reply) => kind switch
+    {
+        _ when ReplyReader.Status(reply) is not ReplyStatus.Done and var refusal => $"{refusal}",
+        RequestKind.Transaction when ReplyReader.Transaction(reply) is { } result => $"{Show(result)} at {result.Revision}",
+        RequestKind.RenewLeases => string.Join(' ', LeaseCodec.ReadMissing(reply)!),
+        RequestKind.RevokeLease => $"{ReplyReader.Delete(reply)}",
+        _ => $"{ReplyReader.Revision(reply)}",
+    };
+
+    private static string Show(OperationResult result) => result switch
+    {
+        PutResult put => $"{put.KeyVersion}",
+        DeleteRangeResult delete => $"{delete.Deleted}",
+        RangeResult range => ModelRules.Show(
+            range.Count, range.HasMore, range.Entries.Select(entry => (entry.KeyText, entry.ValueText, entry.KeyVersion))),
+        TransactionResult { Succeeded: var succeeded, Results: var results } =>
+            $"{(succeeded ? "then(" : "else(")}{string.Concat(results.Select(inner => Show(inner) + ";"))})",
+        _ => throw new ArgumentException($"There is no other result, such as {result}.", nameof(result)),
+    };
+}

@@ -1,0 +1,100 @@
+using System.Text;
+using RaftAkka.KeyValue.Data;
+using static RaftAkka.Testing.Model.ModelRules;
+using State = System.Collections.Immutable.ImmutableSortedDictionary<string, RaftAkka.Testing.Model.ModelEntry>;
+
+namespace RaftAkka.Testing.Model;
+
+/// <summary>The plainest store that can be written: it keeps the whole state of every revision. Its results are text.</summary>
+internal sealed class StoreModel
+{
+    private readonly List<State> _states = [State.Empty.WithComparers(StringComparer.Ordinal)];
+
+    // The time that is left is null from a grant or renewal until the next tick.
+    private readonly SortedDictionary<long, (TimeSpan Whole, TimeSpan? Left)> _leases = [];
+
+    public long Revision => _states.Count - 1;
+
+    public long CompactedRevision { get; set; }
+
+    public IEnumerable<LeaseInfo> Leases => _leases.Select(lease => new LeaseInfo(
+        new LeaseId(lease.Key), lease.Value.Whole, lease.Value.Left ?? lease.Value.Whole, KeysOf(lease.Key).Count));
+
+    /// <summary>Runs a transaction, and returns its results or the reason of its refusal.</summary>
+    public string Run(Transaction transaction)
+    {
+        if (ChangesTwice(transaction.Then) || ChangesTwice(transaction.Else)) return "DuplicateKey";
+
+        var (before, state, results) = (_states[^1], _states[^1], new StringBuilder());
+        Run(transaction, before, ref state, results);
+        if (state.Values.Any(entry => entry.Version.Lease is { IsNone: false } lease && !Has(lease))) return "LeaseNotFound";
+
+        if (!ReferenceEquals(state, before)) _states.Add(state);
+        return $"{results} at {Revision}";
+    }
+
+    public string Read(RangeQuery query, long revision) => ModelRules.Read(query, _states[(int)revision]);
+
+    public bool Has(LeaseId lease) => _leases.ContainsKey(lease.Value);
+
+    public bool Grant(LeaseId lease, TimeSpan timeToLive) => _leases.TryAdd(lease.Value, (timeToLive, null));
+
+    public bool Renew(LeaseId lease) => _leases.Remove(lease.Value, out var old) && Grant(lease, old.Whole);
+
+    public bool Revoke(LeaseId lease)
+    {
+        if (KeysOf(lease.Value) is { Count: > 0 } keys) _states.Add(_states[^1].RemoveRange(keys));
+        return _leases.Remove(lease.Value);
+    }
+
+    public void Tick(TimeSpan elapsed)
+    {
+        foreach (var (id, (whole, left)) in _leases.ToList()) _leases[id] = (whole, (left - elapsed) ?? whole);
+        foreach (var lease in Leases.Where(lease => lease.Remaining < TimeSpan.Zero).OrderBy(lease => lease.Remaining)) Revoke(lease.Id);
+    }
+
+    /// <summary>The keys that a revision has changed, with their entries before and after it.</summary>
+    public IEnumerable<(string Key, ModelEntry? Before, ModelEntry? After)> ChangesOf(long revision)
+    {
+        var (before, after) = (_states[(int)revision - 1], _states[(int)revision]);
+        return before.Keys.Union(after.Keys, StringComparer.Ordinal).Order(StringComparer.Ordinal)
+            .Select(key => (key, before.GetValueOrDefault(key), after.GetValueOrDefault(key)))
+            .Where(change => change.Item2 != change.Item3);
+    }
+
+    private List<string> KeysOf(long lease) => [.. _states[^1].Where(entry => entry.Value.Version.Lease.Value == lease).Select(e => e.Key)];
+
+    private void Run(Transaction transaction, State before, ref State state, StringBuilder results)
+    {
+        var holds = transaction.If.All(condition => Holds(condition, before));
+        results.Append(holds ? "then(" : "else(");
+        foreach (var operation in holds ? transaction.Then : transaction.Else)
+        {
+            switch (operation)
+            {
+                case Operation.PutOperation put:
+                    var old = state.GetValueOrDefault(Text(put.Key));
+                    var version = new KeyVersion(
+                        old?.Version.CreateRevision ?? _states.Count, _states.Count, (old?.Version.Version ?? 0) + 1) { Lease = put.Lease };
+                    state = state.SetItem(Text(put.Key), new ModelEntry(Text(put.Value), version));
+                    results.Append(version);
+                    break;
+                case Operation.DeleteOperation delete:
+                    var deleted = In(delete.Keys, state).Select(entry => entry.Key).ToList();
+                    state = state.RemoveRange(deleted);
+                    results.Append(deleted.Count);
+                    break;
+                case Operation.RangeOperation range:
+                    results.Append(ModelRules.Read(range.Query, state));
+                    break;
+                case Operation.NestedOperation nested:
+                    Run(nested.Transaction, before, ref state, results);
+                    break;
+            }
+
+            results.Append(';');
+        }
+
+        results.Append(')');
+    }
+}
