@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text;
+using RaftAkka.KeyValue;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Tool.Cluster;
@@ -111,7 +112,7 @@ internal sealed class FakeCluster : IClusterCommands
     {
         ThrowOnDemand();
         TransactionAsked = transaction;
-        return Task.FromResult(Transacted);
+        return Store?.TransactAsync(transaction, cancellationToken: stop) ?? Task.FromResult(Transacted);
     }
 
     public Task<long> CompactAsync(long? revision, CancellationToken stop)
@@ -141,6 +142,11 @@ internal sealed class FakeCluster : IClusterCommands
         await Cancel.CancelAsync();
         stop.ThrowIfCancellationRequested();
     }
+
+    /// <summary>A real store, for transactions and for the verbs that use its client; null if the test needs none.</summary>
+    public IKeyValueClient? Store { get; set; }
+
+    public Task<T> WithStoreAsync<T>(Func<IKeyValueClient, Task<T>> use) => use(Store!);
 
     public Task<ClusterReport> StatusAsync(CancellationToken stop)
     {

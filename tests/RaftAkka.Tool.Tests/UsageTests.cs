@@ -78,6 +78,7 @@ public sealed class UsageTests
     [InlineData("list")]
     [InlineData("txn")]
     [InlineData("compact")]
+    [InlineData("lease")]
     [InlineData("watch")]
     [InlineData("status")]
     [InlineData("bench")]

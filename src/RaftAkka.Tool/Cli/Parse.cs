@@ -1,5 +1,6 @@
 using System.CommandLine.Parsing;
 using System.Globalization;
+using RaftAkka.KeyValue.Data;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;
 
@@ -35,6 +36,13 @@ internal static class Parse
             return revision;
         result.AddError($"invalid revision '{result.Tokens[0].Value}': expected a number from 1.");
         return null;
+    }
+
+    public static LeaseId Lease(ArgumentResult result)
+    {
+        if (!LeaseId.TryParse(result.Tokens[0].Value, out var lease) || lease.IsNone)
+            result.AddError($"invalid lease '{result.Tokens[0].Value}': expected the hexadecimal id that 'lease grant' wrote.");
+        return lease;
     }
 
     public static TimeSpan? Duration(ArgumentResult result)

@@ -1,4 +1,5 @@
 using RaftAkka.Client;
+using RaftAkka.KeyValue;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
@@ -54,6 +55,9 @@ internal interface IClusterCommands : IAsyncDisposable
 
     /// <summary>The changes of a range as they happen, without an end.</summary>
     IAsyncEnumerable<RevisionChanges> WatchAsync(WatchQuery query, CancellationToken stop);
+
+    /// <summary>Runs calls of the store's own client.</summary>
+    Task<T> WithStoreAsync<T>(Func<IKeyValueClient, Task<T>> use);
 
     /// <summary>The state of every server.</summary>
     Task<ClusterReport> StatusAsync(CancellationToken stop);

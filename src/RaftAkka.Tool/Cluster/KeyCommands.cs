@@ -10,9 +10,11 @@ namespace RaftAkka.Tool.Cluster;
 /// </summary>
 internal sealed class KeyCommands(IClusterCommands cluster, Results results)
 {
-    public async Task<int> PutAsync(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> value, CancellationToken stop)
+    public async Task<int> PutAsync(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> value, CancellationToken stop, LeaseId lease = default)
     {
-        results.Put(key, await cluster.PutAsync(key, value, stop));
+        results.Put(key, lease.IsNone
+            ? await cluster.PutAsync(key, value, stop)
+            : (await cluster.TransactAsync(new Transaction { Then = [Operation.Put(key, value, lease)] }, stop)).Revision);
         return ExitCode.Done;
     }
 

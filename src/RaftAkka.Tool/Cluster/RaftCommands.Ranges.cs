@@ -14,14 +14,14 @@ internal sealed partial class RaftCommands
             var entry = revision == 0
                 ? await _store.GetAsync(key, _timeout, stop)
                 : (await _store.RangeAsync(new RangeQuery(key) { Revision = revision }, _timeout, stop)).Entry;
-            return entry is null ? null : Stored(entry);
+            return entry is null ? null : KeyEntry.Of(entry);
         });
 
     public async IAsyncEnumerable<KeyEntry> ListAsync(
         RangeQuery query, int limit, [EnumeratorCancellation] CancellationToken stop)
     {
         await using var entries = _store.ListAsync(query, limit, _timeout, stop).GetAsyncEnumerator(stop);
-        while (await MapErrorsAsync(async () => await entries.MoveNextAsync())) yield return Stored(entries.Current);
+        while (await MapErrorsAsync(async () => await entries.MoveNextAsync())) yield return KeyEntry.Of(entries.Current);
     }
 
     public Task<long> CountAsync(RangeQuery query, CancellationToken stop) =>

@@ -88,10 +88,12 @@ internal sealed partial class RaftCommands : IClusterCommands
         {
             var page = await MapErrorsAsync(
                 () => _store.ListPageAsync(prefix, from, timeout: _timeout, cancellationToken: stop));
-            foreach (var entry in page.Entries) yield return Stored(entry);
+            foreach (var entry in page.Entries) yield return KeyEntry.Of(entry);
             next = page.Next;
         }
     }
+
+    public Task<T> WithStoreAsync<T>(Func<IKeyValueClient, Task<T>> use) => MapErrorsAsync(() => use(_store));
 
     public Task<ClusterReport> StatusAsync(CancellationToken stop) =>
         MapErrorsAsync(async () => Report(await _raft.StatusAsync(_statusTimeout, stop)));
@@ -139,9 +141,6 @@ internal sealed partial class RaftCommands : IClusterCommands
             .OrderBy(member => member.Status!.Role switch { ServerRole.Follower => 0, ServerRole.Leader => 1, _ => 2 })
             .FirstOrDefault()
             ?? throw ToolException.Unknown("No server answers, so there is no source for the backup. Nothing was written.");
-
-    private static KeyEntry Stored(KeyValueEntry entry) =>
-        new(entry.Key, entry.Value, entry.CreateRevision, entry.ModRevision, entry.Version);
 
     private static ClusterReport Report(ClusterStatus status) => new(
         status.Leader?.Value, status.Term.Value, status.HasQuorum,

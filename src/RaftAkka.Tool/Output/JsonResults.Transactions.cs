@@ -58,7 +58,7 @@ internal sealed partial class JsonResults
         foreach (var entry in range.Entries)
         {
             json.WriteStartObject();
-            Entry(json, new KeyEntry(entry.Key, entry.Value, entry.CreateRevision, entry.ModRevision, entry.Version));
+            Entry(json, KeyEntry.Of(entry));
             json.WriteEndObject();
         }
 

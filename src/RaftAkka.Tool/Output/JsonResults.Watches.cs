@@ -35,5 +35,5 @@ internal sealed partial class JsonResults
     });
 
     private static void Entry(Utf8JsonWriter json, KeyValueEntry entry) =>
-        Entry(json, new KeyEntry(entry.Key, entry.Value, entry.CreateRevision, entry.ModRevision, entry.Version));
+        Entry(json, KeyEntry.Of(entry));
 }

@@ -120,6 +120,7 @@ internal sealed partial class JsonResults(ToolConsole console) : Results
         json.WriteNumber("createRevision", entry.CreateRevision);
         json.WriteNumber("modRevision", entry.ModRevision);
         json.WriteNumber("version", entry.Version);
+        if (!entry.Lease.IsNone) json.WriteString("lease", entry.Lease.ToString());
     }
 
     private static void Bytes(Utf8JsonWriter json, string name, ReadOnlySpan<byte> bytes)

@@ -33,6 +33,16 @@ internal abstract class Results
 
     public abstract void Changed(RevisionChanges revision);
 
+    public abstract void Granted(LeaseId lease);
+
+    public abstract void Renewed(LeaseId lease);
+
+    public abstract void Revoked(LeaseId lease, long revision);
+
+    public abstract void Lease(LeaseInfo lease, IReadOnlyList<ReadOnlyMemory<byte>> keys);
+
+    public abstract void Leases(IReadOnlyList<LeaseInfo> leases);
+
     public abstract void Status(ClusterReport report);
 
     public abstract void Members(ClusterMembers members);

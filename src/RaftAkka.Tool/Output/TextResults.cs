@@ -107,6 +107,30 @@ internal sealed class TextResults(ToolConsole console, bool valueEndsLine) : Res
         lines.Clear();
     }
 
+    public override void Granted(LeaseId lease) => console.Out.WriteLine(lease);
+
+    public override void Renewed(LeaseId lease) => Say($"ok, lease {lease} is renewed");
+
+    public override void Revoked(LeaseId lease, long revision) => Say($"ok, revision {revision}");
+
+    public override void Lease(LeaseInfo lease, IReadOnlyList<ReadOnlyMemory<byte>> keys)
+    {
+        var lines = new StringBuilder();
+        foreach (var key in keys) AppendLine(lines, key, value: null);
+        WriteOut(lines);
+        Say($"lease {lease.Id}: {Seconds(lease.Remaining)} of {Seconds(lease.TimeToLive)} left");
+    }
+
+    public override void Leases(IReadOnlyList<LeaseInfo> leases)
+    {
+        var table = new Table("LEASE", "TTL", "LEFT", "KEYS");
+        foreach (var lease in leases)
+            table.Add(null, $"{lease.Id}", Seconds(lease.TimeToLive), Seconds(lease.Remaining), $"{lease.KeyCount}");
+        table.Write(console.Out, colours: false);
+    }
+
+    private static string Seconds(TimeSpan time) => string.Create(CultureInfo.InvariantCulture, $"{time.TotalSeconds:0.###}s");
+
     public override void Status(ClusterReport report) => StatusTable.Write(report, console.Out, console.UsesColour);
 
     public override void Members(ClusterMembers members) => MemberTable.Write(members, console.Out, console.UsesColour);

@@ -34,15 +34,21 @@ internal sealed partial class KeyVerbs
     {
         var key = Text("KEY", "The key.");
         var value = Text("VALUE", "The value, as UTF-8; - reads it from standard input, byte for byte.");
+        var lease = new Option<LeaseId>("--lease")
+        {
+            Description = "The lease whose end deletes the key. Default: none, also if the key had one.",
+            HelpName = "ID",
+            CustomParser = Parse.Lease,
+        };
         return Make(
             new Verb("put", "Writes a value." + Statuses,
                 "raftakka put --seed 127.0.0.1:4051 colour blue",
                 "raftakka put --config hocon/client.conf picture - < picture.png")
             {
-                key, value,
+                key, value, lease,
             },
             async (commands, result, stop) => await commands.PutAsync(
-                Bytes(result.GetRequiredValue(key)), await ValueAsync(result.GetRequiredValue(value), stop), stop));
+                Bytes(result.GetRequiredValue(key)), await ValueAsync(result.GetRequiredValue(value), stop), stop, result.GetValue(lease)));
     }
 
     private Verb Get()

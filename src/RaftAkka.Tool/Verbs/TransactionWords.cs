@@ -10,8 +10,8 @@ namespace RaftAkka.Tool.Verbs;
 internal static class TransactionWords
 {
     public const string Conditions =
-        "'exists KEY', 'absent KEY', or 'value KEY = VALUE'; instead of value also version, created or modified, and instead of = "
-        + "also !=, < or >";
+        "'exists KEY', 'absent KEY', 'lease KEY = ID', or 'value KEY = VALUE'; instead of value also version, created or modified, "
+        + "and instead of = also !=, < or >";
 
     public const string Operations = "'put KEY VALUE', 'get KEY', 'del KEY', 'list PREFIX' or 'clear PREFIX'";
 
@@ -19,6 +19,7 @@ internal static class TransactionWords
     {
         ["exists", var key] => Condition.Exists(key),
         ["absent", var key] => Condition.Absent(key),
+        ["lease", var key, "=", var id] when LeaseId.TryParse(id, out var lease) => Condition.HasLease(key, lease),
         ["value", var key, var sign, var value] when Comparison(sign) is { } comparison =>
             Condition.Compare(key, comparison, Encoding.UTF8.GetBytes(value)),
         [var target, var key, var sign, var number] when Target(target) is { } compared && Comparison(sign) is { } comparison

@@ -1,0 +1,82 @@
+using System.CommandLine;
+using RaftAkka.KeyValue;
+using RaftAkka.KeyValue.Data;
+using RaftAkka.Tool.Cli;
+using RaftAkka.Tool.Cluster;
+using RaftAkka.Tool.Output;
+
+namespace RaftAkka.Tool.Verbs;
+
+/// <summary>The verb <c>lease</c> with its commands.</summary>
+internal sealed class LeaseVerbs(ToolConsole console, Services services)
+{
+    private const string Statuses =
+        " Exit status 0: done; 1: no such lease, or another definite failure; 2: wrong usage; 3: outcome unknown, or no quorum within "
+        + "the timeout; 4: not permitted.";
+
+    public Verb Make() => new(
+        "lease",
+        "Grants, renews, revokes and shows leases. When a lease ends, the store deletes the keys that 'put --lease' has attached to it.",
+        "raftakka lease grant --seed 127.0.0.1:4051 30s",
+        "raftakka lease list --seed 127.0.0.1:4051")
+    {
+        Grant(),
+        ForLease("renew", "Restarts a lease's time to live.", (commands, lease) => commands.RenewAsync(lease)),
+        ForLease(
+            "keep", "Renews a lease until the command is stopped, and then leaves it to expire. Fails when the lease is lost.",
+            (commands, lease) => commands.KeepAsync(lease)),
+        ForLease("revoke", "Ends a lease, and deletes its keys in one revision.", (commands, lease) => commands.RevokeAsync(lease)),
+        ForLease("show", "Writes a lease's keys, one line each, and its remaining time.", (commands, lease) => commands.ShowAsync(lease)),
+        WithAction(
+            new Verb("list", "Lists all leases." + Statuses, "raftakka lease list --seed 127.0.0.1:4051 --json"),
+            (commands, _) => commands.ListAsync()),
+    };
+
+    private Verb Grant()
+    {
+        var timeToLive = new Argument<TimeSpan?>("TTL")
+        {
+            Description = "The time to live, from 100ms to a day, in seconds or with a unit, such as 30s or 2m.",
+            Arity = ArgumentArity.ExactlyOne,
+            CustomParser = Parse.Duration,
+        };
+        return WithAction(
+            new Verb("grant", "Creates a lease, and writes its id." + Statuses, "raftakka lease grant --seed 127.0.0.1:4051 30s")
+            {
+                timeToLive,
+            },
+            (commands, result) => commands.GrantAsync(result.GetValue(timeToLive)!.Value));
+    }
+
+    private Verb ForLease(string name, string description, Func<LeaseCommands, LeaseId, Task> run)
+    {
+        var lease = new Argument<LeaseId>("ID") { Description = "The id that 'lease grant' wrote.", CustomParser = Parse.Lease };
+        return WithAction(
+            new Verb(name, description + Statuses, $"raftakka lease {name} --seed 127.0.0.1:4051 694d77aa9e38260f") { lease },
+            (commands, result) => run(commands, result.GetValue(lease)));
+    }
+
+    private Verb WithAction(Verb verb, Func<LeaseCommands, ParseResult, Task> run)
+    {
+        var prefix = new Option<string?>("--prefix")
+        {
+            Description = "The prefix of the lease's keys, for a certificate that is limited to it. Default: all keys.",
+            HelpName = "PREFIX",
+        };
+        var options = new ClientOptions();
+        verb.Add(prefix);
+        options.AddTo(verb);
+        verb.SetAction(async (result, stop) =>
+        {
+            var target = options.Target(result);
+            await using var cluster = await services.Connect(target);
+            return await cluster.WithStoreAsync(async store =>
+            {
+                var scoped = store.WithLeasePrefix(result.GetValue(prefix) ?? "");
+                await run(new LeaseCommands(scoped, options.Results(result, console), target.Timeout, stop), result);
+                return ExitCode.Done;
+            });
+        });
+        return verb;
+    }
+}
