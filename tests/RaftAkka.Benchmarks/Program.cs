@@ -52,6 +52,19 @@ switch (args)
             arguments.At(1, 10_000), arguments.At(2, 1_000), arguments.At(3, 10), arguments.Has("--any") ? ReadFrom.Any : ReadFrom.Leader);
         return 0;
 
+    case ["transactions", ..]:
+        return await StoreRuns.TransactionsAsync(arguments.At(1, 10));
+
+    case ["renewals", ..]:
+        return await StoreRuns.RenewalsAsync(arguments.At(1, 100_000), arguments.At(2, 20));
+
+    case ["expiry", ..]:
+        return await StoreRuns.ExpiryAsync(arguments.At(1, 30));
+
+    case ["memory", ..]:
+        StoreRuns.Memory(Math.Min(arguments.At(1, 200_000), RaftAkka.Tool.Bench.BenchKey.CountMax), arguments.At(2, 256));
+        return 0;
+
     case ["failover", ..]:
         await FailoverRun.ShowAsync(arguments.At(1, 30));
         return 0;

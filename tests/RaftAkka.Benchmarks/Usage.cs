@@ -22,10 +22,13 @@ internal static class Usage
           watchers [WATCHERS] [RATE] [SECONDS] [--any]
                                          the time until a write arrives at the watcher of its key, and CPU time; --any: all
                                          servers have watchers (10,000 watchers, 1,000 writes a second, 10 s)
+          transactions [SECONDS]         transactions that compare, get and put a key, 1000 in flight (10 s)
+          renewals [LEASES] [SECONDS]    the CPU time that keeps leases of 10 s alive (100,000 leases, 20 s)
           micro [--filter PATTERN]       the hot pieces alone, with their allocations
 
         Faults:
           failover [RUNS]                the time without acknowledged writes after kill -9 of the leader (30 runs)
+          expiry [RUNS]                  how late a lease expires after kill -9 of the leader (30 runs)
           heal [RUNS] [--seconds N] [--only all,servers,follower]
                                          the time until service after a partition of N seconds heals (5 runs, 10 s; Linux,
                                          root, iptables: nodes in network namespaces that go at the end)
@@ -45,6 +48,7 @@ internal static class Usage
                                          Linux)
 
         A large state:
+          memory [KEYS] [VALUE_BYTES]    the heap for a key, a lease and an earlier value, without a cluster (200,000, 256)
           capture [KEYS] [VALUE_BYTES]   the pause and the cost of a snapshot, without a cluster (1,000,000, 256)
           state install [MB]             to a server that joins while 100 clients write: time, the leader's memory (500)
           state start [MB] [ENTRIES]     a start from a snapshot, and one from a log (500 MB, 1,000,000)

@@ -8,15 +8,16 @@ namespace RaftAkka.Processes;
 /// </summary>
 public sealed class BenchTests
 {
-    [Fact]
-    public async Task A_short_run_reports_in_json_and_finds_all_of_its_writes()
+    [Theory]
+    [InlineData("mixed", 100), InlineData("txn", 10), InlineData("watch", 10)]
+    public async Task A_short_run_reports_in_json_and_finds_all_of_its_writes(string operation, int keys)
     {
         using var server = new OneServer();
         using var node = await server.StartAsync();
 
         var ended = await RunningTool.RunAsync(
-            "bench", "--seed", server.Address, "--op", "mixed", "--in-flight", "20", "--clients", "2", "--keys", "100",
-            "--warm-up", "200ms", "--seconds", "1", "--json");
+            "bench", "--seed", server.Address, "--op", operation, "--in-flight", "20", "--clients", "2", "--keys", $"{keys}",
+            "--distribution", "sequential", "--warm-up", "200ms", "--seconds", "1", "--json");
 
         Assert.Equal((0, ""), (ended.Status, ended.Error));
         var result = JsonDocument.Parse(ended.Out).RootElement;
@@ -30,7 +31,7 @@ public sealed class BenchTests
 
         var verification = result.GetProperty("verification");
         Assert.True(verification.GetProperty("ok").GetBoolean());
-        Assert.Equal(100, verification.GetProperty("checked").GetInt64());
+        Assert.Equal(keys, verification.GetProperty("checked").GetInt64());
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Globalization;
 
 namespace RaftAkka.Tool.Bench;
 
@@ -20,6 +21,8 @@ internal static class BenchKey
             number /= 10;
         }
     }
+
+    public static int NumberOf(ReadOnlySpan<byte> key) => int.Parse(key["bench/".Length..], CultureInfo.InvariantCulture);
 }
 
 /// <summary>

@@ -23,6 +23,8 @@ internal sealed class BenchRunner(ToolConsole console)
                 $"There is no quorum to measure: {status.Servers.Count(server => server.IsReachable)} of "
                 + $"{status.Servers.Count} servers answer. 'raftakka status' shows details.");
 
+        if (arguments.Settings.Operation == BenchOperation.Watch) await target.StartWatchersAsync(arguments.Settings.Keys);
+
         using var cpu = CpuMeter.OfNodesAt(status.Servers.Select(Named));
         IBenchProgress progress = console.ErrorIsTerminal ? new ProgressLine(console.Error) : NoProgress.Instance;
         var result = await LoadGenerator.RunAsync(

@@ -9,9 +9,9 @@ internal sealed record BenchSettings
     /// <summary>The percentage of reads.</summary>
     public int ReadsPercent => Operation switch
     {
-        BenchOperation.Put => 0,
         BenchOperation.Get => 100,
-        _ => MixedReadsPercent,
+        BenchOperation.Mixed => MixedReadsPercent,
+        _ => 0,
     };
 
     /// <summary>The percentage of reads for <see cref="BenchOperation.Mixed"/>.</summary>
@@ -56,6 +56,12 @@ internal enum BenchOperation
     Put,
     Get,
     Mixed,
+
+    /// <summary>A transaction that compares a key, reads it, and writes it.</summary>
+    Txn,
+
+    /// <summary>A put that ends when it is acknowledged and the watcher of its key has the change.</summary>
+    Watch,
 }
 
 /// <summary>How a run chooses its keys.</summary>

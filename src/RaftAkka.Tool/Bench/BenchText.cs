@@ -32,6 +32,8 @@ internal static class BenchText
         var operation = settings.Operation switch
         {
             BenchOperation.Put => Invariant($"puts of {settings.ValueBytes} bytes"),
+            BenchOperation.Txn => Invariant($"transactions that compare, get, and put {settings.ValueBytes} bytes"),
+            BenchOperation.Watch => Invariant($"puts of {settings.ValueBytes} bytes until the key's watcher has them"),
             BenchOperation.Get => "linearizable gets",
             _ => Invariant($"{settings.ReadsPercent} % linearizable gets, puts of {settings.ValueBytes} bytes"),
         };

@@ -3,6 +3,7 @@ using Akka.Actor;
 using RaftAkka.Client;
 using RaftAkka.KeyValue;
 using RaftAkka.KeyValue.Data;
+using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Cluster;
 
 namespace RaftAkka.Tool.Bench;
@@ -16,10 +17,12 @@ internal sealed class RaftTarget : IBenchTarget, IAsyncDisposable
     private readonly List<RaftClient> _clients = [];
     private readonly KeyValueClient[] _stores;
     private readonly TimeSpan _timeout;
+    private readonly BenchOperation _operation;
+    private readonly List<KeyWatcher> _watchers = [];
 
     private RaftTarget(ClientFile file, BenchSettings settings, TimeSpan? timeout)
     {
-        _timeout = timeout ?? file.Settings.Timeout;
+        (_timeout, _operation) = (timeout ?? file.Settings.Timeout, settings.Operation);
         var callsEach = (settings.InFlight + settings.Clients - 1) / settings.Clients;
         var each = file.Settings with
         {
@@ -56,13 +59,45 @@ internal sealed class RaftTarget : IBenchTarget, IAsyncDisposable
         }
     }
 
-    public Task Put(int caller, ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> value) =>
-        _stores[caller % _stores.Length].PutAsync(key, value, _timeout);
+    /// <summary>Gives each key a watcher, and waits until all watch. They end with the clients.</summary>
+    public async Task StartWatchersAsync(int keys)
+    {
+        for (var number = 0; number < keys; number++)
+        {
+            var key = new byte[BenchKey.Bytes];
+            BenchKey.Write(number, key);
+            _watchers.Add(new KeyWatcher(_stores[number % _stores.Length].WatchAsync(new WatchQuery(key) { WithProgress = true })));
+        }
+
+        try
+        {
+            await Task.WhenAll(_watchers.Select(watcher => watcher.ReachedAsync(0))).WaitAsync(_timeout);
+        }
+        catch (TimeoutException)
+        {
+            throw ToolException.Unknown($"The {keys} watches did not begin in time. Nothing was measured. Raise --timeout.");
+        }
+    }
+
+    public Task Put(int caller, ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> value)
+    {
+        var store = _stores[caller % _stores.Length];
+        if (_operation == BenchOperation.Txn)
+        {
+            // Both branches write, so that every transaction can be read back.
+            var put = Operation.Put(key, value);
+            return store.TransactAsync(new() { If = [Condition.Exists(key)], Then = [Operation.Get(key), put], Else = [put] }, _timeout);
+        }
+
+        var written = store.PutAsync(key, value, _timeout);
+        return _operation == BenchOperation.Watch ? UntilWatchedAsync(written, _watchers[BenchKey.NumberOf(key.Span)]) : written;
+    }
 
     public Task Get(int caller, ReadOnlyMemory<byte> key) =>
         _stores[caller % _stores.Length].GetAsync(key, _timeout);
 
-    public long RevisionOf(Task put) => ((Task<KeyVersion>)put).Result.ModRevision;
+    public long RevisionOf(Task put) =>
+        _operation == BenchOperation.Txn ? ((Task<TransactionResult>)put).Result.Revision : ((Task<KeyVersion>)put).Result.ModRevision;
 
     public Reading ReadingOf(Task get) =>
         ((Task<KeyValueEntry?>)get).Result is { } entry ? new Reading(entry.ModRevision, entry.Value) : default;
@@ -70,7 +105,7 @@ internal sealed class RaftTarget : IBenchTarget, IAsyncDisposable
     public BenchFailure? Classify(Exception failure) => failure switch
     {
         OutcomeUnknownException => BenchFailure.Unknown,
-        QueryFailedException => BenchFailure.ReadFailed,
+        QueryFailedException or TimeoutException => BenchFailure.ReadFailed,
         // The client has no exception type for this case, so the message decides.
         CommandNotAppliedException refused when refused.Message.Contains("busy", StringComparison.OrdinalIgnoreCase) =>
             BenchFailure.Busy,
@@ -82,5 +117,12 @@ internal sealed class RaftTarget : IBenchTarget, IAsyncDisposable
     {
         await Task.WhenAll(_clients.Select(client => client.StopAsync()));
         await Task.WhenAll(_systems.Select(system => system.Terminate()));
+    }
+
+    private async Task<KeyVersion> UntilWatchedAsync(Task<KeyVersion> put, KeyWatcher watcher)
+    {
+        var version = await put;
+        await watcher.ReachedAsync(version.ModRevision).WaitAsync(_timeout);
+        return version;
     }
 }

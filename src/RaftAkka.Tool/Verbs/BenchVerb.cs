@@ -12,6 +12,7 @@ internal sealed class BenchVerb
 {
     private const int InFlightMax = 100_000;
     private const int ClientsMax = 1_000;
+    private const int WatchersMax = 20_000;   // A server holds about 25,000 watches of one client.
     private const int OpenLoopInFlight = 1_000;
     private const double RateMax = 10_000_000;
 
@@ -21,9 +22,12 @@ internal sealed class BenchVerb
 
     private readonly Option<BenchOperation> _operation = new("--op")
     {
-        Description = "The operation. Default: put.",
-        HelpName = "put|get|mixed",
-        CustomParser = OneOf(("put", BenchOperation.Put), ("get", BenchOperation.Get), ("mixed", BenchOperation.Mixed)),
+        Description = "The operation. txn compares, reads and writes a key in one transaction. watch gives each key a watcher, and "
+            + "measures each put until the watcher has it. Default: put.",
+        HelpName = "put|get|mixed|txn|watch",
+        CustomParser = OneOf(
+            ("put", BenchOperation.Put), ("get", BenchOperation.Get), ("mixed", BenchOperation.Mixed), ("txn", BenchOperation.Txn),
+            ("watch", BenchOperation.Watch)),
     };
 
     private readonly Option<int?> _reads = new("--reads")
@@ -99,6 +103,7 @@ internal sealed class BenchVerb
                 + "Exit status 0: done; 1: an acknowledged write is missing; 2: wrong usage; 3: no quorum, or no answer.",
             "raftakka bench --seed 127.0.0.1:4051",
             "raftakka bench --seed 127.0.0.1:4051 --op get --in-flight 1000 --seconds 30 --json",
+            "raftakka bench --seed 127.0.0.1:4051 --op watch --keys 10000 --rate 1000",
             "raftakka bench --config hocon/client.conf --op mixed --reads 90 --rate 5000 --distribution zipf");
         options._cluster.AddTo(verb);
         options.AddTo(verb);
@@ -119,6 +124,9 @@ internal sealed class BenchVerb
         var operation = result.GetValue(_operation);
         if (result.GetValue(_reads) is not null && operation != BenchOperation.Mixed)
             throw ToolException.Usage("--reads needs --op mixed.");
+
+        if (operation == BenchOperation.Watch && result.GetValue(_keys) > WatchersMax)
+            throw ToolException.Usage($"--op watch has a watcher for each key, and takes at most --keys {WatchersMax}.");
 
         var rate = result.GetValue(_rate);
         var clients = result.GetValue(_clients) ?? Defaults.Clients;
