@@ -37,7 +37,7 @@ public sealed class SimulatedCluster<TMachine>
         }
     }
 
-    /// <summary>Promises a condition on every server, after each command and each restored snapshot.</summary>
+    /// <summary>Promises a condition on every server, after each command, each tick and each restored snapshot.</summary>
     /// <param name="promise">The name in the report, such as "no account is overdrawn".</param>
     /// <param name="holds">Reads the machine, which may be behind what users have seen. An exception counts as false.</param>
     public void Always(string promise, Func<TMachine, bool> holds) => Add(_workload.Always, promise, holds);

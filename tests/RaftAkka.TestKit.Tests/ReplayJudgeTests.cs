@@ -1,5 +1,6 @@
 using RaftAkka.Client;
 using RaftAkka.Protocol;
+using RaftAkka.TestKit.Checks;
 using RaftAkka.TestKit.Users;
 
 namespace RaftAkka.TestKit.Tests;
@@ -47,7 +48,7 @@ public sealed class ReplayJudgeTests
     public void A_refused_command_must_not_be_in_the_log() => Assert.NotNull(Judge(applied: 1, Unanswered(1, isRefused: true)));
 
     private static string? Judge(int applied, params RecordedCall[] calls) =>
-        new ReplayJudge(new Tally(), calls).Replay(Enumerable.Repeat(new CommittedCommand { Body = "add"u8.ToArray() }, applied));
+        new ReplayJudge(new Tally(), calls).Replay(Enumerable.Repeat(new MachineStep(new() { Body = "add"u8.ToArray() }), applied));
 
     private static RecordedCall Unanswered(long called, bool isRefused = false) =>
         new("ann", ClientCallKind.Command, [.. "add"u8], called) { IsRefused = isRefused };

@@ -11,14 +11,28 @@ internal sealed class CheckedMachine(
     private ulong _digest;
     private LogIndex _last;
 
+    /// <summary>Whether the ticks of an <see cref="ITimedMachine"/> are counted and compared like commands.</summary>
+    public bool CountsTicks { get; init; }
+
     public override ReadOnlyMemory<byte> Apply(in CommittedCommand command)
     {
         var result = base.Apply(command);
         _digest = MachineChecks.Digest(_digest, command, result.Span);
-        checks.OnApplied(server, ++_applied, _last, command, _digest);
+        checks.OnApplied(server, ++_applied, _last, command, result, _digest);
         _last = command.Index;
         applied(_applied);
         return result;
+    }
+
+    public override void Tick(TimeSpan elapsed, DateTimeOffset time)
+    {
+        base.Tick(elapsed, time);
+        if (!CountsTicks || !IsTimed) return;
+
+        var step = new MachineStep(new CommittedCommand { Time = time }, elapsed);
+        _digest = MachineChecks.Digest(_digest, step.Command, BitConverter.GetBytes(elapsed.Ticks));
+        checks.OnTicked(server, ++_applied, step, _digest);
+        applied(_applied);
     }
 
     public override ISnapshotSource CaptureSnapshot() =>
@@ -75,8 +89,8 @@ internal sealed class MachineChecks(Violations violations)
 
     public long CommandsApplied => _digests.Count;
 
-    /// <summary>Is called for each command of the log, in order, when the first server has applied it.</summary>
-    public Action<CommittedCommand>? FirstApplied { get; set; }
+    /// <summary>Is called for each step of the log, in order, with the first server that has applied it, and the result.</summary>
+    public Action<ServerId, MachineStep, ReadOnlyMemory<byte>>? FirstApplied { get; set; }
 
     /// <summary>The checks for a cluster that is recreated after this one, with new sessions.</summary>
     public MachineChecks Successor()
@@ -106,7 +120,21 @@ internal sealed class MachineChecks(Violations violations)
             "every machine applies the same and answers alike",
             $"{server} continues from a snapshot after command {number}, in entry {last}, that no machine has had");
 
-    public void OnApplied(ServerId server, long number, LogIndex last, in CommittedCommand command, ulong digest)
+    public void OnTicked(ServerId server, long number, MachineStep tick, ulong digest)
+    {
+        if (number <= _digests.Count)
+        {
+            violations.Require(_digests[(int)number - 1] == digest, "every machine applies the same and answers alike",
+                $"{server} has a tick of {tick.Tick} at step {number}, and the others do not");
+            return;
+        }
+
+        _digests.Add(digest);
+        FirstApplied?.Invoke(server, tick, default);
+    }
+
+    public void OnApplied(
+        ServerId server, long number, LogIndex last, in CommittedCommand command, ReadOnlyMemory<byte> result, ulong digest)
     {
         violations.Require(command.Index >= last, "applied never goes back",
             $"{server} applies a command of entry {command.Index} after one of entry {last}");
@@ -118,7 +146,7 @@ internal sealed class MachineChecks(Violations violations)
         }
 
         _digests.Add(digest);
-        FirstApplied?.Invoke(command);
+        FirstApplied?.Invoke(server, new MachineStep(command), result);
         _sessions.Add(command.Session);
         violations.Require(!_oldSessions.Contains(command.Session), "a new cluster knows no session of an old one",
             $"{server} applies command {command.Sequence} of session {command.Session}, in entry {command.Index}");

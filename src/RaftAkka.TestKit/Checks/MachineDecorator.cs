@@ -3,11 +3,18 @@ using RaftAkka.Protocol;
 namespace RaftAkka.TestKit.Checks;
 
 /// <summary>Forwards every call to a state machine, also the calls of its optional interfaces.</summary>
-internal abstract class MachineDecorator(IStateMachine machine) : IStateMachine, ICommandValidator, ILongPolling
+internal abstract class MachineDecorator(IStateMachine machine) : IStateMachine, ICommandValidator, ILongPolling, ITimedMachine
 {
+    public TimeSpan? NextTick => (machine as ITimedMachine)?.NextTick;
+
+    /// <summary>Whether the innermost machine uses ticks.</summary>
+    protected bool IsTimed => machine is MachineDecorator inner ? inner.IsTimed : machine is ITimedMachine;
+
     protected IStateMachine Inner => machine;
 
     public virtual ReadOnlyMemory<byte> Apply(in CommittedCommand command) => machine.Apply(command);
+
+    public virtual void Tick(TimeSpan elapsed, DateTimeOffset time) => (machine as ITimedMachine)?.Tick(elapsed, time);
 
     public virtual ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => machine.Query(query);
 

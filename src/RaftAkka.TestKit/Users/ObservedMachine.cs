@@ -23,6 +23,20 @@ internal sealed class ObservedMachine(IStateMachine machine, ServerId server, St
         }
     }
 
+    public override void Tick(TimeSpan elapsed, DateTimeOffset time)
+    {
+        try
+        {
+            base.Tick(elapsed, time);
+            if (IsTimed) promises.Check(Inner, violations, () => $"on {server} after a tick of {elapsed}");
+        }
+        catch (Exception e)
+        {
+            violations.Report("no tick throws", $"a tick of {elapsed} would stop every server: {e}");
+            throw;
+        }
+    }
+
     public override void Restore(Stream snapshot)
     {
         base.Restore(snapshot);

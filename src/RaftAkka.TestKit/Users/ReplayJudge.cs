@@ -1,5 +1,6 @@
 using RaftAkka.Client;
 using RaftAkka.Protocol;
+using RaftAkka.TestKit.Checks;
 
 namespace RaftAkka.TestKit.Users;
 
@@ -22,12 +23,13 @@ internal sealed class ReplayJudge(IStateMachine reference, IEnumerable<RecordedC
     private readonly Dictionary<RecordedCall, string> _expected = [];
 
     /// <returns>Why the calls are not linearizable; null if they are.</returns>
-    public string? Replay(IEnumerable<CommittedCommand> log)
+    public string? Replay(IEnumerable<MachineStep> log)
     {
         PlaceQueries();
-        foreach (var command in log)
+        foreach (var (command, tick) in log)
         {
-            if (PlaceCommand(command) is { } violation) return violation;
+            if (tick is { } elapsed) ((ITimedMachine)reference).Tick(elapsed, command.Time);
+            else if (PlaceCommand(command) is { } violation) return violation;
             PlaceQueries();
         }
 

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using RaftAkka.Client;
 using RaftAkka.Protocol;
 using RaftAkka.TestKit.Chance;
+using RaftAkka.TestKit.Checks;
 using RaftAkka.TestKit.Faults;
 using RaftAkka.TestKit.Runs;
 using RaftAkka.TestKit.Worlds;
@@ -23,7 +24,7 @@ internal sealed class UserWorkload(Func<IStateMachine> createMachine, Action<Use
     private readonly CancellationTokenSource _stopping = new();
     private readonly CallHistory _history = new();
     private readonly List<UserLoop> _users = [];
-    private readonly List<CommittedCommand> _log = [];
+    private readonly List<MachineStep> _log = [];
     private TimeSpan _meanPause;
 
     public World World { get; private set; } = null!;
@@ -34,7 +35,11 @@ internal sealed class UserWorkload(Func<IStateMachine> createMachine, Action<Use
 
     public CancellationToken Stopping => _stopping.Token;
 
-    public MachineKind Machine => new((world, server) => new ObservedMachine(createMachine(), server, Always, world.Violations), Digest);
+    public MachineKind Machine =>
+        new((world, server) => new ObservedMachine(world.Break.Application(createMachine()), server, Always, world.Violations), Digest)
+        {
+            CountsTicks = true,
+        };
 
     // No promise survives the loss of all data, and only users send queries here.
     public FaultKinds Tolerated => FaultKinds.All & ~(FaultKinds.Anew | FaultKinds.Query);
@@ -53,9 +58,9 @@ internal sealed class UserWorkload(Func<IStateMachine> createMachine, Action<Use
     public void Start(World world, Dice dice, FaultPlan plan)
     {
         (World, _meanPause) = (world, TimeSpan.FromMilliseconds(dice.Pick([0.2, 2, 20, 100])));
-        world.Machines.FirstApplied = command =>
+        world.Machines.FirstApplied = (_, step, _) =>
         {
-            if (!world.Violations.Any) _log.Add(command with { Body = command.Body.ToArray() });
+            if (!world.Violations.Any) _log.Add(step with { Command = step.Command with { Body = step.Command.Body.ToArray() } });
         };
         setUp(this);
         if (_users.Count == 0) throw new InvalidOperationException("The simulation has no users, so it would test nothing. Call AddUsers.");
@@ -76,7 +81,7 @@ internal sealed class UserWorkload(Func<IStateMachine> createMachine, Action<Use
 
     public void Check()
     {
-        var reference = createMachine();
+        var reference = World.Break.Application(createMachine());
         if (new ReplayJudge(reference, _history.Calls).Replay(_log) is { } violation)
         {
             World.Violations.Report("linearizability", violation);
@@ -92,7 +97,8 @@ internal sealed class UserWorkload(Func<IStateMachine> createMachine, Action<Use
 
     public WorkloadResult Result() => new(_history.Answered, _history.Unknown)
     {
-        LastCommands = [.. _log.TakeLast(CommandsShown).Select(command => $"entry {command.Index}: {Printable.Of(command.Body.Span)}")],
+        LastCommands = [.. _log.TakeLast(CommandsShown).Select(step =>
+            step.Tick is { } elapsed ? $"tick of {elapsed}" : $"entry {step.Command.Index}: {Printable.Of(step.Command.Body.Span)}")],
     };
 
     private static string Digest(IStateMachine machine)

@@ -27,6 +27,9 @@ internal class Breakage
 
     public virtual IStateMachine Machine(IStateMachine machine) => machine;
 
+    /// <summary>A bug in the machine of a workload with users. The judge's own machine has it too, so only promises can find it.</summary>
+    public virtual IStateMachine Application(IStateMachine machine) => machine;
+
     /// <summary>May change, or (by returning false) swallow, a message between actors of one server.</summary>
     public virtual bool Filter(SimulatedServer server, IActorRef receiver, ref Envelope envelope) => true;
 

@@ -12,4 +12,7 @@ internal sealed record MachineKind(Func<World, ServerId, IStateMachine> Create, 
 
     /// <summary>Whether the machine leaves the bytes of <see cref="TroublesomeQueries"/> to the simulator.</summary>
     public bool HasTroublesomeQueries { get; init; }
+
+    /// <summary>Whether ticks may change the state in this workload, so that the checks have to count them.</summary>
+    public bool CountsTicks { get; init; }
 }

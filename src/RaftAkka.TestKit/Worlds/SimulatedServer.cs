@@ -237,7 +237,10 @@ internal sealed class SimulatedServer
 
     private IStateMachine DecorateMachine()
     {
-        var machine = new CheckedMachine(_world.Machines, Id, Machine, applied => Applied = applied);
+        var machine = new CheckedMachine(_world.Machines, Id, Machine, applied => Applied = applied)
+        {
+            CountsTicks = _world.Machine.CountsTicks,
+        };
         return _world.Break.Machine(_world.Machine.HasTroublesomeQueries ? new TroublesomeQueries(machine, _world) : machine);
     }
 
