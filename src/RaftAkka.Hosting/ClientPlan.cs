@@ -29,8 +29,7 @@ internal sealed record ClientPlan(RaftClientSettings Settings, Config Config, Ti
         };
         var layers = new SettingLayers(options.ToValues(), hocon);
         var settings = layers.Read(SettingTables.Client, Defaults(group, server), options.Tune);
-        mistakes.AddRange([.. options.Mistakes, .. layers.Mistakes]);
-        if (options.DrainTimeout < TimeSpan.Zero) mistakes.Add($"DrainTimeout is {options.DrainTimeout}; expected 0 or more.");
+        mistakes.AddRange([.. MistakesIn(options), .. layers.Mistakes]);
         HoconFile.CheckSystem(layers.Config, mistakes);
         return mistakes.Count == 0 ? new ClientPlan(settings, layers.Config, options.DrainTimeout, options.ListenOn) : null;
     }
@@ -42,14 +41,21 @@ internal sealed record ClientPlan(RaftClientSettings Settings, Config Config, Ti
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
     public static ClientPlan ForApplicationSystem(RaftClientOptions options, Config application, string? system)
     {
-        var mistakes = new List<string>(options.Mistakes);
-        var file = HoconFile.Load(options.ConfigFile, mistakes);
+        var mistakes = MistakesIn(options);
+        var file = HoconFile.LoadForApplicationSystem(options.ConfigFile, mistakes);
         var layers = SettingLayers.OverApplication(options.ToValues(), file, application);
         var defaults = Defaults("raft", server: null);
         if (system is not null) defaults = defaults with { ServerSystem = system };
         var settings = layers.Read(SettingTables.Client, defaults, options.Tune);
         SettingRules.Require(nameof(RaftClientOptions), [.. mistakes, .. layers.Mistakes]);
         return new ClientPlan(settings, layers.Config, options.DrainTimeout, options.ListenOn);
+    }
+
+    private static List<string> MistakesIn(RaftClientOptions options)
+    {
+        var mistakes = new List<string>(options.Mistakes);
+        if (options.DrainTimeout < TimeSpan.Zero) mistakes.Add($"DrainTimeout is {options.DrainTimeout}; expected 0 or more.");
+        return mistakes;
     }
 
     private static RaftClientSettings Defaults(string group, ServerPlan? server) => server is null

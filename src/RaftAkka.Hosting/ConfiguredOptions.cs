@@ -41,11 +41,11 @@ internal sealed class ConfiguredOptions(IEnumerable<RaftRegistration> registrati
             .Text(nameof(options.DataDirectory), text => options.DataDirectory = text)
             .Text(nameof(options.ConfigFile), text => options.ConfigFile = text)
             .Switch(nameof(options.StopApplicationOnFailure), isOn => options.StopApplicationOnFailure = isOn)
-            .Add(nameof(options.Members), members => options.Configured.AddIfSet(
+            .Section(nameof(options.Members), members => options.Configured.AddIfSet(
                 "members", nameof(options.Members), members.GetChildren().ToDictionary(member => member.Key, member => member.Value ?? "")))
-            .Add("Tls", tls => reader.ReadAll(tls, "tls"))
-            .Add(Client, _ => { })   // The client reads it.
-            .Add(Groups, _ => { })   // Other registrations read it.
+            .Section("Tls", tls => reader.ReadAll(tls, "tls"))
+            .Section(Client, _ => { })   // The client reads it.
+            .Section(Groups, _ => { })   // Other registrations read it.
             .Read(section, SettingTables.Node);
         options.Mistakes.AddRange(WithoutReader(registration));
     }
@@ -62,9 +62,9 @@ internal sealed class ConfiguredOptions(IEnumerable<RaftRegistration> registrati
             .Text(nameof(options.ListenOn), text => options.ListenOn = text)
             .Text(nameof(options.ConfigFile), text => options.ConfigFile = text)
             .Duration(nameof(options.DrainTimeout), time => options.DrainTimeout = time)
-            .Add(nameof(options.Seeds), seeds => options.Configured.AddIfSet(
+            .Section(nameof(options.Seeds), seeds => options.Configured.AddIfSet(
                 "client.seeds", nameof(options.Seeds), [.. seeds.GetChildren().Select(seed => seed.Value ?? "")]))
-            .Add("Tls", tls => reader.ReadAll(tls, "tls"))
+            .Section("Tls", tls => reader.ReadAll(tls, "tls"))
             .Read(section.GetSection(Client), SettingTables.Client);
         if (registration.HasServer) return;
 
@@ -92,6 +92,8 @@ internal sealed class ConfiguredOptions(IEnumerable<RaftRegistration> registrati
         if (registrations.All(known => known.Name.Length > 0))
             foreach (var child in raft.GetChildren().Where(child => !child.Key.Equals(Groups, StringComparison.OrdinalIgnoreCase)))
                 yield return $"{child.Path} has no effect: all groups of this application have names. Move it to {groups.Path}:NAME.";
+        foreach (var nested in groups.GetChildren().Select(group => group.GetSection(Groups)).Where(nested => nested.Exists()))
+            yield return $"{nested.Path} has no effect: a group has no groups. Move them to {groups.Path}.";
         foreach (var group in groups.GetChildren())
             if (!registrations.Any(known => known.Name.Equals(group.Key, StringComparison.OrdinalIgnoreCase)))
                 yield return $"{group.Path} has no effect: the application calls neither AddRaft(\"{group.Key}\") nor "

@@ -5,7 +5,7 @@ using RaftAkka.Tls;
 
 namespace RaftAkka.Hosting;
 
-/// <summary>The HOCON file of a server or client in an actor system of its own.</summary>
+/// <summary>The HOCON file of a hosted server or client.</summary>
 internal static class HoconFile
 {
     /// <summary>Loads a file; an empty configuration without one, or after a mistake.</summary>
@@ -21,6 +21,15 @@ internal static class HoconFile
             mistakes.AddRange(e.Mistakes.Select(mistake => $"{file}: {mistake}"));
             return Config.Empty;
         }
+    }
+
+    /// <summary>Loads a file for the application's actor system, which takes none of its own settings from there.</summary>
+    public static Config LoadForApplicationSystem(string? file, List<string> mistakes)
+    {
+        var config = Load(file, mistakes);
+        mistakes.AddRange(ApplicationSystem.Dispatchers.Prepend("akka").Where(config.HasPath).Select(section =>
+            $"{file}: the section {section} has no effect in the application's actor system. Add it there with AddHocon."));
+        return config;
     }
 
     /// <summary>The full form of a path in a file, which may be relative to the file's directory.</summary>

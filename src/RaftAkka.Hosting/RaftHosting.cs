@@ -18,7 +18,8 @@ namespace RaftAkka.Hosting;
 /// own messages. At the start, it logs the other settings that it needs.
 /// </summary>
 /// <remarks>
-/// The <c>raft</c> section of the HOCON that the application has added before these calls applies, below the options.
+/// The <c>raft</c> section of the application's HOCON applies, below the options. Add required settings and addresses before these
+/// calls. A second server or client of the same group makes the start fail with an <see cref="InvalidOperationException"/>.
 /// </remarks>
 public static class RaftHosting
 {
@@ -41,7 +42,9 @@ public static class RaftHosting
         var options = new RaftOptions();
         configure(options);
         var plan = ServerPlan.ForApplicationSystem(options, ConfigOf(builder));
-        return builder.WithTlsOf(plan.Config).WithRaft(plan.Settings, plan.Machine, options.ConfigureRemoting);
+        return builder.WithTlsOf(plan.Config).StartServer(
+            plan.Settings, system => ServerPlan.ForApplicationSystem(options, system.Settings.Config).Settings, plan.Machine,
+            options.ConfigureRemoting);
     }
 
     /// <summary>Hosts a server in this actor system.</summary>
@@ -62,27 +65,7 @@ public static class RaftHosting
         ArgumentNullException.ThrowIfNull(machine);
 
         settings.Validate();
-        var own = settings.Members.Single(member => member.Server == settings.Server);
-        if (configureRemoting) builder.ListenOn(own.Address, settings.Listen);
-        if (configureRemoting && settings.ListenClients is { } clients)
-            builder.AddHocon(ClientTransport.Hocon(Addresses.HostOf(clients), Addresses.PortOf(clients)), HoconAddMode.Prepend);
-
-        builder.AddHocon(ApplicationSystem.Additions, HoconAddMode.Append);
-        return builder.WithActors((system, registry) =>
-        {
-            ApplicationSystem.RequireTransportForTls(system);
-            ApplicationSystem.WarnOfMissingSettings(system);
-            var node = system.ActorOf(RaftNode.Props(settings, machine), settings.Group.Value);
-            registry.TryRegister<RaftNode>(node);
-
-            // In this phase the clients are still served.
-            CoordinatedShutdown.Get(system).AddTask(
-                CoordinatedShutdown.PhaseBeforeServiceUnbind, $"raft-transfer-{settings.Group}", async () =>
-                {
-                    await NodeShutdown.PrepareAsync(node, settings).ConfigureAwait(false);
-                    return Akka.Done.Instance;
-                });
-        });
+        return builder.StartServer(settings, _ => settings, machine, configureRemoting);
     }
 
     /// <summary>
@@ -108,7 +91,7 @@ public static class RaftHosting
         // A server in the same actor system shares the transport, and its certificate has to name the host.
         if (!application.GetBoolean("raft.tls.enabled", false)) builder.WithTlsOf(plan.Config);
         return builder.StartClient(
-            system => ClientPlan.ForApplicationSystem(options, application, system.Name).Settings, options.ListenOn,
+            system => ClientPlan.ForApplicationSystem(options, system.Settings.Config, system.Name).Settings, options.ListenOn,
             options.DrainTimeout);
     }
 
@@ -132,9 +115,40 @@ public static class RaftHosting
     public static RaftClient GetRaftClient(this ActorSystem system, string group = "raft")
     {
         ArgumentNullException.ThrowIfNull(system);
-        return SystemClients.In(system).Find(group) ?? throw new InvalidOperationException(
+        return SystemGroups.In(system).FindClient(group) ?? throw new InvalidOperationException(
             $"Actor system {system.Name} has no client of the Raft group \"{group}\": call WithRaftClient in AddAkka, and "
             + "request the client after the host has started. A client of services.AddRaftClient exists before that.");
+    }
+
+    // Remoting needs its addresses before the actor system exists. The other settings are read at the start, with all HOCON.
+    private static AkkaConfigurationBuilder StartServer(
+        this AkkaConfigurationBuilder builder, RaftNodeSettings early, Func<ActorSystem, RaftNodeSettings> atStart,
+        Func<IStateMachine> machine, bool configureRemoting)
+    {
+        var own = early.Members.Single(member => member.Server == early.Server);
+        if (configureRemoting) builder.ListenOn(own.Address, early.Listen);
+        if (configureRemoting && early.ListenClients is { } clients)
+            builder.AddHocon(ClientTransport.Hocon(Addresses.HostOf(clients), Addresses.PortOf(clients)), HoconAddMode.Prepend);
+
+        builder.AddHocon(ApplicationSystem.Additions, HoconAddMode.Append);
+        return builder.WithActors((system, registry) =>
+        {
+            var settings = atStart(system);
+            if ((settings.Listen, settings.ListenClients) != (early.Listen, early.ListenClients))
+                throw new RaftConfigurationException(nameof(RaftOptions),
+                    ["raft.listen and raft.listen-clients have no effect in HOCON that is added after WithRaft. Add it before."]);
+
+            var node = SystemGroups.In(system).StartServer(settings, machine);
+            registry.TryRegister<RaftNode>(node);
+
+            // In this phase the clients are still served.
+            CoordinatedShutdown.Get(system).AddTask(
+                CoordinatedShutdown.PhaseBeforeServiceUnbind, $"raft-transfer-{settings.Group}", async () =>
+                {
+                    await NodeShutdown.PrepareAsync(node, settings).ConfigureAwait(false);
+                    return Akka.Done.Instance;
+                });
+        });
     }
 
     private static AkkaConfigurationBuilder StartClient(
@@ -146,10 +160,8 @@ public static class RaftHosting
         AllowForDrain(builder, drainTimeout);
         return builder.WithActors((system, _) =>
         {
-            ApplicationSystem.RequireTransportForTls(system);
             var own = settings(system);
-            var client = RaftClient.Start(system, own);
-            SystemClients.In(system).Add(own.Group.Value, client);
+            var client = SystemGroups.In(system).StartClient(own);
 
             // The application has stopped taking requests, and the actors that answer the open calls still run.
             CoordinatedShutdown.Get(system).AddTask(

@@ -37,9 +37,11 @@ internal sealed record ServerPlan(
         var mistakes = new List<string>();
         if (options.StopApplicationOnFailure)
             mistakes.Add("StopApplicationOnFailure has no effect with WithRaft. Subscribe to RaftNodeFailed on the event stream.");
-        var file = HoconFile.Load(options.ConfigFile, mistakes);
+        var file = HoconFile.LoadForApplicationSystem(options.ConfigFile, mistakes);
         var layers = SettingLayers.OverApplication(options.ToValues(), file, application);
         var plan = Create(options, layers, "raft", mistakes);
+        if (!options.ConfigureRemoting && (plan.Settings.Listen ?? plan.Settings.ListenClients) is not null)
+            mistakes.Add("Listen and ListenClients have no effect while ConfigureRemoting is false. Configure Akka.Remote instead.");
         SettingRules.Require(nameof(RaftOptions), mistakes);
         return plan;
     }

@@ -138,6 +138,20 @@ public sealed class RaftOptionsTests : HostedApplication
             ], refused.Failures);
     }
 
+    [Theory]
+    [InlineData("Tls", "true", "Tls is a single value")]
+    [InlineData("Members", "n1=127.0.0.1:1", "Members is a single value")]
+    [InlineData("Client:Seeds", "127.0.0.1:1", "Client:Seeds is a single value")]
+    [InlineData("Groups:stock:Server", "n1", "Groups has no effect")]
+    public async Task A_value_of_the_wrong_shape_is_a_mistake(string key, string value, string mistake)
+    {
+        using var host = Host(services => services.AddRaft("orders", Server), ($"Raft:Groups:orders:{key}", value));
+
+        var refused = await Assert.ThrowsAsync<OptionsValidationException>(() => host.StartAsync());
+
+        Assert.Contains($"Raft:Groups:orders:{mistake}", refused.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_named_group_has_a_section_of_its_own()
     {

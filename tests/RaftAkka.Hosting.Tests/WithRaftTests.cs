@@ -1,6 +1,8 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
+using Akka.Event;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.KeyValue;
@@ -229,6 +231,96 @@ public sealed class WithRaftTests : HostedApplication
         await host.StopAsync();
     }
 
-    private static void Built(Action<AkkaConfigurationBuilder> configure) =>
-        Host(services => services.AddAkka("app", (akka, _) => configure(akka))).StartAsync().GetAwaiter().GetResult();
+    [Fact]
+    public void A_second_server_of_a_group_is_refused() => Assert.Contains(
+        "WithRaft was called twice for the Raft group \"raft\"",
+        Assert.Throws<InvalidOperationException>(() => Built(akka => akka.WithRaft(Server).WithRaft(Server))).Message);
+
+    [Fact]
+    public void A_second_client_of_a_group_is_refused() => Assert.Contains(
+        "WithRaftClient was called twice for the Raft group \"raft\"",
+        Assert.Throws<InvalidOperationException>(
+            () => Built(akka => akka.WithRaft(Server).WithRaftClient(Client).WithRaftClient(Client))).Message);
+
+    [Fact]
+    public void Two_groups_with_different_addresses_are_refused() => Assert.Contains(
+        "would get no messages",
+        Mistakes(akka => akka.WithRaft(Server).WithRaft(options =>
+        {
+            Server(options);
+            (options.Group, options.DataDirectory, options.Members["n1"]) = ("stock", PathOf("stock"), FreeAddress());
+        })));
+
+    [Theory]
+    [InlineData("raft.election-timeout.min = soon", "raft.election-timeout.min is 'soon'")]
+    [InlineData("raft.client.timeout = soon", "raft.client.timeout is 'soon'")]
+    [InlineData("raft.heartbeat-intervall = 20 ms", "Did you mean raft.heartbeat-interval?")]
+    [InlineData("raft.listen = \"127.0.0.1:1\"", "added after WithRaft")]
+    public void HOCON_that_is_added_later_is_not_ignored(string hocon, string mistake) => Assert.Contains(
+        mistake, Mistakes(akka => akka.WithRaft(Server).WithRaftClient(Client).AddHocon(hocon, HoconAddMode.Append)));
+
+    [Fact]
+    public void Settings_without_effect_are_mistakes()
+    {
+        File.WriteAllText(PathOf("raft.conf"), "akka.loglevel = DEBUG");
+
+        var mistakes = Mistakes(akka => akka.WithRaft(options =>
+        {
+            Server(options);
+            (options.ConfigFile, options.ConfigureRemoting, options.Listen) = (PathOf("raft.conf"), false, Address);
+        }));
+
+        Assert.Contains("the section akka has no effect", mistakes);
+        Assert.Contains("no effect while ConfigureRemoting is false", mistakes);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void One_warning_names_the_missing_settings(bool hasServer)
+    {
+        var warnings = new Warnings();
+
+        Built(akka => (hasServer ? akka.WithActors(Subscribe).WithRaft(Server) : akka.WithActors(Subscribe)).WithRaftClient(options =>
+        {
+            Client(options);
+            options.ListenOn = hasServer ? null : "127.0.0.1";
+        }));
+
+        Assert.Contains("maximum-frame-size", Assert.Single(warnings.Lines, line => line.Contains("Raft also needs")));
+
+        void Subscribe(ActorSystem system, IActorRegistry _) => system.EventStream.Subscribe(warnings, typeof(Warning));
+    }
+
+    private void Client(RaftClientOptions options)
+    {
+        options.Cluster = "hosted";
+        options.Seeds.Add(Address);
+    }
+
+    private static string Mistakes(Action<AkkaConfigurationBuilder> configure) =>
+        Assert.Throws<RaftConfigurationException>(() => Built(configure)).Message;
+
+    private static void Built(Action<AkkaConfigurationBuilder> configure)
+    {
+        ActorSystem? started = null;
+        using var host = Host(services => services.AddAkka(
+            "app", (akka, _) => configure(akka.WithActors((system, _) => { started = system; }))));
+        try
+        {
+            host.StartAsync().GetAwaiter().GetResult();
+        }
+        finally
+        {
+            started?.Terminate().GetAwaiter().GetResult();
+        }
+    }
+
+    /// <summary>Collects log lines on the thread that logs them.</summary>
+    private sealed class Warnings : MinimalLogger
+    {
+        public ConcurrentQueue<string> Lines { get; } = new();
+
+        protected override void Log(object message) => Lines.Enqueue($"{message}");
+    }
 }

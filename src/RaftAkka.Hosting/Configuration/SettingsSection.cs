@@ -34,11 +34,12 @@ internal sealed class SettingsSection(SettingValues values, List<string> mistake
     });
 
     /// <summary>Adds an option that is a section of its own.</summary>
-    public SettingsSection Add(string name, Action<IConfigurationSection> read)
+    public SettingsSection Section(string name, Action<IConfigurationSection> read) => Add(name, section =>
     {
-        _options.Add(name, read);
-        return this;
-    }
+        if (!string.IsNullOrEmpty(section.Value))
+            mistakes.Add($"{section.Path} is a single value. Expected a section or a list: keys that start with {section.Path}:");
+        read(section);
+    });
 
     /// <summary>Reads all keys of a section. A key that is neither an option nor a setting is a mistake.</summary>
     public void Read<TSettings>(IConfigurationSection section, SettingTable<TSettings> table)
@@ -60,6 +61,12 @@ internal sealed class SettingsSection(SettingValues values, List<string> mistake
     {
         foreach (var child in section.GetChildren())
             values.AddHocon($"{key}.{WithDashes(child.Key)}", child.Path, Hocon(child));
+    }
+
+    private SettingsSection Add(string name, Action<IConfigurationSection> read)
+    {
+        _options.Add(name, read);
+        return this;
     }
 
     private string Unknown(IConfigurationSection section, IConfigurationSection child, IEnumerable<string> settings) =>

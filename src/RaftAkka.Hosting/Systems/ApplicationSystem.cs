@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
+using Akka.Remote;
+using RaftAkka.Peers;
 using RaftAkka.Settings;
 using RaftAkka.Tcp;
 using RaftAkka.Tls;
@@ -33,12 +35,13 @@ internal static class ApplicationSystem
             "everybody who can connect can speak for any server, and each client that leaves takes memory for days"),
     ];
 
+    /// <summary>The sections of Raft's dispatchers.</summary>
+    public static IReadOnlyList<string> Dispatchers { get; } =
+        ["raft.dispatcher", "raft.machine-dispatcher", "raft.log-dispatcher", "raft.snapshot-dispatcher"];
+
     /// <summary>The fallback for the application's settings.</summary>
-    public static Config Additions { get; } = new[]
-    {
-        "akka.actor.serializers.raft", "akka.actor.serialization-bindings",
-        "raft.dispatcher", "raft.machine-dispatcher", "raft.log-dispatcher", "raft.snapshot-dispatcher",
-    }.Select(path => Part(ReferenceConfig.Default, path)).Aggregate((one, other) => one.WithFallback(other));
+    public static Config Additions { get; } = Dispatchers.Concat(["akka.actor.serializers.raft", "akka.actor.serialization-bindings"])
+        .Select(path => Part(ReferenceConfig.Default, path)).Aggregate((one, other) => one.WithFallback(other));
 
     /// <summary>Refuses <c>raft.tls</c> together with a transport that ignores it and sends everything unencrypted.</summary>
     /// <exception cref="RaftConfigurationException">TLS is on, and the actor system has such a transport.</exception>
@@ -54,7 +57,25 @@ internal static class ApplicationSystem
         ]);
     }
 
-    /// <summary>Logs once what else Raft needs from this actor system; nothing if it has everything.</summary>
+    /// <summary>Refuses a server that would get no messages, because Akka drops those for another address than its own.</summary>
+    /// <exception cref="RaftConfigurationException">The actor system does not have the server's address.</exception>
+    public static void RequireAddressOf(ActorSystem system, RaftNodeSettings settings)
+    {
+        var address = settings.Members.Single(member => member.Server == settings.Server).Address;
+        var provider = ((ExtendedActorSystem)system).Provider;
+        if (provider is IRemoteActorRefProvider remote
+            && remote.Transport.Addresses.Any(own => MemberAddresses.IsAt(own, address, system.Name)))
+            return;
+
+        throw new RaftConfigurationException($"The actor system '{system.Name}'",
+        [
+            $"Server {settings.Server} of the group \"{settings.Group}\" has the address {address}, but the actor system has "
+                + $"{provider.DefaultAddress}, so the server would get no messages. Use one address for Akka.Remote and all "
+                + "WithRaft calls, and no ListenOn; or give Raft a port of its own with services.AddRaft.",
+        ]);
+    }
+
+    /// <summary>Logs what else Raft needs from this actor system; nothing if it has everything.</summary>
     public static void WarnOfMissingSettings(ActorSystem system)
     {
         var missing = Wishes.Where(wish => !wish.IsSet(system.Settings.Config, wish.Key))
