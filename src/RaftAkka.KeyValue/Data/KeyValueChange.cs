@@ -32,6 +32,9 @@ public sealed record KeyValueChange(ChangeKind Kind, KeyValueEntry Entry, KeyVal
 
     /// <summary>The new value as text; empty for a deleted key.</summary>
     public string ValueText => Entry.ValueText;
+
+    /// <summary>Describes the change without the value, which may be large or confidential.</summary>
+    public override string ToString() => $"KeyValueChange {{ Kind = {Kind}, Entry = {Entry} }}";
 }
 
 /// <summary>All changes of one revision that a watch returns.</summary>
@@ -40,4 +43,9 @@ public sealed record KeyValueChange(ChangeKind Kind, KeyValueEntry Entry, KeyVal
 /// The changes in the order of the transaction. Empty if the watch only reports that there is nothing new up to this revision (<see
 /// cref="WatchQuery.WithProgress"/>).
 /// </param>
-public sealed record RevisionChanges(long Revision, IReadOnlyList<KeyValueChange> Changes);
+public sealed record RevisionChanges(long Revision, IReadOnlyList<KeyValueChange> Changes)
+{
+    /// <summary>Describes the first ten changes, without values.</summary>
+    public override string ToString() =>
+        $"RevisionChanges {{ Revision = {Revision}, Changes = {ResultText.List(Changes)} }}";
+}

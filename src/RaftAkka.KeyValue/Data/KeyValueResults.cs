@@ -16,7 +16,12 @@ public readonly record struct DeleteResult(bool Deleted, long Revision);
 /// value is larger than <see cref="KeyValueLimits.ResultValueBytesMax"/>. Read such a value with a get.
 /// </param>
 public readonly record struct CompareAndSwapResult(
-    bool Swapped, long Revision, KeyVersion? Current, ReadOnlyMemory<byte>? CurrentValue);
+    bool Swapped, long Revision, KeyVersion? Current, ReadOnlyMemory<byte>? CurrentValue)
+{
+    /// <summary>Describes the result without the value.</summary>
+    public override string ToString() =>
+        $"CompareAndSwapResult {{ Swapped = {Swapped}, Revision = {Revision}, Current = {Current} }}";
+}
 
 /// <summary>One page of a list.</summary>
 /// <param name="Revision">
@@ -26,4 +31,9 @@ public readonly record struct CompareAndSwapResult(
 /// <param name="Entries">The entries, sorted by the bytes of their keys.</param>
 /// <param name="Next">The first key of the next page; null on the last page.</param>
 public sealed record KeyValuePage(
-    long Revision, IReadOnlyList<KeyValueEntry> Entries, ReadOnlyMemory<byte>? Next);
+    long Revision, IReadOnlyList<KeyValueEntry> Entries, ReadOnlyMemory<byte>? Next)
+{
+    /// <summary>Describes the first ten entries, without values.</summary>
+    public override string ToString() =>
+        $"KeyValuePage {{ Revision = {Revision}, Entries = {ResultText.List(Entries)}, Next = {ResultText.Key(Next ?? default)} }}";
+}

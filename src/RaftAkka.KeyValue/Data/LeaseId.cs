@@ -1,9 +1,12 @@
 using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace RaftAkka.KeyValue.Data;
 
 /// <summary>The id of a lease. It is not a secret: every reader of a key sees the key's lease.</summary>
 /// <param name="Value">Any number; 0 means no lease.</param>
+[JsonConverter(typeof(LeaseIdJsonConverter))]
 public readonly record struct LeaseId(long Value)
 {
     /// <summary>No lease.</summary>
@@ -23,4 +26,16 @@ public readonly record struct LeaseId(long Value)
 
     /// <summary>The id as 16 hexadecimal digits.</summary>
     public override string ToString() => Value.ToString("x16", CultureInfo.InvariantCulture);
+}
+
+/// <summary>Writes an id as its text, because many readers of JSON round numbers of 64 bits.</summary>
+internal sealed class LeaseIdJsonConverter : JsonConverter<LeaseId>
+{
+    public override LeaseId Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        LeaseId.TryParse(reader.GetString(), out var lease)
+            ? lease
+            : throw new JsonException("Invalid lease id: expected up to 16 hexadecimal digits.");
+
+    public override void Write(Utf8JsonWriter writer, LeaseId value, JsonSerializerOptions options) =>
+        writer.WriteStringValue(value.ToString());
 }

@@ -13,4 +13,9 @@ public sealed record LeaseInfo(LeaseId Id, TimeSpan TimeToLive, TimeSpan Remaini
 /// <param name="Lease">The lease.</param>
 /// <param name="Keys">The keys, sorted by their bytes.</param>
 /// <param name="HasMore">Whether more keys follow the last one.</param>
-public sealed record LeaseDetails(LeaseInfo Lease, IReadOnlyList<ReadOnlyMemory<byte>> Keys, bool HasMore);
+public sealed record LeaseDetails(LeaseInfo Lease, IReadOnlyList<ReadOnlyMemory<byte>> Keys, bool HasMore)
+{
+    /// <summary>Describes the lease and its first ten keys.</summary>
+    public override string ToString() =>
+        $"LeaseDetails {{ Lease = {Lease}, Keys = {ResultText.List([.. Keys.Select(ResultText.Key)])}, HasMore = {HasMore} }}";
+}

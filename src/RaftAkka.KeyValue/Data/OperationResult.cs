@@ -1,6 +1,12 @@
+using System.Text.Json.Serialization;
+
 namespace RaftAkka.KeyValue.Data;
 
 /// <summary>The result of one operation of a transaction.</summary>
+[JsonDerivedType(typeof(PutResult), "put")]
+[JsonDerivedType(typeof(DeleteRangeResult), "delete")]
+[JsonDerivedType(typeof(RangeResult), "range")]
+[JsonDerivedType(typeof(TransactionResult), "transaction")]
 public abstract record OperationResult
 {
     private protected OperationResult()
@@ -31,6 +37,10 @@ public sealed record RangeResult(
     /// answer. <see cref="HasMore"/> is then true, and the entry has to be read by itself.
     /// </summary>
     public KeyValueEntry? Entry => Entries.Count > 0 ? Entries[0] : null;
+
+    /// <summary>Describes the first ten entries, without values.</summary>
+    public override string ToString() =>
+        $"RangeResult {{ Revision = {Revision}, Entries = {ResultText.List(Entries)}, Count = {Count}, HasMore = {HasMore} }}";
 }
 
 /// <summary>The result of a transaction.</summary>
@@ -38,4 +48,9 @@ public sealed record RangeResult(
 /// <param name="Revision">The store's revision afterwards. A transaction that changes nothing does not increase it.</param>
 /// <param name="Results">The results of the operations that ran, in their order.</param>
 public sealed record TransactionResult(
-    bool Succeeded, long Revision, IReadOnlyList<OperationResult> Results) : OperationResult;
+    bool Succeeded, long Revision, IReadOnlyList<OperationResult> Results) : OperationResult
+{
+    /// <summary>Describes the first ten results, without values.</summary>
+    public override string ToString() =>
+        $"TransactionResult {{ Succeeded = {Succeeded}, Revision = {Revision}, Results = {ResultText.List(Results)} }}";
+}
