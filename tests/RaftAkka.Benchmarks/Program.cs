@@ -39,6 +39,10 @@ switch (args)
     case ["scale", ..]:
         return await ScaleRun.ShowAsync(arguments);
 
+    case ["embedding", ..]:
+        await EmbeddingRun.ShowAsync(arguments.At(1, 4));
+        return 0;
+
     case ["counters", ..]:
         return await CountersRun.ShowAsync(arguments.At(1, 5));
 

@@ -17,6 +17,8 @@ internal static class Usage
           scale [--seconds N] [--plot FILE] [--only servers,values,clients]
                                          writes by the number of servers, the size of values and the number of client
                                          systems; tables, and a plot (10 s for each point, scale.svg)
+          embedding [SECONDS]            one call to a server in the same process: WithRaft, AddRaft, and a typed state machine
+                                         (4 s each, after a warm-up of the same length)
           counters [SECONDS]             context switches, fsyncs, packets and allocations for each write, with 1, 100 and
                                          1000 in flight (5 s each; Linux; fsyncs where strace is installed)
           watchers [WATCHERS] [RATE] [SECONDS] [--any]
