@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
 using RaftAkka.Tool.Up;
@@ -44,37 +45,39 @@ public sealed partial class PackageTests(PackedFeed feed) : IClassFixture<Packed
     }
 
     [Fact]
-    public void An_application_runs_with_the_packages_and_cannot_be_trimmed()
+    public async Task The_quick_start_runs_as_a_single_file_in_three_processes_beside_Akka_Cluster_and_cannot_be_trimmed()
     {
-        var folder = feed.NewFolder("bank");
-        File.WriteAllText(Path.Combine(folder, "bank.csproj"), $"""
-            <Project Sdk="Microsoft.NET.Sdk">
-              <PropertyGroup>
-                <OutputType>Exe</OutputType>
-                <TargetFramework>net10.0</TargetFramework>
-                <ImplicitUsings>enable</ImplicitUsings>
-                <Nullable>enable</Nullable>
-              </PropertyGroup>
-              <ItemGroup>
-                <PackageReference Include="RaftAkka.Hosting" Version="{VersionOf("RaftAkka.Hosting")}" />
-                <PackageReference Include="Microsoft.Extensions.Hosting" Version="{VersionOfHost()}" />
-              </ItemGroup>
-            </Project>
-            """);
-        var examples = Repository.PathOf("tests", "RaftAkka.Hosting.Tests", "Examples");
-        File.Copy(Path.Combine(examples, "Bank.cs"), Path.Combine(folder, "Bank.cs"));
-        File.Copy(Path.Combine(examples, "BankProgram.cs"), Path.Combine(folder, "BankProgram.cs"));
-        File.WriteAllText(
-            Path.Combine(folder, "Program.cs"), "await RaftAkka.Hosting.Tests.Examples.BankProgram.RunAsync(args[0], args[1]);");
+        var folder = PublishQuickStart();
+        var ports = FreePorts.Find(4);
+        using RunningApplication n1 = Launch("n1"), n2 = Launch("n2"), n3 = Launch("n3");
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
 
-        feed.RunDotNet("build", folder, "-nologo", "-v:q", "-nodeReuse:false", "-o", Path.Combine(folder, "out"));
-        var printed = feed.RunDotNet(
-            Path.Combine(folder, "out", "bank.dll"), $"127.0.0.1:{FreePorts.Find(1)[0]}", Path.Combine(folder, "data"));
-        Assert.Contains("ann has 3", printed, StringComparison.Ordinal);
+        Assert.All([n1, n2, n3], application => Assert.Equal("A-1", application.WaitFor("Packed order ")));
+        Assert.Equal("true", await PostAsync(n2, "seats/7/ann"));
+        Assert.Equal(3, JsonNode.Parse(await http.GetStringAsync(Url(n2, "status")))!["servers"]!.AsArray().Count);
 
-        var refusal = feed.FailDotNet(
-            "msbuild", folder, "-t:RefuseTrimmingWithRaftAkka", "-p:PublishTrimmed=true", "-nologo", "-nodeReuse:false");
-        Assert.Contains("RaftAkka does not work in a trimmed application", refusal, StringComparison.Ordinal);
+        n1.Kill();
+
+        Assert.Equal("false", await PostAsync(n3, "seats/7/bea"));
+        Assert.Equal("ann", await http.GetStringAsync(Url(n2, "seats/7")));
+        Assert.Contains(
+            "RaftAkka does not work in a trimmed application",
+            feed.FailDotNet("publish", folder, "--no-build", "-p:PublishTrimmed=true"), StringComparison.Ordinal);
+
+        RunningApplication Launch(string id) => feed.Launch(folder, "out/seats",
+        [
+            $"--Raft:Server={id}", $"--Raft:DataDirectory=data/{id}", "--urls=http://127.0.0.1:0", "--Raft:Client:Timeout=60s",
+            .. Enumerable.Range(1, 3).Select(number => $"--Raft:Members:n{number}=127.0.0.1:{ports[number]}"),
+            $"--Shop:SeedPort={ports[0]}", $"--Shop:Port={(id == "n1" ? ports[0] : 0)}",
+        ]);
+
+        async Task<string> PostAsync(RunningApplication application, string path)
+        {
+            using var response = await http.PostAsync(Url(application, path), content: null);
+            return await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync();
+        }
+
+        static Uri Url(RunningApplication application, string path) => new($"{application.WaitFor("Now listening on: ")}/{path}");
     }
 
     [Fact]
@@ -87,6 +90,27 @@ public sealed partial class PackageTests(PackedFeed feed) : IClassFixture<Packed
         Assert.Contains(VersionOf("RaftAkka.Tool"), feed.Run(Path.Combine(folder, "raftakka"), "--version"), StringComparison.Ordinal);
     }
 
+    private string PublishQuickStart()
+    {
+        var (folder, page) = (feed.NewFolder("seats"), MarkdownPage.Read("docs/embedding.md"));
+        var commands = page.Commands().Select(line => line.Split(' ')).Where(words => words[0] == "dotnet").ToArray();
+        foreach (var command in commands[..^1]) feed.RunDotNet(command[1..]);
+
+        File.WriteAllText(Path.Combine(folder, "Program.cs"), page.Blocks("csharp").First());
+        File.WriteAllText(Path.Combine(folder, "appsettings.json"), page.Blocks("json").First());
+        File.Copy(Repository.PathOf("tests/RaftAkka.Repository.Tests/Examples/ShopCluster.cs"), Path.Combine(folder, "ShopCluster.cs"));
+        File.WriteAllText(Path.Combine(folder, "Directory.Build.props"), $"""
+            <Project>
+              <PropertyGroup><EnableRuntimePackDownload>false</EnableRuntimePackDownload></PropertyGroup>
+              <ItemGroup><PackageReference Include="Akka.Cluster" Version="{PinnedVersionOf("Akka.Cluster")}" /></ItemGroup>
+            </Project>
+            """);
+        feed.RunDotNet(commands[^1][1..]);
+
+        Assert.Empty(Directory.EnumerateFiles(Path.Combine(folder, "out"), "*.dll"));
+        return folder;
+    }
+
     private static Predicate<string> IsOf(string project) =>
         file => PackageFile().Match(Path.GetFileName(file)) is { Success: true } name && name.Groups[1].Value == project;
 
@@ -94,8 +118,8 @@ public sealed partial class PackageTests(PackedFeed feed) : IClassFixture<Packed
         .Match(Path.GetFileName(Directory.EnumerateFiles(feed.Packages, $"{project}.*.nupkg").Single(file => IsOf(project)(file))))
         .Groups[2].Value;
 
-    private static string VersionOfHost() => XDocument.Load(Repository.PathOf("Directory.Packages.props")).Descendants("PackageVersion")
-        .Single(package => package.Attribute("Include")!.Value == "Microsoft.Extensions.Hosting").Attribute("Version")!.Value;
+    private static string PinnedVersionOf(string name) => XDocument.Load(Repository.PathOf("Directory.Packages.props"))
+        .Descendants("PackageVersion").Single(package => package.Attribute("Include")!.Value == name).Attribute("Version")!.Value;
 
     private static XDocument Specification(string package)
     {

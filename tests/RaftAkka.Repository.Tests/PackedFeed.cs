@@ -78,7 +78,15 @@ public sealed class PackedFeed : IDisposable
         return output;
     }
 
-    private (int Status, string Output) Start(string program, string[] arguments)
+    /// <summary>Starts a program in a folder, and leaves it running.</summary>
+    public RunningApplication Launch(string folder, string program, params string[] arguments)
+    {
+        var start = StartInfo(Path.Combine(folder, program), arguments);
+        start.WorkingDirectory = folder;
+        return new RunningApplication(start);
+    }
+
+    private ProcessStartInfo StartInfo(string program, string[] arguments)
     {
         var start = new ProcessStartInfo(program, arguments)
         {
@@ -89,8 +97,13 @@ public sealed class PackedFeed : IDisposable
         foreach (var name in start.Environment.Keys.Where(IsOfBuild).ToList()) start.Environment.Remove(name);
         start.Environment["NUGET_PACKAGES"] = Path.Combine(_root, "installed");
         start.Environment["DOTNET_CLI_TELEMETRY_OPTOUT"] = "1";
+        start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
+        return start;
+    }
 
-        using var process = Process.Start(start)!;
+    private (int Status, string Output) Start(string program, string[] arguments)
+    {
+        using var process = Process.Start(StartInfo(program, arguments))!;
         process.StandardInput.Close();
         var errors = process.StandardError.ReadToEndAsync();
         var output = process.StandardOutput.ReadToEndAsync();
