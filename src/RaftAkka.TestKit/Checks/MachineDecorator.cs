@@ -25,4 +25,8 @@ internal abstract class MachineDecorator(IStateMachine machine) : IStateMachine,
     public string? Validate(ReadOnlySpan<byte> command) => (machine as ICommandValidator)?.Validate(command);
 
     public virtual ILongPoll? BeginPoll(ReadOnlyMemory<byte> query, Action wake) => (machine as ILongPolling)?.BeginPoll(query, wake);
+
+    /// <summary>Whether the innermost machine validates commands.</summary>
+    public static bool Validates(IStateMachine outer) =>
+        outer is MachineDecorator decorator ? Validates(decorator.Inner) : outer is ICommandValidator;
 }

@@ -228,12 +228,16 @@ internal sealed class SimulatedServer
             SnapshotChunkBytes = _world.Settings.SnapshotChunkBytes,
             Machine = DecorateMachine,
             Peers = _ => _world.Break.Peers(_world, new SimulatedPeers(_world, this, host)),
-            Sessions = (server, snapshots, validation) => ClientSessions.Props(settings, server, snapshots, validation),
+            Sessions = (server, snapshots, validation) => ClientSessions.Props(settings, server, snapshots, IfNeeded(validation)),
             Incarnation = (long)_dice.Below(int.MaxValue) << 20,
             Random = new Random(_dice.Below(int.MaxValue)),
             Rules = _world.Rules,
         };
     }
+
+    // Every decorator is a validator, and a validator moves the sessions to another dispatcher than they would have in production.
+    private CommandValidation IfNeeded(CommandValidation validation) =>
+        MachineDecorator.Validates(Machine) ? validation : CommandValidation.None;
 
     private IStateMachine DecorateMachine()
     {
@@ -257,7 +261,7 @@ internal sealed class SimulatedServer
             Machine = () => new CheckedMachine(
                 new MachineChecks(new Violations(_world.Events)), Id, _world.Machine.Create(_world, Id), _ => { }),
             Peers = _ => new SimulatedPeers(_world, this, host) { IsWatched = false },
-            Sessions = (server, snapshots, validation) => ClientSessions.Props(settings, server, snapshots, validation),
+            Sessions = (server, snapshots, validation) => ClientSessions.Props(settings, server, snapshots, IfNeeded(validation)),
             Incarnation = (long)dice.Below(int.MaxValue) << 20,
             Random = new Random(dice.Below(int.MaxValue)),
         };
