@@ -64,6 +64,7 @@ public sealed class RaftNode : UntypedActor
     protected override void PreStart()
     {
         Context.GetLogger().Info(
+            LogId.Starting,
             "raft {0}: starting RaftAkka {1}: cluster {2}, group {3}, {4}, data {5}", _settings.Server, ProgramVersion.Current,
             _settings.Cluster, _settings.Group,
             _settings.Members.FirstOrDefault(member => member.Server == _settings.Server)?.Address ?? "no address",
@@ -99,7 +100,7 @@ public sealed class RaftNode : UntypedActor
     {
         Context.System.EventStream.Unsubscribe(Self);
         _snapshots.Dispose();   // All actors that used the store have stopped.
-        Context.GetLogger().Info("raft {0}: stopped", _settings.Server);
+        Context.GetLogger().Info(LogId.Stopped, "raft {0}: stopped", _settings.Server);
     }
 
     /// <inheritdoc/>
@@ -161,7 +162,7 @@ public sealed class RaftNode : UntypedActor
         if (_hasFailed) return;
 
         _hasFailed = true;
-        Context.GetLogger().Error(cause, "raft {0}: the node stops: {1}", _settings.Server, cause.Message);
+        Context.GetLogger().Error(LogId.Failed, cause, "raft {0}: the node stops: {1}", _settings.Server, cause.Message);
         Announce(new RaftNodeFailed(_settings.Server, cause));
     }
 

@@ -26,13 +26,13 @@ public sealed partial class FolderTests
                                   Wire
             Typed               : Client
             Client              : Client.Connections Operations Snapshots Log Settings Dispatch Telemetry Wire
-            Tcp                 : Tls Inbound Access Dispatch
+            Tcp                 : Tls Inbound Access Dispatch Telemetry
             Server              : Server.Roles Server.Membership Server.State Server.Messages Machine Snapshots Peers Log
                                   Settings Dispatch Telemetry
             Operations          : Snapshots Log
-            Client.Connections  : UserCode Settings Dispatch
-            Tls                 : Access Settings
-            Inbound             : Access Wire
+            Client.Connections  : UserCode Settings Dispatch Telemetry
+            Tls                 : Access Settings Telemetry
+            Inbound             : Access Wire Telemetry
             Access              : Settings
             Server.Roles        : Server.Leadership Server.StateMachine Server.Reads Server.Membership Server.State
                                   Server.Messages Machine Snapshots Peers Log Dispatch
@@ -43,9 +43,9 @@ public sealed partial class FolderTests
             Server.Membership   : Server.State Snapshots Peers Log Settings
             Server.State        : Server.Messages Snapshots Peers Log Settings Telemetry
             Server.Messages     : Machine
-            Machine             : Snapshots Log UserCode Dispatch Wire
-            Snapshots           : Peers Log UserCode Dispatch
-            Peers               : Settings Dispatch
+            Machine             : Snapshots Log UserCode Dispatch Wire Telemetry
+            Snapshots           : Peers Log UserCode Dispatch Telemetry
+            Peers               : Settings Dispatch Telemetry
             Log                 : Dispatch Telemetry
             UserCode            :
             Settings            : Wire

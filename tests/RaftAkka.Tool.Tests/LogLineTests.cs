@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Akka.Event;
+using RaftAkka.Telemetry;
 using RaftAkka.Tool.Node;
 
 namespace RaftAkka.Tool.Tests;
@@ -25,6 +26,11 @@ public sealed class LogLineTests
             read.EnumerateObject().Select(property => property.Value.GetString()));
         Assert.Equal(["time", "level", "source", "message"], read.EnumerateObject().Select(property => property.Name));
     }
+
+    [Fact]
+    public void Json_has_the_id_and_the_name_of_the_event() => Assert.Contains(
+        "\"eventId\":502,\"event\":\"DiskSlow\"",
+        LogLine.Write(LogFormat.Json, Time, LogLevel.WarningLevel, "x", "the disk is slow", LogId.DiskSlow), StringComparison.Ordinal);
 
     [Theory]
     [InlineData(LogLevel.ErrorLevel, "<3>one\n<3>two")]

@@ -5,6 +5,7 @@ using Akka.Remote;
 using RaftAkka.Peers;
 using RaftAkka.Settings;
 using RaftAkka.Tcp;
+using RaftAkka.Telemetry;
 using RaftAkka.Tls;
 
 namespace RaftAkka.Hosting.Systems;
@@ -81,7 +82,8 @@ internal static class ApplicationSystem
         var missing = Wishes.Where(wish => !wish.IsSet(system.Settings.Config, wish.Key))
             .Select(wish => $"{wish.Key} = {wish.Wanted} (otherwise {wish.Otherwise})").ToArray();
         if (missing.Length > 0)
-            system.Log.Warning(
+            Logging.GetLogger(system, typeof(ApplicationSystem)).Warning(
+                LogId.SettingsMissing,
                 "Raft runs in the actor system {0} and leaves its settings unchanged. Raft also needs: {1}. Set them, or "
                 + "host Raft in an actor system of its own with services.AddRaft.", system.Name, string.Join("; ", missing));
     }

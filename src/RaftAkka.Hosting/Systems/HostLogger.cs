@@ -3,6 +3,7 @@ using Akka.Actor.Setup;
 using Akka.Dispatch;
 using Akka.Event;
 using Microsoft.Extensions.Logging;
+using RaftAkka.Telemetry;
 using RaftAkka.UserCode;
 using LogLevel = Microsoft.Extensions.Logging.LogLevel;
 
@@ -21,23 +22,26 @@ internal sealed class HostLogger : UntypedActor, IRequiresMessageQueue<ILoggerMe
         switch (message)
         {
             case InitializeLogger: Sender.Tell(new LoggerInitialized()); break;
-            case LogEvent logged: Log(logged); break;
+            case LogEvent logged: Write(_loggers, logged); break;
             default: Unhandled(message); break;
         }
     }
 
-    private void Log(LogEvent logged)
+    /// <summary>Writes an event with its category and its id.</summary>
+    public static void Write(ILoggerFactory loggers, LogEvent logged)
     {
-        var (log, level) = (_loggers.CreateLogger(logged.LogClass.FullName ?? nameof(RaftAkka)), LevelOf(logged));
+        var (log, level) = (loggers.CreateLogger(logged.LogClass.FullName ?? nameof(RaftAkka)), LevelOf(logged));
         if (!log.IsEnabled(level)) return;
 
         var (message, cause) = (logged.Message?.ToString(), logged.Cause is { } failure ? UserFailure.Printable(failure) : null);
-        log.Log(level, cause, "{Message}", message);
+        var id = LogIds.Of(logged) is { } known ? new EventId((int)known, known.ToString()) : default;
+        log.Log(level, id, cause, "{Message}", message);
     }
 
     // Akka.Remote warns at every attempt to reach a dead peer, several times a second. Raft logs once what follows from it.
     private static LogLevel LevelOf(LogEvent logged) => logged.LogLevel() switch
     {
+        _ when RemotingNoise.Includes(logged) => LogLevel.Debug,
         Akka.Event.LogLevel.ErrorLevel => LogLevel.Error,
         Akka.Event.LogLevel.DebugLevel => LogLevel.Debug,
         _ when logged.LogClass.Namespace?.StartsWith("Akka", StringComparison.Ordinal) == true => LogLevel.Debug,

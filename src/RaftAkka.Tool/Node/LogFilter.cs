@@ -1,4 +1,5 @@
 using Akka.Event;
+using RaftAkka.Hosting.Systems;
 
 namespace RaftAkka.Tool.Node;
 
@@ -11,16 +12,6 @@ internal sealed class LogFilter(TimeProvider clock)
 {
     private const int KindsMax = 256;
     private const int KindLength = 24;
-
-    // The transport's messages about unreachable and disconnected peers. Raft logs the consequences once.
-    private static readonly string[] Routine =
-    [
-        "Tried to associate with unreachable remote address",
-        "Association with remote system",
-        "Disassociated",
-        "AssociationError",
-        "The remote system explicitly disassociated",
-    ];
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
 
@@ -35,7 +26,7 @@ internal sealed class LogFilter(TimeProvider clock)
         // Only the actors of Raft are below /user.
         if (source.Contains("/user/", StringComparison.Ordinal)) return false;
         if (level < LogLevel.WarningLevel) return true;
-        if (Routine.Any(start => message.StartsWith(start, StringComparison.Ordinal))) return true;
+        if (RemotingNoise.Includes(message)) return true;
 
         if (_lastLogged.Count >= KindsMax) _lastLogged.Clear();
         var kind = message.Length > KindLength ? message[..KindLength] : message;

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Akka.Event;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Tool.Node;
 
@@ -17,9 +18,11 @@ internal static class LogLine
     /// <param name="level">The level of the event.</param>
     /// <param name="source">The actor or class that logs.</param>
     /// <param name="text">The text, which may have several lines.</param>
-    public static string Write(LogFormat format, DateTime time, LogLevel level, string source, string text) => format switch
+    /// <param name="id">The id of the event, if it has one.</param>
+    public static string Write(
+        LogFormat format, DateTime time, LogLevel level, string source, string text, LogId? id = null) => format switch
     {
-        LogFormat.Json => WriteJson(time, level, source, text),
+        LogFormat.Json => WriteJson(time, level, source, text, id),
         LogFormat.Systemd => WriteForSystemd(level, text),
         _ => $"{Timestamp(time)} {Name(level)} {text}",
     };
@@ -35,7 +38,7 @@ internal static class LogLine
 
     private static string Timestamp(DateTime time) => time.ToString("yyyy-MM-ddTHH:mm:ss.fffZ", CultureInfo.InvariantCulture);
 
-    private static string WriteJson(DateTime time, LogLevel level, string source, string text)
+    private static string WriteJson(DateTime time, LogLevel level, string source, string text, LogId? id)
     {
         using var bytes = new MemoryStream();
         using (var json = new Utf8JsonWriter(bytes, Json))
@@ -44,6 +47,12 @@ internal static class LogLine
             json.WriteString("time", Timestamp(time));
             json.WriteString("level", Name(level));
             json.WriteString("source", source);
+            if (id is { } known)
+            {
+                json.WriteNumber("eventId", (int)known);
+                json.WriteString("event", known.ToString());
+            }
+
             json.WriteString("message", text);
             json.WriteEndObject();
         }

@@ -10,6 +10,7 @@ using RaftAkka.Hosting.Systems;
 using RaftAkka.KeyValue;
 using RaftAkka.Peers;
 using RaftAkka.Settings;
+using RaftAkka.Telemetry;
 using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Http;
 using RaftAkka.Tool.Live;
@@ -55,7 +56,7 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
         catch (Exception failure) when (format != LogFormat.Text && StatusOf(failure) is { } status)
         {
             console.Error.WriteLine(
-                LogLine.Write(format, DateTime.UtcNow, LogLevel.ErrorLevel, "raftakka", failure.Message));
+                LogLine.Write(format, DateTime.UtcNow, LogLevel.ErrorLevel, "raftakka", failure.Message, LogId.Failed));
             return status;
         }
     }

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Tool.Node;
 
@@ -68,11 +69,11 @@ internal sealed class StandardErrorLogger : UntypedActor
         var text = Text(@event);
         if (StopsTheNode(@event) || (_level > LogLevel.DebugLevel && _filter.Suppresses(level, @event.LogSource, text))) return;
 
-        Write(@event.Timestamp, level, @event.LogSource, text);
+        Write(@event.Timestamp, level, @event.LogSource, text, LogIds.Of(@event));
     }
 
-    private void Write(DateTime time, LogLevel level, string source, string text) =>
-        Console.Error.WriteLine(LogLine.Write(_format, time, level, source, text));
+    private void Write(DateTime time, LogLevel level, string source, string text, LogId? id = null) =>
+        Console.Error.WriteLine(LogLine.Write(_format, time, level, source, text, id));
 
     // The process writes this error once, as its last line. The node and its supervisor would repeat it. A
     // failed client session only stops itself, so its error is logged here.

@@ -1,5 +1,6 @@
 using System.Net;
 using Akka.Event;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Inbound;
 
@@ -31,7 +32,7 @@ internal sealed class RemoteWarnings(ILoggingAdapter log, Func<TimeSpan> now)
     {
         string? line;
         lock (_gate) line = TryFormat(host, text);
-        if (line is not null) log.Warning("{0}", line);
+        if (line is not null) log.Warning(LogId.TrafficRefused, "{0}", line);
     }
 
     private string? TryFormat(IPAddress host, string text)

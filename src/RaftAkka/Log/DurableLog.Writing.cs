@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Event;
 using RaftAkka.Dispatch;
 using RaftAkka.Telemetry;
 
@@ -120,7 +119,8 @@ internal sealed partial class DurableLog
         {
             // Every write triggers another attempt, but only the first failure is logged.
             if (!_hasLoggedDeletion)
-                _log.Warning("raft {0}: an old log segment could not be deleted: {1}. Retrying with the next "
+                _log.Warning(
+                    LogId.FileNotDeleted, "raft {0}: an old log segment could not be deleted: {1}. Retrying with the next "
                     + "writes. {2}", log.Name, refused.Message, refused.Advice);
             _hasLoggedDeletion = true;
             return;

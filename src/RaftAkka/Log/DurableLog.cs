@@ -84,7 +84,8 @@ internal sealed partial class DurableLog : UntypedActor
     private void LogProblem(ServerId server)
     {
         var problem = _disk?.Problem;
-        if (problem is not null && problem != _loggedProblem) _log.Warning("raft {0}: {1}.", server, problem);
+        if (problem is not null && problem != _loggedProblem) _log.Warning(
+            LogId.DirectoryProblem, "raft {0}: {1}.", server, problem);
         _loggedProblem = problem ?? _loggedProblem;
     }
 
@@ -92,7 +93,8 @@ internal sealed partial class DurableLog : UntypedActor
     {
         if (_lacksResources) return;
         _lacksResources = true;
-        _log.Warning("raft {0}: a log file cannot be opened at the moment: {1}. No data is lost. Retrying "
+        _log.Warning(
+            LogId.FileNotOpened, "raft {0}: a log file cannot be opened at the moment: {1}. No data is lost. Retrying "
             + "every {2}. {3}", server, cause.Message, _settings.NoSpaceRetryInterval, cause.Advice);
     }
 
@@ -169,6 +171,7 @@ internal sealed partial class DurableLog : UntypedActor
         var contents = log.Journal.Contents;
         if (log.Journal.BytesCut > 0)
             _log.Warning(
+                LogId.TornWriteRemoved,
                 "raft {0}: removed {1} bytes from {2} on, which are an incomplete record without a sync mark after "
                 + "it. Usually this is an unacknowledged write that a crash interrupted, for example a power "
                 + "failure. It could also be an acknowledged write whose end the disk has lost; the log cannot "

@@ -1,4 +1,5 @@
 using Akka.Event;
+using RaftAkka.Telemetry;
 using RaftAkka.UserCode;
 
 namespace RaftAkka.Machine;
@@ -16,7 +17,7 @@ internal sealed class MachineFailureLog(ILoggingAdapter log, Func<TimeSpan> now)
     private long _suppressed;
 
     /// <summary>Logs a warning, or counts it for the next one.</summary>
-    public void Warn(Exception cause, string template, params object[] facts)
+    public void Warn(LogId id, Exception cause, string template, params object[] facts)
     {
         if (_last is { } last && now() - last < Interval)
         {
@@ -26,6 +27,6 @@ internal sealed class MachineFailureLog(ILoggingAdapter log, Func<TimeSpan> now)
 
         var more = _suppressed == 0 ? "" : $" ({_suppressed} similar failures since the last warning.)";
         (_last, _suppressed) = (now(), 0);
-        log.Warning(UserFailure.Printable(cause), template + more, facts);
+        log.Warning(id, UserFailure.Printable(cause), template + more, facts);
     }
 }

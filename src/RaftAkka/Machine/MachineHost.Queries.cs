@@ -2,6 +2,7 @@ using System.Text;
 using Akka.Actor;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Sessions;
+using RaftAkka.Telemetry;
 using RaftAkka.UserCode;
 
 namespace RaftAkka.Machine;
@@ -117,7 +118,8 @@ internal sealed partial class MachineHost
     private CommandResult Failed(SequenceNumber query, Exception e)
     {
         var why = UserFailure.Describe(e);
-        _failedQueries.Warn(e, "raft {0}: a query failed in the state machine: {1}. The client gets this error; the "
+        _failedQueries.Warn(
+            LogId.QueryFailed, e, "raft {0}: a query failed in the state machine: {1}. The client gets this error; the "
             + "server continues.",
             _snapshots.Server, why);
         return new CommandResult(query, CommandStatus.QueryFailed, Encoding.UTF8.GetBytes(why));

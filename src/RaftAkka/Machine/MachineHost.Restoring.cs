@@ -5,6 +5,7 @@ using RaftAkka.Log;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Sessions;
 using RaftAkka.Snapshots;
+using RaftAkka.Telemetry;
 using RaftAkka.UserCode;
 
 namespace RaftAkka.Machine;
@@ -115,7 +116,9 @@ internal sealed class SnapshotRestorer(SnapshotStore store, IStateMachine machin
         catch (DiskException e) when (e.Failure == DiskFailure.OutOfResources && !isChanging)
         {
             if (!_lacksResources)
-                _log.Warning("raft {0}: the {1} cannot be opened at the moment: {2}. No data is lost. Retrying every {3}. {4}",
+                _log.Warning(
+                    LogId.FileNotOpened,
+                    "raft {0}: the {1} cannot be opened at the moment: {2}. No data is lost. Retrying every {3}. {4}",
                     store.Server, snapshot, e.Message, SnapshotWriter.ResourcesRetryInterval, e.Advice);
             _lacksResources = true;
             return null;

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using RaftAkka.Protocol;
 using RaftAkka.Snapshots;
+using RaftAkka.Telemetry;
 using RaftAkka.UserCode;
 
 namespace RaftAkka.Machine;
@@ -51,7 +52,8 @@ internal sealed partial class MachineHost
         catch (Exception e)
         {
             var facts = $"the state machine failed to capture its state for a snapshot ({UserFailure.Describe(e)})";
-            _failedCaptures.Warn(e, "raft {0}: {1}. The server continues, and its log grows until the next "
+            _failedCaptures.Warn(
+                LogId.SnapshotFailed, e, "raft {0}: {1}. The server continues, and its log grows until the next "
                 + "snapshot succeeds. Fix the state machine.", _snapshots.Server, facts);
             server.Tell(new SnapshotNotWritten(facts));
             return null;

@@ -4,6 +4,7 @@ using RaftAkka.Dispatch;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Settings;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Peers;
 
@@ -92,6 +93,7 @@ internal sealed class PeerLinks(RaftNodeSettings settings, Func<ActorSystem, Act
         var link = LinkOf(member.Server);
         if (link.IsLost)
             _log.Warning(
+                LogId.PeerBack,
                 "raft {0}: {1} ({2}) answers again after {3:0} s.",
                 settings.Server, member.Server, member.Address, (Now - link.LastAnswer).TotalSeconds);
         (link.LastAnswer, link.IsLost, link.Reason) = (Now, false, null);
@@ -116,6 +118,7 @@ internal sealed class PeerLinks(RaftNodeSettings settings, Func<ActorSystem, Act
 
             link.IsLost = true;
             _log.Warning(
+                LogId.PeerLost,
                 "raft {0}: {1} ({2}) has not answered for {3:0} s: {4}. Retrying every {5:0} s; the next log "
                 + "line follows when it answers.",
                 settings.Server, member.Server, member.Address, (Now - link.LastAnswer).TotalSeconds,

@@ -8,6 +8,7 @@ using RaftAkka.Protocol.Entries;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Server.Messages;
 using RaftAkka.Snapshots;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Sessions;
 
@@ -106,7 +107,7 @@ internal sealed class BackupSender : UntypedActor
         var file = _file;
         Become(message => Sending(file, message));
         _lastProgress = Now;
-        _log.Info("sending the {0} as a backup to {1}", snapshot, _client.Path);
+        _log.Info(LogId.BackupStarted, "sending the {0} as a backup to {1}", snapshot, _client.Path);
         Announce(snapshot);
     }
 
@@ -191,13 +192,14 @@ internal sealed class BackupSender : UntypedActor
             return;
         }
 
-        _log.Info("stopped a backup: its client {0} made no progress for {1}", _client.Path, IdleTimeout);
+        _log.Info(
+            LogId.BackupFailed, "stopped a backup: its client {0} made no progress for {1}", _client.Path, IdleTimeout);
         Context.Stop(Self);
     }
 
     private void Refuse(string problem, bool isFinal)
     {
-        _log.Warning("a backup failed: {0}", problem);
+        _log.Warning(LogId.BackupFailed, "a backup failed: {0}", problem);
         _client.Tell(new ClientRefused(_id, $"{_id} has no backup: {problem}", isFinal), Self);
         Context.Stop(Self);
     }

@@ -4,6 +4,7 @@ using RaftAkka.Log;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Snapshots;
 
@@ -68,7 +69,8 @@ internal sealed class SnapshotReceiver(SnapshotStore store) : UntypedActor
         try
         {
             Store(chunk);
-            if (_isRefused) _log.Info("the disk accepts files again: receiving the snapshot of {0}", chunk.Last);
+            if (_isRefused) _log.Info(
+                LogId.SnapshotReceiving, "the disk accepts files again: receiving the snapshot of {0}", chunk.Last);
             _isRefused = false;
         }
         catch (DiskException e) when (e.Failure == DiskFailure.NotFound)
@@ -82,6 +84,7 @@ internal sealed class SnapshotReceiver(SnapshotStore store) : UntypedActor
             // Without an answer, the leader sends the same chunk again later.
             if (!_isRefused)
                 _log.Warning(
+                    LogId.SnapshotNotReceived,
                     "no {0} for the snapshot of {1} from {2}: {3}. This server stays behind until this changes, and then "
                     + "receives the rest automatically. {4}",
                     e.Failure == DiskFailure.NoSpace ? "space" : "resources", chunk.Last, chunk.Header.Sender, e.Message, e.Advice);
@@ -97,11 +100,15 @@ internal sealed class SnapshotReceiver(SnapshotStore store) : UntypedActor
         try
         {
             if (store.DiscardReceived())
-                _log.Warning("deleted the received part of a snapshot, because the log has no space. The leader sends it again.");
+                _log.Warning(
+                    LogId.SnapshotNotReceived,
+                    "deleted the received part of a snapshot, because the log has no space. The leader sends it again.");
         }
         catch (DiskException e)
         {
-            _log.Warning("the received part of a snapshot could not be deleted to make space for the log: {0}. {1}", e.Message, e.Advice);
+            _log.Warning(
+                LogId.FileNotDeleted,
+                "the received part of a snapshot could not be deleted to make space for the log: {0}. {1}", e.Message, e.Advice);
         }
     }
 
@@ -137,7 +144,7 @@ internal sealed class SnapshotReceiver(SnapshotStore store) : UntypedActor
             return false;
         }
 
-        _log.Info("receiving the {0} from {1}; {2} bytes are already here",
+        _log.Info(LogId.SnapshotReceiving, "receiving the {0} from {1}; {2} bytes are already here",
             announced, chunk.Header.Sender, _receiving.Incoming.NextOffset);
         return true;
     }
@@ -152,7 +159,9 @@ internal sealed class SnapshotReceiver(SnapshotStore store) : UntypedActor
         catch (DamagedSnapshotException e)
         {
             if (MayWarnOf(sender))
-                _log.Warning("{0} It came from {1}. This server does not load it, and requests it again.", e.Message, sender);
+                _log.Warning(
+                    LogId.SnapshotNotReceived,
+                    "{0} It came from {1}. This server does not load it, and requests it again.", e.Message, sender);
             Sender.Tell(new ChunkReceived(term, incoming.Announced.Last, NextOffset: 0));
         }
         catch (UnusableLogException e)
@@ -170,7 +179,9 @@ internal sealed class SnapshotReceiver(SnapshotStore store) : UntypedActor
     {
         _refused = announced;
         if (MayWarnOf(sender))
-            _log.Warning("refused the {0} from {1}, and stays behind until there is another one: {2}", announced, sender, facts);
+            _log.Warning(
+                LogId.SnapshotNotReceived,
+                "refused the {0} from {1}, and stays behind until there is another one: {2}", announced, sender, facts);
     }
 
     // A leader with a bug or a broken disk may send invalid snapshots at a high rate.

@@ -3,6 +3,7 @@ using Akka.Event;
 using RaftAkka.Dispatch;
 using RaftAkka.Log;
 using RaftAkka.Protocol;
+using RaftAkka.Telemetry;
 using RaftAkka.UserCode;
 
 namespace RaftAkka.Snapshots;
@@ -62,14 +63,16 @@ internal sealed class SnapshotWriter(SnapshotStore store) : UntypedActor
         catch (DiskException e) when (e.Failure == DiskFailure.OutOfResources)
         {
             if (!_lacksResources)
-                _log.Warning("raft {0}: the snapshots cannot be opened at the moment: {1}. No data is lost. Retrying every {2}. {3}",
+                _log.Warning(
+                    LogId.FileNotOpened,
+                    "raft {0}: the snapshots cannot be opened at the moment: {1}. No data is lost. Retrying every {2}. {3}",
                     server, e.Message, ResourcesRetryInterval, e.Advice);
             _lacksResources = true;
             _retry = Context.System.Scheduler.TellAfter(ResourcesRetryInterval, Self, open, Sender);
             return;
         }
 
-        foreach (var finding in store.Findings) _log.Warning("{0}", finding);
+        foreach (var finding in store.Findings) _log.Warning(LogId.DirectoryProblem, "{0}", finding);
         if (newest is not null) _log.Debug("raft {0}: found the {1}.", server, newest);
 
         Become(message => Writing(server, message));
@@ -100,7 +103,8 @@ internal sealed class SnapshotWriter(SnapshotStore store) : UntypedActor
         }
         catch (DiskException e)
         {
-            _log.Warning("raft {0}: an old snapshot could not be deleted: {1}. Retrying after the next "
+            _log.Warning(
+                LogId.FileNotDeleted, "raft {0}: an old snapshot could not be deleted: {1}. Retrying after the next "
                 + "snapshot. {2}", server, e.Message, e.Advice);
         }
     }
@@ -130,12 +134,12 @@ internal sealed class SnapshotWriter(SnapshotStore store) : UntypedActor
         try
         {
             var snapshot = Write(write);
-            _log.Info("raft {0}: wrote the {1}.", server, snapshot);
+            _log.Info(LogId.SnapshotWritten, "raft {0}: wrote the {1}.", server, snapshot);
             outcome = new SnapshotWritten(snapshot);
         }
         catch (NotWrittenException e)
         {
-            _log.Warning(e.InnerException, "raft {0}: {1}", server, e.Message);
+            _log.Warning(LogId.SnapshotFailed, e.InnerException, "raft {0}: {1}", server, e.Message);
             outcome = new SnapshotNotWritten(e.Message);
         }
         finally
@@ -157,6 +161,7 @@ internal sealed class SnapshotWriter(SnapshotStore store) : UntypedActor
         catch (Exception e)
         {
             _log.Warning(
+                LogId.SnapshotFailed,
                 UserFailure.Printable(e), "raft {0}: the state machine threw when its captured state was disposed ({1}). This "
                 + "does not affect the snapshot or the server, but may leak memory. Fix the state machine.",
                 server, UserFailure.Describe(e));

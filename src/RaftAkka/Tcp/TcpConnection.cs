@@ -1,11 +1,11 @@
 using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
-using Akka.Event;
 using Akka.Remote.Transport;
 using Google.Protobuf;
 using RaftAkka.Dispatch;
 using RaftAkka.Inbound;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Tcp;
 
@@ -280,7 +280,8 @@ internal sealed partial class TcpConnection : AssociationHandle, RunQueue.IBuffe
     // This runs on one of .NET's own threads, where an unhandled exception would end the process.
     private void Abort(Exception e)
     {
-        _transport.Log.Error(e, "The connection to {0} was closed after an internal error.", RemoteAddress);
+        _transport.Log.Error(
+            LogId.TransportFailed, e, "The connection to {0} was closed after an internal error.", RemoteAddress);
         Close(DisassociateInfo.Unknown);
     }
 }

@@ -11,6 +11,7 @@ using Akka.Remote.Transport;
 using RaftAkka.Access;
 using RaftAkka.Dispatch;
 using RaftAkka.Inbound;
+using RaftAkka.Telemetry;
 using RaftAkka.Tls;
 
 namespace RaftAkka.Tcp;
@@ -272,7 +273,7 @@ internal class TcpTransport : Transport, IDisposable
 
                 // Either the caller closed before it was accepted, or the process has no free file
                 // descriptor. The latter lasts until one is free, so wait before the next attempt.
-                if (!isWarned) Log.Warning("Could not accept a connection: {0} Retrying.", e.Message);
+                if (!isWarned) Log.Warning(LogId.TransportFailed, "Could not accept a connection: {0} Retrying.", e.Message);
                 isWarned = true;
                 await AfterAsync(AcceptRetryDelay).ConfigureAwait(false);
             }
@@ -321,7 +322,7 @@ internal class TcpTransport : Transport, IDisposable
         }
         catch (Exception e)
         {
-            Log.Error(e, "The connection from {0} was closed after an internal error.", caller);
+            Log.Error(LogId.TransportFailed, e, "The connection from {0} was closed after an internal error.", caller);
         }
     }
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Tls;
 
@@ -62,7 +63,8 @@ internal sealed class TlsCredentialStore
         catch (Exception e)
         {
             // This runs on one of .NET's own threads, where an unhandled exception would end the process.
-            _log.Error(e, "The end of the certificate in {0} was not checked.", _settings.Certificate);
+            _log.Error(
+                LogId.TlsFilesUnusable, e, "The end of the certificate in {0} was not checked.", _settings.Certificate);
         }
     }
 
@@ -78,13 +80,16 @@ internal sealed class TlsCredentialStore
 
             _files = files;
             _current = TlsCredentials.Read(_settings, files);
-            _log.Info("The TLS files have changed. New connections use the new files; open connections are kept.");
+            _log.Info(
+                LogId.TlsReloaded,
+                "The TLS files have changed. New connections use the new files; open connections are kept.");
             LogExpiry();
             return true;
         }
         catch (TlsFileException e)
         {
-            if (e.Message != _problem) _log.Warning("{0} The previous files stay in effect.", e.Message);
+            if (e.Message != _problem) _log.Warning(
+                LogId.TlsFilesUnusable, "{0} The previous files stay in effect.", e.Message);
             _problem = e.Message;
             return false;
         }
@@ -96,13 +101,16 @@ internal sealed class TlsCredentialStore
         var rest = end - _clock.Now.UtcDateTime;
         if (rest < TimeSpan.Zero)
             _log.Warning(
+                LogId.CertificateExpiry,
                 "The certificate in {0} expired on {1:u}: other processes refuse connections with this one.", _settings.Certificate, end);
         else if (rest < ExpiryNotice)
             _log.Warning(
+                LogId.CertificateExpiry,
                 "The certificate in {0} expires on {1:u}. Replace the file before then; no restart is needed.", _settings.Certificate, end);
 
         if (_current.Revoked.NextUpdate is { } update && update < _clock.Now)
             _log.Warning(
+                LogId.RevocationListStale,
                 "A revocation list in {0} is out of date: its CA announced a new one for {1:u}. Replace the file, as certificates "
                 + "that were revoked since then are still accepted. No restart is needed.", string.Join(", ", _settings.Revoked),
                 update.UtcDateTime);

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Event;
 using RaftAkka.Protocol;
+using RaftAkka.Telemetry;
 using RaftAkka.UserCode;
 
 namespace RaftAkka.Client.Connections;
@@ -34,6 +35,7 @@ internal sealed class ServersByAddress(Func<string, ICanTell> at, ILoggingAdapte
         {
             if (_logged.TryAdd(address, true))
                 log.Error(
+                    LogId.ClientFailed,
                     UserFailure.Printable(e), "raft client: the function that finds the servers threw for {0} ({1}). The client "
                     + "treats that server as one that does not answer. The function must not throw.",
                     address, UserFailure.Describe(e));

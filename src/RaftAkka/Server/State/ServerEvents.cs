@@ -5,6 +5,7 @@ using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Snapshots;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Server.State;
 
@@ -34,7 +35,7 @@ internal sealed class ServerEvents(
     }
 
     public void Recovered(LogOpened opened, StoredSnapshot? snapshot) =>
-        log.Info("{0}: recovered: last entry {1}, log starts after {2}, {3}, vote of term {4} for {5}",
+        log.Info(LogId.Recovered, "{0}: recovered: last entry {1}, log starts after {2}, {3}, vote of term {4} for {5}",
             Prefix, opened.Last, opened.Base, snapshot is null ? "no snapshot" : $"resuming from the {snapshot}",
             opened.HardState.Term, opened.HardState.Vote?.Value ?? "no server");
 
@@ -48,10 +49,10 @@ internal sealed class ServerEvents(
         + "from the cluster and add it again under a new server id.");
 
     public void SendsSnapshot(ServerId follower, StoredSnapshot snapshot) =>
-        log.Info("{0}: sending {1} the {2}: it needs compacted entries", Prefix, follower, snapshot);
+        log.Info(LogId.SnapshotSending, "{0}: sending {1} the {2}: it needs compacted entries", Prefix, follower, snapshot);
 
     public void Installs(StoredSnapshot snapshot) =>
-        log.Info("{0}: resuming from the {1}, which the leader sent", Prefix, snapshot);
+        log.Info(LogId.SnapshotInstalled, "{0}: resuming from the {1}, which the leader sent", Prefix, snapshot);
 
     /// <summary>
     /// Logs a new leader, or the loss of the last one. Call it for each change of role or term. If no leader was
@@ -59,22 +60,24 @@ internal sealed class ServerEvents(
     /// </summary>
     public void LeaderChanged(ServerId? leader)
     {
-        if (leader == server) log.Info("{0}: elected leader", Prefix);
-        else if (leader is { } other) log.Info("{0}: the leader is {1}", Prefix, other);
-        else if (_leader is { } lost) log.Info("{0}: lost the leader, {1}", Prefix, lost);
+        if (leader == server) log.Info(LogId.Elected, "{0}: elected leader", Prefix);
+        else if (leader is { } other) log.Info(LogId.LeaderFound, "{0}: the leader is {1}", Prefix, other);
+        else if (_leader is { } lost) log.Info(LogId.LeaderLost, "{0}: lost the leader, {1}", Prefix, lost);
         _leader = leader;
     }
 
-    public void Campaigns() => log.Info("{0}: campaigning", Prefix);
+    public void Campaigns() => log.Info(LogId.Campaigning, "{0}: campaigning", Prefix);
 
     public void LostMajority(TimeSpan silence) =>
-        log.Warning("{0}: stepping down: no answer from a majority for {1} ms. Clients find the next "
+        log.Warning(LogId.SteppingDown, "{0}: stepping down: no answer from a majority for {1} ms. Clients find the next "
             + "leader automatically.",
             Prefix, silence.TotalMilliseconds);
 
-    public void ChangesMembers(Configuration next) => log.Info("{0}: changing the members to {1}", Prefix, next);
+    public void ChangesMembers(Configuration next) => log.Info(
+        LogId.MembersChanging, "{0}: changing the members to {1}", Prefix, next);
 
-    public void MembersCommitted(Configuration members) => log.Info("{0}: the members are {1}", Prefix, string.Join(", ",
+    public void MembersCommitted(Configuration members) => log.Info(
+        LogId.MembersChanged, "{0}: the members are {1}", Prefix, string.Join(", ",
         members.Members.Select(member => $"{member.Id} ({member.Address}{RoleSuffix(member.Role)})")));
 
     /// <summary>Logged at most every ten minutes, because each client repeats its request.</summary>
@@ -83,36 +86,44 @@ internal sealed class ServerEvents(
         if (_busyWarned is { } warned && now - warned < BetweenBusyWarnings) return;
 
         _busyWarned = now;
-        log.Warning("{0}: refusing clients' requests as busy: {1}. The clients retry until their timeout. This warning is "
+        log.Warning(
+            LogId.Busy,
+            "{0}: refusing clients' requests as busy: {1}. The clients retry until their timeout. This warning is "
             + "repeated after {2} minutes at the earliest.", Prefix, reason.TrimEnd('.'), BetweenBusyWarnings.TotalMinutes);
     }
 
     public void Removed(Configuration members) =>
         log.Warning(
+            LogId.Removed,
             "{0}: this server was removed from the cluster, whose members are now {1}. Stop it. Its data can be "
             + "deleted. To add it again, use a new server id and an empty data directory.", Prefix, members);
 
     public void Removed(ServerId by) =>
         log.Warning(
+            LogId.Removed,
             "{0}: this server was removed from the cluster, according to {1}. Stop it. Its data can be deleted. To add "
             + "it again, use a new server id and an empty data directory.", Prefix, by);
 
     public void RemovalWasWrong(ServerId by, ServerId leader) =>
         log.Warning(
+            LogId.RemovalWithdrawn,
             "{0}: {1} said that this server was removed from the cluster, but {2} leads and still sends it entries. This server takes "
             + "part again. Check {1}.", Prefix, by, leader);
 
-    public void TransfersLeadership(ServerId target) => log.Info("{0}: transferring leadership to {1}", Prefix, target);
+    public void TransfersLeadership(ServerId target) => log.Info(
+        LogId.TransferStarted, "{0}: transferring leadership to {1}", Prefix, target);
 
     public void GivesUpTransfer(ServerId target, bool isTold) =>
-        log.Info("{0}: still leading: leadership transfer failed, {1} did not {2} in time",
+        log.Info(LogId.TransferFailed, "{0}: still leading: leadership transfer failed, {1} did not {2} in time",
             Prefix, target, isTold ? "win an election" : "catch up");
 
-    public void CampaignsForTransfer(ServerId leader) => log.Info("{0}: campaigning: leadership transfer from {1}", Prefix, leader);
+    public void CampaignsForTransfer(ServerId leader) => log.Info(
+        LogId.Campaigning, "{0}: campaigning: leadership transfer from {1}", Prefix, leader);
 
-    public void DiskIsFull(string facts) => log.Error("{0}: cannot write: {1}", Prefix, facts);
+    public void DiskIsFull(string facts) => log.Error(LogId.DiskFull, "{0}: cannot write: {1}", Prefix, facts);
 
-    public void DiskHasSpace() => log.Info("{0}: the disk has space again, and all pending writes are done", Prefix);
+    public void DiskHasSpace() => log.Info(
+        LogId.DiskHasSpace, "{0}: the disk has space again, and all pending writes are done", Prefix);
 
     /// <summary>A member, or another program with its id, has sent an impossible message.</summary>
     public void IgnoresInvalid(IPeerMessage message, Address from, string facts) => Warn(
@@ -123,20 +134,23 @@ internal sealed class ServerEvents(
 
     public void DiskIsSlow(TimeSpan timeout, long pendingBytes) =>
         log.Warning(
+            LogId.DiskSlow,
             "{0}: the disk is slow or hangs: a write has been pending for more than {1} ms, and {2} bytes are waiting. "
             + "No data is lost. Until the disk recovers, this server does not campaign, and transfers leadership if it "
             + "leads. Check the disk.",
             Prefix, timeout.TotalMilliseconds, pendingBytes);
 
-    public void DiskIsFastAgain() => log.Info("{0}: the disk is fast again", Prefix);
+    public void DiskIsFastAgain() => log.Info(LogId.DiskFast, "{0}: the disk is fast again", Prefix);
 
     public void TransfersAfterFault(ServerId target, string reason) =>
-        log.Warning("{0}: transferring leadership to {1}, because this server's {2}", Prefix, target, reason);
+        log.Warning(
+            LogId.TransferStarted, "{0}: transferring leadership to {1}, because this server's {2}", Prefix, target, reason);
 
-    public void MachineIsSuspended(string problem) => log.Error("{0}: {1}", Prefix, problem);
+    public void MachineIsSuspended(string problem) => log.Error(LogId.MachineSuspended, "{0}: {1}", Prefix, problem);
 
     public void StepsDownOverItsDisk(ServerId follower) =>
         log.Warning(
+            LogId.SteppingDown,
             "{0}: stepping down: this server's disk hangs, and {1} is waiting for entries that are only on it. "
             + "Another leader does not need them.", Prefix, follower);
 
@@ -163,6 +177,7 @@ internal sealed class ServerEvents(
     {
         if (refused.IsRolledBack)
             log.Error(
+                LogId.DiskRefused,
                 "{0}: according to {1}, this server's disk ({2}) has lost entries or votes that it had "
                 + "acknowledged: the disk was reset to an earlier state, or two processes run on copies of it. From "
                 + "now on this server does not vote, and its acknowledgements do not count. To recover, stop it "
@@ -170,6 +185,7 @@ internal sealed class ServerEvents(
                 + "directory.", Prefix, refused.Header.Sender, disk);
         else
             log.Error(
+                LogId.DiskRefused,
                 "{0}: {1} knows this server with another disk than {2}: its data directory was lost or replaced. From now "
                 + "on this server does not vote, and its acknowledgements do not count, because it has forgotten what it "
                 + "promised. To recover, restore the old data directory; or stop the server, remove it from the cluster, "
@@ -183,6 +199,7 @@ internal sealed class ServerEvents(
 
     public void RolledBack(ServerId follower, LogIndex acknowledged, LogIndex lacks) =>
         log.Error(
+            LogId.DiskRefused,
             "{0}: {1} had acknowledged all entries up to {2}, but now lacks entry {3}: its disk was reset to an earlier "
             + "state, or two processes run on copies of it. From now on the cluster ignores its acknowledgements. Stop "
             + "it (and its copy), remove it from the cluster, and add it under a new server id with an empty data "
@@ -194,13 +211,16 @@ internal sealed class ServerEvents(
     {
         if (!limit.Allows($"{candidate} restored from {restoredFrom:x8}", out _)) return;
 
-        log.Error("{0}: {1} was restored from another backup than this server: their snapshots have the checksums {2} and {3}. "
+        log.Error(
+            LogId.BootstrapRefused,
+            "{0}: {1} was restored from another backup than this server: their snapshots have the checksums {2} and {3}. "
             + "Their states differ, so the two cannot bootstrap a cluster together. Restore all servers of the new "
             + "cluster from one file, each into an empty directory.",
             Prefix, candidate, restoredFrom.ToString("x8"), own.ToString("x8"));
     }
 
     public void ReplacesSnapshot(string problem) => log.Warning(
+        LogId.SnapshotUnusable,
         "{0}: the newest snapshot is unusable: {1}. A new one replaces it. Check the disk.", Prefix, problem);
 
     /// <summary>Logged once per snapshot and reason, because the senders retry.</summary>
@@ -210,18 +230,21 @@ internal sealed class ServerEvents(
         if (reason == _snapshotNotSent) return;
 
         _snapshotNotSent = reason;
-        log.Warning("{0}: cannot send the {1} to {2}: {3} The server verifies the file, and replaces it if it is unusable.",
+        log.Warning(
+            LogId.SnapshotNotSent,
+            "{0}: cannot send the {1} to {2}: {3} The server verifies the file, and replaces it if it is unusable.",
             Prefix, failed.Snapshot, failed.To?.Value ?? "a client", failed.Reason);
     }
 
-    public void AwaitsBootstrap(string problem) => log.Warning("{0}: {1}.", Prefix, problem);
+    public void AwaitsBootstrap(string problem) => log.Warning(LogId.AwaitingBootstrap, "{0}: {1}.", Prefix, problem);
 
     public void BootstrapListsDiffer(ServerId requester, string difference) =>
         log.Warning(
+            LogId.BootstrapRefused,
             "{0}: refusing to bootstrap a cluster with {1}, whose settings have other members: {2}. Give all "
             + "servers the same list, and restart those whose list you change.", Prefix, requester, difference);
 
-    public void AddressesDiffer(string problem) => log.Warning("{0}: {1}.", Prefix, problem);
+    public void AddressesDiffer(string problem) => log.Warning(LogId.AddressesDiffer, "{0}: {1}.", Prefix, problem);
 
     /// <summary>A server of another cluster or group, or one with this server's own id.</summary>
     public void IgnoresStranger(MessageHeader header, Address from)
@@ -243,12 +266,15 @@ internal sealed class ServerEvents(
         Prefix, header.Sender, Printable(from));
 
     public void LearnsOfPeers(ConfigurationReply reply) =>
-        log.Info("{0}: {1} has sent the members of entry {3}: {2}. Accepting their messages until the log has this entry",
+        log.Info(
+            LogId.MembersLearned,
+            "{0}: {1} has sent the members of entry {3}: {2}. Accepting their messages until the log has this entry",
             Prefix, reply.Header.Sender, reply.Members, reply.Index);
 
     /// <summary>The term exceeds every term that a cluster can reach through elections.</summary>
     public void TermIsImpossible(Term term) =>
         log.Error(
+            LogId.TermImpossible,
             "{0}: the term on this server's disk is {1}, which no cluster can reach through elections: the term was "
             + "forged, or the disk is damaged. The server does not campaign, and the others ignore it. Remove it "
             + "from the cluster, and add it under a new server id. If all servers have such a term, restore a "
@@ -259,8 +285,9 @@ internal sealed class ServerEvents(
     {
         if (!limit.Allows(what, out var isLast)) return;
 
-        log.Warning(template, facts);
-        if (isLast) log.Warning("{0}: further warnings about messages from other servers are suppressed for up to "
+        log.Warning(LogId.PeerRefused, template, facts);
+        if (isLast) log.Warning(
+            LogId.WarningsSuppressed, "{0}: further warnings about messages from other servers are suppressed for up to "
             + "an hour.", Prefix);
     }
 
