@@ -71,6 +71,10 @@ internal sealed class CommandLine
                 ProcessTerminationTimeout = null,
             }, stop);
         }
+        catch (BrokenPipeException)
+        {
+            return ExitCode.BrokenPipe;
+        }
         catch (Exception exception) when (Failures.Explain(exception) is { } failure)
         {
             _console.Error.WriteLine($"raftakka: {failure.Message}");

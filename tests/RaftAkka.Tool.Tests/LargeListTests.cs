@@ -33,6 +33,20 @@ public sealed class LargeListTests
         });
     }
 
+    [Theory]
+    [InlineData("list"), InlineData("list --json")]
+    public void A_list_ends_quietly_when_its_reader_has_ended(string command)
+    {
+        var read = 0;
+        _call.Cluster.Listing = () => Enumerable.Range(0, 20_000).Select(_ => Entry($"key{read++}", new string('v', 100)));
+        _call.IsPipeBroken = true;
+
+        var called = _call.With([.. command.Split(' '), .. At]);
+
+        Assert.Equal((141, ""), (called.Status, called.Error));
+        Assert.InRange(read, 1, 1000);
+    }
+
     [Fact]
     public void An_interrupted_list_shows_its_entries_and_fails()
     {

@@ -151,7 +151,7 @@ public sealed class ShellSessionTests
     public async Task An_input_that_cannot_be_read_fails_the_line_and_not_the_process()
     {
         var closed = new MemoryStream();
-        var lines = LineSource.Of(new ToolConsole(closed, Stream.Null, Stream.Null), "");
+        var lines = LineSource.Of(new ToolConsole(closed, Stream.Null, Stream.Null), "", new LineEditor(_ => []));
         await closed.DisposeAsync();
 
         await Assert.ThrowsAsync<ObjectDisposedException>(() => lines.NextAsync(CancellationToken.None));
@@ -162,7 +162,7 @@ public sealed class ShellSessionTests
     {
         using var stop = new CancellationTokenSource();
         var console = new ToolConsole(new EndlessStream(), Stream.Null, Stream.Null);
-        var line = LineSource.Of(console, "").NextAsync(stop.Token);
+        var line = LineSource.Of(console, "", new LineEditor(_ => [])).NextAsync(stop.Token);
 
         await stop.CancelAsync();
 
@@ -179,7 +179,7 @@ public sealed class ShellSessionTests
         var (keys, members) = (
             new KeyCommands(_call.Cluster, results), new MemberCommands(_call.Cluster, results, console));
         var session = new ShellSession(
-            LineSource.Of(console, "not shown"), new ShellCommands(keys, members, _nodes, console), console);
+            LineSource.Of(console, "not shown", new LineEditor(_ => [])), new ShellCommands(keys, members, _nodes, console), console);
 
         var status = await session.RunAsync(CancellationToken.None);
         return (status, Encoding.UTF8.GetString(output.ToArray()), Encoding.UTF8.GetString(error.ToArray()));

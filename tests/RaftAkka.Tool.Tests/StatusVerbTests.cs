@@ -117,9 +117,9 @@ public sealed class StatusVerbTests
         StatusTable.Write(new ClusterReport("n1", 3, true, [Leader, Follower, Gone]), output, colours: true);
 
         var lines = output.ToString().Split('\n');
-        Assert.StartsWith(Colours.Good, lines[2], StringComparison.Ordinal);
+        Assert.StartsWith("\e[32mn1", lines[2], StringComparison.Ordinal);
         Assert.StartsWith("n2", lines[3], StringComparison.Ordinal);
-        Assert.StartsWith(Colours.Bad, lines[4], StringComparison.Ordinal);
+        Assert.StartsWith("\e[31mn10", lines[4], StringComparison.Ordinal);
     }
 
     private Called Status(ClusterReport report, params string[] options)

@@ -9,8 +9,6 @@ internal interface IBenchProgress
     void Show(string what);
 
     void Show(Timeline timeline, TimeSpan of, long failures);
-
-    void Clear();
 }
 
 /// <summary>Shows nothing.</summary>
@@ -27,26 +25,20 @@ internal sealed class NoProgress : IBenchProgress
     {
         // No output.
     }
-
-    public void Clear()
-    {
-        // No output.
-    }
 }
 
 /// <summary>Shows the progress on one line of a terminal.</summary>
-internal sealed class ProgressLine(TextWriter terminal) : IBenchProgress
+internal sealed class ProgressLine(ShowProgress show) : IBenchProgress
 {
-    public void Show(string what) => terminal.Write(Colours.ClearLine + what);
+    public void Show(string what) => show(what, done: null);
 
     public void Show(Timeline timeline, TimeSpan of, long failures)
     {
         var last = timeline.Seconds[^1];
-        Show(string.Create(
+        var text = string.Create(
             CultureInfo.InvariantCulture,
-            $"{last.End.TotalSeconds:F0} of {of.TotalSeconds:F0} s   {last.PerSecond:N0}/s   p50 {last.P50Ms:F2} ms"
-            + $"   p99 {last.P99Ms:F2} ms   max {last.MaxMs:F1} ms   failed {failures:N0}"));
+            $"{last.End.TotalSeconds:F0} of {of.TotalSeconds:F0} s  {last.PerSecond:N0}/s  p50 {last.P50Ms:F2} ms"
+            + $"  p99 {last.P99Ms:F2} ms  max {last.MaxMs:F1} ms  failed {failures:N0}");
+        show(text, last.End / of);
     }
-
-    public void Clear() => terminal.Write(Colours.ClearLine);
 }

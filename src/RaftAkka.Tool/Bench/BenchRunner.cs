@@ -26,14 +26,16 @@ internal sealed class BenchRunner(ToolConsole console)
         if (arguments.Settings.Operation == BenchOperation.Watch) await target.StartWatchersAsync(arguments.Settings.Keys);
 
         using var cpu = CpuMeter.OfNodesAt(status.Servers.Select(Named));
-        IBenchProgress progress = console.ErrorIsTerminal ? new ProgressLine(console.Error) : NoProgress.Instance;
-        var result = await LoadGenerator.RunAsync(
-            target, arguments.Settings, MachineClock.Instance, progress, cpu, signals.Token);
-        progress.Clear();
+        var result = console.ErrorIsTerminal
+            ? await ProgressDisplay.RunAsync(console, show => MeasureAsync(new ProgressLine(show)))
+            : await MeasureAsync(NoProgress.Instance);
 
         if (arguments.Json) console.WriteBytes(BenchJson.Write(result));
         else BenchText.Write(result, console.Out);
         return StatusOf(result, console.Error, signals);
+
+        Task<BenchResult> MeasureAsync(IBenchProgress progress) =>
+            LoadGenerator.RunAsync(target, arguments.Settings, MachineClock.Instance, progress, cpu, signals.Token);
     }
 
     internal static int StatusOf(BenchResult result, TextWriter error, StopSignals? signals = null)

@@ -19,4 +19,7 @@ internal static class ExitCode
 
     /// <summary>The client's certificate does not have the required role; nothing was changed.</summary>
     public const int NotPermitted = 4;
+
+    /// <summary>The reader of the output has ended. Shells report this number for SIGPIPE.</summary>
+    public const int BrokenPipe = 141;
 }

@@ -27,7 +27,8 @@ internal sealed class MemberCommands(IClusterCommands cluster, Results results, 
         ServerId server, string address, bool staysReplica, TimeSpan timeout, CancellationToken stop)
     {
         var members = await ChangedAsync([RaftAdminClient.Joins(server, address, staysReplica)], stop);
-        if (!staysReplica && timeout > TimeSpan.Zero) members = await WaitForVoterAsync(server, members, timeout, stop);
+        if (!staysReplica && timeout > TimeSpan.Zero)
+            members = await ProgressDisplay.RunAsync(console, show => WaitForVoterAsync(server, members, timeout, show, stop));
         results.Members(members);
         return ExitCode.Done;
     }
@@ -85,9 +86,8 @@ internal sealed class MemberCommands(IClusterCommands cluster, Results results, 
         stop.IsCancellationRequested && exception is RaftClientException or OperationCanceledException;
 
     private async Task<ClusterMembers> WaitForVoterAsync(
-        ServerId server, ClusterMembers members, TimeSpan timeout, CancellationToken stop)
+        ServerId server, ClusterMembers members, TimeSpan timeout, ShowProgress show, CancellationToken stop)
     {
-        var progress = new MemberProgressLine(console);
         using var timer = new PeriodicTimer(PollInterval);
         var started = TimeProvider.System.GetTimestamp();
         try
@@ -97,10 +97,10 @@ internal sealed class MemberCommands(IClusterCommands cluster, Results results, 
                 if (TimeProvider.System.GetElapsedTime(started) > timeout)
                     throw ToolException.Unknown(
                         $"{server} is a member of the cluster, but did not become a voter within "
-                            + $"{timeout.TotalSeconds:0.###} s ({MemberProgressLine.Text(member)}). It keeps "
+                            + $"{timeout.TotalSeconds:0.###} s ({MemberTable.Progress(member)}). It keeps "
                             + "catching up, and then becomes a voter automatically. Check that it runs with "
                             + "raft.join = on. 'raftakka member list' shows its progress.");
-                progress.Show(member);
+                show($"{server}: {MemberTable.Progress(member)}", member.SnapshotPercent / 100.0);
                 await timer.WaitForNextTickAsync(stop);
                 members = await cluster.MembersAsync(stop);
             }
@@ -111,10 +111,6 @@ internal sealed class MemberCommands(IClusterCommands cluster, Results results, 
                 $"Stopped. {server} is already a member of the cluster, and becomes a voter automatically when it "
                     + $"has caught up. 'raftakka member list' shows its progress, 'raftakka member remove {server}' "
                     + "removes it.");
-        }
-        finally
-        {
-            progress.End();
         }
 
         if (members.Find(server) is null)

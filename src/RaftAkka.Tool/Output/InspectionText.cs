@@ -1,6 +1,7 @@
 using System.Globalization;
 using RaftAkka.Operations;
 using RaftAkka.Protocol;
+using Spectre.Console;
 
 namespace RaftAkka.Tool.Output;
 
@@ -57,7 +58,7 @@ internal static class InspectionText
     private static string Headline(DataReport report, bool colours)
     {
         var (word, colour) = report.Verdict == DataVerdict.Valid ? ("VALID", Colours.Good) : ("DAMAGED", Colours.Bad);
-        return colours ? $"{colour}{word}{Colours.Off}  {report.Directory}" : $"{word}  {report.Directory}";
+        return $"{Rendering.ToText(new Text(word, new Style(colour)), colours)}  {report.Directory}";
     }
 
     private static void Tables(DataReport report, ToolConsole console)

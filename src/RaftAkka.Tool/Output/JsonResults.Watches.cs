@@ -13,6 +13,7 @@ internal sealed partial class JsonResults
 
     public override void Changed(RevisionChanges revision) => Write(json =>
     {
+        console.RequireReader();
         json.WriteNumber("revision", revision.Revision);
         json.WriteStartArray("changes");
         foreach (var change in revision.Changes)

@@ -59,7 +59,10 @@ internal sealed partial class JsonResults(ToolConsole console) : Results
             json.WriteStartObject();
             Entry(json, entry, keysOnly);
             json.WriteEndObject();
-            if (buffer.WrittenCount + json.BytesPending >= ListBufferBytes) WriteOut(json, buffer);
+            if (buffer.WrittenCount + json.BytesPending < ListBufferBytes) continue;
+
+            console.RequireReader();
+            WriteOut(json, buffer);
         }
 
         json.WriteEndArray();

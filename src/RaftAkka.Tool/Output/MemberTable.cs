@@ -21,7 +21,7 @@ internal static class MemberTable
             table.Add(
                 isLeader ? Colours.Good : null,
                 member.Server.Value, member.Address, Role(member.Role), member.Priority.ToString(CultureInfo.InvariantCulture),
-                isLeader ? "leader" : MemberProgressLine.Text(member));
+                isLeader ? "leader" : Progress(member));
         }
 
         table.Write(output, colours);
@@ -53,6 +53,19 @@ internal static class MemberTable
         json.WriteStartArray("removed");
         foreach (var server in members.Removed) json.WriteStringValue(server.Value);
         json.WriteEndArray();
+    }
+
+    /// <summary>How far a member has caught up with the leader.</summary>
+    public static string Progress(ClusterMember member)
+    {
+        if (member.SilentFor > TimeSpan.FromSeconds(2))
+            return string.Create(
+                CultureInfo.InvariantCulture, $"no contact with the leader for {member.SilentFor.TotalSeconds:0} s");
+
+        if (!member.IsProgressKnown) return "unknown";
+        return member.SnapshotPercent is { } percent
+            ? $"receiving a snapshot, {percent} %"
+            : $"at index {member.Match}, {member.Behind} entries behind";
     }
 
     private static void Number(Utf8JsonWriter json, string name, long? number)

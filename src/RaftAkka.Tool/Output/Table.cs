@@ -1,47 +1,17 @@
-using System.Text;
+using Spectre.Console;
 
 namespace RaftAkka.Tool.Output;
 
-/// <summary>Rows below a heading. Each column is as wide as its longest cell.</summary>
+/// <summary>Rows below a heading, without borders. A row is never wrapped, so that <c>grep</c> and <c>awk</c> can read it.</summary>
 internal sealed class Table(params string[] heading)
 {
-    private const string Gap = "  ";
-
-    private readonly List<(string[] Cells, string? Colour)> _rows = [];
+    private readonly Grid _grid = new Grid().AddColumns(heading.Length).AddRow([.. heading.Select(title => new Text(title))]);
 
     /// <summary>Adds a row; the colour applies to the whole row, if colours are on.</summary>
-    public void Add(string? colour, params string[] cells) => _rows.Add((cells, colour));
+    public void Add(Color? colour, params string[] cells) => _grid.AddRow([.. cells.Select(cell => new Text(cell, new Style(colour)))]);
 
     public void Write(TextWriter output, bool colours)
     {
-        var widths = heading
-            .Select((title, column) => _rows.Select(row => row.Cells[column].Length).Append(title.Length).Max())
-            .ToArray();
-
-        output.WriteLine(Line(heading, widths));
-        foreach (var (cells, colour) in _rows)
-        {
-            var line = Line(cells, widths);
-            output.WriteLine(colours && colour is not null ? colour + line + Colours.Off : line);
-        }
+        foreach (var line in Rendering.ToText(_grid, colours).TrimEnd().Split('\n')) output.WriteLine(line.TrimEnd());
     }
-
-    private static string Line(string[] cells, int[] widths)
-    {
-        var line = new StringBuilder();
-        for (var column = 0; column < cells.Length; column++)
-            line.Append(cells[column].PadRight(widths[column])).Append(Gap);
-        return line.ToString().TrimEnd();
-    }
-}
-
-/// <summary>The colour codes of terminals.</summary>
-internal static class Colours
-{
-    public const string Good = "\e[32m";
-    public const string Bad = "\e[31m";
-    public const string Off = "\e[0m";
-
-    /// <summary>Clears the line, and returns to its start.</summary>
-    public const string ClearLine = "\r\e[K";
 }

@@ -39,7 +39,10 @@ internal sealed class TextResults(ToolConsole console, bool valueEndsLine) : Res
             {
                 AppendLine(lines, entry.Key, keysOnly ? (ReadOnlyMemory<byte>?)null : entry.Value);
                 count++;
-                if (lines.Length >= ListBufferLength) WriteOut(lines);
+                if (lines.Length < ListBufferLength) continue;
+
+                console.RequireReader();
+                WriteOut(lines);
             }
         }
         finally
@@ -74,6 +77,7 @@ internal sealed class TextResults(ToolConsole console, bool valueEndsLine) : Res
 
     public override void Changed(RevisionChanges revision)
     {
+        console.RequireReader();
         var lines = new StringBuilder();
         foreach (var change in revision.Changes)
         {

@@ -29,6 +29,8 @@ internal sealed class ToolConsole(Stream input, Stream output, Stream error)
     /// <summary>Whether to colour results: only on a terminal, and as https://no-color.org requires.</summary>
     public bool UsesColour { get; init; }
 
+    public Func<bool> OutIsBrokenPipe { get; init; } = () => false;
+
     /// <summary>The streams of this process.</summary>
     public static ToolConsole OfProcess()
     {
@@ -37,11 +39,19 @@ internal sealed class ToolConsole(Stream input, Stream output, Stream error)
         {
             InIsTerminal = !Console.IsInputRedirected,
             OutIsTerminal = !Console.IsOutputRedirected,
+            OutIsBrokenPipe = BrokenPipe.IsStandardOutput,
             ErrorIsTerminal = !Console.IsErrorRedirected && !isDumb,
             UsesColour = !Console.IsOutputRedirected
                 && string.IsNullOrEmpty(Environment.GetEnvironmentVariable("NO_COLOR"))
                 && !isDumb,
         };
+    }
+
+    /// <summary>Commands with long or endless output call this between its parts.</summary>
+    /// <exception cref="BrokenPipeException">Standard output has no reader any more.</exception>
+    public void RequireReader()
+    {
+        if (OutIsBrokenPipe()) throw new BrokenPipeException();
     }
 
     /// <summary>Writes bytes unchanged.</summary>

@@ -17,13 +17,18 @@ internal sealed class LineSource : ILineSource
         new Thread(() => ReadOnDemand(read)) { IsBackground = true, Name = "shell input" }.Start();
 
     /// <summary>Shows a prompt and allows line editing on a terminal; reads plain lines otherwise.</summary>
-    public static LineSource Of(ToolConsole console, string prompt)
+    public static LineSource Of(ToolConsole console, string prompt, LineEditor editor)
     {
         if (!console.InIsTerminal)
         {
             var lines = new StreamReader(console.In, Encoding.UTF8);
             return new LineSource(lines.ReadLine);
         }
+
+        // The editor draws on standard output, and needs the size of the terminal. A serial line has none.
+        if (console is { OutIsTerminal: true, ErrorIsTerminal: true } && Console.WindowWidth > prompt.Length)
+            return new LineSource(editor.Reader(prompt, new ShellTerminal()));
+
         return new LineSource(() =>
         {
             console.Out.Write(prompt);

@@ -30,6 +30,14 @@ internal sealed class ShellCommands(KeyCommands keys, MemberCommands members, IL
         Put values with spaces into quotes: "…" supports \n, \t, \" and \\; '…' is literal.
         """;
 
+    /// <summary>The words that Tab offers after the given ones.</summary>
+    public static IEnumerable<string> ChoicesAfter(string[] words, IEnumerable<string> servers) => words switch
+    {
+        [] or ["help"] => Help.Split('\n').Where(line => char.IsLower(line[0])).Select(line => line.Split(' ')[0]),
+        ["kill" or "start" or "remove" or "transfer"] => servers,
+        _ => [],
+    };
+
     public async Task<int> RunAsync(IReadOnlyList<string> words, CancellationToken stop)
     {
         if (Option(words) is { } option)

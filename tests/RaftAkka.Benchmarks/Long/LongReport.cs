@@ -49,11 +49,6 @@ internal sealed class LongReport : IBenchProgress
         if (_end - _begun >= _each - TimeSpan.FromMilliseconds(500)) Close();
     }
 
-    public void Clear()
-    {
-        // Rows stay.
-    }
-
     /// <summary>Writes a row for the time since the last one.</summary>
     public void Close()
     {
