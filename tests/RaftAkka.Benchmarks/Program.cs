@@ -46,6 +46,10 @@ switch (args)
     case ["counters", ..]:
         return await CountersRun.ShowAsync(arguments.At(1, 5));
 
+    case ["telemetry", ..]:
+        await TelemetryRun.ShowAsync(arguments.At(1, 21));
+        return 0;
+
     case ["micro", .. var rest]:
         string[] which = rest.Contains("--filter") ? rest : [.. rest, "--filter", "*"];
         BenchmarkSwitcher.FromTypes(MicroBenchmarks.All).Run(which, MicroBenchmarks.Config);

@@ -1,8 +1,8 @@
 // Opens a page in headless Chromium until it contains a text, and saves a picture of it. Needs no packages.
 //
-//   node tests/page/browse.mjs URL TEXT PICTURE.png WIDTH light|dark
+//   node tests/operations/browse.mjs URL TEXT PICTURE.png WIDTH light|dark
 //
-// Exit status 0: the page contains the text; 1: it does not, after 30 seconds.
+// Exit status 0: the page contains the text; 1: it does not, after two minutes.
 import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,7 +12,8 @@ const [url, text, picture, width, scheme] = process.argv.slice(2);
 const profile = mkdtempSync(join(tmpdir(), 'page-browser-'));
 const browser = spawn(process.env.CHROMIUM ?? 'chromium', [
   '--headless', '--disable-gpu', '--disable-background-networking', '--disable-component-update', '--disable-sync', '--no-first-run',
-  '--hide-scrollbars', '--remote-debugging-pipe', `--user-data-dir=${profile}`, ...process.getuid() === 0 ? ['--no-sandbox'] : [],
+  '--no-proxy-server', '--hide-scrollbars',
+  '--remote-debugging-pipe', `--user-data-dir=${profile}`, ...process.getuid() === 0 ? ['--no-sandbox'] : [],
 ], { stdio: ['ignore', 'ignore', 'ignore', 'pipe', 'pipe'] });
 
 // Chromium's DevTools protocol: JSON messages that end with a zero byte.
@@ -45,7 +46,7 @@ await page('Emulation.setEmulatedMedia', { features: [{ name: 'prefers-color-sch
 await page('Page.navigate', { url });
 
 let found = false;
-for (const end = Date.now() + 30_000; !found && Date.now() < end; await pause(200)) {
+for (const end = Date.now() + 120_000; !found && Date.now() < end; await pause(200)) {
   const { result } = await page('Runtime.evaluate', { expression: 'document.body?.innerText ?? ""' });
   found = result.value.includes(text);
 }

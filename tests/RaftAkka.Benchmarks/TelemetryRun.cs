@@ -1,0 +1,77 @@
+using System.Diagnostics;
+using OpenTelemetry;
+using OpenTelemetry.Metrics;
+using OpenTelemetry.Trace;
+using RaftAkka.Telemetry;
+using RaftAkka.TestKit;
+
+namespace RaftAkka.Benchmarks;
+
+/// <summary>
+/// What meters and traces cost for each write, with OpenTelemetry's SDK as the listener and without an export. Three servers and
+/// their client run in this process, in memory, so that disks and sockets do not hide the difference.
+/// </summary>
+internal static class TelemetryRun
+{
+    private static readonly (string Name, Func<IDisposable?> Start)[] Listeners =
+    [
+        ("none", () => null),
+        ("meters", () => Sdk.CreateMeterProviderBuilder().AddMeter(RaftTelemetry.MeterName)
+            .AddReader(new BaseExportingMetricReader(new DiscardingExporter<Metric>())).Build()),
+        ("traces, 1 % sampled", () => Tracing(0.01)),
+        ("traces, all sampled", () => Tracing(1)),
+    ];
+
+    public static async Task ShowAsync(int rounds)
+    {
+        await using var cluster = await RaftTestCluster.StartAsync(() => new KeyValueMachine());
+        var client = new KeyValueClient(cluster.Client);
+        Console.WriteLine("| in flight | listener | µs of CPU time for each write: median (quartiles) | bytes allocated |");
+        Console.WriteLine("|---:|---|---:|---:|");
+        foreach (var (writers, each) in new[] { (1, 1000), (100, 100) })
+        {
+            // The listeners take turns, so that a change of the machine's speed affects all. The first rounds warm up.
+            var costs = new List<(string Listener, double Microseconds, long Bytes)>();
+            for (var round = -5; round < rounds; round++)
+            {
+                foreach (var (name, start) in Listeners)
+                {
+                    using var listener = start();
+                    var (microseconds, bytes) = await MeasureAsync(client, writers, each);
+                    if (round >= 0) costs.Add((name, microseconds, bytes));
+                }
+            }
+
+            foreach (var runs in costs.GroupBy(cost => cost.Listener))
+            {
+                var times = runs.Select(run => run.Microseconds).Order().ToArray();
+                Console.WriteLine(
+                    $"| {writers} | {runs.Key} | {times[rounds / 2]:F1} ({times[rounds / 4]:F1} to {times[rounds * 3 / 4]:F1}) "
+                    + $"| {runs.Select(run => run.Bytes).Order().ElementAt(rounds / 2):N0} |");
+            }
+        }
+    }
+
+    private static async Task<(double Microseconds, long Bytes)> MeasureAsync(KeyValueClient client, int writers, int each)
+    {
+        var (time, bytes, writes) = (Environment.CpuUsage.TotalTime, GC.GetTotalAllocatedBytes(precise: true), writers * each);
+        await Task.WhenAll(Enumerable.Range(0, writers).Select(async _ =>
+        {
+            for (var n = 0; n < each; n++) await client.PutAsync("key", "value");
+        }));
+        return (
+            (Environment.CpuUsage.TotalTime - time).TotalMicroseconds / writes,
+            (GC.GetTotalAllocatedBytes(precise: true) - bytes) / writes);
+    }
+
+    private static TracerProvider Tracing(double share) => Sdk.CreateTracerProviderBuilder()
+        .AddSource(RaftTelemetry.ActivitySourceName)
+        .SetSampler(new ParentBasedSampler(new TraceIdRatioBasedSampler(share)))
+        .AddProcessor(new SimpleActivityExportProcessor(new DiscardingExporter<Activity>()))
+        .Build();
+
+    private sealed class DiscardingExporter<T> : BaseExporter<T> where T : class
+    {
+        public override ExportResult Export(in Batch<T> batch) => ExportResult.Success;
+    }
+}
