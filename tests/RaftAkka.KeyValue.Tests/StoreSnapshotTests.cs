@@ -99,11 +99,11 @@ public sealed class StoreSnapshotTests
     }
 
     [Fact]
-    public void Small_snapshots_have_these_bytes_and_version_2_is_still_read()
+    public void Snapshots_without_leases_have_these_bytes_of_version_2()
     {
         const string settings = "00BCA06501000000" + "1027000000000000" + "0000000100000000" + "FFFFFFFFFFFFFF7F";
         var store = new Store { Now = new DateTimeOffset(0x0102030405060708, TimeSpan.Zero) };
-        ShouldBe("03" + "0000000000000000" + "00000000" + "0000000000000000" + settings + "00000000" + "00000000", Snapshot(store));
+        ShouldBe("02" + "0000000000000000" + "00000000" + "0000000000000000" + settings + "00000000", Snapshot(store));
 
         store.Put("b", "");
         store.Put("a", "1");
@@ -119,8 +119,21 @@ public sealed class StoreSnapshotTests
             + "0000000000000000" + "0000000000000000" + "0000000000000000" + "0100" + "00000000" + "61"
             + "0300000000000000" + "0807060504030201" + "00"
             + "0200000000000000" + "0200000000000000" + "0100000000000000" + "0100" + "01000000" + "61" + "31";
-        ShouldBe("03" + head + "00000000" + keysAndHistory, Snapshot(store));
+        ShouldBe("02" + head + keysAndHistory, Snapshot(store));
         Assert.Equal(store.Machine.Digest(), Restored(new MemoryStream(Convert.FromHexString("02" + head + keysAndHistory))).Digest());
+    }
+
+    [Fact]
+    public void A_snapshot_has_version_3_while_the_history_has_a_key_of_an_expired_lease()
+    {
+        var store = new Store();
+        store.Put("a", "1", store.Grant(9, seconds: 1));
+        store.Pass(seconds: 2);
+        Assert.Equal((0, 3), (store.Machine.Count, Snapshot(store).ToArray()[0]));
+
+        store.Apply(Request.Compact(2));
+
+        Assert.Equal(2, Snapshot(store).ToArray()[0]);
     }
 
     [Fact]

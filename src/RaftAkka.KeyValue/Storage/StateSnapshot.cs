@@ -37,10 +37,12 @@ namespace RaftAkka.KeyValue.Storage;
 ///                      the entry before the change, as above; with zeros and without a value if the key did not exist
 /// </code>
 /// Earlier versions are still read. Version 2 has no leases. Version 1 also ends its head at offset 13 and has no history.
+/// A store without leases writes version 2, so that older servers can install its snapshots during an upgrade.
 /// </summary>
 internal sealed class StateSnapshot(KeyValueState state, CapturedLease[] leases) : ISnapshotSource
 {
     public const byte FormatVersion = 3;
+    public const byte VersionWithoutLeases = 2;
     public const int FirstHeadBytes = 13;
     public const int HeadBytes = 53;
     public const int EntryHeadBytes = 30;
@@ -52,7 +54,8 @@ internal sealed class StateSnapshot(KeyValueState state, CapturedLease[] leases)
     public void WriteTo(Stream destination)
     {
         Span<byte> head = stackalloc byte[HeadBytes];
-        head[0] = FormatVersion;
+        var hasLeases = leases.Length > 0 || HistoryHasLeases();
+        head[0] = hasLeases ? FormatVersion : VersionWithoutLeases;
         BinaryPrimitives.WriteInt64LittleEndian(head[1..], state.Revision);
         BinaryPrimitives.WriteInt32LittleEndian(head[9..], state.Count);
         BinaryPrimitives.WriteInt64LittleEndian(head[13..], state.CompactedRevision);
@@ -61,7 +64,7 @@ internal sealed class StateSnapshot(KeyValueState state, CapturedLease[] leases)
         BinaryPrimitives.WriteInt64LittleEndian(head[37..], state.Settings.HistoryBytesMax);
         BinaryPrimitives.WriteInt64LittleEndian(head[45..], state.Settings.StoreBytesMax);
         destination.Write(head);
-        WriteLeases(destination);
+        if (hasLeases) WriteLeases(destination);
         foreach (var entry in state.Entries) Write(destination, entry.Key, entry.Value, entry.Version);
 
         BinaryPrimitives.WriteInt32LittleEndian(head, state.History.Count);
@@ -80,6 +83,13 @@ internal sealed class StateSnapshot(KeyValueState state, CapturedLease[] leases)
     /// <inheritdoc/>
     public void Dispose()
     {
+    }
+
+    private bool HistoryHasLeases()
+    {
+        foreach (var position in state.History.Positions)
+            if (!state.History[position].VersionBefore.Lease.IsNone) return true;
+        return false;
     }
 
     private void WriteLeases(Stream destination)
