@@ -31,6 +31,10 @@ public sealed partial class KeyValueMachine : IStateMachine, ITimedMachine
     /// <summary>The number of keys.</summary>
     internal int Count => _state.Count;
 
+    /// <summary>Counters for the live page. Any thread may read them: each is one field, but they may be of different moments.</summary>
+    internal (long Revision, int Keys, long Bytes, int Leases, int Watches) Counters =>
+        (Revision, Count, _state.Bytes, _state.Leases.Count, _watches.Count);
+
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> Apply(in CommittedCommand command)
     {

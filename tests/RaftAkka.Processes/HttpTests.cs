@@ -54,6 +54,21 @@ public sealed class HttpTests : IDisposable
     }
 
     [Fact]
+    public async Task The_live_page_counts_the_keys_and_the_clients_of_its_server()
+    {
+        using var node = await _server.StartAsync("--http", _address);
+        await using var client = new TestClient(_server.ClientFile);
+        await client.Keys.PutAsync("key", "value");
+
+        using var events = new StreamReader(await _http.GetStreamAsync(new Uri($"http://{_address}/events")));
+        await Within.Eventually("a picture", () => events.ReadLineAsync().WaitAsync(Within.Deadline), line => line == "event: picture");
+
+        Assert.Contains(
+            """{"revision":1,"keys":1,"bytes":8,"leases":0,"watches":0,"hosts":[{"host":"127.0.0.1","clients":1}]}""",
+            await events.ReadLineAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_server_without_a_leader_is_live_but_not_ready()
     {
         File.AppendAllText(_server.NodeFile, $$"""

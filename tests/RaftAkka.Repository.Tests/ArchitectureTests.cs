@@ -15,7 +15,7 @@ public sealed class ArchitectureTests
         ["RaftAkka.TestKit"] = new(["RaftAkka"], []),
         ["RaftAkka.Tool"] = new(
             ["RaftAkka.Hosting", "RaftAkka.KeyValue"],
-            ["System.CommandLine", "OpenTelemetry.Exporter.Prometheus.AspNetCore", "HdrHistogram"]),
+            ["System.CommandLine", "OpenTelemetry.Exporter.Prometheus.AspNetCore", "HdrHistogram", "PrettyPrompt", "Spectre.Console"]),
     };
 
     public static TheoryData<string> Projects => [.. Allowed.Keys];

@@ -27,6 +27,10 @@ public sealed class LogFilterTests
             LogLevel.WarningLevel, "akka://raftakka/system/endpointManager/x", "Tried to associate with unreachable remote address [x]"));
 
     [Fact]
+    public void The_handshake_timeouts_of_a_hanging_peer_are_omitted() =>
+        Assert.True(_noise.Suppresses(LogLevel.ErrorLevel, "remoting", "No response from remote for outbound association."));
+
+    [Fact]
     public void The_same_message_is_logged_once_in_ten_seconds()
     {
         Assert.False(_noise.Suppresses(LogLevel.WarningLevel, "remoting", "Oversized payload: 123 bytes from a peer"));

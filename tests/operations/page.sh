@@ -22,10 +22,11 @@ ready 1 2 3
 # A viewer from the beginning, so that the lines have a past, and a load.
 for n in 1 2 3; do answers "$n" /events >/dev/null & done
 raftakka bench --rate 100 --seconds 900 >/dev/null 2>&1 &
+raftakka watch greeting >/dev/null 2>&1 &
 sleep 15
 
-look three-servers 1 1280 light "3 of 3 servers answer"
-look three-servers-dark 2 1280 dark "as n2 sees it"
+look three-servers "$(leader)" 1280 light $'Waiting watches\n1'
+look three-servers-dark "$(leader)" 1280 dark "10.0.0.100"
 look narrow 3 390 light "3 of 3 servers answer"
 
 alone=$(leader)
@@ -48,6 +49,6 @@ look killed-leader 2 1280 light "3 of 4 servers answer"
 crash 3
 crash 4
 look no-quorum 2 1280 dark "1 of 4 servers answer"
-look no-quorum-narrow 2 390 dark "No quorum: nothing can be read or written"
+look no-quorum-narrow 2 390 dark "This server reaches no quorum"
 
 echo "The pictures are in $pictures."

@@ -37,12 +37,21 @@ internal sealed class WaitingWatches
     private readonly RangeIndex<Watch> _byKeys = new();
     private readonly List<Watch> _found = [];
 
+    public int Count { get; private set; }
+
     /// <summary>Lets a watch wait that needs no change up to now. It stops to wait when it is woken.</summary>
-    public void Add(Watch watch) => watch.Place = _byKeys.Add(watch.Query.Keys, watch);
+    public void Add(Watch watch)
+    {
+        watch.Place = _byKeys.Add(watch.Query.Keys, watch);
+        Count++;
+    }
 
     public void Remove(Watch watch)
     {
-        if (watch.Place is { } place) _byKeys.Remove(place);
+        if (watch.Place is not { } place) return;
+
+        _byKeys.Remove(place);
+        Count--;
         watch.Place = null;
     }
 

@@ -111,10 +111,10 @@ internal sealed class ClusterHistory(ClusterId name, ServerId observer)
         };
     }
 
-    // A leader that is too busy to answer is still known to its followers.
+    // A leader that is too busy to answer is still known to its followers. A leader of an earlier term does not count.
     private ServerStatus? FindLeader(ClusterStatus status, DateTimeOffset now)
     {
-        var id = status.Leader ?? status.Servers.Select(server => server.Status?.View).OfType<ClusterView>()
+        var id = status.Servers.Select(server => server.Status?.View).OfType<ClusterView>()
             .Where(view => view.Term == status.Term).Select(view => view.Leader).FirstOrDefault(leader => leader is not null);
         return id is { } leader && _known.TryGetValue(leader, out var known) && IsRecent(known.At, now) ? known.Status : null;
     }

@@ -16,7 +16,18 @@ namespace RaftAkka.Tool.Live;
 /// <param name="Changes">What has changed since the moment before.</param>
 internal sealed record ClusterPicture(
     string Name, string Observer, DateTimeOffset At, string? Leader, long Term, bool HasQuorum,
-    IReadOnlyList<ServerPicture> Servers, LoadSample? Load, IReadOnlyList<ClusterChange> Changes);
+    IReadOnlyList<ServerPicture> Servers, LoadSample? Load, IReadOnlyList<ClusterChange> Changes)
+{
+    public LocalPicture? Local { get; init; }
+}
+
+/// <summary>The observer's own copy of the store, and the hosts that most of its clients are on. It has no key and no value.</summary>
+internal sealed record LocalPicture(long Revision, int Keys, long Bytes, int Leases, int Watches, IReadOnlyList<HostPicture> Hosts);
+
+internal sealed record HostPicture(string Host, int Clients);
+
+/// <summary>What the server has observed before a viewer came.</summary>
+internal sealed record EarlierObservations(IReadOnlyCollection<LoadSample> Load, IReadOnlyCollection<ClusterChange> Changes);
 
 /// <summary>One server. If it does not answer, its state is the last known one; null if it has never answered.</summary>
 internal sealed record ServerPicture(string Id, string Address, MemberRole Member)

@@ -1,6 +1,9 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Membership;
+using RaftAkka.Protocol.Messages.Clients;
 
 namespace RaftAkka.Tool.Live;
 
@@ -12,7 +15,8 @@ internal sealed class LiveEvent(long number, ReadOnlyMemory<byte> bytes)
 {
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
     {
-        Converters = { new JsonStringEnumConverter(JsonNamingPolicy.KebabCaseLower) },
+        TypeInfoResolver = LiveJson.Default,
+        Converters = { ByName<ServerRole>(), ByName<MemberRole>(), ByName<DiskState>() },
     };
 
     private readonly TaskCompletionSource<LiveEvent> _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -37,4 +41,12 @@ internal sealed class LiveEvent(long number, ReadOnlyMemory<byte> bytes)
     /// <param name="data">The data, as JSON.</param>
     public static ReadOnlyMemory<byte> Encode<T>(string type, T data) =>
         Encoding.UTF8.GetBytes($"event: {type}\ndata: {JsonSerializer.Serialize(data, Json)}\n\n");
+
+    private static JsonStringEnumConverter<T> ByName<T>() where T : struct, Enum => new(JsonNamingPolicy.KebabCaseLower);
 }
+
+/// <summary>Generated at compile time, because the native executable cannot create converters when it runs.</summary>
+[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSerializable(typeof(ClusterPicture))]
+[JsonSerializable(typeof(EarlierObservations))]
+internal sealed partial class LiveJson : JsonSerializerContext;

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using RaftAkka.Client;
 
 namespace RaftAkka.Tool.Live;
@@ -26,6 +27,9 @@ internal sealed class LiveFeed(ClusterHistory history, Func<Task<ClusterStatus>>
     /// <summary>The time between two pictures.</summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>Asks the local server for what only it knows; null leaves that out.</summary>
+    public Func<Task<LocalPicture>>? AskLocal { get; init; }
+
     /// <summary>Adds a viewer. Dispose it when it leaves.</summary>
     /// <returns>Null if there are too many.</returns>
     public Viewer? TryJoin()
@@ -34,7 +38,7 @@ internal sealed class LiveFeed(ClusterHistory history, Func<Task<ClusterStatus>>
         {
             if (_isDisposed || _viewers.Count >= ViewersMax) return null;
 
-            var before = LiveEvent.Encode("history", new { history.Load, history.Changes });
+            var before = LiveEvent.Encode("history", new EarlierObservations(history.Load, history.Changes));
             var viewer = new Viewer(_isObserving ? _last.Bytes : default, before, _last, Leave);
             _viewers.Add(viewer);
             if (!_isObserving)
@@ -74,7 +78,7 @@ internal sealed class LiveFeed(ClusterHistory history, Func<Task<ClusterStatus>>
     {
         while (HasViewers())
         {
-            if (await TryAskAsync() is { } status) Publish(status);
+            if (await TryAskAsync() is var (status, local)) Publish(status, local);
             await _news.WaitAsync(Interval);
         }
     }
@@ -92,23 +96,23 @@ internal sealed class LiveFeed(ClusterHistory history, Func<Task<ClusterStatus>>
     }
 
     // Null if the server is about to stop.
-    private async Task<ClusterStatus?> TryAskAsync()
+    private async Task<(ClusterStatus, LocalPicture?)?> TryAskAsync()
     {
         try
         {
-            return await ask();
+            return (await ask(), AskLocal is null ? null : await AskLocal());
         }
-        catch (Exception e) when (e is RaftClientException or TimeoutException)
+        catch (Exception e) when (e is RaftClientException or TimeoutException or AskTimeoutException)
         {
             return null;
         }
     }
 
-    private void Publish(ClusterStatus status)
+    private void Publish(ClusterStatus status, LocalPicture? local)
     {
         lock (_lock)
         {
-            _last = _last.Append(LiveEvent.Encode("picture", history.Add(status, clock.GetUtcNow())));
+            _last = _last.Append(LiveEvent.Encode("picture", history.Add(status, clock.GetUtcNow()) with { Local = local }));
             foreach (var viewer in _viewers)
                 if (_last.Number - viewer.Position > EventsBehindMax) viewer.Drop();
         }

@@ -45,6 +45,8 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
     private static readonly TimeSpan HostStopTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan SystemStopTimeout = TimeSpan.FromSeconds(2);
 
+    private volatile KeyValueMachine? _store;
+
     /// <summary>Runs the server. A failure is logged in the log's format, or thrown if that is text.</summary>
     public async Task<int> RunAsync(NodeArguments arguments)
     {
@@ -101,18 +103,21 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
         }
     }
 
-    private static Task<HttpEndpoint> StartHttpAsync(
+    private Task<HttpEndpoint> StartHttpAsync(
         IReadOnlyList<IPEndPoint> addresses, ActorSystem system, RaftNodeSettings settings, Task<Exception> failed)
     {
         var node = $"/user/{settings.Group}";
         var health = new NodeHealth(system.ActorSelection($"{node}/{MemberAddresses.ServerName}"), failed);
-        var cluster = new LocalCluster(system.ActorSelection($"{node}/{RaftNode.SessionsName}"));
-        var feed = new LiveFeed(new ClusterHistory(settings.Cluster, settings.Server), cluster.AskAsync, TimeProvider.System);
+        var cluster = new LocalCluster(system.ActorSelection($"{node}/{RaftNode.SessionsName}"), () => _store);
+        var feed = new LiveFeed(new ClusterHistory(settings.Cluster, settings.Server), cluster.AskAsync, TimeProvider.System)
+        {
+            AskLocal = cluster.AskLocalAsync,
+        };
         NodeEvents.Subscribe(system, _ => { }, _ => feed.Refresh());
         return HttpEndpoint.StartAsync(addresses, health, feed);
     }
 
-    private static IHost Build(
+    private IHost Build(
         NodeFile file, string logger, TaskCompletionSource<(Task Ready, Task<Exception> Failed)> events)
     {
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
@@ -125,7 +130,7 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
             .AddHocon(StoreOnSharedThreads, HoconAddMode.Append)
             .AddHocon(ReferenceConfig.Node, HoconAddMode.Append)
             .WithActors((system, _) => events.SetResult(NodeWatch.Start(system)))
-            .WithRaft(file.Settings, () => new KeyValueMachine()));
+            .WithRaft(file.Settings, () => _store = new KeyValueMachine()));
         return builder.Build();
     }
 

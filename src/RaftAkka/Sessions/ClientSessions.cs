@@ -79,6 +79,7 @@ internal sealed class ClientSessions : UntypedActor
             case AskStatus ask: OnRequest(ask with { Clients = _clients.Count }); break;
             case IClusterRequest request: OnRequest(request); break;
             case StatusCall call: OnStatusCall(call); break;
+            case CountClientsByHost: Sender.Tell(_clients.CountByHost()); break;
             case ViewChanged changed: OnViewChanged(changed); break;
             case DisassociatedEvent lost: OnDisassociated(lost); break;
             case Terminated ended: OnSessionEnded(ended); break;

@@ -23,3 +23,9 @@ internal sealed class Evict
 {
     public static readonly Evict Instance = new();
 }
+
+/// <summary>
+/// The live page asks <see cref="ClientSessions"/>, within one process, for the number of clients on each host. The reply is an array
+/// of key-value pairs.
+/// </summary>
+internal sealed record CountClientsByHost;

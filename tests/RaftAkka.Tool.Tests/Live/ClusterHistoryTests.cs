@@ -23,9 +23,18 @@ public sealed class ClusterHistoryTests
         Assert.Equal(("n1", 2, ServerRole.Leader, 100), Facts(picture.Servers[0]));
         Assert.Equal(("n3", null, ServerRole.Follower, 100), Facts(picture.Servers[2]));
         Assert.Equal(
-            ["The leader n1 is lost", "No quorum: nothing can be read or written", "n1 does not answer", "n2 does not answer"],
+            ["The leader n1 is lost", "This server reaches no quorum", "n1 does not answer", "n2 does not answer"],
             picture.Changes.Select(change => change.Text));
         Assert.All(picture.Changes, change => Assert.True(change.IsProblem));
+    }
+
+    [Fact]
+    public void A_deposed_leader_is_not_shown_as_the_leader_of_the_next_term()
+    {
+        var election = Observed.Cluster(commit: 100, term: 3, "n1", "n2", "n3")
+            .With("n2", n2 => n2 with { Role = ServerRole.Candidate, View = n2.View with { Term = new(4), Leader = null } });
+
+        Assert.Null(See(election with { Term = new(4) }).Leader);
     }
 
     [Fact]

@@ -71,6 +71,7 @@ function showPicture({ data }) {
   picture.draw(cluster);
   table.draw(cluster);
   showProblems(cluster);
+  if (cluster.local) showLocal(cluster.local);
   cluster.changes.forEach(addEvent);
   if (cluster.load) {
     load.push(dated(cluster.load));
@@ -82,7 +83,7 @@ function showSummary({ leader, term, hasQuorum, servers }) {
   const answering = servers.filter(server => server.silentSeconds === null).length;
   const facts = `${answering} of ${servers.length} servers answer`;
   find('summary').className = hasQuorum && leader ? 'good' : 'bad';
-  if (!hasQuorum) setText(find('summary'), `No quorum: nothing can be read or written. ${facts}.`);
+  if (!hasQuorum) setText(find('summary'), `This server reaches no quorum: the cluster is down, or this server is cut off. ${facts}.`);
   else setText(find('summary'), leader ? `${leader} leads in term ${term}. ${facts}.` : `The servers elect a leader. ${facts}.`);
 }
 
@@ -96,6 +97,22 @@ function showProblems({ servers }) {
     item.textContent = problem;
     return item;
   }));
+}
+
+function showLocal({ revision, keys, bytes, leases, watches, hosts }) {
+  showNumbers(find('store'), Object.entries({ Revision: revision, Keys: keys, Bytes: bytes, Leases: leases, 'Waiting watches': watches }));
+  showNumbers(find('hosts'), hosts.map(({ host, clients }) => [host, clients]));
+  find('no-hosts').hidden = hosts.length > 0;
+}
+
+function showNumbers(list, numbers) {
+  while (list.childElementCount > numbers.length) list.lastElementChild.remove();
+  while (list.childElementCount < numbers.length)
+    list.appendChild(document.createElement('div')).append(document.createElement('dt'), document.createElement('dd'));
+  numbers.forEach(([name, number], at) => {
+    setText(list.children[at].firstChild, name);
+    setText(list.children[at].lastChild, whole.format(number));
+  });
 }
 
 function addEvent({ at, text, isProblem }) {
