@@ -40,7 +40,7 @@ internal static class CompletionVerb
             """
             _raftakka() {
               local current=${COMP_WORDS[COMP_CWORD]} command='' word commands='' options=''
-              for word in "${COMP_WORDS[@]:1:COMP_CWORD-1}"; do
+              for word in "${COMP_WORDS[@]:1:$((COMP_CWORD - 1))}"; do
                 case "$command/$word" in
 
             """);
