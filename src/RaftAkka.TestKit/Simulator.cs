@@ -10,7 +10,7 @@ namespace RaftAkka.TestKit;
 /// </summary>
 public static class Simulator
 {
-    /// <summary>Runs seeds until one breaks a promise, or all have ended. A seed takes about 0.1 s of one processor.</summary>
+    /// <summary>Runs seeds until one breaks a promise, or all have ended. A seed takes about 0.3 s of one processor.</summary>
     /// <param name="stateMachine">Creates a new, empty state machine. Several threads call it at the same time.</param>
     /// <param name="setUp">
     /// Adds users and promises. It runs once for each seed, so its local variables belong to one seed and one thread.
