@@ -74,6 +74,7 @@ public sealed class HostileTlsClientsTests(TlsServer server) : IClassFixture<Tls
         foreach (var (_, forge) in ForgedMessagesTests.Attacks)
             await peer.TellAsync("/user/raft/server", RaftPayload.Of(forge(header)));
         await peer.BecomeClientAsync("demo");   // The server has read all messages before this one.
+        await server.Node.ComplainsAsync("the certificate CN=app has the role write, read, and this needs the role peer");
 
         await AssertServesAsync();
         await using var served = new TestClient(server.ClientFile);

@@ -1,5 +1,6 @@
 using Akka.Event;
 using RaftAkka.Hosting.Systems;
+using RaftAkka.Tcp;
 
 namespace RaftAkka.Tool.Node;
 
@@ -25,6 +26,9 @@ internal sealed class LogFilter(TimeProvider clock)
     {
         // Only the actors of Raft are below /user.
         if (source.Contains("/user/", StringComparison.Ordinal)) return false;
+
+        // Raft's transport limits its own warnings for each host. A limit by their first words would let one host hide all others.
+        if (level < LogLevel.ErrorLevel && source.StartsWith(nameof(TcpTransport), StringComparison.Ordinal)) return false;
         if (level < LogLevel.WarningLevel) return true;
         if (RemotingNoise.Includes(message)) return true;
 

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using RaftAkka.Tool.Certificates;
 
@@ -16,12 +17,13 @@ public sealed class TlsServer : IAsyncLifetime, IDisposable
     public TlsServer()
     {
         _certificates = new CertificateDirectory(_folder.Path, TimeProvider.System);
-        _certificates.CreateAuthority("tests", TimeSpan.FromDays(1));
+        Write("ca", CertificateMaker.Authority("tests", DateTimeOffset.UtcNow.AddDays(-5), TimeSpan.FromDays(10)));
         _certificates.Issue("n1", ["127.0.0.1"], TimeSpan.FromDays(1));
         _certificates.Issue(Client, [], TimeSpan.FromDays(1));
-        Certificate = X509Certificate2.CreateFromPemFile(_certificates.CertificateOf(Client), _certificates.KeyOf(Client));
+        Certificate = CertificateOf(Client);
+        IssueBadCertificates();
         _server = new OneServer(more: $$"""
-            tls { {{Tls("n1")}}, access = [{ names = ["CN={{Client}}"], roles = [read, write] }] }
+            tls { {{Tls("n1")}}, revoked = "{{_folder["revoked.pem"]}}", access = [{ names = ["CN={{Client}}"], roles = [read, write] }] }
             """);
         File.AppendAllText(_server.ClientFile, $"\nraft.tls {{ {Tls(Client)} }}\n");
     }
@@ -35,6 +37,10 @@ public sealed class TlsServer : IAsyncLifetime, IDisposable
 
     internal RunningTool Node => _node!;
 
+    /// <summary>The client's certificate or a bad one: foreign, expired, revoked, or elsewhere (for another host).</summary>
+    public X509Certificate2 CertificateOf(string name) =>
+        X509Certificate2.CreateFromPemFile(_certificates.CertificateOf(name), _certificates.KeyOf(name));
+
     public async Task InitializeAsync() => _node = await _server.StartAsync();
 
     public Task DisposeAsync() => Task.CompletedTask;
@@ -45,6 +51,28 @@ public sealed class TlsServer : IAsyncLifetime, IDisposable
         _server.Dispose();
         Certificate.Dispose();
         _folder.Dispose();
+    }
+
+    private void IssueBadCertificates()
+    {
+        var (now, day) = (DateTimeOffset.UtcNow, TimeSpan.FromDays(1));
+        var own = new CertificatePem(File.ReadAllText(_certificates.CertificateOf("ca")), File.ReadAllText(_certificates.KeyOf("ca")));
+        Write("foreign", CertificateMaker.Issue(CertificateMaker.Authority("others", now, day), "foreign", [], now, day));
+        Write("expired", CertificateMaker.Issue(own, "expired", [], now - 2 * day, day));
+        _certificates.Issue("elsewhere", ["n2.example.com"], day);
+        _certificates.Issue("revoked", [], day);
+
+        using X509Certificate2 issuer = CertificateOf("ca"), revoked = CertificateOf("revoked");
+        var list = new CertificateRevocationListBuilder();
+        list.AddEntry(revoked);
+        var encoded = list.Build(issuer, 1, now + day, HashAlgorithmName.SHA256);
+        File.WriteAllText(_folder["revoked.pem"], PemEncoding.WriteString("X509 CRL", encoded));
+    }
+
+    private void Write(string name, CertificatePem made)
+    {
+        File.WriteAllText(_certificates.CertificateOf(name), made.Certificate);
+        File.WriteAllText(_certificates.KeyOf(name), made.Key);
     }
 
     private string Tls(string name) =>

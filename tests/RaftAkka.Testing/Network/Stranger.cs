@@ -80,6 +80,9 @@ internal sealed partial class Stranger : IDisposable
         else await _tls.WriteAsync(bytes);
     }
 
+    /// <summary>Sends bytes past TLS, as an attacker on the network can.</summary>
+    public Task SendUnencryptedAsync(byte[] bytes) => _socket.SendAsync(bytes);
+
     /// <summary>Sends a message to an actor of the server.</summary>
     public Task TellAsync(string path, byte[] payload, ulong sequence = ulong.MaxValue) => SendAsync(AkkaFrames.To(
         string.Create(CultureInfo.InvariantCulture, $"akka.tcp://raftakka@127.0.0.1:{_server}{path}"),
@@ -172,14 +175,15 @@ internal sealed partial class Stranger : IDisposable
         _socket.Dispose();
     }
 
-    private async Task EncryptAsync(X509Certificate2 certificate)
+    /// <summary>Performs the TLS handshake, with a certificate or without.</summary>
+    public async Task EncryptAsync(X509Certificate2? certificate)
     {
         _tls = new SslStream(new NetworkStream(_socket, ownsSocket: false));
         using var end = new CancellationTokenSource(Within.Deadline);
         await _tls.AuthenticateAsClientAsync(
             new SslClientAuthenticationOptions
             {
-                TargetHost = Here, ClientCertificates = [certificate],
+                TargetHost = Here, ClientCertificates = certificate is null ? [] : [certificate],
                 RemoteCertificateValidationCallback = (_, shown, _, _) => shown is not null,   // The stranger connects to anyone.
             },
             end.Token);
