@@ -21,7 +21,11 @@ var arguments = new Arguments(args);
 switch (args)
 {
     case ["load", ..] when arguments.Has("--tls"):
-        await CompareVerb.TlsAsync(arguments.At(1, 10), arguments.Number("--pairs", 5));
+        await CompareVerb.TlsAsync(arguments.At(1, 10), arguments.Number("--pairs", 5), arguments.Number("--warm-up", 3));
+        return 0;
+
+    case ["handshakes", ..]:
+        Console.WriteLine(await HandshakeRun.MeasureAsync(TimeSpan.FromSeconds(arguments.At(1, 10))));
         return 0;
 
     case ["load", ..]:

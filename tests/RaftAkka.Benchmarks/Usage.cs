@@ -8,9 +8,9 @@ internal static class Usage
 
         Rates and latencies:
           load [SECONDS] [VALUE_BYTES]   writes with 1, 100 and 1000 in flight (10 s each, values of 256 bytes)
-          load [SECONDS] --tls [--pairs N]
-                                         writes with 1000 in flight, with TLS and without in turn (10 s, 5 pairs); then TLS
-                                         handshakes
+          load [SECONDS] --tls [--pairs N] [--warm-up SECONDS]
+                                         writes with 1000 in flight, with TLS and without in turn (10 s, 5 pairs, 3 s)
+          handshakes [SECONDS]           TLS handshakes with one node, and their CPU time (10 s)
           reads [SECONDS]                linearizable reads, likewise
           compare [--seconds N] [--repeats N] [--plot FILE] [--only NAME,NAME]
                                          us, etcd and dotNext in turn; a table, and a plot (10 s, 3 repeats, compare.svg)

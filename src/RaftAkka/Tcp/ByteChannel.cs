@@ -26,6 +26,9 @@ internal abstract class ByteChannel
     /// <summary>The size of the buffers in use.</summary>
     public abstract int Held { get; }
 
+    /// <summary>After this many reads in a row, the thread serves another socket.</summary>
+    public virtual int ReadsMax => 8;
+
     /// <returns>Whether it completes later.</returns>
     /// <exception cref="ObjectDisposedException">The channel is closed.</exception>
     public abstract bool Receive(ArraySegment<byte> into);

@@ -9,9 +9,6 @@ namespace RaftAkka.Tcp;
 /// <content>Receiving.</content>
 internal sealed partial class TcpConnection
 {
-    // After this many reads in a row, the thread serves another socket.
-    private const int ReadsMax = 8;
-
     // Akka's handshake takes about 100 bytes plus a host name of at most 255.
     private const int FirstFrameBytesMax = 4 * 1024 - sizeof(int);
     private static readonly TimeSpan HostRetryInterval = TimeSpan.FromSeconds(2);
@@ -34,7 +31,7 @@ internal sealed partial class TcpConnection
     {
         try
         {
-            for (var reads = 0; reads < ReadsMax; reads++)
+            for (var reads = 0; reads < _channel.ReadsMax; reads++)
             {
                 if (_channel.Receive(_input.Free)) return;   // OnReceived is called when it completes.
                 if (ProcessWithRunQueue(static me => me.ProcessReceived())) continue;

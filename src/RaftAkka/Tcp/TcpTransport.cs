@@ -303,6 +303,7 @@ internal class TcpTransport : Transport, IDisposable
         SslStream stream;
         try
         {
+            Settings.Prepare(socket);   // First, or Nagle's algorithm delays the handshake.
             stream = await tls.AcceptAsync(socket, timeout.Token).ConfigureAwait(false);
         }
         catch (Exception e)
@@ -331,7 +332,7 @@ internal class TcpTransport : Transport, IDisposable
         TcpConnection connection;
         try
         {
-            Settings.Prepare(socket);
+            if (tls is null) Settings.Prepare(socket);
             var address = new Address(SchemeIdentifier, System.Name, HostNames.InAddress(caller.Address.ToString()), caller.Port);
             connection = Connect(socket, tls, address, host, isIncoming: true);
         }

@@ -13,8 +13,8 @@ internal sealed class TlsChannel : ByteChannel
     private readonly SslStream _stream;
     private readonly Action _onReceived;
     private readonly Action _onSent;
-    private ValueTaskAwaiter<int> _receiving;
-    private ValueTaskAwaiter _sending;
+    private ConfiguredValueTaskAwaitable<int>.ConfiguredValueTaskAwaiter _receiving;
+    private ConfiguredValueTaskAwaitable.ConfiguredValueTaskAwaiter _sending;
     private int _receivedBytes;
     private SocketError _receiveError;
     private SocketError _sendError;
@@ -42,11 +42,13 @@ internal sealed class TlsChannel : ByteChannel
 
     public override int Held => 0;   // The stream rents its buffers from a pool.
 
+    public override int ReadsMax => 4 * base.ReadsMax;   // A read may return one record, a quarter of a full buffer.
+
     public override bool Receive(ArraySegment<byte> into)
     {
         try
         {
-            _receiving = _stream.ReadAsync(into.AsMemory()).GetAwaiter();
+            _receiving = _stream.ReadAsync(into.AsMemory()).ConfigureAwait(false).GetAwaiter();
         }
         catch (Exception e) when (IsOfConnection(e))
         {
@@ -68,7 +70,7 @@ internal sealed class TlsChannel : ByteChannel
     {
         try
         {
-            _sending = _stream.WriteAsync(bytes.AsMemory(0, count)).GetAwaiter();
+            _sending = _stream.WriteAsync(bytes.AsMemory(0, count)).ConfigureAwait(false).GetAwaiter();
         }
         catch (Exception e) when (IsOfConnection(e))
         {

@@ -66,7 +66,7 @@ internal sealed class TlsHandshakes(TlsSettings settings, TlsCredentialStore cre
         Socket socket, TlsCredentials current, bool checksHost, Func<SslStream, RemoteCertificateValidationCallback, Task> shake)
     {
         string? refusal = null;
-        var stream = new SslStream(new NetworkStream(socket, ownsSocket: false));
+        var stream = new SslStream(new ReadAheadStream(socket));
         try
         {
             await shake(stream, (_, certificate, chain, errors) =>

@@ -12,14 +12,13 @@ internal static class CompareVerb
     public static Task OursAsync(bool reads, int seconds, int valueBytes) =>
         ShowAsync([RaftAkkaPeer.Kind], reads, seconds, repeats: 1, valueBytes);
 
-    /// <summary>Writes with TLS and without, in turn, with 1000 in flight; then TLS handshakes.</summary>
-    public static async Task TlsAsync(int seconds, int pairs)
+    /// <summary>Writes with TLS and without, in turn, with 1000 in flight.</summary>
+    public static async Task TlsAsync(int seconds, int pairs, int warmUpSeconds)
     {
-        var settings = new BenchSettings { WarmUp = TimeSpan.FromSeconds(3), Duration = TimeSpan.FromSeconds(seconds) };
+        var settings = new BenchSettings { WarmUp = TimeSpan.FromSeconds(warmUpSeconds), Duration = TimeSpan.FromSeconds(seconds) };
         Case[] cases = [new(Reads: false, InFlight: 1000)];
         CompareRun.Write(
             await new CompareRun([RaftAkkaPeer.Kind, RaftAkkaPeer.KindWithTls], cases, settings).RunAsync(pairs), Console.Out);
-        Console.WriteLine(await HandshakeRun.MeasureAsync(TimeSpan.FromSeconds(seconds)));
     }
 
     /// <summary>Measures the selected systems, or all installed ones.</summary>

@@ -31,7 +31,7 @@ internal static class HandshakeRun
             var count = 0;
             for (; watch.Elapsed < time; count++)
             {
-                using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+                using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
                 await socket.ConnectAsync(node);
                 await using var stream = await client.ConnectAsync(socket, "127.0.0.1", CancellationToken.None);
             }

@@ -1,0 +1,79 @@
+using System.Buffers;
+using System.Net.Sockets;
+using System.Runtime.CompilerServices;
+
+namespace RaftAkka.Tls;
+
+/// <summary>
+/// The socket below an <c>SslStream</c>, which would make two system calls for each record of 16 KiB. This stream receives many
+/// records in one call. It holds no buffer while it waits, and supports only asynchronous calls.
+/// </summary>
+internal sealed class ReadAheadStream : NetworkStream
+{
+    private const int BufferBytes = 64 * 1024;
+
+    // Dispose may run beside a read. It only drops the array, and a read returns it to the pool.
+    private volatile byte[]? _bytes;
+    private int _start;
+    private int _end;
+
+    public ReadAheadStream(Socket socket)
+        : base(socket, ownsSocket: false) => socket.Blocking = false;
+
+    /// <summary>The size of its buffer in bytes.</summary>
+    public int Held => _bytes?.Length ?? 0;
+
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+        _start < _end ? new(Take(buffer.Span)) : ReceiveAsync(buffer, cancellationToken);
+
+    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
+        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
+
+    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException("Use ReadAsync.");
+
+    protected override void Dispose(bool disposing)
+    {
+        _bytes = null;   // Akka keeps references to a connection long after it has closed.
+        base.Dispose(disposing);
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<int> ReceiveAsync(Memory<byte> buffer, CancellationToken cancellationToken)
+    {
+        // A read of no bytes waits for data, but may also end without any.
+        do _ = await base.ReadAsync(Memory<byte>.Empty, cancellationToken).ConfigureAwait(false);
+        while (!TryReceive());
+        return Take(buffer.Span);
+    }
+
+    private bool TryReceive()
+    {
+        var bytes = ArrayPool<byte>.Shared.Rent(BufferBytes);
+        var count = Socket.Receive(bytes.AsSpan(), SocketFlags.None, out var error);
+        if (error == SocketError.Success)
+        {
+            (_bytes, _start, _end) = (bytes, 0, count);
+            return true;
+        }
+
+        ArrayPool<byte>.Shared.Return(bytes);
+        if (error == SocketError.WouldBlock) return false;
+
+        var cause = new SocketException((int)error);
+        throw new IOException(cause.Message, cause);
+    }
+
+    private int Take(Span<byte> buffer)
+    {
+        var bytes = _bytes;
+        ObjectDisposedException.ThrowIf(bytes is null, this);
+        var count = Math.Min(buffer.Length, _end - _start);
+        bytes.AsSpan(_start, count).CopyTo(buffer);
+        _start += count;
+        if (_start < _end) return count;
+
+        _bytes = null;
+        ArrayPool<byte>.Shared.Return(bytes);
+        return count;
+    }
+}
