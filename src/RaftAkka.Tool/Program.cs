@@ -1,4 +1,5 @@
-using RaftAkka.Log;
+using System.Text;
+using RaftAkka.Platform;
 using RaftAkka.Tool;
 using RaftAkka.Tool.Bench;
 using RaftAkka.Tool.Cli;
@@ -19,7 +20,11 @@ if (Environment.GetEnvironmentVariable(InlineCompletions) is null) Environment.S
 const string DynamicCode = "System.Runtime.CompilerServices.RuntimeFeature.IsDynamicCodeSupported";
 if (args is not ["node" or "up" or "bench", ..]) AppContext.SetSwitch(DynamicCode, false);
 
-LibC.IgnoreFileSizeSignal();
+UnixSignals.IgnoreFileSize();
+
+// The tool reads and writes UTF-8, and a console of Windows starts with another code page.
+if (OperatingSystem.IsWindows() && !Console.IsInputRedirected) Console.InputEncoding = Encoding.UTF8;
+if (OperatingSystem.IsWindows() && !Console.IsOutputRedirected) Console.OutputEncoding = Encoding.UTF8;
 
 // The handlers are installed first, so that a server that is stopped during startup also stops cleanly. A
 // cancelled client call reports what is known about its outcome. Other verbs end at once.

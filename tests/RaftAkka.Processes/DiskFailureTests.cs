@@ -33,7 +33,7 @@ public sealed class DiskFailureTests
     }
 
     // The kernel sends SIGXFSZ, which would end the process without a message.
-    [Fact]
+    [FactOn(Systems.Unix)]
     public async Task A_limit_on_file_sizes_is_reported_and_does_not_kill_the_process()
     {
         using var server = new OneServer();

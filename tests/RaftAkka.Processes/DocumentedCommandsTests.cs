@@ -27,7 +27,7 @@ public sealed partial class DocumentedCommandsTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     // Each page works on the sample servers, so one shell with one cluster runs them all. The page that ends it is the last.
-    [Fact]
+    [FactOn(Systems.Linux)]
     public async Task The_commands_of_all_pages_succeed_in_one_shell()
     {
         var pages = MarkdownPage.All.Where(page => Script(page).Contains("raftakka ", StringComparison.Ordinal))
@@ -61,7 +61,7 @@ public sealed partial class DocumentedCommandsTests : IDisposable
         Assert.True(ended.Status == 0, $"A command failed, the last one of these:\n{ended.Error}\n{ended.Out}");
     }
 
-    [Fact]
+    [FactOn(Systems.Linux)]
     public async Task The_shell_prints_what_the_readme_shows()
     {
         var shown = MarkdownPage.Read("README.md").Blocks("console").Single().TrimEnd().Split('\n');

@@ -60,7 +60,7 @@ public sealed class ForgedMessagesTests
         Assert.Equal("after", (await client.Keys.GetAsync("key"))?.ValueText);
     }
 
-    [Fact]
+    [FactOn(Systems.WithLoopbackRange)]
     public async Task A_connection_under_a_servers_name_must_come_from_its_address()
     {
         using var cluster = await Support.Cluster.StartThreeAsync();

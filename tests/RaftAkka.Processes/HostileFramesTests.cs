@@ -30,7 +30,7 @@ public sealed class HostileFramesTests
         ("/remote", AkkaFrames.Deployment, "DMC"),
     ];
 
-    [Fact]
+    [FactOn(Systems.Unix)]
     public async Task System_messages_from_outside_neither_stop_nor_freeze_a_server()
     {
         using var server = new OneServer();
@@ -53,7 +53,7 @@ public sealed class HostileFramesTests
         Assert.InRange(node.Error.Split('\n').Count(line => line.Contains(" warning ", StringComparison.Ordinal)), 1, 4);
     }
 
-    [Fact]
+    [FactOn(Systems.Linux)]
     public async Task A_type_named_in_a_foreign_message_is_not_loaded()
     {
         using var server = new OneServer();
@@ -68,7 +68,7 @@ public sealed class HostileFramesTests
         Assert.DoesNotContain("System.Drawing.Common", maps, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [FactOn(Systems.Unix)]
     public async Task Thousands_of_short_lived_clients_leak_no_memory()
     {
         const int Count = 5_000;
@@ -88,7 +88,7 @@ public sealed class HostileFramesTests
         Assert.True(node.IsRunning);
     }
 
-    [Fact]
+    [FactOn(Systems.Unix)]
     public async Task A_client_that_reads_no_replies_is_closed_and_others_are_served()
     {
         using var server = new OneServer();
@@ -106,7 +106,7 @@ public sealed class HostileFramesTests
         Assert.True(node.IsRunning);
     }
 
-    [Fact]
+    [FactOn(Systems.Unix)]
     public async Task Connections_with_incomplete_frames_are_closed_and_others_are_served()
     {
         using var server = new OneServer();

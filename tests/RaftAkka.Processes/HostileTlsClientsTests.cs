@@ -61,7 +61,7 @@ public sealed class HostileTlsClientsTests(TlsServer server) : IClassFixture<Tls
         await AssertServesAsync();
     }
 
-    [Fact]
+    [FactOn(Systems.WithLoopbackRange)]
     public async Task A_client_can_send_neither_Akkas_own_messages_nor_those_of_servers()
     {
         using var client = await Stranger.WithHandshakeAsync(server.Port, host: "127.0.0.8", certificate: server.Certificate);

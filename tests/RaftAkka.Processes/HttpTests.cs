@@ -39,7 +39,7 @@ public sealed class HttpTests : IDisposable
         Assert.Contains("\ndotnet_gc_pause_time_seconds_total", metrics, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [FactOn(Systems.Unix)]
     public async Task The_live_page_shows_the_cluster_and_does_not_delay_the_end_of_the_server()
     {
         using var node = await _server.StartAsync("--http", _address);
@@ -95,7 +95,7 @@ public sealed class HttpTests : IDisposable
     }
 
     // Each connection costs memory. If probes find no place, Kubernetes stops the server.
-    [Fact]
+    [FactOn(Systems.WithLoopbackRange)]
     public async Task Idle_connections_of_one_host_are_limited_and_keep_no_health_check_out()
     {
         using var node = await _server.StartAsync("--http", _address);

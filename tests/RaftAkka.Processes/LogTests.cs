@@ -31,7 +31,7 @@ public sealed class LogTests
         Task AllSayAsync(string line) => Task.WhenAll(survivors.Select(survivor => cluster[survivor].ComplainsAsync(line)));
     }
 
-    [Fact]
+    [FactOn(Systems.Linux)]
     public async Task A_running_server_logs_debug_messages_after_a_signal_and_stops_at_the_next()
     {
         using var cluster = await Cluster.StartThreeAsync();

@@ -6,7 +6,7 @@ namespace RaftAkka.Processes;
 /// <summary>How a node process starts and ends, and what it says when it cannot start.</summary>
 public sealed class NodeStartTests
 {
-    [Fact]
+    [FactOn(Systems.Unix)]
     public async Task A_node_writes_one_line_when_it_is_ready()
     {
         using var server = new OneServer();
@@ -20,7 +20,7 @@ public sealed class NodeStartTests
             (ended.Status, ended.Out, ended.Error));
     }
 
-    [Fact]
+    [FactOn(Systems.Unix)]
     public async Task Ctrl_C_stops_a_node_cleanly()
     {
         using var server = new OneServer();
@@ -31,7 +31,7 @@ public sealed class NodeStartTests
         Assert.Equal(0, (await node.EndedAsync(within: TimeSpan.FromSeconds(5))).Status);
     }
 
-    [Fact]
+    [FactOn(Systems.Unix)]
     public async Task Closing_the_terminal_stops_a_node_cleanly()
     {
         using var server = new OneServer();
@@ -43,7 +43,7 @@ public sealed class NodeStartTests
         Assert.Equal((0, ""), (ended.Status, ended.Error));
     }
 
-    [Fact]
+    [FactOn(Systems.Unix)]
     public async Task Under_nohup_a_node_survives_its_terminal()
     {
         using var server = new OneServer();
@@ -107,7 +107,7 @@ public sealed class NodeStartTests
         Assert.True(first.IsRunning);
     }
 
-    [Fact]
+    [FactOn(Systems.Unix)]
     public async Task The_data_directory_of_another_cluster_is_refused_and_not_changed()
     {
         using var server = new OneServer();
@@ -126,7 +126,7 @@ public sealed class NodeStartTests
         Assert.True(again.IsRunning);
     }
 
-    [Fact]
+    [FactOn(Systems.Unix)]
     public async Task A_damaged_log_is_a_failure_and_not_wrong_usage()
     {
         using var server = new OneServer();

@@ -19,7 +19,7 @@ public sealed class PausedLeaderTests
     // Several: the first of them may arrive with what deposes the leader.
     private const int Reads = 8;
 
-    [Theory]
+    [TheoryOn(Systems.Unix)]
     [InlineData("")]
     [InlineData(WithLeases)]
     public async Task A_leader_that_resumes_after_a_pause_serves_no_stale_read(string settings)
@@ -46,7 +46,7 @@ public sealed class PausedLeaderTests
         }
     }
 
-    [Theory]
+    [TheoryOn(Systems.Unix)]
     [InlineData("")]
     [InlineData(WithLeases)]
     public async Task Histories_with_pausing_leaders_are_linearizable(string settings)

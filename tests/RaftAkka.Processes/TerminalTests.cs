@@ -62,6 +62,7 @@ public sealed class TerminalTests : IDisposable
         {
             // Replaces the shell that 'script' starts, which would also get Ctrl-C and report its own exit status.
             var command = $"exec env {environment}{Built.Executable} up --nodes 1 --dir {_folder.Path}";
+            Skip.IfNot(OperatingSystem.IsLinux(), "it needs the options of Linux's script");
             return RunningTool.StartProgram("script", "-qec", command, "/dev/null");
         }
         catch (System.ComponentModel.Win32Exception)

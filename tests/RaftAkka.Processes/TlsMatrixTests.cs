@@ -10,7 +10,7 @@ namespace RaftAkka.Processes;
 /// </summary>
 public sealed class TlsMatrixTests(TlsServer server) : IClassFixture<TlsServer>
 {
-    [Theory]
+    [TheoryOn(Systems.WithLoopbackRange)]
     [InlineData("foreign", "127.0.0.11", "CN=foreign.* is not trusted")]
     [InlineData("expired", "127.0.0.12", "CN=expired.* is not trusted: .*expired")]
     [InlineData("revoked", "127.0.0.13", "CN=revoked.* is revoked")]

@@ -78,7 +78,8 @@ public sealed class TlsTests : IDisposable
 
         Assert.Equal(0, ended.Status);
         Assert.EndsWith("\nv\n", ended.Out, StringComparison.Ordinal);
-        Assert.StartsWith("-rw------- ", await ListedAsync(Path.Combine("up", "certificates", "ca.key")), StringComparison.Ordinal);
+        if (OperatingSystem.IsWindows()) return;
+        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(_folder["up/certificates/ca.key"]));
     }
 
     [Theory]
@@ -124,7 +125,8 @@ public sealed class TlsTests : IDisposable
         Certify(In("other").Path);
         await cluster.KillAsync(id);
         var (certificate, key) = (In("other").CertificateOf(id), In("other").KeyOf(id));
-        File.AppendAllText(cluster.FileOf(id), $"\nraft.tls {{ certificate = \"{certificate}\", key = \"{key}\" }}\n");
+        File.AppendAllText(
+            cluster.FileOf(id), $"\nraft.tls {{ certificate = {HoconPath.Quoted(certificate)}, key = {HoconPath.Quoted(key)} }}\n");
         using var bad = RunningTool.Start("node", cluster.FileOf(id));
 
         await cluster["n1"].ComplainsAsync("is not trusted: ");
@@ -184,18 +186,13 @@ public sealed class TlsTests : IDisposable
         Assert.True(ended.Status == status, $"{string.Join(' ', words)}: {ended.Status}\n{ended.Out}\n{ended.Error}");
     }
 
-    private async Task<string> ListedAsync(string file)
-    {
-        using var list = RunningTool.StartProgram("ls", "-l", _folder[file]);
-        return (await list.EndedAsync()).Out;
-    }
-
     private static string Tls(CertificateDirectory directory, string name) =>
         $"enabled = on, {Files(directory, name)}";
 
     private static string Files(CertificateDirectory directory, string name) =>
-        $$"""certificate = "{{directory.CertificateOf(name)}}", key = "{{directory.KeyOf(name)}}", """
-        + $$"""authorities = "{{directory.CertificateOf("ca")}}" """;
+        $$"""certificate = {{HoconPath.Quoted(directory.CertificateOf(name))}}, """
+        + $$"""key = {{HoconPath.Quoted(directory.KeyOf(name))}}, """
+        + $$"""authorities = {{HoconPath.Quoted(directory.CertificateOf("ca"))}} """;
 
     private CertificateDirectory In(string name) => new(_folder[name], TimeProvider.System);
 

@@ -81,7 +81,7 @@ public sealed class UpTests : IDisposable
         Assert.False(File.Exists(_folder["n2.conf"]));
     }
 
-    [Theory]
+    [TheoryOn(Systems.Unix)]
     [InlineData(RunningTool.Terminate, 143)]
     [InlineData(RunningTool.Interrupt, 130)]
     public async Task A_signal_ends_the_shell_and_all_servers(int signal, int status)
@@ -96,7 +96,7 @@ public sealed class UpTests : IDisposable
         AssertNothingRuns();
     }
 
-    [Fact]
+    [FactOn(Systems.Linux)]
     public async Task After_kill_9_no_server_remains_and_the_next_run_works()
     {
         using (var up = Start())
@@ -151,7 +151,10 @@ public sealed class UpTests : IDisposable
         return await up.EndedAsync();
     }
 
-    private void AssertNothingRuns() => Assert.Empty(Running());
+    private void AssertNothingRuns()
+    {
+        if (OperatingSystem.IsLinux()) Assert.Empty(Running());
+    }
 
     private IReadOnlyList<string> Running() => ProcessList.With(_folder.Path);
 }

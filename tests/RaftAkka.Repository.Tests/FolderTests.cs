@@ -46,7 +46,8 @@ public sealed partial class FolderTests
             Machine             : Snapshots Log UserCode Dispatch Wire Telemetry
             Snapshots           : Peers Log UserCode Dispatch Telemetry
             Peers               : Settings Dispatch Telemetry
-            Log                 : Dispatch Telemetry
+            Log                 : Dispatch Telemetry Platform
+            Platform            :
             UserCode            :
             Settings            : Wire
             Dispatch            :
@@ -114,6 +115,7 @@ public sealed partial class FolderTests
             Machine             : Snapshots Support
             Operations          : Snapshots Log
             Peers               : Support
+            Platform            :
             Server              : Server.Cast
             Server.Leadership   : Server.Cast
             Server.Membership   : Server.Cast Support

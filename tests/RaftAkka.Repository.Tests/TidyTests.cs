@@ -50,6 +50,7 @@ public sealed partial class TidyTests
         Nothing(LinesWhere((file, line) =>
             file.StartsWith(Repository.PathOf("tests"), StringComparison.Ordinal)
             && !file.StartsWith(Repository.PathOf("tests", "RaftAkka.Benchmarks"), StringComparison.Ordinal)
+            && file != Repository.PathOf("tests", "RaftAkka.Testing", "Systems.cs")   // It skips tests only on other systems.
             && WaitsOrSkips().IsMatch(line)));
 
     // A member of a type in a file-scoped namespace is indented by four spaces.

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using RaftAkka.Testing;
 
 namespace RaftAkka.Tool.Tests;
 
@@ -7,7 +8,7 @@ public sealed class CompletionTests
 {
     private readonly Calling _call = new();
 
-    [Theory]
+    [TheoryOn(Systems.Unix)]
     [InlineData("sta", "status")]
     [InlineData("member a", "add")]
     [InlineData("member update --pri", "--priority")]
@@ -17,7 +18,7 @@ public sealed class CompletionTests
     public async Task A_word_is_completed_where_it_stands(string line, string expected) =>
         Assert.Equal(expected, await CompleteAsync(line.Split(' ')));
 
-    [Fact]
+    [FactOn(Systems.Unix)]
     public async Task All_commands_are_offered_first()
     {
         var offered = await CompleteAsync("");

@@ -1,6 +1,7 @@
 using Akka.Event;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Settings;
+using RaftAkka.Testing;
 using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Node;
 using RaftAkka.Tool.Up;
@@ -41,7 +42,7 @@ public sealed class NodeFileTests : IDisposable
         Assert.Contains("Nothing was started. Correct the name in raft.members", refused.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [FactOn(Systems.WithLoopbackRange)]
     public async Task Two_members_with_names_of_the_same_address_are_refused()
     {
         var port = FreePorts.Find(1)[0];

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Runtime.Versioning;
 using RaftAkka.Hosting;
 using RaftAkka.Log;
+using RaftAkka.Testing;
 using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Up;
 
@@ -30,7 +31,7 @@ public sealed class UpDirectoryTests : IDisposable
         Assert.Equal(5, RaftConfigFile.Load(directory.ClientFile).ClientSettings().Seeds.Count);
     }
 
-    [Fact]
+    [FactOn(Systems.Unix)]
     [SupportedOSPlatform("linux")]
     public async Task Its_files_are_readable_only_by_their_owner_and_never_follow_a_link()
     {

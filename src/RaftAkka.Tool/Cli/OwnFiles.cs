@@ -1,5 +1,5 @@
-using Microsoft.Win32.SafeHandles;
 using RaftAkka.Log;
+using RaftAkka.Platform;
 
 namespace RaftAkka.Tool.Cli;
 
@@ -11,24 +11,19 @@ internal static class OwnFiles
 {
     /// <summary>Opens a file, and creates it if it does not exist.</summary>
     /// <exception cref="DiskException">The file cannot be opened, or is not a regular file.</exception>
-    public static SafeFileHandle Open(string path, bool truncates = false, bool appends = false)
+    public static OpenFile Open(string path, bool truncates = false, bool appends = false)
     {
         using var directory = DirectoryHandle.Open(Path.GetDirectoryName(path)!);
-        var flags = LibC.OpenReadWrite | LibC.OpenCreate | LibC.OpenNoFollow
-            | (truncates ? LibC.OpenTruncate : 0) | (appends ? LibC.OpenAppend : 0);
-        var file = directory.OpenFile("open", Path.GetFileName(path), flags);
-        if (LibC.ChangeMode(file, DirectoryHandle.OwnerOnlyFile) == 0) return file;
-
-        var failure = DiskErrors.Last("chmod", path);
-        file.Dispose();
-        throw failure;
+        var flags = OpenFlags.ReadWrite | OpenFlags.Create | OpenFlags.NoFollow
+            | (truncates ? OpenFlags.Truncate : 0) | (appends ? OpenFlags.Append : 0);
+        return directory.OpenFile("open", Path.GetFileName(path), flags);
     }
 
     /// <summary>Replaces the content of a file atomically.</summary>
     public static void Replace(string path, string text)
     {
         var unfinished = path + ".new";
-        using (var stream = new FileStream(Open(unfinished, truncates: true), FileAccess.Write))
+        using (var stream = new FileStream(Open(unfinished, truncates: true).Handle, FileAccess.Write))
         using (var writer = new StreamWriter(stream))
             writer.Write(text);
         File.Move(unfinished, path, overwrite: true);

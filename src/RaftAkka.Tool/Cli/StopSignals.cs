@@ -1,5 +1,5 @@
-using System.Globalization;
 using System.Runtime.InteropServices;
+using RaftAkka.Platform;
 
 namespace RaftAkka.Tool.Cli;
 
@@ -17,7 +17,9 @@ internal sealed class StopSignals : IDisposable
         Take(PosixSignal.SIGINT, 2);
         Take(PosixSignal.SIGQUIT, 3);
         Take(PosixSignal.SIGTERM, 15);
-        if (!IsIgnored(1)) Take(PosixSignal.SIGHUP, 1);
+
+        // .NET would handle the signal even though it is ignored.
+        if (!UnixSignals.IsIgnored(UnixSignals.HangUp)) Take(PosixSignal.SIGHUP, UnixSignals.HangUp);
     }
 
     public CancellationToken Token => _stop.Token;
@@ -52,15 +54,4 @@ internal sealed class StopSignals : IDisposable
             context.Cancel = true;
             OnSignal(number);
         }));
-
-    // .NET would handle the signal even though it is ignored.
-    private static bool IsIgnored(int number)
-    {
-        const string status = "/proc/self/status";
-        const string ignored = "SigIgn:";
-        return File.Exists(status)
-            && File.ReadLines(status).FirstOrDefault(line => line.StartsWith(ignored, StringComparison.Ordinal)) is { } line
-            && ulong.TryParse(line.AsSpan(ignored.Length).Trim(), NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var mask)
-            && (mask & (1UL << (number - 1))) != 0;
-    }
 }

@@ -9,6 +9,7 @@ using RaftAkka.Hosting;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.KeyValue;
 using RaftAkka.Peers;
+using RaftAkka.Platform;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
 using RaftAkka.Tool.Cli;
@@ -37,9 +38,6 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
           throughput = 1
         }
         """;
-
-    // SIGUSR1, which the enumeration does not name.
-    private const PosixSignal DebugSignal = (PosixSignal)10;
 
     // Together less than the five seconds within which a node has to stop.
     private static readonly TimeSpan HostStopTimeout = TimeSpan.FromSeconds(2);
@@ -86,7 +84,7 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
         {
             var lifetime = host.Services.GetRequiredService<IHostApplicationLifetime>();
             using var stopping = stop.Register(lifetime.StopApplication);
-            using var debugging = PosixSignalRegistration.Create(DebugSignal, context =>
+            using var debugging = UnixSignals.User1 is not { } signal ? null : PosixSignalRegistration.Create(signal, context =>
             {
                 context.Cancel = true;   // The signal would end the process.
                 StandardErrorLogger.ToggleDebug(system);

@@ -20,7 +20,7 @@ internal sealed class NodeProcess : IDisposable
     private NodeProcess(string id, Process process, StreamWriter log)
     {
         (Id, _process, _log) = (id, process, log);
-        _outputs = Task.WhenAll(ReadOutputAsync(), ReadErrorsAsync());
+        _outputs = Task.WhenAll(OnOwnThread(ReadOutput), OnOwnThread(ReadErrors));
     }
 
     public string Id { get; }
@@ -31,7 +31,7 @@ internal sealed class NodeProcess : IDisposable
     public static NodeProcess Start(string id, string configFile, string logFile)
     {
         // Opened first: if this fails, there is no process to stop.
-        var stream = new FileStream(OwnFiles.Open(logFile, appends: true), FileAccess.Write);
+        var stream = new FileStream(OwnFiles.Open(logFile, appends: true).Handle, FileAccess.Write);
         stream.Seek(0, SeekOrigin.End);
         var log = new StreamWriter(stream) { AutoFlush = true };
         try
@@ -106,17 +106,21 @@ internal sealed class NodeProcess : IDisposable
         _log.Dispose();
     }
 
-    private async Task ReadOutputAsync()
+    // On Windows, even an asynchronous read of a child's pipe blocks a thread, and a few nodes would take all threads of the pool.
+    private static Task OnOwnThread(Action read) =>
+        Task.Factory.StartNew(read, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    private void ReadOutput()
     {
         // The node writes only the ready line. Reading on makes sure that a full pipe never blocks it.
-        while (await _process.StandardOutput.ReadLineAsync() is not null) _ready.TrySetResult();
+        while (_process.StandardOutput.ReadLine() is not null) _ready.TrySetResult();
     }
 
-    private async Task ReadErrorsAsync()
+    private void ReadErrors()
     {
-        while (await _process.StandardError.ReadLineAsync() is { } line)
+        while (_process.StandardError.ReadLine() is { } line)
         {
-            await _log.WriteLineAsync(line);
+            _log.WriteLine(line);
             lock (_lastLines)
             {
                 _lastLines.Enqueue(line);

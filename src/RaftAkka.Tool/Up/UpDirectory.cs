@@ -1,4 +1,3 @@
-using Microsoft.Win32.SafeHandles;
 using RaftAkka.Log;
 using RaftAkka.Tool.Cli;
 
@@ -16,10 +15,10 @@ internal sealed class UpDirectory : IDisposable
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
-    private readonly SafeFileHandle _lock;
+    private readonly OpenFile _lock;
     private IReadOnlyList<UpNode> _nodes;
 
-    private UpDirectory(string path, SafeFileHandle lockFile, IReadOnlyList<UpNode> nodes) =>
+    private UpDirectory(string path, OpenFile lockFile, IReadOnlyList<UpNode> nodes) =>
         (Path, _lock, _nodes) = (path, lockFile, nodes);
 
     public string Path { get; }
@@ -101,13 +100,13 @@ internal sealed class UpDirectory : IDisposable
 
     private static string ClientFileIn(string path) => System.IO.Path.Combine(path, UpFiles.Client);
 
-    private static SafeFileHandle Lock(string path)
+    private static OpenFile Lock(string path)
     {
         try
         {
             DirectoryHandle.Create(path);
             var file = OwnFiles.Open(System.IO.Path.Combine(path, "up.lock"));
-            if (LibC.FLock(file, LibC.LockExclusive | LibC.LockNonBlocking) == 0) return file;
+            if (file.TryLock()) return file;
 
             file.Dispose();
             throw ToolException.Usage(

@@ -1,5 +1,3 @@
-using Microsoft.Win32.SafeHandles;
-
 // Part of FileDisk. Only this file uses the thread.
 #pragma warning disable RS0030
 
@@ -21,12 +19,12 @@ internal sealed class BackgroundDeletion(Action<Thread>? start = null) : IDispos
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(40);
 
     // Also the lock for all fields.
-    private readonly Queue<SafeFileHandle> _files = new();
+    private readonly Queue<OpenFile> _files = new();
     private Thread? _thread;
     private bool _isOver;
 
     /// <summary>Frees the space of a deleted file, which must be open for writing, and then closes it.</summary>
-    public void Add(SafeFileHandle file)
+    public void Add(OpenFile file)
     {
         lock (_files)
         {
@@ -70,7 +68,7 @@ internal sealed class BackgroundDeletion(Action<Thread>? start = null) : IDispos
         }
     }
 
-    private SafeFileHandle? Next()
+    private OpenFile? Next()
     {
         lock (_files)
         {
@@ -80,14 +78,14 @@ internal sealed class BackgroundDeletion(Action<Thread>? start = null) : IDispos
         }
     }
 
-    private void Shrink(SafeFileHandle file)
+    private void Shrink(OpenFile file)
     {
         try
         {
-            if (HasAnotherName(file)) return;   // A backup with hard links still needs the content.
-            for (var length = RandomAccess.GetLength(file); length > PieceBytes; length -= PieceBytes)
+            if (file.HasName) return;   // A backup with hard links still needs the content.
+            for (var length = file.Length; length > PieceBytes; length -= PieceBytes)
             {
-                RandomAccess.SetLength(file, length - PieceBytes);
+                RandomAccess.SetLength(file.Handle, length - PieceBytes);
                 if (!HasTime()) return;
             }
         }
@@ -96,8 +94,6 @@ internal sealed class BackgroundDeletion(Action<Thread>? start = null) : IDispos
             // Closing the file then frees all of its space. An unhandled exception on this thread would end the process.
         }
     }
-
-    private static bool HasAnotherName(SafeFileHandle file) => FileStatus.Of(file) is not { Links: 0 };
 
     private bool HasTime()
     {

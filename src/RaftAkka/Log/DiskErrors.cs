@@ -1,52 +1,30 @@
-using System.Runtime.InteropServices;
+using RaftAkka.Platform;
+using static RaftAkka.Platform.SystemErrorKind;
 
 namespace RaftAkka.Log;
 
 /// <summary>Maps errors of system calls to their meaning for the server and to advice for the operator.</summary>
 internal static class DiskErrors
 {
-    public const int NotPermitted = 1;
-    public const int NotFound = 2;
-    public const int Interrupted = 4;
-    public const int NoSuchDevice = 6;
-    public const int WouldBlock = 11;
-    public const int NoMemory = 12;
-    public const int AccessDenied = 13;
-    public const int Exists = 17;
-    public const int NotDirectory = 20;
-    public const int IsDirectory = 21;
-    public const int Invalid = 22;
-    public const int TooManyFilesInSystem = 23;
-    public const int TooManyFiles = 24;
-    public const int TooLarge = 27;
-    public const int NoSpaceLeft = 28;
-    public const int ReadOnly = 30;
-    public const int NameTooLong = 36;
-    public const int NoSuchCall = 38;
-    public const int LinkLoop = 40;
-    public const int NotSupported = 95;
-    public const int QuotaExceeded = 122;
-
     private const string CheckDisk = "Check the disk and the kernel's log.";
 
-    /// <summary>The exception for the last system call's error.</summary>
-    public static DiskException Last(string what, string path) => Of(what, path, Marshal.GetLastPInvokeError());
-
-    /// <summary>The exception for an error code.</summary>
+    /// <summary>The exception for an error.</summary>
     /// <param name="what">The operation that failed.</param>
     /// <param name="path">The file or directory.</param>
-    /// <param name="error">The errno.</param>
-    public static DiskException Of(string what, string path, int error) =>
-        new(Text(what, path, error), Failure(error)) { Advice = Advice(error) };
+    /// <param name="error">The system's error.</param>
+    public static DiskException Of(string what, string path, SystemError error) =>
+        new($"{what} {path}: {error.Text}", Failure(error.Kind)) { Advice = Advice(error.Kind) };
 
-    /// <summary>
-    /// The exception for a failed sync, with the last error. It is always final: after a failed sync the
-    /// content of the disk is unknown.
-    /// </summary>
-    public static DiskException LastOfSync(string what, string path)
+    /// <summary>Throws if an operation has failed.</summary>
+    public static void Check(string what, string path, SystemError? error)
     {
-        var error = Marshal.GetLastPInvokeError();
-        return new DiskException(Text(what, path, error), DiskFailure.Broken) { Advice = CheckDisk };
+        if (error is not null) throw Of(what, path, error);
+    }
+
+    /// <summary>Throws if a sync has failed. This is always final: after a failed sync the content of the disk is unknown.</summary>
+    public static void CheckSync(string what, string path, SystemError? error)
+    {
+        if (error is not null) throw Of(what, path, error with { Kind = Other });
     }
 
     /// <summary>The exception for a path that is not a regular file.</summary>
@@ -56,20 +34,17 @@ internal static class DiskErrors
             Advice = "Move it away.",
         };
 
-    private static string Text(string what, string path, int error) =>
-        $"{what} {path}: {Marshal.GetPInvokeErrorMessage(error)} (errno {error})";
-
-    private static DiskFailure Failure(int error) => error switch
+    private static DiskFailure Failure(SystemErrorKind error) => error switch
     {
         NoSpaceLeft or QuotaExceeded or TooLarge => DiskFailure.NoSpace,
-        TooManyFiles or TooManyFilesInSystem or NoMemory or WouldBlock => DiskFailure.OutOfResources,
+        TooManyFiles or TooManyFilesInSystem or NoMemory or WouldBlock or SharingViolation => DiskFailure.OutOfResources,
         NotFound => DiskFailure.NotFound,
-        NotPermitted or AccessDenied or Exists or NotDirectory or IsDirectory or ReadOnly or NameTooLong or LinkLoop
+        AccessDenied or Exists or NotDirectory or IsDirectory or ReadOnly or NameTooLong or SymbolicLink
             or NoSuchDevice => DiskFailure.Refused,
         _ => DiskFailure.Broken,
     };
 
-    private static string Advice(int error) => error switch
+    private static string Advice(SystemErrorKind error) => error switch
     {
         NoSpaceLeft => "Make space on the disk.",
         QuotaExceeded => "Raise the quota of the user that runs this program, or free space.",
@@ -79,7 +54,7 @@ internal static class DiskErrors
         TooManyFilesInSystem => "Raise the system's limit for open files (sysctl fs.file-max).",
         NoMemory => "Add memory to the process or the machine.",
         NotFound => "Check the path, and whether the volume is mounted.",
-        NotPermitted or AccessDenied =>
+        AccessDenied =>
             "Check the owner and mode of the file and of its parent directories: the user that runs this program "
             + "needs read and write access.",
         Exists => "Move the existing file or directory away.",
@@ -89,7 +64,8 @@ internal static class DiskErrors
         ReadOnly => "Mount the file system for writing. The kernel also makes a file system read-only after disk errors, "
             + "and logs this.",
         NameTooLong => "Choose a shorter path.",
-        LinkLoop => "There is a symbolic link instead of a file, or links form a loop: replace the link.",
+        SymbolicLink => "There is a symbolic link instead of a file, or links form a loop: replace the link.",
+        SharingViolation => "Close the program that has the file open, and exclude the directory from virus scans and backups.",
         _ => CheckDisk,
     };
 }

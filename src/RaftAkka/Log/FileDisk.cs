@@ -1,13 +1,12 @@
-using System.Runtime.InteropServices;
-using Microsoft.Win32.SafeHandles;
+using RaftAkka.Platform;
 
 namespace RaftAkka.Log;
 
 /// <summary>
-/// A directory of a Linux file system. A lock on the directory prevents another <see cref="FileDisk"/>, in
+/// A directory of a real file system. A lock on the directory prevents another <see cref="FileDisk"/>, in
 /// any process on this machine, from opening it; the kernel releases the lock when the process ends. File
-/// names are resolved relative to the open directory, not to its path. New directories have mode 0700 and new
-/// files 0600, regardless of the umask.
+/// names are resolved relative to the open directory, not to its path. Only their owner has access to new
+/// directories and files.
 /// </summary>
 internal sealed class FileDisk : IDisk
 {
@@ -18,7 +17,7 @@ internal sealed class FileDisk : IDisk
 
     // Deleted files. Until the directory is synced, a crash may bring their names back, and then their
     // content must be complete. Also the lock for the list, as several actors use the disk of snapshots.
-    private readonly List<SafeFileHandle> _unlinked = [];
+    private readonly List<OpenFile> _unlinked = [];
 
     private readonly bool _isOpenToOthers;
 
@@ -47,12 +46,12 @@ internal sealed class FileDisk : IDisk
     /// to its owner.
     /// </summary>
     /// <exception cref="DiskException">The directory is in use or cannot be opened.</exception>
-    /// <exception cref="PlatformNotSupportedException">This is not a 64-bit Linux.</exception>
-    public static FileDisk At(string directory)
+    /// <exception cref="PlatformNotSupportedException">The operating system is not supported.</exception>
+    public static FileDisk At(string directory, IFileSystem? fileSystem = null)
     {
-        RequireLinux();
-        var isNew = DirectoryHandle.Create(directory);
-        return Locked(DirectoryHandle.Open(directory), isNew);
+        UnixSignals.IgnoreFileSize();
+        var isNew = DirectoryHandle.Create(directory, fileSystem);
+        return Locked(DirectoryHandle.Open(directory, fileSystem), isNew);
     }
 
     /// <summary>
@@ -61,7 +60,7 @@ internal sealed class FileDisk : IDisk
     /// </summary>
     public static FileDisk Below(string directory, string name)
     {
-        RequireLinux();
+        UnixSignals.IgnoreFileSize();
         DirectoryHandle.Create(directory);
         using var above = DirectoryHandle.Open(directory);
         return Locked(above.OpenOrCreateBelow(name, out var isNew), isNew);
@@ -81,28 +80,16 @@ internal sealed class FileDisk : IDisk
     public IReadOnlyList<string> List() => _directory.Files();
 
     /// <inheritdoc/>
-    public IDiskFile Open(string name) =>
-        new OpenFile(_directory.PathOf(name), _directory.OpenFile("open", Valid(name), LibC.OpenReadWrite | NoFollow));
+    public IDiskFile Open(string name) => _directory.OpenFile("open", Valid(name), OpenFlags.ReadWrite | NoFollow);
 
     /// <inheritdoc/>
     public IDiskFile Create(string name)
     {
         // In a shared directory the file must be new, as an existing file of this name belongs to another user.
-        var flags = LibC.OpenReadWrite | LibC.OpenCreate | LibC.OpenNoFollow
-            | (_isShared ? LibC.OpenExclusive : LibC.OpenTruncate);
+        var flags = OpenFlags.ReadWrite | OpenFlags.Create | OpenFlags.NoFollow | (_isShared ? OpenFlags.Exclusive : OpenFlags.Truncate);
         var file = _directory.OpenFile("create", Valid(name), flags);
-        try
-        {
-            // An existing file may have another mode.
-            if (LibC.ChangeMode(file, DirectoryHandle.OwnerOnlyFile) != 0) throw DiskErrors.Last("chmod", _directory.PathOf(name));
-            if (_isShared) _ = LibC.FLock(file, LibC.LockExclusive | LibC.LockNonBlocking);   // See DeleteAbandoned.
-            return new OpenFile(_directory.PathOf(name), file);
-        }
-        catch
-        {
-            file.Dispose();
-            throw;
-        }
+        if (_isShared) _ = file.TryLock();   // If the file system has no locks, DeleteAbandoned gets none either.
+        return file;
     }
 
     /// <inheritdoc/>
@@ -138,7 +125,7 @@ internal sealed class FileDisk : IDisk
         foreach (var name in List().Where(name => name.StartsWith(prefix, StringComparison.Ordinal)))
         {
             using var file = TryOpenToDelete(name);
-            if (file is not null && LibC.FLock(file, LibC.LockExclusive | LibC.LockNonBlocking) == 0) Delete(name);
+            if (file is not null && file.TryLock()) Delete(name);
         }
     }
 
@@ -168,11 +155,11 @@ internal sealed class FileDisk : IDisk
         _directory.Dispose();
     }
 
-    private SafeFileHandle[] TakeUnlinked()
+    private OpenFile[] TakeUnlinked()
     {
         lock (_unlinked)
         {
-            SafeFileHandle[] taken = [.. _unlinked];
+            OpenFile[] taken = [.. _unlinked];
             _unlinked.Clear();
             return taken;
         }
@@ -180,13 +167,13 @@ internal sealed class FileDisk : IDisk
 
     // The owner of a data directory may link to files elsewhere. In a shared directory another user may have
     // placed the link.
-    private int NoFollow => _isShared ? LibC.OpenNoFollow : 0;
+    private OpenFlags NoFollow => _isShared ? OpenFlags.NoFollow : 0;
 
-    private SafeFileHandle? TryOpenToDelete(string name)
+    private OpenFile? TryOpenToDelete(string name)
     {
         try
         {
-            return _directory.OpenFile("open", name, LibC.OpenWriteOnly | LibC.OpenNoFollow);
+            return _directory.OpenFile("open", name, OpenFlags.Write | OpenFlags.NoFollow);
         }
         catch (DiskException)
         {
@@ -195,25 +182,11 @@ internal sealed class FileDisk : IDisk
         }
     }
 
-    private static void RequireLinux()
-    {
-        if (OperatingSystem.IsLinux() && Environment.Is64BitProcess)
-        {
-            LibC.IgnoreFileSizeSignal();
-            return;
-        }
-
-        throw new PlatformNotSupportedException(
-            $"RaftAkka cannot store a log on {RuntimeInformation.OSDescription} ({RuntimeInformation.ProcessArchitecture}): "
-            + "durable writes are only verified on 64-bit Linux. "
-            + "Run the node on Linux, for example in a container.");
-    }
-
     private static FileDisk Locked(DirectoryHandle directory, bool isNew)
     {
         try
         {
-            if (directory.TryLock(LibC.LockExclusive)) return new FileDisk(directory, isNew);
+            if (directory.TryLock(isExclusive: true)) return new FileDisk(directory, isNew);
             throw new DiskException(
                 $"The directory {directory.Location} is in use by another node, or by 'raftakka inspect' or 'recover'. Two nodes "
                 + "that write to one log would destroy it, so this node does not start. Stop the other node or wait for the "

@@ -118,7 +118,8 @@ internal enum DiskFailure
     Locked,
 
     /// <summary>
-    /// The process or the system has no free file descriptor or memory. The operation may succeed later.
+    /// The process or the system has no free file descriptor or memory, or another program holds the file on Windows.
+    /// The operation may succeed later.
     /// </summary>
     OutOfResources,
 

@@ -1,23 +1,33 @@
-using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using RaftAkka.Platform;
 
 namespace RaftAkka.Log;
 
 /// <summary>An open regular file. Its errors contain the path at which it was opened.</summary>
-internal sealed class OpenFile(string path, SafeFileHandle handle) : IDiskFile
+internal sealed class OpenFile(IFileSystem fileSystem, string path, SafeFileHandle handle) : IDiskFile
 {
     private static readonly byte[] Zeros = new byte[64 * 1024];
 
     public SafeFileHandle Handle => handle;
 
-    public long Length => (FileStatus.Of(handle) ?? throw DiskErrors.Last("measure", path)).Bytes;
+    public long Length => Status.Bytes;
+
+    /// <summary>Whether any directory still contains the file.</summary>
+    public bool HasName => Status.Links > 0;
+
+    private FileStatus Status =>
+        fileSystem.GetStatus(handle, out var status) is { } error ? throw DiskErrors.Of("measure", path, error) : status;
+
+    /// <summary>Locks the file until it is closed.</summary>
+    /// <returns>False if another process has locked it, or the file system has no locks.</returns>
+    public bool TryLock() => fileSystem.Lock(handle) is null;
 
     public void Allocate(long length)
     {
         var current = Length;
         if (length <= current) return;
-        if (LibC.Retried(() => LibC.FAllocate(handle, 0, 0, length)) == 0) return;
-        if (LastError is not (DiskErrors.NotSupported or DiskErrors.NoSuchCall)) throw DiskErrors.Last("allocate", path);
+        if (fileSystem.Allocate(handle, current, length) is not { } error) return;
+        if (error.Kind != SystemErrorKind.NotSupported) throw DiskErrors.Of("allocate", path, error);
 
         // This file system cannot reserve space. Writing zeros has the same effect.
         for (var offset = current; offset < length; offset += Zeros.Length)
@@ -29,11 +39,10 @@ internal sealed class OpenFile(string path, SafeFileHandle handle) : IDiskFile
         var total = 0;
         while (total < buffer.Length)
         {
-            var count = (int)LibC.Read(handle, buffer[total..], buffer.Length - total, offset + total);
+            if (fileSystem.Read(handle, offset + total, buffer[total..], out var count) is { } error)
+                throw DiskErrors.Of($"read {buffer.Length} bytes at byte {offset} of", path, error);
             if (count == 0) break;
-            if (count > 0) total += count;
-            else if (LastError != DiskErrors.Interrupted)
-                throw DiskErrors.Last($"read {buffer.Length} bytes at byte {offset} of", path);
+            total += count;
         }
 
         return total;
@@ -44,19 +53,13 @@ internal sealed class OpenFile(string path, SafeFileHandle handle) : IDiskFile
         var total = 0;
         while (total < bytes.Length)
         {
-            var count = (int)LibC.Write(handle, bytes[total..], bytes.Length - total, offset + total);
-            if (count >= 0) total += count;
-            else if (LastError != DiskErrors.Interrupted)
-                throw DiskErrors.Last($"write {bytes.Length} bytes at byte {offset} of", path);
+            if (fileSystem.Write(handle, offset + total, bytes[total..], out var count) is { } error)
+                throw DiskErrors.Of($"write {bytes.Length} bytes at byte {offset} of", path, error);
+            total += count;
         }
     }
 
-    public void Sync()
-    {
-        if (LibC.Retried(() => LibC.FDataSync(handle)) != 0) throw DiskErrors.LastOfSync("fdatasync", path);
-    }
+    public void Sync() => DiskErrors.CheckSync(fileSystem.SyncCalls.File, path, fileSystem.Sync(handle));
 
     public void Dispose() => handle.Dispose();
-
-    private static int LastError => Marshal.GetLastPInvokeError();
 }

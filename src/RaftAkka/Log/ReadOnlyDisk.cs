@@ -1,3 +1,5 @@
+using RaftAkka.Platform;
+
 namespace RaftAkka.Log;
 
 /// <summary>
@@ -23,7 +25,7 @@ internal sealed class ReadOnlyDisk : IDisk
         var opened = DirectoryHandle.Open(directory);
         try
         {
-            if (opened.TryLock(LibC.LockShared)) return new ReadOnlyDisk(opened);
+            if (opened.TryLock(isExclusive: false)) return new ReadOnlyDisk(opened);
             throw new DiskException($"The directory {opened.Location} is in use by a running node.", DiskFailure.Locked);
         }
         catch
@@ -59,8 +61,7 @@ internal sealed class ReadOnlyDisk : IDisk
     public IReadOnlyList<string> List() => _directory.Files();
 
     /// <inheritdoc/>
-    public IDiskFile Open(string name) => new ReadOnlyFile(
-        new OpenFile(_directory.PathOf(name), _directory.OpenFile("open", name, LibC.OpenReadOnly)));
+    public IDiskFile Open(string name) => new ReadOnlyFile(_directory.OpenFile("open", name, OpenFlags.Read));
 
     /// <inheritdoc/>
     public IDiskFile Create(string name) =>

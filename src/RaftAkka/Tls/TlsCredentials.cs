@@ -113,7 +113,14 @@ internal sealed class TlsCredentials
         var own = settings.Password is null
             ? X509Certificate2.CreateFromPem(text, key)
             : X509Certificate2.CreateFromEncryptedPem(text, key, settings.Password);
-        return (own, [.. chain.Skip(1)]);
+        return (WithUsableKey(own), [.. chain.Skip(1)]);
+    }
+
+    // The TLS of Windows runs in another process, and cannot use a key that exists only in this one's memory.
+    private static X509Certificate2 WithUsableKey(X509Certificate2 certificate)
+    {
+        if (!OperatingSystem.IsWindows()) return certificate;
+        using (certificate) return X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), password: null);
     }
 
     private static X509Certificate2Collection CertificatesIn(string pem)

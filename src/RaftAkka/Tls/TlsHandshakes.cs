@@ -11,7 +11,8 @@ namespace RaftAkka.Tls;
 /// </summary>
 internal sealed class TlsHandshakes(TlsSettings settings, TlsCredentialStore credentials)
 {
-    private const SslProtocols Protocols = SslProtocols.Tls12 | SslProtocols.Tls13;
+    // On macOS, .NET cannot accept TLS 1.3.
+    private static readonly SslProtocols Protocols = SslProtocols.Tls12 | (OperatingSystem.IsMacOS() ? 0 : SslProtocols.Tls13);
 
     /// <summary>Whether a server's certificate must name the server's host.</summary>
     public bool ChecksHost => settings.ChecksHost;

@@ -55,7 +55,7 @@ internal sealed partial class Cluster : IDisposable
         var cluster = new Cluster(["n1", "n2", "n3"]);
         return cluster.StartAllAsync(id =>
         {
-            var data = dataOf?.Invoke(id) is { } directory ? $"data-directory = \"{directory}\"" : "";
+            var data = dataOf?.Invoke(id) is { } directory ? $"data-directory = {HoconPath.Quoted(directory)}" : "";
             return $"raft {{ {settings}\n members = [ {cluster.Members} ]\n {data} }}\n";
         });
     }
@@ -107,14 +107,16 @@ internal sealed partial class Cluster : IDisposable
     public async Task StartAsync(string id)
     {
         if (_nodes.Remove(id, out var before)) End(before);
-        var node = _nodes[id] = RunningTool.Start("node", FileOf(id));
+        string[] options = OperatingSystem.IsWindows() ? ["--stop-on-stdin-eof"] : [];   // Windows has no SIGTERM.
+        var node = _nodes[id] = RunningTool.Start(["node", FileOf(id), .. options]);
         await node.SaysAsync($"raft node {id} is ready");
     }
 
     /// <summary>Asks a server to stop, which it does within five seconds and with exit status 0.</summary>
     public async Task StopAsync(string id)
     {
-        _nodes[id].Signal(RunningTool.Terminate);
+        if (OperatingSystem.IsWindows()) _nodes[id].EndInput();
+        else _nodes[id].Signal(RunningTool.Terminate);
         var ended = await _nodes[id].EndedAsync(within: TimeSpan.FromSeconds(5));
         Assert.Equal(0, ended.Status);
 

@@ -1,12 +1,12 @@
-using System.Globalization;
+using System.Diagnostics;
 using System.Text;
 
 namespace RaftAkka.Processes.Support;
 
-/// <summary>The processes of this machine, from <c>/proc</c>.</summary>
+/// <summary>The processes of this machine.</summary>
 internal static class ProcessList
 {
-    /// <summary>The command lines that mention a text.</summary>
+    /// <summary>The command lines that mention a text. Only Linux has them in <c>/proc</c>.</summary>
     public static IReadOnlyList<string> With(string text)
     {
         var found = new List<string>();
@@ -29,9 +29,8 @@ internal static class ProcessList
     /// <summary>The resident memory of a process.</summary>
     public static int ResidentMegabytes(int process)
     {
-        var status = File.ReadLines(string.Create(CultureInfo.InvariantCulture, $"/proc/{process}/status"));
-        var line = status.First(line => line.StartsWith("VmRSS:", StringComparison.Ordinal));
-        return int.Parse(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture) / 1024;
+        using var found = Process.GetProcessById(process);
+        return (int)(found.WorkingSet64 / (1024 * 1024));
     }
 
     private static bool IsProcess(string directory) => Path.GetFileName(directory).All(char.IsAsciiDigit);

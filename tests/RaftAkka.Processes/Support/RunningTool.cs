@@ -10,8 +10,8 @@ internal sealed class RunningTool : IDisposable
     public const int HangUp = 1;
     public const int Interrupt = 2;
     public const int Terminate = 15;
-    public const int Continue = 18;
-    public const int Stop = 19;
+    public static readonly int Continue = OperatingSystem.IsMacOS() ? 19 : 18;
+    public static readonly int Stop = OperatingSystem.IsMacOS() ? 17 : 19;
 
     // Exit statuses: 128 and the signal.
     private const int Aborted = 128 + 6;
@@ -146,10 +146,14 @@ internal sealed class RunningTool : IDisposable
         private readonly StringBuilder _text = new();
         private readonly List<(string Text, TaskCompletionSource Shown)> _awaited = [];
 
-        public async Task ReadAsync(StreamReader stream)
+        // On Windows, an asynchronous read of a child's pipe would block a thread of the pool.
+        public Task ReadAsync(StreamReader stream) =>
+            Task.Factory.StartNew(() => Read(stream), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+        private void Read(StreamReader stream)
         {
             var buffer = new char[4096];
-            for (var count = await stream.ReadAsync(buffer); count > 0; count = await stream.ReadAsync(buffer))
+            for (var count = stream.Read(buffer); count > 0; count = stream.Read(buffer))
             {
                 lock (_text)
                 {

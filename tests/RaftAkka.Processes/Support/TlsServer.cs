@@ -23,7 +23,8 @@ public sealed class TlsServer : IAsyncLifetime, IDisposable
         Certificate = CertificateOf(Client);
         IssueBadCertificates();
         _server = new OneServer(more: $$"""
-            tls { {{Tls("n1")}}, revoked = "{{_folder["revoked.pem"]}}", access = [{ names = ["CN={{Client}}"], roles = [read, write] }] }
+            tls.revoked = {{HoconPath.Quoted(_folder["revoked.crl"])}}
+            tls { {{Tls("n1")}}, access = [{ names = ["CN={{Client}}"], roles = [read, write] }] }
             """);
         File.AppendAllText(_server.ClientFile, $"\nraft.tls {{ {Tls(Client)} }}\n");
     }
@@ -66,7 +67,7 @@ public sealed class TlsServer : IAsyncLifetime, IDisposable
         var list = new CertificateRevocationListBuilder();
         list.AddEntry(revoked);
         var encoded = list.Build(issuer, 1, now + day, HashAlgorithmName.SHA256);
-        File.WriteAllText(_folder["revoked.pem"], PemEncoding.WriteString("X509 CRL", encoded));
+        File.WriteAllText(_folder["revoked.crl"], PemEncoding.WriteString("X509 CRL", encoded));
     }
 
     private void Write(string name, CertificatePem made)
@@ -76,6 +77,7 @@ public sealed class TlsServer : IAsyncLifetime, IDisposable
     }
 
     private string Tls(string name) =>
-        $$"""enabled = on, certificate = "{{_certificates.CertificateOf(name)}}", key = "{{_certificates.KeyOf(name)}}", """
-        + $$"""authorities = "{{_certificates.CertificateOf("ca")}}" """;
+        $$"""enabled = on, certificate = {{HoconPath.Quoted(_certificates.CertificateOf(name))}}, """
+        + $$"""key = {{HoconPath.Quoted(_certificates.KeyOf(name))}}, """
+        + $$"""authorities = {{HoconPath.Quoted(_certificates.CertificateOf("ca"))}} """;
 }

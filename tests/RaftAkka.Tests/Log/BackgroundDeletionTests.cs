@@ -1,4 +1,5 @@
 using RaftAkka.Log;
+using RaftAkka.Platform;
 using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Tests.Log;
@@ -12,7 +13,7 @@ public sealed class BackgroundDeletionTests
         using var deletion = new BackgroundDeletion(_ => throw new InvalidOperationException("the process has too many threads"));
         using var file = File.OpenHandle(folder["00000001.seg"], FileMode.CreateNew, FileAccess.Write);
 
-        deletion.Add(file);
+        deletion.Add(new OpenFile(FileSystems.Current, "00000001.seg", file));
 
         Assert.True(file.IsClosed);
     }

@@ -111,7 +111,7 @@ public sealed class DurableLogRefusalTests() : Akka.TestKit.Xunit2.TestKit(Durab
         });
     }
 
-    [Fact]
+    [FactOn(Systems.Unix)]
     public void A_moved_directory_is_reported_and_still_used()
     {
         using var folder = new TempFolder();
@@ -134,7 +134,7 @@ public sealed class DurableLogRefusalTests() : Akka.TestKit.Xunit2.TestKit(Durab
         ExpectTerminated(log);
     }
 
-    [Fact]
+    [FactOn(Systems.Unix)]
     public void An_open_error_has_matching_advice_and_one_full_stop()
     {
         using var folder = new TempFolder();

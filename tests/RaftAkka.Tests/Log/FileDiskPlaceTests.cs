@@ -1,12 +1,14 @@
 using System.Net.Sockets;
 using System.Runtime.Versioning;
 using RaftAkka.Log;
+using RaftAkka.Platform;
+using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Tests.Log;
 
 /// <summary>Which files a disk uses, their modes, and the errors if something else has their names.</summary>
-[SupportedOSPlatform("linux")]
+[UnsupportedOSPlatform("windows")]   // For the modes. Each test names the systems that it needs.
 public sealed class FileDiskPlaceTests : IDisposable
 {
     private const UnixFileMode OwnerOnlyFile = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -18,7 +20,7 @@ public sealed class FileDiskPlaceTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [FactOn(Systems.Unix)]
     public void A_moved_directory_keeps_its_log_and_its_replacement_gets_no_writes()
     {
         using var disk = FileDisk.At(Data);
@@ -51,7 +53,7 @@ public sealed class FileDiskPlaceTests : IDisposable
         Assert.Equal(["b.seg", "c.seg"], disk.List());
     }
 
-    [Theory]
+    [TheoryOn(Systems.Unix)]
     [InlineData(0)]
     [InlineData(1)]
     public void New_directories_and_files_are_readable_only_by_their_owner(int snapshotsFirst)
@@ -71,7 +73,7 @@ public sealed class FileDiskPlaceTests : IDisposable
         Assert.Null(log.Problem);
     }
 
-    [Fact]
+    [FactOn(Systems.Unix)]
     public void A_new_directory_with_a_slash_at_its_end_is_readable_only_by_its_owner()
     {
         using var disk = FileDisk.At(Data + "/");
@@ -80,7 +82,7 @@ public sealed class FileDiskPlaceTests : IDisposable
         Assert.Null(disk.Problem);
     }
 
-    [Fact]
+    [FactOn(Systems.Unix)]
     public void Writing_a_file_again_removes_the_access_of_others()
     {
         using var disk = FileDisk.At(Data);
@@ -93,7 +95,7 @@ public sealed class FileDiskPlaceTests : IDisposable
         Assert.Equal((OwnerOnlyFile, 0L), (File.GetUnixFileMode(path), file.Length));
     }
 
-    [Fact]
+    [FactOn(Systems.Unix)]
     public void A_directory_that_others_can_read_is_reported_with_advice_and_not_changed()
     {
         Directory.CreateDirectory(Data, OwnerOnlyDirectory | UnixFileMode.GroupExecute);
@@ -104,7 +106,7 @@ public sealed class FileDiskPlaceTests : IDisposable
         Assert.Equal(OwnerOnlyDirectory | UnixFileMode.GroupExecute, File.GetUnixFileMode(Data));
     }
 
-    [Fact]
+    [FactOn(Systems.Unix)]
     public void The_snapshot_directory_can_be_a_symbolic_link()
     {
         var elsewhere = Directory.CreateDirectory(Path.Combine(_folder.Path, "volume")).FullName;
@@ -119,7 +121,7 @@ public sealed class FileDiskPlaceTests : IDisposable
         Assert.Empty(log.List());
     }
 
-    [Fact]
+    [FactOn(Systems.Unix)]
     public void New_files_are_never_created_through_a_symbolic_link()
     {
         using var disk = FileDisk.At(Data);
@@ -127,12 +129,12 @@ public sealed class FileDiskPlaceTests : IDisposable
         File.WriteAllText(victim, "mine");
         File.CreateSymbolicLink(Path.Combine(Data, "00000001.new"), victim);
 
-        ShouldBeRefused(() => disk.Create("00000001.new"), "00000001.new", "errno 40", "There is a symbolic link");
+        ShouldBeRefused(() => disk.Create("00000001.new"), "00000001.new", "There is a symbolic link");
 
         Assert.Equal("mine", File.ReadAllText(victim));
     }
 
-    [Fact]
+    [FactOn(Systems.Unix)]
     public void A_named_pipe_in_place_of_a_file_is_refused_without_waiting()
     {
         using var disk = FileDisk.At(Data);
@@ -152,26 +154,34 @@ public sealed class FileDiskPlaceTests : IDisposable
         Directory.CreateDirectory(Path.Combine(Data, "00000005.seg"));
 
         Assert.Empty(disk.List());
-        ShouldBeRefused(() => disk.Open("00000005.seg"), "00000005.seg", "errno 21", "There is a directory instead of a file");
+        ShouldBeRefused(() => disk.Open("00000005.seg"), "00000005.seg", "There is a directory instead of a file");
     }
 
-    [Fact]
+    [FactOn(Systems.Unix)]
     public void A_socket_in_place_of_a_file_is_refused()
     {
         using var disk = FileDisk.At(Data);
         using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         socket.Bind(new UnixDomainSocketEndPoint(Path.Combine(Data, "00000005.seg")));
 
-        ShouldBeRefused(() => disk.Open("00000005.seg"), "00000005.seg", "errno 6", "It is a socket");
+        ShouldBeRefused(() => disk.Open("00000005.seg"), "00000005.seg", "It is a socket");
     }
 
-    [Fact]
+    [FactOn(Systems.Unix)]
     public void A_file_in_place_of_the_directory_is_refused_with_advice()
     {
         File.WriteAllText(Data, "");
 
-        ShouldBeRefused(() => FileDisk.At(Data), Data, "errno 20", "There is a file instead of a directory");
-        ShouldBeRefused(() => FileDisk.At(Path.Combine(Data, "n1")), Data, "errno 20", "There is a file instead of a directory");
+        ShouldBeRefused(() => FileDisk.At(Data), Data, "There is a file instead of a directory");
+        ShouldBeRefused(() => FileDisk.At(Path.Combine(Data, "n1")), Data, "There is a file instead of a directory");
+    }
+
+    [FactOn(Systems.Unix)]
+    public void A_directory_below_a_broken_link_is_not_found()
+    {
+        Directory.CreateSymbolicLink(Data, _folder["unmounted"]);
+
+        Assert.Equal(DiskFailure.NotFound, Assert.Throws<DiskException>(() => FileDisk.At(Path.Combine(Data, "n1"))).Failure);
     }
 
     [Fact]
@@ -184,24 +194,25 @@ public sealed class FileDiskPlaceTests : IDisposable
         disk.DeleteAbandoned("friday.backup.unfinished-");
 
         Assert.Equal(["friday.backup.unfinished-1"], disk.List());
+        if (OperatingSystem.IsWindows()) return;
         Assert.Equal(OwnerOnlyFile, File.GetUnixFileMode(Path.Combine(_folder.Path, "friday.backup.unfinished-1")));
     }
 
     [Theory]
-    [InlineData(DiskErrors.NoSpaceLeft, DiskFailure.NoSpace, "Make space")]
-    [InlineData(DiskErrors.QuotaExceeded, DiskFailure.NoSpace, "quota")]
-    [InlineData(DiskErrors.TooLarge, DiskFailure.NoSpace, "LimitFSIZE")]
-    [InlineData(DiskErrors.TooManyFiles, DiskFailure.OutOfResources, "LimitNOFILE")]
-    [InlineData(DiskErrors.TooManyFilesInSystem, DiskFailure.OutOfResources, "fs.file-max")]
-    [InlineData(DiskErrors.NoMemory, DiskFailure.OutOfResources, "memory")]
-    [InlineData(DiskErrors.NotFound, DiskFailure.NotFound, "mounted")]
-    [InlineData(DiskErrors.AccessDenied, DiskFailure.Refused, "owner and mode")]
-    [InlineData(DiskErrors.NotPermitted, DiskFailure.Refused, "owner and mode")]
-    [InlineData(DiskErrors.ReadOnly, DiskFailure.Refused, "Mount the file system for writing")]
+    [InlineData(28, DiskFailure.NoSpace, "Make space")]
+    [InlineData(122, DiskFailure.NoSpace, "quota")]
+    [InlineData(27, DiskFailure.NoSpace, "LimitFSIZE")]
+    [InlineData(24, DiskFailure.OutOfResources, "LimitNOFILE")]
+    [InlineData(23, DiskFailure.OutOfResources, "fs.file-max")]
+    [InlineData(12, DiskFailure.OutOfResources, "memory")]
+    [InlineData(2, DiskFailure.NotFound, "mounted")]
+    [InlineData(13, DiskFailure.Refused, "owner and mode")]
+    [InlineData(1, DiskFailure.Refused, "owner and mode")]
+    [InlineData(30, DiskFailure.Refused, "Mount the file system for writing")]
     [InlineData(5, DiskFailure.Broken, "Check the disk")]
-    public void Every_error_has_matching_advice(int error, object failure, string cure)
+    public void Every_error_has_matching_advice(int errno, object failure, string cure)
     {
-        var refused = DiskErrors.Of("open", "/x", error);
+        var refused = DiskErrors.Of("open", "/x", UnixConstants.Linux.ErrorOf(errno));
 
         Assert.Equal(failure, refused.Failure);
         Assert.StartsWith("open /x: ", refused.Message, StringComparison.Ordinal);

@@ -1,4 +1,6 @@
 using RaftAkka.Log;
+using RaftAkka.Platform;
+using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Tests.Log;
@@ -33,7 +35,7 @@ public sealed class FileDiskTests : IDisposable
     }
 
     // By default, the signal SIGXFSZ ends a process that writes beyond its limit (ulimit -f).
-    [Fact]
+    [FactOn(Systems.Linux)]
     public void A_limit_on_file_sizes_cannot_end_the_process()
     {
         using var disk = FileDisk.At(_folder.Path);
@@ -42,7 +44,7 @@ public sealed class FileDiskTests : IDisposable
         Assert.NotEqual(0, Convert.ToInt64(ignored["SigIgn:".Length..].Trim(), 16) & (1 << 24));
     }
 
-    [Fact]
+    [FactOn(Systems.Unix)]
     public void Missing_directories_are_created_with_access_only_for_their_owner()
     {
         var path = Path.Combine(_folder.Path, "a", "b");
@@ -95,7 +97,7 @@ public sealed class FileDiskTests : IDisposable
         Assert.Equal(["b.seg"], disk.List());
     }
 
-    [Fact]
+    [FactOn(Systems.Linux)]
     public void A_background_deletion_removes_the_name_at_once_and_ends_with_the_disk()
     {
         const int Length = 20 * 1024 * 1024;
@@ -114,7 +116,7 @@ public sealed class FileDiskTests : IDisposable
         Assert.DoesNotContain(open, target => target?.StartsWith(_folder.Path, StringComparison.Ordinal) == true);
     }
 
-    [Fact]
+    [FactOn(Systems.Unix)]
     public void Deleting_a_segment_does_not_damage_a_hard_link_to_it()
     {
         const int Length = 20 * 1024 * 1024;
@@ -132,7 +134,7 @@ public sealed class FileDiskTests : IDisposable
     }
 
     // A crash may bring the name back, and a segment that is too short stops the start.
-    [Theory]
+    [TheoryOn(Systems.Unix)]
     [InlineData(false)]
     [InlineData(true)]
     public void A_deleted_segment_keeps_its_length_until_the_deletion_is_durable(bool isDurable)
@@ -202,6 +204,7 @@ public sealed class FileDiskTests : IDisposable
         using var disk = FileDisk.At(_folder.Path);
         using var file = disk.Create("large");
         const long Length = 1L << 43;   // 8 TiB: less than the largest file, more than the disk.
+        Skip.IfNot(OperatingSystem.IsLinux(), "other systems may fill the disk first");
         Skip.If(new DriveInfo(_folder.Path).AvailableFreeSpace >= Length, "this disk has 8 TiB to spare");
 
         var failure = Assert.Throws<DiskException>(() => file.Allocate(Length));

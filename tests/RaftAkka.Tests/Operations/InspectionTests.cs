@@ -1,5 +1,6 @@
 using RaftAkka.Log;
 using RaftAkka.Operations;
+using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tests.Log;
 
@@ -148,7 +149,7 @@ public sealed class InspectionTests : IDisposable
         Assert.Equal(DataVerdict.NotData, DataDirectory.Inspect(Path.Combine(folder.Path, "nowhere")).Verdict);
     }
 
-    [Fact]
+    [FactOn(Systems.Unix)]
     public void A_named_pipe_in_place_of_a_segment_is_reported_without_waiting()
     {
         var segment = _data.Segments()[^1];

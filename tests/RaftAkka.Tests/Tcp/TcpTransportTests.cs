@@ -9,6 +9,7 @@ using Akka.Remote.Transport;
 using Akka.TestKit;
 using Google.Protobuf;
 using RaftAkka.Tcp;
+using RaftAkka.Testing;
 
 namespace RaftAkka.Tests.Tcp;
 
@@ -294,7 +295,7 @@ public sealed class TcpTransportTests() : Akka.TestKit.Xunit2.TestKit(
         events.ExpectMsg<Disassociated>();
     }
 
-    [Fact]
+    [FactOn(Systems.WithLoopbackRange)]
     public async Task A_connection_uses_the_listen_address_as_its_source()
     {
         // The kernel would choose 127.0.0.1.

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tool.Certificates;
 
@@ -57,7 +58,7 @@ internal sealed class CertificateFolder : IDisposable
           certificate = "{{name}}.pem"
           authorities = ["{{(trusts ?? this)["ca.pem"]}}"]
           revoked = "revoked.pem"
-          directory = "{{_folder.Path}}"
+          directory = {{HoconPath.Quoted(_folder.Path)}}
         }
         """;
 

@@ -132,7 +132,7 @@ public sealed class TlsCredentialTests : StillTestKit
         _files.Issue("n1", ["127.0.0.1"]);
         File.WriteAllText(_files["empty.pem"], "");
         var config = ConfigurationFactory.ParseString(
-            $"raft.tls {{ enabled = on, directory = \"{Path.GetDirectoryName(_files["n1.pem"])}\", {settings} }}");
+            $"raft.tls {{ enabled = on, directory = {HoconPath.Quoted(Path.GetDirectoryName(_files["n1.pem"])!)}, {settings} }}");
 
         var refused = Assert.Throws<RaftConfigurationException>(() => TlsCredentials.Require(config));
 
@@ -153,8 +153,8 @@ public sealed class TlsCredentialTests : StillTestKit
         Assert.DoesNotContain("mistaken", refused.Message, StringComparison.Ordinal);
 
         Config WithPassword(string password) => ConfigurationFactory.ParseString(
-            $$"""raft.tls { enabled = on, certificate = "{{_files["n1.pfx"]}}", password = {{password}}, """
-            + $$"""authorities = "{{_files["ca.pem"]}}" }""");
+            $$"""raft.tls { enabled = on, certificate = {{HoconPath.Quoted(_files["n1.pfx"])}}, password = {{password}}, """
+            + $$"""authorities = {{HoconPath.Quoted(_files["ca.pem"])}} }""");
     }
 
     [Fact]
