@@ -41,7 +41,7 @@ internal sealed record NodeMemory(IReadOnlyList<double> Resident, IReadOnlyList<
         source.Clr.GCHeapStats += left =>
         {
             if (!isFull || live is not null) return;
-            live = left.TotalHeapSize;
+            live = left.TotalPromoted;   // The size of the heap also has the gaps between the survivors.
             stopping = session.StopAsync(CancellationToken.None);
         };
         source.Process();
