@@ -79,6 +79,7 @@ internal sealed class CallExpiry(ClientContext context, OpenCalls calls, OpenBat
         else
             call.Refuse(
                 $"No leader accepted the command {within}, so it was not applied and never will be. Asked: {asked}. Last error: "
-                + $"{error}. Check that a majority of the servers is up, and reachable from here.");
+                + $"{error}. Check that a majority of the servers is up, and reachable from here. A new cluster needs all of its "
+                + "servers for the first election; the status of each server names the missing ones.");
     }
 }

@@ -44,6 +44,15 @@ public sealed class PeerAdmissionTests : ServerStory
     public void A_message_from_an_unknown_server_changes_nothing(ServerRole role) =>
         ChangesNothing(role, header => header with { Sender = new ServerId("zoe") }, mayBeAsked: true);
 
+    [Fact]
+    public void The_warning_about_an_unknown_server_names_it()
+    {
+        FollowsAnn(term: 5, log: [5]);
+        var heartbeat = ImpossibleMessages.Plain(typeof(AppendEntries), HeaderOf(new ServerId("zoe"), 5, default));
+
+        EventFilter.Warning(contains: "ignoring messages from zoe at").ExpectOne(() => Tim.Says(heartbeat));
+    }
+
     // If such a message counted, the member's own messages would be sent to that address.
     [Theory, MemberData(nameof(Roles))]
     public void A_message_from_another_address_changes_nothing(ServerRole role) =>
