@@ -54,7 +54,9 @@ internal static class StressRun
             ? await StateFleet.StartWithTlsAsync(stressor.Settings, places)
             : await StateFleet.StartAsync(stressor.Settings, places: places);
         await stressor.PrepareAsync(cluster);
-        await cluster.WriteAsync(writes: 5_000, keys: 100, valueBytes: 256);
+
+        // This fills the entry cache and the store's history, whose growth up to their limits is no leak.
+        await cluster.WriteAsync(writes: 150_000, keys: 100, valueBytes: 256);
         var before = await NodeMemory.ReadAsync(cluster.Nodes);
 
         using var watch = new PeakMemory(cluster.Nodes, Sampling);

@@ -10,6 +10,9 @@ namespace RaftAkka.Server.State;
 /// </summary>
 internal sealed class EntryCache(int bytesMax)
 {
+    /// <summary>The memory of an entry beside its record: its object, an array's header, and its place in the ring.</summary>
+    public const int EntryOverheadBytes = 128;
+
     private LogEntry[] _ring = new LogEntry[1024];
     private int _start;
     private int _count;
@@ -33,7 +36,7 @@ internal sealed class EntryCache(int bytesMax)
         {
             if (_count == _ring.Length) Grow();
             _ring[(_start + _count++) & (_ring.Length - 1)] = entry;
-            _bytes += entry.Record.Length;
+            _bytes += MemoryOf(entry);
         }
 
         while (_bytes > bytesMax && _count > 1 && First <= durable) DropFirst();
@@ -75,11 +78,13 @@ internal sealed class EntryCache(int bytesMax)
         (_start, _count, _bytes) = (0, 0, 0);
     }
 
+    private static int MemoryOf(LogEntry entry) => entry.Record.Length + EntryOverheadBytes;
+
     private LogEntry At(int offset) => _ring[(_start + offset) & (_ring.Length - 1)];
 
     private void DropFirst()
     {
-        _bytes -= _ring[_start].Record.Length;
+        _bytes -= MemoryOf(_ring[_start]);
         _ring[_start] = null!;
         _start = (_start + 1) & (_ring.Length - 1);
         _count--;
@@ -88,7 +93,7 @@ internal sealed class EntryCache(int bytesMax)
     private void DropLast()
     {
         var last = (_start + --_count) & (_ring.Length - 1);
-        _bytes -= _ring[last].Record.Length;
+        _bytes -= MemoryOf(_ring[last]);
         _ring[last] = null!;
     }
 

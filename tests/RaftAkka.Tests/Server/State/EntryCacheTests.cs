@@ -6,6 +6,7 @@ namespace RaftAkka.Tests.Server.State;
 public sealed class EntryCacheTests
 {
     private const int RecordBytes = RecordCodec.HeaderBytes;   // The entries here have no payload.
+    private const int EntryBytes = RecordBytes + EntryCache.EntryOverheadBytes;
 
     private static readonly LogIndex Durable = At(int.MaxValue);
 
@@ -28,7 +29,7 @@ public sealed class EntryCacheTests
     [Fact]
     public void The_oldest_entries_are_evicted_and_the_newest_one_always_stays()
     {
-        var cache = new EntryCache(2 * RecordBytes);
+        var cache = new EntryCache(2 * EntryBytes);
         cache.Append(Entries(1, 1, 1, 1), Durable);
         Assert.Null(cache.Read(At(1), At(3), 1_000));
         Assert.Equal([Id(2, 1), Id(3, 1)], Read(cache, from: 2, through: 3));
@@ -41,7 +42,7 @@ public sealed class EntryCacheTests
     [Fact]
     public void Entries_that_are_not_durable_are_not_evicted()
     {
-        var cache = new EntryCache(RecordBytes);
+        var cache = new EntryCache(EntryBytes);
         cache.Append(Entries(1, 1, 1, 1, 1), At(2));
         Assert.Null(cache.Read(At(2), At(4), 1_000));
         Assert.Equal([Id(3, 1), Id(4, 1)], Read(cache, from: 3, through: 4));
@@ -83,7 +84,7 @@ public sealed class EntryCacheTests
     public void The_cache_agrees_with_the_end_of_a_list(int seed)
     {
         var random = new Random(seed);
-        var bytesMax = random.Next(500, 3_000) * RecordBytes;   // Around the ring's first size, so that it grows, and wraps.
+        var bytesMax = random.Next(500, 3_000) * EntryBytes;   // Around the ring's first size, so that it grows, and wraps.
         var cache = new EntryCache(bytesMax);
         var log = new List<int>();
         var first = 1;   // The oldest index that must be there.
@@ -97,7 +98,7 @@ public sealed class EntryCacheTests
             log.AddRange(added);
             cache.Append(Entries(from + 1, added), Durable);
 
-            first = Math.Max(Math.Min(first, from + 1), log.Count - bytesMax / RecordBytes + 1);
+            first = Math.Max(Math.Min(first, from + 1), log.Count - bytesMax / EntryBytes + 1);
             Assert.Null(cache.Read(At(first - 1), At(log.Count), int.MaxValue));
             Assert.Equal(log.Skip(first - 1).Select((t, i) => Id(first + i, t)), Read(cache, first, log.Count));
         }
