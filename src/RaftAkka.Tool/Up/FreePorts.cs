@@ -12,6 +12,9 @@ internal static class FreePorts
     private const int First = 15_000;
     private const int Last = 32_000;
 
+    // Each search continues after the last one, because the ports that it found may not be bound yet.
+    private static int _cursor = RandomNumberGenerator.GetInt32(Last - First);
+
     /// <summary>Finds different ports that are free at this moment.</summary>
     public static IReadOnlyList<int> Find(int count)
     {
@@ -21,7 +24,7 @@ internal static class FreePorts
             if (tries == 10_000)
                 throw Cli.ToolException.Failed($"There are no {count} free ports between {First} and {Last}.");
 
-            var port = RandomNumberGenerator.GetInt32(First, Last);
+            var port = First + Interlocked.Increment(ref _cursor) % (Last - First);
             if (IsFree(port)) found.Add(port);
         }
         return [.. found];

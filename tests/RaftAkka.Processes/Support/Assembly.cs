@@ -1,7 +1,7 @@
 using System.Reflection;
 
-// Each test has a cluster of processes of its own: side by side they would only wait for each other.
-[assembly: CollectionBehavior(DisableTestParallelization = true)]
+// Each test has processes of its own. While one test waits for an election or a timeout, a second one uses the cores.
+[assembly: CollectionBehavior(MaxParallelThreads = 2)]
 
 namespace RaftAkka.Processes.Support;
 
