@@ -17,8 +17,10 @@ internal sealed record ClientPlan(RaftClientSettings Settings, Config Config, Ti
     /// <param name="group">The group's name if no source has one.</param>
     /// <param name="server">The server that is hosted with the client; null if there is none.</param>
     /// <param name="mistakes">Gets all mistakes.</param>
+    /// <param name="raftSection">The section <c>raft</c> of the application's HOCON; null if it does not apply.</param>
     /// <returns>The plan; null after a mistake.</returns>
-    public static ClientPlan? ForOwnSystem(RaftClientOptions options, string group, ServerPlan? server, List<string> mistakes)
+    public static ClientPlan? ForOwnSystem(
+        RaftClientOptions options, string group, ServerPlan? server, List<string> mistakes, Config? raftSection = null)
     {
         var file = HoconFile.Load(options.ConfigFile, mistakes);
         var hocon = (file.IsEmpty, server) switch
@@ -27,7 +29,7 @@ internal sealed record ClientPlan(RaftClientSettings Settings, Config Config, Ti
             (true, _) => server.Config,
             _ => file.WithFallback(server.Config),
         };
-        var layers = new SettingLayers(options.ToValues(), hocon);
+        var layers = SettingLayers.OverApplication(options.ToValues(), hocon, raftSection);
         var settings = layers.Read(SettingTables.Client, Defaults(group, server), options.Tune);
         mistakes.AddRange([.. MistakesIn(options), .. layers.Mistakes]);
         HoconFile.CheckSystem(layers.Config, mistakes);

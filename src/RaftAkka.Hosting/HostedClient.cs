@@ -8,12 +8,12 @@ namespace RaftAkka.Hosting;
 /// Runs a client in an actor system of its own, as long as the application runs. <see cref="Client"/> exists before that: calls
 /// made before the start wait for it.
 /// </summary>
-internal sealed class HostedClient(RaftPlans plans, string name, ILoggerFactory loggers) : HostedSystem
+internal sealed class HostedClient(Func<ClientPlan> readPlan, ILoggerFactory loggers) : HostedSystem
 {
     // Not here: the host reports mistakes first, unless another service asks for the client in its constructor.
     private readonly Lazy<(ClientPlan Plan, RaftClient Client)> _made = new(() =>
     {
-        var plan = plans.Client(name);
+        var plan = readPlan();
         return (plan, new RaftClient(plan.Settings.Timeout));
     });
 
@@ -26,12 +26,11 @@ internal sealed class HostedClient(RaftPlans plans, string name, ILoggerFactory 
 
     private ClientPlan Plan => _made.Value.Plan;
 
-    public override Task StartingAsync(CancellationToken cancellationToken)
+    public override void Start()
     {
         var host = Plan.ListenOn ?? LocalAddress.Towards(Plan.Settings.Seeds);
         System = OwnSystem.StartClient(host, Plan.Config, loggers);
         Client.StartIn(System, Plan.Settings, "client");
-        return Task.CompletedTask;
     }
 
     public override async Task StoppedAsync(CancellationToken cancellationToken)

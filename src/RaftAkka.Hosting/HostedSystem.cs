@@ -13,7 +13,13 @@ internal abstract class HostedSystem : IHostedLifecycleService, IAsyncDisposable
     /// <summary>The actor system; null before its start.</summary>
     public ActorSystem? System { get; protected set; }
 
-    public abstract Task StartingAsync(CancellationToken cancellationToken);
+    public abstract void Start();
+
+    public Task StartingAsync(CancellationToken cancellationToken)
+    {
+        Start();
+        return Task.CompletedTask;
+    }
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

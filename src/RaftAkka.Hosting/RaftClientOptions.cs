@@ -25,14 +25,14 @@ public sealed class RaftClientOptions
     public IList<string> Seeds { get; } = [];
 
     /// <summary>
-    /// The name of the servers' actor system. Default <c>raftakka</c>; for <c>WithRaftClient</c>, the name of its actor
+    /// The name of the servers' actor system. Default <c>raftakka</c>; for <c>WithRaftClientInSharedSystem</c>, the name of its actor
     /// system.
     /// </summary>
     public string? ServerSystem { get; set; }
 
     /// <summary>
     /// The host on which this process listens for the servers' answers, on a free port. Default: this machine's address on
-    /// the way to the servers; for <c>WithRaftClient</c>, remoting stays as the application has configured it.
+    /// the way to the servers; for <c>WithRaftClientInSharedSystem</c>, remoting stays as the application has configured it.
     /// </summary>
     public string? ListenOn { get; set; }
 

@@ -1,115 +1,58 @@
 using Akka.Actor;
-using Akka.Configuration;
 using Akka.Hosting;
-using Akka.Remote.Hosting;
 using RaftAkka.Client;
 using RaftAkka.Hosting.Systems;
-using RaftAkka.Peers;
-using RaftAkka.Protocol;
-using RaftAkka.Protocol.Membership;
 using RaftAkka.Settings;
-using RaftAkka.Tcp;
 
 namespace RaftAkka.Hosting;
 
 /// <summary>
-/// Hosts Raft servers and clients in the application's own actor system. Most applications use <see cref="RaftServices"/>
-/// instead. Here, Raft shares the remoting, dispatchers and settings of the application, and only adds a serializer for its
-/// own messages. At the start, it logs the other settings that it needs.
+/// Adds Raft servers and clients in <c>AddAkka</c>. Each runs in an actor system of its own, so the application keeps its serializers,
+/// transport and dispatchers. They start with the application's actor system, and stop after it has left its Akka cluster.
 /// </summary>
 /// <remarks>
-/// The <c>raft</c> section of the application's HOCON applies, below the options. Add required settings and addresses before these
-/// calls. A second server or client of the same group makes the start fail with an <see cref="InvalidOperationException"/>.
+/// The <c>raft</c> section of the application's HOCON applies, below the options. If there are mistakes, the start fails with a <see
+/// cref="RaftConfigurationException"/> that lists them. A second server or client of the same group makes it fail with an <see
+/// cref="InvalidOperationException"/>. For dependency injection and health checks, use <see cref="RaftServices"/> instead.
 /// </remarks>
 public static class RaftHosting
 {
     /// <summary>
-    /// Hosts a server in this actor system. Its actor is <c>/user/GROUP</c>, and that of the first server is available as <see
-    /// cref="IRequiredActor{TActor}"/> of <see cref="RaftNode"/>.
+    /// Hosts a server, which listens on a port of its own. The application's event stream gets its <see cref="RaftNodeReady"/>, <see
+    /// cref="RaftLeaderChanged"/> and <see cref="RaftNodeFailed"/>.
     /// </summary>
-    /// <param name="builder">The builder of the actor system.</param>
+    /// <param name="builder">The builder of the application's actor system.</param>
     /// <param name="configure">Sets the options.</param>
     /// <returns>The same builder.</returns>
-    /// <exception cref="RaftConfigurationException">
-    /// Options are missing or invalid; the message lists the mistakes.
-    /// </exception>
-    public static AkkaConfigurationBuilder WithRaft(
-        this AkkaConfigurationBuilder builder, Action<RaftOptions> configure)
+    public static AkkaConfigurationBuilder WithRaft(this AkkaConfigurationBuilder builder, Action<RaftOptions> configure)
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(configure);
 
         var options = new RaftOptions();
         configure(options);
-        var plan = ServerPlan.ForApplicationSystem(options, ConfigOf(builder));
-        return builder.WithTlsOf(plan.Config).StartServer(
-            plan.Settings, system => ServerPlan.ForApplicationSystem(options, system.Settings.Config).Settings, plan.Machine,
-            options.ConfigureRemoting);
-    }
-
-    /// <summary>Hosts a server in this actor system.</summary>
-    /// <param name="builder">The builder of the actor system.</param>
-    /// <param name="settings">The settings of the server.</param>
-    /// <param name="machine">Creates a new, empty state machine.</param>
-    /// <param name="configureRemoting">Whether to configure remoting to listen on the server's own address.</param>
-    /// <returns>The same builder.</returns>
-    /// <exception cref="RaftConfigurationException">
-    /// The settings are invalid; the message lists the mistakes.
-    /// </exception>
-    public static AkkaConfigurationBuilder WithRaft(
-        this AkkaConfigurationBuilder builder, RaftNodeSettings settings, Func<IStateMachine> machine,
-        bool configureRemoting = true)
-    {
-        ArgumentNullException.ThrowIfNull(builder);
-        ArgumentNullException.ThrowIfNull(settings);
-        ArgumentNullException.ThrowIfNull(machine);
-
-        settings.Validate();
-        return builder.StartServer(settings, _ => settings, machine, configureRemoting);
+        return builder.WithActors((system, _) => CompanionSystems.Of(system).StartServer(options));
     }
 
     /// <summary>
-    /// Starts a client in this actor system. <see cref="GetRaftClient"/> returns it once the actor system has started.
+    /// Starts a client, which <see cref="GetRaftClient"/> returns. After <see cref="WithRaft"/> for the same group it needs no options.
     /// </summary>
-    /// <param name="builder">The builder of the actor system.</param>
-    /// <param name="configure">Sets the options.</param>
+    /// <param name="builder">The builder of the application's actor system.</param>
+    /// <param name="configure">Sets the options; null if all come from the server or from HOCON.</param>
     /// <returns>The same builder.</returns>
-    /// <exception cref="RaftConfigurationException">
-    /// Options are missing or invalid; the message lists the mistakes.
-    /// </exception>
     public static AkkaConfigurationBuilder WithRaftClient(
-        this AkkaConfigurationBuilder builder, Action<RaftClientOptions> configure)
+        this AkkaConfigurationBuilder builder, Action<RaftClientOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        ArgumentNullException.ThrowIfNull(configure);
 
         var options = new RaftClientOptions();
-        configure(options);
-        var application = ConfigOf(builder);
-        var plan = ClientPlan.ForApplicationSystem(options, application, system: null);   // Report mistakes now, not at the start.
-
-        // A server in the same actor system shares the transport, and its certificate has to name the host.
-        if (!application.GetBoolean("raft.tls.enabled", false)) builder.WithTlsOf(plan.Config);
-        return builder.StartClient(
-            system => ClientPlan.ForApplicationSystem(options, system.Settings.Config, system.Name).Settings, options.ListenOn,
-            options.DrainTimeout);
+        configure?.Invoke(options);
+        ShutdownPhases.Allow(builder, CompanionSystems.Phase, options.DrainTimeout + OwnSystem.StopTimeout);
+        return builder.WithActors((system, _) => CompanionSystems.Of(system).StartClient(options));
     }
 
-    /// <summary>Starts a client in this actor system.</summary>
-    /// <param name="builder">The builder of the actor system.</param>
-    /// <param name="settings">The settings of the client.</param>
-    /// <param name="listenOn">The host to listen on for answers; null if remoting is already configured.</param>
-    /// <returns>The same builder.</returns>
-    public static AkkaConfigurationBuilder WithRaftClient(
-        this AkkaConfigurationBuilder builder, RaftClientSettings settings, string? listenOn = null)
-    {
-        ArgumentNullException.ThrowIfNull(builder);
-        ArgumentNullException.ThrowIfNull(settings);
-        return builder.StartClient(_ => settings, listenOn, new RaftClientOptions().DrainTimeout);
-    }
-
-    /// <summary>Returns the client that <c>WithRaftClient</c> has started in this actor system.</summary>
-    /// <param name="system">The actor system, after its start.</param>
+    /// <summary>Returns the client of <c>WithRaftClient</c> or <c>WithRaftClientInSharedSystem</c>.</summary>
+    /// <param name="system">The application's actor system, after its start.</param>
     /// <param name="group">The name of the client's Raft group.</param>
     /// <exception cref="InvalidOperationException">There is no such client.</exception>
     public static RaftClient GetRaftClient(this ActorSystem system, string group = "raft")
@@ -118,86 +61,5 @@ public static class RaftHosting
         return SystemGroups.In(system).FindClient(group) ?? throw new InvalidOperationException(
             $"Actor system {system.Name} has no client of the Raft group \"{group}\": call WithRaftClient in AddAkka, and "
             + "request the client after the host has started. A client of services.AddRaftClient exists before that.");
-    }
-
-    // Remoting needs its addresses before the actor system exists. The other settings are read at the start, with all HOCON.
-    private static AkkaConfigurationBuilder StartServer(
-        this AkkaConfigurationBuilder builder, RaftNodeSettings early, Func<ActorSystem, RaftNodeSettings> atStart,
-        Func<IStateMachine> machine, bool configureRemoting)
-    {
-        var own = early.Members.Single(member => member.Server == early.Server);
-        if (configureRemoting) builder.ListenOn(own.Address, early.Listen);
-        if (configureRemoting && early.ListenClients is { } clients)
-            builder.AddHocon(ClientTransport.Hocon(Addresses.HostOf(clients), Addresses.PortOf(clients)), HoconAddMode.Prepend);
-
-        builder.AddHocon(ApplicationSystem.Additions, HoconAddMode.Append);
-        return builder.WithActors((system, registry) =>
-        {
-            var settings = atStart(system);
-            if ((settings.Listen, settings.ListenClients) != (early.Listen, early.ListenClients))
-                throw new RaftConfigurationException(nameof(RaftOptions),
-                    ["raft.listen and raft.listen-clients have no effect in HOCON that is added after WithRaft. Add it before."]);
-
-            var node = SystemGroups.In(system).StartServer(settings, machine);
-            registry.TryRegister<RaftNode>(node);
-
-            // In this phase the clients are still served.
-            CoordinatedShutdown.Get(system).AddTask(
-                CoordinatedShutdown.PhaseBeforeServiceUnbind, $"raft-transfer-{settings.Group}", async () =>
-                {
-                    await NodeShutdown.PrepareAsync(node, settings).ConfigureAwait(false);
-                    return Akka.Done.Instance;
-                });
-        });
-    }
-
-    private static AkkaConfigurationBuilder StartClient(
-        this AkkaConfigurationBuilder builder, Func<ActorSystem, RaftClientSettings> settings, string? listenOn,
-        TimeSpan drainTimeout)
-    {
-        if (listenOn is not null) builder.WithRemoting(new RemoteOptions { HostName = listenOn, Port = 0 });
-        builder.AddHocon(ApplicationSystem.Additions, HoconAddMode.Append);
-        AllowForDrain(builder, drainTimeout);
-        return builder.WithActors((system, _) =>
-        {
-            var own = settings(system);
-            var client = SystemGroups.In(system).StartClient(own);
-
-            // The application has stopped taking requests, and the actors that answer the open calls still run.
-            CoordinatedShutdown.Get(system).AddTask(
-                CoordinatedShutdown.PhaseServiceRequestsDone, $"stop-raft-client-{own.Group}", async () =>
-                {
-                    await client.StopAsync(drainTimeout).ConfigureAwait(false);
-                    return Akka.Done.Instance;
-                });
-        });
-    }
-
-    // Akka ends a phase of the shutdown after 5 s by default, and the calls in flight with it.
-    private static void AllowForDrain(AkkaConfigurationBuilder builder, TimeSpan drainTimeout)
-    {
-        const string phase = "akka.coordinated-shutdown.phases.service-requests-done.timeout";
-        var needed = drainTimeout + TimeSpan.FromSeconds(1);
-        if (ConfigOf(builder).GetTimeSpan(phase, TimeSpan.FromSeconds(5)) < needed)
-            builder.AddHocon($"{phase} = {needed.TotalMilliseconds:0} ms", HoconAddMode.Prepend);
-    }
-
-    // The transport reads raft.tls from the configuration of the actor system, and not from the file of a server or client.
-    private static AkkaConfigurationBuilder WithTlsOf(this AkkaConfigurationBuilder builder, Config config) =>
-        config.HasPath("raft.tls")
-            ? builder.AddHocon(ApplicationSystem.Part(config, "raft.tls"), HoconAddMode.Prepend)
-            : builder;
-
-    private static Config ConfigOf(AkkaConfigurationBuilder builder) =>
-        builder.Configuration.HasValue ? builder.Configuration.Value : Config.Empty;
-
-    private static void ListenOn(this AkkaConfigurationBuilder builder, string reachedAt, string? listen)
-    {
-        var address = MemberAddresses.ToAkka(reachedAt, system: "any");
-        var bound = MemberAddresses.ToAkka(listen ?? reachedAt, system: "any");
-        builder.WithRemoting(new RemoteOptions
-        {
-            HostName = bound.Host, Port = bound.Port, PublicHostName = address.Host, PublicPort = address.Port,
-        });
     }
 }

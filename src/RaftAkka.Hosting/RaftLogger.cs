@@ -8,7 +8,7 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Hosting;
 
 /// <summary>
-/// A logger for an application's actor system that hosts Raft with <c>WithRaft</c>. It writes to <see cref="ILogger"/> like <see
+/// A logger for an application's actor system that Raft shares. It writes to <see cref="ILogger"/> like <see
 /// cref="LoggerFactoryLogger"/>, with two differences: Raft's lines have their categories and event ids, and the lines that
 /// Akka.Remote repeats while any remote system is unreachable have the level debug.
 /// </summary>

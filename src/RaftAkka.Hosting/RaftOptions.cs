@@ -54,12 +54,12 @@ public sealed class RaftOptions
     /// <summary>
     /// Whether the application stops when the server fails, for example because its disk is broken or its state machine threw.
     /// A failed server only comes back with a new process. The host's <c>StopAsync</c> or <c>RunAsync</c> then throws the
-    /// reason, so that the process ends with an error. Default false. Not for <c>WithRaft</c>.
+    /// reason, so that the process ends with an error. Default false. Only for <c>AddRaft</c>.
     /// </summary>
     public bool StopApplicationOnFailure { get; set; }
 
     /// <summary>
-    /// Only for <c>WithRaft</c>: whether to configure the actor system's remoting to listen on this server's address. Default
+    /// Only for <c>WithRaftInSharedSystem</c>: whether to configure the actor system's remoting to listen on this server's address. Default
     /// true. Turn it off if the application configures remoting itself, and listen on that address.
     /// </summary>
     public bool ConfigureRemoting { get; set; } = true;

@@ -46,8 +46,8 @@ public static class RaftServices
 
         // The host stops the last service first: the client ends its calls before the server leaves.
         return AddHosted(builder, (provider, plans, loggers) => new HostedServer(
-                plans, name, loggers, provider.GetRequiredService<IHostApplicationLifetime>(),
-                new Lazy<HostedClient>(() => provider.GetRequiredKeyedService<HostedClient>(name))))
+                () => plans.Server(name), loggers, provider.GetRequiredService<IHostApplicationLifetime>(),
+                () => provider.GetRequiredKeyedService<HostedClient>(name).Stopped))
             .Add<ILeadership>(provider => provider.GetRequiredKeyedService<HostedServer>(name).Leaders)
             .AddClient();
     }
@@ -108,7 +108,7 @@ public static class RaftServices
     {
         var name = builder.Name;
         builder.Services.AddOptions<RaftClientOptions>(name).ValidateOnStart();
-        return AddHosted(builder, (_, plans, loggers) => new HostedClient(plans, name, loggers))
+        return AddHosted(builder, (_, plans, loggers) => new HostedClient(() => plans.Client(name), loggers))
             .Add(provider => provider.GetRequiredKeyedService<HostedClient>(name).Client)
             .Add<IRaftClient>(provider => provider.GetRequiredKeyedService<RaftClient>(name))
             .Add(provider => new RaftAdminClient(provider.GetRequiredKeyedService<RaftClient>(name)));

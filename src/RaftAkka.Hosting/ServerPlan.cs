@@ -17,13 +17,14 @@ internal sealed record ServerPlan(
     /// <param name="options">The options.</param>
     /// <param name="group">The group's name if no source has one.</param>
     /// <param name="mistakes">Gets all mistakes.</param>
+    /// <param name="raftSection">The section <c>raft</c> of the application's HOCON; null if it does not apply.</param>
     /// <returns>The plan; null after a mistake.</returns>
-    public static ServerPlan? ForOwnSystem(RaftOptions options, string group, List<string> mistakes)
+    public static ServerPlan? ForOwnSystem(RaftOptions options, string group, List<string> mistakes, Config? raftSection = null)
     {
         if (!options.ConfigureRemoting)
-            mistakes.Add("ConfigureRemoting is false, which only WithRaft can do: this server has an actor system of its own.");
+            mistakes.Add("ConfigureRemoting is false without effect: this server has an actor system of its own.");
         var file = HoconFile.Load(options.ConfigFile, mistakes);
-        var plan = Create(options, new SettingLayers(options.ToValues(), file), group, mistakes);
+        var plan = Create(options, SettingLayers.OverApplication(options.ToValues(), file, raftSection), group, mistakes);
         HoconFile.CheckSystem(plan.Config, mistakes);
         return mistakes.Count == 0 ? plan : null;
     }
@@ -34,9 +35,7 @@ internal sealed record ServerPlan(
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
     public static ServerPlan ForApplicationSystem(RaftOptions options, Config application)
     {
-        var mistakes = new List<string>();
-        if (options.StopApplicationOnFailure)
-            mistakes.Add("StopApplicationOnFailure has no effect with WithRaft. Subscribe to RaftNodeFailed on the event stream.");
+        var mistakes = MistakesWithoutHost(options);
         var file = HoconFile.LoadForApplicationSystem(options.ConfigFile, mistakes);
         var layers = SettingLayers.OverApplication(options.ToValues(), file, application);
         var plan = Create(options, layers, "raft", mistakes);
@@ -45,6 +44,11 @@ internal sealed record ServerPlan(
         SettingRules.Require(nameof(RaftOptions), mistakes);
         return plan;
     }
+
+    /// <summary>Finds options that only a hosted service can honor.</summary>
+    public static List<string> MistakesWithoutHost(RaftOptions options) => options.StopApplicationOnFailure
+        ? ["StopApplicationOnFailure needs services.AddRaft. In AddAkka, subscribe to RaftNodeFailed on the event stream."]
+        : [];
 
     private static ServerPlan Create(RaftOptions options, SettingLayers layers, string group, List<string> mistakes)
     {

@@ -46,7 +46,7 @@ internal static class EmbeddingRun
         {
             await MeasureAsync(call, duration);   // The first round compiles the code.
             var figures = await MeasureAsync(call, duration);
-            Console.WriteLine($"| {(isShared ? "WithRaft" : "AddRaft")} | {(isTyped ? "typed" : "bytes")} | {name} | {figures} |");
+            Console.WriteLine($"| {(isShared ? "shared system" : "AddRaft")} | {(isTyped ? "typed" : "bytes")} | {name} | {figures} |");
         }
     }
 
@@ -83,8 +83,8 @@ internal static class EmbeddingRun
         void InSharedSystem(AkkaConfigurationBuilder akka) => akka
             .AddHocon("akka { loglevel = ERROR, stdout-loglevel = ERROR }", HoconAddMode.Append)
             .AddHocon(ReferenceConfig.Default, HoconAddMode.Append)
-            .WithRaft(Server)
-            .WithRaftClient(client =>
+            .WithRaftInSharedSystem(Server)
+            .WithRaftClientInSharedSystem(client =>
             {
                 client.Cluster = "app";
                 client.Seeds.Add(address);

@@ -17,7 +17,7 @@ internal static class Usage
           scale [--seconds N] [--plot FILE] [--only servers,values,clients]
                                          writes by the number of servers, the size of values and the number of client
                                          systems; tables, and a plot (10 s for each point, scale.svg)
-          embedding [SECONDS]            one call to a server in the same process: WithRaft, AddRaft, and a typed state machine
+          embedding [SECONDS]            one call to a server in the same process: a shared system, AddRaft, and a typed state machine
                                          (4 s each, after a warm-up of the same length)
           telemetry [ROUNDS]             CPU time and allocations for each write with meters, traces and neither, in memory (21)
           counters [SECONDS]             context switches, fsyncs, packets and allocations for each write, with 1, 100 and

@@ -21,16 +21,23 @@ public sealed class BesideAkkaClusterTests : HostedApplication
         host => host.Services.GetRequiredService<IRaftClient>());
 
     [Fact]
+    public Task An_applications_messages_arrive_as_before_with_Raft_in_AddAkka() => ExchangeAsync(
+        FreeAddress(),
+        _ => { },
+        akka => akka.WithRaft(Server).WithRaftClient(),
+        host => host.Services.GetRequiredService<ActorSystem>().GetRaftClient());
+
+    [Fact]
     public Task An_applications_messages_arrive_as_before_in_an_actor_system_that_it_shares_with_Raft() => ExchangeAsync(
         Address,
         _ => { },
         akka => akka
-            .WithRaft(options =>
+            .WithRaftInSharedSystem(options =>
             {
                 Server(options);
                 options.ConfigureRemoting = false;
             })
-            .WithRaftClient(options =>
+            .WithRaftClientInSharedSystem(options =>
             {
                 options.Cluster = "hosted";
                 options.Seeds.Add(Address);

@@ -71,7 +71,7 @@ public sealed class HostLogTests : HostedApplication
         services.AddAkka("app", akka =>
         {
             ApplicationLoggers.Configure(akka);
-            akka.AddHocon("akka.remote.retry-gate-closed-for = 100 ms", HoconAddMode.Prepend).WithRaft(server);
+            akka.AddHocon("akka.remote.retry-gate-closed-for = 100 ms", HoconAddMode.Prepend).WithRaftInSharedSystem(server);
         });
     }
 

@@ -1,326 +1,118 @@
-using System.Collections.Concurrent;
 using System.Net;
-using System.Net.Sockets;
 using Akka.Actor;
-using Akka.Event;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
+using RaftAkka.Hosting.Systems;
 using RaftAkka.KeyValue;
 using RaftAkka.Settings;
+using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Hosting.Tests;
 
-/// <summary>Raft in the application's own actor system, by <c>WithRaft</c> and <c>WithRaftClient</c>.</summary>
+/// <summary>Raft beside the application's actor system, by <c>WithRaft</c> and <c>WithRaftClient</c>.</summary>
 public sealed class WithRaftTests : HostedApplication
 {
     [Fact]
-    public async Task An_application_hosts_a_server_and_its_client_in_its_own_actor_system()
+    public Task The_applications_actor_system_gets_neither_remoting_nor_a_serializer() => RunAsync(
+        akka => akka.WithRaft(Server).WithRaftClient(),
+        async system =>
+        {
+            var store = new KeyValueClient(system.GetRaftClient());
+            await store.PutAsync("greeting", "hello");
+
+            Assert.Equal("hello", Text(await store.GetAsync("greeting")));
+            Assert.IsType<LocalActorRefProvider>(((ExtendedActorSystem)system).Provider);
+            Assert.DoesNotContain("RaftAkka", system.Settings.Config.ToString(includeFallback: true), StringComparison.Ordinal);
+        });
+
+    [Fact]
+    public Task A_client_alone_takes_its_settings_from_the_applications_HOCON() => RunAsync(
+        akka => akka.WithRaft(Server),
+        _ => RunAsync(
+            akka => akka.WithRaftClient().AddHocon($"raft {{ cluster-id = hosted, client.seeds = [\"{Address}\"] }}", HoconAddMode.Append),
+            async system => Assert.Null(await new KeyValueClient(system.GetRaftClient()).GetAsync("greeting"))));
+
+    [Fact]
+    public Task The_applications_event_stream_gets_the_events_of_the_server()
     {
-        using var host = Host(services => services
-            .AddAkka("app", akka => akka.WithRaft(Server).WithRaftClient(options =>
+        var elected = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        return RunAsync(
+            akka => akka.WithActors((system, _) => NodeEvents.Subscribe(system, message =>
             {
-                options.Cluster = "hosted";
-                options.Seeds.Add(Address);
-            })));
-        await host.StartAsync();
-
-        var client = new KeyValueClient(host.Services.GetRequiredService<ActorSystem>().GetRaftClient());
-        await client.PutAsync("greeting", "hello");
-        var entry = await client.GetAsync("greeting");
-
-        Assert.Equal("hello", Text(entry));
-        await host.StopAsync();
+                if (message is RaftLeaderChanged { Leader: { } leader }) elected.TrySetResult(leader.Value);
+            })).WithRaft(Server),
+            async _ => Assert.Equal("n1", await elected.Task.WaitAsync(TimeSpan.FromMinutes(1))));
     }
 
     [Fact]
-    public async Task A_client_in_another_actor_system_reaches_the_server()
+    public async Task The_client_works_until_the_application_has_left_its_Akka_cluster()
     {
-        using var server = Host(services => services.AddAkka("app", akka => akka.WithRaft(Server)));
-        await server.StartAsync();
-        using var application = Host(services => services
-            .AddAkka("elsewhere", akka => akka.WithRaftClient(options =>
+        var hasWritten = false;
+
+        await RunAsync(akka => akka.WithRaft(Server).WithRaftClient(), async system =>
+        {
+            var store = new KeyValueClient(system.GetRaftClient());
+            await store.PutAsync("state", "up");
+            CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseClusterShutdown, "last-write", async () =>
             {
-                options.Cluster = "hosted";
-                options.Seeds.Add(Address);
-                options.ServerSystem = "app";
-                options.ListenOn = "127.0.0.1";
-            })));
-        await application.StartAsync();
+                await store.PutAsync("state", "left");
+                hasWritten = true;
+                return Akka.Done.Instance;
+            });
+        });
 
-        var status = await application.Services.GetRequiredService<ActorSystem>().GetRaftClient().StatusAsync();
-
-        var leader = Assert.Single(status.Servers);
-        Assert.True(leader.IsReachable);
-        await application.StopAsync();
-        await server.StopAsync();
+        Assert.True(hasWritten);
     }
 
-    // As behind a port mapping: others reach the server at an address that this machine does not have.
-    [Fact]
-    public async Task A_server_can_listen_on_an_address_that_others_do_not_use()
-    {
-        using var host = Host(services => services.AddAkka("app", akka => akka.WithRaft(options =>
+    [Theory]
+    [InlineData("on")]
+    [InlineData("off")]
+    public Task The_server_ends_with_the_applications_actor_system(string coordinated) => RunAsync(
+        akka => akka.AddHocon($"akka.coordinated-shutdown.run-by-actor-system-terminate = {coordinated}", HoconAddMode.Prepend)
+            .WithRaft(Server),
+        async system =>
         {
-            Server(options);
-            options.Members["n1"] = "192.0.2.1:4051";
-            options.Listen = Address;
-        })));
-        await host.StartAsync();
+            await system.Terminate();
 
-        var system = (ExtendedActorSystem)host.Services.GetRequiredService<ActorSystem>();
-        Assert.Equal("akka.tcp://app@192.0.2.1:4051", $"{system.Provider.DefaultAddress}");
-        using var caller = new TcpClient();
-        await caller.ConnectAsync(IPEndPoint.Parse(Address));
-        await host.StopAsync();
-    }
+            Assert.True(FreePorts.IsFree(IPEndPoint.Parse(Address).Port));
+        });
 
     [Fact]
-    public async Task The_servers_actor_is_in_the_registry()
+    public async Task Mistakes_in_options_and_HOCON_stop_the_start()
     {
-        using var host = Host(services => services.AddAkka("app", akka => akka.WithRaft(Server)));
-        await host.StartAsync();
-
-        var node = await host.Services.GetRequiredService<IRequiredActor<RaftNode>>().GetAsync();
-
-        Assert.Equal("/user/raft", node.Path.ToStringWithoutAddress());
-        await host.StopAsync();
-    }
-
-    [Fact]
-    public void A_server_without_a_state_machine_is_refused_at_once()
-    {
-        var refused = Assert.Throws<RaftConfigurationException>(() => Built(akka => akka.WithRaft(options =>
-        {
-            Server(options);
-            options.StateMachine = null;
-            options.Cluster = "";
-            options.DataDirectory = "";
-        })));
-
-        Assert.All((string[])["StateMachine", "Cluster", "DataDirectory"], missing =>
-            Assert.Single(refused.Mistakes, mistake => mistake.StartsWith(missing, StringComparison.Ordinal)));
-    }
-
-    [Fact]
-    public void A_server_that_is_not_among_its_members_is_refused_at_once()
-    {
-        var refused = Assert.Throws<RaftConfigurationException>(() => Built(akka => akka.WithRaft(options =>
-        {
-            Server(options);
-            options.Server = "n9";
-        })));
-
-        Assert.Contains("n9", refused.Message, StringComparison.Ordinal);
-        Assert.Contains("n1", refused.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void Settings_in_code_are_validated_like_settings_in_files()
-    {
-        var refused = Assert.Throws<RaftConfigurationException>(() => Built(akka => akka.WithRaft(options =>
-        {
-            Server(options);
-            options.Tune = settings => settings with
+        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => RunAsync(
+            akka => akka.WithRaft(options =>
             {
-                HeartbeatInterval = settings.ElectionTimeoutMin, WindowEntriesMax = 0,
-            };
-        })));
+                Server(options);
+                options.StopApplicationOnFailure = true;
+            }).AddHocon("raft.heartbeat-intervall = 20 ms", HoconAddMode.Append),
+            _ => Task.CompletedTask));
 
-        Assert.Contains("HeartbeatInterval", refused.Mistakes[1], StringComparison.Ordinal);
-        Assert.Contains("WindowEntriesMax", refused.Mistakes[0], StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task An_unconfigured_client_fails_with_instructions()
-    {
-        using var host = Host(services => services.AddAkka("app", akka => akka.WithRaft(Server)));
-        await host.StartAsync();
-
-        var missing = Assert.Throws<InvalidOperationException>(
-            () => host.Services.GetRequiredService<ActorSystem>().GetRaftClient());
-
-        Assert.Contains("WithRaftClient", missing.Message, StringComparison.Ordinal);
-        await host.StopAsync();
-    }
-
-    [Fact]
-    public async Task Two_groups_share_one_actor_system()
-    {
-        using var host = Host(services => services.AddAkka("app", akka =>
-        {
-            foreach (var group in (string[])["orders", "stock"])
-                akka.WithRaft(options =>
-                {
-                    Server(options);
-                    options.Group = group;
-                    options.DataDirectory = PathOf(group);
-                })
-                .WithRaftClient(options =>
-                {
-                    options.Cluster = "hosted";
-                    options.Group = group;
-                    options.Seeds.Add(Address);
-                });
-        }));
-        await host.StartAsync();
-        var system = host.Services.GetRequiredService<ActorSystem>();
-        var (orders, stock) = (new KeyValueClient(system.GetRaftClient("orders")), new KeyValueClient(system.GetRaftClient("stock")));
-
-        await orders.PutAsync("coffee", "two");
-
-        Assert.Equal("two", Text(await orders.GetAsync("coffee")));
-        Assert.Null(await stock.GetAsync("coffee"));
-        await host.StopAsync();
-    }
-
-    [Fact]
-    public void The_applications_HOCON_applies_below_the_options()
-    {
-        var refused = Assert.Throws<RaftConfigurationException>(() => Built(akka => akka
-            .AddHocon("raft { cluster-id = other, heartbeat-intervall = 20 ms, election-timeout.min = soon }", HoconAddMode.Append)
-            .WithRaft(Server)));
-
-        Assert.Equal(2, refused.Mistakes.Count);
+        Assert.Contains("StopApplicationOnFailure", refused.Message, StringComparison.Ordinal);
         Assert.Contains("Did you mean raft.heartbeat-interval?", refused.Message, StringComparison.Ordinal);
-        Assert.Contains("raft.election-timeout.min is 'soon'", refused.Message, StringComparison.Ordinal);
-    }
-
-    // Akka's own transport ignores the setting, and everything would be readable on the wire.
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void TLS_is_refused_without_the_transport_for_it(bool isServer)
-    {
-        File.WriteAllText(PathOf("tls.conf"), "raft.tls { enabled = on, certificate = own.pem, authorities = [own.pem] }");
-
-        var refused = Assert.Throws<RaftConfigurationException>(() => Built(akka => _ = isServer
-            ? akka.WithRaft(options =>
-            {
-                Server(options);
-                options.ConfigFile = PathOf("tls.conf");
-            })
-            : akka.WithRaftClient(options =>
-            {
-                options.Cluster = "hosted";
-                options.Seeds.Add(Address);
-                options.ListenOn = "127.0.0.1";
-                options.ConfigFile = PathOf("tls.conf");
-            })));
-
-        Assert.Contains("raft.tls.enabled is on", refused.Message, StringComparison.Ordinal);
-        Assert.Contains("transport-class = \"RaftAkka.Tcp.TcpTransport, RaftAkka\"", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task TLS_is_spoken_with_the_certificate_in_the_servers_file()
+    public async Task A_second_server_of_a_group_is_refused()
     {
-        using var certificate = HostedTlsTests.SelfSigned();
-        File.WriteAllText(PathOf("own.pem"), $"{certificate.ExportCertificatePem()}\n{HostedTlsTests.KeyOf(certificate)}");
-        File.WriteAllText(PathOf("tls.conf"), "raft.tls { enabled = on, certificate = own.pem, authorities = [own.pem] }");
-        using var host = Host(services => services.AddAkka("app", akka => akka
-            .AddHocon("akka.remote.dot-netty.tcp.transport-class = \"RaftAkka.Tcp.TcpTransport, RaftAkka\"", HoconAddMode.Append)
-            .WithRaft(options =>
-            {
-                Server(options);
-                options.ConfigFile = PathOf("tls.conf");
-            })));
-        await host.StartAsync();
+        var refused = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => RunAsync(akka => akka.WithRaft(Server).WithRaft(Server), _ => Task.CompletedTask));
 
-        await HostedTlsTests.ShakeHandsAsync(Address, certificate);
-
-        await host.StopAsync();
+        Assert.Contains("two servers of the Raft group \"raft\"", refused.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void A_second_server_of_a_group_is_refused() => Assert.Contains(
-        "WithRaft was called twice for the Raft group \"raft\"",
-        Assert.Throws<InvalidOperationException>(() => Built(akka => akka.WithRaft(Server).WithRaft(Server))).Message);
-
-    [Fact]
-    public void A_second_client_of_a_group_is_refused() => Assert.Contains(
-        "WithRaftClient was called twice for the Raft group \"raft\"",
-        Assert.Throws<InvalidOperationException>(
-            () => Built(akka => akka.WithRaft(Server).WithRaftClient(Client).WithRaftClient(Client))).Message);
-
-    [Fact]
-    public void Two_groups_with_different_addresses_are_refused() => Assert.Contains(
-        "would get no messages",
-        Mistakes(akka => akka.WithRaft(Server).WithRaft(options =>
-        {
-            Server(options);
-            (options.Group, options.DataDirectory, options.Members["n1"]) = ("stock", PathOf("stock"), FreeAddress());
-        })));
-
-    [Theory]
-    [InlineData("raft.election-timeout.min = soon", "raft.election-timeout.min is 'soon'")]
-    [InlineData("raft.client.timeout = soon", "raft.client.timeout is 'soon'")]
-    [InlineData("raft.heartbeat-intervall = 20 ms", "Did you mean raft.heartbeat-interval?")]
-    [InlineData("raft.listen = \"127.0.0.1:1\"", "added after WithRaft")]
-    public void HOCON_that_is_added_later_is_not_ignored(string hocon, string mistake) => Assert.Contains(
-        mistake, Mistakes(akka => akka.WithRaft(Server).WithRaftClient(Client).AddHocon(hocon, HoconAddMode.Append)));
-
-    [Fact]
-    public void Settings_without_effect_are_mistakes()
+    private static async Task RunAsync(Action<AkkaConfigurationBuilder> configure, Func<ActorSystem, Task> use)
     {
-        File.WriteAllText(PathOf("raft.conf"), "akka.loglevel = DEBUG");
-
-        var mistakes = Mistakes(akka => akka.WithRaft(options =>
-        {
-            Server(options);
-            (options.ConfigFile, options.ConfigureRemoting, options.Listen) = (PathOf("raft.conf"), false, Address);
-        }));
-
-        Assert.Contains("the section akka has no effect", mistakes);
-        Assert.Contains("no effect while ConfigureRemoting is false", mistakes);
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void One_warning_names_the_missing_settings(bool hasServer)
-    {
-        var warnings = new Warnings();
-
-        Built(akka => (hasServer ? akka.WithActors(Subscribe).WithRaft(Server) : akka.WithActors(Subscribe)).WithRaftClient(options =>
-        {
-            Client(options);
-            options.ListenOn = hasServer ? null : "127.0.0.1";
-        }));
-
-        Assert.Contains("maximum-frame-size", Assert.Single(warnings.Lines, line => line.Contains("Raft also needs")));
-
-        void Subscribe(ActorSystem system, IActorRegistry _) => system.EventStream.Subscribe(warnings, typeof(Warning));
-    }
-
-    private void Client(RaftClientOptions options)
-    {
-        options.Cluster = "hosted";
-        options.Seeds.Add(Address);
-    }
-
-    private static string Mistakes(Action<AkkaConfigurationBuilder> configure) =>
-        Assert.Throws<RaftConfigurationException>(() => Built(configure)).Message;
-
-    private static void Built(Action<AkkaConfigurationBuilder> configure)
-    {
-        ActorSystem? started = null;
-        using var host = Host(services => services.AddAkka(
-            "app", (akka, _) => configure(akka.WithActors((system, _) => { started = system; }))));
+        using var host = Host(services => services.AddAkka("app", configure));
+        var system = host.Services.GetRequiredService<ActorSystem>();
         try
         {
-            host.StartAsync().GetAwaiter().GetResult();
+            await host.StartAsync();
+            await use(system);
         }
         finally
         {
-            started?.Terminate().GetAwaiter().GetResult();
+            await system.Terminate();
         }
-    }
-
-    /// <summary>Collects log lines on the thread that logs them.</summary>
-    private sealed class Warnings : MinimalLogger
-    {
-        public ConcurrentQueue<string> Lines { get; } = new();
-
-        protected override void Log(object message) => Lines.Enqueue($"{message}");
     }
 }

@@ -13,11 +13,13 @@ internal sealed class SettingLayers(SettingValues values, Config file, Config? d
     private readonly List<string> _mistakes = [];
 
     /// <summary>
-    /// The layers for the application's own actor system. An application may have added <see cref="ReferenceConfig"/> to its
+    /// The layers above the application's HOCON, if there is any. An application may have added <see cref="ReferenceConfig"/> to its
     /// configuration, and the values there are no choices of the application.
     /// </summary>
-    public static SettingLayers OverApplication(SettingValues values, Config file, Config application) =>
-        new(values, file.IsEmpty ? application : file.WithFallback(application), ReferenceConfig.Default);
+    public static SettingLayers OverApplication(SettingValues values, Config file, Config? application) =>
+        application is not { IsEmpty: false }
+            ? new(values, file)
+            : new(values, file.IsEmpty ? application : file.WithFallback(application), ReferenceConfig.Default);
 
     /// <summary>All mistakes so far, each with the name of the setting in its source.</summary>
     public IReadOnlyList<string> Mistakes => _mistakes;

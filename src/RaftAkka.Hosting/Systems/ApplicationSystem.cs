@@ -72,7 +72,7 @@ internal static class ApplicationSystem
         [
             $"Server {settings.Server} of the group \"{settings.Group}\" has the address {address}, but the actor system has "
                 + $"{provider.DefaultAddress}, so the server would get no messages. Use one address for Akka.Remote and all "
-                + "WithRaft calls, and no ListenOn; or give Raft a port of its own with services.AddRaft.",
+                + "WithRaftInSharedSystem calls, and no ListenOn; or give Raft a port of its own with services.AddRaft.",
         ]);
     }
 

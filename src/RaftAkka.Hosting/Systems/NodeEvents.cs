@@ -6,31 +6,17 @@ namespace RaftAkka.Hosting.Systems;
 internal static class NodeEvents
 {
     /// <summary>Call this before the node starts, so that no event is missed.</summary>
-    public static void Subscribe(
-        ActorSystem system, Action<RaftNodeFailed> onFailed, Action<RaftLeaderChanged> onLeaderChanged)
+    public static void Subscribe(ActorSystem system, Action<object> onEvent)
     {
-        var watch = system.ActorOf(Props.Create(() => new NodeListener(onFailed, onLeaderChanged)));
-        system.EventStream.Subscribe(watch, typeof(RaftNodeFailed));
-        system.EventStream.Subscribe(watch, typeof(RaftLeaderChanged));
+        var listener = system.ActorOf(Props.Create(() => new NodeListener(onEvent)));
+        system.EventStream.Subscribe(listener, typeof(RaftNodeReady));
+        system.EventStream.Subscribe(listener, typeof(RaftNodeFailed));
+        system.EventStream.Subscribe(listener, typeof(RaftLeaderChanged));
     }
 }
 
 /// <summary>The subscriber of <see cref="NodeEvents"/>.</summary>
-internal sealed class NodeListener : UntypedActor
+internal sealed class NodeListener(Action<object> onEvent) : UntypedActor
 {
-    private readonly Action<RaftNodeFailed> _onFailed;
-    private readonly Action<RaftLeaderChanged> _onLeaderChanged;
-
-    public NodeListener(Action<RaftNodeFailed> onFailed, Action<RaftLeaderChanged> onLeaderChanged) =>
-        (_onFailed, _onLeaderChanged) = (onFailed, onLeaderChanged);
-
-    protected override void OnReceive(object message)
-    {
-        switch (message)
-        {
-            case RaftNodeFailed failed: _onFailed(failed); break;
-            case RaftLeaderChanged changed: _onLeaderChanged(changed); break;
-            default: Unhandled(message); break;
-        }
-    }
+    protected override void OnReceive(object message) => onEvent(message);
 }

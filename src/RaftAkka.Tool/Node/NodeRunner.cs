@@ -111,7 +111,7 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
         {
             AskLocal = cluster.AskLocalAsync,
         };
-        NodeEvents.Subscribe(system, _ => { }, _ => feed.Refresh());
+        NodeEvents.Subscribe(system, _ => feed.Refresh());
         return HttpEndpoint.StartAsync(addresses, health, feed);
     }
 
@@ -128,7 +128,7 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
             .AddHocon(StoreOnSharedThreads, HoconAddMode.Append)
             .AddHocon(ReferenceConfig.Node, HoconAddMode.Append)
             .WithActors((system, _) => events.SetResult(NodeWatch.Start(system)))
-            .WithRaft(file.Settings, () => _store = new KeyValueMachine()));
+            .WithRaftInSharedSystem(file.Settings, () => _store = new KeyValueMachine()));
         return builder.Build();
     }
 
