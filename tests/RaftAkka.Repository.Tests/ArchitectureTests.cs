@@ -11,6 +11,7 @@ public sealed class ArchitectureTests
         ["RaftAkka.Protocol"] = new([], []),
         ["RaftAkka"] = new(["RaftAkka.Protocol"], ["Akka", "Akka.Remote", "Google.Protobuf", "Grpc.Tools"]),
         ["RaftAkka.KeyValue"] = new(["RaftAkka.Protocol", "RaftAkka"], []),
+        ["RaftAkka.Coordination"] = new(["RaftAkka.Hosting", "RaftAkka.KeyValue"], ["Akka.Coordination"]),
         ["RaftAkka.Hosting"] = new(["RaftAkka"], ["Akka.Hosting", "Akka.Remote.Hosting"]),
         ["RaftAkka.TestKit"] = new(["RaftAkka"], []),
         ["RaftAkka.Tool"] = new(

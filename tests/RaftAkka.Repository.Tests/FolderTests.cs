@@ -55,10 +55,15 @@ public sealed partial class FolderTests
             Wire                :
             """,
         ["RaftAkka.KeyValue"] = """
+            Recipes          : . Data
             .                : Wire Storage Data
             Wire             : Storage Data
             Storage          : Data
             Data             :
+            """,
+        ["RaftAkka.Coordination"] = """
+            .     : Store
+            Store :
             """,
         ["RaftAkka.Hosting"] = """
             .             : Systems Configuration Leadership

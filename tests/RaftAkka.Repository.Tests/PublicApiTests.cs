@@ -17,7 +17,7 @@ public sealed class PublicApiTests
     };
 
     [Theory]
-    [InlineData("RaftAkka.Protocol"), InlineData("RaftAkka"), InlineData("RaftAkka.KeyValue")]
+    [InlineData("RaftAkka.Protocol"), InlineData("RaftAkka"), InlineData("RaftAkka.KeyValue"), InlineData("RaftAkka.Coordination")]
     [InlineData("RaftAkka.Hosting"), InlineData("RaftAkka.TestKit"), InlineData("RaftAkka.Tool")]
     public void The_public_api_is_approved(string assembly)
     {

@@ -1,5 +1,6 @@
 using RaftAkka.Client;
 using RaftAkka.KeyValue;
+using RaftAkka.KeyValue.Recipes;
 using RaftAkka.Log;
 using RaftAkka.Operations;
 using RaftAkka.Settings;
@@ -21,6 +22,7 @@ internal static class Failures
         CallCanceledException stopped => (stopped.OutcomeUnknown ? ExitCode.Unknown : ExitCode.Failed, "Stopped. "
             + $"{stopped.Message}"),
         OutcomeUnknownException unknown => (ExitCode.Unknown, unknown.Message),
+        HoldLostException lost => (ExitCode.Unknown, lost.Message),
         OperationRefusedException refused => (ExitCode.Usage, refused.Message),
         DiskException disk => (
             ExitCode.Failed, disk.Message.EndsWith('.') ? disk.Message : $"{disk.Message}. {disk.Advice}"),

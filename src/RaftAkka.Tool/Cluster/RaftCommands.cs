@@ -4,7 +4,6 @@ using Akka.Configuration;
 using RaftAkka.Client;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.KeyValue;
-using RaftAkka.KeyValue.Data;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
@@ -45,10 +44,13 @@ internal sealed partial class RaftCommands : IClusterCommands
     private RaftCommands(ClientFile file, TimeSpan? timeout, ReadConsistency consistency)
     {
         _system = StartSystem(file);
-        _raft = RaftClient.Start(_system, file.Settings);
+        _timeout = timeout ?? file.Settings.Timeout;
+
+        // Locks use the client's default timeout, which has to exceed the wait for one server, and is at most a day.
+        var ticks = Math.Min(Math.Max(_timeout.Ticks, file.Settings.ServerTimeout.Ticks + 1), TimeSpan.TicksPerDay);
+        _raft = RaftClient.Start(_system, file.Settings with { Timeout = TimeSpan.FromTicks(ticks) });
         _admin = new RaftAdminClient(_raft);
         _store = new KeyValueClient(_raft).WithReads(consistency);
-        _timeout = timeout ?? file.Settings.Timeout;
         _statusTimeout = timeout ?? DefaultStatusTimeout;
         _snapshotTimeout = timeout ?? DefaultSnapshotTimeout;
     }

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using RaftAkka.Client;
+using RaftAkka.KeyValue.Recipes;
 using RaftAkka.Protocol;
 
 namespace RaftAkka.Tool.Output;
@@ -77,6 +78,21 @@ internal sealed partial class JsonResults(ToolConsole console) : Results
         console.WriteBytes(buffer.WrittenSpan);
         buffer.Clear();
     }
+
+    public override void Acquired(Hold hold) => Write(json =>
+    {
+        json.WriteString("key", hold.Key);
+        json.WriteNumber("token", hold.Token);
+    });
+
+    public override void Elected(ElectedLeader? leader) => Write(json =>
+    {
+        json.WriteBoolean("found", leader is not null);
+        if (leader is null) return;
+
+        json.WriteNumber("token", leader.Token);
+        json.WriteString("value", leader.Value);
+    });
 
     public override void Absent(ReadOnlyMemory<byte> key) => Write(json =>
     {

@@ -1,5 +1,6 @@
 using RaftAkka.Client;
 using RaftAkka.KeyValue.Data;
+using RaftAkka.KeyValue.Recipes;
 using RaftAkka.Protocol;
 
 namespace RaftAkka.Tool.Output;
@@ -42,6 +43,11 @@ internal abstract class Results
     public abstract void Lease(LeaseInfo lease, IReadOnlyList<ReadOnlyMemory<byte>> keys);
 
     public abstract void Leases(IReadOnlyList<LeaseInfo> leases);
+
+    public abstract void Acquired(Hold hold);
+
+    /// <summary>An election has a leader, or none.</summary>
+    public abstract void Elected(ElectedLeader? leader);
 
     public abstract void Status(ClusterReport report);
 

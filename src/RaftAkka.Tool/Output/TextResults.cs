@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using RaftAkka.Client;
 using RaftAkka.KeyValue.Data;
+using RaftAkka.KeyValue.Recipes;
 using RaftAkka.Protocol;
 
 namespace RaftAkka.Tool.Output;
@@ -149,6 +150,14 @@ internal sealed class TextResults(ToolConsole console, bool valueEndsLine) : Res
     public override void Backup(string file, BackupTaken taken) => Say(
         $"ok, {file} contains everything up to index {taken.Last.Index} of term {taken.Last.Term}, "
         + $"{taken.Bytes} bytes from {taken.Server}");
+
+    public override void Acquired(Hold hold) => console.Out.WriteLine(hold.Token);
+
+    public override void Elected(ElectedLeader? leader)
+    {
+        if (leader is null) Say("the election has no leader");
+        else console.Out.WriteLine($"{leader.Token}\t{Readable.Line(Encoding.UTF8.GetBytes(leader.Value))}");
+    }
 
     public override void Absent(ReadOnlyMemory<byte> key) => Say($"{Readable.Line(key.Span)}: no such key");
 

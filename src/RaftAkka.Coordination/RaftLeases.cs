@@ -1,0 +1,110 @@
+using System.Text;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Coordination;
+using Akka.Event;
+using RaftAkka.Coordination.Store;
+using RaftAkka.KeyValue;
+
+namespace RaftAkka.Coordination;
+
+/// <summary>
+/// The extension behind the <see cref="RaftLease"/>s of an actor system. It tests the cluster when it starts, logs the result, and
+/// releases the leases when the actor system terminates.
+/// </summary>
+public sealed class RaftLeases : IExtension
+{
+    private const string DefaultPrefix = "akka/leases/";
+
+    private static readonly TimeSpan SelfTestRetryDelay = TimeSpan.FromSeconds(10);
+
+    // Well within the 10 s that coordinated shutdown waits for the actor system.
+    private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(3);
+
+    private readonly ExtendedActorSystem _system;
+    private readonly TimeoutSettings _timeouts;
+    private readonly OwnClient? _ownClient;
+
+    private RaftLeases(ExtendedActorSystem system)
+    {
+        var section = (system.Settings.Config.GetConfig(RaftLease.ConfigPath) ?? Config.Empty)
+            .WithFallback(system.Settings.Config.WithFallback(LeaseProvider.DefaultConfig()).GetConfig("akka.coordination.lease"));
+        var prefix = section.GetString("key-prefix", DefaultPrefix);
+        if (Encoding.UTF8.GetByteCount(prefix) is 0 or > LeaseStore.PrefixBytesMax)
+            throw new ConfigurationException(
+                $"Invalid {RaftLease.ConfigPath}.key-prefix '{prefix}': expected 1 to {LeaseStore.PrefixBytesMax} bytes.");
+
+        (_system, _timeouts) = (system, TimeoutSettings.Create(section));
+        var log = Logging.GetLogger(system, typeof(RaftLease));
+        var setup = system.Settings.Setup.Get<LeaseClientSetup>();
+        _ownClient = setup.HasValue ? null : new OwnClient(system, log);
+        Store = new LeaseStore(new KeyValueClient(_ownClient?.Client ?? setup.Value.Client), prefix, TimeProvider.System, log);
+
+        // Not a phase of coordinated shutdown: singletons and entities of a downed node can run until the last phase.
+        system.RegisterOnTermination(Stop);
+        _ = TestUntilItWorksAsync(NewTestLease());
+    }
+
+    internal LeaseStore Store { get; }
+
+    /// <summary>Returns the extension of an actor system, and starts it if this is the first call.</summary>
+    /// <exception cref="ConfigurationException">A setting of the lease is invalid.</exception>
+    /// <exception cref="Settings.RaftConfigurationException">A setting of the Raft client is missing or invalid.</exception>
+    public static RaftLeases Get(ActorSystem system)
+    {
+        ArgumentNullException.ThrowIfNull(system);
+        return system.WithExtension<RaftLeases, Provider>();
+    }
+
+    /// <summary>The fencing token of a lease; null unless this actor system holds the lease now.</summary>
+    public long? TokenOf(string leaseName) => Store.Find(leaseName)?.Token;
+
+    /// <summary>Acquires and releases a lease with a random name. That takes a read and three writes.</summary>
+    /// <exception cref="LeaseException">Leases do not work now; the message says why.</exception>
+    public Task SelfTestAsync() => TestAsync(NewTestLease());
+
+    private RaftLease NewTestLease() =>
+        new(new LeaseSettings($"{_system.Name}-self-test-{Guid.NewGuid():N}", _system.Name, _timeouts, Config.Empty), Store);
+
+    private static async Task TestAsync(RaftLease lease)
+    {
+        await lease.Acquire().ConfigureAwait(false);
+        await lease.Release().ConfigureAwait(false);
+    }
+
+    private async Task TestUntilItWorksAsync(RaftLease lease)
+    {
+        while (!_system.WhenTerminated.IsCompleted)
+        {
+            try
+            {
+                await TestAsync(lease).ConfigureAwait(false);
+                Store.Log.Info("The Raft lease passed its self-test. Its keys begin with '{0}'.", Store.Prefix);
+                return;
+            }
+            catch (LeaseException failure)
+            {
+                Store.Log.Warning(
+                    "The Raft lease failed its self-test, which runs again in {0} s. Until it passes, its singletons and shards "
+                    + "do not start, and lease-majority downs this side of a split. {1}", SelfTestRetryDelay.TotalSeconds, failure.Message);
+            }
+
+            await Task.Delay(SelfTestRetryDelay).ConfigureAwait(false);
+        }
+    }
+
+    private void Stop()
+    {
+        // The resolver's lease has to expire instead. Its holder may have downed itself, and the other side may not have asked yet.
+        var configured = _system.Settings.Config.GetString("akka.cluster.split-brain-resolver.lease-majority.lease-name")?.Trim();
+        Store.Find(string.IsNullOrEmpty(configured) ? $"{_system.Name}-akka-sbr" : configured)?.Abandon();
+
+        Store.DisposeAsync().AsTask().Wait(ReleaseTimeout);
+        _ownClient?.Stop();
+    }
+
+    private sealed class Provider : ExtensionIdProvider<RaftLeases>
+    {
+        public override RaftLeases CreateExtension(ExtendedActorSystem system) => new(system);
+    }
+}

@@ -1,0 +1,62 @@
+using System.Collections.Concurrent;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using System.Text;
+using Akka.Event;
+using RaftAkka.KeyValue;
+
+namespace RaftAkka.Coordination.Store;
+
+/// <summary>The part that all leases of an actor system share: the client, the renewals, and the current acquisitions.</summary>
+internal sealed class LeaseStore : IAsyncDisposable
+{
+    public const int PrefixBytesMax = 256;
+    private const int NameBytesMax = 512;
+
+    private readonly ConcurrentDictionary<string, Acquisition> _held = new(StringComparer.Ordinal);
+
+    public LeaseStore(IKeyValueClient client, string prefix, TimeProvider time, ILoggingAdapter log)
+    {
+        (Client, Prefix, Time, Log) = (client.WithLeasePrefix(Encoding.UTF8.GetBytes(prefix)), prefix, time, log);
+        Keeper = new LeaseKeeper(Client, time);
+    }
+
+    public IKeyValueClient Client { get; }
+
+    public LeaseKeeper Keeper { get; }
+
+    public string Prefix { get; }
+
+    public TimeProvider Time { get; }
+
+    public ILoggingAdapter Log { get; }
+
+    /// <summary>
+    /// The key of a lease: its name, or <c>#</c> and a hash if the name is too long, has no exact UTF-8 form, or looks like a hash. Nodes
+    /// of all versions have to agree on it.
+    /// </summary>
+    public string KeyOf(string name)
+    {
+        var bytes = Encoding.UTF8.GetBytes(name);
+        return bytes.Length <= NameBytesMax && !name.StartsWith('#') && Encoding.UTF8.GetString(bytes) == name
+            ? Prefix + name
+            : $"{Prefix}#{Convert.ToHexStringLower(SHA256.HashData(MemoryMarshal.AsBytes(name.AsSpan())))}";
+    }
+
+    /// <summary>The current acquisition of a lease in this actor system; null if there is none.</summary>
+    public Acquisition? Find(string name) => _held.GetValueOrDefault(name) is { IsHeld: true } held ? held : null;
+
+    /// <summary>Remembers an acquisition until it ends.</summary>
+    public void Add(string name, Acquisition acquisition)
+    {
+        _held[name] = acquisition;
+        acquisition.Ended.Register(() => _held.TryRemove(KeyValuePair.Create(name, acquisition)));
+    }
+
+    /// <summary>Releases all leases without reporting them as lost.</summary>
+    public ValueTask DisposeAsync()
+    {
+        foreach (var acquisition in _held.Values) acquisition.ReportLossTo(null);
+        return Keeper.DisposeAsync();
+    }
+}

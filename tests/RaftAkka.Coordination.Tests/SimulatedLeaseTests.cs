@@ -1,0 +1,121 @@
+using Akka.Configuration;
+using Akka.Coordination;
+using Akka.Event;
+using RaftAkka.Coordination.Store;
+using RaftAkka.Coordination.Tests.Contract;
+using RaftAkka.KeyValue;
+using RaftAkka.KeyValue.Recipes;
+using RaftAkka.TestKit;
+using RaftAkka.TestKit.Engine;
+using RaftAkka.TestKit.Users;
+using RaftAkka.TestKit.Worlds;
+
+namespace RaftAkka.Coordination.Tests;
+
+/// <summary>The lease and the lock over simulated servers: the contract, and random faults.</summary>
+public sealed class SimulatedLeaseTests
+{
+    private static readonly TimeSpan TimeToLive = TimeSpan.FromMilliseconds(600);
+
+    public static TheoryData<string> Cases => [.. LeaseContract.Cases];
+
+    // Without xunit's synchronization context, all continuations stay on the simulation's thread.
+    [Theory, MemberData(nameof(Cases))]
+    public Task The_contract_holds(string name) => Task.Run(() =>
+    {
+        var world = new World(
+            new MachineKind((_, _) => new KeyValueMachine(), _ => ""), new WorldSettings { SnapshotChunkBytes = 1 << 16 });
+        var clock = new SimulatedClock(world.Loop);
+        world.StartServers();
+        world.RunUntil(() => world.Leader is not null, TimeSpan.FromMinutes(1));
+
+        var story = new LeaseContract(Owner("ann"), Owner("bob"), clock, tolerance: TimeSpan.FromMilliseconds(500)).RunAsync(name);
+        world.RunUntil(() => story.IsCompleted, TimeSpan.FromMinutes(1));
+
+        Assert.Empty(world.Violations.Found);
+        Assert.Equal((true, 0), (story.IsCompleted, world.Loop.ForeignCalls));
+        return story;
+
+        RaftLeaseOwner Owner(string owner) => new(
+            new RecordingClient(world, world.AddClient(owner), new CallHistory()), clock, "leases/", isCutOff =>
+            {
+                if (isCutOff) world.Network.Split([owner], [.. world.Servers.Select(server => server.Name)]);
+                else world.Network.MendAll();
+            });
+    });
+
+    [Fact]
+    public void Holders_never_overlap_under_random_faults() => Assert.True(RunSeeds(4) > 20);
+
+    /// <summary>Three users compete for a lease, and three for a lock. Returns the number of acquisitions.</summary>
+    internal static int RunSeeds(int seeds)
+    {
+        var acquisitions = 0;
+        Simulator.Run(
+            () => new KeyValueMachine(),
+            cluster =>
+            {
+                Compete(cluster, UseLeaseAsync);
+                Compete(cluster, UseLockAsync);
+            },
+            new SimulationOptions { Seeds = seeds, Workers = 1 });
+        return acquisitions;
+
+        void Compete(SimulatedCluster<KeyValueMachine> cluster, Func<SimulatedUser, Func<long, Func<bool>, Task>, Task> use)
+        {
+            (long Token, Func<bool> IsHeld) last = (0, () => false);
+            cluster.AddUsers(3, user => use(user, (token, isHeld) =>
+            {
+                cluster.Require("one holder at a time", !last.IsHeld(), $"tokens {last.Token} and {token}");
+                cluster.Require("tokens grow", token > last.Token, $"token {token} after {last.Token}");
+                (last, acquisitions) = ((token, isHeld), acquisitions + 1);
+                return user.DelayAsync(TimeToLive * user.Pick(0.01, 0.5, 2));
+            }));
+        }
+    }
+
+    private static KeyValueClient StoreOf(SimulatedUser user) => new(user.Client) { LeaseIds = user.Random };
+
+    private static async Task UseLeaseAsync(SimulatedUser user, Func<long, Func<bool>, Task> work)
+    {
+        await user.DelayAsync(TimeToLive / 20);
+        await using var store = new LeaseStore(StoreOf(user), "leases/", new FastClock(user.Clock), NoLogger.Instance);
+        var timeouts = new TimeoutSettings(TimeToLive / 3, TimeToLive, TimeToLive * 2);
+        var lease = new RaftLease(new LeaseSettings("lease", user.Name, timeouts, Config.Empty), store);
+        try
+        {
+            if (await lease.Acquire()) await work(lease.Token!.Value, lease.CheckLease);
+            await lease.Release();
+        }
+        catch (LeaseTimeoutException)
+        {
+            Assert.False(lease.CheckLease());
+        }
+    }
+
+    private static async Task UseLockAsync(SimulatedUser user, Func<long, Func<bool>, Task> work)
+    {
+        await using var coordinator = new Coordinator(StoreOf(user), TimeToLive, new FastClock(user.Clock));
+        try
+        {
+            // Without a cancellation token: a caller that misses its turn would never end.
+            var hold = await coordinator.Lock("lock").AcquireAsync();
+            await work(hold.Token, () => hold.IsHeld);
+        }
+        catch (HoldLostException)
+        {
+            // The next round joins the line again.
+        }
+    }
+
+    /// <summary>The simulator's servers have clocks that run up to 20 % fast, and a lease allows for a difference of 10 %.</summary>
+    private sealed class FastClock(TimeProvider time) : TimeProvider
+    {
+        public override long TimestampFrequency => time.TimestampFrequency * 10 / 11;
+
+        public override long GetTimestamp() => time.GetTimestamp();
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            time.CreateTimer(callback, state, dueTime, period);
+    }
+}

@@ -1,0 +1,175 @@
+using RaftAkka.Client;
+using RaftAkka.KeyValue.Recipes;
+using RaftAkka.KeyValue.Tests.Examples;
+
+namespace RaftAkka.KeyValue.Tests;
+
+/// <summary>Locks, read-write locks and semaphores.</summary>
+public sealed class DistributedLockTests : RecipeStory
+{
+    [Fact]
+    public Task Callers_get_a_lock_in_their_order_with_growing_tokens() => Tell(async () =>
+    {
+        var first = await Ann.Lock("a").AcquireAsync();
+        var (second, third) = (Bob.Lock("a").AcquireAsync(), Ann.Lock("a").AcquireAsync());
+        Pass(seconds: 60);
+        AssertWaiting(second, third);
+
+        await first.DisposeAsync();
+        AssertWaiting(third);
+        await (await second).DisposeAsync();
+
+        Assert.Equal((1, 2, 3), (first.Token, (await second).Token, (await third).Token));
+    });
+
+    [Fact]
+    public Task A_caller_that_leaves_the_line_does_not_pass_on_the_lock() => Tell(async () =>
+    {
+        using var giveUp = new CancellationTokenSource();
+        var holder = await Ann.Lock("a").AcquireAsync();
+        var (leaving, last) = (Bob.Lock("a").AcquireAsync(giveUp.Token), Bob.Lock("a").AcquireAsync());
+
+        giveUp.Cancel();
+        await Assert.ThrowsAsync<OperationCanceledException>(() => leaving);
+        AssertWaiting(last);
+
+        await holder.DisposeAsync();
+        Assert.True((await last).IsHeld);
+    });
+
+    [Fact]
+    public Task A_holder_that_is_cut_off_learns_of_its_loss_before_the_next_one_begins() => Tell(async () =>
+    {
+        var holder = await Ann.Lock("a").AcquireAsync();
+        var next = Bob.Lock("a").AcquireAsync();
+
+        AnnsNetwork.IsCutOff = true;
+        Pass(seconds: 9);
+        Assert.True(holder.Lost.IsCancellationRequested);
+        AssertWaiting(next);
+
+        Pass(seconds: 2);
+        Assert.True((await next).IsHeld);
+    });
+
+    [Fact]
+    public Task The_guard_refuses_the_write_of_a_former_holder() => Tell(async () =>
+    {
+        var slow = new TaskCompletionSource<string>();
+        var former = new Billing(Client, Ann).RunAsync(_ => slow.Task, default);
+        AnnsNetwork.IsCutOff = true;
+        Pass(seconds: 11);
+        Assert.True(await new Billing(Client, Bob).RunAsync(_ => Task.FromResult("new"), default));
+
+        slow.SetResult("old");
+
+        Assert.False(await former);
+        Assert.Equal("new", Store.Get("bill")!.ValueText);
+    });
+
+    [Fact]
+    public Task A_caller_whose_lease_ends_stops_waiting() => Tell(async () =>
+    {
+        await Bob.Lock("a").AcquireAsync();
+        var waiting = Ann.Lock("a").AcquireAsync();
+
+        AnnsNetwork.IsCutOff = true;
+        Pass(seconds: 9);
+
+        await Assert.ThrowsAsync<HoldLostException>(() => waiting);
+    });
+
+    [Fact]
+    public Task A_caller_whose_key_was_deleted_does_not_get_the_lock() => Tell(async () =>
+    {
+        await Bob.Lock("a").AcquireAsync();
+        var waiting = Ann.Lock("a").AcquireAsync();
+
+        Store.Run(new Transaction { Then = [Operation.Delete(KeyRange.All)] });
+
+        await Assert.ThrowsAsync<HoldLostException>(() => waiting);
+    });
+
+    [Fact]
+    public Task A_call_with_an_unknown_outcome_does_not_block_the_lock() => Tell(async () =>
+    {
+        // The first answer is that of the grant.
+        AnnsNetwork.BeforeNextAnswer = () => AnnsNetwork.BeforeNextAnswer = () => throw new OutcomeUnknownException("Lost.");
+
+        await Assert.ThrowsAsync<OutcomeUnknownException>(() => Ann.Lock("a").AcquireAsync());
+
+        Assert.NotNull(await Bob.Lock("a").TryAcquireAsync());
+    });
+
+    [Fact]
+    public Task A_failed_try_and_a_disposed_coordinator_leave_nothing_behind() => Tell(async () =>
+    {
+        await Ann.Lock("a").AcquireAsync();
+
+        Assert.Null(await Bob.Lock("a").TryAcquireAsync());
+        await Ann.DisposeAsync();
+
+        Assert.Empty(Store.List("").Entries);
+        Assert.Empty(await Client.ListLeasesPageAsync());
+    });
+
+    [Fact]
+    public Task A_lock_works_without_history() => Tell(async () =>
+    {
+        await Client.ConfigureAsync(new KeyValueSettings { HistoryBytesMax = 0 });
+        var holder = await Ann.Lock("a").AcquireAsync();
+        var next = Bob.Lock("a").AcquireAsync();
+
+        await holder.DisposeAsync();
+
+        Assert.True((await next).IsHeld);
+    });
+
+    [Fact]
+    public Task A_lock_is_independent_of_names_that_begin_with_its_own() => Tell(async () =>
+    {
+        await Ann.Lock("a/b").AcquireAsync();
+
+        Assert.StartsWith("a#lock/write/", (await Bob.Lock("a").AcquireAsync()).Key, StringComparison.Ordinal);
+        Assert.Throws<ArgumentException>(() => Bob.Lock("a#lock/b"));
+    });
+
+    [Fact]
+    public Task Readers_share_a_lock_but_do_not_overtake_a_writer() => Tell(async () =>
+    {
+        var shared = Ann.ReadWriteLock("a");
+        var (first, second) = (await shared.Read.AcquireAsync(), await shared.Read.AcquireAsync());
+        var (writer, lateReader) = (shared.Write.AcquireAsync(), shared.Read.AcquireAsync());
+
+        await second.DisposeAsync();
+        AssertWaiting(writer, lateReader);
+
+        await first.DisposeAsync();
+        AssertWaiting(lateReader);
+
+        await (await writer).DisposeAsync();
+        Assert.True((await lateReader).IsHeld);
+    });
+
+    [Theory, InlineData(0), InlineData(1)]
+    public Task Any_holder_of_a_semaphore_makes_room_for_one_caller(int leaving) => Tell(async () =>
+    {
+        var semaphore = Ann.Semaphore("a", permits: 2);
+        Hold[] holders = [await semaphore.AcquireAsync(), await semaphore.AcquireAsync()];
+        var (third, fourth) = (semaphore.AcquireAsync(), semaphore.AcquireAsync());
+        AssertWaiting(third, fourth);
+
+        await holders[leaving].DisposeAsync();
+
+        Assert.True((await third).IsHeld);
+        AssertWaiting(fourth);
+    });
+
+    [Fact]
+    public Task A_semaphore_refuses_a_caller_with_another_number_of_permits() => Tell(async () =>
+    {
+        await Ann.Semaphore("a", permits: 1).AcquireAsync();
+
+        await Assert.ThrowsAsync<InvalidOperationException>(() => Bob.Semaphore("a", permits: 2).AcquireAsync());
+    });
+}
