@@ -51,7 +51,7 @@ switch (args)
         return await CountersRun.ShowAsync(arguments.At(1, 5));
 
     case ["telemetry", ..]:
-        await TelemetryRun.ShowAsync(arguments.At(1, 21));
+        await TelemetryRun.ShowAsync(arguments.At(1, 15));
         return 0;
 
     case ["micro", .. var rest]:

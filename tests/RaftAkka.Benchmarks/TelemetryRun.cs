@@ -1,15 +1,19 @@
 using System.Diagnostics;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Trace;
+using RaftAkka.Hosting;
 using RaftAkka.Telemetry;
-using RaftAkka.TestKit;
+using RaftAkka.Testing.Disks;
+using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Benchmarks;
 
 /// <summary>
 /// What meters and traces cost for each write, with OpenTelemetry's SDK as the listener and without an export. Three servers and
-/// their client run in this process, in memory, so that disks and sockets do not hide the difference.
+/// their client run in this process, so the figures are the sum of all four.
 /// </summary>
 internal static class TelemetryRun
 {
@@ -24,11 +28,31 @@ internal static class TelemetryRun
 
     public static async Task ShowAsync(int rounds)
     {
-        await using var cluster = await RaftTestCluster.StartAsync(() => new KeyValueMachine());
-        var client = new KeyValueClient(cluster.Client);
+        using var folder = new TempFolder();
+        var ports = FreePorts.Find(3);
+        using IHost first = Server(0, ports, folder), second = Server(1, ports, folder), third = Server(2, ports, folder);
+        await Task.WhenAll(first.StartAsync(), second.StartAsync(), third.StartAsync());
+        await CompareAsync(first.Services.GetRequiredService<IKeyValueClient>(), rounds);
+        await Task.WhenAll(first.StopAsync(), second.StopAsync(), third.StopAsync());
+    }
+
+    private static IHost Server(int number, IReadOnlyList<int> ports, TempFolder folder)
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        builder.Services.AddRaft(raft =>
+        {
+            (raft.Cluster, raft.Server, raft.DataDirectory) = ("bench", $"n{number}", folder[$"n{number}"]);
+            foreach (var (member, port) in ports.Index()) raft.Members[$"n{member}"] = $"127.0.0.1:{port}";
+            raft.StateMachine = () => new KeyValueMachine();
+        }).AddTypedClient<IKeyValueClient, KeyValueClient>();
+        return builder.Build();
+    }
+
+    private static async Task CompareAsync(IKeyValueClient client, int rounds)
+    {
         Console.WriteLine("| in flight | listener | µs of CPU time for each write: median (quartiles) | bytes allocated |");
         Console.WriteLine("|---:|---|---:|---:|");
-        foreach (var (writers, each) in new[] { (1, 1000), (100, 100) })
+        foreach (var (writers, each) in new[] { (1, 100), (100, 50) })
         {
             // The listeners take turns, so that a change of the machine's speed affects all. The first rounds warm up.
             var costs = new List<(string Listener, double Microseconds, long Bytes)>();
@@ -52,7 +76,7 @@ internal static class TelemetryRun
         }
     }
 
-    private static async Task<(double Microseconds, long Bytes)> MeasureAsync(KeyValueClient client, int writers, int each)
+    private static async Task<(double Microseconds, long Bytes)> MeasureAsync(IKeyValueClient client, int writers, int each)
     {
         var (time, bytes, writes) = (Environment.CpuUsage.TotalTime, GC.GetTotalAllocatedBytes(precise: true), writers * each);
         await Task.WhenAll(Enumerable.Range(0, writers).Select(async _ =>

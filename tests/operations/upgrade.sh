@@ -12,7 +12,7 @@ isolate "$(realpath "$old")"
 new=$RAFTAKKA
 
 # A server that was away then needs a snapshot.
-settings="snapshots { every-entries = 200, keep-entries = 20, keep = 1 }"
+settings="snapshots { every-entries = 100, keep-entries = 10, keep = 1 }"
 
 # leads N: the server becomes the leader, and the client of each version reads what the other one wrote.
 leads() {
