@@ -22,6 +22,8 @@ internal sealed class IdleConnections() : Stressor("idle", "3,000 idle connectio
 
     private static readonly byte[] Heartbeat = AkkaFrames.Command(AkkaFrames.Heartbeat);
 
+    private int _failedHandshakes;
+
     public override bool UsesTls => true;
 
     public override async Task<string> RunAsync(StateFleet cluster, CancellationToken stop)
@@ -35,7 +37,7 @@ internal sealed class IdleConnections() : Stressor("idle", "3,000 idle connectio
             await ConnectAllAsync(cluster, certificates, idle, stop);
             var (lost, refused) = (await beating, await silent);
             return string.Create(CultureInfo.InvariantCulture,
-                $"{idle.Count:N0} connections held, {lost:N0} of them lost; {refused:N0} without a handshake");
+                $"{idle.Count:N0} connections held, {lost:N0} lost; {_failedHandshakes:N0} failed handshakes; {refused:N0} without one");
         }
         finally
         {
@@ -44,18 +46,28 @@ internal sealed class IdleConnections() : Stressor("idle", "3,000 idle connectio
         }
     }
 
-    private static Task ConnectAllAsync(
+    private Task ConnectAllAsync(
         StateFleet cluster, X509Certificate2[] certificates, List<Stranger> idle, CancellationToken stop) =>
         Parallel.ForEachAsync(
             Enumerable.Range(0, Connections),
             new ParallelOptions { MaxDegreeOfParallelism = ConnectingAtOnce },
             async (number, _) =>
             {
-                if (stop.IsCancellationRequested) return;
                 var (server, port) = StrangerTarget.OfFirst(cluster, number);
                 var owner = number % Owners;
-                var connection = await Stranger.WithHandshakeAsync(server, port, $"127.0.1.{1 + owner}", certificates[owner]);
-                lock (idle) idle.Add(connection);
+                while (!stop.IsCancellationRequested)
+                {
+                    try
+                    {
+                        var connection = await Stranger.WithHandshakeAsync(server, port, $"127.0.1.{1 + owner}", certificates[owner]);
+                        lock (idle) idle.Add(connection);
+                        return;
+                    }
+                    catch (IOException)
+                    {
+                        Interlocked.Increment(ref _failedHandshakes);   // On a busy machine, a handshake can exceed the server's timeout.
+                    }
+                }
             });
 
     /// <returns>How many connections the server has closed.</returns>
