@@ -136,7 +136,7 @@ public sealed class NodeStartTests
             node.Signal(RunningTool.Terminate);
             await node.EndedAsync();
         }
-        var segment = Directory.GetFiles(server.Data).Order(StringComparer.Ordinal).First();
+        var segment = Directory.GetFiles(server.Data, "*.seg").Order(StringComparer.Ordinal).First();
         await using (var file = File.OpenWrite(segment))
         {
             file.Position = 100;

@@ -32,7 +32,7 @@ public sealed class DataVerbTests : IDisposable
             StringComparison.Ordinal);
         Assert.Contains("log empty, starts after entry 41 of term 3\n", sound.Out, StringComparison.Ordinal);
 
-        Flip(Directory.GetFiles(Path.Combine(data, "snapshots")).Single());
+        Flip(Directory.GetFiles(Path.Combine(data, "snapshots"), "*.raft").Single());
         var damaged = _call.With("inspect", data);
         Assert.Equal(1, damaged.Status);
         Assert.StartsWith("DAMAGED", damaged.Out, StringComparison.Ordinal);
@@ -121,7 +121,7 @@ public sealed class DataVerbTests : IDisposable
         }
 
         var backup = Path.Combine(_folder, "friday.backup");
-        File.Move(Directory.GetFiles(place).Single(), backup);
+        File.Move(Directory.GetFiles(place, "*.raft").Single(), backup);
         return backup;
     }
 

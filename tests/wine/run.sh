@@ -56,6 +56,5 @@ cp "$tests/$project.runtimeconfig.json" "$tests/xunit.console.runtimeconfig.json
 write_executable xunit.console.dll "$tests/xunit.console.exe"
 
 cd "$tests"
-# Under Wine 8, the runtime can crash when it protects generated code, or suspends busy threads to collect garbage.
-export DOTNET_EnableWriteXorExecute=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=20000000
+export DOTNET_EnableWriteXorExecute=0   # This protection maps code twice, and each mapping is a call to Wine's server.
 DOTNET_ROOT="Z:${work//\//\\}" wine xunit.console.exe "$project.dll" -nocolor -parallel none "$@"

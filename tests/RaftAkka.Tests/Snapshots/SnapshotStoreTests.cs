@@ -235,7 +235,7 @@ public sealed class SnapshotStoreTests
         Assert.Equal((written.Bytes, written.Checksum), (found.Bytes, found.Checksum));
         using var reader = again.Read(found);
         Assert.Equal(SnapshotRig.Pattern(300_000, 1), SnapshotRig.All(reader.Open(SnapshotSection.Machine)));
-        Assert.Equal([Path.Combine(snapshots, SnapshotRig.NameOf(7))], Directory.GetFiles(snapshots));
+        Assert.Equal([Path.Combine(snapshots, SnapshotRig.NameOf(7))], Directory.GetFiles(snapshots, "snapshot-*"));
     }
 
     private static StoredSnapshot Write(SnapshotStore store, long index, byte[] machine)
