@@ -15,17 +15,22 @@ internal static class AllBreaks
         ["commit-old-term"] = WrongRules.CommitOldTerm,
         ["commit-with-one-majority"] = WrongRules.CommitWithOneMajority,
         ["commit-unproven"] = WrongRules.CommitUnproven,
+        ["compaction-eats-delete"] = WrongStores.CompactionEatsDelete,
+        ["compare-sees-own-writes"] = WrongStores.CompareSeesOwnWrites,
         ["double-apply"] = () => new DoubleApply(),
         ["expire-by-own-clock"] = WrongClocks.OwnClock,
         ["expire-by-own-timeout"] = WrongClocks.OwnTimeout,
+        ["fast-ticks"] = () => new FastTicks(),
         ["hung-leader-stays"] = () => new HungLeaderStays(),
         ["install-goes-backwards"] = WrongRules.InstallBackwards,
         ["late-look"] = () => new LateLook(),
         ["learner-counts"] = WrongRules.LearnerCounts,
+        ["lease-expires-early"] = WrongStores.LeaseExpiresEarly,
         ["no-directory-sync"] = () => new NoDirectorySync(),
         ["query-stops-server"] = () => new QueryStopsServer(),
         ["read-without-quorum"] = () => new ReadWithoutQuorum(),
         ["removed-server-campaigns"] = WrongRules.RemovedServerCampaigns,
+        ["revision-used-twice"] = WrongStores.RevisionUsedTwice,
         ["rolled-back-disk-counts"] = WrongRules.RolledBackDiskCounts,
         ["session-by-index"] = () => new SessionByIndex(),
         ["skip-prev-check"] = WrongRules.SkipPreviousCheck,
@@ -38,6 +43,7 @@ internal static class AllBreaks
         ["unchecked-senders"] = () => new UncheckedSenders(),
         ["vote-not-durable"] = () => new VoteNotDurable(),
         ["vote-twice"] = WrongRules.VoteTwice,
+        ["watch-skips-after-install"] = WrongStores.WatchSkipsAfterInstall,
         ["wiped-disk-votes"] = WrongRules.WipedDiskVotes,
     };
 
@@ -48,7 +54,15 @@ internal static class AllBreaks
     };
 
     // For bugs that are caught by another workload than the default.
-    private static readonly Dictionary<string, string> WorkloadByName = [];
+    private static readonly Dictionary<string, string> WorkloadByName = new()
+    {
+        ["compaction-eats-delete"] = "store",
+        ["compare-sees-own-writes"] = "store",
+        ["fast-ticks"] = "store",
+        ["lease-expires-early"] = "store",
+        ["revision-used-twice"] = "store",
+        ["watch-skips-after-install"] = "store",
+    };
 
     public static IReadOnlyCollection<string> Names => ByName.Keys;
 

@@ -13,6 +13,7 @@ internal static class AllWorkloads
     {
         ["counters"] = Simulator.WorkloadOf(() => new KeyValueMachine(), SharedCounter.SetUp),
         [Default] = () => new RegisterWorkload(),
+        ["store"] = Simulator.WorkloadOf(() => new KeyValueMachine(), ModeledStore.SetUp),
     };
 
     public static IReadOnlyCollection<string> Names => ByName.Keys;

@@ -22,6 +22,7 @@ internal sealed class RandomRequests(Random random)
         1 => Request.Leasing(new RevokeLease(Lease())),
         < 4 => Request.Leasing(new RenewLeases(Few(4, Lease))),
         < 8 => Request.Leasing(new GrantLease(Lease(), KeyValueLimits.TimeToLiveMin * random.Next(1, 4))),
+        8 => Request.Transact(ComparingOwnWrite(Key())),
         _ => Request.Transact(Transaction(depth: 2)),
     };
 
@@ -44,6 +45,16 @@ internal sealed class RandomRequests(Random random)
             MinModRevision = random.Next(1_000), MaxModRevision = random.Next(3_000),
         };
     }
+
+    // Chance alone rarely lets a nested condition depend on an earlier operation.
+    private Transaction ComparingOwnWrite(string key) => new()
+    {
+        Then =
+        [
+            KeyValue.Data.Operation.Put(key, "0"),
+            KeyValue.Data.Operation.Run(Transaction(depth: 0) with { If = [KeyValue.Data.Condition.HasValue(key, "0")] }),
+        ],
+    };
 
     private Operation Operation(int depth) => random.Next(10) switch
     {

@@ -1,0 +1,63 @@
+using RaftAkka.KeyValue;
+using RaftAkka.KeyValue.Wire;
+using RaftAkka.Simulation.Cli;
+using RaftAkka.Simulation.Workloads;
+using RaftAkka.TestKit;
+using RaftAkka.TestKit.Runs;
+using RaftAkka.TestKit.Worlds;
+
+namespace RaftAkka.Simulation.Tests;
+
+public sealed class ModeledStoreTests
+{
+    [Theory]
+    [InlineData("compaction-eats-delete", ModeledStore.WatchGuarantees)]
+    [InlineData("compare-sees-own-writes", ModeledStore.MatchesModel)]
+    [InlineData("fast-ticks", LeaseHolders.NeverEarly)]
+    [InlineData("lease-expires-early", ModeledStore.MatchesModel)]
+    [InlineData("revision-used-twice", ModeledStore.MatchesModel)]
+    [InlineData("watch-skips-after-install", ModeledStore.WatchGuarantees)]
+    public void Each_known_bug_breaks_the_promise_that_it_is_meant_to_test(string bug, string promise)
+    {
+        var campaign = new Campaign(SimulatorArguments.Parse(["--break", bug]).Run, 1, 200) { Workers = 1 };
+
+        campaign.Run();
+
+        Assert.Equal(promise, campaign.Broken[0].Violations[0].Promise);
+    }
+
+    [Fact]
+    public void A_seed_with_leases_and_watches_repeats()
+    {
+        var settings = new RunSettings(AllWorkloads.Named("store")) { Steps = 5000 };
+
+        Assert.Equal(new SeedRun(3, settings).Run().Fingerprint, new SeedRun(3, settings).Run().Fingerprint);
+    }
+
+    // etcd's new leader starts the whole time again, which would make it 18 s.
+    [Fact]
+    public void A_new_leader_continues_with_the_remaining_time_of_a_lease() => Simulator.Run(
+        () => new KeyValueMachine(),
+        cluster => cluster.AddUsers(1, async user =>
+        {
+            var store = new KeyValueClient(user.Client) { LeaseIds = user.Random };
+            await store.PutAsync("connected", "");
+            var sent = user.Clock.GetTimestamp();
+            await store.PutAsync("key", "", await store.GrantLeaseAsync(TimeSpan.FromSeconds(10)));
+
+            await user.DelayAsync(TimeSpan.FromSeconds(8));
+            var leader = cluster.World.Leader!;
+            leader.Kill("the test kills the leader");
+
+            // The test reads the server directly, because a client may need seconds to find it.
+            await user.DelayAsync(TimeSpan.FromSeconds(10) - user.Clock.GetElapsedTime(sent));
+            Assert.True(HasKey(cluster.World.Leader!));
+            await user.DelayAsync(TimeSpan.FromSeconds(1));
+            Assert.False(HasKey(cluster.World.Leader!));
+            if (!leader.IsUp) leader.Start();
+        }),
+        new SimulationOptions { Seeds = 3, Steps = 1000, Faults = SimulatedFaults.None });
+
+    private static bool HasKey(SimulatedServer server) =>
+        ReplyReader.TryGet(default, server.Query(Request.Get("key"u8)), out var entry) && entry is not null;
+}

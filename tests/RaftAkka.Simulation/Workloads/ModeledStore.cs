@@ -1,0 +1,93 @@
+using RaftAkka.KeyValue;
+using RaftAkka.KeyValue.Data;
+using RaftAkka.Testing.Model;
+using RaftAkka.TestKit;
+using RaftAkka.TestKit.Checks;
+
+namespace RaftAkka.Simulation.Workloads;
+
+/// <summary>
+/// Random transactions, leases, compactions, ranges and watches, with the reference model beside the machine. The model follows the
+/// log and says what each answer has to be. The judge checks that the log's order fits the times of the calls.
+/// </summary>
+internal sealed class ModeledStore(SimulatedCluster<KeyValueMachine> cluster)
+{
+    public const string MatchesModel = "the store matches its model";
+    public const string WatchGuarantees = "a watch keeps its guarantees";
+
+    private readonly ModelCheck _check = new();
+
+    private StoreModel Model => _check.Model;
+
+    public static void SetUp(SimulatedCluster<KeyValueMachine> cluster)
+    {
+        var store = new ModeledStore(cluster);
+        var holders = new LeaseHolders(cluster, store.Model);
+        cluster.World.Machines.FirstApplied += store.Compare;
+        cluster.World.Machines.FirstApplied += (_, _, _) => holders.Check();
+        cluster.AddUsers(5, store.CallAsync);
+        cluster.AddUsers(3, store.WatchAsync);
+        cluster.AddUsers(1, holders.HoldAsync);
+    }
+
+    private void Compare(ServerId server, MachineStep step, ReadOnlyMemory<byte> result)
+    {
+        var machine = cluster.World[server].Machine;
+        Report(
+            MatchesModel,
+            step.Tick is { } elapsed ? _check.Ticked(elapsed, machine) : _check.Applied(step.Command.Body.Span, result, machine));
+    }
+
+    private async Task CallAsync(SimulatedUser user)
+    {
+        var requests = new RandomRequests(user.Random);
+        if (user.Random.Next(5) > 0)
+        {
+            await user.Client.ExecuteAsync(requests.Command(Model.Revision));
+            return;
+        }
+
+        var query = requests.Query() with { Revision = user.Pick(0, Math.Max(0, Model.Revision - user.Random.Next(10))) };
+        try
+        {
+            Report(MatchesModel, _check.Answered(query, await new KeyValueClient(user.Client).RangeAsync(query)));
+        }
+        catch (KeyValueRefusedException refused) when (refused.Reason == KeyValueRefusal.Compacted)
+        {
+            cluster.Require(MatchesModel, query.Revision > 0 && query.Revision < Model.CompactedRevision, refused.Message);
+        }
+    }
+
+    // One watcher for the whole seed. It is slow at times, ends and resumes its watch, and has to catch up at the end.
+    private async Task WatchAsync(SimulatedUser user)
+    {
+        var store = new KeyValueClient(user.Client).WithReads(user.Pick(ReadConsistency.Linearizable, ReadConsistency.Stale));
+        var query = new RandomRequests(user.Random).Watch(from: 1);
+        var check = new WatchCheck(Model, query);
+        while (check.Broken is null && (!user.Stopping.IsCancellationRequested || check.IsBehind()))
+        {
+            using var end = new CancellationTokenSource(TimeSpan.FromSeconds(user.Pick(0.1, 1, 3)), user.Clock);
+            try
+            {
+                await foreach (var revision in store.WatchAsync(query with { From = check.Last + 1 }, end.Token))
+                {
+                    check.Received(revision);
+                    if (check.Broken is not null) break;
+                    if (user.Random.Next(10) == 0) await user.DelayAsync(TimeSpan.FromMilliseconds(user.Random.Next(300)));
+                }
+            }
+            catch (KeyValueRefusedException refused) when (refused.Reason == KeyValueRefusal.Compacted)
+            {
+                check.Compacted(Model.CompactedRevision);
+            }
+            catch (OperationCanceledException) when (end.IsCancellationRequested)
+            {
+                // The next watch resumes after the last revision.
+            }
+        }
+
+        cluster.Require(WatchGuarantees, check.Broken is null, $"the watch of {user.Name} is {check.Broken}");
+    }
+
+    private void Report(string promise, string? difference) => cluster.Require(promise, difference is null, difference ?? "");
+}
