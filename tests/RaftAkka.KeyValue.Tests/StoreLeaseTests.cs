@@ -136,6 +136,21 @@ public sealed class StoreLeaseTests
         await _client.GrantLeaseAsync(Minute);
     }
 
+    // The default hash of these numbers is 0. With it, this test takes minutes instead of a second.
+    [Fact]
+    public Task Ids_and_times_that_are_chosen_to_collide_do_not_stall_the_store() => Task.Run(async () =>
+    {
+        var leases = Enumerable.Range(1, 70_000).Select(half => new LeaseId(half * 0x1_0000_0001)).ToArray();
+        foreach (var lease in leases) await _client.GrantLeaseAsync(new TimeSpan(lease.Value), lease);
+
+        for (var round = 0; round < 5; round++)
+        {
+            _store.Tick(seconds: 0);
+            Assert.Empty(await _client.RenewLeasesAsync(leases));
+            Assert.Empty(await _client.RenewLeasesAsync([.. Enumerable.Repeat(leases[0], KeyValueLimits.RenewalsMax)]));
+        }
+    }).WaitAsync(Minute);
+
     [Fact]
     public async Task The_keys_of_a_lease_are_limited_in_number_and_listed_in_pages()
     {

@@ -6,7 +6,7 @@ namespace RaftAkka.KeyValue.Storage;
 /// </summary>
 internal sealed class LeaseDeadlines
 {
-    private readonly Dictionary<TimeSpan, List<StoredLease>> _leases = [];
+    private readonly Dictionary<TimeSpan, List<StoredLease>> _leases = new(RandomizedHash.Instance);
     private readonly SortedSet<TimeSpan> _deadlines = [];
 
     // The list that is known to be sorted, with the lowest id last.

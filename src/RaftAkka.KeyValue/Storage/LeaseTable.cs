@@ -12,7 +12,7 @@ internal sealed class LeaseTable
     private const int TicksPerRemainingTime = 20;
     private static readonly TimeSpan TickIntervalMin = TimeSpan.FromMilliseconds(100);
 
-    private readonly Dictionary<long, StoredLease> _leases = [];
+    private readonly Dictionary<long, StoredLease> _leases = new(RandomizedHash.Instance);
     private readonly SortedSet<long> _ids = [];
 
     // Each lease is in one of these two.
