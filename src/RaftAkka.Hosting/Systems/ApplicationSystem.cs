@@ -24,7 +24,7 @@ internal static class ApplicationSystem
     private static readonly (string Key, string Wanted, Func<Config, string, bool> IsSet, string Otherwise)[] Wishes =
     [
         ("akka.remote.dot-netty.tcp.maximum-frame-size", "2359296b",
-            (config, key) => config.GetByteSize(key) >= 2359296, "larger commands are lost"),
+            (config, key) => config.GetByteSize(key) >= 2359296, "larger commands are refused, and larger results are lost"),
         ("akka.remote.retry-gate-closed-for", "100 ms",
             (config, key) => config.GetTimeSpan(key) <= TimeSpan.FromSeconds(1), "a restarted server is cut off for as long"),
         ("akka.remote.transport-failure-detector.acceptable-heartbeat-pause", "4 s",

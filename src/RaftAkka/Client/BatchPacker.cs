@@ -102,7 +102,7 @@ internal sealed class BatchPacker(OpenCalls calls)
         calls.Close(call);
         call.Refuse(
             $"The {call.Noun} has {call.Body.Length} bytes; {to.Server} takes at most {to.PayloadBytesMax - header}: its batches "
-            + $"have at most {to.PayloadBytesMax} bytes (batch-bytes-max), {header} of them for headers. The {call.Noun} was not "
-            + "sent. Split it.");
+            + $"have at most {to.PayloadBytesMax} bytes (batch-bytes-max, within Akka's maximum-frame-size), {header} of them for "
+            + $"headers. The {call.Noun} was not sent. Split it.");
     }
 }

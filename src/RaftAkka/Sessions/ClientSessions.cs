@@ -24,6 +24,9 @@ internal sealed class ClientSessions : UntypedActor
 {
     private const int ClientNameLengthMax = 128;
 
+    // The part of a frame that is kept free for Akka's envelope, and for the headers of message and entry.
+    private const int FrameOverheadBytes = 16 * 1024;
+
     private readonly RaftNodeSettings _settings;
     private readonly IActorRef _server;
     private readonly IActorRef _snapshots;
@@ -35,7 +38,7 @@ internal sealed class ClientSessions : UntypedActor
 
     public ClientSessions(RaftNodeSettings settings, IActorRef server, IActorRef snapshots, CommandValidation validation)
     {
-        _settings = settings;
+        _settings = WithinFrame(settings, (ExtendedActorSystem)Context.System);
         _server = server;
         _snapshots = snapshots;
         _validation = validation;
@@ -86,6 +89,14 @@ internal sealed class ClientSessions : UntypedActor
             default: Unhandled(message); break;
         }
     }
+
+    // No frame limits a client in the leader's own actor system. An entry that fits into no frame would never reach a follower,
+    // nor would any entry after it.
+    private static RaftNodeSettings WithinFrame(RaftNodeSettings settings, ExtendedActorSystem system) =>
+        system.Provider is IRemoteActorRefProvider
+        && system.Settings.Config.GetByteSize("akka.remote.dot-netty.tcp.maximum-frame-size", null) is { } frameBytes
+            ? settings with { BatchBytesMax = (int)Math.Min(settings.BatchBytesMax, frameBytes - FrameOverheadBytes) }
+            : settings;
 
     private void OnConnect(ConnectClient connect)
     {
