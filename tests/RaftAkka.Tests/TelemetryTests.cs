@@ -92,6 +92,7 @@ public sealed class TelemetryTests : Akka.TestKit.Xunit2.TestKit
         var (command, request) = (trace[1], trace[3]);
         Assert.Equal(caller.SpanId, command.ParentSpanId);
         Assert.Equal(command.SpanId, request.ParentSpanId);
+        Assert.True(request.HasRemoteParent);
         Assert.All([trace[0], trace[2], trace[4]], part => Assert.Equal(request.SpanId, part.ParentSpanId));
     }
 

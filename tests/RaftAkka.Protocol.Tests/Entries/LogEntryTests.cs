@@ -65,6 +65,7 @@ public sealed class LogEntryTests
     [InlineData(25, 2)]   // With a time, for which it is too short.
     [InlineData(25, 3)]
     [InlineData(26, 1)]
+    [InlineData(27, 1)]
     public void A_valid_checksum_does_not_excuse_an_invalid_field(int offset, sbyte value)
     {
         var bytes = Entry(1, 1).Record.ToArray();

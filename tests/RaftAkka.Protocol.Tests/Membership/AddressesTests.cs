@@ -13,7 +13,7 @@ public sealed class AddressesTests
     public void Every_spelling_of_an_address_has_the_same_canonical_form(string written, string canonical)
     {
         Assert.Equal(canonical, Addresses.Canonical(written));
-        Assert.Equal(canonical, Addresses.Canonical(canonical));
+        Assert.Same(canonical, Addresses.Canonical(canonical));
     }
 
     [Theory]
@@ -43,6 +43,12 @@ public sealed class AddressesTests
         Assert.Equal(
             new MemberChange.SetAddress(new ServerId("n1"), canonical), new MemberChange.SetAddress(new ServerId("n1"), written));
     }
+
+    [Theory]
+    [InlineData("a::1]:4051")]
+    [InlineData("[::1a:4051")]
+    [InlineData("[]:4051")]
+    public void Brackets_come_in_pairs_around_a_host(string text) => Assert.False(Addresses.IsAddress(text));
 
     [Theory]
     [InlineData("[::1]:4051", "::1", 4051)]

@@ -195,6 +195,14 @@ public sealed class ConfigurationTests
     }
 
     [Fact]
+    public void Two_members_cannot_share_an_address()
+    {
+        var refusal = Assert.Throws<ArgumentException>(() => Configuration.Of([Member("a"), Member("b") with { Address = "A:4051" }]));
+
+        Assert.StartsWith("two members have the address a:4051", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_disk_of_one_member_can_be_replaced()
     {
         var known = Of("a b").WithDisks(_ => new DiskId(7)).WithDisk(Id("a"), DiskId.RolledBack);

@@ -74,6 +74,19 @@ public sealed class CommandBatchTests
     }
 
     [Theory]
+    [InlineData("put", 0, true)]
+    [InlineData("get", 0, true)]
+    [InlineData("cas", 0, false)]
+    [InlineData("put", 1, true)]
+    [InlineData("get", 1, false)]
+    public void A_search_sees_every_complete_command(string wanted, int missingBytes, bool isFound)
+    {
+        var bytes = Encode(7, 2, (3, "put"), (4, "get")).AsSpan(..^missingBytes);
+
+        Assert.Equal(isFound, CommandBatch.Any(bytes, body => Ascii.Equals(body, wanted)));
+    }
+
+    [Theory]
     [InlineData(31)]
     [InlineData(32)]
     [InlineData(33)]

@@ -49,6 +49,7 @@ public sealed class FileDiskPlaceTests : IDisposable
         disk.Create("b.seg").Dispose();
 
         Assert.False(disk.TryRenameNew("a.new", "b.seg"));
+        Assert.False(disk.TryRenameNew("gone.new", "b.seg"));   // linkat(2) fails for another reason, as without hard links.
         Assert.True(disk.TryRenameNew("a.new", "c.seg"));
         Assert.Equal(["b.seg", "c.seg"], disk.List());
     }
@@ -196,6 +197,42 @@ public sealed class FileDiskPlaceTests : IDisposable
         Assert.Equal(["friday.backup.unfinished-1"], disk.List());
         if (OperatingSystem.IsWindows()) return;
         Assert.Equal(OwnerOnlyFile, File.GetUnixFileMode(Path.Combine(_folder.Path, "friday.backup.unfinished-1")));
+    }
+
+    [Fact]
+    public void A_symbolic_link_in_a_shared_directory_is_not_followed()
+    {
+        var (victim, link) = (Path.Combine(_folder.Path, "victim"), Path.Combine(_folder.Path, "friday.backup"));
+        File.WriteAllText(victim, "mine");
+        File.CreateSymbolicLink(link, victim);
+        using var disk = FileDisk.Beside(link);
+
+        ShouldBeRefused(() => disk.Open("friday.backup"), "There is a symbolic link");
+    }
+
+    [Fact]
+    public void A_directory_in_place_of_a_segment_is_reported_as_such()
+    {
+        using var disk = FileDisk.At(Data);
+        disk.Create("00000001.seg").Dispose();
+        Directory.CreateDirectory(Path.Combine(Data, "00000002.seg"));
+        disk.Create("00000003.seg").Dispose();
+
+        var error = Assert.Throws<UnusableLogException>(() => Journal.Open(disk, LogRig.Ann, new LogSettings()));
+
+        Assert.Contains("errno 21", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_child_process_inherits_no_open_file()
+    {
+        using var directory = DirectoryHandle.Open(_folder.Path);
+        using var file = directory.OpenFile("create", "one", LibC.OpenReadWrite | LibC.OpenCreate);
+
+        var flags = File.ReadLines($"/proc/self/fdinfo/{file.DangerousGetHandle()}")
+            .Select(line => line.Split('\t')).Single(field => field[0] == "flags:")[1];
+
+        Assert.NotEqual(0, Convert.ToInt32(flags, fromBase: 8) & LibC.OpenCloseOnExec);
     }
 
     [Theory]

@@ -100,6 +100,24 @@ public sealed class JournalCrashTests
         Assert.True(rig.Journal.BytesCut > 800);
     }
 
+    // Without the seal, the loss of the last segment would go unnoticed.
+    [Fact]
+    public void Recovery_syncs_the_seal_that_a_crash_prevented()
+    {
+        var rig = new LogRig(4096);
+        rig.Open();
+        rig.Disk.FaultAt = (_, operation) =>
+            operation == DiskOperation.Write && rig.Disk.List().Contains("00000002.seg") ? DiskFault.CrashBefore : DiskFault.None;
+        Assert.True(MemoryDisk.Crashes(() => rig.WriteEach(Enumerable.Range(1, 200).Select(index => LogRig.Entry(index, 1)))));
+        rig.Disk = rig.Disk.AfterKill();
+        rig.Open();
+
+        rig.Disk = rig.Disk.AfterPowerLoss();
+        rig.Disk.Remove("00000002.seg");
+
+        Assert.Contains("ends with a seal", Assert.Throws<UnusableLogException>(rig.Open).Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Data_of_a_failed_sync_is_written_again_before_it_counts()
     {

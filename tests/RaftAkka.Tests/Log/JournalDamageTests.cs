@@ -208,6 +208,26 @@ public sealed class JournalDamageTests
     }
 
     [Fact]
+    public void An_error_names_no_server_if_the_owner_of_the_log_is_unknown()
+    {
+        var error = new LogErrors(LogIdentity.Unknown, "/data").Missing("00000002.seg", "00000003.seg exists");
+
+        Assert.StartsWith("raft: log segment 00000002.seg is missing", error.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("00000007.seg", true)]
+    [InlineData(Journal.RestoreMarker, true)]
+    [InlineData("notes.txt", false)]
+    public void Only_a_segment_or_an_unfinished_restore_counts_as_a_log(string file, bool isLog)
+    {
+        using var disk = new MemoryDisk();
+        disk.Put(file, [1]);
+
+        Assert.Equal(isLog, Journal.IsIn(disk));
+    }
+
+    [Fact]
     public void A_new_log_is_new_and_an_interrupted_first_start_leaves_nothing_behind()
     {
         var disk = new MemoryDisk();

@@ -137,6 +137,36 @@ public sealed class JournalModelTests
     }
 
     [Fact]
+    public void Adjacent_entries_fill_the_tail_exactly_and_take_one_read()
+    {
+        var rig = new LogRig(4096);
+        rig.Open();
+        rig.Write(null, [.. Enumerable.Range(1, 20).Select(index => LogRig.Entry(index, 1))]);
+        var reads = 0;
+        rig.Disk.RefusesToRead = _ =>
+        {
+            reads++;
+            return null;
+        };
+
+        var tail = rig.Journal.ReadTail(bytesMax: 10 * LogRig.Entry(1, 1).Record.Length);
+
+        Assert.Equal((10, 1), (tail.Count, reads));
+    }
+
+    [Fact]
+    public void The_queue_releases_entries_that_it_has_written()
+    {
+        var (rig, queue) = (new LogRig(4096), new WriteQueue());
+        rig.Open();
+        queue.Add(new WriteLog(new WriteTicket(1), null, LogSlice.Of(LogRig.Entry(1, 1))));
+
+        queue.WriteTo(rig.Journal);
+
+        Assert.Null(queue.FirstIndex);
+    }
+
+    [Fact]
     public void Old_segments_can_be_read_after_some_of_their_entries_were_replaced()
     {
         var rig = new LogRig(4096);

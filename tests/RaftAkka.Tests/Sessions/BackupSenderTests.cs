@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using Akka.TestKit;
 using RaftAkka.Log;
 using RaftAkka.Machine;
@@ -274,6 +275,30 @@ public sealed class BackupSenderTests : StreamRig
         _client.FishForMessage(message => message is ClientRefused { IsFinal: true } refused
             && refused.Reason.Contains("choose another server (--server)", StringComparison.Ordinal));
         AssertNothingFor(_client);
+    }
+
+    [Fact]
+    public void A_client_that_leaves_before_the_snapshot_is_ready_ends_its_backup()
+    {
+        Ask(_client);
+        Sam.ExpectMsg<ValidatedQueries>();
+        var sender = Watch(Sam.LastSender);
+
+        sender.Tell(new DisconnectClient(), _client.Ref);
+
+        ExpectTerminated(sender);
+    }
+
+    [Fact]
+    public void The_log_names_the_client_that_gets_a_backup()
+    {
+        var lines = CreateTestProbe();
+        Sys.EventStream.SetLogLevel(LogLevel.InfoLevel);
+        Sys.EventStream.Subscribe(lines.Ref, typeof(Info));
+
+        Open();
+
+        Assert.Equal($"sending the {_snapshot} as a backup to {_client.Ref.Path}", $"{lines.ExpectMsg<Info>().Message}");
     }
 
     [Fact]

@@ -138,6 +138,22 @@ public sealed class ClientIdleTests : SessionTest
     }
 
     [Fact]
+    public void A_client_keeps_its_place_while_it_may_reconnect()
+    {
+        Settings = Settings with { ClientsMax = 1 };
+        var session = StartSession();
+        var bea = CreateTestProbe("bea");
+        Pass(Seconds(10));
+        Sys.EventStream.Publish(Disassociated(Ann.Ref.Path.Address));
+        Pass(Seconds(7));
+
+        Sessions.Tell(new ConnectClient(Cluster, Group, "bea"), bea.Ref);
+
+        bea.ExpectMsg<ClientRefused>();
+        Assert.Equal(session, Connect(Ann));
+    }
+
+    [Fact]
     public void The_broken_connection_of_another_client_has_no_effect()
     {
         var session = StartSession();

@@ -290,6 +290,20 @@ public sealed class ClientSessionTests : SessionTest
     }
 
     [Fact]
+    public void An_answer_has_only_the_results_that_fit_into_a_frame()
+    {
+        var session = StartSession();
+        session.Tell(new SendCommands(1, Batch("a", "b", "c")), Ann.Ref);
+        Server.ExpectMsg<Propose>();
+        var half = new byte[IStateMachine.ResultBytesMax / 2];
+        var results = Enumerable.Range(1, 3).Select(n => new CommandResult(new SequenceNumber(n), CommandStatus.Done, half));
+
+        Server.Reply(new ProposalApplied(1, new LogIndex(42), [.. results]));
+
+        Assert.Equal([1, 2], Ann.ExpectMsg<BatchResults>().Results.Select(result => result.Sequence.Value));
+    }
+
+    [Fact]
     public void Unexpected_messages_are_ignored()
     {
         var session = StartSession();

@@ -234,6 +234,28 @@ public sealed class ClientSessionsTests : SessionTest
     }
 
     [Fact]
+    public void The_server_answers_an_operators_request_directly()
+    {
+        StartSessions();
+
+        Sessions.Tell(new TakeSnapshot(Cluster, Group), Ann.Ref);
+
+        Server.ExpectMsg<TakeSnapshot>();
+        Assert.Equal(Ann.Ref, Server.LastSender);
+    }
+
+    [Fact]
+    public void A_client_of_another_cluster_gets_no_backup()
+    {
+        StartSessions();
+
+        Sessions.Tell(new OpenBackup(new ClusterId("billing"), Group), Ann.Ref);
+
+        AssertNothingFor(Snapshots);
+        Assert.True(Ann.ExpectMsg<ClientRefused>().IsFinal);
+    }
+
+    [Fact]
     public void Unexpected_messages_are_ignored()
     {
         StartSessions();

@@ -206,6 +206,17 @@ public sealed class ProposalTests : ServerStory
         Cora.HearsNothing();
     }
 
+    [Fact]
+    public void Proposals_count_towards_the_limit_before_they_are_appended()
+    {
+        Settings = Settings with { UncommittedBytesMax = 2 * (RecordCodec.HeaderBytes + 5) };
+        LeadsInHarmony(term: 5);
+
+        AllAtOnce(() => Cora.ProposesBatches(3, "12345"));
+
+        Assert.Equal((3, RefusalReason.Busy), Refusal(Cora.Hears<ProposalRefused>()));
+    }
+
     // Otherwise its queue of committed entries would grow without bound.
     [Fact]
     public void A_slow_state_machine_makes_the_leader_busy()

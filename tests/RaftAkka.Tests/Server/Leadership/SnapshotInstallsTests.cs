@@ -289,6 +289,17 @@ public sealed class SnapshotInstallsTests : ServerStory
     }
 
     [Fact]
+    public void A_follower_gets_the_newer_snapshot_if_its_own_cannot_be_read_any_more()
+    {
+        var second = WritesAnother(beforehand: () => Ann.Stored(term: 5, First, next: 100));
+        Streams.HearsAll();
+
+        Streams.Says(new SnapshotNotSent(First, Ann.Id, "there is no such file"));
+
+        Assert.Equal(second, Streams.Hears<SendSnapshot>().Snapshot);
+    }
+
+    [Fact]
     public void A_snapshot_that_cannot_be_sent_is_verified_and_replaced()
     {
         SendsToAnn();

@@ -269,6 +269,16 @@ public sealed class TransferTests : ServerStory
     }
 
     [Fact]
+    public void A_leader_that_has_committed_nothing_yet_may_stop_at_once()
+    {
+        Leads(term: 5);
+
+        Clem.Says(PrepareToStop.Instance);
+
+        Clem.Hears<ReadyToStop>();
+    }
+
+    [Fact]
     public void A_follower_and_a_single_server_stop_at_once()
     {
         FollowsAnn(term: 5);

@@ -43,6 +43,16 @@ public sealed class DiskIdentityTests
     }
 
     [Fact]
+    public void One_notice_does_not_remove_a_voter_that_has_a_majority_with_the_other_members()
+    {
+        var (ann, bea) = (ServerFixture.Ann, ServerFixture.Bea);
+        var view = new ClusterView(new Term(5), ann, [new(ann, "ann:4053"), new(bea, "bea:4053")]);
+
+        Assert.False(_identity.OnRefused(new RemovalNotice(From(Known)) { View = view }, _sam.Cora.Path.Address));
+        Assert.True(_identity.IsVoter);
+    }
+
+    [Fact]
     public void A_refusal_of_another_disk_has_no_effect()
     {
         Assert.False(_identity.OnRefused(new DiskRefused(From(Known), new DiskId(99)), _sam.Cora.Path.Address));

@@ -23,6 +23,9 @@ public sealed class MembershipChangesTests : ServerStory
         Ann.Accepts(5, 2);
         var changed = Clem.Hears<MembersChanged>();
         Assert.Equal((7, Sam, At(2), "(ann bea cid+ sam)"), (changed.Id, changed.Leader, changed.Index, $"{changed.Members}"));
+
+        CommitsBatches(1, with: Ann);
+        Clem.HearsNothing();   // One request has one answer.
     }
 
     [Fact]

@@ -86,7 +86,7 @@ public sealed class RemovedMembersTests : ServerStory
         var header = new MessageHeader(Cluster, Group, Bea.Id, new Term(5));
         IPeerMessage refusal = isDiskRefusal ? new DiskRefused(header, DiskId.Unknown) : new RemovalNotice(header);
 
-        Bea.Says(refusal);
+        DropsWithOneWarning("ann leads, and still counts this server as a member", () => Bea.Says(refusal));
 
         Assert.Equal(Ann.Id, Status().View.Leader);
         Assert.Empty(Status().Problems);

@@ -1,5 +1,6 @@
 using RaftAkka.Machine;
 using RaftAkka.Peers;
+using RaftAkka.Server.Messages;
 using RaftAkka.Settings;
 using RaftAkka.Tests.Server.Cast;
 using static RaftAkka.Testing.Logs;
@@ -234,6 +235,17 @@ public sealed class LeaseTests : ServerStory
         Bea.AsksForVote(term: 6, last: Id(1, 5));
         Disk.CatchesUp();
         Assert.Contains(Bea.HearsAll(), message => message is VoteReply { Granted: true });
+    }
+
+    [Fact]
+    public void With_a_lease_leadership_is_confirmed_without_a_round()
+    {
+        LeadsWithLease();
+
+        Cora.Says(ConfirmLeadership.Instance);
+
+        Cora.Hears<LeadershipConfirmed>();
+        Ann.HearsNothing();
     }
 
     [Fact]

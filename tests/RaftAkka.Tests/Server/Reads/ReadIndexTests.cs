@@ -305,6 +305,22 @@ public sealed class ReadIndexTests : ServerStory
     }
 
     [Fact]
+    public void A_query_that_was_refused_as_busy_never_reaches_the_machine()
+    {
+        Settings = Settings with { ReadsWaitingBytesMax = 100 };
+        LeadsInHarmony(term: 5);
+        AllAtOnce(() =>
+        {
+            Cora.Reads(batch: 1, bytes: 100);
+            Clem.Reads(batch: 2);
+        });
+
+        Ann.Accepts(term: 5, matched: 1, round: 1);
+
+        Assert.Equal(1, Assert.Single(Machine.Hears<AnswerQueries>().Reads).Batch);
+    }
+
+    [Fact]
     public void Refused_reads_no_longer_count()
     {
         Settings = Settings with { ReadsWaitingBytesMax = 100 };

@@ -1,3 +1,5 @@
+using Akka.Event;
+using RaftAkka.Snapshots;
 using RaftAkka.Tests.Server.Cast;
 using static RaftAkka.Testing.Logs;
 
@@ -121,6 +123,27 @@ public sealed class EveryRoleTests : ServerStory
         Disk.Says(new RaftAkka.Log.LogHasSpace());
 
         Assert.Equal(before, Role());
+    }
+
+    // Akka logs an unhandled message as a dead letter, which looks like a fault to an operator.
+    [Theory, MemberData(nameof(Roles))]
+    public void Only_unknown_messages_are_reported_as_unhandled(ServerRole role)
+    {
+        var (_, term) = Is(role);
+        var unhandled = new Listener(CreateTestProbe(), () => Server);
+        Sys.EventStream.Subscribe(unhandled.Ref, typeof(UnhandledMessage));
+
+        Bea.AsksForPreVote(term + 1, Id(0, 0));
+        Bea.AsksForVote(term, Id(0, 0));
+        Bea.AsksForReadIndex(term, id: 300);
+        Snapshots.Says(new SnapshotVerified(Snapshot(1, 1), Problem: null));
+        Clem.Says(new TransferLeadership(Cluster, Group, 7, Target: null));
+        Clem.Says(new AskMembers(Cluster, Group));
+        Cora.Proposes(batch: 1);
+        Cora.Reads(batch: 2);
+        Cora.Says("gibberish");
+
+        Assert.Equal("gibberish", unhandled.Hears<UnhandledMessage>().Message);
     }
 
     [Fact]

@@ -215,6 +215,30 @@ public sealed class DiskTroubleTests : ServerStory
     }
 
     [Fact]
+    public void A_candidate_that_gives_up_names_its_disk_as_the_reason()
+    {
+        FollowsAnn(term: 5, log: [5]);
+        Ann.Appends(term: 5, previous: Id(1, 5), Entries(2, 5));
+        WaitUntil(ServerRole.PreCandidate);
+        Bea.PreVotes(6);
+        Assert.Equal((ServerRole.Candidate, 6), Role());
+
+        DropsWithOneWarning("the disk is slow or hangs", () => WaitUntil(ServerRole.Follower));
+    }
+
+    [Fact]
+    public void The_only_voter_leads_when_its_disk_has_recovered()
+    {
+        Follows(term: 5, log: [5], servers: 1);
+        Wait(10_000);
+        Assert.Equal(ServerRole.Follower, Role().Role);
+
+        ForBeats(20, Disk.CatchesUp);
+
+        Assert.Equal(ServerRole.Leader, Role().Role);
+    }
+
+    [Fact]
     public void The_status_reports_the_problem()
     {
         LeadsInHarmony(term: 5);

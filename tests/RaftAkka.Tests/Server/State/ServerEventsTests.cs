@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using RaftAkka.Server.State;
+using RaftAkka.Snapshots;
 using RaftAkka.Testing;
 
 namespace RaftAkka.Tests.Server.State;
@@ -65,6 +66,26 @@ public sealed class ServerEventsTests
         Ignores("n0");
         Ignores("n0");
         Assert.Equal(62, _log.Written.Count);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_refusal_tells_a_rolled_back_disk_from_an_exchanged_one(bool isRolledBack)
+    {
+        var header = new MessageHeader(new ClusterId("orders"), new GroupName("raft"), N2, new Term(3)) { Disk = new DiskId(21) };
+
+        _events.RefusesDisk(header, known: isRolledBack ? DiskId.RolledBack : new DiskId(22));
+
+        Assert.Equal(isRolledBack, Assert.Single(_log.Written).Contains("has lost acknowledged entries", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_snapshot_that_cannot_be_sent_is_one_warning()
+    {
+        Repeat.Times(2, _ => _events.CannotSendSnapshot(new SnapshotNotSent(Logs.Snapshot(9, 3), N2, "there is no such file.")));
+
+        Assert.Contains("to n2: there is no such file.", Assert.Single(_log.Written), StringComparison.Ordinal);
     }
 
     // The address is the sender's own statement.

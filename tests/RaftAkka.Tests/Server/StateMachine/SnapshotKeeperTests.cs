@@ -2,6 +2,7 @@ using RaftAkka.Machine;
 using RaftAkka.Server.Membership;
 using RaftAkka.Server.Reads;
 using RaftAkka.Server.StateMachine;
+using RaftAkka.Snapshots;
 using RaftAkka.Tests.Server.Cast;
 using static RaftAkka.Testing.Logs;
 
@@ -51,6 +52,18 @@ public sealed class SnapshotKeeperTests
 
         Assert.Equal(Id(9, 5), _sam.Machine.Hears<RestoreSnapshot>().Snapshot.Last);
         Assert.Equal((Id(9, 5), Id(9, 5)), (_sam.Server.State.Log.Base, _sam.Server.State.Log.Last));
+    }
+
+    [Fact]
+    public void A_damaged_snapshot_is_not_replaced_if_there_is_a_newer_one()
+    {
+        Applies(through: 4);
+        _sam.Machine.Hears<CaptureSnapshot>();
+        _keeper.OnWritten(Snapshot(4, 1), needed: []);
+
+        _keeper.OnVerified(new SnapshotVerified(Snapshot(2, 1), "there is no such file"));
+
+        _sam.Machine.HearsNothing();
     }
 
     [Fact]
