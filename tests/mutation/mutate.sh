@@ -1,68 +1,39 @@
 #!/usr/bin/env bash
-# Mutation testing with Stryker.NET over a sample that a seed draws: which line can change without a test noticing?
+# Mutation testing: which line can change without a test noticing? README.md has the method and the scores.
 #
-#   tests/mutation/mutate.sh AREA [SEED [WINDOWS]]     AREA: protocol, server, log or sessions
-#   tests/mutation/mutate.sh AREA FILE...              whole files, by their names: VoteRule.cs
+#   tests/mutation/mutate.sh AREA --seed SEED COUNT     a sample; AREA is protocol, server, log or sessions
+#   tests/mutation/mutate.sh AREA NAME...               mutants by their ids, or whole files: VoteRule.cs
 #
-# Draws WINDOWS (default 20) windows of 1,200 characters from the area's source, mutates what begins in them, and runs for
-# each mutant the tests of that area that reach it. Prints the score and each surviving mutant with its line. Twenty
-# windows take from ten minutes (protocol) to an hour (server). Mutations of texts and of argument checks for null are
-# left out: texts are for people.
+# TESTS replaces the area's tests: a regular expression for the full names of test methods.
 set -eu -o pipefail
 cd "$(dirname "$0")/../.."
 
-area=${1:?"usage: mutate.sh AREA [SEED [WINDOWS]]"}
-shift
-case "$area" in
-  protocol) project=RaftAkka.Protocol; folder=src/RaftAkka.Protocol; tests=RaftAkka.Protocol.Tests; filter="" ;;
-  server)   project=RaftAkka; folder=src/RaftAkka/Server; tests=RaftAkka.Tests; filter="FullyQualifiedName~.Server" ;;
-  log)      project=RaftAkka; folder=src/RaftAkka/Log; tests=RaftAkka.Tests; filter="FullyQualifiedName~.Log" ;;
-  sessions) project=RaftAkka; folder=src/RaftAkka/Sessions; tests=RaftAkka.Tests; filter="FullyQualifiedName~.Sessions" ;;
-  *) echo "unknown area '$area': expected protocol, server, log or sessions" >&2; exit 2 ;;
+[ $# -ge 2 ] || { echo "usage: mutate.sh AREA --seed SEED COUNT, or mutate.sh AREA NAME..." >&2; exit 2; }
+project=$PWD/src/RaftAkka
+tests=RaftAkka.Tests
+# These tests of the log take seconds each, and reach almost every mutant.
+sweeps='at_any_operation|with_a_model|million|every_size|flipped_bit|Refused_writes|Damage_of_the_last|truncated_file|Trailing_zeros'
+case "$1" in
+  protocol) project=$PWD/src/RaftAkka.Protocol; sources=$project; tests=RaftAkka.Protocol.Tests; pattern=. ;;
+  server)   sources=$project/Server; pattern='\.(Server|TelemetryTests)\.' ;;
+  log)      sources=$project/Log; pattern="\.(Log|Operations)\.(?!.*($sweeps))" ;;
+  sessions) sources=$project/Sessions; pattern='\.(Sessions|Access|TelemetryTests)\.' ;;
+  *) echo "unknown area '$1': expected protocol, server, log or sessions" >&2; exit 2 ;;
 esac
+shift
 
-sources() { find "$folder" -name '*.cs' -not -path '*/obj/*' -not -path '*/bin/*' | LC_ALL=C sort; }
-seeded() { openssl enc -aes-256-ctr -pass "pass:$1" -nosalt </dev/zero 2>/dev/null || true; }
+options=(-p:Configuration=Release -p:RunAnalyzers=false -m:1 -v:q -nologo)
+dotnet build tests/mutation "${options[@]}"
+dotnet build "tests/$tests" "${options[@]}"
+runner=tests/mutation/bin/Release/net10.0/RaftAkka.Mutation.dll
 
-# Every possible window as a line "**/folder/File.cs{start..end}".
-windows() {
-  while read -r file; do
-    local length; length=$(wc -m <"$file")
-    for ((start = 0; start < length; start += 1200)); do echo "**/${file#src/*/}{$start..$((start + 1200))}"; done
-  done < <(sources)
-}
+folder=$(mktemp -d "${TMPDIR:-/tmp}/raftakka-mutation.XXXXXX")
+trap 'rm -rf "$folder"' EXIT
+cp -r "tests/$tests/bin/Release/net10.0/." "$runner" "$folder"
 
-mutate=()
-if [[ ${1:-1} =~ ^[0-9]+$ ]]; then
-  seed=${1:-1}
-  mapfile -t chosen < <(windows | shuf -n "${2:-20}" --random-source=<(seeded "$seed"))
-  echo "area $area, seed $seed, ${#chosen[@]} of $(windows | wc -l) windows"
-else
-  chosen=("${@/#/**/}")
-fi
-for pattern in "${chosen[@]}"; do mutate+=(--mutate "$pattern"); done
+# Asks for the compiler's arguments without compiling. NonExistentFile keeps MSBuild from skipping a project that is up to date.
+dotnet msbuild "$project" "${options[@]}" '-t:PrepareResources;Compile' -getItem:CscCommandLineArgs -p:BuildProjectReferences=false \
+  -p:ProvideCommandLineArgs=true -p:SkipCompilerExecution=true -p:NonExistentFile=never >"$folder/compiler.json"
 
-output=$(mktemp -d "${TMPDIR:-/tmp}/raftakka-mutation.XXXXXX")
-config=$output/stryker-config.json
-cat >"$config" <<JSON
-{ "stryker-config": {
-    "project": "$project.csproj", "configuration": "Release", "reporters": ["json"], "concurrency": $(nproc),
-    "ignore-mutations": ["string"], "ignore-methods": ["*ThrowIfNull", "*ThrowIfGreaterThan", "*ThrowIfLessThan"],
-    "test-case-filter": "$filter", "coverage-analysis": "perTest" } }
-JSON
-
-dotnet tool restore >/dev/null
-(cd "tests/$tests" && dotnet tool run dotnet-stryker --config-file "$config" --output "$output" "${mutate[@]}") >"$output/log" 2>&1 \
-  || { tail -n 40 "$output/log"; exit 1; }
-grep -h 'final mutation score' "$output/log" || true
-python3 - "$output/reports/mutation-report.json" <<'PYTHON'
-import json, sys
-for file, report in sorted(json.load(open(sys.argv[1]))["files"].items()):
-    lines = report["source"].split("\n")
-    for mutant in report["mutants"]:
-        if mutant["status"] not in ("Survived", "NoCoverage"): continue
-        line = mutant["location"]["start"]["line"]
-        print(f'{mutant["status"]}: {file.split("/src/")[-1]}:{line} {lines[line - 1].strip()}\n'
-              f'    {mutant["mutatorName"]}: {mutant.get("replacement", "").strip()}')
-PYTHON
-echo "Report: $output/reports/mutation-report.json"
+# Tests that a mutant ends early leave their files behind.
+TMPDIR=$folder dotnet "$runner" "$project" "$sources" "$folder" "$tests" "${TESTS:-$pattern}" "$@"

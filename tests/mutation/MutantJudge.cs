@@ -1,0 +1,52 @@
+namespace RaftAkka.Mutation;
+
+internal enum MutantFate
+{
+    Killed,
+    Survived,
+    Unreached,
+    Undecided,
+    Equivalent,
+}
+
+/// <summary>Decides whether the tests notice a mutant.</summary>
+internal sealed class MutantJudge(TestProcess process)
+{
+    private readonly List<TestRun> _baseline = [];
+
+    /// <summary>Runs the tests without a mutant, to learn which of them pass and what they reach.</summary>
+    public async Task RunBaseline(IEnumerable<string> tests)
+    {
+        foreach (var test in tests)
+        {
+            var run = await process.Run(test, mutant: null, timeout: TimeSpan.FromMinutes(5), processorTimeMax: TimeSpan.MaxValue);
+            if (run.End == TestEnd.Passed) _baseline.Add(run);
+            else Console.WriteLine($"left out: {test} does not pass without a mutant ({run.End})");
+        }
+        Console.WriteLine($"{_baseline.Count} test methods pass without a mutant");
+    }
+
+    /// <summary>Returns the mutant's fate, and the test that decided it.</summary>
+    public async Task<(MutantFate Fate, string? Test)> Judge(Mutant mutant)
+    {
+        var reaching = _baseline.Where(run => run.Reached.Contains(mutant.Id)).OrderBy(run => run.Duration).ToList();
+        string? undecided = null;
+        foreach (var (test, _, duration, processorTime, _) in reaching)
+        {
+            async Task<TestEnd> RunWith(Mutant? active) => (await process.Run(
+                test, active, TimeSpan.FromSeconds(60) + 5 * duration, TimeSpan.FromSeconds(5) + 5 * processorTime)).End;
+
+            var end = await RunWith(mutant);
+            if (end == TestEnd.Passed) continue;
+            if (end == TestEnd.TimedOut) return (MutantFate.Undecided, test);
+
+            // A busy machine, or what an earlier mutant left in the host, also makes tests fail.
+            if (await RunWith(null) != TestEnd.Passed) await process.Start();
+            else if (await RunWith(mutant) == TestEnd.Failed) return (MutantFate.Killed, test);
+            undecided = test;
+        }
+
+        if (undecided is not null) return (MutantFate.Undecided, undecided);
+        return (reaching.Count == 0 ? MutantFate.Unreached : MutantFate.Survived, null);
+    }
+}
