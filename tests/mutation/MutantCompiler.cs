@@ -36,7 +36,8 @@ internal sealed class MutantCompiler : IAnalyzerAssemblyLoader
             _arguments.CompilationOptions.WithGeneralDiagnosticOption(ReportDiagnostic.Suppress));
         var generators = _arguments.AnalyzerReferences.SelectMany(
             reference => new AnalyzerFileReference(reference.FilePath, this).GetGenerators(LanguageNames.CSharp));
-        CSharpGeneratorDriver.Create(generators, parseOptions: parsing).RunGeneratorsAndUpdateCompilation(compilation, out _original, out _);
+        CSharpGeneratorDriver.Create(generators, parseOptions: parsing)
+            .RunGeneratorsAndUpdateCompilation(compilation, out _original, out _);
     }
 
     public string AssemblyName => _original.AssemblyName!;

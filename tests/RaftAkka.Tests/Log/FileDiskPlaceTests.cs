@@ -49,7 +49,6 @@ public sealed class FileDiskPlaceTests : IDisposable
         disk.Create("b.seg").Dispose();
 
         Assert.False(disk.TryRenameNew("a.new", "b.seg"));
-        Assert.False(disk.TryRenameNew("gone.new", "b.seg"));   // linkat(2) fails for another reason, as without hard links.
         Assert.True(disk.TryRenameNew("a.new", "c.seg"));
         Assert.Equal(["b.seg", "c.seg"], disk.List());
     }
@@ -199,7 +198,7 @@ public sealed class FileDiskPlaceTests : IDisposable
         Assert.Equal(OwnerOnlyFile, File.GetUnixFileMode(Path.Combine(_folder.Path, "friday.backup.unfinished-1")));
     }
 
-    [Fact]
+    [FactOn(Systems.Unix)]
     public void A_symbolic_link_in_a_shared_directory_is_not_followed()
     {
         var (victim, link) = (Path.Combine(_folder.Path, "victim"), Path.Combine(_folder.Path, "friday.backup"));
@@ -210,7 +209,7 @@ public sealed class FileDiskPlaceTests : IDisposable
         ShouldBeRefused(() => disk.Open("friday.backup"), "There is a symbolic link");
     }
 
-    [Fact]
+    [FactOn(Systems.Unix)]
     public void A_directory_in_place_of_a_segment_is_reported_as_such()
     {
         using var disk = FileDisk.At(Data);
@@ -223,16 +222,28 @@ public sealed class FileDiskPlaceTests : IDisposable
         Assert.Contains("errno 21", error.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [FactOn(Systems.Linux)]
     public void A_child_process_inherits_no_open_file()
     {
-        using var directory = DirectoryHandle.Open(_folder.Path);
-        using var file = directory.OpenFile("create", "one", LibC.OpenReadWrite | LibC.OpenCreate);
+        using var disk = FileDisk.At(Data);
+        using var file = disk.Create("00000001.seg");
 
-        var flags = File.ReadLines($"/proc/self/fdinfo/{file.DangerousGetHandle()}")
-            .Select(line => line.Split('\t')).Single(field => field[0] == "flags:")[1];
+        using var child = System.Diagnostics.Process.Start(
+            new System.Diagnostics.ProcessStartInfo("ls", "-l /proc/self/fd/") { RedirectStandardOutput = true })!;
+        var descriptors = child.StandardOutput.ReadToEnd();
 
-        Assert.NotEqual(0, Convert.ToInt32(flags, fromBase: 8) & LibC.OpenCloseOnExec);
+        Assert.Contains("pipe:", descriptors, StringComparison.Ordinal);
+        Assert.DoesNotContain(Data, descriptors, StringComparison.Ordinal);
+    }
+
+    // A missing source makes linkat(2) fail before it looks at the new name, as on a file system without hard links.
+    [FactOn(Systems.Linux)]
+    public void A_rename_finds_the_other_file_even_if_linking_fails()
+    {
+        using var disk = FileDisk.At(Data);
+        disk.Create("b.seg").Dispose();
+
+        Assert.False(disk.TryRenameNew("gone.new", "b.seg"));
     }
 
     [Theory]
