@@ -53,10 +53,26 @@ public sealed class LockVerbTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_signal_reaches_the_command_which_keeps_the_lock_until_it_ends()
+    public async Task A_lost_lock_kills_a_process_whose_parent_has_ended()
+    {
+        var script = Script("orphan=$(sleep 100 > /dev/null & echo $!); echo $orphan > $0; exec sleep 100");
+        var running = RunAsync(["lock", "a", "--ttl", "4s", .. script]);
+        await _cluster.WaitUntilAsync(() => Written != "");
+
+        await Store.RevokeLeaseAsync(Assert.Single(await Store.ListLeasesPageAsync()).Id);
+
+        Assert.Equal(3, (await running).Status);
+
+        // A zombie has no working directory.
+        await _cluster.WaitUntilAsync(() => !Directory.Exists($"/proc/{Written}/cwd/"));
+    }
+
+    [Theory, InlineData(false, 0), InlineData(true, 143)]
+    public async Task A_signal_reaches_the_command_which_keeps_the_lock_until_it_ends(bool isChildOfShell, int status)
     {
         using var stop = new CancellationTokenSource();
-        var script = Script("trap 'echo stopping > $0' TERM; echo running > $0; while [ -e $0 ]; do sleep 0.05; done");
+        const string work = "trap 'echo stopping > $0' TERM; echo running > $0; while [ -e $0 ]; do sleep 0.05; done";
+        var script = Script(isChildOfShell ? $"({work}); true" : work);
         var running = RunAsync(["lock", "a", .. script], stop.Token);
         await _cluster.WaitUntilAsync(() => Written == "running");
 
@@ -65,7 +81,7 @@ public sealed class LockVerbTests : IAsyncLifetime
         Assert.Equal(1, (await RunAsync(["lock", "a", "--no-wait"])).Status);
 
         File.Delete(_file);
-        Assert.Equal(0, (await running).Status);
+        Assert.Equal(status, (await running).Status);
     }
 
     [Fact]
