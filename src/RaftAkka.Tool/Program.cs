@@ -11,9 +11,10 @@ using RaftAkka.Tool.Verbs;
 
 // Socket completions run on the thread that notices them, instead of waking up another thread. With one write
 // in flight, this saves a third of the nodes' CPU time. .NET reads the variable when it creates the first
-// socket. A value that is already set is kept.
+// socket. A value that is already set is kept. The programs of lock and elect must not inherit it: blocking code can deadlock.
 const string InlineCompletions = "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS";
-if (Environment.GetEnvironmentVariable(InlineCompletions) is null) Environment.SetEnvironmentVariable(InlineCompletions, "1");
+if (args is not ["lock" or "elect", ..] && Environment.GetEnvironmentVariable(InlineCompletions) is null)
+    Environment.SetEnvironmentVariable(InlineCompletions, "1");
 
 // A client command ends before code that is generated at run time pays off. Without it, .NET interprets regular expressions
 // and expression trees, which saves a seventh of the command's CPU time.

@@ -37,6 +37,18 @@ public sealed class OneShotTests
     }
 
     [Fact]
+    public async Task A_program_under_a_lock_does_not_inherit_the_socket_setting_of_the_tool()
+    {
+        const string variable = "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS";
+        using var server = new OneServer();
+        using var node = await server.StartAsync();
+
+        await AssertEnds(
+            0, $"{Environment.GetEnvironmentVariable(variable)}\n",
+            ["lock", "a", "--seed", server.Address, "--", "sh", "-c", $"echo ${variable}"]);
+    }
+
+    [Fact]
     public async Task Bytes_pass_standard_input_and_output_unchanged()
     {
         using var server = new OneServer();
