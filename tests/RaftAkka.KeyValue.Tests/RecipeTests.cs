@@ -69,6 +69,23 @@ public sealed class RecipeTests : RecipeStory
     });
 
     [Fact]
+    public Task A_queue_that_has_filled_the_store_can_be_emptied() => Tell(async () =>
+    {
+        await Client.ConfigureAsync(new KeyValueSettings { StoreBytesMax = 1000 });
+        var queue = Ann.Queue("a");
+        var added = Fill();
+
+        // A consumer gives up, and the producers do not get its room.
+        await (await queue.TakeAsync()).DisposeAsync();
+        Assert.Equal(0, Fill());
+
+        for (var taken = 0; taken < added; taken++) await (await queue.TakeAsync()).CompleteAsync();
+        Assert.Empty(Store.List("").Entries);
+
+        int Fill() => Enumerable.Range(0, 100).Count(_ => queue.EnqueueAsync("").IsCompletedSuccessfully);
+    });
+
+    [Fact]
     public Task The_item_of_a_lost_consumer_is_delivered_again_and_completed_once() => Tell(async () =>
     {
         var (anns, bobs) = (Ann.Queue("a").TakeAsync(), Bob.Queue("a").TakeAsync());
@@ -84,6 +101,6 @@ public sealed class RecipeTests : RecipeStory
         await again.CompleteAsync([Operation.Put("by bob", "")]);
         Assert.Equal(lost.Id, again.Id);
         Assert.True(again.Hold.Token > lost.Hold.Token);
-        Assert.Equal("by bob", Assert.Single(Store.List("").Entries).KeyText);
+        Assert.Equal(["a#queue/spare", "by bob"], Store.List("").Entries.Select(entry => entry.KeyText));
     });
 }

@@ -6,7 +6,7 @@ namespace RaftAkka.KeyValue.Recipes;
 
 /// <summary>
 /// A work queue, first in, first out. An item stays in the store until a consumer completes it. If the consumer dies or gives up, the
-/// next one gets the item.
+/// next one gets the item. One key, <c>NAME#queue/spare</c>, remains in the store: it can be deleted while the queue is empty.
 /// </summary>
 [SuppressMessage("Naming", "CA1711", Justification = "It is a queue, though not a collection of .NET.")]
 public sealed class DistributedQueue
@@ -18,20 +18,28 @@ public sealed class DistributedQueue
     private readonly string _items;
     private readonly string _taken;
 
+    // Reserves the room for one consumer's key. Otherwise, producers could fill the store, and nobody could take an item to make room.
+    private readonly string _spare;
+
     internal DistributedQueue(RecipeStore store, string prefix) =>
-        (_store, _prefix, _items, _taken) = (store, prefix, $"{prefix}items/", $"{prefix}taken/");
+        (_store, _prefix, _items, _taken, _spare) = (store, prefix, $"{prefix}items/", $"{prefix}taken/", $"{prefix}spare");
 
     /// <summary>Adds an item behind all items whose calls ended before this one began.</summary>
     /// <param name="value">The item, at most as large as a value of the store.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <exception cref="Client.OutcomeUnknownException">The item may have been added. Another call could add it twice.</exception>
     /// <exception cref="Client.RaftClientException">The item was not added.</exception>
+    /// <exception cref="KeyValueRefusedException">The store is full.</exception>
     public async Task EnqueueAsync(ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default)
     {
         // The store's revision orders the keys, so producers do not compete for a counter, and consumers need no sort.
         var now = await _store.Client.RangeAsync(new RangeQuery(_items), cancellationToken: cancellationToken).ConfigureAwait(false);
-        var key = Encoding.UTF8.GetBytes($"{_items}{now.Revision:x16}-{Guid.NewGuid():N}");
-        await _store.Client.PutAsync(key, value, cancellationToken: cancellationToken).ConfigureAwait(false);
+        var id = $"{now.Revision:x16}-{Guid.NewGuid():N}";
+        var padding = new string('.', _taken.Length + id.Length - _spare.Length);
+        var put = Operation.Put(Encoding.UTF8.GetBytes(_items + id), value);
+        var reserve = Operation.Run(new Transaction { If = [Condition.Absent(_spare)], Then = [Operation.Put(_spare, padding)] });
+        await _store.Client.TransactAsync(new Transaction { Then = [put, reserve] }, cancellationToken: cancellationToken)
+            .ConfigureAwait(false);
     }
 
     /// <inheritdoc cref="EnqueueAsync(ReadOnlyMemory{byte}, CancellationToken)"/>
@@ -42,6 +50,7 @@ public sealed class DistributedQueue
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <exception cref="HoldLostException">The caller's lease has ended while it waited.</exception>
     /// <exception cref="Client.RaftClientException">The cluster did not answer in time, or refused.</exception>
+    /// <exception cref="KeyValueRefusedException">The store is full, and the room for one consumer is in use. Try again later.</exception>
     public Task<QueueItem> TakeAsync(CancellationToken cancellationToken = default) =>
         _store.WithLeaseAsync(_prefix, WaitForItemAsync, cancellationToken);
 
@@ -83,11 +92,24 @@ public sealed class DistributedQueue
         {
             If = [Condition.Exists(itemKey), Condition.Absent(takenKey)], Then = [Operation.Put(takenKey, "", lease.Id)],
         };
-        var result = await _store.Client.TransactAsync(take, cancellationToken: stop).ConfigureAwait(false);
+        var result = await RunWithSpareRoomAsync(take, stop).ConfigureAwait(false);
         if (!result.Succeeded) return null;
 
         // A read of its own, because the servers keep the results of commands in memory.
         var entry = await _store.Client.GetAsync(itemKey, cancellationToken: stop).ConfigureAwait(false);
         return entry is null ? null : new QueueItem(_store, entry, new Hold(lease, takenKey, result.Revision));
+    }
+
+    private async Task<TransactionResult> RunWithSpareRoomAsync(Transaction take, CancellationToken stop)
+    {
+        try
+        {
+            return await _store.Client.TransactAsync(take, cancellationToken: stop).ConfigureAwait(false);
+        }
+        catch (KeyValueRefusedException refused) when (refused.Reason == KeyValueRefusal.StoreFull)
+        {
+            await _store.Client.DeleteAsync(_spare, cancellationToken: stop).ConfigureAwait(false);
+            return await _store.Client.TransactAsync(take, cancellationToken: stop).ConfigureAwait(false);
+        }
     }
 }
