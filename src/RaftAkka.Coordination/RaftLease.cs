@@ -98,13 +98,15 @@ public sealed class RaftLease : Lease
     private async Task ReportLossAsync(Task call, Action<Exception>? callback, Exception? cause)
     {
         await call.ConfigureAwait(false);
-        var loss = $"{Settings.OwnerName} has lost the lease '{Settings.LeaseName}': it was revoked, or no renewal was confirmed in time "
-            + $"(heartbeat-timeout = {Settings.TimeoutSettings.HeartbeatTimeout.TotalSeconds:0.###} s). Another owner may get it now. "
-            + "Check the connection to the Raft servers, and this process for long pauses.";
+        var loss = $"{Settings.OwnerName} has lost the lease '{Settings.LeaseName}': " + (_store.IsDisposed
+            ? "its actor system has terminated. Another owner may get it now. Stop the work that it protected."
+            : "it was revoked, or no renewal was confirmed in time "
+                + $"(heartbeat-timeout = {Settings.TimeoutSettings.HeartbeatTimeout.TotalSeconds:0.###} s). Another owner may get it now. "
+                + "Check the connection to the Raft servers, and this process for long pauses.");
         try
         {
-            if (callback is null) _store.Log.Warning(cause, "{0}", loss);
-            else callback(new LeaseException(loss, cause));
+            if (callback is not null) callback(new LeaseException(loss, cause));
+            else if (!_store.IsDisposed) _store.Log.Warning(cause, "{0}", loss);
         }
         catch (Exception thrown)
         {

@@ -1,4 +1,5 @@
 using System.Text;
+using Akka;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Coordination;
@@ -24,6 +25,7 @@ public sealed class RaftLeases : IExtension
     private readonly ExtendedActorSystem _system;
     private readonly TimeoutSettings _timeouts;
     private readonly OwnClient? _ownClient;
+    private readonly TaskCompletionSource<Done> _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private RaftLeases(ExtendedActorSystem system)
     {
@@ -42,6 +44,10 @@ public sealed class RaftLeases : IExtension
 
         // Not a phase of coordinated shutdown: singletons and entities of a downed node can run until the last phase.
         system.RegisterOnTermination(Stop);
+
+        // Akka waits only for the callback that was registered last. The host would stop the client before the release.
+        if (system.Settings.CoordinatedShutdownTerminateActorSystem)
+            CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseActorSystemTerminate, "raft-leases", () => _stopped.Task);
         _ = TestUntilItWorksAsync(NewTestLease());
     }
 
@@ -101,6 +107,7 @@ public sealed class RaftLeases : IExtension
 
         Store.DisposeAsync().AsTask().Wait(ReleaseTimeout);
         _ownClient?.Stop();
+        _stopped.SetResult(Done.Instance);
     }
 
     private sealed class Provider : ExtensionIdProvider<RaftLeases>

@@ -62,6 +62,28 @@ public sealed class HostedLeaseTests : IDisposable
     }
 
     [Fact]
+    public async Task A_shutdown_tells_the_holder_and_waits_for_the_release_behind_other_callbacks()
+    {
+        using var server = await StartAsync(services => AddServer(services));
+        using var system = ActorSystem.Create("app", ClientConfig);
+        var timeouts = new TimeoutSettings(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(10), Within.Deadline);
+        var lease = new RaftLease(new LeaseSettings("job", "ann", timeouts, Config.Empty), (ExtendedActorSystem)system);
+        Exception? loss = null;
+        Assert.True(await lease.Acquire(cause => loss = cause));
+
+        // Akka runs the callbacks in reverse order. The slow one gives the shutdown the chance to end too early.
+        var judged = new TaskCompletionSource();
+        system.RegisterOnTermination(() => judged.Task.Wait(TimeSpan.FromSeconds(1)));
+        system.RegisterOnTermination(() => { });
+        await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance);
+
+        Assert.False(lease.CheckLease());
+        judged.SetResult();
+        Assert.Contains("has terminated", loss?.Message, StringComparison.Ordinal);
+        Assert.Null(await StoreOf(server).GetAsync("akka/leases/job"));
+    }
+
+    [Fact]
     public async Task The_self_test_and_the_health_check_report_a_store_that_answers_but_is_full()
     {
         using var server = await StartAsync(services => AddServer(services));

@@ -31,6 +31,8 @@ internal sealed class LeaseStore : IAsyncDisposable
 
     public ILoggingAdapter Log { get; }
 
+    public bool IsDisposed { get; private set; }
+
     /// <summary>
     /// The key of a lease: its name, or <c>#</c> and a hash if the name is too long, has no exact UTF-8 form, or looks like a hash. Nodes
     /// of all versions have to agree on it.
@@ -53,10 +55,10 @@ internal sealed class LeaseStore : IAsyncDisposable
         acquisition.Ended.Register(() => _held.TryRemove(KeyValuePair.Create(name, acquisition)));
     }
 
-    /// <summary>Releases all leases without reporting them as lost.</summary>
+    /// <summary>Reports all leases as lost, and releases them. A holder that is not an actor may still be working.</summary>
     public ValueTask DisposeAsync()
     {
-        foreach (var acquisition in _held.Values) acquisition.ReportLossTo(null);
+        IsDisposed = true;
         return Keeper.DisposeAsync();
     }
 }
