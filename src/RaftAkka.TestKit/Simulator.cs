@@ -20,6 +20,7 @@ public static class Simulator
     /// <returns>What happened, if every promise held.</returns>
     /// <exception cref="BrokenPromiseException">A promise was broken. The exception describes the lowest seed that breaks one.</exception>
     /// <exception cref="ArgumentException">An option is out of range.</exception>
+    /// <exception cref="InvalidOperationException">A seed could not run: the set-up threw, or added no users.</exception>
     /// <exception cref="OperationCanceledException">The simulation was canceled.</exception>
     public static SimulationReport Run<TMachine>(
         Func<TMachine> stateMachine, Action<SimulatedCluster<TMachine>> setUp, SimulationOptions? options = null,
@@ -31,6 +32,8 @@ public static class Simulator
 
         var campaign = (options ?? new SimulationOptions()).CreateCampaign(WorkloadOf(stateMachine, setUp));
         using (cancellationToken.Register(campaign.Stop)) campaign.Run();
+        if (campaign.Broken is [{ Violations: [{ Promise: RunResult.SimulatorFails } failure, ..] } failed, ..])
+            throw new InvalidOperationException($"Seed {failed.Seed} could not run, so its promises are unchecked: {failure.Facts}");
         if (campaign.Broken is [var lowest, ..]) throw new BrokenPromiseException(lowest);
 
         cancellationToken.ThrowIfCancellationRequested();

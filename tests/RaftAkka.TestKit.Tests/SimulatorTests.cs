@@ -147,7 +147,8 @@ public sealed class SimulatorTests
     }
 
     [Fact]
-    public void A_simulation_without_users_fails() => Assert.Contains("Call AddUsers", Broken(_ => { }).Message);
+    public void A_simulation_without_users_fails() => Assert.Contains(
+        "Call AddUsers", Assert.Throws<InvalidOperationException>(() => Simulator.Run(() => new Tally(), _ => { })).Message);
 
     [Fact]
     public void A_canceled_simulation_does_not_pass() => Assert.Throws<OperationCanceledException>(

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -29,13 +30,16 @@ public readonly record struct LeaseId(long Value)
 }
 
 /// <summary>Writes an id as its text, because many readers of JSON round numbers of 64 bits.</summary>
-internal sealed class LeaseIdJsonConverter : JsonConverter<LeaseId>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class LeaseIdJsonConverter : JsonConverter<LeaseId>
 {
+    /// <inheritdoc/>
     public override LeaseId Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
         LeaseId.TryParse(reader.GetString(), out var lease)
             ? lease
             : throw new JsonException("Invalid lease id: expected up to 16 hexadecimal digits.");
 
+    /// <inheritdoc/>
     public override void Write(Utf8JsonWriter writer, LeaseId value, JsonSerializerOptions options) =>
         writer.WriteStringValue(value.ToString());
 }

@@ -45,7 +45,7 @@ internal sealed class LiveEvent(long number, ReadOnlyMemory<byte> bytes)
     private static JsonStringEnumConverter<T> ByName<T>() where T : struct, Enum => new(JsonNamingPolicy.KebabCaseLower);
 }
 
-/// <summary>Generated at compile time, because the native executable cannot create converters when it runs.</summary>
+/// <summary>Generated at compile time, so that a node needs no reflection for its first viewer.</summary>
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(ClusterPicture))]
 [JsonSerializable(typeof(EarlierObservations))]

@@ -37,7 +37,7 @@ internal sealed class ShellSession(ILineSource lines, ShellCommands commands, To
         {
             return await commands.RunAsync(words, stop);
         }
-        catch (Exception exception) when (Failures.Explain(exception) is { } failure)
+        catch (Exception exception) when (exception is not BrokenPipeException && Failures.Explain(exception) is { } failure)
         {
             console.Error.WriteLine(failure.Message);
             return failure.ExitCode;

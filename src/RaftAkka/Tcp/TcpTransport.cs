@@ -34,6 +34,7 @@ internal class TcpTransport : Transport, IDisposable
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromMilliseconds(200);
 
     private static readonly TimeSpan AcceptRetryDelay = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan AcceptWarningInterval = TimeSpan.FromMinutes(1);
 
     private readonly ConcurrentDictionary<TcpConnection, bool> _connections = [];
     private readonly TaskCompletionSource<IAssociationEventListener> _listener = new();
@@ -256,7 +257,7 @@ internal class TcpTransport : Transport, IDisposable
     private async Task AcceptAllAsync(Socket listenSocket)
     {
         var listener = await _listener.Task.ConfigureAwait(false);
-        var isWarned = false;
+        var quietUntil = TimeSpan.Zero;
         while (!_isShutDown)
         {
             Socket? socket = null;
@@ -264,7 +265,6 @@ internal class TcpTransport : Transport, IDisposable
             {
                 socket = await listenSocket.AcceptAsync().ConfigureAwait(false);
                 Admit(socket, listener);
-                isWarned = false;
             }
             catch (Exception e)
             {
@@ -273,8 +273,12 @@ internal class TcpTransport : Transport, IDisposable
 
                 // Either the caller closed before it was accepted, or the process has no free file
                 // descriptor. The latter lasts until one is free, so wait before the next attempt.
-                if (!isWarned) Log.Warning(LogId.TransportFailed, "Could not accept a connection: {0} Retrying.", e.Message);
-                isWarned = true;
+                if (System.Scheduler.MonotonicClock >= quietUntil)
+                {
+                    Log.Warning(LogId.TransportFailed, "Could not accept a connection: {0} Retrying.", e.Message);
+                    quietUntil = System.Scheduler.MonotonicClock + AcceptWarningInterval;
+                }
+
                 await AfterAsync(AcceptRetryDelay).ConfigureAwait(false);
             }
         }
