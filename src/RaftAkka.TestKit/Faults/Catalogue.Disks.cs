@@ -99,6 +99,9 @@ internal static partial class Catalogue
         var server = nemesis.AnyServer();
         if (!nemesis.MayDamage(server)) return null;
 
+        // If all initial members start with empty disks, they bootstrap a new cluster beside the one that they left (seed 722026).
+        if (server.Joins is null && world.Servers.All(other => other == server || other.Joins is not null || other.IsDamaged)) return null;
+
         server.IsDamaged = true;
         server.LosePower("to get a new disk");
         server.Disk.Wipe();
