@@ -91,7 +91,7 @@ internal sealed class DiskIdentity(ServerContext server, Members members)
     }
 
     /// <summary>
-    /// Withdraws a removal if another member leads and still sends entries, which no leader does for long after a removal. Then
+    /// Withdraws a removal if a member leads and still sends entries, which no leader does for long after a removal. Then
     /// the notice was wrong, and this server takes part again.
     /// </summary>
     /// <param name="message">A message from a trusted server.</param>
@@ -99,8 +99,7 @@ internal sealed class DiskIdentity(ServerContext server, Members members)
     public bool TryWithdrawRemoval(IPeerMessage message)
     {
         var leader = message.Header.Sender;
-        if (message is not AppendEntries || _removal is not var (by, at) || leader == by
-            || server.Now - at < server.Settings.ElectionTimeoutMax * 2)
+        if (message is not AppendEntries || _removal is not var (by, at) || server.Now - at < server.Settings.ElectionTimeoutMax * 2)
             return false;
 
         (Refusal, _removal) = (null, null);

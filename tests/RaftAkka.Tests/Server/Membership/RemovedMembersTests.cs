@@ -196,4 +196,18 @@ public sealed class RemovedMembersTests : ServerStory
     {
         foreach (var peer in Peers) peer.Says(new RemovalNotice(peer.Header(term)));
     }
+
+    // Seed 722156.
+    [Fact]
+    public void A_server_takes_part_again_if_the_sender_of_the_notice_still_sends_it_entries()
+    {
+        AsksForPreVotes(term: 4, log: [4]);
+        Ann.Says(new RemovalNotice(Ann.Header(5)) { View = new ClusterView(new Term(5), Ann.Id, [new(Ann.Id, "ann:4053")]) });
+        Assert.StartsWith("It was removed", Assert.Single(Status().Problems), StringComparison.Ordinal);
+
+        Wait(1500);
+        Ann.Appends(term: 5, previous: Id(1, 4), Entries(2, 5), commit: 1);
+
+        Assert.Empty(Status().Problems);
+    }
 }
