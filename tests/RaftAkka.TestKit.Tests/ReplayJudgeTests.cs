@@ -1,5 +1,4 @@
 using RaftAkka.Client;
-using RaftAkka.Protocol;
 using RaftAkka.TestKit.Checks;
 using RaftAkka.TestKit.Users;
 

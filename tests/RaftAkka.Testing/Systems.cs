@@ -1,5 +1,3 @@
-using Xunit;
-
 namespace RaftAkka.Testing;
 
 /// <summary>The operating systems that have what a test needs.</summary>
@@ -18,7 +16,7 @@ internal enum Systems
 }
 
 /// <summary>A test that other operating systems skip.</summary>
-internal sealed class FactOnAttribute : FactAttribute
+internal sealed class FactOnAttribute : Xunit.FactAttribute
 {
     public FactOnAttribute(Systems systems) => Skip = ReasonToSkip(systems);
 
@@ -29,7 +27,7 @@ internal sealed class FactOnAttribute : FactAttribute
 }
 
 /// <summary>A theory that other operating systems skip.</summary>
-internal sealed class TheoryOnAttribute : TheoryAttribute
+internal sealed class TheoryOnAttribute : Xunit.TheoryAttribute
 {
     public TheoryOnAttribute(Systems systems) => Skip = FactOnAttribute.ReasonToSkip(systems);
 }

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
-using Akka.Actor;
 using RaftAkka.Client;
 using RaftAkka.Log;
 using RaftAkka.Settings;
