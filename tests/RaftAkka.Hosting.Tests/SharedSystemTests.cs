@@ -32,6 +32,23 @@ public sealed class SharedSystemTests : HostedApplication
         await host.StopAsync();
     }
 
+    // The client is local, so no frame limits its commands. Akka's default frame has 128,000 bytes.
+    [Fact]
+    public async Task A_server_refuses_a_command_that_its_transport_cannot_replicate()
+    {
+        using var host = Host(services => services.AddAkka("app", akka => akka
+            .WithRaftInSharedSystem(Server).WithRaftClientInSharedSystem(Client)));
+        await host.StartAsync();
+        var client = new KeyValueClient(host.Services.GetRequiredService<ActorSystem>().GetRaftClient());
+
+        await client.PutAsync("fits", new string('x', 110_000));
+        var refused = await Record.ExceptionAsync(() => client.PutAsync("too large", new string('x', 128_000)));
+
+        Assert.Contains("maximum-frame-size", refused?.Message);
+        Assert.Null(await client.GetAsync("too large"));
+        await host.StopAsync();
+    }
+
     [Fact]
     public async Task A_client_in_another_actor_system_reaches_the_server()
     {

@@ -44,22 +44,6 @@ public sealed class WithRaftTests : HostedApplication
             async _ => Assert.Equal("n1", await elected.Task.WaitAsync(TimeSpan.FromMinutes(1))));
     }
 
-    // The client is local, so no frame limits its commands. Akka's default frame has 128,000 bytes.
-    [Fact]
-    public async Task A_server_refuses_a_command_that_its_transport_cannot_replicate()
-    {
-        using var host = Host(services => services.AddAkka("app", akka => akka.WithRaft(Server).WithRaftClient(Client)));
-        await host.StartAsync();
-        var client = new KeyValueClient(host.Services.GetRequiredService<ActorSystem>().GetRaftClient());
-
-        await client.PutAsync("fits", new string('x', 110_000));
-        var refused = await Record.ExceptionAsync(() => client.PutAsync("too large", new string('x', 128_000)));
-
-        Assert.Contains("maximum-frame-size", refused?.Message);
-        Assert.Null(await client.GetAsync("too large"));
-        await host.StopAsync();
-    }
-
     [Fact]
     public async Task The_client_works_until_the_application_has_left_its_Akka_cluster()
     {

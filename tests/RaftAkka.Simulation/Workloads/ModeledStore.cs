@@ -1,5 +1,4 @@
 using RaftAkka.KeyValue;
-using RaftAkka.KeyValue.Data;
 using RaftAkka.Testing.Model;
 using RaftAkka.TestKit;
 using RaftAkka.TestKit.Checks;

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using RaftAkka.Peers;
-using RaftAkka.Protocol.Messages.Peers;
 
 namespace RaftAkka.Tests.Support;
 
