@@ -218,6 +218,7 @@ internal sealed partial class TcpConnection
 
         _input.FrameBytesMax = _settings.FrameBytesMax;
         if (_transport.OnHandshake(this) is { } refusal) WarnAndClose($"it {refusal}");
+        else if (IsIncoming) TakeOverReading();
         return !_isClosed;
     }
 

@@ -22,9 +22,7 @@ namespace RaftAkka.Tcp;
 /// arrives on handles the message, runs the actors that it reaches and sends their output together (<see
 /// cref="Dispatch.RunQueue"/>). With <c>raft.tls</c>, every connection starts with a mutual TLS handshake.
 /// </summary>
-/// <remarks>
-/// Akka.Remote creates it, by its name in <c>akka.remote.dot-netty.tcp.transport-class</c>.
-/// </remarks>
+/// <remarks>Akka.Remote creates it, by its name in <c>akka.remote.dot-netty.tcp.transport-class</c>.</remarks>
 internal class TcpTransport : Transport, IDisposable
 {
     // How long a half-closed connection waits for the other side to close.
@@ -202,6 +200,7 @@ internal class TcpTransport : Transport, IDisposable
         if (_connections.TryRemove(connection, out _) && connection.IsIncoming)
             _limits.Remove(connection.Host, connection.Identity, connection.HasHandshake);
         if (connection.Origin is { } origin) _claims.Release(origin, connection);
+        if (!_isShutDown) connection.CloseSuperseded(_connections.Select(open => open.Key));
         if (_isShutDown && _connections.IsEmpty) _allClosed.TrySetResult();
     }
 
@@ -239,9 +238,7 @@ internal class TcpTransport : Transport, IDisposable
         .MaxBy(owner => owner.Sum(bytes))?
         .MaxBy(one => (checks(one), bytes(one)));
 
-    /// <summary>
-    /// Closes a half-closed connection after the linger timeout, unless the other side closes first.
-    /// </summary>
+    /// <summary>Closes a half-closed connection after the linger timeout, unless the other side closes first.</summary>
     internal void CloseAfterLinger(TcpConnection connection)
     {
         try
