@@ -10,9 +10,11 @@ public sealed class LeaseClusterTests
     {
         await using var cluster = await RaftTestCluster.StartAsync(() => new KeyValueMachine());
         var store = new KeyValueClient(cluster.Client);
+        await store.GrantLeaseAsync(TimeSpan.FromMilliseconds(500));
+
+        // Second, so that a server with this lease has also had the short one.
         var lasting = await store.GrantLeaseAsync(TimeSpan.FromHours(1));
         await store.PutAsync("key", "", lasting);
-        await store.GrantLeaseAsync(TimeSpan.FromMilliseconds(300));
 
         var leader = await cluster.WaitForLeaderAsync();
         leader.Kill();
