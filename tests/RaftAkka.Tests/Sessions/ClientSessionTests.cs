@@ -295,7 +295,7 @@ public sealed class ClientSessionTests : SessionTest
         var session = StartSession();
         session.Tell(new SendCommands(1, Batch("a", "b", "c")), Ann.Ref);
         Server.ExpectMsg<Propose>();
-        var half = new byte[IStateMachine.ResultBytesMax / 2];
+        var half = new byte[AnswerQuota.SharedMessageBytesMax / 2];
         var results = Enumerable.Range(1, 3).Select(n => new CommandResult(new SequenceNumber(n), CommandStatus.Done, half));
 
         Server.Reply(new ProposalApplied(1, new LogIndex(42), [.. results]));
