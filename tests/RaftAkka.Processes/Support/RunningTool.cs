@@ -58,6 +58,7 @@ internal sealed class RunningTool : IDisposable
         // So that colours and their absence do not depend on who runs the tests.
         start.Environment.Remove("NO_COLOR");
         start.Environment["TERM"] = "xterm";
+        start.Environment["DOTNET_TieredPGO"] = "0";   // These processes end before it pays to compile methods twice.
         return new RunningTool(start);
     }
 
