@@ -91,19 +91,21 @@ internal sealed class DiskIdentity(ServerContext server, Members members)
     }
 
     /// <summary>
-    /// Withdraws a removal if a member leads and still sends entries, which no leader does for long after a removal. Then
-    /// the notice was wrong, and this server takes part again.
+    /// Withdraws a removal if a leader still sends entries, or the sender of the notice asks for a pre-vote. Neither happens for
+    /// long after a real removal, so this server takes part again.
     /// </summary>
     /// <param name="message">A message from a trusted server.</param>
     /// <returns>Whether the removal was withdrawn.</returns>
     public bool TryWithdrawRemoval(IPeerMessage message)
     {
-        var leader = message.Header.Sender;
-        if (message is not AppendEntries || _removal is not var (by, at) || server.Now - at < server.Settings.ElectionTimeoutMax * 2)
-            return false;
+        if (_removal is not var (by, at) || server.Now - at < server.Settings.ElectionTimeoutMax * 2) return false;
+
+        // Another member's request proves nothing: its log may lack the removal.
+        var sender = message.Header.Sender;
+        if (message is not AppendEntries && !(message is RequestPreVote && sender == by)) return false;
 
         (Refusal, _removal) = (null, null);
-        server.Events.RemovalWasWrong(by, leader);
+        server.Events.RemovalWasWrong(by, sender);
         return true;
     }
 

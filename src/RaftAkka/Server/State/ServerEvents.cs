@@ -104,11 +104,11 @@ internal sealed class ServerEvents(
             "{0}: this server was removed from the cluster, according to {1}. Stop it. Its data can be deleted. To add "
             + "it again, use a new server id and an empty data directory.", Prefix, by);
 
-    public void RemovalWasWrong(ServerId by, ServerId leader) =>
+    public void RemovalWasWrong(ServerId by, ServerId member) =>
         log.Warning(
             LogId.RemovalWithdrawn,
-            "{0}: {1} said that this server was removed from the cluster, but {2} leads and still sends it entries. This server takes "
-            + "part again. Check {1}.", Prefix, by, leader);
+            "{0}: {1} said that this server was removed from the cluster, but {2} still treats it as a member. This server takes "
+            + "part again. Check {1}.", Prefix, by, member);
 
     public void TransfersLeadership(ServerId target) => log.Info(
         LogId.TransferStarted, "{0}: transferring leadership to {1}", Prefix, target);

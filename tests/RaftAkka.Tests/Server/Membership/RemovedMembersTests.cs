@@ -197,6 +197,21 @@ public sealed class RemovedMembersTests : ServerStory
         foreach (var peer in Peers) peer.Says(new RemovalNotice(peer.Header(term)));
     }
 
+    // Seed 724138: no leader could be elected without this server, so none sent it entries.
+    [Fact]
+    public void A_server_takes_part_again_if_the_sender_of_the_notice_asks_for_its_vote()
+    {
+        AsksForPreVotes(term: 4, log: [4]);
+        Ann.Says(new RemovalNotice(Ann.Header(4)) { View = new ClusterView(new Term(4), Ann.Id, [new(Ann.Id, "ann:4053")]) });
+        Wait(1500);
+
+        Bea.AsksForPreVote(proposed: 5, last: Id(1, 4));
+        Assert.StartsWith("It was removed", Assert.Single(Status().Problems), StringComparison.Ordinal);
+
+        Ann.AsksForPreVote(proposed: 5, last: Id(1, 4));
+        Assert.True(Ann.Hears<PreVoteReply>().Granted);
+    }
+
     // Seed 722156.
     [Fact]
     public void A_server_takes_part_again_if_the_sender_of_the_notice_still_sends_it_entries()
