@@ -31,6 +31,9 @@ internal sealed partial class History
     /// <summary>The size of the changes, in bytes.</summary>
     public long Bytes { get; private set; }
 
+    /// <summary>The size of the arrays that hold the changes, in bytes.</summary>
+    public long Capacity => _segments.Sum(segment => (long)segment.Bytes.Length);
+
     /// <summary>The number of changes.</summary>
     public int Count { get; private set; }
 
@@ -119,7 +122,7 @@ internal sealed partial class History
         _firstOffset += size;
         if (_firstOffset < segment.Used) return;
 
-        if (_firstSegment > _sharedThrough && segment.Bytes.Length == SegmentBytes) _spare = segment.Bytes;
+        Recycle(0);
         _segments.RemoveAt(0);
         _firstSegment++;
         _firstOffset = 0;
@@ -147,11 +150,26 @@ internal sealed partial class History
 
     private Segment AddSegment(int size)
     {
+        ShrinkLastSegment();
         var bytes = size > SegmentBytes ? GC.AllocateUninitializedArray<byte>(size)
             : _spare ?? GC.AllocateUninitializedArray<byte>(SegmentBytes);
         if (ReferenceEquals(bytes, _spare)) _spare = null;
         _segments.Add(new Segment(bytes));
         return _segments[^1];
+    }
+
+    // Otherwise, values of 32 KiB would leave every segment half empty, and the history would take twice its limit.
+    private void ShrinkLastSegment()
+    {
+        if (_segments is not [.., { Free: > SegmentBytes / 8 } last]) return;
+
+        Recycle(_segments.Count - 1);
+        _segments[^1] = new Segment(last.Bytes[..last.Used]) { Used = last.Used };
+    }
+
+    private void Recycle(int index)
+    {
+        if (_firstSegment + index > _sharedThrough && _segments[index].Bytes is { Length: SegmentBytes } bytes) _spare = bytes;
     }
 
     private sealed class Segment(byte[] bytes)
