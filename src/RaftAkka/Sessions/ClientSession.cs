@@ -134,14 +134,19 @@ internal sealed class ClientSession : UntypedActor
         _server.Tell(new SessionAlive(session), Self);
     }
 
-    // Sent without a request, so that a client that waits for a leader learns of it at once and need not
-    // poll.
+    // Sent without a request, so that a client that waits for a leader learns of it at once and need not poll.
     private void OnViewChanged(ViewChanged changed)
     {
         var isNews = changed.View.Leader is not null
             && (changed.View.Leader, changed.View.Term) != (_view.Leader, _view.Term);
         _view = Visible(changed.View);
-        if (isNews) _clientRef.Tell(new KeepAliveReply(_view));
+        if (isNews) Notify(new KeepAliveReply(_view));
+    }
+
+    // Akka.Remote would dial a client that has left. Thousands of such attempts delay heartbeats, and cause the next election.
+    private void Notify(IClientReply notice)
+    {
+        if (_unsent.IsConnected) _clientRef.Tell(notice);
     }
 
     private void OnRegister(RegisterSession register)
@@ -179,7 +184,7 @@ internal sealed class ClientSession : UntypedActor
 
     private void OnEvict()
     {
-        _clientRef.Tell(new ClientRefused(
+        Notify(new ClientRefused(
             _settings.Server,
             $"{_settings.Server} has reached its limit of clients. It replaced this client by one from a host with "
             + "fewer clients, or because this client seemed disconnected (clients-max, clients-per-host-max). Use "
@@ -361,6 +366,8 @@ internal sealed class ClientSession : UntypedActor
 
     private void OnConnectionLost()
     {
+        if (!_unsent.IsConnected) return;   // Akka.Remote also reports each failed attempt to reach the client.
+
         _unsent.OnConnectionLost();
         _idleTimeout = _settings.ClientIdleTimeout / ConnectionLostDivisor;
         _client.LastMessage = Now;
@@ -386,10 +393,5 @@ internal sealed class ClientSession : UntypedActor
     {
         _idleCheck?.Cancel();
         _idleCheck = Context.System.Scheduler.TellAfter(delay, Self, CheckIdle.Instance);
-    }
-
-    private sealed class CheckIdle
-    {
-        public static readonly CheckIdle Instance = new();
     }
 }

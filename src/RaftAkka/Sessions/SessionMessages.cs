@@ -29,3 +29,9 @@ internal sealed class Evict
 /// of key-value pairs.
 /// </summary>
 internal sealed record CountClientsByHost;
+
+/// <summary>From a session actor's timer to itself: the client may have been silent for too long. A duplicate is harmless.</summary>
+internal sealed class CheckIdle
+{
+    public static readonly CheckIdle Instance = new();
+}

@@ -12,15 +12,17 @@ namespace RaftAkka.Sessions;
 internal sealed class UnsentAnswers
 {
     private readonly Queue<CountedResults> _counted = new();
-    private bool _isConnected = true;
+
+    /// <summary>False from the loss of the connection until the client's next message.</summary>
+    public bool IsConnected { get; private set; } = true;
 
     /// <summary>Call when the client has sent something.</summary>
-    public void OnConnected() => _isConnected = true;
+    public void OnConnected() => IsConnected = true;
 
     /// <summary>Call when the connection is lost, and when the session ends.</summary>
     public void OnConnectionLost()
     {
-        _isConnected = false;
+        IsConnected = false;
         while (_counted.TryDequeue(out var results)) results.Release();
     }
 
@@ -29,7 +31,7 @@ internal sealed class UnsentAnswers
     public IReadOnlyList<CommandResult> Count(QueriesAnswered answer, IActorRef receiver)
     {
         while (_counted.TryPeek(out var oldest) && oldest.IsReleased) _counted.Dequeue();
-        if (!_isConnected || receiver is IInternalActorRef { IsLocal: true }) return answer.Results;
+        if (!IsConnected || receiver is IInternalActorRef { IsLocal: true }) return answer.Results;
         if (answer.Quota?.TryCount(answer.Results, answer.Bytes) is not { } counted) return answer.Results;
 
         _counted.Enqueue(counted);

@@ -2,6 +2,7 @@ using Akka.Actor;
 using RaftAkka.Machine;
 using RaftAkka.Peers;
 using RaftAkka.Server.Messages;
+using RaftAkka.Sessions;
 
 namespace RaftAkka.Tests.Sessions;
 
@@ -121,6 +122,46 @@ public sealed class ClientIdleTests : SessionTest
 
         Pass(Seconds(0.1));
         ExpectTerminated(session);
+    }
+
+    [Fact]
+    public void Failed_connections_to_a_client_that_has_left_do_not_keep_its_session_actor()
+    {
+        var session = StartSession();
+        Watch(session);
+        Sys.EventStream.Publish(Disassociated(Ann.Ref.Path.Address));
+        Pass(Seconds(7));
+
+        Sys.EventStream.Publish(Disassociated(Ann.Ref.Path.Address));
+        Pass(Seconds(0.5));
+
+        ExpectTerminated(session);
+    }
+
+    [Fact]
+    public void A_new_leader_is_not_announced_to_a_client_until_it_reconnects()
+    {
+        StartSession();
+        Sys.EventStream.Publish(Disassociated(Ann.Ref.Path.Address));
+        Sessions.Tell(new ViewChanged(LedBy("n2", term: 10)));
+        AssertNothingFor(Ann);
+
+        Connect(Ann);
+        Sessions.Tell(new ViewChanged(LedBy("n3", term: 11)));
+        Ann.ExpectMsg<KeepAliveReply>();
+    }
+
+    [Fact]
+    public void A_client_that_has_left_is_replaced_without_a_notice()
+    {
+        var session = StartSession();
+        Watch(session);
+        Sys.EventStream.Publish(Disassociated(Ann.Ref.Path.Address));
+
+        session.Tell(Evict.Instance);
+
+        ExpectTerminated(session);
+        AssertNothingFor(Ann);
     }
 
     [Fact]
