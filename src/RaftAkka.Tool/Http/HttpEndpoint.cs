@@ -32,17 +32,22 @@ internal sealed class HttpEndpoint : IAsyncDisposable
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(10);
 
     private readonly WebApplication _web;
-    private readonly MeterProvider _metrics;
     private readonly LiveFeed _feed;
 
-    private HttpEndpoint(WebApplication web, MeterProvider metrics, LiveFeed feed) => (_web, _metrics, _feed) = (web, metrics, feed);
+    private HttpEndpoint(WebApplication web, LiveFeed feed) => (_web, _feed) = (web, feed);
+
+    /// <summary>Starts to collect metrics. Call it before the server starts, or the counters miss its first election.</summary>
+    public static MeterProvider CollectMetrics() =>
+        Sdk.CreateMeterProviderBuilder().AddMeter(RaftTelemetry.MeterName, RuntimeMeter).AddPrometheusExporter().Build();
 
     /// <summary>Starts to answer.</summary>
     /// <param name="addresses">The addresses to listen on.</param>
+    /// <param name="metrics">The result of <see cref="CollectMetrics"/>.</param>
     /// <param name="health">The health of the node.</param>
     /// <param name="feed">The events of the live page. The endpoint disposes it.</param>
     /// <exception cref="ToolException">The address is in use, or not one of this machine.</exception>
-    public static async Task<HttpEndpoint> StartAsync(IReadOnlyList<IPEndPoint> addresses, NodeHealth health, LiveFeed feed)
+    public static async Task<HttpEndpoint> StartAsync(
+        IReadOnlyList<IPEndPoint> addresses, MeterProvider metrics, NodeHealth health, LiveFeed feed)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         var places = new HostPlaces(ConnectionsMax, ConnectionsPerHostMax);
@@ -53,10 +58,6 @@ internal sealed class HttpEndpoint : IAsyncDisposable
                 kestrel.Listen(address, listen => listen.Use(next => connection => ServeAsync(connection, next, places)));
         });
         var web = builder.Build();
-        var metrics = Sdk.CreateMeterProviderBuilder()
-            .AddMeter(RaftTelemetry.MeterName, RuntimeMeter)
-            .AddPrometheusExporter()
-            .Build();
         web.UseOpenTelemetryPrometheusScrapingEndpoint(
             metrics, predicate: null, path: "/metrics", configureBranchedPipeline: null, optionsName: null);
         var page = new LivePage(feed);
@@ -64,7 +65,7 @@ internal sealed class HttpEndpoint : IAsyncDisposable
         {
             if (!await page.TryAnswerAsync(context)) await AnswerAsync(context, health);
         });
-        var endpoint = new HttpEndpoint(web, metrics, feed);
+        var endpoint = new HttpEndpoint(web, feed);
         try
         {
             await web.StartAsync();
@@ -130,7 +131,6 @@ internal sealed class HttpEndpoint : IAsyncDisposable
     {
         _feed.Dispose();   // Otherwise, the open connections of viewers would delay the end.
         await _web.DisposeAsync();
-        _metrics.Dispose();
     }
 
     private static async Task AnswerAsync(HttpContext context, NodeHealth health)

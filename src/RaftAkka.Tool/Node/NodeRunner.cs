@@ -5,6 +5,7 @@ using Akka.Event;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using OpenTelemetry.Metrics;
 using RaftAkka.Hosting;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.KeyValue;
@@ -79,6 +80,7 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
         if (stop.IsCancellationRequested) return ExitCode.Done;
         WarnIfOpen(file, format);
         var observers = arguments.Http is { } address ? await HttpEndpoint.FindFreeAsync(address) : null;
+        using var metrics = observers is null ? null : HttpEndpoint.CollectMetrics();
         var system = await StartAsync(host, settings);
         try
         {
@@ -91,7 +93,7 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
             });
             if (arguments.StopOnInputEnd) StopOnInputEnd(lifetime);
             var observed = await events.Task;
-            await using var http = observers is null ? null : await StartHttpAsync(observers, system, settings, observed.Failed);
+            await using var http = observers is null ? null : await StartHttpAsync(observers, metrics!, system, settings, observed.Failed);
             return await ServeAsync(host, settings, observed);
         }
         finally
@@ -102,7 +104,7 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
     }
 
     private Task<HttpEndpoint> StartHttpAsync(
-        IReadOnlyList<IPEndPoint> addresses, ActorSystem system, RaftNodeSettings settings, Task<Exception> failed)
+        IReadOnlyList<IPEndPoint> addresses, MeterProvider metrics, ActorSystem system, RaftNodeSettings settings, Task<Exception> failed)
     {
         var node = $"/user/{settings.Group}";
         var health = new NodeHealth(system.ActorSelection($"{node}/{MemberAddresses.ServerName}"), failed);
@@ -112,7 +114,7 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
             AskLocal = cluster.AskLocalAsync,
         };
         NodeEvents.Subscribe(system, _ => feed.Refresh());
-        return HttpEndpoint.StartAsync(addresses, health, feed);
+        return HttpEndpoint.StartAsync(addresses, metrics, health, feed);
     }
 
     private IHost Build(
