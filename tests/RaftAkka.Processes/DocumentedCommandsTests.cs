@@ -15,8 +15,8 @@ public sealed partial class DocumentedCommandsTests : IDisposable
     // The first read succeeds as soon as the servers have elected a leader.
     private const string UntilTheyServe = "raftakka list --config hocon/client.conf --timeout 60s";
 
-    // A reader measures for longer.
-    private const string Bench = "raftakka bench --warm-up 100ms --seconds 100ms ";
+    // A reader measures for longer. A run fails if the machine stalls for all of its time.
+    private const string Bench = "raftakka bench --warm-up 1ms --seconds 2s ";
 
     // Six servers start, and two dozen commands run.
     private static readonly TimeSpan TimeMax = TimeSpan.FromMinutes(5);
