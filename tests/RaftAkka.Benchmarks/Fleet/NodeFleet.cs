@@ -104,7 +104,7 @@ internal sealed class NodeFleet : IDisposable
     /// <summary>Starts one node and waits until it says that it is ready.</summary>
     public async Task StartNodeAsync(int node)
     {
-        string[] command = [.. _places.PrefixOf(node), await PublishedTool.PathAsync(), "node", ConfigOf(node)];
+        string[] command = [.. _places.PrefixOf(node), await PublishedTool.PathAsync(), "node", ConfigOf(node), "--log-level", "warning"];
         var process = new Process
         {
             StartInfo = new ProcessStartInfo(command[0], command[1..])

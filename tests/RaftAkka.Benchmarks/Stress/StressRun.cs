@@ -20,6 +20,9 @@ internal static class StressRun
     private static readonly TimeSpan ServesWithin = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Sampling = TimeSpan.FromMilliseconds(100);
 
+    // A server keeps the session actor of a lost connection for 7.5 s, in case its client reconnects.
+    private static readonly TimeSpan Lingering = TimeSpan.FromSeconds(10);
+
     public static async Task<int> ShowAsync(Arguments arguments)
     {
         var time = TimeSpan.FromSeconds(arguments.Fraction("--seconds") ?? 60);
@@ -77,6 +80,7 @@ internal static class StressRun
         checks.Expect(
             serves is not null,
             $"{stressor.About}: all servers serve {(serves ?? ServesWithin).TotalSeconds:F1} s afterwards");
+        await Task.Delay(Lingering, CancellationToken.None);
         var after = await NodeMemory.ReadAsync(cluster.Nodes);
         var growth = after.Live.Zip(before.Live, (now, then) => now - then).Max();
         checks.Expect(growth <= LiveGrowthMaxMb, $"{stressor.About}: the live heaps have grown by {growth:F1} MB at most");
