@@ -11,12 +11,14 @@ internal static class PublishedTool
 {
     private static readonly Lazy<Task<string>> Published = new(PublishAsync);
 
-    /// <summary>The path of the executable. The first call publishes it.</summary>
+    /// <summary>The path of the executable. The first call publishes it, unless the variable <c>RAFTAKKA</c> names one.</summary>
     /// <exception cref="InvalidOperationException"><c>dotnet publish</c> failed; the message has its output.</exception>
     public static Task<string> PathAsync() => Published.Value;
 
     private static async Task<string> PublishAsync()
     {
+        if (Environment.GetEnvironmentVariable("RAFTAKKA") is { Length: > 0 } given) return given;
+
         var project = typeof(PublishedTool).Assembly
             .GetCustomAttributes<AssemblyMetadataAttribute>().Single(data => data.Key == "ToolProject").Value!;
         var directory = Path.Combine(AppContext.BaseDirectory, "published");
