@@ -125,4 +125,10 @@ public readonly record struct CommittedCommand(
     /// The default value, in the year 1, if the command is from a log from before times existed.
     /// </summary>
     public DateTimeOffset Time { get; init; }
+
+    /// <summary>
+    /// The highest feature level among the commands of this log entry that the leader knew: see <see cref="IFeatureLevels"/>.
+    /// It is the same on every server. 0 if the leader's state machine has no levels.
+    /// </summary>
+    public byte FeatureLevel { get; init; }
 }

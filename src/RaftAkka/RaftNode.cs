@@ -87,7 +87,7 @@ public sealed class RaftNode : UntypedActor
             Incarnation = _parts.Incarnation,
         };
         _server = Start(RaftServer.Props(_settings, parts).WithDispatcher(CallerRunsDispatcher.Name), MemberAddresses.ServerName);
-        var validation = new CommandValidation(() => stateMachine.Value as ICommandValidator);
+        var validation = new CommandValidation(() => stateMachine.Value as ICommandValidator, () => stateMachine.Value as IFeatureLevels);
         _sessions = Start(_parts.Sessions(_server, streams, validation).WithDispatcher(CallerRunsDispatcher.Name), SessionsName);
         if (_parts.Links is { } links) _links = Start(links, "links");
 

@@ -15,7 +15,8 @@ public readonly record struct Command(SequenceNumber Sequence, ReadOnlyMemory<by
 /// offset  0  u8   version of this format: 2, or 1 without a token
 ///         1  i64  session
 ///         9  i64  acknowledged: the client has the results of all commands up to this number
-///        17  u32  number of commands
+///        17  u24  number of commands
+///        20  u8   feature level: 0 from a client; only the leader sets it
 ///        21  u64  upper half of the session's token
 ///        29  u64  lower half of the session's token
 ///        37       the commands, at offset 21 in version 1; for each:
@@ -36,6 +37,8 @@ public sealed class CommandBatch
     public const int CommandHeaderBytes = 12;
 
     private const int HeaderBytesWithoutToken = 21;
+    private const int FeatureLevelOffset = 20;
+    private const uint CountMask = 0xFF_FFFF;
     private const byte VersionWithoutToken = 1;
     private const byte Version = 2;
 
@@ -45,7 +48,7 @@ public sealed class CommandBatch
     private CommandBatch(ReadOnlyMemory<byte> bytes, int count)
     {
         var span = bytes.Span;
-        (_bytes, Count) = (bytes, count);
+        (_bytes, Count, FeatureLevel) = (bytes, count, span[FeatureLevelOffset]);
         Session = new SessionId(BinaryPrimitives.ReadInt64LittleEndian(span[1..]), TokenOf(span));
         Acknowledged = new SequenceNumber(BinaryPrimitives.ReadInt64LittleEndian(span[9..]));
     }
@@ -60,6 +63,9 @@ public sealed class CommandBatch
 
     /// <summary>The number of commands.</summary>
     public int Count { get; }
+
+    /// <summary>The feature level that a state machine needs for this batch: see <see cref="IFeatureLevels"/>.</summary>
+    public byte FeatureLevel { get; }
 
     /// <summary>
     /// The commands, in the order in which they are applied. The list is created at the first access.
@@ -126,7 +132,7 @@ public sealed class CommandBatch
 
         var session = BinaryPrimitives.ReadInt64LittleEndian(span[1..]);
         var acknowledged = BinaryPrimitives.ReadInt64LittleEndian(span[9..]);
-        var count = BinaryPrimitives.ReadUInt32LittleEndian(span[17..]);
+        var count = BinaryPrimitives.ReadUInt32LittleEndian(span[17..]) & CountMask;
         if (session < 0 || acknowledged < 0 || count > (span.Length - at) / CommandHeaderBytes) return false;
 
         var highest = 0L;
@@ -167,6 +173,21 @@ public sealed class CommandBatch
         }
 
         return false;
+    }
+
+    /// <summary>Encodes this batch with the highest feature level of its commands. Copies only if the level changes.</summary>
+    /// <param name="levelOf">Returns the level of a command's body.</param>
+    public ReadOnlyMemory<byte> WithFeatureLevel(Func<ReadOnlySpan<byte>, byte> levelOf)
+    {
+        ArgumentNullException.ThrowIfNull(levelOf);
+
+        byte level = 0;
+        foreach (var command in OneByOne()) level = Math.Max(level, levelOf(command.Body.Span));
+        if (level == FeatureLevel) return _bytes;
+
+        var bytes = _bytes.ToArray();
+        bytes[FeatureLevelOffset] = level;
+        return bytes;
     }
 
     // Enumerates the commands without creating a list, because a server iterates over a batch only once.

@@ -27,7 +27,7 @@ public sealed partial class SessionTable
             Acknowledged = through;
         }
 
-        public CommandResult Execute(LogIndex index, Command command, IStateMachine machine, DateTimeOffset? time)
+        public CommandResult Execute(LogIndex index, Command command, IStateMachine machine, DateTimeOffset? time, byte featureLevel)
         {
             var sequence = command.Sequence;
             if (Results.Find(sequence.Value, out var at))
@@ -37,7 +37,8 @@ public sealed partial class SessionTable
             if (Results.Count >= ResultsMax || Results.Bytes >= ResultBytesMax)
                 return new CommandResult(sequence, CommandStatus.TooManyUnacknowledged, default);
 
-            var result = machine.Apply(new CommittedCommand(index, Id, sequence, command.Body) { Time = time ?? default });
+            var result = machine.Apply(
+                new CommittedCommand(index, Id, sequence, command.Body) { Time = time ?? default, FeatureLevel = featureLevel });
             Results.Insert(at, sequence.Value, result);
             return new CommandResult(sequence, CommandStatus.Done, result);
         }

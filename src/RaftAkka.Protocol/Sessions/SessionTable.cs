@@ -125,7 +125,7 @@ public sealed partial class SessionTable
         session.Results.Reserve(Math.Min(batch.Count, ResultsMax - session.Results.Count));
         foreach (var command in batch.OneByOne())
         {
-            var result = session.Execute(index, command, machine, time);
+            var result = session.Execute(index, command, machine, time, batch.FeatureLevel);
             if (results is not null) results[next++] = result;
         }
 

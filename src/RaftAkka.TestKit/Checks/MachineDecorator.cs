@@ -3,7 +3,8 @@ using RaftAkka.Protocol;
 namespace RaftAkka.TestKit.Checks;
 
 /// <summary>Forwards every call to a state machine, also the calls of its optional interfaces.</summary>
-internal abstract class MachineDecorator(IStateMachine machine) : IStateMachine, ICommandValidator, ILongPolling, ITimedMachine
+internal abstract class MachineDecorator(IStateMachine machine)
+    : IStateMachine, ICommandValidator, IFeatureLevels, ILongPolling, ITimedMachine
 {
     public TimeSpan? NextTick => (machine as ITimedMachine)?.NextTick;
 
@@ -23,6 +24,8 @@ internal abstract class MachineDecorator(IStateMachine machine) : IStateMachine,
     public virtual void Restore(Stream snapshot) => machine.Restore(snapshot);
 
     public string? Validate(ReadOnlySpan<byte> command) => (machine as ICommandValidator)?.Validate(command);
+
+    public byte FeatureLevelOf(ReadOnlySpan<byte> command) => (machine as IFeatureLevels)?.FeatureLevelOf(command) ?? 0;
 
     public virtual ILongPoll? BeginPoll(ReadOnlyMemory<byte> query, Action wake) => (machine as ILongPolling)?.BeginPoll(query, wake);
 

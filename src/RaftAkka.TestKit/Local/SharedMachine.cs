@@ -3,7 +3,8 @@ using RaftAkka.Protocol;
 namespace RaftAkka.TestKit.Local;
 
 /// <summary>A server's state machine, which a test may read between two commands.</summary>
-internal sealed class SharedMachine<TMachine>(TMachine machine) : IStateMachine, ICommandValidator, ILongPolling, ITimedMachine
+internal sealed class SharedMachine<TMachine>(TMachine machine)
+    : IStateMachine, ICommandValidator, IFeatureLevels, ILongPolling, ITimedMachine
     where TMachine : class, IStateMachine
 {
     private readonly Lock _lock = new();
@@ -26,6 +27,8 @@ internal sealed class SharedMachine<TMachine>(TMachine machine) : IStateMachine,
     }
 
     public string? Validate(ReadOnlySpan<byte> command) => (machine as ICommandValidator)?.Validate(command);
+
+    public byte FeatureLevelOf(ReadOnlySpan<byte> command) => (machine as IFeatureLevels)?.FeatureLevelOf(command) ?? 0;
 
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query)
     {

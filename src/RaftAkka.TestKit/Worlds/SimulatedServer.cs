@@ -237,7 +237,7 @@ internal sealed class SimulatedServer
 
     // Every decorator is a validator, and a validator moves the sessions to another dispatcher than they would have in production.
     private CommandValidation IfNeeded(CommandValidation validation) =>
-        MachineDecorator.Validates(Machine) ? validation : CommandValidation.None;
+        MachineDecorator.Validates(Machine) ? validation : new CommandValidation(() => null, () => Machine as IFeatureLevels);
 
     private IStateMachine DecorateMachine()
     {

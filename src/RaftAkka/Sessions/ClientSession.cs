@@ -207,7 +207,7 @@ internal sealed class ClientSession : UntypedActor
             return;
         }
 
-        Propose(commands.Batch, EntryKind.Commands, commands.Payload, commands.TraceParent);
+        Propose(commands.Batch, EntryKind.Commands, _validation.WithFeatureLevel(batch), commands.TraceParent);
     }
 
     private void OnQueries(SendQueries queries)

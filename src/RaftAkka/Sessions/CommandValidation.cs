@@ -7,13 +7,16 @@ namespace RaftAkka.Sessions;
 
 /// <summary>
 /// Finds the commands that the state machine cannot apply, before they enter the log. A committed one would stop every
-/// server.
+/// server. Also finds the feature level that the valid commands need.
 /// </summary>
 /// <param name="validator">Returns the state machine if it validates commands, otherwise null.</param>
-internal sealed class CommandValidation(Func<ICommandValidator?> validator)
+/// <param name="levels">Returns the state machine if it has feature levels, otherwise null.</param>
+internal sealed class CommandValidation(Func<ICommandValidator?> validator, Func<IFeatureLevels?>? levels = null)
 {
     /// <summary>For a state machine that can apply all commands.</summary>
     public static readonly CommandValidation None = new(() => null);
+
+    private readonly Func<ReadOnlySpan<byte>, byte> _levelOf = command => LevelOf(levels?.Invoke(), command);
 
     /// <summary>Whether the application's code checks commands, which may take any time.</summary>
     public bool IsNeeded => validator() is not null;
@@ -38,6 +41,21 @@ internal sealed class CommandValidation(Func<ICommandValidator?> validator)
         }
 
         return invalid;
+    }
+
+    /// <summary>The payload of a batch's log entry. It never has the client's own level, which could suspend every server.</summary>
+    public ReadOnlyMemory<byte> WithFeatureLevel(CommandBatch batch) => batch.WithFeatureLevel(_levelOf);
+
+    private static byte LevelOf(IFeatureLevels? machine, ReadOnlySpan<byte> command)
+    {
+        try
+        {
+            return machine?.FeatureLevelOf(command) ?? 0;
+        }
+        catch (Exception)
+        {
+            return 0;   // All versions agree on what a command does at level 0.
+        }
     }
 
     private static string? Validate(ICommandValidator machine, ReadOnlySpan<byte> command)

@@ -13,6 +13,22 @@ public sealed class CommandBatchTests
             Convert.ToHexStringLower(Encode(7, 2, (3, "ab"), (260, ""))));
 
     [Fact]
+    public void A_batch_with_a_feature_level_has_these_bytes()
+    {
+        Assert.True(CommandBatch.TryDecode(Encode(7, 2, (3, "abc"), (260, "")), out var batch));
+
+        var bytes = batch.WithFeatureLevel(body => (byte)body.Length);
+
+        Assert.Equal(
+            "01" + "0700000000000000" + "0200000000000000" + "020000" + "03"
+                + "0300000000000000" + "03000000" + "616263"
+                + "0401000000000000" + "00000000",
+            Convert.ToHexStringLower(bytes.Span));
+        Assert.True(CommandBatch.TryDecode(bytes, out var decoded));
+        Assert.Equal((2, 3), (decoded.Count, decoded.FeatureLevel));
+    }
+
+    [Fact]
     public void A_decoded_batch_equals_the_encoded_one()
     {
         Assert.True(CommandBatch.TryDecode(Encode(7, 2, (3, "put"), (4, ""), (9, "get")), out var batch));
@@ -95,7 +111,8 @@ public sealed class CommandBatchTests
         Assert.All(Samples.Draw(seed, count: 5_000, Damaged), bytes =>
         {
             if (CommandBatch.TryDecode(bytes, out var batch))
-                Assert.Equal(bytes, CommandBatch.Encode(batch.Session, batch.Acknowledged, batch.Commands));
+                Assert.Equal(
+                    batch.WithFeatureLevel(_ => 0).ToArray(), CommandBatch.Encode(batch.Session, batch.Acknowledged, batch.Commands));
         });
     }
 

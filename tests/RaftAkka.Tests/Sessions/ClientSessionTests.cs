@@ -164,6 +164,21 @@ public sealed class ClientSessionTests : SessionTest
         AssertNothingFor(Server);
     }
 
+    [Theory]
+    [InlineData(false, "ok", 0)]
+    [InlineData(true, "ok", 2)]
+    [InlineData(true, "throws", 0)]
+    public void The_state_machine_decides_the_feature_level_and_not_the_client(bool hasLevels, string command, int level)
+    {
+        Validation = new CommandValidation(() => null, () => hasLevels ? new LevelByLength() : null);
+        Assert.True(CommandBatch.TryDecode(Batch(command), out var sent));
+
+        StartSession().Tell(new SendCommands(1, sent.WithFeatureLevel(_ => 200)), Ann.Ref);
+
+        Assert.True(CommandBatch.TryDecode(Server.ExpectMsg<Propose>().Payload, out var proposed));
+        Assert.Equal(level, proposed.FeatureLevel);
+    }
+
     [Fact]
     public void An_empty_batch_is_refused()
     {
@@ -315,6 +330,12 @@ public sealed class ClientSessionTests : SessionTest
     private static byte[] Batch(params string[] bodies) => CommandBatch.Encode(
         new SessionId(10, Token), default,
         [.. bodies.Select((body, i) => new Command(new SequenceNumber(i + 1), Encoding.UTF8.GetBytes(body)))]);
+
+    private sealed class LevelByLength : IFeatureLevels
+    {
+        public byte FeatureLevelOf(ReadOnlySpan<byte> command) =>
+            command.SequenceEqual("throws"u8) ? throw new FormatException("a user's own text") : (byte)command.Length;
+    }
 
     private sealed class ShortCommands : ICommandValidator
     {
