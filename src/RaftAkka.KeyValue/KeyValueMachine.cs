@@ -38,8 +38,13 @@ public sealed partial class KeyValueMachine : IStateMachine, ITimedMachine
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> Apply(in CommittedCommand command)
     {
+        if (command.FeatureLevel > Request.FeatureLevelMax) throw UnknownFeatureLevel(command);
+
         _state.Time = command.Time.UtcTicks;
         var body = command.Body.Span;
+
+        // An older leader did not know this command, so the servers of its version refuse it.
+        if (Request.FeatureLevelOf(body) > command.FeatureLevel) return Reply.Refused(ReplyStatus.Malformed);
         if (Request.TryDecodePut(body, out var key, out var value)) return Put(key, value);
 
         if (!Request.TryDecode(body, out var request)) return Reply.Refused(ReplyStatus.Malformed);

@@ -31,7 +31,7 @@ internal enum RequestKind : byte
 /// The format of a command or a query. All numbers are little-endian. A key is a u16 length and its bytes, a
 /// value a u32 length and its bytes, and a flag a byte 0 or 1:
 /// <code>
-/// u8 version of this format, 1
+/// u8 version of this format: 1 plus the feature level that the request needs
 /// u8 kind
 /// Put             key, value
 /// Delete          key
@@ -50,6 +50,9 @@ internal enum RequestKind : byte
 /// </summary>
 internal readonly ref struct Request
 {
+    /// <summary>The highest feature level that this version knows. docs/contributing.md says when and how to raise it.</summary>
+    public const byte FeatureLevelMax = 0;
+
     private const byte FormatVersion = 1;
     private const int HeaderBytes = 2;
 
@@ -240,6 +243,10 @@ internal readonly ref struct Request
         request = decoded;
         return true;
     }
+
+    /// <summary>The feature level of a request. Invalid bytes have level 0, so that they suspend no server.</summary>
+    public static byte FeatureLevelOf(ReadOnlySpan<byte> bytes) =>
+        bytes is [> FormatVersion, ..] && TryDecode(bytes, out _) ? (byte)(bytes[0] - FormatVersion) : (byte)0;
 
     /// <summary>Reads only the kind of a request; None if its format is unknown.</summary>
     public static RequestKind KindOf(ReadOnlySpan<byte> bytes) =>
