@@ -6,6 +6,9 @@ namespace RaftAkka.Processes;
 public sealed class TerminalTests : IDisposable
 {
     private const string CtrlC = "\u0003";
+    private const string CtrlD = "\u0004";
+    private const string Up = "\eOA";
+    private const string Left = "\eOD";
 
     private readonly TempFolder _folder = new();
 
@@ -56,12 +59,36 @@ public sealed class TerminalTests : IDisposable
         Assert.DoesNotContain("\e[32m", ended.Out, StringComparison.Ordinal);
     }
 
-    private RunningTool StartAtTerminal(string environment = "")
+    [SkippableFact]
+    public async Task Tab_and_the_arrows_edit_lines_in_a_terminal_with_a_size()
+    {
+        using var terminal = StartAtTerminal(size: "rows 24 cols 80");
+
+        await PressAtPromptAsync(terminal, after: "lists the commands", "pu\tk ac\r");
+        await PressAtPromptAsync(terminal, after: "ok, revision 1", $"{Up}{Left}b\r");
+        await PressAtPromptAsync(terminal, after: "ok, revision 2", "get k\r");
+        await PressAtPromptAsync(terminal, after: "abc\r\n", CtrlD);
+
+        Assert.Equal(0, (await terminal.EndedAsync()).Status);
+    }
+
+    // Before each prompt, the editor asks the terminal for the position of the cursor.
+    private static async Task PressAtPromptAsync(RunningTool terminal, string after, string keys)
+    {
+        await terminal.SaysAsync(after);
+        var start = terminal.Out.LastIndexOf(after, StringComparison.Ordinal);
+        await terminal.SaysAsync("\e[6n", start);
+        terminal.Press("\e[1;1R");
+        await terminal.SaysAsync("raftakka> ", start);
+        terminal.Press(keys);
+    }
+
+    private RunningTool StartAtTerminal(string environment = "", string size = "rows 0 cols 0")
     {
         try
         {
             // Replaces the shell that 'script' starts, which would also get Ctrl-C and report its own exit status.
-            var command = $"exec env {environment}{Built.Executable} up --nodes 1 --dir {_folder.Path}";
+            var command = $"stty {size}; exec env {environment}{Built.Executable} up --nodes 1 --dir {_folder.Path}";
             Skip.IfNot(OperatingSystem.IsLinux(), "it needs the options of Linux's script");
             return RunningTool.StartProgram("script", "-qec", command, "/dev/null");
         }

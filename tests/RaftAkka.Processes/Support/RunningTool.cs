@@ -70,19 +70,21 @@ internal sealed class RunningTool : IDisposable
         return await running.EndedAsync();
     }
 
-    public void Type(params IEnumerable<string> lines)
+    public void Type(params IEnumerable<string> lines) => Press(string.Concat(lines.Select(line => line + "\n")));
+
+    public void Press(string keys)
     {
-        foreach (var line in lines) _process.StandardInput.Write(line + "\n");
+        _process.StandardInput.Write(keys);
         _process.StandardInput.Flush();
     }
 
     public void EndInput() => _process.StandardInput.Close();
 
-    /// <summary>Waits until standard output has a text, as a whole or as the start of a line not yet ended.</summary>
-    public Task SaysAsync(string text) => ShowsAsync(_out, text);
+    /// <summary>Waits until standard output has a text at or after a position, even in a line that has not ended.</summary>
+    public Task SaysAsync(string text, int start = 0) => ShowsAsync(_out, text, start);
 
     /// <summary>The same for standard error.</summary>
-    public Task ComplainsAsync(string text) => ShowsAsync(_error, text);
+    public Task ComplainsAsync(string text) => ShowsAsync(_error, text, start: 0);
 
     /// <summary>Waits for the end.</summary>
     public async Task<Ended> EndedAsync(TimeSpan? within = null)
@@ -122,9 +124,9 @@ internal sealed class RunningTool : IDisposable
 
     public override string ToString() => $"{_called}\n--- standard output:\n{Out}\n--- standard error:\n{Error}";
 
-    private async Task ShowsAsync(Lines lines, string text)
+    private async Task ShowsAsync(Lines lines, string text, int start)
     {
-        var shown = lines.ShowsAsync(text);
+        var shown = lines.ShowsAsync(text, start);
         try
         {
             // The last output may arrive after the process has exited.
@@ -145,7 +147,7 @@ internal sealed class RunningTool : IDisposable
     private sealed class Lines
     {
         private readonly StringBuilder _text = new();
-        private readonly List<(string Text, TaskCompletionSource Shown)> _awaited = [];
+        private readonly List<(string Text, int Start, TaskCompletionSource Shown)> _awaited = [];
 
         // On Windows, an asynchronous read of a child's pipe would block a thread of the pool.
         public Task ReadAsync(StreamReader stream) =>
@@ -160,19 +162,19 @@ internal sealed class RunningTool : IDisposable
                 {
                     _text.Append(buffer, 0, count);
                     var text = _text.ToString();
-                    foreach (var (wanted, shown) in _awaited)
-                        if (text.Contains(wanted, StringComparison.Ordinal)) shown.TrySetResult();
+                    foreach (var (wanted, start, shown) in _awaited)
+                        if (text.AsSpan(start).Contains(wanted, StringComparison.Ordinal)) shown.TrySetResult();
                 }
             }
         }
 
-        public Task ShowsAsync(string wanted)
+        public Task ShowsAsync(string wanted, int start)
         {
             lock (_text)
             {
-                if (_text.ToString().Contains(wanted, StringComparison.Ordinal)) return Task.CompletedTask;
+                if (_text.ToString().AsSpan(start).Contains(wanted, StringComparison.Ordinal)) return Task.CompletedTask;
                 var shown = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-                _awaited.Add((wanted, shown));
+                _awaited.Add((wanted, start, shown));
                 return shown.Task;
             }
         }
