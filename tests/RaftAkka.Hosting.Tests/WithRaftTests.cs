@@ -45,6 +45,23 @@ public sealed class WithRaftTests : HostedApplication
     }
 
     [Fact]
+    public Task The_applications_event_stream_gets_the_failure_of_the_server()
+    {
+        File.WriteAllText(PathOf("file"), "in the way");
+        var failure = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        return RunAsync(
+            akka => akka.WithActors((system, _) => NodeEvents.Subscribe(system, message =>
+            {
+                if (message is RaftNodeFailed failed) failure.TrySetResult(failed.Cause.Message);
+            })).WithRaft(options =>
+            {
+                Server(options);
+                options.DataDirectory = PathOf(Path.Combine("file", "n1"));
+            }),
+            async _ => Assert.Contains(PathOf("file"), await failure.Task.WaitAsync(TimeSpan.FromMinutes(1)), StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task The_client_works_until_the_application_has_left_its_Akka_cluster()
     {
         var hasWritten = false;

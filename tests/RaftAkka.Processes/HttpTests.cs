@@ -39,6 +39,19 @@ public sealed class HttpTests : IDisposable
         Assert.Contains("\ndotnet_gc_pause_time_seconds_total", metrics, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task The_metrics_show_a_snapshot_and_the_lag_of_a_peer()
+    {
+        using var node = await _server.StartAsync("--http", _address);
+        await RunningTool.RunAsync("member", "add", "n2", "127.0.0.1:1", "--no-wait", "--seed", _server.Address);
+        await RunningTool.RunAsync("snapshot", "n1", "--seed", _server.Address);
+
+        var (_, metrics) = await GetAsync("/metrics");
+
+        Assert.Matches("raft_peer_lag{.*raft_peer=\"n2\".*} [1-9]", metrics);   // Nobody listens at its address.
+        Assert.Matches("raft_snapshots_total{.*raft_snapshot_event=\"written\".*} 1", metrics);
+    }
+
     [FactOn(Systems.Unix)]
     public async Task The_live_page_shows_the_cluster_and_does_not_delay_the_end_of_the_server()
     {

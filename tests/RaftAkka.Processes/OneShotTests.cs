@@ -1,3 +1,4 @@
+using System.Runtime.Versioning;
 using System.Text.Json;
 using RaftAkka.Processes.Support;
 
@@ -34,6 +35,37 @@ public sealed class OneShotTests
         await AssertEnds(1, "", ["get", "colour", .. at]);
         await AssertEnds(2, "", ["get", "", .. at]);
         await AssertEnds(2, "", ["get", "colour"]);
+    }
+
+    [FactOn(Systems.Unix)]
+    public async Task The_environment_names_the_file_unless_the_command_line_does()
+    {
+        using var server = new OneServer();
+        using var node = await server.StartAsync();
+
+        using var put = RunningTool.StartProgram("env", $"RAFTAKKA_CONFIG={server.ClientFile}", Built.Executable, "put", "k", "v");
+        Assert.Equal(0, (await put.EndedAsync()).Status);
+
+        using var get = RunningTool.StartProgram(
+            "env", "RAFTAKKA_CONFIG=missing.conf", Built.Executable, "get", "k", "--config", server.ClientFile);
+        Assert.Equal("v", (await get.EndedAsync()).Out);
+    }
+
+    [FactOn(Systems.Linux), SupportedOSPlatform("linux")]
+    public async Task Inspect_without_permission_gives_exit_status_2_and_not_that_of_damage()
+    {
+        using var folder = new TempFolder();
+        var data = Directory.CreateDirectory(folder["data"], UnixFileMode.None);
+
+        // Modes only apply to root without its capabilities.
+        using var inspect = Environment.IsPrivilegedProcess
+            ? RunningTool.StartProgram("setpriv", "--bounding-set=-all", "--inh-caps=-all", Built.Executable, "inspect", data.FullName)
+            : RunningTool.Start("inspect", data.FullName);
+        var ended = await inspect.EndedAsync();
+        data.Delete();
+
+        Assert.Equal(2, ended.Status);
+        Assert.Contains("Check the owner and mode", ended.Error, StringComparison.Ordinal);
     }
 
     [Fact]
