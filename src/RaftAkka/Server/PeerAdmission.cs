@@ -76,6 +76,7 @@ internal sealed class PeerAdmission(ServerContext server, Members members, DiskI
     private void OnUnknown(MessageHeader header, Address from)
     {
         server.Events.IgnoresUnknown(header, from);
+        identity.OnUnknownAddress(header, from);
         if (server.View.Current.Leader == server.Id || server.Now < _nextAsk) return;
 
         _nextAsk = server.Now + server.Settings.ElectionTimeoutMin;

@@ -51,6 +51,7 @@ internal static class ServerReports
                 if (member.Disk == DiskId.RolledBack) yield return ServerProblems.MemberIsRolledBack(member.Id);
         }
 
+        if (context.Identity.CopyProblem is { } copy) yield return copy;
         if (context.Bootstrap.Problem is { } bootstrap) yield return bootstrap;
         if (members.AddressProblem is { } addresses) yield return addresses;
         foreach (var problem in role.Problems) yield return problem;

@@ -59,6 +59,22 @@ public sealed class PeerAdmissionTests : ServerStory
         ChangesNothing(role, header => header with { Sender = Bea.Id, Disk = Bea.Disk }, from: Tim, mayBeAsked: true);
 
     [Fact]
+    public void The_status_names_a_copy_of_a_member_until_it_falls_silent()
+    {
+        Is(ServerRole.Follower);
+
+        Tim.Says(ImpossibleMessages.Plain(typeof(RequestPreVote), HeaderOf(Bea.Id, 5, new DiskId(99))));
+        Tim.Says(ImpossibleMessages.Plain(typeof(RequestPreVote), HeaderOf(Tim.Id, 5, DiskId.Unknown)));
+        Assert.Empty(Status().Problems);   // Neither has a member's disk.
+
+        Tim.Says(ImpossibleMessages.Plain(typeof(RequestPreVote), HeaderOf(Bea.Id, 5, Bea.Disk)));
+        Assert.Contains("the id and the disk of bea", Assert.Single(Status().Problems), StringComparison.Ordinal);
+
+        Wait(1000);
+        Assert.Empty(Status().Problems);
+    }
+
+    [Fact]
     public void A_message_in_the_leaders_name_from_another_address_changes_nothing() => ChangesNothing(
         ServerRole.Follower, header => header with { Sender = Ann.Id, Disk = Ann.Disk }, from: Tim, mayBeAsked: true);
 

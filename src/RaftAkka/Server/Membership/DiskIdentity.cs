@@ -20,6 +20,9 @@ internal sealed class DiskIdentity(ServerContext server, Members members)
 
     private (ServerId By, TimeSpan At)? _removal;
 
+    // Only the latest one, because a stranger can forge any number of them.
+    private (ServerId Member, string Address, TimeSpan At)? _copy;
+
     /// <summary>Why the cluster no longer trusts this server, for the operator; null if it does.</summary>
     public string? Refusal { get; private set; }
 
@@ -32,6 +35,11 @@ internal sealed class DiskIdentity(ServerContext server, Members members)
 
     /// <summary>The same text for clients; empty if the cluster trusts this server.</summary>
     public string FactsForClients => Refusal is { } refusal ? $"{server.Id} is no longer part of the cluster: {refusal}" : "";
+
+    /// <summary>Which member has recently sent from a wrong address, for the operator; null if none has.</summary>
+    public string? CopyProblem => _copy is var (member, address, at) && server.Now - at < server.Settings.ElectionTimeoutMax * 2
+        ? ServerProblems.MemberHasCopy(member, address)
+        : null;
 
     /// <summary>Whether this server may vote.</summary>
     public bool IsVoter => !IsRefused && members.Current.IsVoter(server.Id) && IsTrusted(server.Id, server.State.Disk);
@@ -53,6 +61,13 @@ internal sealed class DiskIdentity(ServerContext server, Members members)
 
     /// <summary>Whether votes and acknowledgements from a message's sender count.</summary>
     public bool IsTrusted(MessageHeader header) => IsTrusted(header.Sender, header.Disk);
+
+    /// <summary>Notes an ignored message from an unknown address if it has the id and the disk of a member.</summary>
+    public void OnUnknownAddress(MessageHeader header, Akka.Actor.Address from)
+    {
+        if (header.Disk != DiskId.Unknown && header.Disk == DiskOf(header.Sender))
+            _copy = (header.Sender, ServerEvents.Printable(from), server.Now);
+    }
 
     /// <summary>Handles a message that this server was removed, or that its disk is refused.</summary>
     /// <param name="message">A <see cref="DiskRefused"/> or a <see cref="RemovalNotice"/>.</param>

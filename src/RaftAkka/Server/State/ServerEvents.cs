@@ -262,7 +262,8 @@ internal sealed class ServerEvents(
         "{0}: ignoring messages from {1} at {2}: neither the log nor the settings of this server have a server with "
         + "this id and address. If {1} is a member, this server will learn this from the members that it knows. If all "
         + "of those have been replaced, write the current members into this server's settings, and restart it. If {1} "
-        + "has moved, run 'raftakka member update'. If its data is lost, remove it, and add it under a new server id.",
+        + "has moved, run 'raftakka member update'. If its data is lost, remove it, and add it under a new server id. "
+        + "If this is a second process with its id, stop that process.",
         Prefix, header.Sender, Printable(from));
 
     public void LearnsOfPeers(ConfigurationReply reply) =>
@@ -299,7 +300,7 @@ internal sealed class ServerEvents(
     };
 
     // Untrusted input from a message: removes unprintable characters, and limits the length.
-    private static string Printable(Address address)
+    public static string Printable(Address address)
     {
         var text = new string([.. address.ToString().Where(c => c is > ' ' and <= '~')]);
         return text.Length <= AddressLengthMax ? text : text[..AddressLengthMax] + "...";

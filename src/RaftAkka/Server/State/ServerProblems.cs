@@ -34,6 +34,10 @@ internal static class ServerProblems
         $"The disk of {member} has lost acknowledged entries, so {member} does not count, and one more failure may cost "
         + $"the majority. Remove {member} from the cluster, and add it under a new server id with an empty directory.";
 
+    public static string MemberHasCopy(ServerId member, string address) =>
+        $"A process at {address} has the id and the disk of {member}, but not its address, so its messages are ignored. "
+        + $"If it runs on a copy of that disk, stop it. If you have moved {member} there, run 'raftakka member update'.";
+
     public static string IsRemoved(ServerId by) =>
         $"It was removed from the cluster, according to {by}. Stop it. Its data can be deleted.";
 
