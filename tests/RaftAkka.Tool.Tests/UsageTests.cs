@@ -108,6 +108,10 @@ public sealed class UsageTests
     }
 
     [Fact]
+    public void The_summary_of_a_verb_is_one_short_line() =>
+        Assert.DoesNotContain(_call.With("--help").Out.Split('\n'), line => line.Length > 100);
+
+    [Fact]
     public void Node_runs_with_its_options()
     {
         _call.With(

@@ -98,7 +98,7 @@ internal sealed class BenchVerb
         var options = new BenchVerb();
         var verb = new Verb(
             "bench",
-            "Runs a load against a cluster, and reports throughput, latencies, errors and CPU time (also of the nodes, if "
+            "Runs a load against a cluster. Reports throughput, latencies, errors and CPU time (also of the nodes, if "
                 + "they run on this machine). Then reads back the acknowledged writes. Ctrl-C ends it early, with a report. "
                 + "Exit status 0: done; 1: an acknowledged write is missing; 2: wrong usage; 3: no quorum, or no answer.",
             "raftakka bench --seed 127.0.0.1:4051",

@@ -36,7 +36,7 @@ internal sealed partial class KeyVerbs
             CustomParser = Parse.Count("limit", 1, int.MaxValue),
         };
         return MakeReading(
-            new Verb("watch", "Writes the changes of keys as they happen, until it is stopped, for example with Ctrl+C. Each change is a "
+            new Verb("watch", "Writes the changes of keys as they happen. Stop it with Ctrl+C. Each change is a "
                 + "line with the revision, 'put' or 'del', the key, and the new value, with tabs between them; with --json, each "
                 + "revision is a document on a line. It continues after changes of leader, and misses nothing. If the history no longer "
                 + "has the next revision, it fails." + Statuses,

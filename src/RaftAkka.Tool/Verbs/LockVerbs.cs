@@ -51,8 +51,8 @@ internal sealed class LockVerbs(ToolConsole console, Services services)
     {
         var candidate = new Option<string?>("--as") { Description = "Campaign with this value, such as an address.", HelpName = "VALUE" };
         var follow = new Option<bool>("--follow") { Description = "Without --as: also write each later leader, until stopped." };
-        var verb = new Verb("elect", "Writes the token and the value of an election's leader, with a tab between them, and fails if "
-            + "there is none. With --as, it waits until it leads, and then runs a command." + Holding,
+        var verb = new Verb("elect", "Shows an election's leader, or campaigns. Writes the leader's token and value, with a tab between "
+            + "them, and fails if there is none. With --as, it waits until it leads, and then runs a command." + Holding,
             "raftakka elect --seed 127.0.0.1:4051 scheduler --as host-1 -- ./scheduler.sh",
             "raftakka elect --seed 127.0.0.1:4051 scheduler --follow")
         {

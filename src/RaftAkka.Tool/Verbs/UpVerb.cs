@@ -30,7 +30,7 @@ internal static class UpVerb
 
         var verb = new Verb(
             "up",
-            "Starts a cluster of real server processes on this machine and opens a shell: put, get, del, cas, list, "
+            "Starts a cluster of server processes on this machine and opens a shell: put, get, del, cas, list, "
                 + "status, kill, start, members, add, remove, transfer, help, exit. If standard input is not a terminal, runs its "
                 + "lines, and exits with the status of the first line that failed, or 0. All servers stop at the end.",
             "raftakka up",
