@@ -70,6 +70,7 @@ public sealed class StartingTests : ClientTest
         var failure = AssertFails<CommandNotAppliedException>(call);
         Assert.Contains($"{N1.Address} accepts connections", failure.Message, StringComparison.Ordinal);
         Assert.Contains("'orders-system'", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("an alias does not work", failure.Message, StringComparison.Ordinal);
         Assert.Contains("server-system", failure.Message, StringComparison.Ordinal);
     }
 

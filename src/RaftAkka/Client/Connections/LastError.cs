@@ -27,6 +27,6 @@ internal sealed class LastError(ClientContext context, KnownServers servers)
 
         return $"{_silentAddress} accepts connections, but no server of group '{context.Settings.Group}' in an actor system named "
             + $"'{context.Settings.ServerSystem}' answers there; check the name of the servers' actor system (ServerSystem, "
-            + "raft.client.server-system) and the group";
+            + "raft.client.server-system) and the group, and write the host as in the servers' settings: an alias does not work";
     }
 }
