@@ -53,6 +53,13 @@ internal sealed record ClientPlan(RaftClientSettings Settings, Config Config, Ti
         return new ClientPlan(settings, layers.Config, options.DrainTimeout, options.ListenOn);
     }
 
+    /// <summary>The group that a client's own sources name. Their mistakes are reported when the whole plan is read.</summary>
+    public static string GroupOf(RaftClientOptions options, Config raftSection)
+    {
+        var layers = SettingLayers.OverApplication(options.ToValues(), HoconFile.Load(options.ConfigFile, []), raftSection);
+        return layers.Read(SettingTables.Client, Defaults("raft", server: null), tune: null).Group.Value ?? "raft";
+    }
+
     private static List<string> MistakesIn(RaftClientOptions options)
     {
         var mistakes = new List<string>(options.Mistakes);

@@ -57,7 +57,7 @@ internal sealed class CompanionSystems : IExtension
 
     public void StartClient(RaftClientOptions options)
     {
-        var group = options.Group.Length > 0 ? options.Group : _raftSection.GetString("raft.group", "raft");
+        var group = ClientPlan.GroupOf(options, _raftSection);
         var server = _servers.FirstOrDefault(known => known.Settings.Group.Value == group);
         var mistakes = new List<string>();
         var plan = ClientPlan.ForOwnSystem(options, group, server?.Plan, mistakes, _raftSection);

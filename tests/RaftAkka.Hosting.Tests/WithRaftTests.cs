@@ -110,6 +110,29 @@ public sealed class WithRaftTests : HostedApplication
     }
 
     [Fact]
+    public Task A_longer_default_timeout_of_the_shutdown_phases_is_kept() => RunAsync(
+        akka => akka.AddHocon("akka.coordinated-shutdown.default-phase-timeout = 60 s", HoconAddMode.Prepend)
+            .WithRaft(Server).WithRaftClient(),
+        system =>
+        {
+            Assert.Equal(TimeSpan.FromSeconds(60), CoordinatedShutdown.Get(system).Timeout(CompanionSystems.Phase));
+            return Task.CompletedTask;
+        });
+
+    [Fact]
+    public Task A_client_finds_the_server_of_the_group_in_its_file()
+    {
+        File.WriteAllText(PathOf("client.conf"), "raft.group = orders");
+        return RunAsync(
+            akka => akka.WithRaft(options =>
+            {
+                Server(options);
+                options.Group = "orders";
+            }).WithRaftClient(options => options.ConfigFile = PathOf("client.conf")),
+            async system => Assert.Null(await new KeyValueClient(system.GetRaftClient("orders")).GetAsync("greeting")));
+    }
+
+    [Fact]
     public async Task A_second_server_of_a_group_is_refused()
     {
         var refused = await Assert.ThrowsAsync<InvalidOperationException>(

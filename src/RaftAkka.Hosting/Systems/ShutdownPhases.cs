@@ -10,7 +10,9 @@ internal static class ShutdownPhases
     public static void Allow(AkkaConfigurationBuilder builder, string phase, TimeSpan needed)
     {
         var key = $"akka.coordinated-shutdown.phases.{phase}.timeout";
-        if (builder.Configuration.GetOrElse(Config.Empty).GetTimeSpan(key, TimeSpan.FromSeconds(5)) < needed)
+        var config = builder.Configuration.GetOrElse(Config.Empty);
+        var byDefault = config.GetTimeSpan("akka.coordinated-shutdown.default-phase-timeout", TimeSpan.FromSeconds(5));
+        if (config.GetTimeSpan(key, byDefault) < needed)
             builder.AddHocon($"{key} = {needed.TotalMilliseconds:0} ms", HoconAddMode.Prepend);
     }
 }
