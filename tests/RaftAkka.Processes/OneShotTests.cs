@@ -18,6 +18,18 @@ public sealed class OneShotTests
     }
 
     [Fact]
+    public async Task A_seed_may_be_another_name_of_a_server()
+    {
+        using var server = new OneServer();
+        using var node = await server.StartAsync();
+        string[] alias = ["--seed", $"localhost:{server.Port}", "--timeout", "30s"];
+
+        await AssertEnds(0, "", ["put", "colour", "blue", .. alias]);
+        await AssertEnds(0, "blue", ["get", "colour", "--seed", server.Address, .. alias]);
+        Assert.Equal(0, (await RunningTool.RunAsync(["status", .. alias])).Status);
+    }
+
+    [Fact]
     public async Task The_client_verbs_work_and_return_the_documented_exit_status()
     {
         using var server = new OneServer();

@@ -26,11 +26,11 @@ public sealed partial class FolderTests
                                   Wire
             Typed               : Client
             Client              : Client.Connections Operations Snapshots Log Settings Dispatch Telemetry Wire
-            Tcp                 : Tls Inbound Access Dispatch Telemetry
+            Tcp                 : Tls Inbound Access Dispatch Telemetry Wire
             Server              : Server.Roles Server.Membership Server.State Server.Messages Machine Snapshots Peers Log
                                   Settings Dispatch Telemetry
             Operations          : Snapshots Log
-            Client.Connections  : UserCode Settings Dispatch Telemetry
+            Client.Connections  : UserCode Settings Dispatch Telemetry Wire
             Tls                 : Access Settings Telemetry
             Inbound             : Access Wire Telemetry
             Access              : Settings

@@ -6,6 +6,7 @@ using RaftAkka.Dispatch;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Settings;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Client;
 
@@ -58,6 +59,7 @@ internal sealed class RaftClientActor : UntypedActor, IClientFrame
     {
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
         Context.System.EventStream.Subscribe(Self, typeof(AssociatedEvent));
+        Context.System.EventStream.Subscribe(Self, typeof(AliasFound));
         _state.Begin();
     }
 
@@ -100,6 +102,7 @@ internal sealed class RaftClientActor : UntypedActor, IClientFrame
             case ClientCall call: OnCall(call); break;
             case SessionRegistered registered: OnRegistered(registered); break;
             case AssociatedEvent connected: _parts.Error.OnAssociated(connected); break;
+            case AliasFound found: _parts.Error.OnAlias(found); break;
             case IFacadeRequest request: OnRequest(request); break;
             case StopClient stop: StopOnceDrained(_parts.Context.Now + stop.DrainTimeout); break;
             case CheckDrained check: StopOnceDrained(check.Deadline); break;

@@ -33,6 +33,9 @@ internal sealed class StatusCall(TimeSpan timeout) : IFacadeRequest
 /// </summary>
 internal sealed class StatusCollector : UntypedActor
 {
+    // Akka drops a request if its connection fails, or if its address turns out to be an alias.
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(250);
+
     private readonly StatusCall _call;
     private readonly RaftClientSettings _settings;
     private readonly IServers _servers;
@@ -43,6 +46,7 @@ internal sealed class StatusCollector : UntypedActor
     private Term _membersTerm;
     private LogIndex _membersIndex;
     private ICancelable? _timer;
+    private ICancelable? _retry;
 
     public StatusCollector(
         StatusCall call, RaftClientSettings settings, IServers servers, IReadOnlyList<MemberAddress> members)
@@ -75,13 +79,16 @@ internal sealed class StatusCollector : UntypedActor
     protected override void PreStart()
     {
         _timer = Context.System.Scheduler.TellAfter(_call.Timeout, Self, ReceiveTimeout.Instance);
-        foreach (var seed in _settings.Seeds) Ask(seed);
-        foreach (var member in _members) Ask(member.Address);
+        ScheduleRetry();
+
+        // Known members go first, because dialing an alias interrupts the connection to its server.
+        foreach (var address in _members.Count > 0 ? _members.Select(member => member.Address) : _settings.Seeds) Ask(address);
     }
 
     protected override void PostStop()
     {
         _timer?.Cancel();
+        _retry?.Cancel();
 
         // Without effect if the call has ended already.
         _call.Refuse("The client was stopped before the servers answered.");
@@ -93,6 +100,7 @@ internal sealed class StatusCollector : UntypedActor
         {
             case ServerStatus status: OnStatus(status); break;
             case ClientRefused refused: OnRefused(refused); break;
+            case Retry: OnRetry(); break;
             case ReceiveTimeout: End(); break;
             default: Unhandled(message); break;
         }
@@ -122,9 +130,23 @@ internal sealed class StatusCollector : UntypedActor
 
     private void Ask(string address)
     {
-        if (_asked.Add(address))
-            _servers.At(address).Tell(new AskStatus(_settings.Cluster, _settings.Group), Self);
+        if (_asked.Add(address)) Send(address);
     }
+
+    private void OnRetry()
+    {
+        var silent = _members.Count == 0 || _statuses.Values.All(status => status.View.Leader is null)
+            ? _asked.Union(_settings.Seeds, StringComparer.Ordinal)
+            : _members.Where(member => !HasAnswered(member)).Select(member => member.Address);
+        foreach (var address in silent) Send(address);
+        ScheduleRetry();
+    }
+
+    private void ScheduleRetry() => _retry = Context.System.Scheduler.TellAfter(RetryInterval, Self, new Retry());
+
+    private void Send(string address) => _servers.At(address).Tell(new AskStatus(_settings.Cluster, _settings.Group), Self);
+
+    private bool HasAnswered(MemberAddress member) => _statuses.ContainsKey(member.Server) || _refusals.ContainsKey(member.Server);
 
     // A server that lags may know the latest term, and name members that were removed or have moved since.
     private void LearnMembers(ServerStatus status)
@@ -140,8 +162,7 @@ internal sealed class StatusCollector : UntypedActor
     private void EndIfAllAnswered()
     {
         var isComplete = _members.Count > 0
-            ? _members.All(member =>
-                _statuses.ContainsKey(member.Server) || _refusals.ContainsKey(member.Server))
+            ? _members.All(HasAnswered)
             : _statuses.Count + _refusals.Count >= _asked.Count;
         if (isComplete) End();
     }
@@ -193,4 +214,6 @@ internal sealed class StatusCollector : UntypedActor
 
         return [.. _settings.Seeds.Select(seed => new MemberStatus(null, seed, null, timeout))];
     }
+
+    private sealed record Retry;
 }

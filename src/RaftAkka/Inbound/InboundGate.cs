@@ -52,6 +52,9 @@ internal sealed class InboundGate(
     /// </summary>
     public bool HasUnknownHost { get; private set; }
 
+    /// <summary>Whether the other side has sent more than a handshake and heartbeats.</summary>
+    public bool HasMessages { get; private set; }
+
     /// <summary>The bytes to pass to Akka instead of the last frame.</summary>
     public byte[] Replacement { get; private set; } = [];
 
@@ -90,6 +93,7 @@ internal sealed class InboundGate(
         if (hasInstruction) return OnInstruction(instruction);
         if (Origin is null) return Close("sent a message before the handshake");
 
+        HasMessages = true;
         FindSystemMessage(frame);
         return OnContainer(payload);
     }

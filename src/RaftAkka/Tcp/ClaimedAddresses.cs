@@ -31,12 +31,12 @@ internal sealed class ClaimedAddresses
             && ConnectionLimits.HostOf(stated).Equals(host);
         lock (_gate)
         {
-            if (_claims.TryGetValue(address, out var other) && other.Identity != identity
+            if (_claims.TryGetValue(KeyOf(address), out var other) && other.Identity != identity
                 && (other.ComesFromThere || !comesFromThere))
                 return $"claims to be the client at {address}, which is connected with another certificate ({other.Identity}). If both "
                     + "are clients of yours, give them different ports (akka.remote.dot-netty.tcp.port)";
 
-            _claims[address] = new Claim(connection, identity, comesFromThere);
+            _claims[KeyOf(address)] = new Claim(connection, identity, comesFromThere);
             return null;
         }
     }
@@ -47,8 +47,11 @@ internal sealed class ClaimedAddresses
     public void Release(Address address, object connection)
     {
         lock (_gate)
-            if (_claims.TryGetValue(address, out var claim) && claim.Connection == connection) _claims.Remove(address);
+            if (_claims.TryGetValue(KeyOf(address), out var claim) && claim.Connection == connection) _claims.Remove(KeyOf(address));
     }
+
+    // A connection with another protocol in its handshake would still supersede the owner's.
+    private static Address KeyOf(Address address) => address.WithProtocol("tcp");
 
     private sealed record Claim(object Connection, string Identity, bool ComesFromThere);
 }

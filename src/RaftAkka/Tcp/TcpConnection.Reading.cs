@@ -218,8 +218,16 @@ internal sealed partial class TcpConnection
 
         _input.FrameBytesMax = _settings.FrameBytesMax;
         if (_transport.OnHandshake(this) is { } refusal) WarnAndClose($"it {refusal}");
-        else if (IsIncoming) TakeOverReading();
+        else if (Origin is { } origin) OnPeerKnown(origin);
         return !_isClosed;
+    }
+
+    private void OnPeerKnown(Akka.Actor.Address origin)
+    {
+        if (IsIncoming) Attach(_transport.Handoffs.Add(origin, isIncoming: true));
+
+        // While a connection to an alias is open, the server would read that one instead of the client's others.
+        else if (_transport.Aliases.TryLearn(RemoteAddress, origin)) Close(DisassociateInfo.Shutdown);
     }
 
     private void WarnAndClose(string why)

@@ -39,6 +39,7 @@ internal sealed partial class TcpConnection : AssociationHandle, RunQueue.IBuffe
     private volatile bool _isHalfClosed;
     private volatile bool _isClosed;
     private DisassociateInfo _closeReason;
+    private volatile ReadHandoffs.Link? _link;
 
     public TcpConnection(
         ByteChannel channel, Address local, Address remote, IPAddress host, TcpTransport transport, InboundGate? inbound)
@@ -117,9 +118,24 @@ internal sealed partial class TcpConnection : AssociationHandle, RunQueue.IBuffe
             _isHalfClosed = true;
         }
 
+        if (_link is { } link) _transport.Handoffs.OnDisassociated(link);
         Flush();
         ShutdownSendWhenDrained();
         _transport.CloseAfterLinger(this);
+    }
+
+    /// <summary>From now on, this connection closes if Akka may have stopped reading it for good.</summary>
+    public void Attach(ReadHandoffs.Link link)
+    {
+        lock (_gate) _link = link;
+        _transport.Handoffs.Attach(link, () => Close(IsPeerStateObsolete ? DisassociateInfo.Shutdown : DisassociateInfo.Unknown));
+        if (_isClosed) Detach();   // Close may have run before there was a link.
+    }
+
+    /// <summary>Call when this connection has closed. Closes those that Akka no longer reads because of it.</summary>
+    public void Detach()
+    {
+        if (_link is { } link) _transport.Handoffs.Remove(link, wasUsed: _inbound is { HasMessages: true });
     }
 
     /// <summary>Closes the connection and notifies the listener. Further calls have no effect.</summary>

@@ -13,6 +13,7 @@ using RaftAkka.Dispatch;
 using RaftAkka.Inbound;
 using RaftAkka.Telemetry;
 using RaftAkka.Tls;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Tcp;
 
@@ -89,6 +90,10 @@ internal class TcpTransport : Transport, IDisposable
 
     internal RemoteWarnings Warnings { get; }
 
+    internal ReadHandoffs Handoffs { get; } = new();
+
+    internal AddressAliases Aliases => AddressAliases.Of(System);
+
     internal HostLookups HostLookups { get; init; } = new(Dns.GetHostAddressesAsync);
 
     /// <summary>The number of incoming connections.</summary>
@@ -138,36 +143,23 @@ internal class TcpTransport : Transport, IDisposable
 
     public override async Task<AssociationHandle> Associate(Address remoteAddress)
     {
+        var dialer = new Dialer(Settings, _tls);
+        var link = Handoffs.Add(remoteAddress, isIncoming: false);
         Socket? socket = null;
         try
         {
             ObjectDisposedException.ThrowIf(_isShutDown, this);
-            using var timeout = new CancellationTokenSource(Settings.ConnectTimeout);
-            var place = await HostNames.ResolveAsync(
-                remoteAddress.Host, remoteAddress.Port ?? 0, Settings.UsesIPv6, timeout.Token).ConfigureAwait(false);
-            socket = new Socket(place.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-            Settings.Prepare(socket);
-            TcpSettings.BindToOwnAddress(socket, _listensOn, place.Address);
-            await socket.ConnectAsync(place, timeout.Token).ConfigureAwait(false);
-            var tls = _tls is null
-                ? null
-                : await _tls.ConnectAsync(socket, remoteAddress.Host.Trim('[', ']'), timeout.Token).ConfigureAwait(false);
-            return Connect(socket, tls, remoteAddress, place.Address, isIncoming: false);
+            (socket, var tls, var host) = await dialer.ConnectAsync(remoteAddress, _listensOn).ConfigureAwait(false);
+            var connection = Connect(socket, tls, remoteAddress, host, isIncoming: false);
+            connection.Attach(link);
+            return connection;
         }
         catch (Exception e)
         {
             socket?.Dispose();
-            var what = e switch
-            {
-                OperationCanceledException => $"no answer within {Settings.ConnectTimeout.TotalSeconds:0.###} s",
-                ObjectDisposedException => "this transport is closed",
-                SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain } =>
-                    $"the name '{remoteAddress.Host}' does not resolve",
-                _ => e.Message,
-            };
-
-            // Without an inner exception, as Akka would show its text instead of this one.
-            throw new InvalidAssociationException($"Cannot connect to {remoteAddress}: {what}");
+            Handoffs.Remove(link, wasUsed: false);
+            Aliases.OnUnreachable(remoteAddress);
+            throw dialer.Explain(e, remoteAddress);
         }
     }
 
@@ -200,7 +192,7 @@ internal class TcpTransport : Transport, IDisposable
         if (_connections.TryRemove(connection, out _) && connection.IsIncoming)
             _limits.Remove(connection.Host, connection.Identity, connection.HasHandshake);
         if (connection.Origin is { } origin) _claims.Release(origin, connection);
-        if (!_isShutDown) connection.CloseSuperseded(_connections.Select(open => open.Key));
+        if (!_isShutDown) connection.Detach();
         if (_isShutDown && _connections.IsEmpty) _allClosed.TrySetResult();
     }
 

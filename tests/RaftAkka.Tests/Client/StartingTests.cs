@@ -4,6 +4,7 @@ using Akka.Configuration;
 using Akka.Remote;
 using RaftAkka.Client;
 using RaftAkka.Settings;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Tests.Client;
 
@@ -70,8 +71,20 @@ public sealed class StartingTests : ClientTest
         var failure = AssertFails<CommandNotAppliedException>(call);
         Assert.Contains($"{N1.Address} accepts connections", failure.Message, StringComparison.Ordinal);
         Assert.Contains("'orders-system'", failure.Message, StringComparison.Ordinal);
-        Assert.Contains("an alias does not work", failure.Message, StringComparison.Ordinal);
         Assert.Contains("server-system", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_error_names_the_unreachable_address_behind_an_alias()
+    {
+        StartClient();
+        var call = Call("a", seconds: 2);
+        Sys.EventStream.Publish(new AliasFound(N1.Address, "inside:4051"));
+        Sys.EventStream.Publish(new AliasFound("another-cluster:4051", "elsewhere:4051"));
+        Pass(Seconds(2.1));
+
+        var failure = AssertFails<CommandNotAppliedException>(call);
+        Assert.Contains($"{N1.Address} leads to a server with the address inside:4051", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]

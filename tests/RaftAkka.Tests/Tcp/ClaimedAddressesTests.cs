@@ -22,6 +22,7 @@ public sealed class ClaimedAddressesTests
     {
         Assert.Null(_claims.TryClaim(There, _first, Ann, Elsewhere));
         Assert.Contains(Ann, _claims.TryClaim(There, _second, Bea, Elsewhere), StringComparison.Ordinal);
+        Assert.NotNull(_claims.TryClaim(There.WithProtocol("other"), _second, Bea, Elsewhere));
         Assert.Null(_claims.TryClaim(There.WithPort(5001), _second, Bea, Elsewhere));
 
         _claims.Release(There, _second);   // The refused connection has closed.

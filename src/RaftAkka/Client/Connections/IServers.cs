@@ -4,6 +4,7 @@ using Akka.Event;
 using RaftAkka.Protocol;
 using RaftAkka.Telemetry;
 using RaftAkka.UserCode;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Client.Connections;
 
@@ -52,8 +53,9 @@ internal sealed class RemoteServers(ActorSystem system, string serverSystem, Gro
 {
     // Shared by the client's actor and the actors of its other requests, which may run on different threads.
     private readonly ConcurrentDictionary<string, ICanTell> _byAddress = new();
+    private readonly AddressAliases _aliases = AddressAliases.Of(system);
 
     public ICanTell At(string address) =>
         _byAddress.GetOrAdd(
-            address, at => system.ActorSelection($"akka.tcp://{serverSystem}@{at}/user/{group}/sessions"));
+            _aliases.Resolve(address), at => system.ActorSelection($"akka.tcp://{serverSystem}@{at}/user/{group}/sessions"));
 }

@@ -1,4 +1,5 @@
 using Akka.Remote;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Client.Connections;
 
@@ -7,8 +8,14 @@ internal sealed class LastError(ClientContext context, KnownServers servers)
 {
     private string? _error;
     private string? _silentAddress;   // It accepted a connection, but no server answered there.
+    private AliasFound? _alias;
 
     public void Set(string error) => _error = error;
+
+    public void OnAlias(AliasFound found)
+    {
+        if (context.Map.AllAddresses.Contains(found.Alias, StringComparer.Ordinal)) _alias = found;
+    }
 
     // A connection alone proves little: an actor system accepts messages for any other one on its port, and drops them.
     public void OnAssociated(AssociatedEvent connected)
@@ -23,10 +30,13 @@ internal sealed class LastError(ClientContext context, KnownServers servers)
     public override string ToString()
     {
         if (_error is not null) return _error;
+        if (_alias is not null && servers.IsEmpty)
+            return $"{_alias.Alias} leads to a server with the address {_alias.Server}, but no server of group "
+                + $"'{context.Settings.Group}' has answered there; clients have to reach that address";
         if (_silentAddress is null || !servers.IsEmpty) return "no server has answered yet";
 
         return $"{_silentAddress} accepts connections, but no server of group '{context.Settings.Group}' in an actor system named "
             + $"'{context.Settings.ServerSystem}' answers there; check the name of the servers' actor system (ServerSystem, "
-            + "raft.client.server-system) and the group, and write the host as in the servers' settings: an alias does not work";
+            + "raft.client.server-system) and the group";
     }
 }
