@@ -102,7 +102,8 @@ internal sealed class Nemesis
         _world.Loop.Agenda.Plan(_world.Loop.Now + _world.Network.Faults.LateMax + TimeSpan.FromSeconds(1), null, () =>
         {
             _world.SetUpAnew();
-            foreach (var server in _world.Servers) server.Start();
+            if (IsOver) Heal();   // A removed server is back, and may have missed the end of the faults.
+            else foreach (var server in _world.Servers) server.Start();
         });
     }
 

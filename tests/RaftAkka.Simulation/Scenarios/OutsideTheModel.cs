@@ -101,6 +101,23 @@ public sealed class OutsideTheModel
         story.EndsWell();
     }
 
+    // Seed 728207: the simulator itself kept the new cluster from its bootstrap.
+    [Fact]
+    public void A_removed_server_that_returns_in_a_new_cluster_is_healed_too()
+    {
+        var story = Story.WithServers(3);
+        story.Puts("ann", "k");
+        var removed = story.Followers[0];
+        removed.Disk.Faults.IsFull = true;
+        removed.TakeAway();
+        var nemesis = Suffers(story, new FaultPlan { SetsUpAnewAfter = TimeSpan.FromMilliseconds(1) });
+        story.RunUntil(() => story.World.IsTornDown, "the cluster is torn down");
+
+        nemesis.Heal();
+
+        story.RunUntil(() => !story.World.IsTornDown && story.World.Leader is not null, "the new cluster has a leader");
+    }
+
     private static Nemesis Suffers(Story story, FaultPlan plan)
     {
         var nemesis = new Nemesis(story.World, plan);
