@@ -30,7 +30,7 @@ internal sealed class RemovedIds() : Stressor("ids", "ids of servers that have l
                 await cluster.Admin.ChangeAsync([.. servers.Select(Leaves)], cancellationToken: CancellationToken.None);
                 (gone, changes) = (gone + AtOnce, changes + 2);
             }
-            catch (MembersNotChangedException limit) when (limit.Message.Contains("are the most", StringComparison.Ordinal))
+            catch (MembersNotChangedException limit) when (gone + AtOnce > Configuration.RemovedMax)
             {
                 refused = $"; then: {limit.Message}";
             }
