@@ -6,6 +6,7 @@ using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Settings;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Client;
 
@@ -25,6 +26,7 @@ internal sealed class MembershipRequest(
     private ICancelable? _timer;
     private string _lastError = "no server answered";
     private long _try;
+    private string? _sentTo;
     private bool _isTransferred;
     private MembersChanged? _changed;
     private bool _mayBeUnderWay;   // A try had no answer. If the next try finds a change in progress, it may be this one.
@@ -40,12 +42,14 @@ internal sealed class MembershipRequest(
     protected override void PreStart()
     {
         _end = Now + call.Timeout;
+        Context.System.EventStream.Subscribe(Self, typeof(AliasFound));
         Send();
     }
 
     protected override void PostStop()
     {
         _timer?.Cancel();
+        Context.System.EventStream.Unsubscribe(Self);
         EndWithoutAnswer("The client was stopped before a leader answered");   // Without effect if the call has ended already.
     }
 
@@ -60,6 +64,8 @@ internal sealed class MembershipRequest(
             case LeadershipNotTransferred refused when refused.Id == _try: OnNotTransferred(refused); break;
             case ClientRefused refused: OnRefused(refused); break;
             case Timeout timeout: OnTimeout(timeout); break;
+            case AliasFound found when found.Alias == _sentTo: SendLater(); break;   // The request has reached no server.
+            case AliasFound: break;
             case Retry: Send(); break;
             case MembersChanged or MembersNotChanged: break;   // Answers to an earlier try.
             case LeadershipTransferred or LeadershipNotTransferred: break;
@@ -85,7 +91,8 @@ internal sealed class MembershipRequest(
 
         _try++;
         var address = _addresses.Next();
-        servers.At(address).Tell(
+        _sentTo = AddressAliases.Of(Context.System).Resolve(address);
+        servers.At(_sentTo).Tell(
             OnlyAsks ? new AskMembers(settings.Cluster, settings.Group)
                 : call.IsTransfer ? new TransferLeadership(settings.Cluster, settings.Group, _try, call.Target)
                 : new ChangeMembership(settings.Cluster, settings.Group, _try, call.Changes),

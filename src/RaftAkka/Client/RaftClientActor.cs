@@ -30,7 +30,10 @@ internal sealed class RaftClientActor : UntypedActor, IClientFrame
         SubmissionQueue submissions)
     {
         var events = new ClientEvents(Context.GetLogger(), client);
-        var context = new ClientContext(settings, client, servers, events, Self, Context.System.Scheduler);
+        var context = new ClientContext(settings, client, servers, events, Self, Context.System.Scheduler)
+        {
+            Aliases = AddressAliases.Of(Context.System),
+        };
         _parts = new ClientParts(context, this, random, drawToken);
         _submissions = submissions;
         _state = new Searching(_parts, left: null, "");

@@ -7,6 +7,7 @@ using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Settings;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Client;
 
@@ -135,16 +136,17 @@ internal sealed class StatusCollector : UntypedActor
 
     private void OnRetry()
     {
-        var silent = _members.Count == 0 || _statuses.Values.All(status => status.View.Leader is null)
-            ? _asked.Union(_settings.Seeds, StringComparer.Ordinal)
-            : _members.Where(member => !HasAnswered(member)).Select(member => member.Address);
-        foreach (var address in silent) Send(address);
+        if (_statuses.Values.All(status => status.View.Leader is null)) _asked.UnionWith(_settings.Seeds);
+
+        var answered = _members.Where(HasAnswered).Select(member => member.Address);
+        foreach (var address in _asked.Except(answered, StringComparer.Ordinal)) Send(address);
         ScheduleRetry();
     }
 
     private void ScheduleRetry() => _retry = Context.System.Scheduler.TellAfter(RetryInterval, Self, new Retry());
 
-    private void Send(string address) => _servers.At(address).Tell(new AskStatus(_settings.Cluster, _settings.Group), Self);
+    private void Send(string address) =>
+        _servers.At(AddressAliases.Of(Context.System).Resolve(address)).Tell(new AskStatus(_settings.Cluster, _settings.Group), Self);
 
     private bool HasAnswered(MemberAddress member) => _statuses.ContainsKey(member.Server) || _refusals.ContainsKey(member.Server);
 

@@ -33,6 +33,7 @@ internal sealed partial class TcpConnection : AssociationHandle, RunQueue.IBuffe
     private readonly SendQueue _queued = new();
     private SendQueue.Chunk _inFlight;
     private IHandleEventListener? _listener;
+    private bool _hasWritten;
     private bool _isFlushDue;
     private bool _isSending;
     private bool _isReading;
@@ -80,7 +81,10 @@ internal sealed partial class TcpConnection : AssociationHandle, RunQueue.IBuffe
         _inbound?.OnSending(payload.Span);
         lock (_gate)
         {
-            if (_isHalfClosed || _isClosed) return false;
+            // Akka would retry a refused handshake until its timeout, and keep the peer's other connections waiting meanwhile.
+            var isHandshake = !IsIncoming && !_hasWritten;
+            _hasWritten = true;
+            if (_isHalfClosed || _isClosed) return isHandshake;
 
             _queued.Add(payload.Span, _settings.IsLittleEndian);
             unsent = _queued.Count + _inFlight.Count;

@@ -12,7 +12,7 @@ internal sealed record AliasFound(string Alias, string Server);
 /// <summary>
 /// Akka.Remote delivers only messages that name the receiver's own address. If a client dials another name of a server, such as
 /// <c>localhost</c> or a load balancer, the transport learns the right address from the handshake, and the client uses that one.
-/// Thread-safe.
+/// Requests for one certain server, such as for a snapshot, follow no alias. Thread-safe.
 /// </summary>
 internal sealed class AddressAliases(Action<AliasFound> publish, Func<TimeSpan> now)
 {

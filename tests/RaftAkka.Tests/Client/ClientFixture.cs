@@ -6,6 +6,7 @@ using RaftAkka.Client.Connections;
 using RaftAkka.Settings;
 using RaftAkka.Tests.Server.Cast;
 using RaftAkka.Tests.Support;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Tests.Client;
 
@@ -23,7 +24,10 @@ internal sealed class ClientFixture : IServers, IClientFrame
         var settings = new RaftClientSettings { Cluster = new ClusterId("orders"), Seeds = ["n1:1", "n2:1", "n3:1"] };
         settings = change?.Invoke(settings) ?? settings;
         Context = new ClientContext(
-            settings, "ann", this, new ClientEvents(NoLogger.Instance, "ann"), Self, _scheduler);
+            settings, "ann", this, new ClientEvents(NoLogger.Instance, "ann"), Self, _scheduler)
+        {
+            Aliases = new AddressAliases(_ => { }, () => TimeSpan.Zero),
+        };
         Parts = new ClientParts(Context, this, new Random(7), Tokens.InOrder());
     }
 

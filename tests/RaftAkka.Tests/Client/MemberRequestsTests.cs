@@ -1,5 +1,6 @@
 using Akka.Actor;
 using RaftAkka.Client;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Tests.Client;
 
@@ -24,6 +25,18 @@ public sealed class MemberRequestsTests : ClientTest
         var members = Done(call);
         Assert.Equal((N2.Id, new LogIndex(7), true), (members.Leader, members.Index, members.IsSettled));
         Assert.Equal([N1.Id, N2.Id, N3.Id], members.Members.Select(member => member.Server));
+    }
+
+    [Fact]
+    public void A_request_to_an_alias_is_repeated_without_waiting_for_its_timeout()
+    {
+        Ask(new MembersCall([], Seconds(10)));
+        N1.Sessions.ExpectMsg<AskMembers>();
+
+        AddressAliases.Of(Sys).TryLearn(Address.Parse($"akka.tcp://raft@{N1.Address}"), Address.Parse($"akka.tcp://raft@{N2.Address}"));
+        Pass(Milliseconds(50));
+
+        N2.Sessions.ExpectMsg<AskMembers>();
     }
 
     [Fact]

@@ -26,6 +26,20 @@ public sealed class StatusTests : ClientTest
     }
 
     [Fact]
+    public void Only_a_silent_server_is_asked_again()
+    {
+        Ask();
+        N1.Sessions.ExpectMsg<AskStatus>();
+        Answer(N1, ServerRole.Leader, View(term: 5, leader: N1));
+        N2.Sessions.ExpectMsg<AskStatus>();
+
+        Pass(Milliseconds(250));
+
+        N2.Sessions.ExpectMsg<AskStatus>();
+        Assert.False(N1.Sessions.HasMessages);
+    }
+
+    [Fact]
     public void A_server_that_does_not_answer_is_reported_and_a_majority_is_enough()
     {
         Ask();

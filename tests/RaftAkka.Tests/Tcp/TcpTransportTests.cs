@@ -278,6 +278,7 @@ public sealed class TcpTransportTests() : Akka.TestKit.Xunit2.TestKit(
         client.Events.ExpectMsg<Disassociated>();
         server.Events.ExpectMsg<Disassociated>();
         Assert.False(server.Handle.Write(ByteString.CopyFromUtf8("late")));
+        Assert.True(client.Handle.Write(ByteString.CopyFromUtf8("handshake")));   // Otherwise Akka would retry it.
         await Assert.ThrowsAsync<InvalidAssociationException>(() => there.Transport.Associate(here.Address));
         var again = await ListenAsync($"port = {there.Address.Port}");
         await ConnectAsync(here, again);

@@ -2,6 +2,7 @@ using Akka.Actor;
 using RaftAkka.Dispatch;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Settings;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Client.Connections;
 
@@ -30,6 +31,8 @@ internal sealed class ClientContext(
 
     public TimeSpan Now => scheduler.MonotonicClock;
 
+    public required AddressAliases Aliases { get; init; }
+
     public ClusterMap Map { get; } = new(settings.Seeds);
 
     /// <summary>The number of the latest request. Every try of a request has a number of its own.</summary>
@@ -38,7 +41,7 @@ internal sealed class ClientContext(
     public long NextRequest() => ++LastRequest;
 
     /// <summary>Asks a server to accept this client.</summary>
-    public void Connect(string address) => servers.At(address).Tell(_connect, self);
+    public void Connect(string address) => servers.At(Aliases.Resolve(address)).Tell(_connect, self);
 
     /// <summary>Schedules one flush of the waiting calls, after the messages that are in the mailbox now.</summary>
     public void ScheduleFlush() => _flush.Schedule(self);

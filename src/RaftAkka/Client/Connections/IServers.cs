@@ -4,7 +4,6 @@ using Akka.Event;
 using RaftAkka.Protocol;
 using RaftAkka.Telemetry;
 using RaftAkka.UserCode;
-using RaftAkka.Wire;
 
 namespace RaftAkka.Client.Connections;
 
@@ -51,11 +50,17 @@ internal sealed class ServersByAddress(Func<string, ICanTell> at, ILoggingAdapte
 /// </summary>
 internal sealed class RemoteServers(ActorSystem system, string serverSystem, GroupName group)
 {
+    // Servers name the addresses, so a hostile one could name any number of them.
+    private const int CachedMax = 1024;
+
     // Shared by the client's actor and the actors of its other requests, which may run on different threads.
     private readonly ConcurrentDictionary<string, ICanTell> _byAddress = new();
-    private readonly AddressAliases _aliases = AddressAliases.Of(system);
 
-    public ICanTell At(string address) =>
-        _byAddress.GetOrAdd(
-            _aliases.Resolve(address), at => system.ActorSelection($"akka.tcp://{serverSystem}@{at}/user/{group}/sessions"));
+    public ICanTell At(string address)
+    {
+        if (_byAddress.TryGetValue(address, out var known)) return known;
+
+        if (_byAddress.Count >= CachedMax) _byAddress.Clear();
+        return _byAddress[address] = system.ActorSelection($"akka.tcp://{serverSystem}@{address}/user/{group}/sessions");
+    }
 }

@@ -53,7 +53,7 @@ internal sealed class LeaderSearch(ClientContext context, SearchPace pace, Serve
         // because its report may be lost.
         var fresh = _accepted.Values.Where(connection => connection.IsFresh).ToArray();
         foreach (var address in _rounds > RoundsWithMembersOnly ? context.Map.AllAddresses : context.Map.Addresses)
-            if (!fresh.Any(connection => connection.AnsweredFrom(address))) context.Connect(address);
+            if (!fresh.Any(connection => connection.AnsweredFrom(context.Aliases.Resolve(address)))) context.Connect(address);
     }
 
     /// <summary>Starts a round now, unless the next one is due soon.</summary>
