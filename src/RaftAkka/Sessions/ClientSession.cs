@@ -134,11 +134,11 @@ internal sealed class ClientSession : UntypedActor
         _server.Tell(new SessionAlive(session), Self);
     }
 
-    // Sent without a request, so that a client that waits for a leader learns of it at once and need not poll.
+    // Sent without a request, so that a client need not poll for a leader, and knows new members before the old ones leave.
     private void OnViewChanged(ViewChanged changed)
     {
         var isNews = changed.View.Leader is not null
-            && (changed.View.Leader, changed.View.Term) != (_view.Leader, _view.Term);
+            && (changed.View.Leader, changed.View.Term, changed.View.MembersIndex) != (_view.Leader, _view.Term, _view.MembersIndex);
         _view = Visible(changed.View);
         if (isNews) Notify(new KeepAliveReply(_view));
     }

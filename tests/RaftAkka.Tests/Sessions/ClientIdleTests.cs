@@ -46,7 +46,7 @@ public sealed class ClientIdleTests : SessionTest
     }
 
     [Fact]
-    public void Only_a_new_leader_is_announced_to_the_client()
+    public void A_new_leader_is_announced_to_the_client_once()
     {
         StartSession();
         Sessions.Tell(new ViewChanged(new ClusterView(new Term(9), null, Settings.Members)));
@@ -60,6 +60,18 @@ public sealed class ClientIdleTests : SessionTest
 
         Sessions.Tell(new ViewChanged(LedBy("n2", term: 11)));   // Elected again.
         Ann.ExpectMsg<KeepAliveReply>();
+    }
+
+    [Fact]
+    public void New_members_are_announced_to_the_client()
+    {
+        StartSession();
+        Sessions.Tell(new ViewChanged(LedBy("n1", term: 10)));
+        Ann.ExpectMsg<KeepAliveReply>();
+
+        Sessions.Tell(new ViewChanged(LedBy("n1", term: 10) with { MembersIndex = new LogIndex(7) }));
+
+        Assert.Equal(new LogIndex(7), Ann.ExpectMsg<KeepAliveReply>().View.MembersIndex);
     }
 
     [Fact]
