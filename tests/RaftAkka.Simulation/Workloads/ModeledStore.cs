@@ -14,6 +14,8 @@ internal sealed class ModeledStore(SimulatedCluster<KeyValueMachine> cluster)
     public const string MatchesModel = "the store matches its model";
     public const string WatchGuarantees = "a watch keeps its guarantees";
 
+    private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromMinutes(2);
+
     private readonly ModelCheck _check = new();
 
     private StoreModel Model => _check.Model;
@@ -63,8 +65,15 @@ internal sealed class ModeledStore(SimulatedCluster<KeyValueMachine> cluster)
         var store = new KeyValueClient(user.Client).WithReads(user.Pick(ReadConsistency.Linearizable, ReadConsistency.Stale));
         var query = new RandomRequests(user.Random).Watch(from: 1);
         var check = new WatchCheck(Model, query);
+        long? stopped = null;
         while (check.Broken is null && (!user.Stopping.IsCancellationRequested || check.IsBehind()))
         {
+            if (user.Stopping.IsCancellationRequested && user.Clock.GetElapsedTime(stopped ??= user.Clock.GetTimestamp()) > CatchUpTimeout)
+            {
+                Report(WatchGuarantees, $"the watch of {user.Name} never gets the changes after revision {check.Last}");
+                return;
+            }
+
             using var end = new CancellationTokenSource(TimeSpan.FromSeconds(user.Pick(0.1, 1, 3)), user.Clock);
             try
             {
