@@ -193,7 +193,7 @@ internal sealed class RaftClientActor : UntypedActor, IClientFrame
             case StatusCall call: Context.ActorOf(StatusCollector.Props(call, settings, servers, map.Members)); break;
             case SnapshotCall call: Context.ActorOf(SnapshotRequest.Props(call, settings, servers)); break;
             case BackupCall call: Context.ActorOf(BackupDownload.Props(call, settings, servers)); break;
-            case MembersCall call: Context.ActorOf(MembershipRequest.Props(call, settings, servers, [.. map.AllAddresses])); break;
+            case MembersCall call: Context.ActorOf(MembershipRequest.Props(call, settings, servers, [.. map.LeaderFirst])); break;
             case CanceledCall canceled: _parts.Expiry.OnCanceled(canceled.Call); break;
             default: request.Refuse($"The client does not support requests of type {request.GetType().Name}."); break;
         }

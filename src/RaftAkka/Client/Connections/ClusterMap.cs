@@ -34,6 +34,12 @@ internal sealed class ClusterMap(IReadOnlyList<string> seeds)
     public IEnumerable<string> AllAddresses =>
         Addresses.Union(seeds, StringComparer.Ordinal).Union(_named, StringComparer.Ordinal);
 
+    /// <summary>All addresses, for a request that asks one at a time: the leader's, then the voters', then the rest.</summary>
+    public IEnumerable<string> LeaderFirst => Members
+        .OrderBy(member => (member.Server != Leader, member.Role != MemberRole.Voter))
+        .Select(member => member.Address)
+        .Union(AllAddresses, StringComparer.Ordinal);
+
     public string? AddressOf(ServerId server) => _addresses.GetValueOrDefault(server);
 
     /// <summary>Adds a server's view of the cluster. Of two leaders, the one with the later term leads (§5.1).</summary>

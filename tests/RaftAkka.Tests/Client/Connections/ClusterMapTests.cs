@@ -18,6 +18,17 @@ public sealed class ClusterMapTests
         Assert.Equal(B, _map.Leader);
     }
 
+    // Each dead member that is asked before the leader costs a membership change one server timeout.
+    [Fact]
+    public void The_leader_is_asked_before_voters_and_those_before_replicas()
+    {
+        MemberAddress[] members = [new(new ServerId("r"), "r:1") { Role = MemberRole.Replica }, new(A, "a:1"), new(B, "b:1")];
+
+        _map.Learn(new ClusterView(new Term(3), B, members), B);
+
+        Assert.Equal(["b:1", "a:1", "r:1", "seed:1"], _map.LeaderFirst);
+    }
+
     // No term of one cluster has two leaders: this is another cluster, set up under the same name.
     [Fact]
     public void A_leader_that_names_another_one_of_its_own_term_is_believed()
