@@ -100,7 +100,10 @@ internal static class StressRun
             {
                 if (!written) await cluster.Keys.PutAsync("afterwards", "served", ServesWithin);
                 written = true;
-                var servers = (await cluster.Raft.StatusAsync()).Servers.Select(server => server.Status).ToArray();
+
+                // At the limit of removed ids, members without a process remain.
+                var servers = (await cluster.Raft.StatusAsync()).Servers
+                    .Where(server => cluster.Nodes.Addresses.Contains(server.Address)).Select(server => server.Status).ToArray();
                 var committed = servers.Max(server => server?.CommitIndex ?? default);
                 if (servers.Length == cluster.Nodes.Count && servers.All(server => server?.AppliedIndex >= committed)) return watch.Elapsed;
             }
