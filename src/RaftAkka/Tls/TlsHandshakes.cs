@@ -9,6 +9,9 @@ namespace RaftAkka.Tls;
 /// Mutual TLS handshakes. Both sides need a certificate from a trusted CA, and a server's certificate must name the server's
 /// host.
 /// </summary>
+/// <remarks>
+/// Sessions are never resumed: a resumed session lacks the intermediate CAs, so its chain cannot be checked.
+/// </remarks>
 internal sealed class TlsHandshakes(TlsSettings settings, TlsCredentialStore credentials)
 {
     // On macOS, .NET cannot accept TLS 1.3.
@@ -32,6 +35,7 @@ internal sealed class TlsHandshakes(TlsSettings settings, TlsCredentialStore cre
             EnabledSslProtocols = Protocols,
             CertificateChainPolicy = PolicyOf(current),
             AllowRenegotiation = false,
+            AllowTlsResume = false,
         };
         return AuthenticateAsync(socket, current, checksHost: false, (stream, check) =>
         {
@@ -55,6 +59,7 @@ internal sealed class TlsHandshakes(TlsSettings settings, TlsCredentialStore cre
             EnabledSslProtocols = Protocols,
             CertificateChainPolicy = PolicyOf(current),
             AllowRenegotiation = false,
+            AllowTlsResume = false,
         };
         return AuthenticateAsync(socket, current, settings.ChecksHost, (stream, check) =>
         {

@@ -18,6 +18,8 @@ namespace RaftAkka.Tests.Tls;
 /// </summary>
 public sealed class CertificateMatrixTests : IDisposable
 {
+    // A name, because .NET resumes no TLS session with an IP address.
+    private const string Host = "n2.example.com";
     private const string Accepted = "";
     private const string NotTrusted = "is not trusted: ";
     private const string OtherHost = "does not name the host that this process connected to";
@@ -43,10 +45,10 @@ public sealed class CertificateMatrixTests : IDisposable
     public async Task A_certificate_is_accepted_or_refused_with_the_reason(string certificate, string ofClient, string ofServer)
     {
         var shown = Process(Settings(certificate));
-        _files.Issue("good", ["127.0.0.1"]);
+        _files.Issue("good", [Host]);
         var good = Process(_files.Settings("good"));
 
-        // The second connection resumes the session of the first one.
+        // A second connection that resumed the first one's session would lack the intermediate CA.
         for (var connection = 0; connection < 2; connection++)
         {
             AssertRefused(ofClient, (await ConnectAsync(from: shown, to: good)).ByServer);
@@ -57,7 +59,7 @@ public sealed class CertificateMatrixTests : IDisposable
     [Fact]
     public async Task A_client_without_a_certificate_or_without_TLS_is_refused()
     {
-        _files.Issue("good", ["127.0.0.1"]);
+        _files.Issue("good", [Host]);
         var server = Process(_files.Settings("good"));
 
         var bare = await ConnectAsync(server, socket => ShakeAsync(socket, new SslClientAuthenticationOptions()));
@@ -79,7 +81,7 @@ public sealed class CertificateMatrixTests : IDisposable
 #pragma warning restore SYSLIB0039, CA5397
     public async Task Old_versions_of_TLS_are_refused(SslProtocols version, string refusal)
     {
-        using var certificate = X509Certificate2.CreateFromPemFile(_files.Issue("good", ["127.0.0.1"]));
+        using var certificate = X509Certificate2.CreateFromPemFile(_files.Issue("good", [Host]));
 
         var (byServer, _) = await ConnectAsync(Process(_files.Settings("good")), socket => ShakeAsync(
             socket, new SslClientAuthenticationOptions { EnabledSslProtocols = version, ClientCertificates = [certificate] }));
@@ -89,7 +91,7 @@ public sealed class CertificateMatrixTests : IDisposable
 
     private string Settings(string certificate)
     {
-        string[] here = ["127.0.0.1"];
+        string[] here = [Host];
         switch (certificate)
         {
             case "for clients": _files.Issue("shown", []); break;
@@ -115,7 +117,7 @@ public sealed class CertificateMatrixTests : IDisposable
     }
 
     private static Task<(string? ByServer, string? ByClient)> ConnectAsync(TlsHandshakes from, TlsHandshakes to) =>
-        ConnectAsync(to, async socket => await from.ConnectAsync(socket, "127.0.0.1", CancellationToken.None));
+        ConnectAsync(to, async socket => await from.ConnectAsync(socket, Host, CancellationToken.None));
 
     /// <summary>Connects, and exchanges a byte in both directions.</summary>
     /// <returns>Why either side has refused the other one; null if it has not.</returns>
@@ -151,7 +153,7 @@ public sealed class CertificateMatrixTests : IDisposable
 
     private static async Task<Stream> ShakeAsync(Socket socket, SslClientAuthenticationOptions options)
     {
-        options.TargetHost = "127.0.0.1";
+        options.TargetHost = Host;
         options.RemoteCertificateValidationCallback = (_, shown, _, _) => shown is not null;
         var stream = new SslStream(new NetworkStream(socket));
         await stream.AuthenticateAsClientAsync(options);
