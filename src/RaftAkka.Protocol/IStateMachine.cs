@@ -131,4 +131,7 @@ public readonly record struct CommittedCommand(
     /// It is the same on every server. 0 if the leader's state machine has no levels.
     /// </summary>
     public byte FeatureLevel { get; init; }
+
+    /// <summary>Whether release aed9852 logged the command, so that its limits decide the effect.</summary>
+    internal bool IsFromFirstRelease { get; init; }
 }

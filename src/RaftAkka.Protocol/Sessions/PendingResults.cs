@@ -35,6 +35,9 @@ internal sealed class PendingResults
     /// <summary>The memory for the results, in bytes: their total size, and 128 bytes for each.</summary>
     public long Bytes { get; private set; }
 
+    /// <summary>The total size of the results alone, in bytes.</summary>
+    public long PayloadBytes => Bytes - ((long)Count * OverheadBytes);
+
     /// <summary>The number of places for results that are allocated.</summary>
     public int Capacity => _ring.Length;
 

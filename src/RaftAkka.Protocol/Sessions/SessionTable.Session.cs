@@ -27,18 +27,19 @@ public sealed partial class SessionTable
             Acknowledged = through;
         }
 
-        public CommandResult Execute(LogIndex index, Command command, IStateMachine machine, DateTimeOffset? time, byte featureLevel)
+        public CommandResult Execute(Command command, IStateMachine machine, in CommittedCommand shared)
         {
             var sequence = command.Sequence;
             if (Results.Find(sequence.Value, out var at))
                 return new CommandResult(sequence, CommandStatus.Done, Results[at].Result);
             if (sequence <= Acknowledged)
                 return new CommandResult(sequence, CommandStatus.AlreadyAcknowledged, default);
-            if (Results.Count >= ResultsMax || Results.Bytes >= ResultBytesMax)
+
+            var bytes = shared.IsFromFirstRelease ? Results.PayloadBytes : Results.Bytes;
+            if (Results.Count >= ResultsMax || bytes >= ResultBytesMax)
                 return new CommandResult(sequence, CommandStatus.TooManyUnacknowledged, default);
 
-            var result = machine.Apply(
-                new CommittedCommand(index, Id, sequence, command.Body) { Time = time ?? default, FeatureLevel = featureLevel });
+            var result = machine.Apply(shared with { Sequence = sequence, Body = command.Body });
             Results.Insert(at, sequence.Value, result);
             return new CommandResult(sequence, CommandStatus.Done, result);
         }

@@ -1,3 +1,5 @@
+using RaftAkka.Protocol.Entries;
+
 namespace RaftAkka.Protocol.Sessions;
 
 /// <summary>
@@ -30,6 +32,8 @@ public sealed partial class SessionTable
     /// new session.
     /// </summary>
     public const long AllResultBytesMax = 128L * 1024 * 1024;
+
+    private const long FirstReleaseAllResultBytesMax = 512L * 1024 * 1024;
 
     // By the index of the entry that registered the session.
     private readonly Dictionary<long, LinkedListNode<Place>> _sessions = [];
@@ -87,7 +91,7 @@ public sealed partial class SessionTable
         ArgumentNullException.ThrowIfNull(batch);
 
         var results = new CommandResult[batch.Count];
-        Execute(index, batch, machine, time, results);
+        Execute(batch, machine, SharedFields(index, batch, time), results);
         return results;
     }
 
@@ -99,11 +103,31 @@ public sealed partial class SessionTable
     public void ExecuteUnanswered(LogIndex index, CommandBatch batch, IStateMachine machine, DateTimeOffset? time = null)
     {
         ArgumentNullException.ThrowIfNull(batch);
-        Execute(index, batch, machine, time, results: null);
+        Execute(batch, machine, SharedFields(index, batch, time), results: null);
     }
 
+    /// <summary>
+    /// Applies the batch of a log entry with the limits of the release that logged it, so that a replay has
+    /// the effects that clients were told. Only aed9852 logged batches with neither a time nor a token.
+    /// </summary>
+    /// <returns>The results of all commands, in order; none unless <paramref name="isAwaited"/>.</returns>
+    internal CommandResult[] Apply(LogEntry entry, CommandBatch batch, IStateMachine machine, bool isAwaited)
+    {
+        var shared = SharedFields(entry.Index, batch, entry.Time) with
+        {
+            IsFromFirstRelease = entry.Time is null && batch.Session.Token == SessionToken.None,
+        };
+        var results = isAwaited ? new CommandResult[batch.Count] : null;
+        Execute(batch, machine, shared, results);
+        return results ?? [];
+    }
+
+    // What all commands of a batch have in common.
+    private static CommittedCommand SharedFields(LogIndex index, CommandBatch batch, DateTimeOffset? time) =>
+        new() { Index = index, Session = batch.Session, Time = time ?? default, FeatureLevel = batch.FeatureLevel };
+
     private void Execute(
-        LogIndex index, CommandBatch batch, IStateMachine machine, DateTimeOffset? time, CommandResult[]? results)
+        CommandBatch batch, IStateMachine machine, in CommittedCommand shared, CommandResult[]? results)
     {
         ArgumentNullException.ThrowIfNull(machine);
 
@@ -125,13 +149,23 @@ public sealed partial class SessionTable
         session.Results.Reserve(Math.Min(batch.Count, ResultsMax - session.Results.Count));
         foreach (var command in batch.OneByOne())
         {
-            var result = session.Execute(index, command, machine, time, batch.FeatureLevel);
+            var result = session.Execute(command, machine, shared);
             if (results is not null) results[next++] = result;
         }
 
         session.Results.TrimExcess();
         CountBytes(session.Owner, session.Results.Bytes - before);
-        while (_resultBytes > AllResultBytesMax && LeastRecentlyUsedOfLargestOwner(except: node) is { } other) Remove(other);
+        while (NextToEvict(except: node, shared.IsFromFirstRelease) is { } other) Remove(other);
+    }
+
+    private LinkedListNode<Place>? NextToEvict(LinkedListNode<Place> except, bool asFirstRelease)
+    {
+        if (_resultBytes <= AllResultBytesMax) return null;
+        if (!asFirstRelease) return LeastRecentlyUsedOfLargestOwner(except);
+
+        var isFull = _resultBytes > FirstReleaseAllResultBytesMax
+            && _byUse.Sum(place => place.Session.Results.PayloadBytes) > FirstReleaseAllResultBytesMax;
+        return isFull && _byUse.First != except ? _byUse.First : null;
     }
 
     /// <summary>

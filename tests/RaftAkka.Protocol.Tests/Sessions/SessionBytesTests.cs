@@ -115,6 +115,41 @@ public sealed class SessionBytesTests
         Assert.Equal(CommandStatus.Done, Send(other, 1));
     }
 
+    [Fact]
+    public void An_entry_of_the_first_release_counts_no_overhead_for_a_result()
+    {
+        var ann = Registered();
+        _machine.ResultBytes = SessionTable.ResultBytesMax - 1;
+        Assert.Equal(CommandStatus.Done, Replay(ann, 1));
+
+        Assert.Equal(CommandStatus.TooManyUnacknowledged, Replay(ann, 2, DateTimeOffset.UnixEpoch.AddYears(56)));
+        Assert.Equal(CommandStatus.Done, Replay(ann, 2));
+        Assert.Equal(CommandStatus.TooManyUnacknowledged, Replay(ann, 3));
+    }
+
+    [Fact]
+    public void Entries_of_the_first_release_evict_the_least_recently_used_sessions_beyond_512_MiB()
+    {
+        var idle = Registered();
+        _machine.ResultBytes = SessionTable.ResultBytesMax;
+        var full = Enumerable.Range(0, 32).Select(_ => Registered()).ToList();
+        Assert.All(full, session => Assert.Equal(CommandStatus.Done, Replay(session, 1)));
+        Assert.Equal(33, _table.Count);
+
+        _machine.ResultBytes = 1;
+        Replay(Registered(), 1);
+
+        Assert.Equal((false, false, true), (_table.Contains(idle), _table.Contains(full[0]), _table.Contains(full[1])));
+    }
+
+    private CommandStatus Replay(SessionId session, long number, DateTimeOffset? time = null)
+    {
+        var payload = CommandBatch.Encode(session, default, [new Command(new SequenceNumber(number), default)]);
+        var entry = LogEntry.Create(new EntryId(new Term(1), new LogIndex(++_index)), EntryKind.Commands, payload, time);
+        Assert.True(CommandBatch.TryDecode(payload, out var batch));
+        return Assert.Single(_table.Apply(entry, batch, _machine, isAwaited: true)).Status;
+    }
+
     private void FillNewSessions(int count)
     {
         for (var n = 0; n < count; n++) Assert.Equal(CommandStatus.Done, Fill(Registered()));
