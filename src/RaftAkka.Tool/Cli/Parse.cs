@@ -45,12 +45,24 @@ internal static class Parse
         return lease;
     }
 
-    public static TimeSpan? Duration(ArgumentResult result)
+    /// <summary>A duration of up to a day. A bare number is in seconds.</summary>
+    public static TimeSpan? Duration(ArgumentResult result) => Duration(result, daysMax: 1);
+
+    public static TimeSpan? TimeToLive(ArgumentResult result) =>
+        Duration(result, KeyValueLimits.TimeToLiveMax.Days);
+
+    /// <summary>A parser of sizes within bounds, such as <c>512MiB</c> or <c>2GB</c>.</summary>
+    public static Func<ArgumentResult, long?> Bytes(string what, long least, long most) => result =>
     {
-        if (Durations.Parse(result.Tokens[0].Value) is { } time) return time;
-        result.AddError($"invalid duration '{result.Tokens[0].Value}': {Durations.Form}.");
+        var text = result.Tokens[0].Value;
+        var isSize = Units.TryBytes(text, out var bytes);
+        if (isSize && bytes >= least && bytes <= most) return bytes;
+        result.AddError($"invalid {what} '{text}': expected " + (
+            !isSize ? $"a number of bytes, or a number and a unit ({Units.OfSizes})."
+            : bytes < least ? $"at least {Units.Bytes(least)}."
+            : $"at most {Units.Bytes(most)}."));
         return null;
-    }
+    };
 
     public static T? OneOf<T>(ArgumentResult result, params (string Word, T Value)[] choices)
     {
@@ -77,6 +89,17 @@ internal static class Parse
         var text = result.Tokens[0].Value;
         if (AddressRules.MistakeOfForm(text) is not { } mistake) return text;
         result.AddError($"invalid listen address '{text}': it {mistake}");
+        return null;
+    }
+
+    private static TimeSpan? Duration(ArgumentResult result, int daysMax)
+    {
+        var text = result.Tokens[0].Value;
+        var isDuration = Units.TryDuration(text, out var time, defaultUnit: "s");
+        if (time >= TimeSpan.FromMilliseconds(1) && time <= TimeSpan.FromDays(daysMax)) return time;
+        result.AddError($"invalid duration '{text}': expected " + (isDuration
+            ? $"1ms to {daysMax}d."
+            : "a positive number with a unit, such as 500ms, 5s or 2m, or a number of seconds."));
         return null;
     }
 

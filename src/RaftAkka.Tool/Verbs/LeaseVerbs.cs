@@ -36,9 +36,9 @@ internal sealed class LeaseVerbs(ToolConsole console, Services services)
     {
         var timeToLive = new Argument<TimeSpan?>("TTL")
         {
-            Description = "The time to live, from 100ms to a day, in seconds or with a unit, such as 30s or 2m.",
+            Description = "The time to live, from 100ms to 365d, in seconds or with a unit, such as 30s or 2m.",
             Arity = ArgumentArity.ExactlyOne,
-            CustomParser = Parse.Duration,
+            CustomParser = Parse.TimeToLive,
         };
         return WithAction(
             new Verb("grant", "Creates a lease, and writes its id." + Statuses, "raftakka lease grant --seed 127.0.0.1:4051 30s")

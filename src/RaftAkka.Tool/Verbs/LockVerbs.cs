@@ -28,7 +28,7 @@ internal sealed class LockVerbs(ToolConsole console, Services services)
     {
         Description = "How long others wait if this process dies. The hold outlasts an outage of half this time. Default: 10s.",
         HelpName = "TIME",
-        CustomParser = Parse.Duration,
+        CustomParser = Parse.TimeToLive,
     };
 
     public Verb Lock()

@@ -92,7 +92,7 @@ internal sealed class SettingReader
     public int Bytes(string key, int defaultValue) => Text(key) switch
     {
         null => defaultValue,
-        var text when Units.TryBytes(text, out var bytes) => bytes.Value,
+        var text when Units.TryBytes(text, out var bytes) && bytes <= int.MaxValue => (int)bytes,
         var text => Wrong(
             key, $"'{text}'",
             $"a whole number of bytes below 2 GiB, or a number and a unit ({Units.OfSizes}), like {Units.Bytes(defaultValue)}",
@@ -102,14 +102,22 @@ internal sealed class SettingReader
     public int Count(string key, int defaultValue) => Text(key) switch
     {
         null => defaultValue,
-        var text when TryWhole(text, out var count) => count,
+        var text when Units.TryWhole(text, out var count) => count,
         var text => Wrong(key, $"'{text}'", "a whole number", defaultValue),
+    };
+
+    public bool Boolean(string key, bool defaultValue) => Text(key) switch
+    {
+        null => defaultValue,
+        var text when Units.TryBoolean(text, out var isOn) => isOn,
+        var text => Wrong(key, $"'{text}'", Units.OfBooleans, defaultValue),
     };
 
     public int? Seed(string key) => Text(key) switch
     {
-        null or "off" => null,
-        var text when TryWhole(text, out var seed) => seed,
+        null => null,
+        var text when Units.TryBoolean(text, out var isOn) && !isOn => null,
+        var text when Units.TryWhole(text, out var seed) => seed,
         var text => Wrong<int?>(key, $"'{text}'", "a whole number, or off", null),
     };
 
@@ -117,7 +125,7 @@ internal sealed class SettingReader
     {
         if (Text(key) is not { } text) return defaultValue;
         foreach (var (word, value) in choices)
-            if (word == text) return value;
+            if (Spelling.IsSame(word, text)) return value;
         return Wrong(key, $"'{text}'", string.Join(" or ", choices.Select(choice => choice.Word)), defaultValue);
     }
 
@@ -160,7 +168,7 @@ internal sealed class SettingReader
 
         var priority = 0;
         if (parts.GetValueOrDefault("priority") is { } written
-            && (!IsText(written) || !TryWhole(written.GetString().Trim(), out priority)))
+            && (!IsText(written) || !Units.TryWhole(written.GetString().Trim(), out priority)))
             return WrongMember($"{name} has an invalid priority. Expected a whole number like 1 or -1; the default is 0.");
 
         try
@@ -238,7 +246,4 @@ internal sealed class SettingReader
     // "" and null mean "not set": reference.conf has an entry for each key, also for those without a default.
     private static bool IsEmpty(HoconValue value) =>
         IsText(value) && string.IsNullOrWhiteSpace(value.GetString());
-
-    private static bool TryWhole(string text, out int number) => int.TryParse(
-        text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out number);
 }

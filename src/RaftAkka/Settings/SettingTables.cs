@@ -32,7 +32,7 @@ internal static class SettingTables
         .Add("listen-clients", s => s.ListenClients, (s, x) => s with { ListenClients = x },
             (reader, key, _) => reader.Text(key), SettingRules.ListenClients)
         .Add("join", s => s.Joins, (s, x) => s with { Joins = x },
-            (reader, key, usual) => reader.OneOf(key, usual, ("on", true), ("off", false)))
+            (reader, key, usual) => reader.Boolean(key, usual))
         .Add("member-addresses", s => s.PrefersMembersAddresses, (s, x) => s with { PrefersMembersAddresses = x },
             (reader, key, usual) => reader.OneOf(key, usual, ("file", true), ("log", false)))
         .Add("data-directory", s => s.DataDirectory, (s, x) => s with { DataDirectory = x },

@@ -3,6 +3,9 @@ namespace RaftAkka.Settings;
 /// <summary>Finds the intended word for a misspelt one.</summary>
 internal static class Spelling
 {
+    /// <summary>Whether words differ only in style: read-index, ReadIndex, READ_INDEX.</summary>
+    public static bool IsSame(string one, string other) => Letters(one).SequenceEqual(Letters(other));
+
     /// <summary>The known word that is most similar to a misspelt one; null if none is similar.</summary>
     public static string? Nearest(string word, IEnumerable<string> known)
     {
@@ -27,4 +30,7 @@ internal static class Spelling
 
         return previous[^1];
     }
+
+    private static IEnumerable<char> Letters(string word) =>
+        word.Where(letter => letter is not ('-' or '_')).Select(char.ToUpperInvariant);
 }

@@ -1,58 +1,72 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
+using System.Text.RegularExpressions;
 
 namespace RaftAkka.Settings;
 
 /// <summary>
-/// Parses durations and sizes. Unlike Akka, it requires the unit of a duration: Akka would read a bare number
-/// as milliseconds where the author may have meant seconds.
+/// Reads booleans, durations and sizes, for HOCON, the application's configuration and the command line.
 /// </summary>
-internal static class Units
+internal static partial class Units
 {
+    public const string OfBooleans = "on or off (or true, false, yes, no)";
     public const string OfDurations = "ms, s, m, h";
-    public const string OfSizes = "B, KiB, MiB, GiB";
+    public const string OfSizes = "B, KiB, MiB, GiB, kB, MB, GB";
 
-    // Ten thousand days. A longer duration is a mistake, and would overflow later.
-    private const double MillisecondsMax = 10_000d * 24 * 3_600_000;
+    private const int LengthMax = 100;
+    private const string Term =
+        @"\+?(?<number>(?>[0-9]+\.?[0-9]*|\.[0-9]+)(?>[eE][+-]?[0-9]+)?)\s*(?<unit>(?>\p{L}*))\s*";
 
-    public static bool TryDuration(string text, [NotNullWhen(true)] out TimeSpan? duration)
+    // A longer duration is a mistake, and would overflow later.
+    private const long TicksMax = 10_000 * TimeSpan.TicksPerDay;
+
+    private static readonly (string Letter, string OfTen, string OfTwo)[] Prefixes =
+    [
+        ("k", "kilo", "kibi"), ("M", "mega", "mebi"), ("G", "giga", "gibi"),
+        ("T", "tera", "tebi"), ("P", "peta", "pebi"), ("E", "exa", "exbi"),
+    ];
+
+    /// <summary>Reads on, true, yes, off, false or no, in any case.</summary>
+    public static bool TryBoolean(string text, out bool isOn)
     {
-        duration = null;
-        if (!TrySplit(text, out var number, out var unit)) return false;
-
-        double? milliseconds = unit switch
-        {
-            "ms" => 1,
-            "s" => 1_000,
-            "m" => 60_000,
-            "h" => 3_600_000,
-            _ => null,
-        };
-        if (milliseconds is null || number * milliseconds > MillisecondsMax) return false;
-
-        duration = TimeSpan.FromMilliseconds(number * milliseconds.Value);
-        return true;
+        var word = text.Trim().ToUpperInvariant();
+        isOn = word is "ON" or "TRUE" or "YES";
+        return isOn || word is "OFF" or "FALSE" or "NO";
     }
 
-    public static bool TryBytes(string text, [NotNullWhen(true)] out int? bytes)
+    /// <summary>Reads <c>90 s</c>, <c>1.5 minutes</c>, <c>1m30s</c> or <c>00:01:30</c>.</summary>
+    /// <param name="text">The text.</param>
+    /// <param name="duration">The duration, which is not negative.</param>
+    /// <param name="defaultUnit">The unit of a bare number; by default such a number is refused.</param>
+    public static bool TryDuration(
+        string text, [NotNullWhen(true)] out TimeSpan? duration, string defaultUnit = "")
     {
-        bytes = null;
-        if (!TrySplit(text, out var number, out var unit)) return false;
+        var terms = Terms(Clock().Replace(text.Trim(), "0${d}d ${h}h ${m}m ${s}s"));
+        if (terms is [(var number, "")]) terms = [(number, defaultUnit)];
 
-        double? factor = unit switch
-        {
-            "" or "B" or "b" => 1,
-            "KiB" => 1 << 10,
-            "MiB" => 1 << 20,
-            "GiB" => 1 << 30,
-            _ => null,
-        };
-        if (factor is null) return false;
+        var ticks = terms.Aggregate(
+            (decimal?)0, (sum, term) => sum + Product(term.Number, TicksOf(term.Unit), TicksMax));
+        duration = terms.Length > 0 && ticks <= TicksMax ? TimeSpan.FromTicks((long)ticks.Value) : null;
+        return duration is not null;
+    }
 
-        var product = number * factor.Value;
-        if (product > int.MaxValue || product != Math.Floor(product)) return false;
-        bytes = (int)product;
-        return true;
+    /// <summary>Reads a whole number of bytes. <c>M</c> and <c>MiB</c> are 2^20, <c>MB</c> is 10^6.</summary>
+    public static bool TryBytes(string text, out long bytes)
+    {
+        var product = Terms(text.Trim()) is [var (number, unit)]
+            ? Product(number, BytesOf(unit), long.MaxValue)
+            : null;
+        bytes = (long)(product ?? 0);
+        return bytes == product;
+    }
+
+    /// <summary>Reads a whole number, also in JSON's forms <c>5e5</c> and <c>2.0</c>.</summary>
+    public static bool TryWhole(string text, out int number)
+    {
+        // In much of the world, 500.000 is half a million.
+        number = 0;
+        return !text.TrimEnd().EndsWith(".000", StringComparison.Ordinal)
+            && int.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out number);
     }
 
     public static string Duration(TimeSpan duration)
@@ -63,7 +77,7 @@ internal static class Units
             : string.Create(CultureInfo.InvariantCulture, $"{milliseconds} ms");
     }
 
-    public static string Bytes(int bytes)
+    public static string Bytes(long bytes)
     {
         var (number, unit) = bytes switch
         {
@@ -74,11 +88,54 @@ internal static class Units
         return string.Create(CultureInfo.InvariantCulture, $"{number} {unit}");
     }
 
-    private static bool TrySplit(string text, out double number, out string unit)
+    private static (string Number, string Unit)[] Terms(string text)
     {
-        var digits = text.TakeWhile(c => char.IsAsciiDigit(c) || c == '.').Count();
-        unit = text[digits..].Trim();
-        return double.TryParse(
-            text.AsSpan(0, digits), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out number);
+        if (text.Length > LengthMax) return [];
+        var groups = Sum().Match(text).Groups;
+        return [.. groups["number"].Captures.Zip(groups["unit"].Captures, (n, u) => (n.Value, u.Value))];
     }
+
+    private static decimal? Product(string text, decimal? factor, long max) =>
+        decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
+        && number <= max / factor
+            ? number * factor
+            : null;
+
+    private static decimal? TicksOf(string unit) => unit switch
+    {
+        "ns" or "nano" or "nanos" or "nanosecond" or "nanoseconds" => 0.01m,
+        "us" or "µs" or "micro" or "micros" or "microsecond" or "microseconds" => 10,
+        "ms" or "msec" or "milli" or "millis" or "millisecond" or "milliseconds" => 10_000,
+        "s" or "sec" or "secs" or "second" or "seconds" => TimeSpan.TicksPerSecond,
+        "m" or "min" or "mins" or "minute" or "minutes" => TimeSpan.TicksPerMinute,
+        "h" or "hr" or "hrs" or "hour" or "hours" => TimeSpan.TicksPerHour,
+        "d" or "day" or "days" => TimeSpan.TicksPerDay,
+        _ => null,
+    };
+
+    private static decimal? BytesOf(string unit)
+    {
+        if (unit.EndsWith("bytes", StringComparison.Ordinal)) unit = unit[..^1];
+        if (unit is "" or "B" or "b" or "byte") return 1;
+
+        var (powerOfTen, powerOfTwo) = (1L, 1L);
+        foreach (var (letter, ofTen, ofTwo) in Prefixes)
+        {
+            (powerOfTen, powerOfTwo) = (powerOfTen * 1000, powerOfTwo * 1024);
+            var capital = letter.ToUpperInvariant();
+            if (unit == $"{letter}B" || unit == $"{ofTen}byte") return powerOfTen;
+            if (unit.Equals(letter, StringComparison.OrdinalIgnoreCase)
+                || unit == $"{capital}i" || unit == $"{capital}iB" || unit == $"{ofTwo}byte")
+                return powerOfTwo;
+        }
+
+        return null;
+    }
+
+    [GeneratedRegex($"^(?>{Term})+$")]
+    private static partial Regex Sum();
+
+    // TimeSpan.Parse would read 24:00:00 as 24 days.
+    [GeneratedRegex(@"^((?<d>[0-9]+)[.:])?(?<h>[0-9]+):(?<m>[0-5]?[0-9]):(?<s>[0-5]?[0-9](\.[0-9]+)?)$")]
+    private static partial Regex Clock();
 }

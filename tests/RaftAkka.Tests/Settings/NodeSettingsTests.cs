@@ -132,7 +132,7 @@ public sealed class NodeSettingsTests
     [InlineData("heartbeat-interval = 9999999999999 h", "Expected a number")]
     [InlineData("heartbeat-interval = [50 ms]", "a list. Expected a single value.")]
     [InlineData("heartbeat-interval { min = 1 s }", "a section. Expected a single value.")]
-    [InlineData("segment-bytes = 64 MB", "'64 MB'. Expected a whole number of bytes below 2 GiB, or a number and a unit")]
+    [InlineData("segment-bytes = 64 Mb", "'64 Mb'. Expected a whole number of bytes below 2 GiB, or a number and a unit")]
     [InlineData("segment-bytes = 2 GiB", "'2 GiB'. Expected a whole number")]
     [InlineData("segment-bytes = 0.3 B", "'0.3 B'. Expected a whole number")]
     [InlineData("heartbeat-interval = .", "'.'. Expected a number")]
