@@ -1,6 +1,6 @@
+using Manual;
 using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Client;
-using RaftAkka.Hosting.Tests.Examples;
 using RaftAkka.Tool.Up;
 using RaftAkka.Typed;
 

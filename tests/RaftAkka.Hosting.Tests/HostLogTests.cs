@@ -2,9 +2,9 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Hosting;
+using Manual;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using RaftAkka.Hosting.Tests.Examples;
 using RaftAkka.Testing;
 using LogLevel = Microsoft.Extensions.Logging.LogLevel;
 

@@ -1,6 +1,6 @@
+using Manual;
 using RaftAkka.Client;
 using RaftAkka.KeyValue.Recipes;
-using RaftAkka.KeyValue.Tests.Examples;
 
 namespace RaftAkka.KeyValue.Tests;
 

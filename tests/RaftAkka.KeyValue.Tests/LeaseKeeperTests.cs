@@ -1,5 +1,5 @@
+using Manual;
 using RaftAkka.Client;
-using RaftAkka.KeyValue.Tests.Examples;
 using RaftAkka.Testing;
 
 namespace RaftAkka.KeyValue.Tests;

@@ -1,4 +1,4 @@
-using RaftAkka.KeyValue.Tests.Examples;
+using Manual;
 using RaftAkka.Settings;
 using RaftAkka.TestKit;
 

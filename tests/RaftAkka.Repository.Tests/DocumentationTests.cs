@@ -35,12 +35,12 @@ public sealed partial class DocumentationTests : IDisposable
     [Theory, MemberData(nameof(Pages))]
     public void A_program_is_compiled_as_an_example(string page)
     {
-        var examples = Repository.Files(Repository.PathOf("tests"), ".cs")
-            .Where(file => file.Contains("/Examples/", StringComparison.Ordinal)).Select(File.ReadAllText).ToList();
+        var samples = Repository.Files(Repository.PathOf("docs/samples"), ".cs").Select(File.ReadAllText).ToList();
 
         Assert.All(MarkdownPage.Read(page).Blocks("csharp"), program => Assert.True(
-            examples.Exists(example => Shows(example, program)),
-            $"{page}: no file below tests/*/Examples holds this program as it is. Change both:\n{program}"));
+            samples.Exists(sample => Usings().Match(sample).Value == Usings().Match(program).Value
+                && Shows(sample, Usings().Replace(program, ""))),
+            $"{page}: no file in docs/samples has these using lines and this code. Change both:\n{program}"));
     }
 
     [Theory, MemberData(nameof(Pages))]
@@ -235,6 +235,9 @@ public sealed partial class DocumentationTests : IDisposable
     // As GitHub makes them: lower case, no punctuation, dashes for spaces.
     private static string Anchor(Match heading) =>
         Regex.Replace(heading.Groups[1].Value.ToLowerInvariant(), @"[^\w\- ]", "").Replace(' ', '-');
+
+    [GeneratedRegex(@"\A(using [\w.]+;\n)+\n")]
+    private static partial Regex Usings();
 
     [GeneratedRegex(@"\w+")]
     private static partial Regex Word();

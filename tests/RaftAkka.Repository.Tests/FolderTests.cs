@@ -115,7 +115,6 @@ public sealed partial class FolderTests
             Client.Connections  : Client
             Client              : Server.Cast Snapshots Log Support
             Dispatch            : Server.Cast Snapshots Support
-            Examples            :
             Inbound             :
             Machine             : Snapshots Support
             Operations          : Snapshots Log

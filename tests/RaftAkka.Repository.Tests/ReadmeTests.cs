@@ -5,7 +5,7 @@ public sealed class ReadmeTests
 {
     private const int WordsMax = 1000;
     private const int LinesMax = 150;
-    private const int ExampleLinesMax = 20;
+    private const int ExampleLinesMax = 22;
 
     private static readonly MarkdownPage Readme = MarkdownPage.Read("README.md");
 

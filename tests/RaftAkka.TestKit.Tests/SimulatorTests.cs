@@ -1,5 +1,5 @@
+using Manual;
 using RaftAkka.Client;
-using RaftAkka.TestKit.Tests.Examples;
 
 namespace RaftAkka.TestKit.Tests;
 

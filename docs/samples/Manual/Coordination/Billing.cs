@@ -1,6 +1,8 @@
+using RaftAkka.KeyValue;
+using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Recipes;
 
-namespace RaftAkka.KeyValue.Tests.Examples;
+namespace Manual;
 
 /// <summary>One process at a time computes the bill. A process that has lost the lock cannot store its result.</summary>
 public sealed class Billing(IKeyValueClient store, Coordinator coordinator)

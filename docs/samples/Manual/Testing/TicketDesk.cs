@@ -1,7 +1,7 @@
 using System.Text;
 using RaftAkka.Client;
 
-namespace RaftAkka.Tests.Examples;
+namespace Manual;
 
 /// <summary>How an attempt to reserve a seat ended.</summary>
 public enum Reservation

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using RaftAkka.Typed;
 
-namespace RaftAkka.Hosting.Tests.Examples;
+namespace Manual;
 
 // Commands change accounts, and queries read them.
 public abstract record BankCommand;

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using RaftAkka.KeyValue;
 using RaftAkka.KeyValue.Data;
 
-namespace RaftAkka.KeyValue.Tests.Examples;
+namespace Manual;
 
 /// <summary>A copy of the configuration in the store, which follows every change.</summary>
 public sealed class LiveConfiguration(IKeyValueClient store)

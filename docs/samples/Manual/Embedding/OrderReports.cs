@@ -1,8 +1,9 @@
 using Microsoft.Extensions.DependencyInjection;
+using RaftAkka.Hosting;
 using RaftAkka.Hosting.Leadership;
 using RaftAkka.KeyValue;
 
-namespace RaftAkka.Hosting.Tests.Examples;
+namespace Manual;
 
 /// <summary>Counts the orders every minute, on one server at a time.</summary>
 public sealed class OrderReports(IKeyValueClient orders, IOrderArchive archive) : ILeaderService

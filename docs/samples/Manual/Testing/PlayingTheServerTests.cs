@@ -7,7 +7,7 @@ using RaftAkka.Protocol.Sessions;
 using RaftAkka.Settings;
 using Xunit;
 
-namespace RaftAkka.Tests.Examples;
+namespace Manual;
 
 /// <summary>
 /// Your own code and the real client, tested without any server: a probe plays the server's <c>sessions</c>

@@ -1,7 +1,7 @@
 using RaftAkka.Client;
 using RaftAkka.Typed;
 
-namespace RaftAkka.Hosting.Tests.Examples;
+namespace Manual;
 
 public sealed class BankTeller(StateMachineClient<BankCommand, Receipt> bank)
 {

@@ -1,6 +1,7 @@
 using Akka.Hosting;
+using RaftAkka.Hosting;
 
-namespace RaftAkka.Hosting.Tests.Examples;
+namespace Manual;
 
 /// <summary>The example of docs/logs.md.</summary>
 internal static class ApplicationLoggers

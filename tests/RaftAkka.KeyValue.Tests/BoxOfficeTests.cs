@@ -1,4 +1,6 @@
-namespace RaftAkka.KeyValue.Tests.Examples;
+using Manual;
+
+namespace RaftAkka.KeyValue.Tests;
 
 public sealed class BoxOfficeTests
 {

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Text;
 using RaftAkka.Protocol;
 
-namespace RaftAkka.Tests.Examples;
+namespace Manual;
 
 /// <summary>The guests by their seats: the state machine that the ticket desk's cluster replicates.</summary>
 public sealed class SeatMachine : IStateMachine

@@ -2,7 +2,7 @@ using System.Text;
 using RaftAkka.Protocol;
 using Xunit;
 
-namespace RaftAkka.Tests.Examples;
+namespace Manual;
 
 /// <summary>A state machine is plain code: it is tested without any server.</summary>
 public sealed class SeatMachineTests

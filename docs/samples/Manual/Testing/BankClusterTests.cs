@@ -1,9 +1,8 @@
-using RaftAkka.Hosting.Tests.Examples;
 using RaftAkka.TestKit;
 using RaftAkka.Typed;
 using Xunit;
 
-namespace RaftAkka.TestKit.Tests.Examples;
+namespace Manual;
 
 /// <summary>Your own state machine on three servers in one process.</summary>
 public sealed class BankClusterTests

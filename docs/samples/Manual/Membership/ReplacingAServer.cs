@@ -1,7 +1,7 @@
 using RaftAkka.Client;
 using RaftAkka.Protocol;
 
-namespace RaftAkka.Tests.Examples;
+namespace Manual;
 
 /// <summary>An operator's program: a machine is replaced while the cluster serves.</summary>
 public static class ReplacingAServer

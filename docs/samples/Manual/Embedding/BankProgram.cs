@@ -1,8 +1,9 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using RaftAkka.Hosting;
 using RaftAkka.Typed;
 
-namespace RaftAkka.Hosting.Tests.Examples;
+namespace Manual;
 
 public static class BankProgram
 {

@@ -1,7 +1,7 @@
 using RaftAkka.KeyValue;
 using RaftAkka.KeyValue.Data;
 
-namespace RaftAkka.KeyValue.Tests.Examples;
+namespace Manual;
 
 public static class SeatHistory
 {

@@ -1,4 +1,6 @@
-namespace RaftAkka.KeyValue.Tests.Examples;
+using RaftAkka.KeyValue;
+
+namespace Manual;
 
 /// <summary>Lists a service in the store for as long as it runs. Ten seconds after a crash, the entry is gone.</summary>
 public sealed class ServiceRegistration(IKeyValueClient store, LeaseKeeper leases)

@@ -5,8 +5,9 @@ using Akka.Hosting;
 using Akka.Remote.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Client;
+using RaftAkka.Coordination;
 
-namespace RaftAkka.Coordination.Tests.Examples;
+namespace Manual;
 
 public static class Invoicing
 {

@@ -1,7 +1,7 @@
-using RaftAkka.Hosting.Tests.Examples;
+using RaftAkka.TestKit;
 using RaftAkka.Typed;
 
-namespace RaftAkka.TestKit.Tests.Examples;
+namespace Manual;
 
 public static class BankSimulation
 {

@@ -1,7 +1,7 @@
 using RaftAkka.KeyValue;
 using RaftAkka.KeyValue.Data;
 
-namespace RaftAkka.KeyValue.Tests.Examples;
+namespace Manual;
 
 /// <summary>Sells seats. A sale changes the seat and the guest's bill together, or neither.</summary>
 public sealed class BoxOffice(IKeyValueClient store)

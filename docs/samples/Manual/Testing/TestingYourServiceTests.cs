@@ -2,7 +2,7 @@ using System.Text;
 using RaftAkka.Client;
 using Xunit;
 
-namespace RaftAkka.Tests.Examples;
+namespace Manual;
 
 /// <summary>Your own code, tested without any server: a probe plays the client's actor.</summary>
 public sealed class TestingYourServiceTests : Akka.TestKit.Xunit2.TestKit

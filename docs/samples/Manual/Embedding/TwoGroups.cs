@@ -1,7 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
+using RaftAkka.Hosting;
 using RaftAkka.KeyValue;
 
-namespace RaftAkka.Hosting.Tests.Examples;
+namespace Manual;
 
 public static class TwoGroups
 {
