@@ -61,7 +61,7 @@ public sealed partial class KeyValueMachine
         var pageBytes = 0;
         foreach (var entry in _state.From(first.ToArray()))
         {
-            if (!entry.Key.AsSpan().StartsWith(request.Key)) break;
+            if (!entry.Key.StartsWith(request.Key)) break;
 
             pageBytes += Reply.BytesInList(entry);
             if (page.Count == limit || (page.Count > 0 && pageBytes > KeyValueLimits.PageBytesMax))

@@ -127,7 +127,7 @@ public sealed partial class KeyValueMachine : IStateMachine, ITimedMachine
     private byte[] Delete(in Request request)
     {
         var current = _state.Find(request.Key);
-        if (current is not null) _state.Delete(current);
+        if (current is { } entry) _state.Delete(entry);
         _state.Commit();
         return Reply.Delete(current is not null, Revision);
     }
@@ -144,7 +144,7 @@ public sealed partial class KeyValueMachine : IStateMachine, ITimedMachine
     {
         var current = _state.Find(request.Key, out var place);
         var isAsExpected = request.ExpectsValue
-            ? current is not null && request.ExpectedValue.SequenceEqual(current.Value)
+            ? current is { } entry && request.ExpectedValue.SequenceEqual(entry.Value)
             : current is null;
         return isAsExpected ? Swap(request, current, place) : Reply.NotSwapped(Revision, current);
     }

@@ -71,7 +71,7 @@ internal sealed class TransactionRun(KeyValueState state)
 
         var order = condition.Target switch
         {
-            ConditionTarget.Value => entry!.Value.AsSpan().SequenceCompareTo(condition.ExpectedValue.Span),
+            ConditionTarget.Value => entry.GetValueOrDefault().Value.SequenceCompareTo(condition.ExpectedValue.Span),
             ConditionTarget.Version => (entry?.Version.Version ?? 0).CompareTo(condition.ExpectedNumber),
             ConditionTarget.CreateRevision => (entry?.Version.CreateRevision ?? 0).CompareTo(condition.ExpectedNumber),
             ConditionTarget.Lease => (entry?.Version.Lease.Value ?? 0).CompareTo(condition.ExpectedNumber),

@@ -3,7 +3,7 @@ namespace RaftAkka.KeyValue.Storage;
 internal sealed partial class EntryTree
 {
     /// <summary>
-    /// The number of keys before a key. Only reads nodes, not entries: about a millisecond for a million keys.
+    /// The number of keys before a key. Only counts the nodes again that have changed since the last call.
     /// </summary>
     public long CountBefore(ReadOnlySpan<byte> key)
     {
@@ -21,11 +21,13 @@ internal sealed partial class EntryTree
         }
     }
 
-    private static long CountOf(Node node)
+    private static int CountOf(Node node)
     {
-        long count = node.Count;
-        if (node.Children is not null)
-            for (var i = 0; i <= node.Count; i++) count += CountOf(node.Children[i]);
-        return count;
+        if (node.Children is null) return node.Count;
+        if (node.Total > 0) return node.Total;
+
+        var count = node.Count;
+        for (var i = 0; i <= node.Count; i++) count += CountOf(node.Children[i]);
+        return node.Total = count;
     }
 }

@@ -17,11 +17,13 @@ internal sealed partial class EntryTree
         public readonly Node[]? Children = isLeaf ? null : new Node[EntriesMax + 1];
         public int Count;
 
+        // The number of entries in and below this node; 0 if they were not counted since the last change.
+        // Threads that share the node all write the same number.
+        public int Total;
+
         // Reading a key follows two references into cold memory, and a binary search would do that six times
-        // per node. So each node contains what distinguishes its keys: their common prefix (the first
-        // _sharedBytes of _shared, which is any of the keys), and the next eight bytes of each key as a
-        // number with the same order.
-        private int _sharedBytes;
+        // per node. So each node contains what distinguishes its keys: their common prefix, and the next
+        // eight bytes of each key as a number with the same order.
         private byte[] _shared = [];
         private HeadSlots _heads;
         private EntrySlots _entries;
@@ -35,7 +37,7 @@ internal sealed partial class EntryTree
         // Whether the node contains the key, and its position. Otherwise the position is that of the child to search.
         public bool Search(ReadOnlySpan<byte> key, out int at)
         {
-            var shared = _shared.AsSpan(0, _sharedBytes);
+            ReadOnlySpan<byte> shared = _shared;
             if (!key.StartsWith(shared))
             {
                 at = key.SequenceCompareTo(shared) < 0 ? 0 : Count;
@@ -68,7 +70,7 @@ internal sealed partial class EntryTree
         {
             var copy = new Node(newOwner, isLeaf: Children is null)
             {
-                Count = Count, _shared = _shared, _sharedBytes = _sharedBytes, _heads = _heads, _entries = _entries,
+                Count = Count, _shared = _shared, _heads = _heads, _entries = _entries,
             };
             if (Children is not null) Array.Copy(Children, copy.Children!, Count + 1);
             return copy;
@@ -88,7 +90,7 @@ internal sealed partial class EntryTree
             Entries[at] = entry;
             Count++;
 
-            if (Count > 1 && entry.Key.AsSpan().StartsWith(_shared.AsSpan(0, _sharedBytes)))
+            if (Count > 1 && entry.Key.StartsWith(_shared))
                 Heads[at] = HeadOf(entry.Key);
             else
                 TakeHeads();
@@ -113,7 +115,7 @@ internal sealed partial class EntryTree
         {
             Entries[(at + 1)..Count].CopyTo(Entries[at..]);
             Heads[(at + 1)..Count].CopyTo(Heads[at..]);
-            Entries[--Count] = null!;
+            Entries[--Count] = default;
         }
 
         // Replaces an entry by one with another key at the same position.
@@ -165,14 +167,15 @@ internal sealed partial class EntryTree
         // The keys are sorted, so the common prefix of the first and the last is common to all.
         private void TakeHeads()
         {
-            _shared = Entries[0].Key;
-            _sharedBytes = _shared.AsSpan().CommonPrefixLength(Entries[Count - 1].Key);
+            var first = Entries[0].Key;
+            var shared = first[..first.CommonPrefixLength(Entries[Count - 1].Key)];
+            if (!shared.SequenceEqual(_shared)) _shared = shared.ToArray();
             for (var i = 0; i < Count; i++) _heads[i] = HeadOf(Entries[i].Key);
         }
 
         private long HeadOf(ReadOnlySpan<byte> key)
         {
-            var rest = key[_sharedBytes..];
+            var rest = key[_shared.Length..];
             if (rest.Length >= sizeof(ulong)) return Signed(BinaryPrimitives.ReadUInt64BigEndian(rest));
 
             // A short key and its extension with zeros have the same head. Search then compares the keys.

@@ -96,7 +96,7 @@ internal sealed partial class EntryTree
             if (node.Children[at].IsFull)
             {
                 SplitChild(node, at);
-                var order = entry.Key.AsSpan().SequenceCompareTo(node.Entries[at].Key);
+                var order = entry.Key.SequenceCompareTo(node.Entries[at].Key);
                 if (order == 0)
                 {
                     node.Entries[at] = entry;
@@ -164,7 +164,13 @@ internal sealed partial class EntryTree
     /// <summary>The position of an entry.</summary>
     internal readonly record struct Place(Node Node, int At);
 
-    private Node Own(Node node) => ReferenceEquals(node.Owner, _owner) ? node : node.CopyFor(_owner);
+    private Node Own(Node node)
+    {
+        if (!ReferenceEquals(node.Owner, _owner)) return node.CopyFor(_owner);
+
+        node.Total = 0;
+        return node;
+    }
 
     private Node OwnChild(Node parent, int at) => parent.Children![at] = Own(parent.Children[at]);
 

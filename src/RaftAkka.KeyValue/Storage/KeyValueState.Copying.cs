@@ -45,14 +45,14 @@ internal sealed partial class KeyValueState
             Revision = change.Revision, Time = change.Time, Deletes = change.Deletes, Key = change.Key,
             Previous = latest?.LastChange ?? 0, VersionBefore = change.VersionBefore, ValueBefore = change.ValueBefore,
         });
-        if (latest is { Version.Version: > 0 })
+        if (latest is { Version.Version: > 0 } current)
         {
-            latest.LinkTo(position);
-            return latest.Version.ModRevision == change.Revision;
+            current.LinkTo(position);
+            return current.Version.ModRevision == change.Revision;
         }
 
         // A key that is not in the tree was deleted by its last change.
-        _deleted.Put(new StoredEntry(change.Key.ToArray(), [], new KeyVersion(0, change.Revision, 0), position));
+        _deleted.Put(new StoredEntry(change.Key, [], new KeyVersion(0, change.Revision, 0), position));
         return false;
     }
 }

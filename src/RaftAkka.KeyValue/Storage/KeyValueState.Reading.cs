@@ -65,7 +65,7 @@ internal sealed partial class KeyValueState
         var hasDeleted = deleted.MoveNext();
         foreach (var present in In(range, backwards))
         {
-            for (; hasDeleted && direction * deleted.Current.Key.AsSpan().SequenceCompareTo(present.Key) < 0;
+            for (; hasDeleted && direction * deleted.Current.Key.SequenceCompareTo(present.Key) < 0;
                 hasDeleted = deleted.MoveNext())
                 if (Earlier(deleted.Current, revision) is { } before) yield return before;
             if (Earlier(present, revision) is { } entry) yield return entry;
@@ -84,7 +84,7 @@ internal sealed partial class KeyValueState
         while (_history.Has(change.Previous) && _history.RevisionAt(change.Previous) > revision)
             change = _history[change.Previous];
         return change.ExistedBefore
-            ? new StoredEntry(latest.Key, change.ValueBefore.ToArray(), change.VersionBefore)
+            ? new StoredEntry(latest.Key, change.ValueBefore, change.VersionBefore)
             : null;
     }
 }

@@ -10,5 +10,5 @@ internal sealed partial class KeyValueState
     public long LastRevisionOf(ReadOnlySpan<byte> key) => (_entries.Find(key) ?? _deleted.Find(key))?.Version.ModRevision ?? 0;
 
     /// <summary>The position of the last change of a key that has one in the history.</summary>
-    public long LastChangeOf(ReadOnlySpan<byte> key) => (_entries.Find(key) ?? _deleted.Find(key))!.LastChange;
+    public long LastChangeOf(ReadOnlySpan<byte> key) => (_entries.Find(key) ?? _deleted.Find(key))!.Value.LastChange;
 }

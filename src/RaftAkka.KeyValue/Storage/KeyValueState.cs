@@ -60,22 +60,22 @@ internal sealed partial class KeyValueState
     /// </summary>
     /// <param name="key">The key.</param>
     /// <param name="value">The new value.</param>
-    /// <param name="current">The key's entry, or null.</param>
+    /// <param name="found">The key's entry, or null.</param>
     /// <param name="place">The position of the entry.</param>
     /// <param name="lease">The key's lease from now on: an existing one, or none.</param>
     public KeyVersion Put(
-        ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, StoredEntry? current, EntryTree.Place place, LeaseId lease = default)
+        ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, StoredEntry? found, EntryTree.Place place, LeaseId lease = default)
     {
         _hasChanged = true;
-        if (current is null) return Create(key, value, lease);
-        if (current.Version.Lease.Value != lease.Value) Leases.Move(current.Key, current.Version.Lease, lease);
+        if (found is not { } current) return Create(key, value, lease);
+        if (current.Version.Lease.Value != lease.Value) Leases.Move(current.Key.ToArray(), current.Version.Lease, lease);
 
         var isShared = current.Version.ModRevision <= _sharedThrough;
         var changed = current.Version with { ModRevision = NextRevision, Version = current.Version.Version + 1, Lease = lease };
         var change = Record(current, deletes: false);
         Bytes += value.Length - current.Value.Length;
-        if (isShared) _entries.Replace(place, new StoredEntry(current.Key, value.ToArray(), changed, change));
-        else current.Overwrite(value, changed, change);
+        if (!isShared && value.Length == current.Value.Length) current.Overwrite(value, changed, change);
+        else _entries.Replace(place, new StoredEntry(key, value, changed, change));
         return changed;
     }
 
@@ -86,7 +86,7 @@ internal sealed partial class KeyValueState
         var change = Record(current, deletes: true);
         Bytes -= current.Bytes;
         _entries.Remove(current.Key);
-        if (!current.Version.Lease.IsNone) Leases.Move(current.Key, current.Version.Lease, LeaseId.None);
+        if (!current.Version.Lease.IsNone) Leases.Move(current.Key.ToArray(), current.Version.Lease, LeaseId.None);
         _deleted.Put(new StoredEntry(current.Key, [], new KeyVersion(0, NextRevision, 0), change));
 
         // Commit would drop it anyway. Until then, a command that deletes a large range would need memory for all old values.
@@ -97,7 +97,7 @@ internal sealed partial class KeyValueState
     public void Revoke(StoredLease lease)
     {
         Leases.Remove(lease);   // First, so that the deletes leave its list of keys alone.
-        foreach (var key in lease.KeysAfter([])) Delete(Find(key)!);
+        foreach (var key in lease.KeysAfter([])) Delete(Find(key)!.Value);
         Commit();
     }
 
@@ -139,10 +139,10 @@ internal sealed partial class KeyValueState
         });
         if (deleted is not null) _deleted.Remove(key);
 
-        var entry = new StoredEntry(key.ToArray(), value.ToArray(), created, change);
+        var entry = new StoredEntry(key, value, created, change);
         Bytes += entry.Bytes;
         _entries.Put(entry);
-        if (!lease.IsNone) Leases.Move(entry.Key, LeaseId.None, lease);
+        if (!lease.IsNone) Leases.Move(key.ToArray(), LeaseId.None, lease);
         return created;
     }
 

@@ -8,14 +8,15 @@ internal sealed class SnapshotReader
 {
     // The initial size of a read buffer, which grows with the data, so that a wrong length does not allocate
     // much memory.
-    private const int PieceBytes = 64 * 1024;
+    private const int PieceBytes = 4 * 1024;
 
     private readonly Stream _snapshot;
     private readonly byte[] _head = new byte[StateSnapshot.HeadBytes];
     private readonly LeaseTable _leases = new();
     private long _revision;
     private long _compacted;
-    private byte[] _lastKey = [];
+    private byte[] _buffer = new byte[PieceBytes];
+    private StoredEntry _last = new([], [], default);
     private long _bytes;
 
     // Entries whose last change must be in the history.
@@ -87,7 +88,7 @@ internal sealed class SnapshotReader
             Require(KeyValueLimits.IsTimeToLive(timeToLive) && prefixBytes <= KeyValueLimits.LeasePrefixBytesMax
                 && (remaining is null || (remaining <= timeToLive && remaining > TimeSpan.MinValue / 2)),
                 "has a lease beyond the limits");
-            _leases.Add(new StoredLease(id, timeToLive, ReadBytes(prefixBytes)), remaining);
+            _leases.Add(new StoredLease(id, timeToLive, ReadBytes(prefixBytes).ToArray()), remaining);
             last = id.Value;
         }
     }
@@ -96,17 +97,17 @@ internal sealed class SnapshotReader
     {
         var entry = ReadEntry();
         var version = entry.Version;
-        Require(version.CreateRevision >= 1 && version.ModRevision >= version.CreateRevision
-            && version.ModRevision <= _revision && version.Version >= 1,
-            $"has a key of {version} at revision {_revision}");
-        Require(entry.Key.AsSpan().SequenceCompareTo(_lastKey) > 0, "has keys that are not in order");
+        if (version.CreateRevision < 1 || version.ModRevision < version.CreateRevision
+            || version.ModRevision > _revision || version.Version < 1)
+            throw Invalid($"has a key of {version} at revision {_revision}");
+        Require(entry.Key.SequenceCompareTo(_last.Key) > 0, "has keys that are not in order");
         if (!version.Lease.IsNone)
         {
-            Require(_leases.Find(version.Lease) is { } lease && entry.Key.AsSpan().StartsWith(lease.Prefix), "has a key without its lease");
-            _leases.Move(entry.Key, LeaseId.None, version.Lease);
+            Require(_leases.Find(version.Lease) is { } lease && entry.Key.StartsWith(lease.Prefix), "has a key without its lease");
+            _leases.Move(entry.Key.ToArray(), LeaseId.None, version.Lease);
         }
 
-        _lastKey = entry.Key;
+        _last = entry;
         _bytes += entry.Bytes;
         if (version.ModRevision > _compacted) _changed++;
         return entry;
@@ -121,9 +122,9 @@ internal sealed class SnapshotReader
             _snapshot.ReadExactly(_head, 0, StateSnapshot.ChangeHeadBytes);
             var (revision, time, deletes) = (NumberAt(0), NumberAt(8), _head[16]);
             var before = ReadEntry();
-            Require(revision > _compacted && revision >= last && revision <= _revision && deletes <= 1
-                && before.Version.ModRevision < revision && (before.Version != default || before.Value.Length == 0),
-                $"has a change at revision {revision} of a key of {before.Version}");
+            if (revision <= _compacted || revision < last || revision > _revision || deletes > 1
+                || before.Version.ModRevision >= revision || (before.Version == default && !before.Value.IsEmpty))
+                throw Invalid($"has a change at revision {revision} of a key of {before.Version}");
 
             last = revision;
             var isCurrent = state.Recall(new PastChange
@@ -143,8 +144,8 @@ internal sealed class SnapshotReader
         var version = new KeyVersion(NumberAt(0), NumberAt(8), NumberAt(16));
         var keyBytes = BinaryPrimitives.ReadUInt16LittleEndian(_head.AsSpan(24));
         var valueBytes = BinaryPrimitives.ReadUInt32LittleEndian(_head.AsSpan(26));
-        Require(keyBytes is > 0 and <= KeyValueLimits.KeyBytesMax && valueBytes <= KeyValueLimits.ValueBytesMax,
-            $"has a key of {keyBytes} bytes with a value of {valueBytes} bytes");
+        if (keyBytes is 0 or > KeyValueLimits.KeyBytesMax || valueBytes > KeyValueLimits.ValueBytesMax)
+            throw Invalid($"has a key of {keyBytes} bytes with a value of {valueBytes} bytes");
         if (version.Version < 0)
         {
             _snapshot.ReadExactly(_head, 0, sizeof(long));
@@ -152,25 +153,29 @@ internal sealed class SnapshotReader
             Require(version is { Version: > 0, Lease.IsNone: false }, "has a key without its lease");
         }
 
-        return new StoredEntry(ReadBytes(keyBytes), ReadBytes((int)valueBytes), version);
+        var bytes = ReadBytes(keyBytes + (int)valueBytes);
+        return new StoredEntry(bytes[..keyBytes], bytes[keyBytes..], version);
     }
 
     private long NumberAt(int offset) => BinaryPrimitives.ReadInt64LittleEndian(_head.AsSpan(offset));
 
-    private byte[] ReadBytes(int length)
+    // The bytes are valid until the next call.
+    private ReadOnlySpan<byte> ReadBytes(int length)
     {
-        var bytes = GC.AllocateUninitializedArray<byte>(Math.Min(length, PieceBytes));
-        for (var at = 0; at < length; at = bytes.Length)
+        for (var at = 0; at < length; at = _buffer.Length)
         {
-            if (at > 0) Array.Resize(ref bytes, Math.Min(length, 2 * at));
-            _snapshot.ReadExactly(bytes, at, bytes.Length - at);
+            if (at > 0) Array.Resize(ref _buffer, 2 * at);
+            _snapshot.ReadExactly(_buffer, at, Math.Min(length, _buffer.Length) - at);
         }
 
-        return bytes;
+        return _buffer.AsSpan(0, length);
     }
 
+    // Checks of each entry use Invalid instead, if their text has numbers: formatting costs more than reading.
     private static void Require(bool condition, string otherwise)
     {
-        if (!condition) throw new InvalidDataException($"The key-value snapshot {otherwise}.");
+        if (!condition) throw Invalid(otherwise);
     }
+
+    private static InvalidDataException Invalid(string problem) => new($"The key-value snapshot {problem}.");
 }

@@ -103,7 +103,7 @@ internal static partial class Reply
 
     public static byte[] NotSwapped(long revision, StoredEntry? current) =>
         Swap(swapped: false, revision, current?.Version,
-            current?.Value is { Length: <= KeyValueLimits.ResultValueBytesMax } value ? value : null);
+            current is { Value.Length: <= KeyValueLimits.ResultValueBytesMax } entry ? entry.Value.ToArray() : null);
 
     private static byte[] Swap(bool swapped, long revision, KeyVersion? version, byte[]? value)
     {
@@ -120,13 +120,14 @@ internal static partial class Reply
         return writer.Done();
     }
 
-    public static byte[] Get(long revision, StoredEntry? entry)
+    public static byte[] Get(long revision, StoredEntry? found)
     {
+        var entry = found.GetValueOrDefault();
         var writer = Begin(
-            sizeof(long) + 1 + (entry is null ? 0 : BytesOf(entry.Version) + sizeof(uint) + entry.Value.Length));
+            sizeof(long) + 1 + (found is null ? 0 : BytesOf(entry.Version) + sizeof(uint) + entry.Value.Length));
         writer.I64(revision);
-        writer.Flag(entry is not null);
-        if (entry is not null)
+        writer.Flag(found is not null);
+        if (found is not null)
         {
             Write(ref writer, entry.Version);
             writer.Value(entry.Value);

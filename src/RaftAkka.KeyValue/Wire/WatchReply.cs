@@ -38,8 +38,8 @@ internal sealed class WatchReply(KeyValueState state, WatchQuery query, WatchCur
         {
             // The value that a put has set is that before the key's next change, or the current one.
             var later = next != 0 ? state.History[next] : default;
-            var current = next != 0 ? null : state.Find(change.Key)!;
-            var value = current is null ? later.ValueBefore : current.Value;
+            var current = next != 0 ? null : state.Find(change.Key);
+            var value = current is { } entry ? entry.Value : later.ValueBefore;
             if (!TryBegin(change.Key.Length + value.Length, out var isNew)) return false;
             if (isNew) WriteEntry(WatchCodec.Put, change.Key, current?.Version ?? later.VersionBefore, value);
         }

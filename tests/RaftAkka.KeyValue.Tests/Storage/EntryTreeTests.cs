@@ -119,7 +119,7 @@ public sealed class EntryTreeTests
         var tree = With([0xFF], [0x7F], [0x80], [0x61, 0x00], [0x61], [0x61, 0x62], [0x00]);
 
         byte[][] inOrder = [[0x00], [0x61], [0x61, 0x00], [0x61, 0x62], [0x7F], [0x80], [0xFF]];
-        Assert.Equal(inOrder, tree.From(default).Select(entry => entry.Key));
+        Assert.Equal(inOrder, tree.From(default).Select(entry => entry.Key.ToArray()));
     }
 
     [Theory]
@@ -142,7 +142,7 @@ public sealed class EntryTreeTests
         }
 
         Assert.True(model.Values.SequenceEqual(tree.From(default)));
-        foreach (var entry in model.Values) Assert.Same(entry, tree.Find(entry.Key));
+        foreach (var entry in model.Values) Assert.Equal(entry, tree.Find(entry.Key));
         foreach (var hex in model.Keys.ToList())
         {
             var key = Convert.FromHexString(hex + "00");
@@ -205,7 +205,8 @@ public sealed class EntryTreeTests
     {
         Assert.Equal(model.Count, tree.Count);
         Assert.True(model.Values.SequenceEqual(tree.From(default)));
-        foreach (var (key, entry) in model) Assert.Same(entry, tree.Find(Encoding.UTF8.GetBytes(key)));
+        foreach (var (key, entry) in model) Assert.Equal(entry, tree.Find(Encoding.UTF8.GetBytes(key)));
+        foreach (var (before, entry) in model.Values.Index()) Assert.Equal(before, tree.CountBefore(entry.Key));
     }
 
     // Every node but the root is at least half full, or removing would find nothing to borrow.
@@ -214,7 +215,7 @@ public sealed class EntryTreeTests
         var nodes = new HashSet<EntryTree.Node>();
         foreach (var entry in tree.From(default))
         {
-            Assert.Same(entry, tree.Find(entry.Key, out var place));
+            Assert.Equal(entry, tree.Find(entry.Key, out var place));
             nodes.Add(place.Node);
         }
 
