@@ -69,11 +69,11 @@ public sealed class RaftNode : UntypedActor
             _settings.Cluster, _settings.Group,
             _settings.Members.FirstOrDefault(member => member.Server == _settings.Server)?.Address ?? "no address",
             _settings.DataDirectory);
-        var stateMachine = new Lazy<IStateMachine>(_parts.Machine);
+        var stateMachine = new Lazy<MachineFeatures>(() => new MachineFeatures(_parts.Machine()));
         var log = Start(_parts.Log, "log");
         var snapshots = Start(SnapshotWriter.Props(_snapshots), "snapshots");
         var machine = Start(
-            MachineHost.Props(() => stateMachine.Value, new MachineSnapshots(_snapshots, snapshots, _settings.Server))
+            MachineHost.Props(() => stateMachine.Value, new MachineSnapshots(_snapshots, snapshots, _settings.Server), _parts.Executor)
                 .WithDispatcher(CallerRunsDispatcher.MachineName),
             "machine");
         var peers = _parts.Peers(Context.System);
@@ -87,7 +87,7 @@ public sealed class RaftNode : UntypedActor
             Incarnation = _parts.Incarnation,
         };
         _server = Start(RaftServer.Props(_settings, parts).WithDispatcher(CallerRunsDispatcher.Name), MemberAddresses.ServerName);
-        var validation = new CommandValidation(() => stateMachine.Value as ICommandValidator, () => stateMachine.Value as IFeatureLevels);
+        var validation = new CommandValidation(() => stateMachine.Value.Validator, () => stateMachine.Value.Levels);
         _sessions = Start(_parts.Sessions(_server, streams, validation).WithDispatcher(CallerRunsDispatcher.Name), SessionsName);
         if (_parts.Links is { } links) _links = Start(links, "links");
 

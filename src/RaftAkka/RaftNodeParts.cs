@@ -1,5 +1,6 @@
 using Akka.Actor;
 using RaftAkka.Log;
+using RaftAkka.Machine;
 using RaftAkka.Peers;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Peers;
@@ -24,6 +25,9 @@ internal sealed record RaftNodeParts
 
     /// <summary>Creates the state machine.</summary>
     public required Func<IStateMachine> Machine { get; init; }
+
+    /// <summary>Runs the state machine's long requests.</summary>
+    public IMachineExecutor Executor { get; init; } = PoolExecutor.Instance;
 
     /// <summary>Creates the object that sends messages to the other servers.</summary>
     public required Func<ActorSystem, IPeers> Peers { get; init; }

@@ -1,21 +1,24 @@
+using RaftAkka.Machine;
 using RaftAkka.Protocol;
 
 namespace RaftAkka.TestKit.Checks;
 
-/// <summary>Forwards every call to a state machine, also the calls of its optional interfaces.</summary>
+/// <summary>Forwards the calls that a derived class may intercept to a state machine.</summary>
 internal abstract class MachineDecorator(IStateMachine machine)
-    : IStateMachine, ICommandValidator, IFeatureLevels, ILongPolling, ITimedMachine
+    : IStateMachine, IMachineWrapper, ILongPolling, ITimedMachine
 {
-    public TimeSpan? NextTick => (machine as ITimedMachine)?.NextTick;
+    private readonly MachineFeatures _inner = new(machine);
+
+    public TimeSpan? NextTick => _inner.Timed?.NextTick;
+
+    public IStateMachine Inner => machine;
 
     /// <summary>Whether the innermost machine uses ticks.</summary>
-    protected bool IsTimed => machine is MachineDecorator inner ? inner.IsTimed : machine is ITimedMachine;
-
-    protected IStateMachine Inner => machine;
+    protected bool IsTimed => _inner.Timed is not null;
 
     public virtual ReadOnlyMemory<byte> Apply(in CommittedCommand command) => machine.Apply(command);
 
-    public virtual void Tick(TimeSpan elapsed, DateTimeOffset time) => (machine as ITimedMachine)?.Tick(elapsed, time);
+    public virtual void Tick(TimeSpan elapsed, DateTimeOffset time) => _inner.Timed?.Tick(elapsed, time);
 
     public virtual ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => machine.Query(query);
 
@@ -23,13 +26,6 @@ internal abstract class MachineDecorator(IStateMachine machine)
 
     public virtual void Restore(Stream snapshot) => machine.Restore(snapshot);
 
-    public string? Validate(ReadOnlySpan<byte> command) => (machine as ICommandValidator)?.Validate(command);
-
-    public byte FeatureLevelOf(ReadOnlySpan<byte> command) => (machine as IFeatureLevels)?.FeatureLevelOf(command) ?? 0;
-
-    public virtual ILongPoll? BeginPoll(ReadOnlyMemory<byte> query, Action wake) => (machine as ILongPolling)?.BeginPoll(query, wake);
-
-    /// <summary>Whether the innermost machine validates commands.</summary>
-    public static bool Validates(IStateMachine outer) =>
-        outer is MachineDecorator decorator ? Validates(decorator.Inner) : outer is ICommandValidator;
+    public virtual ILongPoll? BeginPoll(ReadOnlyMemory<byte> query, Action wake) =>
+        _inner.Polling?.BeginPoll(query, wake);
 }

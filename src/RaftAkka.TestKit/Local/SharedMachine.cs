@@ -1,13 +1,16 @@
+using RaftAkka.Machine;
 using RaftAkka.Protocol;
 
 namespace RaftAkka.TestKit.Local;
 
 /// <summary>A server's state machine, which a test may read between two commands.</summary>
 internal sealed class SharedMachine<TMachine>(TMachine machine)
-    : IStateMachine, ICommandValidator, IFeatureLevels, ILongPolling, ITimedMachine
+    : IStateMachine, IMachineWrapper, ILongPolling, ITimedMachine, IReadViews
     where TMachine : class, IStateMachine
 {
     private readonly Lock _lock = new();
+
+    public IStateMachine Inner => machine;
 
     public TimeSpan? NextTick => Read(static inner => (inner as ITimedMachine)?.NextTick);
 
@@ -26,9 +29,15 @@ internal sealed class SharedMachine<TMachine>(TMachine machine)
         lock (_lock) (machine as ITimedMachine)?.Tick(elapsed, time);
     }
 
-    public string? Validate(ReadOnlySpan<byte> command) => (machine as ICommandValidator)?.Validate(command);
+    public RequestCost CostOf(ReadOnlySpan<byte> request)
+    {
+        lock (_lock) return ((IReadViews)machine).CostOf(request);
+    }
 
-    public byte FeatureLevelOf(ReadOnlySpan<byte> command) => (machine as IFeatureLevels)?.FeatureLevelOf(command) ?? 0;
+    public Func<ReadOnlyMemory<byte>> Capture(ReadOnlyMemory<byte> query)
+    {
+        lock (_lock) return ((IReadViews)machine).Capture(query);
+    }
 
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query)
     {

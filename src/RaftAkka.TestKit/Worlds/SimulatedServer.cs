@@ -227,17 +227,14 @@ internal sealed class SimulatedServer
             Snapshots = () => new SnapshotStore(() => SnapshotDisk.Mount(host)),
             SnapshotChunkBytes = _world.Settings.SnapshotChunkBytes,
             Machine = DecorateMachine,
+            Executor = new SimulatedExecutor(host),
             Peers = _ => _world.Break.Peers(_world, new SimulatedPeers(_world, this, host)),
-            Sessions = (server, snapshots, validation) => ClientSessions.Props(settings, server, snapshots, IfNeeded(validation)),
+            Sessions = (server, snapshots, validation) => ClientSessions.Props(settings, server, snapshots, validation),
             Incarnation = (long)_dice.Below(int.MaxValue) << 20,
             Random = new Random(_dice.Below(int.MaxValue)),
             Rules = _world.Rules,
         };
     }
-
-    // Every decorator is a validator, and a validator moves the sessions to another dispatcher than they would have in production.
-    private CommandValidation IfNeeded(CommandValidation validation) =>
-        MachineDecorator.Validates(Machine) ? validation : new CommandValidation(() => null, () => Machine as IFeatureLevels);
 
     private IStateMachine DecorateMachine()
     {
@@ -260,8 +257,9 @@ internal sealed class SimulatedServer
             Snapshots = () => new SnapshotStore(() => snapshots.Mount(host)),
             Machine = () => new CheckedMachine(
                 new MachineChecks(new Violations(_world.Events)), Id, _world.Machine.Create(_world, Id), _ => { }),
+            Executor = new SimulatedExecutor(host),
             Peers = _ => new SimulatedPeers(_world, this, host) { IsWatched = false },
-            Sessions = (server, snapshots, validation) => ClientSessions.Props(settings, server, snapshots, IfNeeded(validation)),
+            Sessions = (server, snapshots, validation) => ClientSessions.Props(settings, server, snapshots, validation),
             Incarnation = (long)dice.Below(int.MaxValue) << 20,
             Random = new Random(dice.Below(int.MaxValue)),
         };

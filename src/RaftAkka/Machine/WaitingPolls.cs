@@ -4,17 +4,15 @@ using RaftAkka.Protocol;
 namespace RaftAkka.Machine;
 
 /// <summary>A client's query that waits for a change.</summary>
-/// <param name="read">The request that contains it.</param>
+/// <param name="open">The request that contains it.</param>
 /// <param name="sequence">The query's number in the request.</param>
 /// <param name="due">The time at which it is answered in any case.</param>
-internal sealed class WaitingPoll(QueuedRead read, SequenceNumber sequence, TimeSpan due)
+internal sealed class WaitingPoll(OpenRead open, SequenceNumber sequence, TimeSpan due)
 {
     /// <summary>The request that contains it.</summary>
-    public QueuedRead Read => read;
+    public OpenRead Open => open;
 
-    public IActorRef From => read.From;
-
-    public long Batch => read.Batch;
+    public IActorRef From => open.Read.From;
 
     public SequenceNumber Sequence => sequence;
 
@@ -31,9 +29,6 @@ internal sealed class WaitingPoll(QueuedRead read, SequenceNumber sequence, Time
 
     /// <summary>The poll's place among all; null if it has ended.</summary>
     public LinkedListNode<WaitingPoll>? Place { get; set; }
-
-    /// <summary>Makes room for another poll.</summary>
-    public void ReturnQuota() => read.Polls?.Return(QueuedRead.BytesOfPoll(read.Payload.Length));
 }
 
 /// <summary>

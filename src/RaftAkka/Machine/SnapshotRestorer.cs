@@ -11,62 +11,6 @@ using RaftAkka.UserCode;
 namespace RaftAkka.Machine;
 
 /// <summary>
-/// Restoring: a snapshot replaces the machine's whole state. This takes as long as the state is large, so
-/// another actor does it on its own thread; this actor's thread may be the log's or a socket's. Messages that
-/// arrive meanwhile wait, and are handled in order afterwards.
-/// </summary>
-internal sealed partial class MachineHost
-{
-    private readonly Queue<(object Message, IActorRef From)> _waiting = new();
-    private (StoredSnapshot Snapshot, IActorRef Server)? _restoring;
-
-    private bool MustWait => IsInUse || _waiting.Count > 0;
-
-    // Whether another thread uses the machine.
-    private bool IsInUse => _restoring is not null || _isOnPool;
-
-    private void OnRestoreSnapshot(RestoreSnapshot restore, IActorRef server)
-    {
-        Invariant.Holds(restore.Snapshot.Last.Index >= _applied, "a snapshot never moves the machine back");
-
-        _restoring = (restore.Snapshot, server);
-        Context.ActorOf(SnapshotRestorer.Props(_snapshots.Store, _machine)).Tell(new LoadSnapshot(restore.Snapshot));
-    }
-
-    private void OnRestoreEnded(RestoreEnded ended)
-    {
-        var (snapshot, server) = _restoring!.Value;
-        _restoring = null;
-        if (ended.Failure is { } failure) throw new UnrestorableSnapshotException(snapshot, failure);
-
-        var (head, sessions) = ended.Restored!.Value;
-        (_applied, _appliedTerm, _configuration) = (snapshot.Last.Index, snapshot.Last.Term, head.Configuration);
-        (_sessions, _isSuspended) = (sessions, false);
-        server.Tell(new SnapshotRestored(_applied, SessionsNow));
-        AskWokenPolls();
-        ResumeIfWaiting();
-    }
-
-    private void ResumeIfWaiting()
-    {
-        if (!IsInUse && _waiting.Count > 0) Self.Tell(Resume.Instance);
-    }
-
-    // Handles one message at a time, so that other actors run in between.
-    private void OnResume()
-    {
-        var (message, from) = _waiting.Dequeue();
-        Handle(message, from);
-        ResumeIfWaiting();
-    }
-
-    private sealed class Resume
-    {
-        public static readonly Resume Instance = new();
-    }
-}
-
-/// <summary>
 /// Restores one snapshot on its own thread, and reports the result to its parent. Nothing else uses the
 /// machine meanwhile.
 /// </summary>

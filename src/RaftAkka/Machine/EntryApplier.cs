@@ -1,0 +1,142 @@
+using Akka.Actor;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Entries;
+using RaftAkka.Protocol.Sessions;
+using RaftAkka.Snapshots;
+using RaftAkka.UserCode;
+
+namespace RaftAkka.Machine;
+
+/// <summary>
+/// Applies committed entries in order and each command once, and answers the waiting clients. It owns the
+/// replicated state beside the machine: the sessions and the configuration. It needs no actor context.
+/// </summary>
+internal sealed class EntryApplier(MachineFeatures features, IActorRef host)
+{
+    private readonly IStateMachine _machine = features.Machine;
+    private readonly MachineClock _clock = new(features.Timed);
+    private readonly Func<ReadOnlySpan<byte>, bool> _isLong =
+        command => features.CostOf(command) != RequestCost.Short;
+
+    private ReadOnlyMemory<byte> _configuration;
+
+    /// <summary>The last applied entry.</summary>
+    public EntryId Last { get; private set; }
+
+    public SessionTable Sessions { get; private set; } = new();
+
+    /// <summary>Whether the state is unusable until a snapshot replaces it.</summary>
+    public bool IsSuspended { get; private set; }
+
+    public SessionsNow SessionsNow => new(Sessions.Count, Sessions.Time, _clock.NextTick);
+
+    /// <summary>The head of a snapshot of the current state.</summary>
+    public SnapshotHead Head => new(Last, _configuration);
+
+    /// <summary>Whether applying the entries may take a millisecond or more.</summary>
+    public bool IsLong(LogSlice entries)
+    {
+        if (features.LongRequests is null || IsSuspended) return false;
+
+        // Without an enumerator, because this runs for every write.
+        for (var i = 0; i < entries.Count; i++)
+        {
+            var kind = entries[i].Kind;
+            if (kind == EntryKind.Commands && CommandBatch.Any(entries[i].Payload.Span, _isLong)) return true;
+            if (kind == EntryKind.Clock && _clock.HasTimeouts) return true;
+        }
+
+        return false;
+    }
+
+    public void Apply(ApplyEntries apply, IActorRef server)
+    {
+        var (before, answered) = (Last.Index, 0);
+        try
+        {
+            if (!IsSuspended) ApplyAndAnswer(apply, ref answered);
+        }
+        catch (UnknownCommandException e)
+        {
+            // The state may include a part of this entry.
+            Suspend(UserFailure.Printable(e).Message, server);
+        }
+
+        if (Last.Index > before) server.Tell(new Applied(Last.Index, SessionsNow), host);
+        if (answered == apply.Waiters.Count) return;
+
+        Invariant.Holds(IsSuspended, "every waiting client waits for an entry that was applied");
+        server.Tell(new ClientsNotServed([.. apply.Waiters.Skip(answered)], []), host);
+    }
+
+    /// <summary>From now on there are no commands, no queries and no snapshots.</summary>
+    public void Suspend(string reason, IActorRef server)
+    {
+        IsSuspended = true;
+        server.Tell(new MachineSuspended(reason), host);
+    }
+
+    /// <summary>Continues after a snapshot whose state the machine has.</summary>
+    public void ResumeFrom(SnapshotHead head, SessionTable sessions) =>
+        (Last, _configuration, Sessions, IsSuspended) = (head.Last, head.Configuration, sessions, false);
+
+    private void ApplyAndAnswer(ApplyEntries apply, ref int answered)
+    {
+        foreach (var entry in apply.Entries)
+        {
+            Invariant.Holds(entry.Index == Last.Index.Next, "entries are applied in order, each once");
+
+            var isAwaited = answered < apply.Waiters.Count && apply.Waiters[answered].Index == entry.Index;
+            var results = Apply(entry, isAwaited);
+            Last = new EntryId(entry.Term, entry.Index);
+            if (!isAwaited) continue;
+
+            var waiter = apply.Waiters[answered++];
+            waiter.From.Tell(new ProposalApplied(waiter.Batch, entry.Index, results), host);
+        }
+    }
+
+    private CommandResult[] Apply(LogEntry entry, bool isAwaited)
+    {
+        switch (entry.Kind)
+        {
+            case EntryKind.Commands:
+                if (!CommandBatch.TryDecode(entry.Payload, out var batch)) throw Undecodable(entry);
+                return Sessions.Apply(entry, batch, _machine, isAwaited);
+
+            case EntryKind.Configuration:
+                // A copy, so that snapshots do not keep the message's buffer in memory.
+                _configuration = entry.Payload.ToArray();
+                return [];
+
+            case EntryKind.RegisterSession:
+                Sessions.Register(entry.Index);
+                return [];
+
+            case EntryKind.OpenSession:
+                if (!SessionOpening.TryDecode(entry.Payload.Span, out var opening)) throw Undecodable(entry);
+                Sessions.Register(entry.Index, opening.Token, opening.Owner);
+                return [];
+
+            case EntryKind.CloseSession:
+                if (!SessionClosing.TryDecode(entry.Payload.Span, out var closing)) throw Undecodable(entry);
+                Sessions.Close(closing.Session);
+                return [];
+
+            case EntryKind.Clock:
+                _clock.Tick(entry, Sessions);
+                return [];
+
+            // Queries are from an old log. The client has its answer, or no longer waits for it.
+            case EntryKind.NoOp or EntryKind.Queries:
+                return [];
+
+            default:
+                throw new InvariantBrokenException(
+                    $"entry {entry} has a kind that this version does not support");
+        }
+    }
+
+    private static InvariantBrokenException Undecodable(LogEntry entry) =>
+        new($"entry {entry} cannot be decoded, although a leader has encoded or checked it");
+}

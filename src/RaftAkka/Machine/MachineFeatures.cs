@@ -1,0 +1,46 @@
+using RaftAkka.Protocol;
+
+namespace RaftAkka.Machine;
+
+/// <summary>
+/// A state machine around another one. It has exactly the optional interfaces of the inner machine, and
+/// implements only those whose calls it intercepts.
+/// </summary>
+internal interface IMachineWrapper
+{
+    IStateMachine Inner { get; }
+}
+
+/// <summary>A state machine with its optional interfaces. Each is null if the machine lacks it.</summary>
+internal sealed class MachineFeatures(IStateMachine machine)
+{
+    public IStateMachine Machine { get; } = machine;
+
+    public ICommandValidator? Validator { get; } = Find<ICommandValidator>(machine);
+
+    public IFeatureLevels? Levels { get; } = Find<IFeatureLevels>(machine);
+
+    public ITimedMachine? Timed { get; } = Find<ITimedMachine>(machine);
+
+    public ILongPolling? Polling { get; } = Find<ILongPolling>(machine);
+
+    public ILongRequests? LongRequests { get; } = Find<ILongRequests>(machine);
+
+    public IReadViews? Views { get; } = Find<IReadViews>(machine);
+
+    public IStateDigest? Digest { get; } = Find<IStateDigest>(machine);
+
+    /// <summary>How long a command or a query takes.</summary>
+    public RequestCost CostOf(ReadOnlySpan<byte> request) =>
+        LongRequests?.IsLong(request) == true
+            ? Views?.CostOf(request) ?? RequestCost.Long
+            : RequestCost.Short;
+
+    private static T? Find<T>(IStateMachine machine)
+        where T : class
+    {
+        if (machine is not IMachineWrapper wrapper) return machine as T;
+
+        return Find<T>(wrapper.Inner) is { } inner ? machine as T ?? inner : null;
+    }
+}
