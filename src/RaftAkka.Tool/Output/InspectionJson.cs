@@ -50,6 +50,7 @@ internal static class InspectionJson
             json.WriteNumber("bytes", snapshot.Bytes);
             Entry(json, "last", snapshot.Last);
             json.WriteBoolean("valid", snapshot.IsValid);
+            json.WriteBoolean("sound", snapshot.IsValid);   // Its name in release aed9852.
         });
         Texts(json, "leftovers", report.Leftovers);
         Texts(json, "damages", report.Damages);

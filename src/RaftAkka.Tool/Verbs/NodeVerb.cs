@@ -70,6 +70,9 @@ internal sealed class NodeVerb
 
     private readonly Option<bool> _stopOnInputEnd = new("--stop-on-stdin-eof") { Hidden = true };
 
+    // In release aed9852 it turned on the level info, which is now the default.
+    private readonly Option<bool> _verbose = new("--verbose") { Hidden = true };
+
     private NodeVerb()
     {
     }
@@ -87,7 +90,7 @@ internal sealed class NodeVerb
             "raftakka node hocon/node1.conf",
             "raftakka node hocon/cluster.conf --id n2 --data /var/lib/raft/n2")
         {
-            _file, _id, _port, _listen, _data, _level, _format, _http, _stopOnInputEnd,
+            _file, _id, _port, _listen, _data, _level, _format, _http, _stopOnInputEnd, _verbose,
         };
         verb.SetAction(result => services.RunNode(new NodeArguments(
             result.GetRequiredValue(_file), result.GetValue(_id), result.GetValue(_port), result.GetValue(_data),

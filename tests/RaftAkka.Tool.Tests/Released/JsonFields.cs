@@ -1,0 +1,162 @@
+using System.Text;
+using System.Text.Json;
+using Akka.Event;
+using HdrHistogram;
+using RaftAkka.KeyValue.Data;
+using RaftAkka.KeyValue.Recipes;
+using RaftAkka.Operations;
+using RaftAkka.Protocol.Membership;
+using RaftAkka.Telemetry;
+using RaftAkka.Tool.Bench;
+using RaftAkka.Tool.Live;
+using RaftAkka.Tool.Node;
+using RaftAkka.Tool.Output;
+
+namespace RaftAkka.Tool.Tests.Released;
+
+/// <summary>Writes a sample of each JSON document of the tool, and lists its fields and types.</summary>
+internal static class JsonFields
+{
+    private static readonly byte[] Text = [(byte)'k'];
+    private static readonly byte[] Binary = [0xff];
+    private static readonly ServerId N1 = new("n1");
+    private static readonly EntryId Last = new(new Term(1), new LogIndex(1));
+    private static readonly LeaseInfo Lease = new(new LeaseId(1), TimeSpan.Zero, TimeSpan.Zero, 1);
+
+    public static IEnumerable<string> All() =>
+    [
+        .. OfKeys(Text),
+        .. OfKeys(Binary),
+        .. OfCoordination(),
+        .. OfCluster(),
+        .. OfInspection(),
+        .. OfBench(),
+        .. OfLivePage(),
+        .. Fields("log", LogLine.Write(LogFormat.Json, default, LogLevel.InfoLevel, "", "", LogId.Elected)),
+    ];
+
+    private static IEnumerable<string> OfKeys(byte[] key)
+    {
+        var entry = new KeyValueEntry(key, key, new KeyVersion(1, 1, 1) { Lease = Lease.Id });
+        var entries = new[] { KeyEntry.Of(entry) }.ToAsyncEnumerable();
+        OperationResult[] results =
+        [
+            new PutResult(entry.KeyVersion), new DeleteRangeResult(1), new RangeResult(1, [entry], 1, false),
+            new TransactionResult(true, 1, []),
+        ];
+        return
+        [
+            .. Result("put", json => json.Put(key, 1)),
+            .. Result("get", json => json.Got(KeyEntry.Of(entry))),
+            .. Result("absent", json => json.Absent(key)),
+            .. Result("del", json => json.Deleted(key, 1)),
+            .. Result("cas", json => json.Swapped(key, 1)),
+            .. Result("cas-failed", json => json.NotSwapped(key)),
+            .. Result("list", json => json.ListedAsync(key, entries).GetAwaiter().GetResult()),
+            .. Result("count", json => json.Counted(key, 1)),
+            .. Result("txn", json => json.Transacted(new TransactionResult(true, 1, results))),
+            .. Result("compact", json => json.Compacted(1)),
+            .. Result("watch", json => json.Changed(new(1, [new(ChangeKind.Put, entry, entry)]))),
+            .. Result("lease", json => json.Lease(Lease, [key])),
+        ];
+    }
+
+    private static IEnumerable<string> OfCoordination() =>
+    [
+        .. Result("lease-grant", json => json.Granted(Lease.Id)),
+        .. Result("lease-renew", json => json.Renewed(Lease.Id)),
+        .. Result("lease-revoke", json => json.Revoked(Lease.Id, 1)),
+        .. Result("lease-list", json => json.Leases([Lease])),
+        .. Result("lock", json => json.Acquired(new Hold(null!, "k", 1))),
+        .. Result("elect", json => json.Elected(new ElectedLeader("v", 1))),
+    ];
+
+    private static IEnumerable<string> OfCluster()
+    {
+        var state = new ServerState("leader", 1, "n1", 1, 1, 1) { Disk = "", Version = "", Problems = [""] };
+        var member = new ClusterMember(N1, "n1:1", MemberRole.Voter, 0) { SnapshotPercent = 1 };
+        return
+        [
+            .. Result("status", json => json.Status(new("n1", 1, true, [new("n1", "n1:1", state)]))),
+            .. Result("member", json => json.Members(new(N1, Last.Index, true, [member]) { Removed = [N1] })),
+            .. Result("transfer", json => json.Transferred(N1, wasLeader: false)),
+            .. Result("snapshot", json => json.Snapshot("n1", 1, wasThere: false)),
+            .. Result("backup", json => json.Backup("file", new BackupTaken(N1, Last, 1))),
+        ];
+    }
+
+    private static IEnumerable<string> OfInspection()
+    {
+        var report = new DataReport("data", DataVerdict.Valid)
+        {
+            Identity = new(new ClusterId("orders"), new GroupName("raft"), N1),
+            Members = Configuration.Of([new Member(N1, "n1:1")]),
+            HardState = new(Last.Term, N1),
+            Segments = [new("segment", 1, Last, Last)],
+            Snapshots = [new("snapshot", 1, Last, true)],
+            Leftovers = [""],
+            Damages = [""],
+        };
+        return Printed("inspect", console => InspectionJson.Write(report, console));
+    }
+
+    private static IEnumerable<string> OfBench()
+    {
+        var second = TimeSpan.FromSeconds(1);
+        var result = new BenchResult
+        {
+            Settings = new BenchSettings { Rate = 1 },
+            Elapsed = second,
+            Latencies = new LongHistogram(1000, 1),
+            Failures = new Dictionary<BenchFailure, long>(),
+            Reasons = new Dictionary<BenchFailure, string> { [BenchFailure.Busy] = "" },
+            WrongReads = 0,
+            NeverBegun = 0,
+            Seconds = [new(second, 1, 1, 1, 1)],
+            Cpu = new(second, [("n1", second)]),
+            UnseenNodes = [],
+            ReadBack = new(1, 1, 0, 0, 0, 0),
+        };
+        result.Latencies.RecordValue(1);
+        return Fields("bench", Encoding.UTF8.GetString(BenchJson.Write(result)));
+    }
+
+    private static IEnumerable<string> OfLivePage()
+    {
+        var (load, change) = (new LoadSample(default, 1, 1, 1), new ClusterChange(default, ""));
+        var server = new ServerPicture("n1", "n1:1", MemberRole.Voter);
+        var picture = new ClusterPicture("orders", "n1", default, "n1", 1, true, [server], load, [change])
+        {
+            Local = new(1, 1, 1, 1, 1, [new("host", 1)]),
+        };
+        return [.. Event("picture", picture), .. Event("history", new EarlierObservations([load], [change]))];
+    }
+
+    private static IEnumerable<string> Event<T>(string type, T data) => Fields(
+        $"events-{type}", Encoding.UTF8.GetString(LiveEvent.Encode(type, data).Span).Split("data: ")[1]);
+
+    private static IEnumerable<string> Result(string document, Action<JsonResults> write) =>
+        Printed(document, console => write(new JsonResults(console)));
+
+    private static IEnumerable<string> Printed(string document, Action<ToolConsole> write)
+    {
+        using var output = new MemoryStream();
+        write(new ToolConsole(Stream.Null, output, Stream.Null));
+        return Fields(document, Encoding.UTF8.GetString(output.ToArray()));
+    }
+
+    private static IEnumerable<string> Fields(string document, string json) =>
+        Leaves($"json {document} ", JsonElement.Parse(json));
+
+    private static IEnumerable<string> Leaves(string path, JsonElement value) => value.ValueKind switch
+    {
+        JsonValueKind.Object =>
+            value.EnumerateObject().SelectMany(field => Leaves($"{path}.{field.Name}", field.Value)),
+        JsonValueKind.Array =>
+            value.EnumerateArray().SelectMany(item => Leaves($"{path}[]", item)).DefaultIfEmpty($"{path}[]"),
+        JsonValueKind.String => [$"{path} string"],
+        JsonValueKind.Number => [$"{path} number"],
+        JsonValueKind.True or JsonValueKind.False => [$"{path} boolean"],
+        _ => [path],
+    };
+}

@@ -1,0 +1,74 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Text;
+using Akka.Actor;
+using RaftAkka.Tool.Http;
+using RaftAkka.Tool.Live;
+using RaftAkka.Tool.Tests.Live;
+using RaftAkka.Tool.Up;
+using static RaftAkka.Repository.Tests.Repository;
+
+namespace RaftAkka.Tool.Tests.Released;
+
+/// <summary>This build has every name that a release had. A new name needs no entry until then.</summary>
+public sealed class ReleasedNamesTests
+{
+    private const string Route = "route ";
+    private const string Seal = "# end of ";
+
+    private static readonly string[] Lines = File.ReadAllLines(PathOf("tests/compatibility/names.txt"));
+
+    [Fact]
+    public void Every_released_name_still_exists()
+    {
+        var current = CurrentNames.All().Distinct().Order(StringComparer.Ordinal).ToList();
+
+        // add-release.sh appends this file to the list.
+        File.WriteAllLines(Path.Combine(AppContext.BaseDirectory, "new-names.txt"), current.Except(Lines));
+
+        var lost = Lines.Where(line => !line.StartsWith('#') && !IsRoute(line)).Except(current).ToList();
+        Assert.True(
+            lost.Count == 0,
+            $"This build lacks released names. Keep them beside the new ones:\n{string.Join('\n', lost)}");
+    }
+
+    [Fact]
+    public async Task Every_released_route_still_answers()
+    {
+        var address = new IPEndPoint(IPAddress.Loopback, FreePorts.Find(1)[0]);
+        var cluster = Task.FromResult(Observed.Cluster(commit: 1, term: 1, "n1"));
+        var feed = new LiveFeed(new(new("orders"), new("n1")), () => cluster, TimeProvider.System);
+        var failed = new NodeHealth(ActorRefs.Nobody, Task.FromResult<Exception>(new IOException()));
+        using var metrics = HttpEndpoint.CollectMetrics();
+        await using var endpoint = await HttpEndpoint.StartAsync([address], metrics, failed, feed);
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+
+        Assert.False(await ExistsAsync("/other"));
+        foreach (var route in Lines.Where(IsRoute))
+            Assert.True(await ExistsAsync(route[Route.Length..]), $"This build lacks the released {route}.");
+
+        async Task<bool> ExistsAsync(string path)
+        {
+            using var response = await http.GetAsync(
+                new Uri($"http://{address}{path}"), HttpCompletionOption.ResponseHeadersRead);
+            return response.StatusCode is HttpStatusCode.OK or HttpStatusCode.ServiceUnavailable;
+        }
+    }
+
+    // A release ends with the SHA-256 of all lines above, so deleting a line does not hide a break.
+    [Fact]
+    public void The_list_only_grows()
+    {
+        var seals = Lines.Index().Where(line => line.Item.StartsWith(Seal, StringComparison.Ordinal));
+
+        Assert.NotEmpty(seals);
+        Assert.All(seals, seal => Assert.True(
+            seal.Item.EndsWith(Checksum(Lines[..seal.Index]), StringComparison.Ordinal),
+            $"names.txt was changed above line {seal.Index + 1}. Undo that: released names stay."));
+    }
+
+    private static bool IsRoute(string line) => line.StartsWith(Route, StringComparison.Ordinal);
+
+    private static string Checksum(string[] lines) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', lines) + '\n')));
+}
