@@ -17,4 +17,24 @@ public sealed class BuildTests
 
         Assert.NotEqual(isRelease, namesFolder);
     }
+
+    [Fact]
+    public void A_clone_in_a_folder_named_tests_builds_packages_and_only_warns_of_advisories()
+    {
+        using var sdk = new SdkFolder();
+        var clone = sdk.NewFolder("tests");
+        var project = Path.Combine(sdk.NewFolder("tests/src/Library"), "Library.csproj");
+        File.WriteAllText(project, """<Project Sdk="Microsoft.NET.Sdk" />""");
+        string[] files = ["Directory.Build.props", "Directory.Packages.props", "src/Directory.Build.props"];
+        foreach (var file in files) File.Copy(Repository.PathOf(file), Path.Combine(clone, file));
+
+        var evaluated = sdk.RunDotNet(
+            "msbuild", project, "-p:Configuration=Release", "-getItem:PackageReference",
+            "-getProperty:IsPackable,DeterministicSourcePaths,WarningsNotAsErrors");
+
+        Assert.Contains("\"IsPackable\": \"true\"", evaluated, StringComparison.Ordinal);
+        Assert.Contains("\"DeterministicSourcePaths\": \"true\"", evaluated, StringComparison.Ordinal);
+        Assert.Contains("BannedApiAnalyzers", evaluated, StringComparison.Ordinal);
+        Assert.Contains("NU1901;NU1902;NU1903;NU1904", evaluated, StringComparison.Ordinal);
+    }
 }

@@ -4,7 +4,7 @@ using PublicApiGenerator;
 namespace RaftAkka.Repository.Tests;
 
 /// <summary>
-/// The public API equals an approved text, <c>PublicApi/*.approved.txt</c>, so that a review shows each breaking change.
+/// The public API equals an approved text, <c>PublicApi/*.approved.txt</c>, so that a review shows each addition.
 /// </summary>
 public sealed class PublicApiTests
 {
@@ -13,7 +13,11 @@ public sealed class PublicApiTests
     private static readonly ApiGeneratorOptions Options = new()
     {
         IncludeAssemblyAttributes = false,
-        ExcludeAttributes = ["System.Runtime.CompilerServices.CompilerGeneratedAttribute"],
+        ExcludeAttributes =
+        [
+            "System.Runtime.CompilerServices.CompilerGeneratedAttribute",
+            "System.ComponentModel.EditorBrowsableAttribute",
+        ],
     };
 
     [Theory]
@@ -24,7 +28,7 @@ public sealed class PublicApiTests
         var approvedFile = Repository.PathOf(Folder, $"{assembly}.approved.txt");
         var receivedFile = Repository.PathOf(Folder, $"{assembly}.received.txt");
         var approved = File.Exists(approvedFile) ? Lines(File.ReadAllText(approvedFile)) : [];
-        var received = Lines(Assembly.Load(assembly).GeneratePublicApi(Options));
+        var received = ApiOf(assembly);
 
         if (approved.SequenceEqual(received))
         {
@@ -38,11 +42,14 @@ public sealed class PublicApiTests
             The public API of {assembly} is not the approved one:
             {string.Join('\n', Difference(approved, received))}
             What it is now lies in {Repository.Shown(receivedFile)}.
-            If the change is meant, say in CHANGELOG.md which callers it breaks, and accept it, here for all projects, from
+            If the change is meant, accept it, here for all projects, from
             the repository's root:
               for f in {Folder}/*.received.txt; do mv "$f" "$(echo "$f" | sed s/received/approved/)"; done
             """);
     }
+
+    internal static List<string> ApiOf(string assembly) =>
+        Lines(Assembly.Load(assembly).GeneratePublicApi(Options));
 
     private static List<string> Lines(string text) =>
         [.. text.Split('\n').Select(line => line.TrimEnd()).Where(line => line.Length > 0)];

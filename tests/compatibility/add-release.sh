@@ -1,0 +1,20 @@
+#!/usr/bin/env bash
+# Makes the API and the names of this checkout those that later builds must keep. Needs zip.
+# First append each new HTTP route to names.txt, because the tests cannot list routes.
+#   tests/compatibility/add-release.sh NAME
+set -eu -o pipefail
+release=${1:?give the name of the release}
+cd "$(dirname "$0")/../.."
+command -v zip >/dev/null || { echo "zip is missing: install it"; exit 1; }
+
+# This build keeps the last release's API, so it can replace that as the baseline.
+dotnet test tests/RaftAkka.Repository.Tests -c Release --filter ApiTests
+dotnet test tests/RaftAkka.Tool.Tests -c Release --filter ReleasedNamesTests
+
+zip -9jqX tests/compatibility/api.zip src/*/obj/Release/*/ref/*.dll \
+  tests/RaftAkka.Repository.Tests/PublicApi/*.approved.txt
+
+names=tests/compatibility/names.txt
+cat tests/RaftAkka.Tool.Tests/bin/Release/*/new-names.txt >>"$names"
+checksum=$(sha256sum <"$names" | cut -d' ' -f1)
+echo "# end of $release: $checksum" >>"$names"
