@@ -28,6 +28,7 @@ public static class RaftHosting
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(configure);
+        if (LegacyHosting.IsAskedBy(configure)) return LegacyHosting.WithServer(builder, configure);
 
         var options = new RaftOptions();
         configure(options);
@@ -44,6 +45,8 @@ public static class RaftHosting
         this AkkaConfigurationBuilder builder, Action<RaftClientOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
+        if (configure is not null && LegacyHosting.IsAskedBy(configure))
+            return LegacyHosting.WithClient(builder, configure);
 
         var options = new RaftClientOptions();
         configure?.Invoke(options);

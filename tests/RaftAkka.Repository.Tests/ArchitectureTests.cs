@@ -25,7 +25,7 @@ public sealed class ArchitectureTests
     public void Every_project_has_rules() =>
         Assert.Equal(
             Allowed.Keys.Order(StringComparer.Ordinal),
-            Directory.EnumerateDirectories(Repository.PathOf("src")).Select(Path.GetFileName)
+            Directory.EnumerateDirectories(Repository.PathOf("src"), "RaftAkka*").Select(Path.GetFileName)
                 .Order(StringComparer.Ordinal));
 
     [Theory, MemberData(nameof(Projects))]

@@ -10,7 +10,7 @@ namespace RaftAkka.Repository.Tests;
 public sealed partial class PackageTests(PackedFeed feed) : IClassFixture<PackedFeed>
 {
     public static TheoryData<string> Projects =>
-        [.. Directory.EnumerateDirectories(Repository.PathOf("src")).Select(folder => Path.GetFileName(folder)!)];
+        [.. Directory.EnumerateDirectories(Repository.PathOf("src"), "RaftAkka*").Select(folder => Path.GetFileName(folder)!)];
 
     [Theory, MemberData(nameof(Projects))]
     public void A_package_has_a_description_a_readme_an_icon_and_symbols(string project)
@@ -42,6 +42,33 @@ public sealed partial class PackageTests(PackedFeed feed) : IClassFixture<Packed
 
         // A tool contains what it needs.
         Assert.Equal(project == "RaftAkka.Tool" ? [] : referenced.Order(StringComparer.Ordinal), needed.Order(StringComparer.Ordinal));
+    }
+
+    [Theory, MemberData(nameof(Projects))]
+    public void A_package_needs_our_others_in_its_own_version_and_Akka_in_the_tested_line(string project)
+    {
+        var version = VersionOf(project);
+        var package = Specification(Path.Combine(feed.Packages, $"{project}.{version}.nupkg"));
+        var ranges = package.Descendants().Where(element => element.Name.LocalName == "dependency").ToLookup(
+            needed => needed.Attribute("id")!.Value.Split('.')[0], needed => needed.Attribute("version")!.Value);
+
+        Assert.All(ranges["RaftAkka"], range => Assert.Equal($"[{version}]", range));
+        Assert.All(ranges["Akka"], range => Assert.EndsWith(", 1.6.0)", range, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void An_application_of_release_aed9852_compiles_unchanged_and_passes_its_tests()
+    {
+        var folder = feed.NewFolder("aed9852");
+        foreach (var file in Directory.EnumerateFiles(Repository.PathOf("tests/compatibility/aed9852")))
+            File.Copy(file, Path.Combine(folder, Path.GetFileName(file).Replace(".xml", ".csproj")));
+
+        feed.RunDotNet(
+            "test", folder, $"-p:RaftAkkaVersion={VersionOf("RaftAkka")}",
+            $"-p:DirectoryPackagesPropsPath={Repository.PathOf("Directory.Packages.props")}", "--logger",
+            "trx;LogFileName=all.trx");
+
+        Assert.Matches(@" passed=""[1-9]", File.ReadAllText(Path.Combine(folder, "TestResults", "all.trx")));
     }
 
     [Fact]

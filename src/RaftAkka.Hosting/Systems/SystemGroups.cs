@@ -17,6 +17,8 @@ internal sealed class SystemGroups(ActorSystem system) : IExtension
 
     public static SystemGroups In(ActorSystem system) => (SystemGroups)system.RegisterExtension(new Provider());
 
+    public RaftClient? OnlyClient => _clients.Values.ToArray() is [var only] ? only : null;
+
     public RaftClient? FindClient(string group) => _clients.GetValueOrDefault(group);
 
     public void AddServer(GroupName group)

@@ -6,7 +6,7 @@ using Akka.Dispatch;
 namespace RaftAkka.Dispatch;
 
 /// <summary>Creates the shared <see cref="CallerRunsDispatcher"/>; named in <c>reference.conf</c>.</summary>
-internal sealed class CallerRunsDispatcherConfigurator : MessageDispatcherConfigurator
+internal class CallerRunsDispatcherConfigurator : MessageDispatcherConfigurator
 {
     private readonly CallerRunsDispatcher _dispatcher;
 
@@ -43,7 +43,8 @@ internal sealed class CallerRunsDispatcher : MessageDispatcher
         Id = configurator.Config.GetString("id", "raft.dispatcher");
         (Throughput, ThroughputDeadlineTime) = MailboxThroughput.Of(configurator.Config);
         ShutdownTimeout = configurator.Config.GetTimeSpan("shutdown-timeout", TimeSpan.FromSeconds(1));
-        _isDeferred = configurator.Config.GetBoolean("deferred", false);
+        var config = configurator.Config;
+        _isDeferred = config.GetBoolean("last", config.GetBoolean("deferred", false));   // "last" in aed9852.
         SpillAfter = configurator.Config.GetTimeSpan(
             "spill-after", TimeSpan.FromMilliseconds(5), allowInfinite: false);
     }

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+using System.Runtime.CompilerServices;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Sessions;
 
@@ -16,7 +18,14 @@ public sealed record RegisterSession(long Batch, SessionToken Token) : IClientRe
 /// <summary>The session is registered and committed. The token is not sent back, as the client knows it.</summary>
 /// <param name="Batch">The number of the request.</param>
 /// <param name="Session">The index of the entry that registered the session.</param>
-public sealed record SessionRegistered(long Batch, LogIndex Session) : IClientReply;
+public sealed record SessionRegistered(long Batch, LogIndex Session) : IClientReply
+{
+    /// <summary>The constructor of release aed9852, for probes that play a server.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never), OverloadResolutionPriority(-1)]
+    public SessionRegistered(long Batch, SessionId Session) : this(Batch, new LogIndex(Session.Value))
+    {
+    }
+}
 
 /// <summary>
 /// A client sends commands. Answered with <see cref="BatchResults"/> or <see cref="BatchRefused"/>. The
