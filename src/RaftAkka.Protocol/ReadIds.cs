@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace RaftAkka.Protocol;
 
 /// <summary>
@@ -5,6 +7,7 @@ namespace RaftAkka.Protocol;
 /// in every term. An answer to a round proves that there was no leader of a later term when the round began.
 /// </summary>
 /// <param name="Value">The number; 0 before the first round, and in answers that confirm no round.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct ReadRound(long Value) : IComparable<ReadRound>
 {
     /// <summary>No round.</summary>
@@ -37,6 +40,7 @@ public readonly record struct ReadRound(long Value) : IComparable<ReadRound>
 /// that a late answer to an old request is not taken for a new one.
 /// </summary>
 /// <param name="Value">The number.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct ReadId(long Value)
 {
     /// <summary>The number of the next request.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 
 namespace RaftAkka.Protocol.Entries;
@@ -7,6 +8,7 @@ namespace RaftAkka.Protocol.Entries;
 /// is created, and is the same on the wire and on every server's disk, including the checksum (see <see
 /// cref="RecordCodec"/>).
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LogEntry
 {
     private readonly int _payloadOffset;

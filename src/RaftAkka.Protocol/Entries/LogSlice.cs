@@ -1,9 +1,11 @@
 using System.Collections;
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 
 namespace RaftAkka.Protocol.Entries;
 
 /// <summary>Consecutive log entries; may be empty.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LogSlice : IReadOnlyList<LogEntry>
 {
     /// <summary>No entries.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 
 namespace RaftAkka.Protocol.Membership;
 
@@ -6,6 +7,7 @@ namespace RaftAkka.Protocol.Membership;
 /// The members of a cluster and their roles (§6). During a change of voters the configuration is joint: an
 /// election or a commit then needs a majority of the old voters and a majority of the new ones. Immutable.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Configuration
 {
     /// <summary>The maximum number of members.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 
@@ -23,6 +24,7 @@ namespace RaftAkka.Protocol.Membership;
 ///                      id, ASCII
 /// </code>
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ConfigurationCodec
 {
     private const byte Version = 1;

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace RaftAkka.Protocol.Membership;
 
 /// <summary>
@@ -5,6 +7,7 @@ namespace RaftAkka.Protocol.Membership;
 /// replaced, the previous one is in effect again. The first one, the base, comes from a snapshot or the
 /// settings.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ConfigurationHistory
 {
     // Sorted by index. The first one is the base, which is never replaced.
@@ -85,6 +88,7 @@ public sealed class ConfigurationHistory
 }
 
 /// <summary>Whether a server may campaign.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum CampaignRight
 {
     /// <summary>The server must not campaign, because it is not a voter.</summary>

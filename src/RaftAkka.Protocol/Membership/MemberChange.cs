@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace RaftAkka.Protocol.Membership;
 
 /// <summary>A part of a membership change. All parts of a change take effect together.</summary>
@@ -84,6 +86,7 @@ public enum MembershipRefusal
 }
 
 /// <summary>A leader's decision about a membership change.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record MembershipDecision
 {
     /// <summary>The change is valid, and must be appended to the log.</summary>

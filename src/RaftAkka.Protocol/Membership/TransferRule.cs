@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace RaftAkka.Protocol.Membership;
 
 /// <summary>The choice of the target for a leadership transfer (dissertation §3.10).</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class TransferRule
 {
     /// <summary>

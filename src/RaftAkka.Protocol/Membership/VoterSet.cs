@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 
 namespace RaftAkka.Protocol.Membership;
 
 /// <summary>A set of voters, and its majorities.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class VoterSet
 {
     /// <summary>Creates a set of voters, in any order.</summary>

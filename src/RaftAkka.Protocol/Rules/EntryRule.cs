@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using RaftAkka.Protocol.Entries;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Sessions;
@@ -8,6 +9,7 @@ namespace RaftAkka.Protocol.Rules;
 /// Checks the payload of entries from another server before they are appended. Every server applies an entry
 /// in the log, also after a restart, so an invalid entry would stop all of them.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class EntryRule
 {
     /// <summary>

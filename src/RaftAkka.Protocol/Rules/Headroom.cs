@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace RaftAkka.Protocol.Rules;
 
 /// <summary>
@@ -5,6 +7,7 @@ namespace RaftAkka.Protocol.Rules;
 /// or damaged. Below these limits the next term and index can always be sent, so that no accepted number
 /// makes a server's own next message invalid.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Headroom
 {
     /// <summary>The maximum term that a server accepts and campaigns for: 2^59.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using RaftAkka.Protocol.Entries;
 using RaftAkka.Protocol.Messages.Peers;
 
@@ -6,6 +7,7 @@ namespace RaftAkka.Protocol.Rules;
 /// <summary>
 /// Matches a leader's entries with a follower's log (§5.3, steps 2 to 4 of the receiver in figure 2).
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class LogMatching
 {
     /// <summary>Compares a leader's entries with the follower's log.</summary>
@@ -65,6 +67,7 @@ public static class LogMatching
 }
 
 /// <summary>What <see cref="LogMatching.Compare"/> found.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record LogMatch
 {
     private LogMatch()

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using RaftAkka.Protocol.Entries;
 
@@ -8,6 +9,7 @@ namespace RaftAkka.Protocol.Rules;
 /// millions of entries, so that Log Matching (§5.3) needs no disk access. A snapshot replaces the entries up
 /// to a base (§7), after which only the base's term is known.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LogTerms
 {
     private readonly List<EntryId> _runs;

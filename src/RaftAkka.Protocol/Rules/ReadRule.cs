@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using RaftAkka.Protocol.Membership;
 
 namespace RaftAkka.Protocol.Rules;
 
 /// <summary>The rules for reads that are not written to the log (dissertation §6.4).</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ReadRule
 {
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using RaftAkka.Protocol.Entries;
 
@@ -18,6 +19,7 @@ namespace RaftAkka.Protocol.Sessions;
 /// The index is sufficient, because a leader only renews sessions that its machine knows with index and
 /// token, and the entry is in the same log as the registration.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ClockTick
 {
     /// <summary>The bytes before the first session.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 
 namespace RaftAkka.Protocol.Sessions;
@@ -6,6 +7,7 @@ namespace RaftAkka.Protocol.Sessions;
 /// <summary>A command or query of a client.</summary>
 /// <param name="Sequence">The command's number within the session. A retry has the same number.</param>
 /// <param name="Body">The bytes for the state machine.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Command(SequenceNumber Sequence, ReadOnlyMemory<byte> Body);
 
 /// <summary>
@@ -28,6 +30,7 @@ public readonly record struct Command(SequenceNumber Sequence, ReadOnlyMemory<by
 /// batch of version 2 contains at least one unacknowledged command, because a client only sends commands
 /// without a result.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CommandBatch
 {
     /// <summary>The size of the header in a batch with a token, in bytes.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace RaftAkka.Protocol.Sessions;
 
 /// <summary>The outcome of a committed command. The numbers are part of the wire format.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum CommandStatus : byte
 {
     /// <summary>
@@ -51,5 +54,6 @@ public enum CommandStatus : byte
 /// <param name="Result">
 /// The state machine's result if the command was applied, or the reason if a query failed; otherwise empty.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct CommandResult(
     SequenceNumber Sequence, CommandStatus Status, ReadOnlyMemory<byte> Result);

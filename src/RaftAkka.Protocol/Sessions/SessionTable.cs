@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using RaftAkka.Protocol.Entries;
 
 namespace RaftAkka.Protocol.Sessions;
@@ -7,6 +8,7 @@ namespace RaftAkka.Protocol.Sessions;
 /// (dissertation §6.3). Only log entries change it, so it is the same on every server. Its limits are
 /// constants, because different settings would lead to different tables.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class SessionTable
 {
     /// <summary>

@@ -13,11 +13,13 @@ namespace RaftAkka.Protocol.Messages.Clients;
 /// <param name="Token">
 /// The client's random token for the session. Clients of older releases send none, and are refused.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RegisterSession(long Batch, SessionToken Token) : IClientRequest;
 
 /// <summary>The session is registered and committed. The token is not sent back, as the client knows it.</summary>
 /// <param name="Batch">The number of the request.</param>
 /// <param name="Session">The index of the entry that registered the session.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SessionRegistered(long Batch, LogIndex Session) : IClientReply
 {
     /// <summary>The constructor of release aed9852, for probes that play a server.</summary>
@@ -35,6 +37,7 @@ public sealed record SessionRegistered(long Batch, LogIndex Session) : IClientRe
 /// <param name="Payload">
 /// An encoded <see cref="CommandBatch"/>, which becomes the log entry's payload unchanged.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SendCommands(long Batch, ReadOnlyMemory<byte> Payload) : IClientRequest
 {
     /// <summary>
@@ -51,6 +54,7 @@ public sealed record SendCommands(long Batch, ReadOnlyMemory<byte> Payload) : IC
 /// <param name="Batch">The client's number for this attempt.</param>
 /// <param name="Payload">An encoded <see cref="CommandBatch"/> with the queries as bodies.</param>
 /// <param name="Consistency">The required consistency.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SendQueries(
     long Batch, ReadOnlyMemory<byte> Payload, ReadConsistency Consistency = ReadConsistency.Linearizable)
     : IClientRequest
@@ -67,6 +71,7 @@ public sealed record SendQueries(
 /// <param name="Results">
 /// The results of the commands or queries, in order. The client repeats those without a result.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BatchResults(long Batch, IReadOnlyList<CommandResult> Results) : IClientReply;
 
 /// <summary>The server has refused a request, or its outcome is unknown.</summary>
@@ -74,6 +79,7 @@ public sealed record BatchResults(long Batch, IReadOnlyList<CommandResult> Resul
 /// <param name="Reason">The reason.</param>
 /// <param name="View">The leader to ask instead, if it is known.</param>
 /// <param name="Facts">A message for the user; may be empty.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BatchRefused(long Batch, RefusalReason Reason, ClusterView View, string Facts) : IClientReply
 {
     /// <summary>
@@ -85,6 +91,7 @@ public sealed record BatchRefused(long Batch, RefusalReason Reason, ClusterView 
 }
 
 /// <summary>Why a request was refused. The numbers are part of the wire format.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum RefusalReason : byte
 {
     /// <summary>

@@ -1,12 +1,15 @@
+using System.ComponentModel;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Sessions;
 
 namespace RaftAkka.Protocol.Messages.Clients;
 
 /// <summary>A message that a client sends to a server.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IClientRequest;
 
 /// <summary>A request for one cluster and group. Servers of others refuse it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IClusterRequest : IClientRequest
 {
     /// <summary>The cluster.</summary>
@@ -17,6 +20,7 @@ public interface IClusterRequest : IClientRequest
 }
 
 /// <summary>A message that a server sends to a client.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IClientReply;
 
 /// <summary>
@@ -29,6 +33,7 @@ public interface IClientReply;
 /// <param name="Client">
 /// The unique name of the client, which each instance chooses at random. Others must not be able to guess it.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ConnectClient(ClusterId Cluster, GroupName Group, string Client) : IClusterRequest
 {
     /// <summary>
@@ -49,6 +54,7 @@ public sealed record ConnectClient(ClusterId Cluster, GroupName Group, string Cl
 /// <param name="View">The server's view of the cluster.</param>
 /// <param name="BatchBytesMax">The maximum size of a <see cref="SendCommands"/> payload, in bytes.</param>
 /// <param name="BatchesInFlightMax">The maximum number of unanswered batches per client.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClientConnected(
     ServerId Server, ClusterView View, int BatchBytesMax, int BatchesInFlightMax) : IClientReply;
 
@@ -56,6 +62,7 @@ public sealed record ClientConnected(
 /// <param name="Server">The answering server.</param>
 /// <param name="Reason">What happened and what to do, for the user.</param>
 /// <param name="IsFinal">Whether the refusal is permanent, for example because of another cluster or group.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClientRefused(ServerId Server, string Reason, bool IsFinal) : IClientReply
 {
     /// <summary>Whether the reason is that the client's certificate does not have the required role.</summary>
@@ -70,14 +77,17 @@ public sealed record ClientRefused(ServerId Server, string Reason, bool IsFinal)
 /// The session that the client keeps using, or <see cref="SessionId.None"/>. A leader renews it with the next
 /// <see cref="ClockTick"/>; a follower does not.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record KeepAlive(SessionId Session = default) : IClientRequest;
 
 /// <summary>The server is alive, and sends its view of the cluster.</summary>
 /// <param name="View">The server's view of the cluster.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record KeepAliveReply(ClusterView View) : IClientReply;
 
 /// <summary>The client disconnects, and its <c>ClientSession</c> actor stops. Not answered.</summary>
 /// <param name="Session">
 /// The client's session, or <see cref="SessionId.None"/>. A leader closes it; otherwise it expires later.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DisconnectClient(SessionId Session = default) : IClientRequest;

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace RaftAkka.Protocol.Messages.Clients;
 
 /// <summary>
@@ -7,6 +9,7 @@ namespace RaftAkka.Protocol.Messages.Clients;
 /// </summary>
 /// <param name="Batch">The number of the request; 0 if it has none.</param>
 /// <param name="Reason">Why the request is not permitted, for the user.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RequestDenied(long Batch, string Reason) : IClientRequest
 {
     /// <summary>

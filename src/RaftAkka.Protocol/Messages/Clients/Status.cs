@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using RaftAkka.Protocol.Membership;
 
 namespace RaftAkka.Protocol.Messages.Clients;
@@ -9,6 +10,7 @@ namespace RaftAkka.Protocol.Messages.Clients;
 /// The expected cluster. A server of another one answers with <see cref="ClientRefused"/>.
 /// </param>
 /// <param name="Group">The Raft group.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AskStatus(ClusterId Cluster, GroupName Group) : IClusterRequest
 {
     /// <summary>

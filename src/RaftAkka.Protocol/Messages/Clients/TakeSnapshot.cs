@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace RaftAkka.Protocol.Messages.Clients;
 
 /// <summary>
@@ -9,10 +11,12 @@ namespace RaftAkka.Protocol.Messages.Clients;
 /// The expected cluster. A server of another one answers with <see cref="ClientRefused"/>.
 /// </param>
 /// <param name="Group">The Raft group.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TakeSnapshot(ClusterId Cluster, GroupName Group) : IClusterRequest;
 
 /// <summary>The result of <see cref="TakeSnapshot"/>.</summary>
 /// <param name="Server">The server.</param>
 /// <param name="Index">The last index in the snapshot; 0 if it failed.</param>
 /// <param name="Problem">Why the snapshot failed, for the user; empty if it succeeded.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SnapshotTaken(ServerId Server, LogIndex Index, string Problem) : IClientReply;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using RaftAkka.Protocol.Entries;
 
 namespace RaftAkka.Protocol.Messages.Peers;
@@ -13,6 +14,7 @@ namespace RaftAkka.Protocol.Messages.Peers;
 /// <param name="Entries">The entries after <paramref name="Previous"/>; may be empty.</param>
 /// <param name="LeaderCommit">The leader's commit index.</param>
 /// <param name="Round">The leader's latest read round, which is returned with the answer.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AppendEntries(
     MessageHeader Header, EntryId Previous, LogSlice Entries, LogIndex LeaderCommit, ReadRound Round) : IPeerMessage
 {
@@ -35,6 +37,7 @@ public sealed record AppendEntries(
 /// The duration of the vote lease: for this time after the message, by the follower's clock, it votes for no
 /// other server. 0 without a lease.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AppendAccepted(
     MessageHeader Header, LogIndex Matched, ReadRound Round, long LeaseMilliseconds = 0) : IPeerMessage
 {
@@ -60,6 +63,7 @@ public sealed record AppendAccepted(
 /// meaning in this one.
 /// </param>
 /// <param name="LeaseMilliseconds">As in <see cref="AppendAccepted"/>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AppendRejected(
     MessageHeader Header, EntryId Rejected, EntryId Conflict, ReadRound Round, long LeaseMilliseconds = 0)
     : IPeerMessage;

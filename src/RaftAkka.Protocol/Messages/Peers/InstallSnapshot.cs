@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace RaftAkka.Protocol.Messages.Peers;
 
 /// <summary>
@@ -15,6 +17,7 @@ namespace RaftAkka.Protocol.Messages.Peers;
 /// <param name="Chunk">
 /// The bytes of the chunk, at least one and at most <see cref="ChunkBytesMax"/>; valid as long as the message.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record InstallSnapshot(
     MessageHeader Header, EntryId Last, long Bytes, uint Checksum, long Offset, ReadOnlyMemory<byte> Chunk) : IPeerMessage
 {
@@ -34,4 +37,5 @@ public sealed record InstallSnapshot(
 /// The offset of the next expected chunk. The offset of the file's end means that the snapshot is durable and
 /// has replaced the log. Before that, any chunk may be requested again.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SnapshotChunkStored(MessageHeader Header, EntryId Last, long NextOffset) : IPeerMessage;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using RaftAkka.Protocol.Membership;
 
 namespace RaftAkka.Protocol.Messages.Peers;
@@ -7,6 +8,7 @@ namespace RaftAkka.Protocol.Messages.Peers;
 /// <param name="Group">The Raft group within the cluster's nodes.</param>
 /// <param name="Sender">The sender's id.</param>
 /// <param name="Term">The sender's current term (§5.1).</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MessageHeader(ClusterId Cluster, GroupName Group, ServerId Sender, Term Term)
 {
     /// <summary>The disk with the sender's log; <see cref="DiskId.Unknown"/> if the log has no disk id.</summary>
@@ -14,6 +16,7 @@ public sealed record MessageHeader(ClusterId Cluster, GroupName Group, ServerId 
 }
 
 /// <summary>A message from one server to another. Messages may be lost, delayed, duplicated or reordered.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IPeerMessage
 {
     /// <summary>The message's header.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using RaftAkka.Protocol.Membership;
 
 namespace RaftAkka.Protocol.Messages.Peers;
@@ -9,6 +10,7 @@ namespace RaftAkka.Protocol.Messages.Peers;
 /// <param name="Header">Contains the sender's current term, not the proposed one.</param>
 /// <param name="ProposedTerm">The term that the sender would campaign for.</param>
 /// <param name="LastLog">The sender's last entry; which the voter compares with its own (§5.4.1).</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RequestPreVote(MessageHeader Header, Term ProposedTerm, EntryId LastLog) : IPeerMessage
 {
     /// <summary>
@@ -31,4 +33,5 @@ public sealed record RequestPreVote(MessageHeader Header, Term ProposedTerm, Ent
 /// <param name="Header">Contains the voter's current term.</param>
 /// <param name="ProposedTerm">The proposed term in the request.</param>
 /// <param name="Granted">Whether the voter hears no leader and would vote for the sender of the request.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PreVoteReply(MessageHeader Header, Term ProposedTerm, bool Granted) : IPeerMessage;

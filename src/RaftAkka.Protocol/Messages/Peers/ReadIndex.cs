@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace RaftAkka.Protocol.Messages.Peers;
 
 /// <summary>
@@ -7,6 +9,7 @@ namespace RaftAkka.Protocol.Messages.Peers;
 /// </summary>
 /// <param name="Header">Contains the follower's term.</param>
 /// <param name="Id">The number of the request, which is returned with the answer.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AskReadIndex(MessageHeader Header, ReadId Id) : IPeerMessage;
 
 /// <summary>
@@ -19,9 +22,11 @@ public sealed record AskReadIndex(MessageHeader Header, ReadId Id) : IPeerMessag
 /// <param name="Index">
 /// The read index. A server that has applied it reflects everything that was acknowledged before the request.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ReadIndexReply(MessageHeader Header, ReadId Id, LogIndex Index) : IPeerMessage;
 
 /// <summary>The server does not lead, or has lost its leadership.</summary>
 /// <param name="Header">Contains the sender's term.</param>
 /// <param name="Id">The number of the request.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ReadIndexRefused(MessageHeader Header, ReadId Id) : IPeerMessage;

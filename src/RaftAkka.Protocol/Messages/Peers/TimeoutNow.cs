@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace RaftAkka.Protocol.Messages.Peers;
 
 /// <summary>
@@ -5,4 +7,5 @@ namespace RaftAkka.Protocol.Messages.Peers;
 /// (dissertation §3.10). Not answered. Ignored if the sender is not the leader of the receiver's term.
 /// </summary>
 /// <param name="Header">Contains the leader's term.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TimeoutNow(MessageHeader Header) : IPeerMessage;

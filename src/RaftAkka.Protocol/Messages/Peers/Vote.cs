@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using RaftAkka.Protocol.Membership;
 
 namespace RaftAkka.Protocol.Messages.Peers;
@@ -5,6 +6,7 @@ namespace RaftAkka.Protocol.Messages.Peers;
 /// <summary>A candidate requests a vote in the header's term (§5.2). A duplicate has no effect.</summary>
 /// <param name="Header">Contains the term of the election.</param>
 /// <param name="LastLog">The candidate's last entry; which the voter compares with its own (§5.4.1).</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RequestVote(MessageHeader Header, EntryId LastLog) : IPeerMessage
 {
     /// <summary>
@@ -25,4 +27,5 @@ public sealed record RequestVote(MessageHeader Header, EntryId LastLog) : IPeerM
 /// </summary>
 /// <param name="Header">Contains the voter's current term.</param>
 /// <param name="Granted">Whether the voter has voted for the candidate in this term.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record VoteReply(MessageHeader Header, bool Granted) : IPeerMessage;
