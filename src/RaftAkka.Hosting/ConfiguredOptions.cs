@@ -41,9 +41,9 @@ internal sealed class ConfiguredOptions(IEnumerable<RaftRegistration> registrati
             .Text(nameof(options.DataDirectory), text => options.DataDirectory = text)
             .Text(nameof(options.ConfigFile), text => options.ConfigFile = text)
             .Switch(nameof(options.StopApplicationOnFailure), isOn => options.StopApplicationOnFailure = isOn)
-            .Section(nameof(options.Members), members => options.Configured.AddIfSet(
-                "members", nameof(options.Members), members.GetChildren().ToDictionary(member => member.Key, member => member.Value ?? "")))
-            .Section("Tls", tls => reader.ReadAll(tls, "tls"))
+            .Section(nameof(options.Members), members =>
+                reader.ReadMembers(members, (configuration as IConfigurationRoot)?.Providers ?? []))
+            .Section("Tls", reader.ReadTls)
             .Section(Client, _ => { })   // The client reads it.
             .Section(Groups, _ => { })   // Other registrations read it.
             .Read(section, SettingTables.Node);
@@ -64,7 +64,7 @@ internal sealed class ConfiguredOptions(IEnumerable<RaftRegistration> registrati
             .Duration(nameof(options.DrainTimeout), time => options.DrainTimeout = time)
             .Section(nameof(options.Seeds), seeds => options.Configured.AddIfSet(
                 "client.seeds", nameof(options.Seeds), [.. seeds.GetChildren().Select(seed => seed.Value ?? "")]))
-            .Section("Tls", tls => reader.ReadAll(tls, "tls"))
+            .Section("Tls", reader.ReadTls)
             .Read(section.GetSection(Client), SettingTables.Client);
         if (registration.HasServer) return;
 

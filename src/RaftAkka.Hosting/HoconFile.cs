@@ -1,6 +1,7 @@
 using Akka.Configuration;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Settings;
+using RaftAkka.Tcp;
 using RaftAkka.Tls;
 
 namespace RaftAkka.Hosting;
@@ -41,6 +42,7 @@ internal static class HoconFile
     {
         mistakes.AddRange(OwnSystem.Decided.Where(set => config.HasPath(set.Key))
             .Select(set => $"{set.Key} has no effect here. {set.Value}."));
+        mistakes.AddRange(TcpSettings.MistakesIn(config));
         try
         {
             TlsCredentials.Require(config);

@@ -1,5 +1,7 @@
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
+using RaftAkka.Hocon;
+using RaftAkka.Hosting.Configuration;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;
 
@@ -12,15 +14,21 @@ namespace RaftAkka.Hosting;
 /// </summary>
 public sealed class RaftConfigFile
 {
-    private readonly List<string> _mistakes = [];
-    private readonly List<string> _including = [];
-    private readonly HoconSubstitutions _substitutions = new(Environment.GetEnvironmentVariable);
+    private readonly string _home;
 
     private RaftConfigFile(string path)
     {
         Path = path;
-        do Config = Load();
-        while (_substitutions.ExcludeKeys(Config.HasPath));
+        var loader = new HoconLoader(Open, Environment.GetEnvironmentVariable);
+        var root = Parse(loader);
+        _home = HomeOf(path);
+
+        var findings = new FileFindings();
+        UnusedKeys.Find(root, loader.Substituted, findings);
+        AkkaValues.Adapt(root, findings);
+        SettingRules.Require(path, findings.Mistakes);
+        AnchorTls(root);
+        (Config, Warnings) = (root.ToConfig(), findings.Warnings);
     }
 
     /// <summary>The path with which the file was loaded.</summary>
@@ -31,6 +39,9 @@ public sealed class RaftConfigFile
     /// of an actor system: <c>file.Config.WithFallback(ReferenceConfig.Node)</c>.
     /// </summary>
     public Config Config { get; }
+
+    /// <summary>What is suspicious in the files, but may be meant.</summary>
+    internal IReadOnlyList<string> Warnings { get; }
 
     /// <summary>Loads a file and its included files.</summary>
     /// <param name="path">The path of the file.</param>
@@ -59,8 +70,12 @@ public sealed class RaftConfigFile
         var settings = RaftConfiguration.NodeSettings(Config, Path, server, dataDirectory);
         if (dataDirectory is not null) return settings;
 
-        var home = System.IO.Path.GetDirectoryName(System.IO.Path.GetFullPath(Path))!;
-        return settings with { DataDirectory = System.IO.Path.GetFullPath(settings.DataDirectory, home) };
+        const string Key = "raft.data-directory";
+        if (PathRules.Mistake(settings.DataDirectory, _home) is { } mistake)
+            throw new RaftConfigurationException(Path, [
+                $"{Key} is \"{settings.DataDirectory}\", which {mistake}{HoconTree.Where(Config.GetValue(Key))}",
+            ]);
+        return settings with { DataDirectory = System.IO.Path.GetFullPath(settings.DataDirectory, _home) };
     }
 
     /// <summary>The settings of a client.</summary>
@@ -69,86 +84,50 @@ public sealed class RaftConfigFile
     /// </exception>
     public RaftClientSettings ClientSettings() => RaftConfiguration.ClientSettings(Config, Path);
 
-    private Config Load()
+    /// <summary>The directory at which the relative paths in a file start.</summary>
+    internal static string HomeOf(string file) =>
+        System.IO.Path.GetDirectoryName(System.IO.Path.GetFullPath(file))!;
+
+    private HoconValue Parse(HoconLoader loader)
     {
-        var root = Read(System.IO.Path.GetFullPath(Path));
-        return root is null || _mistakes.Count > 0
-            ? throw new RaftConfigurationException(Path, _mistakes)
-            : Resolve(root);
+        if (Directory.Exists(Path))
+            throw new RaftConfigurationException(Path, ["The file cannot be read: it is a directory."]);
+        try
+        {
+            return loader.Load(Path);
+        }
+        catch (HoconException e)
+        {
+            // The message already starts with the name of the main file.
+            var (file, line) = e.Origin;
+            var included = file == System.IO.Path.GetFullPath(Path)
+                ? ""
+                : $"{System.IO.Path.GetRelativePath(HomeOf(Path), file)}: ";
+            throw new RaftConfigurationException(Path, [included + (line > 0 ? $"Line {line}: " : "") + e.Message]);
+        }
     }
 
-    // Returns null after a mistake: the file cannot be read.
-    private string? Read(string file)
+    // The reader honours the byte order marks of UTF-8, UTF-16 and UTF-32.
+    private static StreamReader? Open(string file)
     {
         try
         {
-            // This method removes a byte order mark, which would otherwise become a part of the first key.
-            var text = File.ReadAllText(file);
-            var mistakes = HoconText.Mistakes(text).ToList();
-            if (mistakes.Count == 0) text = _substitutions.Replace(text, mistakes);
-            _mistakes.AddRange(mistakes.Select(mistake => In(file, mistake)));
-            return mistakes.Count == 0 ? text : null;
+            return Directory.Exists(file) ? null : new StreamReader(file);
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
-            _mistakes.Add(In(file, exception is FileNotFoundException or DirectoryNotFoundException
-                ? "The file does not exist. Check its name" + (_including.Count > 0 ? " in the include." : ".")
-                : $"The file cannot be read: {exception.Message} Check its name and its permissions."));
             return null;
         }
     }
 
-    private Config Resolve(string text)
+    // Akka's configuration does not know its file, and the names of certificates are relative to that.
+    private void AnchorTls(HoconValue root)
     {
-        var file = System.IO.Path.GetFullPath(Path);
-        var root = Parse(file, text);
-        if (root is not null && HoconTree.CycleIn(root.Value) is { } mistake) _mistakes.Add(mistake);
-        return _mistakes.Count == 0 && root is not null
-            ? WithHome(new Config(root), System.IO.Path.GetDirectoryName(file)!)
-            : throw new RaftConfigurationException(Path, _mistakes);
+        if (HoconTree.Find(root, "raft.tls")?.GetObject() is not { } tls) return;
+
+        var written = tls.GetKey("directory");
+        if (written is null || written.IsString())
+            tls.Items["directory"] = HoconTree.FromText(
+                System.IO.Path.Combine(_home, written?.GetString() ?? ""), HoconTree.OriginOf(written));
     }
-
-    // Akka's configuration does not know its files; names of other files in it are relative to this one.
-    private static Config WithHome(Config config, string directory) => config.HasPath("raft.tls")
-        ? config.WithFallback(ConfigurationFactory.ParseString($"raft.tls.directory = {Quoted(directory)}"))
-        : config;
-
-    private static string Quoted(string text) => $"\"{text.Replace("\\", "\\\\", StringComparison.Ordinal)}\"";
-
-    private HoconRoot? Parse(string file, string text)
-    {
-        _including.Add(file);
-        try
-        {
-            return Parser.Parse(text, included => Include(file, included));
-        }
-        catch (Exception exception) when (exception is FormatException or ConfigurationException)
-        {
-            // Akka's parser throws various exceptions at the first problem.
-            _mistakes.Add(In(file, HoconParseError.Explain(exception.Message, text)));
-            return null;
-        }
-        finally
-        {
-            _including.RemoveAt(_including.Count - 1);
-        }
-    }
-
-    // Akka's parser always needs a section. The mistakes are reported at the end.
-    private HoconRoot Include(string from, string included)
-    {
-        var file = System.IO.Path.GetFullPath(included, System.IO.Path.GetDirectoryName(from)!);
-        if (_including.Contains(file))
-        {
-            _mistakes.Add(In(
-                from, $"It includes \"{included}\", which includes this file. Remove one of the two includes."));
-            return Parser.Parse("", null);
-        }
-
-        return (Read(file) is { } text ? Parse(file, text) : null) ?? Parser.Parse("", null);
-    }
-
-    // The list of mistakes already starts with the name of the main file.
-    private string In(string file, string mistake) =>
-        file == System.IO.Path.GetFullPath(Path) ? mistake : $"{System.IO.Path.GetFileName(file)}: {mistake}";
 }

@@ -68,7 +68,9 @@ public sealed class RaftConfigFileTests : IDisposable
     {
         var file = Write("node.conf", $"include \"clutser.conf\"\n{Node}");
 
-        Assert.Equal("clutser.conf: The file does not exist. Check its name in the include.", MistakeIn(file));
+        Assert.Equal(
+            $"Line 1: The included file {Path.Combine(_folder, "clutser.conf")} does not exist. Check its name.",
+            MistakeIn(file));
     }
 
     [Fact]
@@ -81,7 +83,7 @@ public sealed class RaftConfigFileTests : IDisposable
         Write("b.conf", "include \"a.conf\"");
 
         Assert.Equal(
-            "b.conf: It includes \"a.conf\", which includes this file. Remove one of the two includes.",
+            "b.conf: Line 1: \"a.conf\" includes this file. Remove one of the includes.",
             MistakeIn(Write("a.conf", "include \"b.conf\"")));
     }
 
@@ -93,9 +95,8 @@ public sealed class RaftConfigFileTests : IDisposable
     [InlineData("raft {\n id = n1\n", "Line 1: '{' is never closed.")]
     [InlineData("raft { id = n1 }\n}", "Line 2: This '}' closes nothing")]
     [InlineData(
-        "a = \"b:c\"\nraft { address = 127.0.0.1:4051 }", "Line 2: Akka.NET cannot parse the file: Could not parse an unquoted")]
+        "a = \"b:c\"\nraft { address = 127.0.0.1:4051 }", "Line 2: A value with ':' needs double quotes")]
     [InlineData("raft {\n id = ${nobody} }", "Line 2: ${nobody} is neither a key of the file nor an environment variable.")]
-    [InlineData("\nraft { client { timeout = 1 s }, id = n1 }", "Line 2: Akka.NET cannot parse the file from here on.")]
     [InlineData("a = 1\nraft { members = [ { id = n1 } { id = n2 } ] }", "Line 2: Two sections of a list have no comma between them")]
     public void Invalid_HOCON_gives_one_clear_message(string text, string expected)
     {
@@ -207,14 +208,15 @@ public sealed class RaftConfigFileTests : IDisposable
               id = n1
               id = ${?RAFT_TEST_ID}
               members = [{ id = ${RAFT_TEST_ID}, address = "10.0.0.1:"${RAFT_TEST_PORT} }]
-              data-directory = "${RAFT_TEST_ID}"   # ${?RAFT_TEST_ID} in a comment, or in quotes, is text
+              data-directory = d
             }
+            quoted = "${RAFT_TEST_ID}"   # ${?RAFT_TEST_ID} in a comment, or in quotes, is text
             """));
 
         var settings = file.NodeSettings();
 
         Assert.Equal(("n7", "10.0.0.1:4057"), (settings.Server.Value, settings.Members[0].Address));
-        Assert.EndsWith("${RAFT_TEST_ID}", settings.DataDirectory, StringComparison.Ordinal);
+        Assert.Equal("${RAFT_TEST_ID}", file.Config.GetString("quoted"));
         Assert.Equal("a \"b\" \\c", file.Config.GetString("odd"));
     }
 
@@ -247,11 +249,6 @@ public sealed class RaftConfigFileTests : IDisposable
             ("of-file", "of-file", "of-file"),
             (config.GetString("raft.cluster-id"), config.GetString("raft.group"), config.GetString("own.name")));
     }
-
-    [Fact]
-    public void An_element_of_a_list_cannot_be_optional() => Assert.StartsWith(
-        "Line 2: A list element cannot be optional.",
-        MistakeIn(Write("node.conf", "a = 1\nraft.client.seeds = [ ${?RAFT_TEST_NOT_SET}, \"h:1\" ]")), StringComparison.Ordinal);
 
     /// <summary>Variables of the environment, with names that nothing else uses, for as long as a test runs.</summary>
     private sealed class Variables : IDisposable

@@ -1,6 +1,6 @@
-using System.Text.Encodings.Web;
-using System.Text.Json;
 using Akka.Configuration;
+using Akka.Configuration.Hocon;
+using RaftAkka.Hocon;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Hosting.Configuration;
@@ -11,18 +11,16 @@ namespace RaftAkka.Hosting.Configuration;
 /// </summary>
 internal sealed class SettingValues
 {
-    private static readonly JsonSerializerOptions Relaxed = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
-
-    private readonly Dictionary<string, (string Name, string Hocon)> _values = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (string Name, HoconValue Hocon)> _values = new(StringComparer.Ordinal);
 
     /// <summary>The values as HOCON, below <c>raft</c>.</summary>
-    public Config Config => ConfigurationFactory.ParseString(
-        $"{SettingKeys.Root} {{\n{string.Join('\n', _values.Select(value => $"{value.Key} = {value.Value.Hocon}"))}\n}}");
+    public Config Config => HoconTree.FromPaths(_values.Select(value => (value.Key, value.Value.Hocon)))
+        .AtKey(SettingKeys.Root);
 
     /// <summary>The name of a setting's value in messages; null if the value comes from elsewhere.</summary>
     public string? NameOf(string key) => _values.TryGetValue(key, out var value) ? value.Name : null;
 
-    public void Add(string key, string name, string text) => AddHocon(key, name, Quoted(text));
+    public void Add(string key, string name, string text) => AddHocon(key, name, HoconTree.FromText(text));
 
     public void AddIfSet(string key, string name, string? text)
     {
@@ -31,16 +29,17 @@ internal sealed class SettingValues
 
     public void AddIfSet(string key, string name, ICollection<string> texts)
     {
-        if (texts.Count > 0) AddHocon(key, name, $"[{string.Join(", ", texts.Select(Quoted))}]");
+        if (texts.Count > 0) AddHocon(key, name, HoconTree.FromItems(texts.Select(text => HoconTree.FromText(text))));
     }
 
     public void AddIfSet(string key, string name, IDictionary<string, string> members)
     {
-        var items = members.Select(member => $"{{ id = {Quoted(member.Key)}, address = {Quoted(member.Value)} }}");
-        if (members.Count > 0) AddHocon(key, name, $"[{string.Join(", ", items)}]");
+        var items = members.Select(member => HoconTree.FromPaths(
+            [("id", HoconTree.FromText(member.Key)), ("address", HoconTree.FromText(member.Value))]));
+        if (members.Count > 0) AddHocon(key, name, HoconTree.FromItems(items));
     }
 
-    public void AddHocon(string key, string name, string hocon) => _values[key] = (name, hocon);
+    public void AddHocon(string key, string name, HoconValue hocon) => _values[key] = (name, hocon);
 
     public SettingValues Copy()
     {
@@ -48,7 +47,4 @@ internal sealed class SettingValues
         foreach (var (key, value) in _values) copy._values.Add(key, value);
         return copy;
     }
-
-    // A quoted text of HOCON is one of JSON.
-    public static string Quoted(string text) => JsonSerializer.Serialize(text, Relaxed);
 }

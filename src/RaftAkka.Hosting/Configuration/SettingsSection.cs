@@ -1,6 +1,9 @@
 using System.Globalization;
+using Akka.Configuration.Hocon;
 using Microsoft.Extensions.Configuration;
+using RaftAkka.Hocon;
 using RaftAkka.Settings;
+using RaftAkka.Tls;
 
 namespace RaftAkka.Hosting.Configuration;
 
@@ -18,18 +21,18 @@ internal sealed class SettingsSection(SettingValues values, List<string> mistake
     public SettingsSection Text(string name, Action<string> set) => Add(name, section =>
     {
         if (section.Value is { } text) set(text);
-        else mistakes.Add($"{section.Path} is a section. Expected a single value.");
+        else if (section.Exists()) mistakes.Add($"{section.Path} is a section. Expected a single value.");
     });
 
     public SettingsSection Duration(string name, Action<TimeSpan> set) => Text(name, text =>
     {
-        if (Units.TryDuration(InHocon(text), out var duration)) set(duration.Value);
+        if (Units.TryDuration(WithSeconds(text), out var duration)) set(duration.Value);
         else mistakes.Add($"{name} is '{text}'. Expected a duration like 5 s or 00:00:05.");
     });
 
     public SettingsSection Switch(string name, Action<bool> set) => Text(name, text =>
     {
-        if (InHocon(text) is "on" or "off") set(InHocon(text) == "on");
+        if (Units.TryBoolean(text, out var isOn)) set(isOn);
         else mistakes.Add($"{name} is '{text}'. Expected true or false.");
     });
 
@@ -49,18 +52,34 @@ internal sealed class SettingsSection(SettingValues values, List<string> mistake
             if (_options.TryGetValue(child.Key, out var read)) read(child);
             else if (table.Settings.FirstOrDefault(
                 setting => setting.Property.Equals(child.Key, StringComparison.OrdinalIgnoreCase)) is { } setting)
-                values.AddHocon(setting.Key, child.Path, Hocon(child));
+                values.AddHocon(
+                    setting.Key, child.Path, child.Value is { } text ? HoconTree.FromText(WithSeconds(text)) : Hocon(child));
             else mistakes.Add(Unknown(section, child, table.Settings.Select(setting => setting.Property)));
         }
     }
 
-    /// <summary>Takes over a section whose keys are checked elsewhere: <c>CheckHost</c> becomes <c>check-host</c>.</summary>
-    /// <param name="section">The section.</param>
-    /// <param name="key">The section's key in HOCON.</param>
-    public void ReadAll(IConfigurationSection section, string key)
+    /// <summary>Takes over the section of TLS, whose keys are checked elsewhere.</summary>
+    public void ReadTls(IConfigurationSection section)
     {
         foreach (var child in section.GetChildren())
-            values.AddHocon($"{key}.{WithDashes(child.Key)}", child.Path, Hocon(child));
+            values.AddHocon($"tls.{KeyOf(child)}", child.Path, Hocon(child));
+    }
+
+    /// <summary>Reads the servers' ids and addresses.</summary>
+    /// <param name="members">The section.</param>
+    /// <param name="sources">The sources of the configuration, the weakest first.</param>
+    public void ReadMembers(IConfigurationSection members, IEnumerable<IConfigurationProvider> sources)
+    {
+        var addresses = members.GetChildren().ToDictionary(member => member.Key, member => member.Value ?? "");
+        values.AddIfSet("members", "Members", addresses);
+
+        // The configuration ignores the case of keys and picks any spelling, but n2 and N2 are two servers.
+        var first = sources.SelectMany(source => source.GetChildKeys([], members.Path))
+            .Distinct(StringComparer.OrdinalIgnoreCase);
+        foreach (var id in first.Except(addresses.Keys))
+            mistakes.Add(
+                $"{members.Path}:{id} is spelt in another case elsewhere, perhaps in an environment variable, "
+                + "which would rename the server. Spell the id the same everywhere.");
     }
 
     private SettingsSection Add(string name, Action<IConfigurationSection> read)
@@ -74,24 +93,23 @@ internal sealed class SettingsSection(SettingValues values, List<string> mistake
             ? $" Did you mean {section.Path}:{nearest}?"
             : "");
 
-    private static string Hocon(IConfigurationSection section)
+    private static HoconValue Hocon(IConfigurationSection section)
     {
-        if (section.Value is { } text) return SettingValues.Quoted(InHocon(text));
+        if (section.Value is { } text) return HoconTree.FromText(text);
 
         var children = section.GetChildren().ToArray();
         return children.All(child => int.TryParse(child.Key, NumberStyles.None, CultureInfo.InvariantCulture, out _))
-            ? $"[{string.Join(", ", children.Select(Hocon))}]"
-            : $"{{ {string.Join(", ", children.Select(child => $"{WithDashes(child.Key)} = {Hocon(child)}"))} }}";
+            ? HoconTree.FromItems(children.Select(Hocon))
+            : HoconTree.FromPaths(children.Select(child => (KeyOf(child), Hocon(child))));
     }
 
-    private static string InHocon(string text)
-    {
-        if (bool.TryParse(text, out var isOn)) return isOn ? "on" : "off";
-        return text.Contains(':', StringComparison.Ordinal)
-            && TimeSpan.TryParseExact(text, ["c", "g"], CultureInfo.InvariantCulture, out var duration)
-                ? Units.Duration(duration)
-                : text;
-    }
+    // Only .NET's configuration settles that 00:05 is five minutes, and not five seconds.
+    private static string WithSeconds(string text) =>
+        text.Count(c => c == ':') == 1 && Units.TryDuration($"{text}:00", out _) ? $"{text}:00" : text;
+
+    // CheckHost and CHECKHOST both become check-host.
+    private static string KeyOf(IConfigurationSection section) =>
+        TlsSettings.Keys.FirstOrDefault(key => Spelling.IsSame(key, section.Key)) ?? WithDashes(section.Key);
 
     private static string WithDashes(string name) => string.Concat(name.Select((letter, at) =>
         at > 0 && char.IsAsciiLetterUpper(letter) && char.IsAsciiLetterLower(name[at - 1])

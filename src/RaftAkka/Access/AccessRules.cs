@@ -1,8 +1,8 @@
 using System.Security.Cryptography.X509Certificates;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
+using RaftAkka.Hocon;
 using RaftAkka.Protocol;
-using RaftAkka.Settings;
 
 namespace RaftAkka.Access;
 
@@ -46,12 +46,12 @@ internal sealed class AccessRules
             return new AccessRules([], null);
         if (!value.IsArray())
         {
-            mistakes.Add($"{Key} is {HoconTree.Describe(value)}. Expected a list: [{Example}].");
+            mistakes.Add($"{Key} is {HoconTree.Describe(value)}. Expected a list: [{Example}].{HoconTree.Where(value)}");
             return new AccessRules([], null);
         }
 
         var rules = value.GetArray()
-            .Select((item, at) => ReadRule(item, $"{Key}, rule {at + 1},", mistakes)).OfType<AccessRule>();
+            .Select((item, at) => ReadRule(item, $"{Key}, rule {at + 1}{HoconTree.Where(item)},", mistakes)).OfType<AccessRule>();
         var read = new AccessRules([.. rules], ReadPolicy(tls.GetString("key-policy", ""), mistakes));
         if (read._policy is null && read._rules.Any(rule => rule.Keys.Count > 0))
             mistakes.Add(
@@ -112,6 +112,10 @@ internal sealed class AccessRules
     private static IReadOnlyList<string> Texts(Dictionary<string, HoconValue> parts, string key)
     {
         if (!parts.TryGetValue(key, out var value) || value.IsEmpty) return [];
-        return [.. (value.IsArray() ? value.GetStringList() : [value.GetString()]).Where(text => !string.IsNullOrEmpty(text))];
+
+        // Without its last space, the prefix "app " would also permit "apple".
+        var texts = (value.IsArray() ? value.GetArray() : [value])
+            .Select(item => key == "keys" ? HoconTree.ExactText(item) : item.GetString());
+        return [.. texts.OfType<string>().Where(text => text.Length > 0)];
     }
 }

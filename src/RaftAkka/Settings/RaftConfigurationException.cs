@@ -1,8 +1,8 @@
 namespace RaftAkka.Settings;
 
 /// <summary>
-/// A configuration has mistakes, and nothing was started with it. The message names the file and lists every
-/// mistake with its key, its value and the correction.
+/// A configuration has mistakes, and nothing was started with it. The message names the file and lists up to 20
+/// mistakes, each with its key, its value and the correction.
 /// </summary>
 public sealed class RaftConfigurationException : Exception
 {
@@ -19,7 +19,7 @@ public sealed class RaftConfigurationException : Exception
     {
         ArgumentNullException.ThrowIfNull(mistakes);
         var count = mistakes.Count == 1 ? "1 mistake" : $"{mistakes.Count} mistakes";
-        var lines = string.Join('\n', mistakes.Select(mistake => $"  {mistake}"));
-        return $"{source} has {count}; nothing was started:\n{lines}";
+        var lines = string.Join('\n', MessageText.Lines(mistakes).Select(mistake => $"  {mistake}"));
+        return $"{MessageText.Line($"{source}")} has {count}; nothing was started:\n{lines}";
     }
 }

@@ -16,15 +16,16 @@ internal static class SettingKeys
     public static readonly IReadOnlySet<string> All = SettingTables.Node.Settings.Select(setting => setting.Key)
         .Concat(SettingTables.Client.Settings.Select(setting => setting.Key)).ToHashSet();
 
+    private static readonly HashSet<string> Sections =
+        [.. All.SelectMany(key => key.Index().Where(at => at.Item == '.').Select(dot => key[..dot.Index]))];
+
     /// <summary>Whether the key is a section with other keys.</summary>
-    public static bool IsSection(string key) =>
-        All.Any(known => known.StartsWith(key + ".", StringComparison.Ordinal));
+    public static bool IsSection(string key) => Sections.Contains(key);
 
     /// <summary>The known key that is most similar to a misspelt one; null if none is similar.</summary>
     public static string? Nearest(string key)
     {
-        var sections = All.Where(known => known.Contains('.')).Select(known => known[..known.IndexOf('.')]);
-        var candidates = All.Concat(sections).Distinct().Order(StringComparer.Ordinal)
+        var candidates = All.Concat(Sections).Concat(OfAkka).Distinct().Order(StringComparer.Ordinal)
             .Select(known => (Known: known, Distance: Math.Min(
                 // A truncated key, or the right key in the wrong section, is similar, too.
                 known.StartsWith(key, StringComparison.Ordinal) ? 1 : Spelling.Distance(key, known),

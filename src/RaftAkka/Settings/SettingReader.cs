@@ -1,13 +1,14 @@
 using System.Globalization;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
+using RaftAkka.Hocon;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 
 namespace RaftAkka.Settings;
 
 /// <summary>
-/// Reads the values of keys below <c>raft</c>, and collects all mistakes instead of stopping at the first. Each method returns
+/// Reads the values of a section's keys, and collects all mistakes instead of stopping at the first. Each method returns
 /// the default if the key is not set, or if its value is invalid.
 /// </summary>
 internal sealed class SettingReader
@@ -15,10 +16,11 @@ internal sealed class SettingReader
     private const string AName = "a name of 1 to 64 letters, digits, dots, dashes or underscores";
 
     private readonly Func<string, string> _nameOf;
-    private readonly HoconObject? _raft;
+    private readonly HoconValue? _section;
     private readonly HashSet<string> _invalid = [];
     private readonly List<string> _mistakes = [];
 
+    /// <summary>Reads the section <c>raft</c>.</summary>
     /// <param name="config">The configuration.</param>
     /// <param name="nameOf">
     /// The name of a key in messages, if its value does not come from a HOCON file; null for the key itself.
@@ -35,14 +37,24 @@ internal sealed class SettingReader
             return;
         }
 
-        if (!root.IsObject() || !root.GetObject().Items.TryGetValue(SettingKeys.Root, out var raft)) return;
+        _section = AsSection(HoconTree.Find(root, SettingKeys.Root), SettingKeys.Root);
+        if (_section is not null) FindUnknown(_section.GetObject(), "");
+    }
 
-        if (raft.IsObject()) _raft = raft.GetObject();
-        else _mistakes.Add($"raft is {HoconTree.Describe(raft)}. Expected a section: raft {{ … }}.");
-        if (_raft is not null) FindUnknown(_raft, "");
+    /// <summary>Reads another section.</summary>
+    /// <param name="section">The section; null if there is none.</param>
+    /// <param name="path">The section's name in messages.</param>
+    /// <param name="mistakes">Gets the mistakes.</param>
+    public SettingReader(HoconValue? section, string path, List<string> mistakes)
+    {
+        (_nameOf, _mistakes) = (key => $"{path}.{key}", mistakes);
+        _section = AsSection(section, path);
     }
 
     public IReadOnlyList<string> Mistakes => _mistakes;
+
+    // The search for a similar key is slow, and only the first mistakes are shown.
+    private bool IsListed => _mistakes.Count < MessageText.LinesMax;
 
     /// <summary>The name of a key in messages.</summary>
     public string NameOf(string key) => _nameOf(key);
@@ -50,11 +62,34 @@ internal sealed class SettingReader
     /// <summary>Whether a key has a valid value or is not set. False after a mistake in reading it.</summary>
     public bool IsValid(string key) => !_invalid.Contains(key);
 
-    public string? Text(string key)
+    /// <summary>The value of a key; null if the section does not have the key.</summary>
+    public HoconValue? Find(string key) => HoconTree.Find(_section, key);
+
+    /// <summary>The end of a message about a key: its file and line, if it has them.</summary>
+    public string Where(string key) => HoconTree.Where(Find(key));
+
+    /// <summary>Reports the first mistake of a key. The message continues after the key's name.</summary>
+    public void Refuse(string key, string message)
+    {
+        if (_invalid.Add(key)) _mistakes.Add($"{NameOf(key)} {message}{Where(key)}");
+    }
+
+    public void RefuseUnknown(IReadOnlyCollection<string> known)
+    {
+        foreach (var key in _section?.GetObject().Items.Keys.Except(known) ?? [])
+            Refuse(key, "is no setting." + (IsListed && Spelling.Nearest(key, known) is { } nearest
+                ? $" Did you mean {NameOf(nearest)}?"
+                : ""));
+    }
+
+    public string? Text(string key) => ExactText(key)?.Trim();
+
+    /// <summary>A text with the white space at its ends.</summary>
+    public string? ExactText(string key)
     {
         if (Find(key) is not { } value || IsEmpty(value)) return null;
         return IsText(value)
-            ? value.GetString().Trim()
+            ? HoconTree.ExactText(value)
             : Wrong<string?>(key, HoconTree.Describe(value), "a single value", null);
     }
 
@@ -81,10 +116,10 @@ internal sealed class SettingReader
         where T : struct =>
         Text(key) is null ? Missing<T>(key, example, default) : Name(key, default, create);
 
-    public TimeSpan Duration(string key, TimeSpan defaultValue) => Text(key) switch
+    public TimeSpan Duration(string key, TimeSpan defaultValue, string defaultUnit = "") => Text(key) switch
     {
         null => defaultValue,
-        var text when Units.TryDuration(text, out var duration) => duration.Value,
+        var text when Units.TryDuration(text, out var duration, defaultUnit) => duration.Value,
         var text => Wrong(
             key, $"'{text}'", $"a number and a unit ({Units.OfDurations}), like {Units.Duration(defaultValue)}", defaultValue),
     };
@@ -97,6 +132,13 @@ internal sealed class SettingReader
             key, $"'{text}'",
             $"a whole number of bytes below 2 GiB, or a number and a unit ({Units.OfSizes}), like {Units.Bytes(defaultValue)}",
             defaultValue),
+    };
+
+    public long LongBytes(string key, long defaultValue) => Text(key) switch
+    {
+        null => defaultValue,
+        var text when Units.TryBytes(text, out var bytes) => bytes,
+        var text => Wrong(key, $"'{text}'", $"a number and a unit ({Units.OfSizes})", defaultValue),
     };
 
     public int Count(string key, int defaultValue) => Text(key) switch
@@ -129,12 +171,22 @@ internal sealed class SettingReader
         return Wrong(key, $"'{text}'", string.Join(" or ", choices.Select(choice => choice.Word)), defaultValue);
     }
 
+    /// <summary>The texts of a list that are not empty. A single text needs no list.</summary>
+    public IReadOnlyList<string> Texts(string key)
+    {
+        if (Find(key) is not { IsEmpty: false } value) return [];
+        var items = value.IsArray() ? value.GetArray() : [value];
+        return items.All(IsText)
+            ? [.. items.Select(Trimmed).Where(text => text.Length > 0)]
+            : Wrong<IReadOnlyList<string>>(key, HoconTree.Describe(value), "a list of texts", []);
+    }
+
     public IReadOnlyList<string> RequiredTexts(string key, string example)
     {
         var items = Items(key);
         if (items is null) return [];
         if (items.Count == 0) return Missing<IReadOnlyList<string>>(key, example, []);
-        if (items.All(IsText)) return [.. items.Select(item => item.GetString().Trim())];
+        if (items.All(IsText)) return [.. items.Select(Trimmed)];
         return Wrong<IReadOnlyList<string>>(key, "a list of other values", $"a list of texts, like {example}", []);
     }
 
@@ -157,33 +209,33 @@ internal sealed class SettingReader
 
     private MemberAddress? Member(HoconValue item, string name, string example)
     {
-        if (!item.IsObject()) return WrongMember($"{name} is {HoconTree.Describe(item)}. Expected {example}.");
+        if (!item.IsObject()) return WrongMember(item, $"{name} is {HoconTree.Describe(item)}. Expected {example}.");
 
         var parts = item.GetObject().Items;
         foreach (var other in parts.Keys.Where(key => key is not ("id" or "address" or "priority")))
-            _mistakes.Add($"{name} has the unknown key '{other}'. Expected {example}.");
+            WrongMember(item, $"{name} has the unknown key '{other}'. Expected {example}.");
         if (parts.GetValueOrDefault("id") is not { } id || !IsText(id)
-            || parts.GetValueOrDefault("address") is not { } address || !IsText(address))
-            return WrongMember($"{name} needs an id and an address. Expected {example}.");
+            || parts.GetValueOrDefault("address") is not { } address || !IsText(address) || IsEmpty(address))
+            return WrongMember(item, $"{name} needs an id and an address. Expected {example}.");
 
         var priority = 0;
         if (parts.GetValueOrDefault("priority") is { } written
-            && (!IsText(written) || !Units.TryWhole(written.GetString().Trim(), out priority)))
-            return WrongMember($"{name} has an invalid priority. Expected a whole number like 1 or -1; the default is 0.");
+            && (!IsText(written) || !Units.TryWhole(Trimmed(written), out priority)))
+            return WrongMember(item, $"{name} has an invalid priority. Expected a whole number like 1 or -1; the default is 0.");
 
         try
         {
-            return new MemberAddress(new ServerId(id.GetString().Trim()), address.GetString().Trim()) { Priority = priority };
+            return new MemberAddress(new ServerId(Trimmed(id)), Trimmed(address)) { Priority = priority };
         }
         catch (ArgumentException)
         {
-            return WrongMember($"{name} has the id '{id.GetString().Trim()}'. Expected {AName}.");
+            return WrongMember(item, $"{name} has the id '{Trimmed(id)}'. Expected {AName}.");
         }
     }
 
-    private MemberAddress? WrongMember(string mistake)
+    private MemberAddress? WrongMember(HoconValue item, string mistake)
     {
-        _mistakes.Add(mistake);
+        _mistakes.Add(mistake + HoconTree.Where(item));
         return null;
     }
 
@@ -195,33 +247,31 @@ internal sealed class SettingReader
         return Wrong<IList<HoconValue>?>(key, HoconTree.Describe(value), "a list: [ … ]", null);
     }
 
-    private HoconValue? Find(string key)
+    private HoconValue? AsSection(HoconValue? value, string name)
     {
-        var section = _raft;
-        var words = key.Split('.');
-        foreach (var word in words[..^1])
-            section = section?.Items.GetValueOrDefault(word) is { } inner && inner.IsObject()
-                ? inner.GetObject()
-                : null;
-        return section?.Items.GetValueOrDefault(words[^1]);
+        if (value is null || value.IsObject()) return value;
+        if (!IsEmpty(value))
+            _mistakes.Add(
+                $"{name} is {HoconTree.Describe(value)}. Expected a section: {name.Split('.')[^1]} {{ … }}."
+                + HoconTree.Where(value));
+        return null;
     }
 
     private void FindUnknown(HoconObject section, string prefix)
     {
         foreach (var (word, value) in section.Items)
         {
-            var key = prefix + word;
+            // In quotes, "snapshots.keep" is one key, and not the setting with this path.
+            var key = prefix + (word.Contains('.', StringComparison.Ordinal) ? $"\"{word}\"" : word);
             if (SettingKeys.All.Contains(key) || SettingKeys.OfAkka.Contains(key)) continue;
 
-            if (!SettingKeys.IsSection(key)) _mistakes.Add(Unknown(key));
-            else if (value.IsObject()) FindUnknown(value.GetObject(), key + ".");
-            else if (!IsEmpty(value))
-                _mistakes.Add($"{NameOf(key)} is {HoconTree.Describe(value)}. Expected a section: {word} {{ … }}.");
+            if (!SettingKeys.IsSection(key)) _mistakes.Add(Unknown(key) + HoconTree.Where(value));
+            else if (AsSection(value, NameOf(key)) is { } inner) FindUnknown(inner.GetObject(), key + ".");
         }
     }
 
     // Only a HOCON file can have an unknown key, so the names are those of HOCON.
-    private static string Unknown(string key) => SettingKeys.Nearest(key) is { } nearest
+    private string Unknown(string key) => IsListed && SettingKeys.Nearest(key) is { } nearest
         ? $"{InHocon(key)} is not a setting. Did you mean {InHocon(nearest)}?"
         : $"{InHocon(key)} is not a setting. Remove it, or move it out of raft if other settings refer to it.";
 
@@ -230,20 +280,21 @@ internal sealed class SettingReader
     private T Missing<T>(string key, string example, T defaultValue)
     {
         // Text or Items has already reported a value of the wrong type.
-        if (_invalid.Add(key))
-            _mistakes.Add($"{NameOf(key)} is not set, and has no default. Write, for example, {key} = {example}.");
+        Refuse(key, $"is not set, and has no default. Write, for example, {key} = {example}.");
         return defaultValue;
     }
 
     private T Wrong<T>(string key, string found, string expected, T defaultValue)
     {
-        if (_invalid.Add(key)) _mistakes.Add($"{NameOf(key)} is {found}. Expected {expected}.");
+        Refuse(key, $"is {found}. Expected {expected}.");
         return defaultValue;
     }
+
+    private static string Trimmed(HoconValue value) => HoconTree.ExactText(value)?.Trim() ?? "";
 
     private static bool IsText(HoconValue value) => !value.IsObject() && !value.IsArray();
 
     // "" and null mean "not set": reference.conf has an entry for each key, also for those without a default.
     private static bool IsEmpty(HoconValue value) =>
-        IsText(value) && string.IsNullOrWhiteSpace(value.GetString());
+        IsText(value) && string.IsNullOrWhiteSpace(HoconTree.ExactText(value));
 }

@@ -22,31 +22,33 @@ internal sealed class SettingTable<TSettings>
         .Aggregate(settings, (read, setting) => setting.Read(reader, read));
 
     /// <summary>The mistakes in settings from code, which name the properties.</summary>
-    public IReadOnlyList<string> Mistakes(TSettings settings) => Mistakes(settings, setting => setting.Property);
+    public IReadOnlyList<string> Mistakes(TSettings settings) =>
+        Mistakes(settings, setting => setting.Property, _ => "");
 
     /// <summary>The mistakes in settings from a configuration, which name the keys.</summary>
     public IReadOnlyList<string> Mistakes(TSettings settings, SettingReader reader) =>
-        Mistakes(settings, setting => reader.IsValid(setting.Key) ? reader.NameOf(setting.Key) : null);
+        Mistakes(settings, setting => reader.IsValid(setting.Key) ? reader.NameOf(setting.Key) : null, reader.Where);
 
     // A setting without a name could not be read, and its mistake is already reported. A relation is only checked between two
     // valid settings: otherwise its message would follow from another mistake.
-    private List<string> Mistakes(TSettings settings, Func<Setting<TSettings>, string?> nameOf)
+    private List<string> Mistakes(
+        TSettings settings, Func<Setting<TSettings>, string?> nameOf, Func<string, string> where)
     {
         var mistakes = new List<string>();
-        var valid = new Dictionary<string, string>();
+        var valid = new Dictionary<string, (string Name, string Where)>();
         foreach (var setting in _settings)
         {
             if (nameOf(setting) is not { } name) continue;
 
-            var before = mistakes.Count;
-            mistakes.AddRange(setting.Mistakes(settings, name));
-            if (mistakes.Count == before) valid.Add(setting.Property, name);
+            var (before, line) = (mistakes.Count, where(setting.Key));
+            mistakes.AddRange(setting.Mistakes(settings, name).Select(mistake => mistake + line));
+            if (mistakes.Count == before) valid.Add(setting.Property, (name, line));
         }
 
         foreach (var (first, second, holds, mistake) in _relations)
-            if (valid.TryGetValue(first, out var nameOfFirst) && valid.TryGetValue(second, out var nameOfSecond)
+            if (valid.TryGetValue(first, out var one) && valid.TryGetValue(second, out var other)
                 && !holds(settings))
-                mistakes.Add(mistake(settings, nameOfFirst, nameOfSecond));
+                mistakes.Add(mistake(settings, one.Name, other.Name) + (one.Where is "" ? other : one).Where);
         return mistakes;
     }
 

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Configuration;
 using RaftAkka.Inbound;
+using RaftAkka.Settings;
 
 namespace RaftAkka.Tcp;
 
@@ -25,6 +26,7 @@ internal enum InboundMessages
 /// <summary>The settings in <c>akka.remote.dot-netty.tcp</c> that this transport uses.</summary>
 internal sealed record TcpSettings
 {
+    private const string Section = "akka.remote.dot-netty.tcp";
     private const int MinimumFrameBytesMax = 32_000;   // Akka's own minimum, for its own messages.
 
     // ip(7): .NET has no names for these constants.
@@ -106,54 +108,72 @@ internal sealed record TcpSettings
     /// <summary>The time after which a silent connection is closed, slightly before Akka would close it.</summary>
     public TimeSpan SilenceTimeout { get; init; } = TimeSpan.MaxValue;
 
+    /// <summary>Reads the transport's section.</summary>
+    /// <exception cref="ConfigurationException">The settings have mistakes; the message lists them.</exception>
     public static TcpSettings From(Config config)
     {
-        if (config.GetBoolean("enable-ssl", false))
-            throw new ConfigurationException(
-                "akka.remote.dot-netty.tcp.enable-ssl is on, but this transport does not use Akka's TLS settings. Configure raft.tls "
-                + "instead; reference.conf describes it.");
+        var mistakes = new List<string>();
+        var settings = Read(new SettingReader(config.Root, Section, mistakes));
+        return mistakes.Count == 0
+            ? settings
+            : throw new ConfigurationException(string.Join(' ', MessageText.Lines(mistakes)));
+    }
 
-        var hostname = config.GetString("hostname", "");
-        if (string.IsNullOrWhiteSpace(hostname)) hostname = IPAddress.Any.ToString();
-        var publicHostname = config.GetString("public-hostname", "");
-        var publicPort = config.GetInt("public-port", 0);
-        var frameBytesMax = (int)(config.GetByteSize("maximum-frame-size", null) ?? 128_000);
+    /// <summary>The mistakes in a whole configuration; none if it chooses another transport.</summary>
+    public static IReadOnlyList<string> MistakesIn(Config config)
+    {
+        var tcp = new SettingReader(config.GetValue(Section), Section, []);
+        if (tcp.Text("transport-class")?.StartsWith("RaftAkka.", StringComparison.Ordinal) is not false) Read(tcp);
+        return tcp.Mistakes;
+    }
+
+    private static TcpSettings Read(SettingReader tcp)
+    {
+        if (tcp.Boolean("enable-ssl", false))
+            tcp.Refuse(
+                "enable-ssl",
+                "is on, but this transport does not use Akka's TLS settings. Configure raft.tls instead.");
+
+        // An empty variable must not select the default, which accepts more than a node does.
+        if (tcp.Find("inbound-messages") is not null) tcp.RequiredText("inbound-messages", "raft");
+
+        var hostname = tcp.Text("hostname") ?? IPAddress.Any.ToString();
+        var publicPort = tcp.Count("public-port", 0);
+        var frameBytesMax = tcp.Bytes("maximum-frame-size", 128_000);
         if (frameBytesMax < MinimumFrameBytesMax)
-            throw new ConfigurationException(
-                $"akka.remote.dot-netty.tcp.maximum-frame-size is {frameBytesMax} bytes; the minimum is "
-                    + $"{MinimumFrameBytesMax}.");
+            tcp.Refuse("maximum-frame-size", $"is {frameBytesMax} bytes; the minimum is {MinimumFrameBytesMax}.");
 
         return new TcpSettings
         {
             Hostname = hostname,
-            Port = config.GetInt("port", 2552),
-            PublicHostname = string.IsNullOrEmpty(publicHostname) ? hostname : publicHostname,
+            Port = tcp.Count("port", 2552),
+            PublicHostname = tcp.Text("public-hostname") ?? hostname,
             PublicPort = publicPort > 0 ? publicPort : null,
             FrameBytesMax = frameBytesMax,
-            ConnectTimeout = config.GetTimeSpan("connection-timeout", TimeSpan.FromSeconds(15)),
-            Backlog = config.GetInt("backlog", 4096),
-            IsLittleEndian = config.GetString("byte-order", "little-endian") != "big-endian",
-            UsesIPv6 = config.GetBoolean("dns-use-ipv6", false),
-            UsesNoDelay = config.GetBoolean("tcp-nodelay", true),
-            UsesKeepAlive = config.GetBoolean("tcp-keepalive", true),
-            ReusesAddress = config.GetString("tcp-reuse-addr", "off") switch
-            {
-                "on" => true,
-                "off-for-windows" => !OperatingSystem.IsWindows(),
-                _ => false,
-            },
-            SendBufferBytes = (int)(config.GetByteSize("send-buffer-size", null) ?? 0),
-            ReceiveBufferBytes = (int)(config.GetByteSize("receive-buffer-size", null) ?? 0),
-            Accepted = AcceptedBy(config),
-            ChecksOrigin = config.GetBoolean("check-origin", true),
-            ConnectionsMax = AtLeastOne(config, "connections-max", 5_000),
-            ConnectionsPerHostMax = AtLeastOne(config, "connections-per-host-max", 2_500),
-            HandshakesMax = AtLeastOne(config, "handshakes-max", 1_000),
-            HandshakeTimeout = config.GetTimeSpan("handshake-timeout", TimeSpan.FromSeconds(1.5)),
-            UnsentBytesMax = config.GetByteSize("unsent-bytes-max", null) ?? 36 * 1024 * 1024,
-            UnsentBytesTotalMax = config.GetByteSize("unsent-bytes-total-max", null) ?? 64 * 1024 * 1024,
-            SendTimeout = config.GetTimeSpan("send-timeout", TimeSpan.FromSeconds(15)),
-            IncompleteFrameBytesMax = config.GetByteSize("incomplete-frame-bytes-max", null) ?? 32 * 1024 * 1024,
+            ConnectTimeout = TimeLimit(tcp, "connection-timeout", seconds: 15),
+            Backlog = tcp.Count("backlog", 4096),
+            IsLittleEndian = tcp.OneOf("byte-order", true, ("little-endian", true), ("big-endian", false)),
+            UsesIPv6 = tcp.Boolean("dns-use-ipv6", false),
+            UsesNoDelay = tcp.Boolean("tcp-nodelay", true),
+            UsesKeepAlive = tcp.Boolean("tcp-keepalive", true),
+            ReusesAddress = tcp.Text("tcp-reuse-addr") == "off-for-windows"
+                ? !OperatingSystem.IsWindows()
+                : tcp.Boolean("tcp-reuse-addr", false),
+            SendBufferBytes = tcp.Bytes("send-buffer-size", 0),
+            ReceiveBufferBytes = tcp.Bytes("receive-buffer-size", 0),
+            Accepted = tcp.OneOf(
+                "inbound-messages", InboundMessages.Any,
+                ("raft", InboundMessages.Raft), ("replies", InboundMessages.Replies),
+                ("any", InboundMessages.Any), ("unchecked", InboundMessages.Unchecked)),
+            ChecksOrigin = tcp.Boolean("check-origin", true),
+            ConnectionsMax = AtLeastOne(tcp, "connections-max", 5_000),
+            ConnectionsPerHostMax = AtLeastOne(tcp, "connections-per-host-max", 2_500),
+            HandshakesMax = AtLeastOne(tcp, "handshakes-max", 1_000),
+            HandshakeTimeout = TimeLimit(tcp, "handshake-timeout", seconds: 1.5),
+            UnsentBytesMax = tcp.LongBytes("unsent-bytes-max", 36 << 20),
+            UnsentBytesTotalMax = tcp.LongBytes("unsent-bytes-total-max", 64 << 20),
+            SendTimeout = TimeLimit(tcp, "send-timeout", seconds: 15),
+            IncompleteFrameBytesMax = tcp.LongBytes("incomplete-frame-bytes-max", 32 << 20),
         };
     }
 
@@ -185,22 +205,17 @@ internal sealed record TcpSettings
             ServerSystem = system.GetString("raft.client.server-system", own.System),
         };
 
-    private static InboundMessages AcceptedBy(Config config) => config.GetString("inbound-messages", "any") switch
-    {
-        "any" => InboundMessages.Any,
-        "raft" => InboundMessages.Raft,
-        "replies" => InboundMessages.Replies,
-        "unchecked" => InboundMessages.Unchecked,
-        var other => throw new ConfigurationException(
-            $"akka.remote.dot-netty.tcp.inbound-messages is '{other}'; expected raft, replies, any or unchecked."),
-    };
+    // As in all of Akka's sections, a bare number is in milliseconds. Every timer accepts 24 days.
+    private static TimeSpan TimeLimit(SettingReader tcp, string key, double seconds) =>
+        Spelling.IsSame(tcp.Text(key) ?? "", "infinite")
+            ? TimeSpan.FromDays(24)
+            : tcp.Duration(key, TimeSpan.FromSeconds(seconds), defaultUnit: "ms");
 
-    private static int AtLeastOne(Config config, string key, int usual)
+    private static int AtLeastOne(SettingReader tcp, string key, int usual)
     {
-        var number = config.GetInt(key, usual);
-        return number >= 1
-            ? number
-            : throw new ConfigurationException($"akka.remote.dot-netty.tcp.{key} is {number}; the minimum is 1.");
+        var number = tcp.Count(key, usual);
+        if (number < 1) tcp.Refuse(key, $"is {number}; the minimum is 1.");
+        return number;
     }
 
     /// <summary>Applies the socket options to a new connection.</summary>

@@ -1,5 +1,7 @@
 using Akka.Configuration;
+using Akka.Configuration.Hocon;
 using RaftAkka.Access;
+using RaftAkka.Hocon;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Tls;
@@ -19,7 +21,8 @@ internal sealed record TlsSettings(
     private const string Section = "raft.tls";
     private const string ClientsSection = "clients";
 
-    private static readonly string[] Keys =
+    /// <summary>The keys of the section.</summary>
+    public static readonly IReadOnlyList<string> Keys =
         [
             "enabled", "certificate", "key", "password", "authorities", "revoked", "check-host", "directory", "access", "key-policy",
             ClientsSection,
@@ -42,87 +45,102 @@ internal sealed record TlsSettings(
     /// <exception cref="RaftConfigurationException">The settings have mistakes; the message lists them.</exception>
     public static TlsSettings? From(Config config)
     {
-        var tls = config.GetConfig(Section);
-        if (tls is null || tls.IsEmpty) return null;
-
         var mistakes = new List<string>();
-        FindUnknown(tls, Section, Keys, mistakes);
+        var section = SectionOf(config);
+        var tls = new SettingReader(section, Section, mistakes);
+        var clients = new SettingReader(tls.Find(ClientsSection), $"{Section}.{ClientsSection}", mistakes);
+        tls.RefuseUnknown(Keys);
+        clients.RefuseUnknown(KeysOfClients);
 
-        var enabled = tls.GetString("enabled", "off");
-        if (enabled is not ("on" or "off")) mistakes.Add($"{Section}.enabled is '{enabled}'. It takes on or off.");
-        var directory = Text(tls, "directory") ?? Environment.CurrentDirectory;
-        var settings = new TlsSettings(
-            Path(tls, "certificate") ?? "", Path(tls, "key"), Text(tls, "password"), Paths(tls, "authorities"), Paths(tls, "revoked"),
-            tls.GetBoolean("check-host", true), AccessRules.Read(tls, mistakes));
-        if (tls.GetConfig(ClientsSection) is { IsEmpty: false } clients)
+        // An empty variable must not turn TLS off.
+        if (tls.Find("enabled") is not null && tls.Text("enabled") is null)
+            tls.Refuse("enabled", $"is empty. Expected {Units.OfBooleans}.");
+        var isOn = tls.Boolean("enabled", false);
+        var access = section?.IsObject() is true ? AccessRules.Read(section.ToConfig(), mistakes) : new([], null);
+        var home = tls.Text("directory") ?? "";
+        var settings = new TlsSettings("", null, null, [], [], tls.Boolean("check-host", true), access);
+        if (isOn)
         {
-            FindUnknown(clients, $"{Section}.{ClientsSection}", KeysOfClients, mistakes);
-            FindWithoutEffect(clients, mistakes);
-            settings = settings with { Clients = settings.With(clients, Path, Paths) };
-        }
-
-        if (enabled == "on")
-        {
-            if (settings.Certificate.Length == 0)
-                mistakes.Add($"{Section}.certificate is not set and has no default. Set it to the file with this process's certificate.");
-            if (settings.Authorities.Count == 0)
-                mistakes.Add(
-                    $"{Section}.authorities is not set and has no default. Set it to the certificates of the CAs that issue the "
+            if (tls.Text("certificate") is null)
+                tls.Refuse(
+                    "certificate",
+                    "is not set and has no default. Set it to the file with this process's certificate.");
+            if (tls.Texts("authorities").Count == 0)
+                tls.Refuse(
+                    "authorities",
+                    "is not set and has no default. Set it to the certificates of the CAs that issue the "
                     + "certificates of servers and clients.");
+
+            settings = settings.WithFiles(tls, home);
+            var forClients = settings.WithFiles(clients, home);
+            if (forClients != settings) settings = settings with { Clients = forClients };
         }
 
+        RefuseWithoutEffect(clients);
         SettingRules.Require(Section, mistakes);
-        return enabled == "on" ? settings : null;
-
-        string? Path(Config section, string key) =>
-            Text(section, key) is { } path ? System.IO.Path.GetFullPath(path, directory) : null;
-
-        IReadOnlyList<string> Paths(Config section, string key) =>
-            [.. Texts(section, key).Select(path => System.IO.Path.GetFullPath(path, directory))];
+        return isOn ? settings : null;
     }
+
+    /// <summary>Whether a configuration turns TLS on, even if other settings of TLS are missing.</summary>
+    public static bool IsOn(Config config) =>
+        new SettingReader(SectionOf(config), Section, []).Boolean("enabled", false);
+
+    /// <summary>Warns of a configuration that prepares TLS and says neither on nor off.</summary>
+    public static IEnumerable<string> Warnings(Config config)
+    {
+        var tls = new SettingReader(SectionOf(config), Section, []);
+        if (tls.Find("enabled") is null && KeysOfClients.FirstOrDefault(key => tls.Texts(key).Count > 0) is { } set)
+            yield return $"TLS is off: {tls.NameOf(set)} is set, but {Section}.enabled is not. Set it to on, or "
+                + $"to off if you mean that.{tls.Where(set)}";
+    }
+
+    // GetConfig includes all fallbacks, but throws if the value is not a section.
+    private static HoconValue? SectionOf(Config config) =>
+        HoconTree.Find(config.Root, Section) is { } value && !value.IsObject()
+            ? value
+            : config.GetConfig(Section)?.Root;
 
     // A certificate of its own has a key of its own, and a CA its own revocation lists.
-    private TlsSettings With(
-        Config clients, Func<Config, string, string?> pathOf, Func<Config, string, IReadOnlyList<string>> pathsOf)
+    private TlsSettings WithFiles(SettingReader section, string home)
     {
         var changed = this;
-        if (pathOf(clients, "certificate") is { } certificate)
-            changed = changed with { Certificate = certificate, Key = pathOf(clients, "key"), Password = Text(clients, "password") };
-        if (pathsOf(clients, "authorities") is { Count: > 0 } authorities)
-            changed = changed with { Authorities = authorities, Revoked = pathsOf(clients, "revoked") };
+        if (One("certificate") is { } certificate)
+            changed = changed with
+            {
+                Certificate = certificate,
+                Key = One("key"),
+
+                // A secret that was made with echo ends with a line break.
+                Password = section.ExactText("password")?.TrimEnd('\r', '\n'),
+            };
+        if (Many("authorities") is { Length: > 0 } authorities)
+            changed = changed with { Authorities = authorities, Revoked = Many("revoked") };
         return changed;
-    }
 
-    private static void FindWithoutEffect(Config clients, List<string> mistakes)
-    {
-        Require("key", "certificate", Text(clients, "key") is null || Text(clients, "certificate") is not null);
-        Require("password", "certificate", Text(clients, "password") is null || Text(clients, "certificate") is not null);
-        Require("revoked", "authorities", !Texts(clients, "revoked").Any() || Texts(clients, "authorities").Any());
+        string? One(string key) => section.Text(key) is { } path ? Full(key, path) : null;
 
-        void Require(string key, string needed, bool isValid)
+        string[] Many(string key) => [.. section.Texts(key).Select(path => Full(key, path))];
+
+        string Full(string key, string path)
         {
-            const string Name = $"{Section}.{ClientsSection}";
-            if (!isValid) mistakes.Add($"{Name}.{key} has no effect without {Name}.{needed}. Set both, or neither.");
+            var joined = Path.Combine(home, path);
+            if ((PathRules.Mistake(path, home) ?? PathRules.Mistake(joined)) is not { } mistake)
+                return Path.GetFullPath(joined);
+            section.Refuse(key, $"is \"{joined}\", which {mistake}");
+            return joined;
         }
     }
 
-    private static void FindUnknown(Config section, string name, string[] known, List<string> mistakes)
+    private static void RefuseWithoutEffect(SettingReader clients)
     {
-        foreach (var key in section.AsEnumerable().Select(setting => setting.Key).Except(known))
+        Require("key", "certificate");
+        Require("password", "certificate");
+        Require("revoked", "authorities");
+
+        void Require(string key, string needed)
         {
-            var nearest = Spelling.Nearest(key, known);
-            mistakes.Add($"{name}.{key} is no setting." + (nearest is null ? "" : $" Did you mean {name}.{nearest}?"));
+            if (clients.Texts(key).Count > 0 && clients.Texts(needed).Count == 0)
+                clients.Refuse(key, $"has no effect without {clients.NameOf(needed)}. Set both, or neither.");
         }
-    }
-
-    private static string? Text(Config config, string key) =>
-        config.GetString(key, "") is { } text && !string.IsNullOrWhiteSpace(text) ? text : null;
-
-    // A single file needs no list.
-    private static IEnumerable<string> Texts(Config config, string key)
-    {
-        var value = config.GetValue(key);
-        if (value is null || value.IsEmpty) return [];
-        return (value.IsArray() ? value.GetStringList() : [value.GetString()]).Where(text => !string.IsNullOrWhiteSpace(text));
     }
 }

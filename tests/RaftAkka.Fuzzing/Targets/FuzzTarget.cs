@@ -6,11 +6,13 @@ namespace RaftAkka.Fuzzing.Targets;
 /// </summary>
 internal abstract class FuzzTarget(string name)
 {
-    // A decoder may cost this much memory for each byte, and this much for any input (exceptions, buffers).
+    // A decoder may cost this much memory for each byte.
     private const int AllocatedPerByteMax = 200;
-    private const int AllocatedAlwaysMax = 512 * 1024;
 
     public string Name { get; } = name;
+
+    /// <summary>The memory that any input may cost (exceptions, buffers).</summary>
+    protected virtual int AllocatedAlwaysMax => 512 * 1024;
 
     /// <summary>Well-formed inputs that the fuzzer starts from.</summary>
     public abstract IEnumerable<byte[]> Seeds();

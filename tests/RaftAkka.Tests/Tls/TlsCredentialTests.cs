@@ -126,7 +126,7 @@ public sealed class TlsCredentialTests : StillTestKit
     [InlineData("""authorities = ["ca.pem"]""", "raft.tls.certificate is not set")]
     [InlineData("""certificate = "n1.pem" """, "raft.tls.authorities is not set")]
     [InlineData("""certificat = "n1.pem" """, "raft.tls.certificat is no setting. Did you mean raft.tls.certificate?")]
-    [InlineData("enabled = yes", "raft.tls.enabled is 'yes'. It takes on or off.")]
+    [InlineData("enabled = maybe", "raft.tls.enabled is 'maybe'. Expected on or off")]
     public void An_unusable_file_is_named(string settings, string problem)
     {
         _files.Issue("n1", ["127.0.0.1"]);

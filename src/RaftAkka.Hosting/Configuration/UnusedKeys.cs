@@ -1,0 +1,53 @@
+using Akka.Configuration.Hocon;
+using RaftAkka.Hocon;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Hosting.Configuration;
+
+/// <summary>
+/// Finds top-level keys that nothing in a file uses. They may belong to the application, so they are only
+/// mistakes if they can only be Raft's settings in the wrong place.
+/// </summary>
+internal static class UnusedKeys
+{
+    /// <param name="root">The content of the file.</param>
+    /// <param name="substituted">The top-level keys that substitutions use.</param>
+    /// <param name="findings">Gets mistakes and warnings.</param>
+    public static void Find(HoconValue root, IReadOnlySet<string> substituted, FileFindings findings)
+    {
+        var used = new HashSet<string>(substituted, StringComparer.Ordinal) { SettingKeys.Root, "akka" };
+
+        // Akka's settings name the sections of dispatchers and mailboxes.
+        var texts = HoconTree.Leaves(root.GetChildObject("akka"), "").Select(leaf => leaf.Value.GetString());
+        used.UnionWith(texts.OfType<string>().Select(text => text.Split('.')[0]));
+
+        foreach (var (key, value) in root.GetObject().Items.Where(field => !used.Contains(field.Key)))
+        {
+            var name = HoconWriter.Word(key);
+            if (key.StartsWith("raft.", StringComparison.Ordinal))
+                findings.Refuse(value, $"{name} has no effect: in quotes, it is one key. Remove the quotes.");
+            else if (Spelling.IsSame(key, SettingKeys.Root) && HasSettings(value))
+                findings.Refuse(value, $"{name} has no effect. Write raft, in lower case.");
+            else if (key == "tls" && IsOnlyTls(value, root))
+                findings.Refuse(value, "tls is outside raft, so TLS would be off. Write raft.tls.");
+            else
+                findings.Warn(value, $"Neither RaftAkka nor Akka reads {name}. {Advice(key, value)}");
+        }
+
+        if (HoconTree.Find(root, "akka.raft") is { } nested && HasSettings(nested))
+            findings.Refuse(nested, "akka.raft has no effect. Move raft out of the section akka.");
+    }
+
+    private static string Advice(string key, HoconValue value) =>
+        IsSetting(key) ? $"Did you mean raft.{key}?"
+        : HasSettings(value) ? "Did you mean raft?"
+        : "Remove it, unless your application reads it.";
+
+    private static bool IsOnlyTls(HoconValue section, HoconValue root) =>
+        section.GetChildObject("authorities") is not null && HoconTree.Find(root, "raft.tls.enabled") is null;
+
+    private static bool HasSettings(HoconValue value) => value.GetObject()?.Items.Keys.Any(IsSetting) is true;
+
+    private static bool IsSetting(string key) =>
+        SettingKeys.All.Contains(key) || SettingKeys.OfAkka.Contains(key) || SettingKeys.IsSection(key);
+}

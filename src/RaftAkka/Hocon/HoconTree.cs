@@ -1,0 +1,109 @@
+using Akka.Configuration.Hocon;
+
+namespace RaftAkka.Hocon;
+
+/// <summary>Builds and inspects Akka's tree of values. Values from a file know their line.</summary>
+internal static class HoconTree
+{
+    public static HoconValue FromText(string? text, HoconOrigin? origin = null) =>
+        Holding(new LocatedText { Value = text ?? "null", Exact = text, Origin = origin });
+
+    public static HoconValue FromItems(IEnumerable<HoconValue> items, HoconOrigin? origin = null)
+    {
+        var list = new LocatedList { Origin = origin };
+        list.AddRange(items);
+        return Holding(list);
+    }
+
+    public static HoconValue EmptySection(HoconOrigin? origin = null) =>
+        Holding(new LocatedSection { Origin = origin });
+
+    /// <summary>A section with values at paths, whose keys have dots between them.</summary>
+    public static HoconValue FromPaths(IEnumerable<(string Path, HoconValue Value)> values)
+    {
+        var root = EmptySection();
+        foreach (var (path, value) in values)
+        {
+            var (keys, section) = (path.Split('.'), root.GetObject());
+            foreach (var key in keys[..^1])
+                section = section.GetKey(key)?.GetObject() ?? (section.Items[key] = EmptySection()).GetObject();
+            section.Items[keys[^1]] = value;
+        }
+
+        return root;
+    }
+
+    public static HoconValue? Find(HoconValue? section, string path) =>
+        path.Split('.').Aggregate(section, (value, key) => value?.GetObject()?.GetKey(key));
+
+    /// <summary>All texts and lists at or below a path.</summary>
+    public static IEnumerable<(string Path, HoconValue Value)> Leaves(HoconValue? value, string path) =>
+        value is null ? []
+        : value.GetObject() is not { } section ? [(path, value)]
+        : section.Items.SelectMany(field => Leaves(field.Value, $"{path}.{HoconWriter.Word(field.Key)}"));
+
+    /// <summary>A text as written. Akka's own method trims it, and reads the text "null" as null.</summary>
+    public static string? ExactText(HoconValue value) =>
+        value.Values is [LocatedText text] ? text.Exact : value.GetString();
+
+    public static HoconOrigin? OriginOf(HoconValue? value) => value?.Values switch
+    {
+        [LocatedText text] => text.Origin,
+        [LocatedList list] => list.Origin,
+        [LocatedSection section] => section.Origin,
+        _ => null,
+    };
+
+    /// <summary>The end of a message about a value: its file and line, if it has them.</summary>
+    public static string Where(HoconValue? value) => OriginOf(value) is { } origin ? $" ({origin})" : "";
+
+    /// <summary>
+    /// The mistake of a substitution that refers to itself; null if there is none. Akka's own parser accepts
+    /// such a cycle, and its classes then follow it until the stack overflows.
+    /// </summary>
+    public static string? CycleIn(HoconValue root) =>
+        FindCycle(root, new HashSet<object>(ReferenceEqualityComparer.Instance)) is { } name
+            ? $"The substitution ${{{name}}} refers to itself. Replace one substitution of the cycle with a value."
+            : null;
+
+    /// <summary>Describes a value in a message.</summary>
+    public static string Describe(HoconValue value) =>
+        value.IsObject() ? "a section" : value.IsArray() ? "a list" : $"'{value.GetString()}'";
+
+    private static string? FindCycle(object? element, HashSet<object> path)
+    {
+        if (element is null) return null;
+        if (!path.Add(element)) return "";
+
+        IEnumerable<object?> inside = element switch
+        {
+            HoconValue value => value.Values,
+            HoconObject section => section.Items.Values,
+            HoconArray list => list,
+            HoconSubstitution substitution => [substitution.ResolvedValue],
+            _ => [],
+        };
+        var cycle = inside.Select(inner => FindCycle(inner, path)).FirstOrDefault(name => name is not null);
+        path.Remove(element);
+        return cycle is "" && element is HoconSubstitution { Path: var own } ? own : cycle;
+    }
+
+    private static HoconValue Holding(IHoconElement element) => new([element], adoptedFromFallback: false);
+
+    private sealed class LocatedText : HoconLiteral
+    {
+        public string? Exact { get; init; }
+
+        public HoconOrigin? Origin { get; init; }
+    }
+
+    private sealed class LocatedList : HoconArray
+    {
+        public HoconOrigin? Origin { get; init; }
+    }
+
+    private sealed class LocatedSection : HoconObject
+    {
+        public HoconOrigin? Origin { get; init; }
+    }
+}

@@ -1,0 +1,29 @@
+namespace RaftAkka.Settings;
+
+/// <summary>Makes messages that repeat a user's input safe for a terminal or a log.</summary>
+internal static class MessageText
+{
+    public const int LinesMax = 20;
+
+    private const int LengthMax = 2_000;
+
+    /// <summary>One line without control characters. A very long one loses its middle.</summary>
+    public static string Line(string message)
+    {
+        if (message.Length > LengthMax) message = $"{message[..(LengthMax / 2)]}…{message[^(LengthMax / 4)..]}";
+        return string.Concat(message.Select(c => c switch
+        {
+            '\n' => @"\n",
+            '\r' => @"\r",
+            '\t' => @"\t",
+            _ when char.IsControl(c) || c is (>= '\u200B' and <= '\u200F') or (>= '\u2028' and <= '\u202E') =>
+                $"\\u{(int)c:x4}",
+            _ => $"{c}",
+        }));
+    }
+
+    /// <summary>The first messages, and the number of the others.</summary>
+    public static IEnumerable<string> Lines(IReadOnlyCollection<string> messages) => messages.Count > LinesMax
+        ? messages.Take(LinesMax).Select(Line).Append($"… and {messages.Count - LinesMax} more.")
+        : messages.Select(Line);
+}
