@@ -1,22 +1,32 @@
 # Three servers in Kubernetes. Push the image (see Containerfile), and replace its name below.
+# docs/kubernetes.md says how to replace a lost volume, and how to add and remove servers.
 
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: raftakka
 data:
-  node.conf: |
+  cluster.conf: |
     raft {
       cluster-id = demo
-      id = ${POD_NAME}
       data-directory = /data/raft
       listen = "0.0.0.0:4051"
       members = [
-        { id = raftakka-0, address = "raftakka-0.raftakka:4051" }
-        { id = raftakka-1, address = "raftakka-1.raftakka:4051" }
-        { id = raftakka-2, address = "raftakka-2.raftakka:4051" }
+        { id = raftakka-0, address = "raftakka-0."${SERVICE}":4051" }
+        { id = raftakka-1, address = "raftakka-1."${SERVICE}":4051" }
+        { id = raftakka-2, address = "raftakka-2."${SERVICE}":4051" }
       ]
     }
+  # One file for each pod. The id belongs to the pod's volume: a new volume needs a new id.
+  raftakka-0.conf: |
+    include "cluster.conf"
+    raft { id = raftakka-0 }
+  raftakka-1.conf: |
+    include "cluster.conf"
+    raft { id = raftakka-1 }
+  raftakka-2.conf: |
+    include "cluster.conf"
+    raft { id = raftakka-2 }
 ---
 # Gives each server a name. The servers need each other's names before they are ready.
 apiVersion: v1
@@ -68,6 +78,7 @@ spec:
         runAsNonRoot: true
         runAsUser: 1654
         fsGroup: 1654
+        fsGroupChangePolicy: OnRootMismatch   # Otherwise each mount opens the data to the group.
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -78,12 +89,19 @@ spec:
       containers:
         - name: raftakka
           image: raftakka
-          args: ["node", "/etc/raftakka/node.conf", "--http", "0.0.0.0:9101", "--log-format", "json"]
+          args: ["node", "/etc/raftakka/$(POD_NAME).conf", "--http", "0.0.0.0:9101", "--log-format", "json"]
           env:
             - name: POD_NAME
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
+            # The full name, because clients in all namespaces must resolve the members' addresses.
+            - name: SERVICE
+              value: raftakka.$(POD_NAMESPACE).svc.cluster.local
           ports:
             - { name: raft, containerPort: 4051 }
             - { name: http, containerPort: 9101 }

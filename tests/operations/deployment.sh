@@ -14,10 +14,13 @@ mkdir "$work/opt"
 cp -r "$(dirname "$RAFTAKKA")" "$work/opt/raftakka"
 mount --bind "$work/opt" /opt
 mkdir -p /etc/raftakka
-for n in 1 2 3; do echo "10.0.0.$n n$n raftakka-$((n - 1)).raftakka"; done >>/etc/hosts
+service=$(sed -n 's/^ *value: //p' "$files/kubernetes.yaml" | sed 's/$(POD_NAMESPACE)/prod/')
+for n in 1 2 3; do echo "10.0.0.$n n$n raftakka-$((n - 1)).$service $service"; done >>/etc/hosts
+echo 'multi on' >/etc/host.conf
+echo 'hosts: files' >/etc/nsswitch.conf
 
 # The volume is at /var/lib/raftakka in all cases, because this machine may have no /data to mount it on.
-settings_of() { sed -n '/^ *raft {/,/^ *}$/p' "$files/$1" | sed 's/\$\$/$/; s#= /data#= /var/lib/raftakka#' >/etc/raftakka/node.conf; }
+move_volume() { sed -i 's#= /data#= /var/lib/raftakka#' "/etc/raftakka/$1"; }
 words_after() { sed -n "s/^ *$1//p" "$files/$2" | tr -d '[]",'; }
 
 # contain N VOLUME [VARIABLE=VALUE] COMMAND...
@@ -30,25 +33,65 @@ contain() {
 
 inside() { ip netns exec n1 "$RAFTAKKA" "$@"; }
 
-settings_of compose.yaml
+IFS=: read -r source target _ < <(words_after 'x-settings: &settings ' compose.yaml)
+cp "$files/$source" "$target"
+move_volume node.conf
 for n in 1 2 3; do contain "$n" "compose$n" "NODE_ID=n$n" /opt/raftakka/raftakka $(words_after CMD Containerfile); done
 ready 1 2 3
 eventually inside put --seed n1:4051 greeting hello
 for n in 1 2 3; do stop "$n"; done
 ok "compose.yaml, with the command of Containerfile"
 
-pod() { contain "$1" "pod$2" "POD_NAME=raftakka-$2" /opt/raftakka/raftakka $(words_after args: kubernetes.yaml); }
-settings_of kubernetes.yaml
+# pod N ORDINAL
+pod() {
+  contain "$1" "pod$2" "SERVICE=$service" /opt/raftakka/raftakka \
+    $(words_after args: kubernetes.yaml | sed "s/\$(POD_NAME)/raftakka-$2/")
+}
+admin() { eventually inside "$@" --seed "$service:4051"; }
+
+awk '/^---/ { exit } /\.conf: \|$/ { file = "/etc/raftakka/" substr($1, 1, length($1) - 1) }
+  file && /^    / { print >file }' "$files/kubernetes.yaml"
+move_volume cluster.conf
 for n in 1 2 3; do pod "$n" $((n - 1)); done
 ready 1 2 3
 stop 3
 sed -i 's/^10.0.0.3 /10.0.0.4 /' /etc/hosts
 pod 4 2
 ready 4
-eventually inside transfer --seed raftakka-0.raftakka:4051 raftakka-2
-eventually inside put --seed raftakka-0.raftakka:4051 greeting hello
-for n in 1 2 4; do stop "$n"; done
+admin transfer raftakka-2
+admin put greeting hello
 ok "kubernetes.yaml, also after a pod has got a new IP address"
+
+# From here on, the steps of docs/kubernetes.md. The pod comes back with an empty volume before anybody acts.
+crash 1
+rm -r "$work/pod0"
+pod 1 0
+eventually grep -q 'new id' "$work/pod0.log"
+admin member remove raftakka-0
+sed -i 's/id = raftakka-0,/id = raftakka-0b,/; s/id = raftakka-0 }/id = raftakka-0b, join = on }/' /etc/raftakka/*.conf
+stop 1
+rm -r "$work/pod0"
+pod 1 0
+admin member add raftakka-0b "raftakka-0.$service:4051"
+ready 1
+admin transfer raftakka-0b
+stop 2
+admin cas greeting hello again   # The quorum needs the new server.
+pod 2 1
+ready 2
+ok "kubernetes.yaml, after a lost volume"
+
+echo "10.0.0.3 raftakka-3.$service $service" >>/etc/hosts
+sed -i '/id = raftakka-2,/ { p; s/raftakka-2/raftakka-3/g }' /etc/raftakka/cluster.conf
+sed 's/raftakka-2/raftakka-3, join = on/' /etc/raftakka/raftakka-2.conf >/etc/raftakka/raftakka-3.conf
+pod 3 3
+admin member add raftakka-3 "raftakka-3.$service:4051"
+ready 3
+admin member remove raftakka-3
+for n in 3 1; do stop "$n"; done
+admin cas greeting again last   # The first address of the seed is down.
+for n in 2 4; do stop "$n"; done
+ok "kubernetes.yaml, with one more server and one less"
 
 systemd-analyze verify "$files/raftakka.service"
 echo 'raft { cluster-id = demo, id = n1, members = [{ id = n1, address = "n1:4051" }] }' >/etc/raftakka/node.conf
