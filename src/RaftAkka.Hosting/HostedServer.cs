@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using RaftAkka.Hosting.Leadership;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Settings;
+using RaftAkka.Tls;
 
 namespace RaftAkka.Hosting;
 
@@ -43,6 +44,7 @@ internal sealed class HostedServer(
 
     public override void Start()
     {
+        TlsCheck.RunForHosted(Plan.Config, Settings, DateTimeOffset.UtcNow);
         System = OwnSystem.StartServer(Settings, Plan.Config, loggers);
         NodeEvents.Subscribe(System, OnNodeEvent);
         _node = System.ActorOf(RaftNode.Props(Settings, Plan.Machine), Settings.Group.Value);

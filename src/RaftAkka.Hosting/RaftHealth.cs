@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Options;
+using RaftAkka.Tls;
 
 namespace RaftAkka.Hosting;
 
@@ -10,7 +11,8 @@ public static class RaftHealth
     /// <summary>
     /// Adds two checks of a server that <c>AddRaft</c> hosts. <c>raft-live</c>, with the tag <c>live</c>, is unhealthy once the
     /// server has failed: only a restart of the application helps then. <c>raft-ready</c>, with the tag <c>ready</c>, is healthy
-    /// while the server has contact with a leader and has applied everything that the cluster has committed.
+    /// while the server has contact with a leader and has applied everything that the cluster has committed. It is
+    /// degraded while new connections fail because of a certificate.
     /// </summary>
     /// <param name="checks">The application's health checks.</param>
     /// <param name="group">
@@ -54,9 +56,15 @@ public static class RaftHealth
                 _ => await server.Local.CatchUpAsync(Timeout, cancellationToken).ConfigureAwait(false),
             };
             var (name, leader) = (server.Settings.Server, server.Leaders.Current.Leader?.Value ?? "no server");
-            return problem is null
-                ? HealthCheckResult.Healthy($"Server {name} has applied everything that is committed. {leader} leads.")
-                : new HealthCheckResult(context.Registration.FailureStatus, $"Server {name} is not ready: {problem}.");
+            if (problem is not null)
+                return new HealthCheckResult(context.Registration.FailureStatus, $"Server {name} is not ready: {problem}.");
+
+            // Only degraded, because the application is served as long as the open connections last.
+            var certificates = SystemCertificates.Of(server.System!);
+            var ready = $"Server {name} has applied everything that is committed. {leader} leads.";
+            return certificates.Fault is { } fault
+                ? HealthCheckResult.Degraded($"{ready} {fault}")
+                : HealthCheckResult.Healthy(string.Join(' ', certificates.ExpiryWarnings.Prepend(ready)));
         }
     }
 }

@@ -13,6 +13,8 @@ using RaftAkka.Sessions;
 using RaftAkka.Settings;
 using RaftAkka.Snapshots;
 using RaftAkka.Telemetry;
+using RaftAkka.Tls;
+using RaftAkka.Wire;
 
 namespace RaftAkka;
 
@@ -93,12 +95,18 @@ public sealed class RaftNode : UntypedActor
 
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
         Context.System.EventStream.Subscribe(Self, typeof(AssociationErrorEvent));
+
+        var certificates = SystemCertificates.Of(Context.System);
+        certificates.OnMembers(_settings, _members.Count);
+        var metrics = new ServerMetrics(_settings.Cluster.Value, _settings.Group.Value, _settings.Server.Value);
+        ObservedCertificates.Add(this, metrics.Tags, () => certificates.FirstEnd);
     }
 
     /// <inheritdoc/>
     protected override void PostStop()
     {
         Context.System.EventStream.Unsubscribe(Self);
+        ObservedCertificates.Remove(this);
         _snapshots.Dispose();   // All actors that used the store have stopped.
         Context.GetLogger().Info(LogId.Stopped, "raft {0}: stopped", _settings.Server);
     }
@@ -130,6 +138,7 @@ public sealed class RaftNode : UntypedActor
     private void OnViewChanged(ViewChanged changed)
     {
         _members = changed.View.Members;
+        if (_members.Count > 0) SystemCertificates.Of(Context.System).OnMembers(_settings, _members.Count);
         var leader = new RaftLeaderChanged(_settings.Server, changed.View.Term, changed.View.Leader);
         if (leader != _leader) Announce(_leader = leader);
         _sessions.Tell(changed);
@@ -151,7 +160,8 @@ public sealed class RaftNode : UntypedActor
         {
             if (!MemberAddresses.IsAt(failed.RemoteAddress, member.Address, Context.System.Name)) continue;
 
-            var lost = new PeerUnreachable(member.Server, PeerLinks.ReasonOf(failed.Cause));
+            var reason = DialFailures.Of(Context.System).At(member.Address)?.Reason;
+            var lost = new PeerUnreachable(member.Server, reason ?? PeerLinks.ReasonOf(failed.Cause));
             _server.Tell(lost);
             _links.Tell(lost);
         }

@@ -1,5 +1,6 @@
 using System.Net;
 using RaftAkka.Processes.Support;
+using RaftAkka.Testing.Network;
 using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Processes;

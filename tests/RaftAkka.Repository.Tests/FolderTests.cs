@@ -21,7 +21,7 @@ public sealed partial class FolderTests
             """,
         ["RaftAkka"] = """
             .                   : Server Sessions Server.State Server.Messages Machine Snapshots Peers Log Settings Dispatch
-                                  Telemetry
+                                  Telemetry Tls Wire
             Sessions            : Client Server.Messages Machine Snapshots Peers Log UserCode Settings Dispatch Telemetry
                                   Wire
             Typed               : Client

@@ -52,6 +52,8 @@ public sealed class TelemetryTests : Akka.TestKit.Xunit2.TestKit
         Assert.Equal(1, status.Clients);
         Assert.True(status.CommitDuration > TimeSpan.Zero);
         Assert.Contains(_measured, found => found is { Name: "raft.elections", Value: 1, Tags: "timeout" });
+        Assert.Contains(_measured, found => found is { Name: "raft.elections", Value: 0, Tags: "transfer" });
+        Assert.Contains(_measured, found => found is { Name: "raft.snapshots", Value: 0, Tags: "failed" });
         Assert.Contains(_measured, found => found is { Name: "raft.leader.changes", Value: 1 });
         Assert.Contains(_measured, found => found is { Name: "raft.clients", Value: 1 });
         Assert.Contains(_measured, found => found.Name == "raft.log.sync.duration");

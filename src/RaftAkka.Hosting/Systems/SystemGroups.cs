@@ -3,6 +3,7 @@ using Akka.Actor;
 using RaftAkka.Client;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;
+using RaftAkka.Tls;
 
 namespace RaftAkka.Hosting.Systems;
 
@@ -45,6 +46,7 @@ internal sealed class SystemGroups(ActorSystem system) : IExtension
         CheckSystemOnce();
         AddServer(settings.Group);
         ApplicationSystem.RequireAddressOf(system, settings);
+        TlsCheck.RunForHosted(system.Settings.Config, settings, system.Scheduler.Now);
         return system.ActorOf(RaftNode.Props(settings, machine), settings.Group.Value);
     }
 

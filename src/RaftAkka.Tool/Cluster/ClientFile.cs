@@ -24,7 +24,7 @@ internal sealed record ClientFile(RaftClientSettings Settings, Config Config)
                 Config.Empty);
 
         var file = RaftConfigFile.Load(target.ConfigFile);
-        TlsCredentials.Require(file.Config);
+        TlsCheck.Run(file.Config, server: null, DateTimeOffset.UtcNow);
         var config = WithOverrides(file.Config, target);
         var settings = RaftConfiguration.ClientSettings(config, file.Path);
         return new ClientFile(settings with { ReadFrom = target.ReadFrom ?? settings.ReadFrom }, config);

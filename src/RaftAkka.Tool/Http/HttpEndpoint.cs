@@ -146,6 +146,8 @@ internal sealed class HttpEndpoint : IAsyncDisposable
         var (status, text) = (isKnown, obstacle) switch
         {
             (false, _) => (HttpStatusCode.NotFound, "Not found. There are /, /metrics, /health/live and /health/ready."),
+            (true, null) when check.Value == "/ready" =>
+                (HttpStatusCode.OK, string.Join('\n', health.Warnings.Prepend("ok"))),
             (true, null) => (HttpStatusCode.OK, "ok"),
             (true, _) => (HttpStatusCode.ServiceUnavailable, obstacle),
         };

@@ -1,12 +1,14 @@
 using Akka.Actor;
 using RaftAkka.Hosting.Systems;
+using RaftAkka.Tls;
 
 namespace RaftAkka.Tool.Http;
 
 /// <summary>The health of the server in this process, with the meaning of the health checks for applications.</summary>
 /// <param name="server">The server's actor.</param>
 /// <param name="failure">Completes when the server has failed.</param>
-internal sealed class NodeHealth(ICanTell server, Task<Exception> failure)
+/// <param name="certificates">The server's certificates.</param>
+internal sealed class NodeHealth(ICanTell server, Task<Exception> failure, SystemCertificates certificates)
 {
     // Long enough for an election, and short enough for callers that poll.
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
@@ -16,7 +18,11 @@ internal sealed class NodeHealth(ICanTell server, Task<Exception> failure)
     /// <summary>Why only a restart helps the server; null if it has not failed.</summary>
     public string? Failure => failure.IsCompletedSuccessfully ? $"it has failed: {failure.Result.Message}" : null;
 
+    /// <summary>What needs an operator soon, although the server is ready.</summary>
+    public IEnumerable<string> Warnings => certificates.ExpiryWarnings;
+
     /// <summary>Waits until the server has applied everything that the cluster had committed before the call.</summary>
     /// <returns>Why the server is not ready; null if it is.</returns>
-    public async Task<string?> FindObstacleAsync(CancellationToken stop) => Failure ?? await _local.CatchUpAsync(Timeout, stop);
+    public async Task<string?> FindObstacleAsync(CancellationToken stop) =>
+        Failure ?? certificates.Fault ?? await _local.CatchUpAsync(Timeout, stop);
 }

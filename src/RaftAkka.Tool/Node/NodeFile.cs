@@ -43,8 +43,9 @@ internal sealed record NodeFile(RaftNodeSettings Settings, Config Config, bool U
             [.. SetByNode.Where(set => file.Config.HasPath(set.Key)).Select(set => $"{set.Key} has no effect here. "
                 + $"{set.Instead}."), .. LevelMistakes(file.Config)]);
         var config = file.Config.WithFallback(KeysOfStore);
-        var tls = TlsCredentials.Require(config);
+        var tls = TlsSettings.From(config);
         var settings = file.NodeSettings(arguments.Id, arguments.Data);
+        TlsCheck.Run(config, settings, DateTimeOffset.UtcNow);   // The server logs the warnings.
         if (settings.Members.Count > 1 && tls?.Access.Give(Roles.Peer) is false)
             SettingRules.Require(arguments.File, ["raft.tls.access gives no certificate the role peer, so the servers could not connect to "
                 + "each other. Add a rule with the names of the servers' certificates; src/RaftAkka/tls.conf has an example."]);

@@ -13,6 +13,7 @@ using RaftAkka.Peers;
 using RaftAkka.Platform;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
+using RaftAkka.Tls;
 using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Http;
 using RaftAkka.Tool.Live;
@@ -107,7 +108,8 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
         IReadOnlyList<IPEndPoint> addresses, MeterProvider metrics, ActorSystem system, RaftNodeSettings settings, Task<Exception> failed)
     {
         var node = $"/user/{settings.Group}";
-        var health = new NodeHealth(system.ActorSelection($"{node}/{MemberAddresses.ServerName}"), failed);
+        var health = new NodeHealth(
+            system.ActorSelection($"{node}/{MemberAddresses.ServerName}"), failed, SystemCertificates.Of(system));
         var cluster = new LocalCluster(system.ActorSelection($"{node}/{RaftNode.SessionsName}"), () => _store);
         var feed = new LiveFeed(new ClusterHistory(settings.Cluster, settings.Server), cluster.AskAsync, TimeProvider.System)
         {

@@ -10,6 +10,8 @@ internal sealed class AddressRotation(IEnumerable<string> addresses)
 
     public int Count => _addresses.Count;
 
+    public IEnumerable<string> All => _addresses;
+
     public string Next()
     {
         if (_leader is { } leader)

@@ -8,6 +8,7 @@ using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Settings;
 using RaftAkka.Snapshots;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Client;
 
@@ -223,7 +224,8 @@ internal sealed class BackupDownload(BackupCall call, RaftClientSettings setting
     {
         var seconds = call.IdleTimeout.TotalSeconds.ToString("0.###", CultureInfo.InvariantCulture);
         return $"The server at {call.Address} sent nothing for {seconds} s. No backup was made, and no part of it remains. "
-            + $"{_lastRefusal}{(_lastRefusal.Length > 0 ? ". " : "")}It is safe to try again, or to ask another server.";
+            + $"{_lastRefusal}{(_lastRefusal.Length > 0 ? ". " : "")}It is safe to try again, or to ask another server."
+            + DialFailures.Of(Context.System).NoteOn(call.Address);
     }
 
     private static TimeSpan Later(TimeSpan left, TimeSpan right) => left > right ? left : right;

@@ -8,6 +8,10 @@ namespace RaftAkka.Client;
 /// </summary>
 internal sealed class CallExpiry(ClientContext context, OpenCalls calls, OpenBatches batches, LastError error)
 {
+    private const string CheckServers =
+        "Check that a majority of the servers is up, and reachable from here. A new cluster needs all of its "
+        + "servers for the first election; the status of each server names the missing ones.";
+
     private readonly List<ClientCall> _found = [];
 
     /// <summary>Ends the calls whose deadline has passed.</summary>
@@ -79,7 +83,6 @@ internal sealed class CallExpiry(ClientContext context, OpenCalls calls, OpenBat
         else
             call.Refuse(
                 $"No leader accepted the command {within}, so it was not applied and never will be. Asked: {asked}. Last error: "
-                + $"{error}. Check that a majority of the servers is up, and reachable from here. A new cluster needs all of its "
-                + "servers for the first election; the status of each server names the missing ones.");
+                + (error.IsOfTls ? $"{error}." : $"{error}. {CheckServers}"));
     }
 }

@@ -84,6 +84,8 @@ internal sealed class MembershipRequest(
         if (Now >= _end)
         {
             var seconds = call.Timeout.TotalSeconds.ToString("0.###", CultureInfo.InvariantCulture);
+            if (DialFailures.Of(Context.System).Describe(_addresses.All) is { } failures)
+                _lastError += $"; {failures}";
             EndWithoutAnswer($"No leader answered within {seconds} s ({_lastError})");
             Context.Stop(Self);
             return;

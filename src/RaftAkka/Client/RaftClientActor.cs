@@ -33,6 +33,7 @@ internal sealed class RaftClientActor : UntypedActor, IClientFrame
         var context = new ClientContext(settings, client, servers, events, Self, Context.System.Scheduler)
         {
             Aliases = AddressAliases.Of(Context.System),
+            Failures = DialFailures.Of(Context.System),
         };
         _parts = new ClientParts(context, this, random, drawToken);
         _submissions = submissions;

@@ -5,6 +5,7 @@ using RaftAkka.Dispatch;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Settings;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Client;
 
@@ -81,7 +82,8 @@ internal sealed class SnapshotRequest(SnapshotCall call, RaftClientSettings sett
     {
         var seconds = call.Timeout.TotalSeconds.ToString("0.###", CultureInfo.InvariantCulture);
         return $"The server at {call.Address} did not answer within {seconds} s. It may still take the snapshot: its "
-            + "status shows the snapshot then. It is safe to ask again.";
+            + "status shows the snapshot then. It is safe to ask again."
+            + DialFailures.Of(Context.System).NoteOn(call.Address);
     }
 
     private void End(string problem)

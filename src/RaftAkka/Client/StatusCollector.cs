@@ -209,12 +209,14 @@ internal sealed class StatusCollector : UntypedActor
             return [.. _members.OrderBy(member => member.Server).Select(member =>
             {
                 var status = _statuses.GetValueOrDefault(member.Server);
-                var problem = status is null ? _refusals.GetValueOrDefault(member.Server, timeout) : null;
+                var problem = status is null ? _refusals.GetValueOrDefault(member.Server, Silence(member.Address)) : null;
                 return new MemberStatus(member.Server, member.Address, status, problem);
             })];
         }
 
-        return [.. _settings.Seeds.Select(seed => new MemberStatus(null, seed, null, timeout))];
+        return [.. _settings.Seeds.Select(seed => new MemberStatus(null, seed, null, Silence(seed)))];
+
+        string Silence(string address) => timeout + DialFailures.Of(Context.System).NoteOn(address);
     }
 
     private sealed record Retry;

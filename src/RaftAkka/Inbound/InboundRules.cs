@@ -74,8 +74,9 @@ internal sealed record InboundRules(bool OnlyRaft, bool ChecksOrigin, Address Ow
     /// <param name="from">The IP address that the connection comes from.</param>
     /// <param name="expected">The IP addresses of the host.</param>
     public static string FromElsewhere(Address origin, IPAddress from, params IReadOnlyCollection<IPAddress> expected) =>
-        $"claims to be the server at {origin}, but connects from {from} and not from {string.Join(" or ", expected)}. If servers "
-        + "reach each other through address translation, set akka.remote.dot-netty.tcp.check-origin = off on all of them";
+        $"claims to be the server at {origin}, but connects from {from} and not from {string.Join(" or ", expected)}. "
+        + (TryReadIp(origin, out _) ? "" : "If the server has a new IP address, this ends once DNS has it. ")
+        + "If servers reach each other through address translation, set akka.remote.dot-netty.tcp.check-origin = off on all of them";
 
     /// <summary>Why a peer with this certificate cannot have the address in its handshake; null if it can.</summary>
     /// <param name="origin">The address in the handshake.</param>

@@ -21,6 +21,13 @@ internal sealed partial class TcpConnection
     private ByteString _handshake = ByteString.Empty;
     private Task<string?>? _hostLookup;
 
+    /// <summary>Why this side gave up before the handshake; null if the other side closed first.</summary>
+    public string? OwnReason
+    {
+        get => field ?? (_isHalfClosed ? "it accepted the connection, but did not answer" : null);
+        private set;
+    }
+
     private void OnReceived()
     {
         if (ProcessWithRunQueue(static me => me.ProcessReceived())) Read();
@@ -232,6 +239,7 @@ internal sealed partial class TcpConnection
 
     private void WarnAndClose(string why)
     {
+        OwnReason = why;
         _transport.Warnings.Warn(Host, $"The connection {(IsIncoming ? "from" : "to")} {RemoteAddress} was closed: {why}.");
         Close(DisassociateInfo.Shutdown);
     }

@@ -43,6 +43,7 @@ internal class TcpTransport : Transport, IDisposable
     private readonly bool _isForClients;
     private readonly ConnectionLimits _limits;
     private readonly ClaimedAddresses _claims;
+    private readonly Dialer _dialer;
     private InboundRules? _rules;
     private ICancelable? _checkTimer;
     private ICancelable? _expiryTimer;
@@ -71,7 +72,10 @@ internal class TcpTransport : Transport, IDisposable
         Warnings = new RemoteWarnings(Log, () => system.Scheduler.MonotonicClock);
         _limits = new ConnectionLimits(Settings.ConnectionsMax, Settings.ConnectionsPerHostMax, Settings.HandshakesMax);
         if (tls is not null)
-            (_tls, _access) = (new TlsHandshakes(tls, new TlsCredentialStore(tls, Log, system.Scheduler)), tls.Access);
+            _tls = new TlsHandshakes(tls, SystemCertificates.Of(system).Load(tls, isForClients, Log));
+        _access = tls?.Access;
+        var ofDials = new RemoteWarnings(Log, () => system.Scheduler.MonotonicClock);
+        _dialer = new Dialer(Settings, _tls, DialFailures.Of(system), ofDials, AfterAsync);
 
         // The same with TLS, so that a server's address does not depend on the encryption.
         SchemeIdentifier = "tcp";
@@ -112,8 +116,8 @@ internal class TcpTransport : Transport, IDisposable
     {
         try
         {
-            var place = await HostNames.ResolveAsync(Settings.Hostname, Settings.Port, Settings.UsesIPv6, CancellationToken.None)
-                .ConfigureAwait(false);
+            var ip = await HostNames.ResolveOwnAsync(Settings.Hostname, Settings.UsesIPv6).ConfigureAwait(false);
+            var place = new IPEndPoint(ip, Settings.Port);
             _listenSocket = new Socket(place.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
             if (Settings.ReusesAddress) _listenSocket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);
             if (place.Address.Equals(IPAddress.IPv6Any)) _listenSocket.DualMode = true;   // "[::]" also accepts IPv4.
@@ -143,13 +147,12 @@ internal class TcpTransport : Transport, IDisposable
 
     public override async Task<AssociationHandle> Associate(Address remoteAddress)
     {
-        var dialer = new Dialer(Settings, _tls);
         var link = Handoffs.Add(remoteAddress, isIncoming: false);
         Socket? socket = null;
         try
         {
             ObjectDisposedException.ThrowIf(_isShutDown, this);
-            (socket, var tls, var host) = await dialer.ConnectAsync(remoteAddress, _listensOn).ConfigureAwait(false);
+            (socket, var tls, var host) = await _dialer.ConnectAsync(remoteAddress, _listensOn).ConfigureAwait(false);
             var connection = Connect(socket, tls, remoteAddress, host, isIncoming: false);
             connection.Attach(link);
             return connection;
@@ -159,7 +162,7 @@ internal class TcpTransport : Transport, IDisposable
             socket?.Dispose();
             Handoffs.Remove(link, wasUsed: false);
             Aliases.OnUnreachable(remoteAddress);
-            throw dialer.Explain(e, remoteAddress);
+            throw _dialer.OnFailure(e, remoteAddress);
         }
     }
 
@@ -192,6 +195,8 @@ internal class TcpTransport : Transport, IDisposable
         if (_connections.TryRemove(connection, out _) && connection.IsIncoming)
             _limits.Remove(connection.Host, connection.Identity, connection.HasHandshake);
         if (connection.Origin is { } origin) _claims.Release(origin, connection);
+        if (!_isShutDown && connection is { IsIncoming: false, HasHandshake: false })
+            _dialer.OnNoAnswer(connection.RemoteAddress, connection.OwnReason);
         if (!_isShutDown) connection.Detach();
         if (_isShutDown && _connections.IsEmpty) _allClosed.TrySetResult();
     }
@@ -200,6 +205,7 @@ internal class TcpTransport : Transport, IDisposable
     /// <returns>Why the connection must close; null if it may continue.</returns>
     internal string? OnHandshake(TcpConnection connection)
     {
+        _dialer.OnAnswer(connection is { IsIncoming: true, Origin: { } peer } ? peer : connection.RemoteAddress);
         if (!connection.IsIncoming) return null;
 
         _limits.OnHandshake(connection.Host);

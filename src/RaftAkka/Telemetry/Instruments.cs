@@ -41,7 +41,10 @@ internal static class Instruments
     {
         Meter.CreateObservableGauge(
             "raft.clients", ObservedClients.Measure, "{client}", "Clients that are connected to the server.");
-        Observe("raft.term", "{term}", "The server's current term.", sample => sample.Term);
+        Meter.CreateObservableGauge(
+            "raft.certificate.expiry", ObservedCertificates.Measure, "s",
+            "With TLS, the Unix time at which the first of the server's certificates and CAs expires.");
+        Meter.CreateObservableGauge("raft.term", MeasureTerms, "{term}", "The server's current term.");
         Observe("raft.leader.known", "{leader}", "Leaders that the server knows: 1 or 0.", sample => sample.KnowsLeader ? 1 : 0);
         Observe("raft.log.last_index", "{entry}", "The index of the last entry in the server's log.", sample => sample.LastIndex);
         Observe("raft.log.commit_index", "{entry}", "The server's commit index.", sample => sample.CommitIndex);
@@ -56,6 +59,16 @@ internal static class Instruments
         ObserveMany("raft.queue.size", "By", "Bytes of entries that wait for the disk or for the commit.", sample => sample.Queues);
         ObserveMany(
             "raft.queue.limit", "By", "The size from which on the server refuses commands as busy.", sample => sample.QueueLimits);
+    }
+
+    // Each collection also starts the counters, because a collector may start later than the server.
+    private static IEnumerable<Measurement<long>> MeasureTerms()
+    {
+        foreach (var (tags, sample) in ObservedServers.Sample())
+        {
+            ServerMetrics.StartCounters(tags);
+            yield return new(sample.Term, tags);
+        }
     }
 
     private static Histogram<double> Duration(string name, string description) =>

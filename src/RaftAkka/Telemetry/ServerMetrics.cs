@@ -25,6 +25,16 @@ internal sealed class ServerMetrics(string cluster, string group, string server)
 
     public static bool ObservesRequests => Instruments.RequestDuration.Enabled;
 
+    /// <summary>Adds 0 to each counter of a server. A series that starts at 1 shows no increase.</summary>
+    public static void StartCounters(KeyValuePair<string, object?>[] server)
+    {
+        Count(Instruments.LeaderChanges, new TagList(server), 0);
+        foreach (var trigger in (string[])["transfer", "timeout"])
+            Count(Instruments.Elections, new TagList(server) { { TelemetryNames.Trigger, trigger } }, 0);
+        foreach (var what in (string[])["written", "failed", "sent", "installed"])
+            Count(Instruments.Snapshots, new TagList(server) { { TelemetryNames.SnapshotEvent, what } }, 0);
+    }
+
     public void ElectionStarted(bool isTransfer) =>
         Count(Instruments.Elections, TelemetryNames.Trigger, isTransfer ? "transfer" : "timeout");
 
@@ -59,11 +69,11 @@ internal sealed class ServerMetrics(string cluster, string group, string server)
         if (counter.Enabled) Count(counter, new TagList(Tags) { { tag, value } });
     }
 
-    private static void Count(Counter<long> counter, in TagList tags)
+    private static void Count(Counter<long> counter, in TagList tags, long events = 1)
     {
         try
         {
-            counter.Add(1, tags);
+            counter.Add(events, tags);
         }
         catch (Exception)
         {

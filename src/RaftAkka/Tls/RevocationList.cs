@@ -25,17 +25,16 @@ internal sealed class RevocationList
 
     /// <summary>Adds the lists in a PEM or DER file.</summary>
     /// <exception cref="CryptographicException">The file contains no list, or a damaged one.</exception>
-    public void Add(byte[] file)
+    public void Add(TlsFile file)
     {
-        var text = System.Text.Encoding.Latin1.GetString(file);
-        if (!PemEncoding.TryFind(text, out var found))
+        if (file.Pem is not { } text)
         {
-            AddList(file);
+            AddList(file.Bytes);
             return;
         }
 
         var lists = 0;
-        for (var rest = text.AsSpan(); PemEncoding.TryFind(rest, out found); rest = rest[found.Location.End..], lists++)
+        for (var rest = text.AsSpan(); PemEncoding.TryFind(rest, out var found); rest = rest[found.Location.End..], lists++)
         {
             if (!rest[found.Label].SequenceEqual(Label))
                 throw new CryptographicException($"it contains a {rest[found.Label]} instead of an {Label}");

@@ -5,24 +5,24 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Tls;
 
 /// <summary>
-/// The current credentials. Changed files take effect without a restart, for new connections. If a new file is invalid, the old
+/// The current credentials. Changed files take effect without a restart, for new connections. If new files cannot work, the old
 /// credentials stay in effect, and one warning says why.
 /// </summary>
 internal sealed class TlsCredentialStore
 {
-    /// <summary>The files are checked at most this often, and only for new connections.</summary>
+    /// <summary>The files are checked at most this often, and only when they are needed.</summary>
     public static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
-
-    private static readonly TimeSpan ExpiryNotice = TimeSpan.FromDays(14);
 
     private readonly TlsSettings _settings;
     private readonly ILoggingAdapter _log;
     private readonly ITimeProvider _clock;
     private readonly Lock _gate = new();
     private Dictionary<string, byte[]> _files;
-    private TlsCredentials _current;
+    private volatile TlsCredentials _current;
+    private TlsCredentials? _held;   // Newer, but worse than the current ones. Time may change that.
+    private volatile CertificateUse _use = CertificateUse.Client;
     private TimeSpan _lastCheck;
-    private string? _problem;   // The last one that was logged, until the files are readable again.
+    private string? _problem;   // The last one that was logged, until the files change.
 
     /// <exception cref="TlsFileException">A file is invalid; the message names it.</exception>
     public TlsCredentialStore(TlsSettings settings, ILoggingAdapter log, ITimeProvider clock)
@@ -52,7 +52,21 @@ internal sealed class TlsCredentialStore
         }
     }
 
-    /// <summary>Logs a warning if the certificate expires soon, or if a revocation list is out of date.</summary>
+    public DateTimeOffset Now => _clock.Now;
+
+    /// <summary>Why new connections fail; null if the certificate works.</summary>
+    public string? Fault => Current.Review.FaultAt(Now, _use);
+
+    /// <summary>Says what the certificate and its successors must be good for. Default: a client.</summary>
+    public void UseFor(CertificateUse use)
+    {
+        // Without the lock: a server calls this, and must not wait for files.
+        if (_use == use) return;
+        _use = use;
+        LogDoubts();
+    }
+
+    /// <summary>Logs a warning if a certificate expires soon, or if a revocation list is out of date.</summary>
     public void WarnOfExpiry()
     {
         try
@@ -75,38 +89,48 @@ internal sealed class TlsCredentialStore
         {
             // Compares the contents: the files are small, and a symbolic link that now points elsewhere keeps its time stamp.
             var files = TlsCredentials.ReadFiles(_settings);
-            _problem = null;
-            if (files.All(file => _files[file.Key].AsSpan().SequenceEqual(file.Value))) return false;
+            if (!files.All(file => _files[file.Key].AsSpan().SequenceEqual(file.Value)))
+            {
+                (_files, _held, _problem) = (files, null, null);
+                _held = TlsCredentials.Read(_settings, files);
+            }
 
-            _files = files;
-            _current = TlsCredentials.Read(_settings, files);
-            _log.Info(
-                LogId.TlsReloaded,
-                "The TLS files have changed. New connections use the new files; open connections are kept.");
-            LogExpiry();
-            return true;
+            Report(_held?.Review.RegressionFrom(_current.Review, Now, _use));
         }
         catch (TlsFileException e)
         {
-            if (e.Message != _problem) _log.Warning(
-                LogId.TlsFilesUnusable, "{0} The previous files stay in effect.", e.Message);
-            _problem = e.Message;
-            return false;
+            Report(e.Message);
         }
+
+        if (_held is null || _problem is not null) return false;
+
+        (_current, _held) = (_held, null);
+        _log.Info(
+            LogId.TlsReloaded,
+            "The TLS files have changed. New connections use the new files; open connections are kept.");
+        LogDoubts();
+        LogExpiry();
+        return true;
+    }
+
+    private void Report(string? problem)
+    {
+        if (problem is not null && problem != _problem)
+            _log.Warning(LogId.TlsFilesUnusable, "{0} The previous files stay in effect.", problem);
+        _problem = problem;
+    }
+
+    private void LogDoubts()
+    {
+        var review = _current.Review;
+        foreach (var doubt in review.FaultAt(Now, _use) is { } fault ? [fault] : review.Doubts(_use))
+            _log.Warning(LogId.TlsFilesUnusable, "{0}", doubt);
     }
 
     private void LogExpiry()
     {
-        var end = _current.Own.TargetCertificate.NotAfter.ToUniversalTime();
-        var rest = end - _clock.Now.UtcDateTime;
-        if (rest < TimeSpan.Zero)
-            _log.Warning(
-                LogId.CertificateExpiry,
-                "The certificate in {0} expired on {1:u}: other processes refuse connections with this one.", _settings.Certificate, end);
-        else if (rest < ExpiryNotice)
-            _log.Warning(
-                LogId.CertificateExpiry,
-                "The certificate in {0} expires on {1:u}. Replace the file before then; no restart is needed.", _settings.Certificate, end);
+        foreach (var warning in _current.Review.ExpiryWarningsAt(Now))
+            _log.Warning(LogId.CertificateExpiry, "{0}", warning);
 
         if (_current.Revoked.NextUpdate is { } update && update < _clock.Now)
             _log.Warning(

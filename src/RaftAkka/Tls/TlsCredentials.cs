@@ -1,7 +1,5 @@
 using System.Net.Security;
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
-using System.Text;
 using Akka.Configuration;
 using RaftAkka.Settings;
 
@@ -10,28 +8,36 @@ namespace RaftAkka.Tls;
 /// <summary>The certificates, key and revocation lists in the files of <see cref="TlsSettings"/>.</summary>
 internal sealed class TlsCredentials
 {
-    private TlsCredentials(SslStreamCertificateContext own, X509Certificate2Collection authorities, RevocationList revoked) =>
-        (Own, Authorities, Revoked) = (own, authorities, revoked);
+    // For certificates and keys. All public CAs together take a quarter of a MiB.
+    private const int FileMebibytesMax = 16;
 
     /// <summary>This process's certificate with its key and the intermediate certificates.</summary>
-    public SslStreamCertificateContext Own { get; }
+    public required SslStreamCertificateContext Own { get; init; }
 
-    /// <summary>The trusted CA certificates. The machine's trust store is not used.</summary>
-    public X509Certificate2Collection Authorities { get; }
+    public required TrustedAuthorities Authorities { get; init; }
 
-    public RevocationList Revoked { get; }
+    public required RevocationList Revoked { get; init; }
+
+    public required CertificateReview Review { get; init; }
 
     /// <summary>Checks <c>raft.tls</c> and its files before an actor system starts with them.</summary>
     /// <returns>The settings; null if TLS is off.</returns>
     /// <exception cref="RaftConfigurationException">The settings or a file are invalid; the message says why.</exception>
     public static TlsSettings? Require(Config config)
     {
+        var settings = TlsSettings.From(config);
+        if (settings is not null) Require(settings);
+        if (settings?.ForClients() is { } clients && clients != settings) Require(clients);
+        return settings;
+    }
+
+    /// <summary>Reads and parses the files.</summary>
+    /// <exception cref="RaftConfigurationException">A file is invalid; the message says why.</exception>
+    public static TlsCredentials Require(TlsSettings settings)
+    {
         try
         {
-            var settings = TlsSettings.From(config);
-            if (settings is not null) Read(settings, ReadFiles(settings));
-            if (settings?.ForClients() is { } clients && clients != settings) Read(clients, ReadFiles(clients));
-            return settings;
+            return Read(settings, ReadFiles(settings));
         }
         catch (TlsFileException e)
         {
@@ -49,8 +55,9 @@ internal sealed class TlsCredentials
             try
             {
 #pragma warning disable RS0030 // IDisk is for the data directory; these files are only read.
-                files[file] = File.ReadAllBytes(file);
+                using Stream stream = File.OpenRead(file);
 #pragma warning restore RS0030
+                files[file] = Read(stream, file, isLimited: !settings.Revoked.Contains(file));
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
@@ -67,71 +74,50 @@ internal sealed class TlsCredentials
     /// <exception cref="TlsFileException">A file is invalid; the message names it.</exception>
     public static TlsCredentials Read(TlsSettings settings, IReadOnlyDictionary<string, byte[]> files)
     {
-        var (own, chain) = Parse(settings.Certificate, () => ReadOwn(settings, files));
-        if (!own.HasPrivateKey)
-            throw new TlsFileException(
-                settings.Certificate, "it has no private key", "Set raft.tls.key to the file with the key, or append the key to this file");
-
-        var authorities = new X509Certificate2Collection();
-        foreach (var file in settings.Authorities)
-        {
-            var found = Parse(file, () => CertificatesIn(Encoding.Latin1.GetString(files[file])));
-            if (found.Count == 0)
-                throw new TlsFileException(file, "it contains no certificate in PEM format", "Use the certificate of a CA");
-            authorities.AddRange(found);
-        }
-
+        var authorities = settings.Authorities
+            .SelectMany(file => Open(file).Certificates().Select(one => (File: file, Certificate: one)))
+            .ToList();
+        var trusted = new TrustedAuthorities([.. authorities.Select(one => one.Certificate)]);
         var revoked = new RevocationList();
         foreach (var file in settings.Revoked)
             Parse(file, () =>
             {
-                revoked.Add(files[file]);
+                revoked.Add(Open(file));
                 return true;
             });
 
-        // Offline: no network requests during handshakes.
-        return new TlsCredentials(SslStreamCertificateContext.Create(own, chain, offline: true), authorities, revoked);
+        return Parse(settings.Certificate, () =>
+        {
+            var own = OwnCertificate.Read(
+                Open(settings.Certificate), settings.Key is { } key ? Open(key) : null, settings.Password);
+
+            // Offline: no network requests during handshakes.
+            var context = SslStreamCertificateContext.Create(own.Leaf, own.Issuers, offline: true);
+            if (TrialHandshake.FailureOf(context) is { } failure)
+                throw new TlsFileException(
+                    settings.Certificate, $"this machine's TLS library refuses it ({failure})",
+                    "Use RSA with at least 2048 bits or ECDSA with P-256 or P-384, signed with SHA-256");
+
+            var review = new CertificateReview(settings, own, trusted, authorities, revoked);
+            return new TlsCredentials { Own = context, Authorities = trusted, Revoked = revoked, Review = review };
+        });
+
+        TlsFile Open(string file) => new(file, files[file]);
     }
 
-    private static (X509Certificate2 Own, X509Certificate2Collection Chain) ReadOwn(
-        TlsSettings settings, IReadOnlyDictionary<string, byte[]> files)
+    private static byte[] Read(Stream stream, string file, bool isLimited)
     {
-        var file = files[settings.Certificate];
-        var text = Encoding.Latin1.GetString(file);
-        if (!text.Contains("-----BEGIN", StringComparison.Ordinal))
+        using var all = new MemoryStream();
+        Span<byte> chunk = stackalloc byte[4096];
+        while (stream.Read(chunk) is > 0 and var count)
         {
-            var all = X509CertificateLoader.LoadPkcs12Collection(file, settings.Password);
-            var withKey = all.FirstOrDefault(one => one.HasPrivateKey) ?? all[0];
-            return (withKey, [.. all.Where(one => one != withKey)]);
+            if (isLimited && all.Length + count > FileMebibytesMax << 20)
+                throw new TlsFileException(
+                    file, $"it is larger than {FileMebibytesMax} MiB", "Check the file's name in raft.tls");
+            all.Write(chunk[..count]);
         }
 
-        var key = settings.Key is null ? text : Encoding.Latin1.GetString(files[settings.Key]);
-        var chain = CertificatesIn(text);
-        if (chain.Count == 0) throw new CryptographicException("it contains no certificate");
-        if (!key.Contains("PRIVATE KEY-----", StringComparison.Ordinal)) return (chain[0], []);
-
-        var own = settings.Password is null
-            ? X509Certificate2.CreateFromPem(text, key)
-            : X509Certificate2.CreateFromEncryptedPem(text, key, settings.Password);
-        return (WithUsableKey(own), [.. chain.Skip(1)]);
-    }
-
-    // The TLS of Windows runs in another process, and cannot use a key that exists only in this one's memory.
-    private static X509Certificate2 WithUsableKey(X509Certificate2 certificate)
-    {
-        if (!OperatingSystem.IsWindows()) return certificate;
-        using (certificate) return X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), password: null);
-    }
-
-    private static X509Certificate2Collection CertificatesIn(string pem)
-    {
-        var certificates = new X509Certificate2Collection();
-        certificates.ImportFromPem(pem);
-
-        // ImportFromPem skips a certificate that is cut off.
-        return certificates.Count == pem.AsSpan().Count("-----BEGIN CERTIFICATE-----")
-            ? certificates
-            : throw new CryptographicException("one of its certificates is damaged");
+        return all.ToArray();
     }
 
     private static T Parse<T>(string file, Func<T> read)
@@ -140,10 +126,10 @@ internal sealed class TlsCredentials
         {
             return read();
         }
-        catch (Exception e) when (e is CryptographicException or ArgumentException or FormatException)
+        catch (Exception e) when (
+            e is CryptographicException or ArgumentException or FormatException or NotSupportedException)
         {
-            // .NET's message does not contain the password.
-            throw new TlsFileException(file, e.Message.TrimEnd('.'), "Check the file, its key and raft.tls.password", e);
+            throw new TlsFileException(file, e.Message.TrimEnd('.'), "Check the file", e);
         }
     }
 }

@@ -23,6 +23,15 @@ internal sealed class TlsHandshakes(TlsSettings settings, TlsCredentialStore cre
     /// <summary>Warns if this process's certificate expires soon. Call it once a day.</summary>
     public void WarnOfExpiry() => credentials.WarnOfExpiry();
 
+    /// <summary>What this process knows about why a server may have refused it.</summary>
+    public string DescribeRefusal()
+    {
+        var current = credentials.Current;
+        return current.Review.SuspicionAt(credentials.Now)?.TrimEnd('.')
+            ?? $"It may have refused the certificate in {settings.Certificate}, from the issuer "
+                + current.Own.TargetCertificate.Issuer;
+    }
+
     /// <summary>Performs the handshake of an incoming connection.</summary>
     /// <exception cref="AuthenticationException">The handshake failed; the message says why.</exception>
     public Task<SslStream> AcceptAsync(Socket socket, CancellationToken timeout)
@@ -33,11 +42,11 @@ internal sealed class TlsHandshakes(TlsSettings settings, TlsCredentialStore cre
             ServerCertificateContext = current.Own,
             ClientCertificateRequired = true,
             EnabledSslProtocols = Protocols,
-            CertificateChainPolicy = PolicyOf(current),
+            CertificateChainPolicy = current.Authorities.Policy(),
             AllowRenegotiation = false,
             AllowTlsResume = false,
         };
-        return AuthenticateAsync(socket, current, checksHost: false, (stream, check) =>
+        return AuthenticateAsync(socket, current, isDial: false, (stream, check) =>
         {
             options.RemoteCertificateValidationCallback = check;
             return stream.AuthenticateAsServerAsync(options, timeout);
@@ -57,19 +66,19 @@ internal sealed class TlsHandshakes(TlsSettings settings, TlsCredentialStore cre
             TargetHost = host,
             ClientCertificateContext = current.Own,
             EnabledSslProtocols = Protocols,
-            CertificateChainPolicy = PolicyOf(current),
+            CertificateChainPolicy = current.Authorities.Policy(),
             AllowRenegotiation = false,
             AllowTlsResume = false,
         };
-        return AuthenticateAsync(socket, current, settings.ChecksHost, (stream, check) =>
+        return AuthenticateAsync(socket, current, isDial: true, (stream, check) =>
         {
             options.RemoteCertificateValidationCallback = check;
             return stream.AuthenticateAsClientAsync(options, timeout);
         });
     }
 
-    private static async Task<SslStream> AuthenticateAsync(
-        Socket socket, TlsCredentials current, bool checksHost, Func<SslStream, RemoteCertificateValidationCallback, Task> shake)
+    private async Task<SslStream> AuthenticateAsync(
+        Socket socket, TlsCredentials current, bool isDial, Func<SslStream, RemoteCertificateValidationCallback, Task> shake)
     {
         string? refusal = null;
         var stream = new SslStream(new ReadAheadStream(socket));
@@ -77,8 +86,8 @@ internal sealed class TlsHandshakes(TlsSettings settings, TlsCredentialStore cre
         {
             await shake(stream, (_, certificate, chain, errors) =>
             {
-                if (!checksHost) errors &= ~SslPolicyErrors.RemoteCertificateNameMismatch;
-                refusal = RefusalOf(certificate as X509Certificate2, chain, errors, current.Revoked);
+                if (!isDial || !ChecksHost) errors &= ~SslPolicyErrors.RemoteCertificateNameMismatch;
+                refusal = RefusalOf(certificate as X509Certificate2, chain, errors, current, isDial);
                 return refusal is null;
             }).ConfigureAwait(false);
             return stream;
@@ -92,34 +101,25 @@ internal sealed class TlsHandshakes(TlsSettings settings, TlsCredentialStore cre
         }
     }
 
-    private static X509ChainPolicy PolicyOf(TlsCredentials current)
-    {
-        // RefusalOf checks the revocation lists.
-        var policy = new X509ChainPolicy
-        {
-            TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck,
-            DisableCertificateDownloads = true,
-        };
-        policy.CustomTrustStore.AddRange(current.Authorities);
-        return policy;
-    }
-
-    private static string? RefusalOf(
-        X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors, RevocationList revoked)
+    private string? RefusalOf(
+        X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors, TlsCredentials current,
+        bool isDial)
     {
         if (certificate is null || errors.HasFlag(SslPolicyErrors.RemoteCertificateNotAvailable)) return "it sent no certificate";
 
         var described = $"its certificate ({certificate.Subject}, serial number {certificate.SerialNumber})";
-        if (errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors))
-        {
-            var problems = chain?.ChainStatus.Select(status => status.StatusInformation.Trim().TrimEnd('.')).Distinct() ?? [];
-            return $"{described} is not trusted: {string.Join("; ", problems)}";
-        }
+        if (chain is null) return $"{described} is not trusted: it has no chain";
 
-        if (chain?.ChainElements.Any(element => revoked.Contains(element.Certificate)) ?? revoked.Contains(certificate))
+        var usage = isDial ? "serverAuth" : "clientAuth";
+        if (errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors)
+            && current.Authorities.RefusalOf(chain, usage, credentials.Now) is { } refusal)
+            return $"{described} is not trusted: {refusal}";
+
+        if (chain.ChainElements.Any(element => current.Revoked.Contains(element.Certificate)))
             return $"{described} is revoked";
         return errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
-            ? $"{described} does not name the host that this process connected to (raft.tls.check-host)"
+            ? $"{described} does not name the host that this process connected to (raft.tls.check-host): "
+                + CertificateHosts.Describe(certificate)
             : null;
     }
 

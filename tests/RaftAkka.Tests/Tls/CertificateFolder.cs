@@ -1,54 +1,92 @@
+using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
-using RaftAkka.Tool.Certificates;
 
 namespace RaftAkka.Tests.Tls;
 
-/// <summary>Certificates of an authority of their own, as files.</summary>
+/// <summary>
+/// Certificates as a company has them, in files: <c>ca.pem</c> is the root, and an intermediate CA issues them.
+/// </summary>
 internal sealed class CertificateFolder : IDisposable
 {
+    public const string ServerAuth = "1.3.6.1.5.5.7.3.1";
+    public const string ClientAuth = "1.3.6.1.5.5.7.3.2";
+
     public static readonly TimeSpan Year = TimeSpan.FromDays(365);
     public static readonly TimeSpan ListValidity = TimeSpan.FromDays(7);
 
     private readonly TempFolder _folder = new();
     private readonly DateTimeOffset _now;
-    private readonly CertificatePem _authority;
+    private byte _serial;
 
     /// <param name="now">The time at which all of it is issued; by default now.</param>
-    public CertificateFolder(DateTimeOffset? now = null)
+    /// <param name="rootLasts">The rest of the root's validity; by default a year.</param>
+    public CertificateFolder(DateTimeOffset? now = null, TimeSpan? rootLasts = null)
     {
         _now = now ?? DateTimeOffset.UtcNow;
-        _authority = CertificateMaker.Authority("tests", _now - Year, 2 * Year);
-        File.WriteAllText(this["ca.pem"], _authority.Certificate);
-        File.WriteAllText(this["revoked.pem"], List([]));
+        Root = Authority("root", by: null, rootLasts);
+        Issuing = Authority("issuing", Root);
+        Trust(Root);
+        Revoke();
     }
+
+    public X509Certificate2 Root { get; }
+
+    /// <summary>The CA of the next certificates.</summary>
+    public X509Certificate2 Issuing { get; set; }
 
     public string this[string name] => Path.Combine(_folder.Path, name);
 
-    /// <summary>Issues a certificate, with its key in the same file.</summary>
-    public string Issue(string name, string[] hosts, DateTimeOffset? at = null, TimeSpan? validity = null)
+    /// <summary>Creates a CA. Those of two folders differ only in their keys.</summary>
+    public X509Certificate2 Authority(string name, X509Certificate2? by, TimeSpan? lasts = null)
     {
-        var made = CertificateMaker.Issue(_authority, name, hosts, at ?? _now, validity ?? Year);
-        File.WriteAllText(this[name + ".pem"], made.Certificate + "\n" + made.Key);
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, critical: true));
+        var (from, until) = (_now - Year, _now + (lasts ?? Year));
+        return by is null
+            ? request.CreateSelfSigned(from, until)
+            : Sign(request, by, from, until).CopyWithPrivateKey(key);
+    }
+
+    /// <summary>Replaces the trusted CAs.</summary>
+    public void Trust(params X509Certificate2[] authorities) =>
+        File.WriteAllLines(this["ca.pem"], authorities.Select(one => one.ExportCertificatePem()));
+
+    /// <summary>Issues a certificate, with its CA and its key in the same file. A client has no hosts.</summary>
+    public string Issue(
+        string name, string[] hosts, DateTimeOffset? at = null, TimeSpan? validity = null,
+        string[]? usages = null, AsymmetricAlgorithm? key = null, bool withIssuer = true)
+    {
+        using var usual = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        key ??= usual;
+        var request = new CertificateRequest(new($"CN={name}"), new PublicKey(key), HashAlgorithmName.SHA256);
+        usages ??= hosts.Length > 0 ? [ServerAuth, ClientAuth] : [ClientAuth];
+        OidCollection oids = [.. usages.Select(usage => new Oid(usage))];
+        if (oids.Count > 0) request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension(oids, false));
+        if (hosts.Length > 0) request.CertificateExtensions.Add(NamesOf(hosts));
+
+        using var made = Sign(request, Issuing, (at ?? _now).AddHours(-1), (at ?? _now) + (validity ?? Year));
+        var issuer = withIssuer ? Issuing.ExportCertificatePem() : "";
+        File.WriteAllLines(
+            this[name + ".pem"], [made.ExportCertificatePem(), issuer, key.ExportPkcs8PrivateKeyPem()]);
         return this[name + ".pem"];
     }
 
-    /// <summary>Issues a certificate of an intermediate CA, and adds the root CA to the trusted ones.</summary>
-    public void IssueByIntermediate(string name, string[] hosts)
+    public void Revoke(params string[] names)
     {
-        using var rootKey = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using var root = RequestOfAuthority("root", rootKey).CreateSelfSigned(_now - Year, _now + Year);
-        using var intermediate = RequestOfAuthority("intermediate", key).Create(root, _now - Year, _now + Year, [1]);
-        var authority = new CertificatePem(intermediate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
-        var made = CertificateMaker.Issue(authority, name, hosts, _now, Year);
-        File.WriteAllText(this[name + ".pem"], $"{made.Certificate}\n{authority.Certificate}\n{made.Key}");
-        File.AppendAllText(this["ca.pem"], $"\n{root.ExportCertificatePem()}");
-    }
+        var list = new CertificateRevocationListBuilder();
+        foreach (var name in names)
+        {
+            using var certificate = X509Certificate2.CreateFromPem(File.ReadAllText(this[name + ".pem"]));
+            list.AddEntry(certificate);
+        }
 
-    public void Revoke(params string[] names) => File.WriteAllText(this["revoked.pem"], List(names));
+        var encoded = list.Build(Issuing, 1, _now + ListValidity, HashAlgorithmName.SHA256, thisUpdate: _now);
+        File.WriteAllText(this["revoked.pem"], PemEncoding.WriteString("X509 CRL", encoded));
+    }
 
     /// <summary>The section <c>raft.tls</c> of a process with this certificate.</summary>
     public string Settings(string name, CertificateFolder? trusts = null) =>
@@ -64,25 +102,24 @@ internal sealed class CertificateFolder : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    private static CertificateRequest RequestOfAuthority(string name, ECDsa key)
+    private static X509Extension NamesOf(string[] hosts)
     {
-        var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, critical: true));
-        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
-        return request;
-    }
-
-    private string List(string[] names)
-    {
-        using var issuer = X509Certificate2.CreateFromPem(_authority.Certificate, _authority.Key);
-        var list = new CertificateRevocationListBuilder();
-        foreach (var name in names)
+        var names = new SubjectAlternativeNameBuilder();
+        foreach (var host in hosts)
         {
-            using var certificate = X509Certificate2.CreateFromPem(File.ReadAllText(this[name + ".pem"]));
-            list.AddEntry(certificate);
+            if (IPAddress.TryParse(host, out var address)) names.AddIpAddress(address);
+            else names.AddDnsName(host);
         }
 
-        var encoded = list.Build(issuer, 1, _now + ListValidity, HashAlgorithmName.SHA256, thisUpdate: _now);
-        return PemEncoding.WriteString("X509 CRL", encoded);
+        return names.Build();
+    }
+
+    // This overload lets a certificate outlive its CA, as other tools do.
+    private X509Certificate2 Sign(
+        CertificateRequest request, X509Certificate2 by, DateTimeOffset from, DateTimeOffset until)
+    {
+        using var key = by.GetECDsaPrivateKey()!;
+        var signer = X509SignatureGenerator.CreateForECDsa(key);
+        return request.Create(by.SubjectName, signer, from, until, [++_serial]);
     }
 }

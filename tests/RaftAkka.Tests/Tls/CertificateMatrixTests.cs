@@ -26,26 +26,59 @@ public sealed class CertificateMatrixTests : IDisposable
 
     private readonly CertificateFolder _files = new();
     private readonly CertificateFolder _others = new();
+    private readonly X509Certificate2 _expired;
+
+    public CertificateMatrixTests() => _expired = _files.Authority("old", _files.Root, TimeSpan.FromDays(-1));
 
     public void Dispose()
     {
         _files.Dispose();
         _others.Dispose();
+        _expired.Dispose();
     }
 
     [Theory]
     [InlineData("valid", Accepted, Accepted)]
-    [InlineData("of an intermediate CA", Accepted, Accepted)]
+    [InlineData("of the root", Accepted, Accepted)]
+    [InlineData("of a sibling CA", Accepted, Accepted)]
+    [InlineData("without its CA", "ends at the issuer CN=issuing", "ends at the issuer CN=issuing")]
+    [InlineData("of an expired CA", "its CA CN=old expired on ", "its CA CN=old expired on ")]
+    [InlineData("for web servers", "usage clientAuth", Accepted)]
     [InlineData("for clients", Accepted, NotTrusted)]
     [InlineData("for another host", Accepted, OtherHost)]
     [InlineData("expired", NotTrusted, NotTrusted)]
     [InlineData("not valid yet", NotTrusted, NotTrusted)]
     [InlineData("of another CA", NotTrusted, NotTrusted)]
     [InlineData("revoked", "is revoked", "is revoked")]
-    public async Task A_certificate_is_accepted_or_refused_with_the_reason(string certificate, string ofClient, string ofServer)
+    public Task A_certificate_is_accepted_or_refused_with_the_reason(string certificate, string ofClient, string ofServer) =>
+        AssertJudgedAsync(certificate, ofClient, ofServer);
+
+    [Theory]
+    [InlineData("valid", Accepted, Accepted)]
+    [InlineData("without its CA", Accepted, Accepted)]
+    [InlineData("of a subordinate CA", Accepted, Accepted)]
+    [InlineData("of the root", "ends at the issuer CN=root", "ends at the issuer CN=root")]
+    [InlineData("of a sibling CA", "ends at the issuer CN=root", "ends at the issuer CN=root")]
+    [InlineData("of another CA", NotTrusted, NotTrusted)]   // With the same name and serial number.
+    [InlineData("of a certificate that is no CA", NotTrusted, NotTrusted)]
+    [InlineData("of an expired CA", "its CA CN=old expired on ", "its CA CN=old expired on ")]
+    [InlineData("for clients", Accepted, "usage serverAuth")]
+    [InlineData("for web servers", "usage clientAuth", Accepted)]
+    [InlineData("for another host", Accepted, OtherHost)]
+    [InlineData("expired", "it expired on ", "it expired on ")]
+    [InlineData("not valid yet", NotTrusted, NotTrusted)]
+    [InlineData("revoked", "is revoked", "is revoked")]
+    public Task An_issuing_CA_is_trusted_without_its_root_and_its_siblings(
+        string certificate, string ofClient, string ofServer)
     {
-        var shown = Process(Settings(certificate));
+        _files.Trust(_files.Issuing, _expired);
+        return AssertJudgedAsync(certificate, ofClient, ofServer);
+    }
+
+    private async Task AssertJudgedAsync(string certificate, string ofClient, string ofServer)
+    {
         _files.Issue("good", [Host]);
+        var shown = Process(Settings(certificate));
         var good = Process(_files.Settings("good"));
 
         // A second connection that resumed the first one's session would lack the intermediate CA.
@@ -81,6 +114,7 @@ public sealed class CertificateMatrixTests : IDisposable
 #pragma warning restore SYSLIB0039, CA5397
     public async Task Old_versions_of_TLS_are_refused(SslProtocols version, string refusal)
     {
+        _files.Trust(_files.Issuing);
         using var certificate = X509Certificate2.CreateFromPemFile(_files.Issue("good", [Host]));
 
         var (byServer, _) = await ConnectAsync(Process(_files.Settings("good")), socket => ShakeAsync(
@@ -92,13 +126,23 @@ public sealed class CertificateMatrixTests : IDisposable
     private string Settings(string certificate)
     {
         string[] here = [Host];
+        _files.Issuing = certificate switch
+        {
+            "of the root" => _files.Root,
+            "of a sibling CA" => _files.Authority("sibling", _files.Root),
+            "of a subordinate CA" => _files.Authority("subordinate", _files.Issuing),
+            "of an expired CA" => _expired,
+            "of a certificate that is no CA" => X509Certificate2.CreateFromPemFile(_files["good.pem"]),
+            _ => _files.Issuing,
+        };
         switch (certificate)
         {
             case "for clients": _files.Issue("shown", []); break;
             case "for another host": _files.Issue("shown", ["127.0.0.2", "n1.example.com"]); break;
             case "expired": _files.Issue("shown", here, DateTimeOffset.UtcNow.AddDays(-30), TimeSpan.FromDays(10)); break;
             case "not valid yet": _files.Issue("shown", here, DateTimeOffset.UtcNow.AddDays(1)); break;
-            case "of an intermediate CA": _files.IssueByIntermediate("shown", here); break;
+            case "without its CA": _files.Issue("shown", here, withIssuer: false); break;
+            case "for web servers": _files.Issue("shown", here, usages: [CertificateFolder.ServerAuth]); break;
             case "of another CA":
                 _others.Issue("shown", here);
                 return _others.Settings("shown", trusts: _files);

@@ -9,6 +9,7 @@ namespace RaftAkka.Tests.Tls;
 /// <summary>Which processes connect with mutual TLS, and what a refused one does to the others: nothing.</summary>
 public sealed class TlsConnectionTests() : Akka.TestKit.Xunit2.TestKit("akka { loglevel = WARNING, stdout-loglevel = OFF }")
 {
+    private const string Host = "localhost";
     private const string Server = "raftakka";
     private const string Client = "client";
 
@@ -24,7 +25,7 @@ public sealed class TlsConnectionTests() : Akka.TestKit.Xunit2.TestKit("akka { l
         var server = StartServer();
 
         ExpectAnswers(Start(Client, "ann", []), server);
-        ExpectAnswers(Start(Server, "n2", ["127.0.0.1"]), server);   // Another server.
+        ExpectAnswers(Start(Server, "n2", [Host]), server);   // Another server.
     }
 
     [Fact]
@@ -39,7 +40,7 @@ public sealed class TlsConnectionTests() : Akka.TestKit.Xunit2.TestKit("akka { l
     public void A_certificate_of_another_CA_is_refused_and_others_are_still_served()
     {
         using var others = new CertificateFolder();
-        others.Issue("eve", ["127.0.0.1"]);
+        others.Issue("eve", [Host]);
 
         Refuses("is not trusted: ", () => Start(Client, others.Settings("eve", trusts: _certificates)));
     }
@@ -76,7 +77,7 @@ public sealed class TlsConnectionTests() : Akka.TestKit.Xunit2.TestKit("akka { l
     [Fact]
     public void Towards_a_client_a_server_needs_a_certificate_for_its_host()
     {
-        var client = Start(Client, "ann", ["127.0.0.1"]);
+        var client = Start(Client, "ann", [Host]);
         client.EventStream.Subscribe(TestActor, typeof(Warning));
 
         Start(Server, "bea", []).ActorSelection(PathTo(client)).Tell("hello");
@@ -164,7 +165,7 @@ public sealed class TlsConnectionTests() : Akka.TestKit.Xunit2.TestKit("akka { l
 
     private ActorSystem StartServer()
     {
-        var server = Start(Server, "n1", ["127.0.0.1"]);
+        var server = Start(Server, "n1", [Host]);
         server.ActorOf(Props.Create(() => new Echo()), "echo");
         return server;
     }
@@ -183,7 +184,7 @@ public sealed class TlsConnectionTests() : Akka.TestKit.Xunit2.TestKit("akka { l
               actor.provider = remote
               loglevel = WARNING
               stdout-loglevel = OFF
-              remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
+              remote.dot-netty.tcp { hostname = {{Host}}, port = 0 }
               coordinated-shutdown.run-by-actor-system-terminate = off
               coordinated-shutdown.terminate-actor-system = off
             }

@@ -33,6 +33,8 @@ internal sealed class ClientContext(
 
     public required AddressAliases Aliases { get; init; }
 
+    public DialFailures Failures { get; init; } = new();
+
     public ClusterMap Map { get; } = new(settings.Seeds);
 
     /// <summary>The number of the latest request. Every try of a request has a number of its own.</summary>

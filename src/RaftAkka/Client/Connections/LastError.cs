@@ -10,6 +10,9 @@ internal sealed class LastError(ClientContext context, KnownServers servers)
     private string? _silentAddress;   // It accepted a connection, but no server answered there.
     private AliasFound? _alias;
 
+    /// <summary>Whether TLS has failed at all addresses, so that the servers are up.</summary>
+    public bool IsOfTls => context.Map.Addresses.All(address => context.Failures.At(address) is { IsOfTls: true });
+
     public void Set(string error) => _error = error;
 
     public void OnAlias(AliasFound found)
@@ -29,11 +32,21 @@ internal sealed class LastError(ClientContext context, KnownServers servers)
 
     public override string ToString()
     {
+        var dialed = context.Map.AllAddresses.Union(_alias is null ? [] : [_alias.Server], StringComparer.Ordinal);
+        var (error, failures) = (Describe(), context.Failures.Describe(dialed));
+        return error is not null && failures is not null
+            ? $"{error}; {failures}"
+            : error ?? failures ?? "no server has answered yet";
+    }
+
+    private string? Describe()
+    {
         if (_error is not null) return _error;
         if (_alias is not null && servers.IsEmpty)
             return $"{_alias.Alias} leads to a server with the address {_alias.Server}, but no server of group "
                 + $"'{context.Settings.Group}' has answered there; clients have to reach that address";
-        if (_silentAddress is null || !servers.IsEmpty) return "no server has answered yet";
+        if (_silentAddress is null || !servers.IsEmpty || context.Failures.At(_silentAddress) is not null)
+            return null;
 
         return $"{_silentAddress} accepts connections, but no server of group '{context.Settings.Group}' in an actor system named "
             + $"'{context.Settings.ServerSystem}' answers there; check the name of the servers' actor system (ServerSystem, "

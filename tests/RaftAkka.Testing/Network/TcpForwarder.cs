@@ -1,7 +1,8 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 
-namespace RaftAkka.Processes.Support;
+namespace RaftAkka.Testing.Network;
 
 /// <summary>Takes connections at one address and passes them on to another, like a port mapping.</summary>
 internal sealed class TcpForwarder : IDisposable
@@ -9,7 +10,7 @@ internal sealed class TcpForwarder : IDisposable
     private readonly TcpListener _listener;
     private readonly int _target;
     private readonly CancellationTokenSource _stop = new();
-    private int _connections;
+    private readonly ConcurrentQueue<TcpClient> _callers = [];
 
     public TcpForwarder(IPAddress address, int port, int target)
     {
@@ -18,7 +19,13 @@ internal sealed class TcpForwarder : IDisposable
         _ = AcceptAllAsync();
     }
 
-    public int Connections => Volatile.Read(ref _connections);
+    public int Connections => _callers.Count;
+
+    /// <summary>Breaks the open connections. New ones are passed on again.</summary>
+    public void Cut()
+    {
+        foreach (var caller in _callers) caller.Dispose();
+    }
 
     public void Dispose()
     {
@@ -41,7 +48,7 @@ internal sealed class TcpForwarder : IDisposable
 
     private async Task PassOnAsync(TcpClient caller, CancellationToken stop)
     {
-        Interlocked.Increment(ref _connections);
+        _callers.Enqueue(caller);
         using var from = caller;
         using var to = new TcpClient();
         try

@@ -1,0 +1,43 @@
+using Akka.Configuration;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Tls;
+
+/// <summary>Checks before a start that a server or client can work with its certificates.</summary>
+internal static class TlsCheck
+{
+    /// <summary>Loads and judges all files in <c>raft.tls</c>.</summary>
+    /// <param name="config">The configuration.</param>
+    /// <param name="server">The settings of the server; null for a client.</param>
+    /// <param name="now">The time.</param>
+    /// <returns>Warnings; none if TLS is off.</returns>
+    /// <exception cref="RaftConfigurationException">The files cannot work; the message says why.</exception>
+    public static IReadOnlyList<string> Run(Config config, RaftNodeSettings? server, DateTimeOffset now)
+    {
+        if (TlsSettings.From(config) is not { } settings) return [];
+        if (server is null) return Run(settings, CertificateUse.Client, now);
+
+        var warnings = Run(settings, CertificateUse.OfServer(server, server.Members.Count), now);
+        return server.ListenClients is null
+            ? warnings
+            : [.. warnings.Union(Run(settings.ForClients(), CertificateUse.AddressForClients, now))];
+    }
+
+    /// <summary>
+    /// Checks a server in an application. A single one serves the application without a connection, so it
+    /// starts with any certificate, and logs the fault.
+    /// </summary>
+    /// <exception cref="RaftConfigurationException">The files cannot work; the message says why.</exception>
+    public static void RunForHosted(Config config, RaftNodeSettings server, DateTimeOffset now)
+    {
+        if (server.Members.Count > 1) Run(config, server, now);
+    }
+
+    private static List<string> Run(TlsSettings settings, CertificateUse use, DateTimeOffset now)
+    {
+        var review = TlsCredentials.Require(settings).Review;
+        return review.FaultAt(now, use) is { } fault
+            ? throw new RaftConfigurationException("raft.tls", [fault])
+            : [.. review.Doubts(use), .. review.ExpiryWarningsAt(now)];
+    }
+}

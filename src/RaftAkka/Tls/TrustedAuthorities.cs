@@ -1,0 +1,58 @@
+using System.Security.Cryptography.X509Certificates;
+
+namespace RaftAkka.Tls;
+
+/// <summary>
+/// The CAs in <c>raft.tls.authorities</c>. Each one is a trust anchor (RFC 5280 §6.1), whether it is a root
+/// or not. The machine's trust store is not used.
+/// </summary>
+internal sealed class TrustedAuthorities(X509Certificate2Collection listed)
+{
+    // .NET trusts only roots. It checks the rest of a chain all the same, and reports each fault.
+    private const X509ChainStatusFlags NoRoot =
+        X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot;
+
+    /// <summary>The policy for chains. <see cref="RevocationList"/> checks revocations.</summary>
+    public X509ChainPolicy Policy()
+    {
+        var policy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            RevocationMode = X509RevocationMode.NoCheck,
+            DisableCertificateDownloads = true,
+        };
+        policy.CustomTrustStore.AddRange(listed);
+        return policy;
+    }
+
+    // Equals compares only the issuer's name and the serial number, which anybody can copy.
+    public bool Contains(X509Certificate2 certificate) =>
+        listed.Any(one => one.RawDataMemory.Span.SequenceEqual(certificate.RawDataMemory.Span));
+
+    /// <summary>Why a chain that .NET has refused is not trusted; null if it only lacks the root.</summary>
+    /// <param name="chain">A chain that was built with <see cref="Policy"/>.</param>
+    /// <param name="usage">The extended key usage that was demanded.</param>
+    /// <param name="now">The time.</param>
+    public string? RefusalOf(X509Chain chain, string usage, DateTimeOffset now)
+    {
+        var path = chain.ChainElements.Select(element => element.Certificate).ToList();
+        if (path.Count == 0) return "its chain could not be built";
+
+        var faults = chain.ChainStatus.Where(status => (status.Status & ~NoRoot) != 0).ToList();
+        if (faults.Count < chain.ChainStatus.Length && !path.Skip(1).Any(Contains))
+            return $"its chain ends at the issuer {path[^1].Issuer}, which is not in raft.tls.authorities. "
+                + "List that CA, or append the intermediate CAs to the certificate's file";
+
+        // OpenSSL does not check the dates of the last certificate in a chain without a root.
+        foreach (var one in path)
+            if (Validity.Of(one, one == path[0] ? "it" : $"its CA {one.Subject}").FaultAt(now) is { } fault)
+                return fault;
+
+        if (faults.Any(fault => fault.Status.HasFlag(X509ChainStatusFlags.NotValidForUsage)))
+            return $"it lacks the extended key usage {usage}, or its CA may not issue such certificates";
+        if (chain.ChainStatus.Length == 0) return "its chain is invalid";
+        return faults.Count == 0
+            ? null
+            : string.Join("; ", faults.Select(one => one.StatusInformation.Trim().TrimEnd('.')).Distinct());
+    }
+}

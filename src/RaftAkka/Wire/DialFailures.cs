@@ -1,0 +1,53 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+using Akka.Actor;
+
+namespace RaftAkka.Wire;
+
+/// <summary>Why a connection could not be opened.</summary>
+/// <param name="Reason">The reason, without a full stop.</param>
+/// <param name="IsOfTls">Whether the other side was reached, and TLS failed.</param>
+internal sealed record DialFailure(string Reason, bool IsOfTls);
+
+/// <summary>
+/// The addresses, <c>host:port</c>, whose last dial failed. The transport writes them down for the errors of
+/// clients and servers, because Akka's events call a peer that refuses a connection "shutting down".
+/// Thread-safe.
+/// </summary>
+internal sealed class DialFailures
+{
+    // A server also dials clients that are gone for good. The addresses that matter fail again soon.
+    private const int AddressesMax = 1024;
+
+    private static readonly ConditionalWeakTable<ActorSystem, DialFailures> BySystem = [];
+
+    private readonly ConcurrentDictionary<string, DialFailure> _last = new(StringComparer.OrdinalIgnoreCase);
+
+    public static DialFailures Of(ActorSystem system) => BySystem.GetValue(system, static _ => new());
+
+    public DialFailure? At(string address) => _last.GetValueOrDefault(address);
+
+    /// <summary>A sentence to append to an error, after a space; empty if no dial has failed.</summary>
+    public string NoteOn(string address) => At(address) is { } last ? $" Cannot connect: {last.Reason}." : "";
+
+    /// <summary>The failures at these addresses, each reason once; null if there are none.</summary>
+    public string? Describe(IEnumerable<string> addresses)
+    {
+        var reasons = addresses.GroupBy(address => At(address)?.Reason).Where(same => same.Key is not null)
+            .Select(same => $"cannot connect to {string.Join(", ", same)}: {same.Key}").ToList();
+        return reasons.Count == 0 ? null : string.Join("; ", reasons);
+    }
+
+    /// <returns>Whether the failure differs from the last one at this address.</returns>
+    public bool Record(Address remote, DialFailure failure)
+    {
+        if (At(HostAndPort(remote)) == failure) return false;
+        if (_last.Count >= AddressesMax) _last.Clear();
+        _last[HostAndPort(remote)] = failure;
+        return true;
+    }
+
+    public void Clear(Address remote) => _last.TryRemove(HostAndPort(remote), out _);
+
+    private static string HostAndPort(Address address) => $"{address.Host}:{address.Port}";
+}

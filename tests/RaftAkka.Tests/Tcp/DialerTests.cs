@@ -1,0 +1,120 @@
+using System.Net;
+using System.Net.Sockets;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Event;
+using RaftAkka.Inbound;
+using RaftAkka.Tcp;
+using RaftAkka.Wire;
+
+namespace RaftAkka.Tests.Tcp;
+
+/// <summary>Names with several addresses, with those of the other family, and with none.</summary>
+public sealed class DialerTests : IDisposable
+{
+    private static readonly IPAddress First = IPAddress.Parse("127.0.0.2");
+    private static readonly IPAddress Second = IPAddress.Loopback;
+
+    private readonly TcpListener _second = new(Second, 0);
+    private readonly Socket _first = NewSocket();   // It refuses connections until it listens.
+    private readonly DialFailures _failures = new();
+    private readonly Address _remote;
+
+    public DialerTests()
+    {
+        _second.Start();
+        _remote = new Address("tcp", "raftakka", "raft.test", ((IPEndPoint)_second.LocalEndpoint).Port);
+    }
+
+    public void Dispose()
+    {
+        _first.Dispose();
+        _second.Dispose();
+    }
+
+    [SkippableFact]
+    public async Task The_next_address_is_used_if_the_first_one_is_down()
+    {
+        BindFirst();
+
+        Assert.Equal(Second, await DialAsync(DialerOf([First, Second])));
+    }
+
+    [SkippableFact]
+    public async Task An_address_that_accepts_but_does_not_answer_is_last_in_the_next_dial()
+    {
+        BindFirst();
+        _first.Listen();
+        var dialer = DialerOf([First, Second]);
+
+        Assert.Equal(First, await DialAsync(dialer));
+        dialer.OnAnswer(_remote);
+        Assert.Equal(First, await DialAsync(dialer));
+        Assert.Equal(Second, await DialAsync(dialer));
+    }
+
+    [Fact]
+    public async Task The_other_family_is_used_if_the_preferred_one_has_no_address() =>
+        Assert.Equal(Second, await DialAsync(DialerOf([Second], "dns-use-ipv6 = true")));
+
+    [Fact]
+    public async Task An_attempt_that_hangs_is_overtaken_after_its_head_start_and_canceled()
+    {
+        var (hanging, headStart) = (new TaskCompletionSource<Socket>(), new TaskCompletionSource());
+        using var winner = NewSocket();
+        var race = ConnectionRace.RunAsync(
+            [hanging.Task, Task.FromResult(winner)],
+            (attempt, stop) =>
+            {
+                stop.Register(() => hanging.TrySetCanceled(stop));
+                return attempt;
+            },
+            () => headStart.Task, CancellationToken.None);
+        Assert.False(race.IsCompleted);
+
+        headStart.SetResult();
+
+        Assert.Same(winner, await race);
+        Assert.True(hanging.Task.IsCanceled);
+    }
+
+    [SkippableTheory]
+    [InlineData(false, "the name 'raft.test' does not resolve")]
+    [InlineData(true, "refused")]
+    public async Task The_cause_of_a_failure_is_kept_until_the_server_answers(bool resolves, string cause)
+    {
+        BindFirst();
+        var dialer = DialerOf(resolves ? [First] : [], "dns-use-ipv6 = true");
+        string[] addresses = [$"raft.test:{_remote.Port}"];
+
+        dialer.OnFailure(await Assert.ThrowsAsync<SocketException>(() => DialAsync(dialer)), _remote);
+        Assert.Contains(cause, _failures.Describe(addresses), StringComparison.Ordinal);
+
+        dialer.OnAnswer(_remote);
+        Assert.Null(_failures.Describe(addresses));
+    }
+
+    private static Socket NewSocket() => new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+
+    private void BindFirst()
+    {
+        Skip.If(OperatingSystem.IsMacOS(), "macOS has only one loopback address.");
+        _first.Bind(new IPEndPoint(First, _remote.Port!.Value));
+    }
+
+    private async Task<IPAddress> DialAsync(Dialer dialer)
+    {
+        var (socket, _, host) = await dialer.ConnectAsync(_remote, IPAddress.Any);
+        socket.Dispose();
+        return host;
+    }
+
+    private Dialer DialerOf(IPAddress[] ipv4, string settings = "port = 0") => new(
+        TcpSettings.From(ConfigurationFactory.ParseString(settings)), handshakes: null, _failures,
+        new RemoteWarnings(NoLogger.Instance, () => TimeSpan.Zero), _ => new TaskCompletionSource().Task)
+    {
+        Resolve = (_, family, _) => family == AddressFamily.InterNetwork && ipv4.Length > 0
+            ? Task.FromResult(ipv4)
+            : Task.FromException<IPAddress[]>(new SocketException((int)SocketError.HostNotFound)),
+    };
+}
