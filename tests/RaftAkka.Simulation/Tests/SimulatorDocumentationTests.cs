@@ -33,6 +33,6 @@ public sealed class SimulatorDocumentationTests
     [Fact]
     public void The_table_of_known_bugs_has_every_break() => Assert.Equal(
         AllBreaks.Names.Order(StringComparer.Ordinal),
-        MarkdownPage.Read("tests/RaftAkka.Simulation/README.md").Rows("name", "what is wrong", "first", "of 100")
+        MarkdownPage.Read("tests/RaftAkka.Simulation/README.md").Rows("name", "what is wrong")
             .Select(row => row[0].Trim('`')));
 }
