@@ -50,9 +50,14 @@ internal static class MemberTable
         }
 
         json.WriteEndArray();
-        json.WriteStartArray("removed");
-        foreach (var server in members.Removed) json.WriteStringValue(server.Value);
-        json.WriteEndArray();
+
+        // Scripts for aed9852 read the second name.
+        foreach (var name in (string[])["removed", "retired"])
+        {
+            json.WriteStartArray(name);
+            foreach (var server in members.Removed) json.WriteStringValue(server.Value);
+            json.WriteEndArray();
+        }
     }
 
     /// <summary>How far a member has caught up with the leader.</summary>
