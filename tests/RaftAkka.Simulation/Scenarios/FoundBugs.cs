@@ -1,33 +1,18 @@
 using RaftAkka.Log;
 using RaftAkka.Protocol.Messages.Clients;
-using RaftAkka.Simulation.Workloads;
 using RaftAkka.TestKit.Disks;
-using RaftAkka.TestKit.Runs;
 using RaftAkka.TestKit.Worlds;
 
 namespace RaftAkka.Simulation.Scenarios;
 
 /// <summary>
-/// Bugs that seeds found in this code. A seed's run changes with the code, so each bug is also a story with named
-/// events.
+/// Bugs that seeds found in this code. A seed's run changes with the code, so each bug is a story with named
+/// events: here, or in RaftAkka.Tests if one server or client shows it.
 /// </summary>
 public sealed class FoundBugs
 {
     private static readonly string First = SegmentHeader.NameOf(1);
     private static readonly string Second = SegmentHeader.NameOf(2);
-
-    [Theory]
-    [InlineData(5)]     // Acknowledged before the term was on disk.
-    [InlineData(268)]   // A segment was sealed before the name of the next one was durable.
-    [InlineData(748)]   // The next segment's header vouched for a mark that was not synced.
-    [InlineData(862)]   // The only remaining voter lacked the configuration, and no server that had it campaigned.
-    [InlineData(1192)]  // A follower received the same snapshot forever.
-    [InlineData(3382)]  // A lagging server sent a client back to removed servers.
-    [InlineData(44)]    // A round that checked for a rolled-back disk answered reads before an entry of the term was committed.
-    [InlineData(700140)]   // A wiped server named a leader without an address to a client that reached nobody else.
-    [InlineData(700165)]   // Clients only knew the view of a server that had been down, and then disappeared.
-    public void A_seed_that_found_a_bug_keeps_every_promise(ulong seed) =>
-        Assert.Empty(new SeedRun(seed, AllWorkloads.Registers).Run().Violations);
 
     // The follower restarted in the old term, so the old leader could replace entries that the new one considered matched.
     [Fact]

@@ -1,3 +1,4 @@
+using RaftAkka.Machine;
 using RaftAkka.Server.Messages;
 using RaftAkka.Tests.Server.Cast;
 using static RaftAkka.Testing.Logs;
@@ -73,6 +74,27 @@ public sealed class RollbackTests : ServerStory
         Assert.Empty(Status().Problems);
     }
 
+    // §8: until an entry of its term is committed, the leader's commit index may be outdated.
+    [Fact]
+    public void A_check_for_a_rolled_back_disk_answers_no_read_before_the_terms_first_commit()
+    {
+        WinsTermSix();
+        Ann.Accepts(6, matched: 1);
+        Cora.Reads(batch: 7);
+
+        Ann.Rejects(6, Id(1, 5), Id(1, 0));
+        Wait(60);
+        Bea.Accepts(6, matched: 1, LastRound());
+        Assert.Empty(Machine.HearsAll().OfType<AnswerQueries>());
+
+        Bea.Accepts(6, matched: 2);
+        Wait(60);
+        Bea.Accepts(6, matched: 2, LastRound());
+        Assert.Equal(7, Assert.Single(Machine.HearsAll().OfType<AnswerQueries>()).Reads[0].Batch);
+
+        int LastRound() => (int)Bea.HearsAll().OfType<AppendEntries>().Last().Round.Value;
+    }
+
     [Fact]
     public void A_later_acceptance_clears_the_suspicion()
     {
@@ -130,6 +152,19 @@ public sealed class RollbackTests : ServerStory
     /// <summary>Leads term 6 among Ann and Bea, whose disks are known; Ann has acknowledged the log up to an index.</summary>
     private void LeadsWithAnnUpTo(int index)
     {
+        WinsTermSix();
+        Cora.Proposes(1);
+        Cora.Proposes(2);
+        Disk.CatchesUp();
+        Ann.Accepts(6, index);
+        Bea.Accepts(6, 4);
+        ForgetAllThatWasSaid();
+        Assert.Equal((ServerRole.Leader, 6), Role());
+        Assert.Equal(At(4), Indexes().Commit);
+    }
+
+    private void WinsTermSix()
+    {
         (Ann.Disk, Bea.Disk) = (AnnsDisk, BeasDisk);
         Starts();
         Disk.Hears<RaftAkka.Log.OpenLog>();
@@ -149,14 +184,6 @@ public sealed class RollbackTests : ServerStory
         Disk.CatchesUp();
         Bea.Votes(6);
         Disk.CatchesUp();
-        Cora.Proposes(1);
-        Cora.Proposes(2);
-        Disk.CatchesUp();
-        Ann.Accepts(6, index);
-        Bea.Accepts(6, 4);
-        ForgetAllThatWasSaid();
-        Assert.Equal((ServerRole.Leader, 6), Role());
-        Assert.Equal(At(4), Indexes().Commit);
     }
 
     /// <summary>Ann rejects an entry; the next heartbeat asks in a new round.</summary>
