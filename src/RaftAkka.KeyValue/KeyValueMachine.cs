@@ -11,7 +11,7 @@ namespace RaftAkka.KeyValue;
 /// (<see cref="KeyValueSettings"/>). Use <see cref="KeyValueClient"/> to access it. Invalid requests, and requests beyond <see
 /// cref="KeyValueLimits"/>, get a result that says so.
 /// </summary>
-public sealed partial class KeyValueMachine : IStateMachine, ITimedMachine
+public sealed partial class KeyValueMachine : IStateMachine, ITimedMachine, IStateDigest
 {
     // After this many leases and keys, the other overdue leases wait for the next tick, so that requests run in between.
     private const int ExpiredPerTickMax = 10_000;
@@ -24,6 +24,9 @@ public sealed partial class KeyValueMachine : IStateMachine, ITimedMachine
 
     /// <inheritdoc/>
     public TimeSpan? NextTick => _state.Leases.NextTick;
+
+    /// <inheritdoc/>
+    public string DigestFormat => CanonicalState.Format;
 
     /// <summary>The number of changes to the store.</summary>
     internal long Revision => _state.Revision;
@@ -90,6 +93,9 @@ public sealed partial class KeyValueMachine : IStateMachine, ITimedMachine
 
     /// <inheritdoc/>
     public ISnapshotSource CaptureSnapshot() => new StateSnapshot(_state.Capture(), _state.Leases.Capture());
+
+    /// <inheritdoc/>
+    public ISnapshotSource CaptureDigest() => new CanonicalState(_state.Capture(), _state.Leases.Capture());
 
     /// <inheritdoc/>
     public void Restore(Stream snapshot)

@@ -35,11 +35,11 @@ public static class MessageRule
             RequestVote request => OfVote(request),
             RequestPreVote request => OfPreVote(request, receiver),
             PreVoteReply reply => OfTerm(reply.ProposedTerm, receiver),
-            TimeoutNow now => OfLeader(now, receiver),
+            TimeoutNow or AskDigest or DigestVerdict => OfLeader(message, receiver),
             ReadIndexReply reply => OfReadIndex(reply, receiver),
             ConfigurationReply reply => OfConfiguration(reply),
             RemovalNotice notice => OfRemoval(notice, receiver),
-            // VoteReply, AskReadIndex, ReadIndexRefused, AskConfiguration and DiskRefused.
+            // VoteReply, AskReadIndex, ReadIndexRefused, AskConfiguration, DigestReply and DiskRefused.
             _ => null,
         };
     }

@@ -5,7 +5,7 @@ namespace RaftAkka.TestKit.Local;
 
 /// <summary>A server's state machine, which a test may read between two commands.</summary>
 internal sealed class SharedMachine<TMachine>(TMachine machine)
-    : IStateMachine, IMachineWrapper, ILongPolling, ITimedMachine, IReadViews
+    : IStateMachine, IMachineWrapper, ILongPolling, ITimedMachine, IReadViews, IStateDigest
     where TMachine : class, IStateMachine
 {
     private readonly Lock _lock = new();
@@ -13,6 +13,10 @@ internal sealed class SharedMachine<TMachine>(TMachine machine)
     public IStateMachine Inner => machine;
 
     public TimeSpan? NextTick => Read(static inner => (inner as ITimedMachine)?.NextTick);
+
+    public string? DigestFormat => Read(static inner => ((IStateDigest)inner).DigestFormat);
+
+    public ISnapshotSource CaptureDigest() => Read(static inner => ((IStateDigest)inner).CaptureDigest());
 
     public T Read<T>(Func<TMachine, T> read)
     {

@@ -20,6 +20,7 @@ internal static class RequiredRoles
         [typeof(ChangeMembership)] = Roles.Admin,
         [typeof(TransferLeadership)] = Roles.Admin,
         [typeof(TakeSnapshot)] = Roles.Admin,
+        [typeof(VerifyReplicas)] = Roles.Admin,
         [typeof(OpenBackup)] = Roles.Admin,
         [typeof(ContinueBackup)] = Roles.Admin,
     }.ToFrozenDictionary();

@@ -193,6 +193,9 @@ internal sealed class RaftClientActor : UntypedActor, IClientFrame
         {
             case StatusCall call: Context.ActorOf(StatusCollector.Props(call, settings, servers, map.Members)); break;
             case SnapshotCall call: Context.ActorOf(SnapshotRequest.Props(call, settings, servers)); break;
+            case VerifyCall call:
+                Context.ActorOf(VerifyRequest.Props(call, settings, servers, [.. map.LeaderFirst]));
+                break;
             case BackupCall call: Context.ActorOf(BackupDownload.Props(call, settings, servers)); break;
             case MembersCall call: Context.ActorOf(MembershipRequest.Props(call, settings, servers, [.. map.LeaderFirst])); break;
             case CanceledCall canceled: _parts.Expiry.OnCanceled(canceled.Call); break;

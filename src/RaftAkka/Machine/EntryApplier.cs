@@ -70,9 +70,12 @@ internal sealed class EntryApplier(MachineFeatures features, IActorRef host)
     }
 
     /// <summary>From now on there are no commands, no queries and no snapshots.</summary>
+    public void Suspend() => IsSuspended = true;
+
+    /// <summary>The same, for a reason that the server does not know yet.</summary>
     public void Suspend(string reason, IActorRef server)
     {
-        IsSuspended = true;
+        Suspend();
         server.Tell(new MachineSuspended(reason), host);
     }
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using RaftAkka.Digests;
 using RaftAkka.Protocol;
 using RaftAkka.Snapshots;
 using RaftAkka.UserCode;
@@ -21,6 +22,7 @@ internal sealed class MachineHost : UntypedActor
     private readonly Subscriptions _subscriptions;
     private readonly SnapshotTaker _taker;
     private readonly SnapshotLoader _loader;
+    private readonly DigestCaptures _digests;
 
     public MachineHost(Func<MachineFeatures> create, MachineSnapshots snapshots, IMachineExecutor executor)
     {
@@ -33,6 +35,7 @@ internal sealed class MachineHost : UntypedActor
         _queries = new QueryRunner(features, Self, _gate, answers, _subscriptions, _views);
         _taker = new SnapshotTaker(features.Machine, _applier, snapshots, NewFailureLog());
         _loader = new SnapshotLoader(features.Machine, _applier, snapshots.Store, _gate, Context);
+        _digests = new DigestCaptures(features.Machine, features.Digest, Context);
     }
 
     public static Props Props(Func<IStateMachine> create, MachineSnapshots? snapshots = null) =>
@@ -81,9 +84,12 @@ internal sealed class MachineHost : UntypedActor
             case Subscriptions.PollsDue: _subscriptions.OnPollsDue(); break;
             case Terminated stopped: _subscriptions.OnSessionStopped(stopped.ActorRef); break;
             case SessionEvent activity: OnSessionEvent(activity, from); break;
-            case CaptureSnapshot: _taker.Take(from); break;
+            case CaptureSnapshot: OnCaptureSnapshot(from); break;
             case SnapshotWritten or SnapshotNotWritten: _taker.OnEnded(message); break;
             case RestoreSnapshot restore: _loader.Begin(restore.Snapshot, from); break;
+            case CaptureDigest capture: OnCaptureDigest(capture, from); break;
+            case DigestComputed computed: _digests.OnComputed(computed); break;
+            case SuspendMachine: OnSuspendMachine(from); break;
             default: Unhandled(message); break;
         }
     }
@@ -129,6 +135,17 @@ internal sealed class MachineHost : UntypedActor
         _queries.Resume();
         _views.Resume();
         _subscriptions.AskWoken();
+    }
+
+    private void OnCaptureSnapshot(IActorRef server) => _digests.WhenSnapshotIsFree(() => _taker.Take(server));
+
+    private void OnCaptureDigest(CaptureDigest capture, IActorRef server) =>
+        _digests.Begin(capture.Ask, server, _applier.IsSuspended ? null : _applier.Last.Index, _taker.IsTaking);
+
+    private void OnSuspendMachine(IActorRef server)
+    {
+        _applier.Suspend();
+        OnStateChanged(server);
     }
 
     private void OnRestoreEnded(RestoreEnded ended)

@@ -15,6 +15,8 @@ internal sealed class SnapshotTaker(
 {
     private IActorRef? _waiting;
 
+    public bool IsTaking => _waiting is not null;
+
     // A second snapshot would keep a second copy of the state in memory.
     private string? Obstacle =>
         _waiting is not null ? "another snapshot is being written; try again when it is complete"

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using RaftAkka.Digests;
 using RaftAkka.Dispatch;
 using RaftAkka.Log;
 using RaftAkka.Machine;
@@ -176,6 +177,8 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
                 return true;
             case MachineSuspended suspended: applier.OnSuspended(suspended); return true;
             case ClientsNotServed clients: applier.OnNotServed(clients); return true;
+            case DigestComputed computed: _context.Replica.OnComputed(computed); return true;
+            case BackupSnapshot or BackupSnapshotFailed: return true;   // A repair has asked for it.
             case LogRead read:
                 applier.OnLogRead(read);
                 _role.OnLogRead(read);
@@ -226,6 +229,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
             case ConfirmLeadership: Sender.Tell(LeadershipNotConfirmed.Instance); return true;
             case PrepareToStop: Sender.Tell(ReadyToStop.Instance); return true;
             case TakeSnapshot: _context.Snapshots.OnRequest(Sender); return true;
+            case VerifyReplicas: return true;   // The client repeats it to the next leader.
             case RequestBackupSnapshot: _context.Snapshots.OnBackupRequest(Sender); return true;
             case AskStatus ask: Sender.Tell(ServerReports.Status(_context, _role) with { Clients = ask.Clients }); return true;
             case AskMembers: Sender.Tell(ServerReports.Members(_context, _role)); return true;

@@ -1,3 +1,4 @@
+using RaftAkka.Protocol;
 using RaftAkka.Server.Roles;
 using RaftAkka.Telemetry;
 
@@ -25,6 +26,8 @@ internal sealed class ServerReading(RoleContext context, Func<Role> role) : IObs
             AppliedIndex = context.Applier.AppliedIndex.Value,
             Sessions = context.Applier.Sessions.Count,
             SnapshotBytes = context.Snapshots.Newest?.Bytes ?? 0,
+            HasDiverged = context.Replica.State is ReplicaState.Differs or ReplicaState.Outvoted,
+            ComparedIndex = context.Replica.ComparedIndex.Value,
             Roles = TaggedValues.OneOf(TelemetryNames.Role, current.Name),
             Disk = TaggedValues.OneOf(TelemetryNames.DiskState, context.Disk.LastState),
             PeerLags = new(TelemetryNames.Peer,

@@ -19,6 +19,8 @@ internal static class ServerReports
             SnapshotIndex = context.Snapshots.Newest?.Last.Index ?? LogIndex.Zero,
             FirstIndex = state.Log.Base.Index.Next,
             Disk = context.Disk.State,
+            Replica = context.Replica.State,
+            ComparedIndex = context.Replica.ComparedIndex,
             Version = ProgramVersion.Current,
             CommitDuration = server.Times.CommitDuration,
             Progress = role.Progress,
@@ -39,6 +41,7 @@ internal static class ServerReports
         var members = context.Members;
         if (context.Disk.Problem is { } disk) yield return disk;
         if (context.Server.MachineHealth.Problem is { } machine) yield return machine;
+        if (context.Replica.Difference is { } difference) yield return difference;
         if (context.Identity.Refusal is { } refusal)
         {
             yield return refusal;

@@ -140,6 +140,12 @@ public sealed record RaftNodeSettings
     public int SnapshotsKept { get; init; } = 2;
 
     /// <summary>
+    /// The shortest pause between two regular comparisons of the servers' states; a large state makes it
+    /// longer. Zero compares only on request. Default 30 seconds.
+    /// </summary>
+    public TimeSpan VerifyInterval { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>
     /// The maximum size of a client's batch of commands, in bytes. Default 2112 KiB, which is also the upper
     /// limit.
     /// </summary>

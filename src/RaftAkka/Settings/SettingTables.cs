@@ -57,6 +57,9 @@ internal static class SettingTables
         .Bytes("snapshots.every-bytes", s => s.SnapshotEveryBytes, (s, x) => s with { SnapshotEveryBytes = x }, 64 * KiB, int.MaxValue)
         .Count("snapshots.keep-entries", s => s.SnapshotKeepEntries, (s, x) => s with { SnapshotKeepEntries = x }, min: 0)
         .Count("snapshots.keep", s => s.SnapshotsKept, (s, x) => s with { SnapshotsKept = x })
+        .Add("verify-interval", s => s.VerifyInterval, (s, x) => s with { VerifyInterval = x },
+            (reader, key, usual) => reader.Duration(key, usual),
+            (interval, name) => interval == TimeSpan.Zero ? [] : SettingRules.Duration(interval, name))
         .Bytes("batch-bytes-max", s => s.BatchBytesMax, (s, x) => s with { BatchBytesMax = x }, KiB, PayloadMax)
         .Count("batches-in-flight-max", s => s.BatchesInFlightMax, (s, x) => s with { BatchesInFlightMax = x })
         .Count("clients-max", s => s.ClientsMax, (s, x) => s with { ClientsMax = x })

@@ -11,7 +11,11 @@ namespace RaftAkka.Snapshots;
 internal sealed record OpenSnapshots(LogIdentity Identity);
 
 /// <summary>The newest valid snapshot on disk; null if there is none.</summary>
-internal sealed record SnapshotsOpened(StoredSnapshot? Newest) : INoSerializationVerificationNeeded;
+internal sealed record SnapshotsOpened(StoredSnapshot? Newest) : INoSerializationVerificationNeeded
+{
+    /// <summary>The index in the <see cref="OutvotedMarker"/>; null if there is none.</summary>
+    public LogIndex? OutvotedAt { get; init; }
+}
 
 /// <summary>
 /// The state machine's actor sends captured state to the <see cref="SnapshotWriter"/>. Answered like

@@ -26,6 +26,9 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk) : IDisposable
     /// <summary>The problems that <see cref="Open"/> found: damaged snapshots.</summary>
     public IReadOnlyList<string> Findings => _findings;
 
+    /// <summary>The index in the <see cref="OutvotedMarker"/> that <see cref="Open"/> found.</summary>
+    public LogIndex? OutvotedAt { get; private set; }
+
     /// <summary>
     /// Opens the directory after a clean stop or a crash: deletes incomplete files, and finds the newest
     /// snapshot that is completely valid. A damaged snapshot is renamed, and the next older one is tried. A
@@ -145,6 +148,9 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk) : IDisposable
         return old;
     }
 
+    /// <summary>Creates the <see cref="OutvotedMarker"/>, or deletes it if the index is null.</summary>
+    public void MarkOutvoted(LogIndex? index) => OutvotedMarker.Set(Disk, index);
+
     /// <inheritdoc/>
     public void Dispose() => _opened?.Disk.Dispose();
 
@@ -158,6 +164,7 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk) : IDisposable
     {
         var names = Disk.List();
         foreach (var name in names.Where(SnapshotFileNames.IsUnfinished)) Disk.Delete(name);
+        OutvotedAt = OutvotedMarker.Find(names);
         var newest = FindNewest(names);
         DeleteReceived(names, through: newest?.Last.Index ?? LogIndex.Zero);
 

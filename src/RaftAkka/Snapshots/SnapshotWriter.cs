@@ -48,6 +48,7 @@ internal sealed class SnapshotWriter(SnapshotStore store) : UntypedActor
             case WriteSnapshot write: OnWriteSnapshot(server, write); break;
             case VerifySnapshot verify: OnVerifySnapshot(verify); break;
             case PruneSnapshots prune: OnPruneSnapshots(server, prune); break;
+            case MarkOutvoted mark: OnMarkOutvoted(server, mark); break;
             default: Unhandled(message); break;
         }
     }
@@ -76,7 +77,7 @@ internal sealed class SnapshotWriter(SnapshotStore store) : UntypedActor
         if (newest is not null) _log.Debug("raft {0}: found the {1}.", server, newest);
 
         Become(message => Writing(server, message));
-        Sender.Tell(new SnapshotsOpened(newest));
+        Sender.Tell(new SnapshotsOpened(newest) { OutvotedAt = store.OutvotedAt });
     }
 
     private StoredSnapshot? Open(LogIdentity identity)
@@ -106,6 +107,20 @@ internal sealed class SnapshotWriter(SnapshotStore store) : UntypedActor
             _log.Warning(
                 LogId.FileNotDeleted, "raft {0}: an old snapshot could not be deleted: {1}. Retrying after the next "
                 + "snapshot. {2}", server, e.Message, e.Advice);
+        }
+    }
+
+    private void OnMarkOutvoted(ServerId server, MarkOutvoted mark)
+    {
+        try
+        {
+            store.MarkOutvoted(mark.Index);
+        }
+        catch (DiskException e)
+        {
+            _log.Warning(
+                LogId.DirectoryProblem, "raft {0}: the verdict on its state could not be stored: {1}. Run "
+                + "'raftakka verify' after the next start of this server. {2}", server, e.Message, e.Advice);
         }
     }
 

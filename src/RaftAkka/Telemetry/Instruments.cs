@@ -52,6 +52,12 @@ internal static class Instruments
             "raft.log.applied_index", "{entry}", "The last entry that the state machine has applied.", sample => sample.AppliedIndex);
         Observe("raft.sessions", "{session}", "Client sessions in the replicated state.", sample => sample.Sessions);
         Observe("raft.snapshot.size", "By", "The size of the server's newest snapshot.", sample => sample.SnapshotBytes);
+        Observe(
+            "raft.state.diverged", "{state}", "1 if the server's state differs from another server's, else 0.",
+            sample => sample.HasDiverged ? 1 : 0);
+        Observe(
+            "raft.state.compared_index", "{entry}", "The index at which the server's state was last compared.",
+            sample => sample.ComparedIndex);
         ObserveMany("raft.role", "{role}", "1 for the server's current role, 0 for the others.", sample => sample.Roles);
         ObserveMany("raft.disk.state", "{state}", "1 for the current state of the server's disk, 0 for the others.", sample => sample.Disk);
         ObserveMany(

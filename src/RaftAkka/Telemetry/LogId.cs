@@ -60,6 +60,9 @@ internal enum LogId
     Busy = 700,
     MachineSuspended = 701,
     QueryFailed = 702,
+    StateDiverged = 710,
+    StateRepaired = 711,
+    StateNotCompared = 712,
 
     ClientConnected = 800,
     ClientSearching = 801,

@@ -17,6 +17,10 @@ internal sealed record ServerSample
 
     public required long SnapshotBytes { get; init; }
 
+    public required bool HasDiverged { get; init; }
+
+    public required long ComparedIndex { get; init; }
+
     public required TaggedValues Roles { get; init; }
 
     public required TaggedValues Disk { get; init; }

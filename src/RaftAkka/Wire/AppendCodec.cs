@@ -23,6 +23,7 @@ internal static class AppendCodec
     private const int AcceptedRound = 3;
     private const int Lease = 4;
     private const int Applied = 5;
+    private const int Replica = 6;
 
     public static byte[] Encode(AppendEntries message)
     {
@@ -93,7 +94,7 @@ internal static class AppendCodec
         var bytes = Allocate(Manifests.AppendAccepted,
             NestedFieldBytes(headerBytes) + NumberFieldBytes(message.Matched.Value)
             + NumberFieldBytes(message.Round.Value) + NumberFieldBytes(message.LeaseMilliseconds)
-            + NumberFieldBytes(message.Applied.Value));
+            + NumberFieldBytes(message.Applied.Value) + NumberFieldBytes((long)message.Replica));
 
         var writer = new ProtoWriter(bytes);
         writer.StartBytes(Header, headerBytes);
@@ -102,6 +103,7 @@ internal static class AppendCodec
         writer.NumberField(AcceptedRound, message.Round.Value);
         writer.NumberField(Lease, message.LeaseMilliseconds);
         writer.NumberField(Applied, message.Applied.Value);
+        writer.NumberField(Replica, (long)message.Replica);
         writer.ExpectFull();
         return bytes;
     }
@@ -110,7 +112,7 @@ internal static class AppendCodec
     {
         const string manifest = Manifests.AppendAccepted;
         MessageHeader? header = null;
-        long matched = 0, round = 0, lease = 0, applied = 0;
+        long matched = 0, round = 0, lease = 0, applied = 0, replica = 0;
 
         var reader = new ProtoReader(manifest, bytes);
         while (reader.Next(out var tag))
@@ -122,6 +124,7 @@ internal static class AppendCodec
                 case AcceptedRound << 3 | ProtoReader.Varint: round = (long)reader.ReadVarint(); break;
                 case Lease << 3 | ProtoReader.Varint: lease = (long)reader.ReadVarint(); break;
                 case Applied << 3 | ProtoReader.Varint: applied = (long)reader.ReadVarint(); break;
+                case Replica << 3 | ProtoReader.Varint: replica = (long)reader.ReadVarint(); break;
                 default: reader.Skip(tag); break;
             }
         }
@@ -131,6 +134,7 @@ internal static class AppendCodec
             Fields.Round(manifest, round), Fields.Number(manifest, "the lease", lease))
         {
             Applied = Fields.Index(manifest, "the applied index", applied),
+            Replica = ReplicaMessages.State(replica),
         };
     }
 

@@ -71,6 +71,11 @@ internal static class ControlMessages
         MembersNotChanged m => MemberMessages.ToProto(m),
         AskMembers m => MemberMessages.ToProto(m),
         MembersReport m => MemberMessages.ToProto(m),
+        VerifyReplicas m => ReplicaMessages.ToProto(m),
+        ReplicasVerified m => ReplicaMessages.ToProto(m),
+        AskDigest m => ReplicaMessages.ToProto(m),
+        DigestReply m => ReplicaMessages.ToProto(m),
+        DigestVerdict m => ReplicaMessages.ToProto(m),
         _ => throw new InvalidOperationException($"{message.GetType()} has a manifest but no format"),
     };
 
@@ -118,6 +123,11 @@ internal static class ControlMessages
             Manifests.TransferLeadership => Decode(Proto.TransferLeadership.Parser, MemberMessages.FromProto),
             Manifests.LeadershipTransferred => Decode(Proto.LeadershipTransferred.Parser, MemberMessages.FromProto),
             Manifests.LeadershipNotTransferred => Decode(Proto.LeadershipNotTransferred.Parser, MemberMessages.FromProto),
+            Manifests.VerifyReplicas => Decode(Proto.VerifyReplicas.Parser, ReplicaMessages.FromProto),
+            Manifests.ReplicasVerified => Decode(Proto.ReplicasVerified.Parser, ReplicaMessages.FromProto),
+            Manifests.AskDigest => Decode(Proto.AskDigest.Parser, ReplicaMessages.FromProto),
+            Manifests.DigestReply => Decode(Proto.DigestReply.Parser, ReplicaMessages.FromProto),
+            Manifests.DigestVerdict => Decode(Proto.DigestVerdict.Parser, ReplicaMessages.FromProto),
             _ => throw new InvalidOperationException($"manifest '{manifest}' has no format"),
         };
 

@@ -26,6 +26,9 @@ internal static class Manifests
     public const string TimeoutNow = "tn1";
     public const string AskConfiguration = "ac1";
     public const string ConfigurationReply = "cf1";
+    public const string AskDigest = "ad1";
+    public const string DigestReply = "dg1";
+    public const string DigestVerdict = "dv1";
 
     public const string ConnectClient = "cc1";
     public const string ClientConnected = "cd1";
@@ -56,6 +59,8 @@ internal static class Manifests
     public const string TransferLeadership = "ho1";
     public const string LeadershipTransferred = "hd1";
     public const string LeadershipNotTransferred = "hn1";
+    public const string VerifyReplicas = "vf1";
+    public const string ReplicasVerified = "vd1";
 
     /// <summary>The manifests of removed messages, with the last release that had them.</summary>
     public static readonly IReadOnlyList<string> Reserved = [];
@@ -79,6 +84,9 @@ internal static class Manifests
         [typeof(Messages.Peers.TimeoutNow)] = TimeoutNow,
         [typeof(Messages.Peers.AskConfiguration)] = AskConfiguration,
         [typeof(Messages.Peers.ConfigurationReply)] = ConfigurationReply,
+        [typeof(Messages.Peers.AskDigest)] = AskDigest,
+        [typeof(Messages.Peers.DigestReply)] = DigestReply,
+        [typeof(Messages.Peers.DigestVerdict)] = DigestVerdict,
         [typeof(Messages.Clients.ConnectClient)] = ConnectClient,
         [typeof(Messages.Clients.ClientConnected)] = ClientConnected,
         [typeof(Messages.Clients.ClientRefused)] = ClientRefused,
@@ -108,6 +116,8 @@ internal static class Manifests
         [typeof(Messages.Clients.TransferLeadership)] = TransferLeadership,
         [typeof(Messages.Clients.LeadershipTransferred)] = LeadershipTransferred,
         [typeof(Messages.Clients.LeadershipNotTransferred)] = LeadershipNotTransferred,
+        [typeof(Messages.Clients.VerifyReplicas)] = VerifyReplicas,
+        [typeof(Messages.Clients.ReplicasVerified)] = ReplicasVerified,
     }.ToFrozenDictionary();
 
     private static readonly FrozenSet<string> Known = ByType.Values.ToFrozenSet();

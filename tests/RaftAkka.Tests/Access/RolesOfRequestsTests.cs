@@ -28,6 +28,7 @@ public sealed class RolesOfRequestsTests
         ["ChangeMembership"] = "admin",
         ["TransferLeadership"] = "admin",
         ["TakeSnapshot"] = "admin",
+        ["VerifyReplicas"] = "admin",
         ["OpenBackup"] = "admin",
         ["ContinueBackup"] = "admin",
     };

@@ -84,6 +84,14 @@ internal static class WireMessages
         new TransferLeadership(new("orders"), new("raft"), 6, new("node-2")),
         new LeadershipTransferred(6, new("node-2")),
         new LeadershipNotTransferred(6, "node-2 did not catch up", View),
+        new AskDigest(Header, 3, new(41)),
+        new DigestReply(Header, 3, Digest.NotNow("busy") with
+        {
+            Format = "0f", Hash = "1e", UnorderedHash = "2d", IsCopy = true,
+        }),
+        new DigestVerdict(Header, 3, ReplicaState.Outvoted, "differs", true),
+        new VerifyReplicas(new("orders"), new("raft"), new ServerId("node-2"), true),
+        new ReplicasVerified(new(new(41), [new(new("node-2"), ReplicaState.Differs, "1e", "differs")]), "no"),
     ];
 
     /// <summary>

@@ -45,6 +45,12 @@ public sealed record ServerStatus(
     /// <summary>The state of the server's disk.</summary>
     public DiskState Disk { get; init; }
 
+    /// <summary>How the server's state compares with that of the other servers.</summary>
+    public ReplicaState Replica { get; init; }
+
+    /// <summary>The index at which its state was last compared; 0 if not since the server's start.</summary>
+    public LogIndex ComparedIndex { get; init; }
+
     /// <summary>
     /// The version of RaftAkka that the server runs, such as <c>0.1.0</c>; empty if an older release does not send it.
     /// </summary>

@@ -46,6 +46,9 @@ public sealed record AppendAccepted(
     /// works. 0 if the follower's release does not tell.
     /// </summary>
     public LogIndex Applied { get; init; }
+
+    /// <summary>How the follower's state compares; unknown if its release does not compare states.</summary>
+    internal ReplicaState Replica { get; init; }
 }
 
 /// <summary>

@@ -38,6 +38,8 @@ internal sealed class LeadershipTransfer(ServerContext server, Members members, 
         var target = request.Target ?? BestTarget();
         var problem = target is not { } named
             ? "no other voter has answered recently"
+            : followers.TryFind(named, out var follower) && follower.Replica == ReplicaState.Outvoted
+            ? $"the state of {named} has diverged; repair it first"
             : TransferRule.Problem(members.Current, server.Id, named);
         if (problem is not null) Refuse(problem);
         else Begin(target!.Value, (from, request.Id));
@@ -106,8 +108,10 @@ internal sealed class LeadershipTransfer(ServerContext server, Members members, 
         else from.Tell(new LeadershipNotTransferred(id, "", server.View.Current));
     }
 
-    /// <summary>Whether a follower has answered recently enough to be a target.</summary>
-    public bool IsHeard(PeerProgress follower) => server.Now - follower.LastHeard < server.Settings.ElectionTimeoutMin;
+    /// <summary>Whether a follower has answered recently enough to be a target, and is not outvoted.</summary>
+    public bool IsHeard(PeerProgress follower) =>
+        server.Now - follower.LastHeard < server.Settings.ElectionTimeoutMin
+        && follower.Replica != ReplicaState.Outvoted;
 
     private ServerId? BestTarget() => TransferRule.Best(
         members.Current, server.Id, id => followers.TryFind(id, out var follower) && IsHeard(follower) ? follower.Match : null);

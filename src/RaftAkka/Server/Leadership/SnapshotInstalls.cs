@@ -19,6 +19,13 @@ internal sealed class SnapshotInstalls(ServerContext server, SnapshotKeeper snap
         Invariant.Holds(snapshot is not null && snapshot.Last.Index >= server.State.Log.Base.Index,
             "compacted entries are in a snapshot");
 
+        if (server.MachineHealth.Divergence is not null)
+        {
+            // A wrong state must not spread. The follower waits for the next leader.
+            follower.StartInstalling(snapshot!, server.Now);
+            return;
+        }
+
         // A follower that is down gets every new snapshot, and the log one line.
         if (follower.Install is not { HasStored: false }) server.Events.SendsSnapshot(follower.Peer, snapshot!);
         follower.StartInstalling(snapshot!, server.Now);

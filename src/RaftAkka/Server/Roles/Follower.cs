@@ -55,6 +55,8 @@ internal sealed class Follower : Role
             case SelfTick tick when tick == _reads.AskTick: _reads.OnAsk(_watch.Leader); break;
             case ReadIndexReply reply: _reads.OnReply(reply); break;
             case ReadIndexRefused refused: _reads.OnRefused(refused); break;
+            case AskDigest ask: Context.Replica.OnAsk(ask); break;
+            case DigestVerdict verdict: Context.Replica.OnVerdict(verdict); break;
             default: Context.Frame.ReceiveInEveryRole(message); break;
         }
     }
@@ -104,7 +106,11 @@ internal sealed class Follower : Role
     }
 
     private AppendAccepted Accepted(ReadRound round, LogIndex matched) =>
-        new(Server.Header, matched, round, Context.VoteLease.Milliseconds) { Applied = Context.Applier.AppliedIndex };
+        new(Server.Header, matched, round, Context.VoteLease.Milliseconds)
+        {
+            Applied = Context.Applier.AppliedIndex,
+            Replica = Context.Replica.State,
+        };
 
     private void AcceptKnown(ServerId leader, ReadRound round, LogIndex through)
     {
@@ -175,10 +181,11 @@ internal sealed class Follower : Role
     }
 
     // Voters campaign first. A non-voter that wins only commits its own removal, and then steps down.
+    // An outvoted server may be the only one with all entries. If it wins, it passes them and leadership on.
     private bool MayCampaign(TimeSpan now) => !Disk.IsImpaired && Identity.CampaignRight switch
     {
-        CampaignRight.Full => true,
-        CampaignRight.LastResort =>
+        CampaignRight.Full when !Context.Replica.IsOutvoted => true,
+        CampaignRight.Full or CampaignRight.LastResort =>
             now - _watch.LastHeard >= TimeoutsBeforeLastResort * Server.Settings.ElectionTimeoutMax,
         _ => false,
     };
@@ -221,7 +228,7 @@ internal sealed class Follower : Role
         _watch.OnHeard(leader, Server.Now);
 
         // The state never moves back. Committed entries are also in the leader's log (§5.4), so acknowledge those.
-        if (Server.Rules.Install(install.Last, State.CommitIndex))
+        if (Context.Snapshots.Needs(install.Last))
             Server.Parts.Streams.Tell(new ReceiveChunk(install) { Known = Members.At(State.CommitIndex) });
         else
             AcceptKnown(leader, ReadRound.None, State.CommitIndex);

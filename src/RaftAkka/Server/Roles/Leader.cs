@@ -30,6 +30,8 @@ internal sealed class Leader : Role
     private readonly LeadershipTransfer _transfer;
     private readonly TransferPolicy _transferPolicy;
     private readonly RollbackDetection _rollbacks;
+    private readonly ReplicaComparisons _comparisons;
+    private readonly VerifyRequests _verifications;
 
     // The role is complete before the server enters it, so that it can handle queued commands at once.
     public Leader(RoleContext context, Ballot ballot) : base(context)
@@ -47,6 +49,10 @@ internal sealed class Leader : Role
         _transfer = new LeadershipTransfer(server, members, _followers, lease);
         _transferPolicy = new TransferPolicy(server, members, _followers, context.Disk, context.Applier, _transfer);
         _rollbacks = new RollbackDetection(server, members, rounds, _reads, _installs, _replicator, _changes);
+        _comparisons = new ReplicaComparisons(server, members, _followers, context.Replica, _installs);
+        _verifications = new VerifyRequests(
+            server, _followers, context.Replica, _comparisons,
+            follower => new RepairStream(server, context.Applier, context.Snapshots, _proposals, follower));
     }
 
     public override ServerRole Name => ServerRole.Leader;
@@ -79,6 +85,7 @@ internal sealed class Leader : Role
     {
         _proposals.RefuseAll();
         _changes.Abandon();
+        _verifications.Stop();
         foreach (var follower in _followers.All) _installs.End(follower);
         _transfer.End();
         _reads.RefuseAll();
@@ -95,7 +102,7 @@ internal sealed class Leader : Role
             case HeartbeatTimer timer when timer.Role == this: OnHeartbeatTimer(timer); break;
             case ValidatedQueries(var read): _reads.OnRead(read, Sender); break;
             case AskReadIndex ask: _reads.OnAskReadIndex(ask); break;
-            case ConfirmLeadership: _reads.OnConfirmLeadership(Sender); break;
+            case ConfirmLeadership when !Context.Replica.IsOutvoted: _reads.OnConfirmLeadership(Sender); break;
             case SelfTick tick when tick == _reads.RoundTick: _reads.OnRoundTick(); break;
             case SessionEvent activity: Server.Parts.Machine.Tell(activity); break;
             case SessionConfirmed confirmed: _sessions.OnConfirmed(confirmed.Event); break;
@@ -103,6 +110,9 @@ internal sealed class Leader : Role
             case TransferLeadership request: _transfer.OnRequest(request, Sender); break;
             case PrepareToStop: OnPrepareToStop(); break;
             case SnapshotChunkStored stored: OnChunkStored(stored); break;
+            case DigestReply reply: _comparisons.OnReply(reply); break;
+            case VerifyReplicas request: _verifications.OnRequest(request, Sender); break;
+            case BackupSnapshotFailed(var problem): _verifications.OnSnapshotFailed(problem); break;
             default: Context.Frame.ReceiveInEveryRole(message); break;
         }
     }
@@ -133,6 +143,7 @@ internal sealed class Leader : Role
     public override void OnSnapshotNotSent(SnapshotNotSent failed)
     {
         if (failed.To is { } to && _followers.TryFind(to, out var follower)) _installs.OnNotSent(follower, failed);
+        _verifications.Stream?.OnSnapshotUnusable();
     }
 
     private void OnPropose(Propose propose)
@@ -154,6 +165,7 @@ internal sealed class Leader : Role
         if (IsOfFutureRound(accepted, accepted.Round) || !TryHear(accepted, out var follower)) return;
 
         follower.Applied = accepted.Applied;
+        follower.Replica = accepted.Replica;
         if (follower.Doubt?.IsRefutedBy(accepted) == true) follower.EndDoubt();
 
         // The index from which on the follower no longer needs the snapshot.
@@ -175,6 +187,7 @@ internal sealed class Leader : Role
     {
         if (IsOfFutureRound(rejected, rejected.Round) || !TryHear(rejected, out var follower)) return;
 
+        follower.Replica = ReplicaState.Unknown;   // It may have restarted with an older release.
         _reads.OnRoundAnswered(follower.Peer, rejected.Round, rejected.LeaseMilliseconds);
 
         // The follower rejected an append from an earlier term of this leader. That says nothing about its
@@ -200,6 +213,7 @@ internal sealed class Leader : Role
             return;
         }
 
+        _verifications.Stream?.OnStored(stored);
         if (TryHear(stored, out var follower) && _installs.OnStored(follower, stored)) _replicator.Replicate(follower);
     }
 
@@ -263,6 +277,8 @@ internal sealed class Leader : Role
 
         _reads.RenewRound();
         _sessions.Beat();
+        _comparisons.Beat();
+        _verifications.Beat();
         _replicator.SendDueHeartbeats();
         Context.Frame.StartTimer(Server.Settings.HeartbeatInterval, timer);
     }

@@ -35,7 +35,8 @@ internal sealed class RoleContext
         VoteLease = new VoteLease(server, Members);
         Reads = new WaitingReads(server);
         Applier = new Applier(server, Reads);
-        Snapshots = new SnapshotKeeper(server, Members, Log, Applier);
+        Replica = new OwnReplica(server, Applier);
+        Snapshots = new SnapshotKeeper(server, Members, Log, Applier, Replica);
         Disk = new DiskMonitor(server);
         Elections = new Elections(server, Members, Bootstrap, VoteLease, Disk, Snapshots);
     }
@@ -57,6 +58,8 @@ internal sealed class RoleContext
     public WaitingReads Reads { get; }
 
     public Applier Applier { get; }
+
+    public OwnReplica Replica { get; }
 
     public SnapshotKeeper Snapshots { get; }
 

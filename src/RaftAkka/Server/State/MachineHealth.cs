@@ -11,9 +11,13 @@ internal sealed class MachineHealth(Func<TimeSpan> now, TimeSpan timeout)
 {
     private TimeSpan? _waitingSince;
     private int _restoring;
+    private string? _unknownCommand;
 
-    /// <summary>Why the state machine applies nothing until the server has a newer version; null if it does.</summary>
-    public string? Suspension { get; private set; }
+    /// <summary>Why the state machine applies nothing until an upgrade or a repair; null if it does.</summary>
+    public string? Suspension => Divergence ?? _unknownCommand;
+
+    /// <summary>The problem of a server that was outvoted; null for others.</summary>
+    public string? Divergence { get; set; }
 
     /// <summary>Whether the state machine hangs, restores a snapshot, or is suspended.</summary>
     public bool IsImpaired => Suspension is not null || _restoring > 0 || IsHanging;
@@ -37,9 +41,9 @@ internal sealed class MachineHealth(Func<TimeSpan> now, TimeSpan timeout)
     public void OnRestored()
     {
         _restoring--;
-        Suspension = null;
+        _unknownCommand = null;
     }
 
     /// <summary>Call when the state machine does not know a committed command.</summary>
-    public void OnSuspended(string reason) => Suspension = ServerProblems.MachineIsSuspended(reason);
+    public void OnSuspended(string reason) => _unknownCommand = ServerProblems.MachineIsSuspended(reason);
 }

@@ -148,6 +148,18 @@ internal sealed class ServerEvents(
 
     public void MachineIsSuspended(string problem) => log.Error(LogId.MachineSuspended, "{0}: {1}", Prefix, problem);
 
+    public void StateDiffers(string problem) => log.Error(LogId.StateDiverged, "{0}: {1}", Prefix, problem);
+
+    public void PeerDiffers(ComparedReplica peer, LogIndex index) => log.Error(
+        LogId.StateDiverged, "{0}: the state of {1} has diverged: at index {2} it {3}. See 'raftakka status'.",
+        Prefix, peer.Server, index, peer.Remark);
+
+    public void ReplacesWrongState(LogIndex snapshot) => log.Info(
+        LogId.StateRepaired, "{0}: replacing its diverged state with the leader's at index {1}", Prefix, snapshot);
+
+    public void HasNoDigest(string problem) => log.Warning(
+        LogId.StateNotCompared, "{0}: its state is not compared with that of the others: {1}", Prefix, problem);
+
     public void StepsDownOverItsDisk(ServerId follower) =>
         log.Warning(
             LogId.SteppingDown,

@@ -20,6 +20,16 @@ internal static class ServerProblems
         $"Its state machine is suspended: {reason} Until then, the server stores entries and votes, but applies nothing and "
         + "answers no queries. Its data is intact.";
 
+    public static string IsOutvoted(ServerId server, LogIndex index, string difference) =>
+        $"The state of {server} has diverged: at index {index} it {difference}, and was outvoted. The server "
+        + "stores entries and votes, but neither answers nor leads, and its log grows. Look for the cause in "
+        + $"its memory and in the state machine, and run 'raftakka repair {server}'.";
+
+    public static string StateDiffers(ServerId server, LogIndex index, string difference) =>
+        $"The state of {server} has diverged: at index {index} it {difference}. The digests do not prove which "
+        + "state is right, so the server keeps answering. Check that the state machine is deterministic and "
+        + "that its snapshots are complete, and run 'raftakka verify'.";
+
     public static string DiskIsRefused(ServerId by) =>
         $"{by} knows this server with another disk: its data directory was lost or replaced, so it is no longer part "
         + "of the cluster. Restore the old directory, or remove the server and add it under a new server id with an "

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using RaftAkka.Digests;
 using RaftAkka.Log;
 using RaftAkka.Machine;
 using RaftAkka.Protocol;
@@ -21,6 +22,7 @@ internal sealed class Applier(ServerContext server, WaitingReads reads)
     private readonly Queue<(LogIndex Through, int Bytes)> _dispatched = new();
     private long _dispatchedBytes;
     private DispatchRead? _read;
+    private CaptureDigest? _capture;
 
     /// <summary>The last entry that was passed to the machine.</summary>
     public LogIndex DispatchedIndex { get; private set; }
@@ -39,19 +41,37 @@ internal sealed class Applier(ServerContext server, WaitingReads reads)
     {
         var (log, committed) = (server.State.Log, server.State.CommitIndex);
         server.Times.OnCommitted(committed);
+        if (server.MachineHealth.Divergence is not null) return;
+
         while (DispatchedIndex < committed && _dispatchedBytes < DispatchedBytesMax && _read is null)
         {
-            if (log.TryRead(DispatchedIndex.Next, committed, SliceBytesMax) is { } entries)
+            var through = _capture is null ? committed : LogIndex.Min(committed, _capture.Ask.Index);
+            if (log.TryRead(DispatchedIndex.Next, through, SliceBytesMax) is { } entries)
             {
                 Dispatch(entries);
                 continue;
             }
 
             _read = new DispatchRead();
-            server.Parts.Log.Tell(new ReadLog(DispatchedIndex.Next, committed, SliceBytesMax, _read));
+            server.Parts.Log.Tell(new ReadLog(DispatchedIndex.Next, through, SliceBytesMax, _read));
         }
 
         reads.OnDispatched(DispatchedIndex);
+    }
+
+    /// <summary>Passes a request for a digest to the machine, right after the entry that it names.</summary>
+    public void Schedule(CaptureDigest capture)
+    {
+        _capture = capture;
+        CaptureIfDue();
+    }
+
+    /// <summary>Stops applying and answering, because the machine's state is wrong.</summary>
+    public void OnOutvoted(string problem)
+    {
+        (server.MachineHealth.Divergence, _read) = (problem, null);
+        server.Parts.Machine.Tell(SuspendMachine.Instance);
+        reads.RefuseAhead();
     }
 
     /// <summary>Handles entries that were read from disk for the machine. Others are ignored.</summary>
@@ -104,7 +124,7 @@ internal sealed class Applier(ServerContext server, WaitingReads reads)
     /// <summary>Call when the machine gets a snapshot instead of the entries up to an index.</summary>
     public void ResumeFrom(LogIndex snapshot)
     {
-        (DispatchedIndex, _read) = (snapshot, null);
+        (DispatchedIndex, _read, _capture) = (snapshot, null, null);
 
         // The snapshot includes them, and a suspended machine never reports them as applied.
         _dispatched.Clear();
@@ -136,6 +156,15 @@ internal sealed class Applier(ServerContext server, WaitingReads reads)
         _dispatchedBytes += entries.RecordBytes;
         server.MachineHealth.OnDispatched();
         server.Parts.Machine.Tell(new ApplyEntries(entries, Awaited.TakeThrough(DispatchedIndex)));
+        CaptureIfDue();
+    }
+
+    private void CaptureIfDue()
+    {
+        if (_capture is not { } capture || capture.Ask.Index > DispatchedIndex) return;
+
+        _capture = null;
+        server.Parts.Machine.Tell(capture);
     }
 
     // The token identifies a read by reference, so it needs no content.

@@ -14,7 +14,8 @@ namespace RaftAkka.Server.StateMachine;
 /// Takes snapshots according to the policy, and compacts the log after a snapshot is durable (§7). Also
 /// installs the snapshots that the leader sends.
 /// </summary>
-internal sealed class SnapshotKeeper(ServerContext server, Members members, LogWriter log, Applier applier)
+internal sealed class SnapshotKeeper(
+    ServerContext server, Members members, LogWriter log, Applier applier, OwnReplica replica)
 {
     /// <summary>The maximum number of waiting requests for a snapshot. Further ones are refused, and may be repeated.</summary>
     public const int RequestsMax = 1024;
@@ -28,6 +29,16 @@ internal sealed class SnapshotKeeper(ServerContext server, Members members, LogW
 
     /// <summary>The newest snapshot on disk that this server has reached.</summary>
     public StoredSnapshot? Newest { get; private set; }
+
+    // Why the machine has no state that a snapshot should have.
+    private string? Obstacle =>
+        replica.IsOutvoted ? "its state has diverged, and waits for its repair"
+        : _restoring > 0 ? "it is still restoring its state"
+        : null;
+
+    /// <summary>Whether the leader's snapshot advances the log, or replaces a state that is wrong.</summary>
+    public bool Needs(EntryId snapshot) =>
+        server.Rules.Install(snapshot, replica.IsOutvoted ? applier.DispatchedIndex : server.State.CommitIndex);
 
     public void Recover(StoredSnapshot? snapshot)
     {
@@ -52,15 +63,14 @@ internal sealed class SnapshotKeeper(ServerContext server, Members members, LogW
     public void OnApplied(long bytes)
     {
         _policy.OnApplied(bytes);
-        if (_restoring == 0 && _policy.IsDue(applier.AppliedIndex, server.Now)) Take();
+        if (Obstacle is null && _policy.IsDue(applier.AppliedIndex, server.Now)) Take();
     }
 
     public void OnRequest(IActorRef requester)
     {
-        if (_restoring > 0)
+        if (Obstacle is { } obstacle)
         {
-            requester.Tell(new SnapshotTaken(
-                server.Id, LogIndex.Zero, "it is still restoring its state; try again later"));
+            requester.Tell(new SnapshotTaken(server.Id, LogIndex.Zero, $"{obstacle}; try again later"));
             return;
         }
 
@@ -86,9 +96,9 @@ internal sealed class SnapshotKeeper(ServerContext server, Members members, LogW
     // includes these entries, too.
     public void OnBackupRequest(IActorRef requester)
     {
-        if (_restoring > 0)
+        if (Obstacle is { } obstacle)
         {
-            requester.Tell(new BackupSnapshotFailed("it is still restoring its state"));
+            requester.Tell(new BackupSnapshotFailed(obstacle));
             return;
         }
 
@@ -169,13 +179,16 @@ internal sealed class SnapshotKeeper(ServerContext server, Members members, LogW
     public void Install(StoredSnapshot snapshot)
     {
         // The server has caught up through entries, or this is a duplicate.
-        if (!server.Rules.Install(snapshot.Last, server.State.CommitIndex)) return;
+        if (!Needs(snapshot.Last)) return;
 
         server.Events.Installs(snapshot);
         server.Metrics.SnapshotInstalled();
         Newest = snapshot;
         var write = Compact(snapshot.Last);
-        ResumeFrom(snapshot);
+        var isRepair = replica.IsOutvoted;
+        replica.OnInstalled(snapshot.Last.Index);
+        ResumeFrom(snapshot, keepsCommit: isRepair && snapshot.Last.Index <= server.State.CommitIndex);
+        if (isRepair) applier.Dispatch();
 
         // If there is a new leader by now, it finds the matching entry itself.
         if (server.View.Current.Leader is { } leader && leader != server.Id)
@@ -213,6 +226,7 @@ internal sealed class SnapshotKeeper(ServerContext server, Members members, LogW
     // If the snapshot in progress was captured before the latest request, the next one will answer it.
     private void AnswerBackups()
     {
+        if (replica.IsOutvoted) _backups.RefuseAll(Obstacle!);
         _backups.Answer(Newest);
         if (_backups.HasWaiting && !_policy.IsTaking && _restoring == 0) Take();
     }
@@ -231,11 +245,15 @@ internal sealed class SnapshotKeeper(ServerContext server, Members members, LogW
     }
 
     /// <summary>Continues from a snapshot, which includes all entries that the machine has not applied yet.</summary>
-    private void ResumeFrom(StoredSnapshot snapshot)
+    private void ResumeFrom(StoredSnapshot snapshot, bool keepsCommit = false)
     {
         var last = snapshot.Last.Index;
-        server.State.ResumeFrom(last);
-        members.ResumeFrom(snapshot);
+        if (!keepsCommit)
+        {
+            server.State.ResumeFrom(last);
+            members.ResumeFrom(snapshot);
+        }
+
         _policy.StartFrom(last);
         _restoring++;
         server.Parts.Machine.Tell(new RestoreSnapshot(snapshot));

@@ -85,6 +85,9 @@ internal static class ImpossibleMessages
             ],
             [typeof(TimeoutNow)] = header => [],
             [typeof(VoteReply)] = header => [],
+            [typeof(AskDigest)] = header => [],
+            [typeof(DigestReply)] = header => [],
+            [typeof(DigestVerdict)] = header => [],
         };
 
     /// <summary>A message of a type with this header, whose other fields are valid.</summary>
@@ -107,6 +110,9 @@ internal static class ImpossibleMessages
         nameof(RemovalNotice) => new RemovalNotice(header),
         nameof(TimeoutNow) => new TimeoutNow(header),
         nameof(VoteReply) => new VoteReply(header, true),
+        nameof(AskDigest) => new AskDigest(header, 1, Logs.At(2)),
+        nameof(DigestReply) => new DigestReply(header, 1, new Digest { Hash = "1e" }),
+        nameof(DigestVerdict) => new DigestVerdict(header, 1, ReplicaState.Outvoted, "", false),
         _ => throw new ArgumentException($"write a plain {type.Name}, and what cannot be in it", nameof(type)),
     };
 

@@ -21,7 +21,9 @@ public sealed class SnapshotKeeperTests
     public SnapshotKeeperTests()
     {
         _applier = new Applier(_sam.Server, new WaitingReads(_sam.Server));
-        _keeper = new SnapshotKeeper(_sam.Server, _sam.Members, new LogWriter(_sam.Server, _sam.Members), _applier);
+        _keeper = new SnapshotKeeper(
+            _sam.Server, _sam.Members, new LogWriter(_sam.Server, _sam.Members), _applier,
+            new OwnReplica(_sam.Server, _applier));
     }
 
     [Fact]

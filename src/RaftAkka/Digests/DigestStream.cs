@@ -1,0 +1,83 @@
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using System.Text;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Messages.Peers;
+
+namespace RaftAkka.Digests;
+
+/// <summary>Hashes what a captured state writes. As with a snapshot, disposing it has no effect.</summary>
+internal sealed class DigestStream : Stream
+{
+    private const int HashBytes = 16;
+
+    private readonly byte[] _buffer = new byte[16 * 1024];
+    private readonly IncrementalHash _hash;
+    private readonly long[]? _byteCounts;
+    private int _buffered;
+
+    private DigestStream(IncrementalHash hash, long[]? byteCounts) => (_hash, _byteCounts) = (hash, byteCounts);
+
+    public override bool CanRead => false;
+
+    public override bool CanSeek => false;
+
+    public override bool CanWrite => true;
+
+    public override long Length => throw new NotSupportedException();
+
+    public override long Position
+    {
+        get => throw new NotSupportedException();
+        set => throw new NotSupportedException();
+    }
+
+    /// <summary>Computes the digest of a captured state, and passes on the exceptions of its code.</summary>
+    public static Digest Of(ISnapshotSource state, string format, bool isCanonical)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        var counts = isCanonical ? null : new long[256];
+        using var stream = new DigestStream(hash, counts);
+        state.WriteTo(stream);
+        stream.Flush();
+        return new Digest
+        {
+            Format = Text(SHA256.HashData(Encoding.UTF8.GetBytes($"{isCanonical} {format}"))),
+            Hash = Text(hash.GetHashAndReset()),
+            UnorderedHash = isCanonical ? "" : Text(SHA256.HashData(MemoryMarshal.AsBytes(counts.AsSpan()))),
+        };
+    }
+
+    public override void Write(ReadOnlySpan<byte> buffer)
+    {
+        if (buffer.Length > _buffer.Length - _buffered) Flush();
+        if (buffer.TryCopyTo(_buffer.AsSpan(_buffered))) _buffered += buffer.Length;
+        else Append(buffer);
+    }
+
+    public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
+
+    public override void WriteByte(byte value) => Write([value]);
+
+    public override void Flush()
+    {
+        Append(_buffer.AsSpan(0, _buffered));
+        _buffered = 0;
+    }
+
+    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    public override void SetLength(long value) => throw new NotSupportedException();
+
+    private static string Text(byte[] hash) => Convert.ToHexStringLower(hash, 0, HashBytes);
+
+    private void Append(ReadOnlySpan<byte> bytes)
+    {
+        _hash.AppendData(bytes);
+        if (_byteCounts is not { } counts) return;
+
+        foreach (var value in bytes) counts[value]++;
+    }
+}

@@ -1,0 +1,56 @@
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Membership;
+using RaftAkka.Protocol.Messages.Peers;
+
+namespace RaftAkka.Digests;
+
+/// <summary>Judges the digests that the servers have computed at one index.</summary>
+internal sealed class DigestVote(Configuration members, IReadOnlyDictionary<ServerId, Digest> digests)
+{
+    public ComparedReplica Judge(ServerId server)
+    {
+        var (state, remark) = Judge(digests[server]);
+        return new ComparedReplica(server, state, digests[server].Hash, remark);
+    }
+
+    /// <summary>Whether a majority of witnesses has this server's state, or every voter has.</summary>
+    public bool Confirms(ServerId server) =>
+        IsProven(digests[server])
+        || members.Servers.All(member => !members.IsVoter(member.Id) || Has(member.Id, digests[server]));
+
+    private (ReplicaState State, string Remark) Judge(Digest own)
+    {
+        if (!own.HasHash) return (ReplicaState.NotCompared, own.Problem);
+        if (IsProven(own)) return (ReplicaState.Equal, "");
+
+        var comparable = digests.Where(peer => peer.Value.HasHash && peer.Value.Format == own.Format).ToList();
+        var others = comparable.Where(peer => Contradict(own, peer.Value)).ToList();
+        if (others.Count > 0)
+        {
+            var isOutvoted = IsCanonical(own) && others.Any(peer => IsProven(peer.Value));
+            return (
+                isOutvoted ? ReplicaState.Outvoted : ReplicaState.Differs,
+                $"differs from {string.Join(", ", others.Select(peer => peer.Key).Order())}");
+        }
+
+        if (comparable.Any(peer => peer.Value.Hash != own.Hash))
+            return (ReplicaState.NotCompared, "its snapshot has the others' bytes in another order: sort them");
+        return comparable.Count > 1 || digests.Count == 1
+            ? (ReplicaState.Equal, "")
+            : (ReplicaState.NotCompared, "no other server has sent a digest of this program version");
+    }
+
+    // A copy is no witness: a wrong leader that has sent its snapshot would outvote the server that is right.
+    private bool IsProven(Digest digest) =>
+        members.HasMajority(voter => Has(voter, digest) && !digests[voter].IsCopy);
+
+    private bool Has(ServerId server, Digest digest) =>
+        digests.TryGetValue(server, out var its) && its.HasHash
+        && (its.Format, its.Hash) == (digest.Format, digest.Hash);
+
+    // The same bytes in another order are what an unsorted dictionary looks like in a snapshot.
+    private static bool Contradict(Digest one, Digest other) =>
+        IsCanonical(one) ? one.Hash != other.Hash : one.UnorderedHash != other.UnorderedHash;
+
+    private static bool IsCanonical(Digest digest) => digest.UnorderedHash.Length == 0;
+}
