@@ -4,6 +4,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Coordination;
 using Akka.Event;
+using RaftAkka.Client;
 using RaftAkka.Coordination.Store;
 using RaftAkka.KeyValue;
 
@@ -39,7 +40,7 @@ public sealed class RaftLeases : IExtension
         (_system, _timeouts) = (system, TimeoutSettings.Create(section));
         var log = Logging.GetLogger(system, typeof(RaftLease));
         var setup = system.Settings.Setup.Get<LeaseClientSetup>();
-        _ownClient = setup.HasValue ? null : new OwnClient(system, log);
+        _ownClient = setup.HasValue ? null : new OwnClient(system, system.Settings.Config, "The Raft lease");
         Store = new LeaseStore(new KeyValueClient(_ownClient?.Client ?? setup.Value.Client), prefix, TimeProvider.System, log);
 
         // Not a phase of coordinated shutdown: singletons and entities of a downed node can run until the last phase.

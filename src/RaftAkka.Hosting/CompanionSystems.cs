@@ -26,7 +26,7 @@ internal sealed class CompanionSystems : IExtension
     {
         var config = application.Settings.Config;
         (_application, _services) = (application, DependencyResolver.For(application).Resolver);
-        _raftSection = config.HasPath(SettingKeys.Root) ? ApplicationSystem.Part(config, SettingKeys.Root) : Config.Empty;
+        _raftSection = ConfigSections.Raft(config);
         CoordinatedShutdown.Get(application).AddTask(Phase, "stop-raft", StopAsync);
 
         // The application can turn the coordinated shutdown off.

@@ -163,7 +163,7 @@ public static class SharedSystemHosting
     // The transport reads raft.tls from the configuration of the actor system, and not from the file of a server or client.
     private static AkkaConfigurationBuilder WithTlsOf(this AkkaConfigurationBuilder builder, Config config) =>
         config.HasPath("raft.tls")
-            ? builder.AddHocon(ApplicationSystem.Part(config, "raft.tls"), HoconAddMode.Prepend)
+            ? builder.AddHocon(ConfigSections.Part(config, "raft.tls"), HoconAddMode.Prepend)
             : builder;
 
     private static Config ConfigOf(AkkaConfigurationBuilder builder) =>

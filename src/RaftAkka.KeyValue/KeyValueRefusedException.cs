@@ -1,3 +1,4 @@
+using RaftAkka.Actors;
 using RaftAkka.KeyValue.Data;
 
 namespace RaftAkka.KeyValue;
@@ -45,9 +46,10 @@ public enum KeyValueRefusal
 }
 
 /// <summary>The store refused a request for a reason that the caller can deal with. Nothing was changed.</summary>
-public sealed class KeyValueRefusedException : Exception
+public sealed class KeyValueRefusedException : Exception, IRefusal
 {
-    private KeyValueRefusedException(KeyValueRefusal reason, string message) : base(message) => Reason = reason;
+    /// <summary>Creates a refusal, for example for a probe that plays the store.</summary>
+    public KeyValueRefusedException(KeyValueRefusal reason, string message) : base(message) => Reason = reason;
 
     /// <summary>The reason.</summary>
     public KeyValueRefusal Reason { get; }

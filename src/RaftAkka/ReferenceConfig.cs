@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using RaftAkka.Settings;
 
 namespace RaftAkka;
 
@@ -12,14 +13,11 @@ public static class ReferenceConfig
     /// <c>reference.conf</c> and <c>tls.conf</c>: for every actor system with a server or client of RaftAkka. The application's
     /// own settings take precedence: <c>own.WithFallback(ReferenceConfig.Default)</c>.
     /// </summary>
-    public static Config Default { get; } = Load("RaftAkka.reference.conf").WithFallback(Load("RaftAkka.tls.conf"));
+    public static Config Default { get; } = ReferenceFiles.Default;
 
     /// <summary>
     /// <c>node.conf</c> with <see cref="Default"/> as fallback: for an actor system that only runs a Raft
     /// server. End such a system with <c>Terminate</c>; a coordinated shutdown does not end it.
     /// </summary>
-    public static Config Node { get; } = Load("RaftAkka.node.conf").WithFallback(Default);
-
-    private static Config Load(string resource) =>
-        ConfigurationFactory.FromResource(resource, typeof(ReferenceConfig).Assembly);
+    public static Config Node { get; } = ReferenceFiles.Load("RaftAkka.node.conf").WithFallback(Default);
 }

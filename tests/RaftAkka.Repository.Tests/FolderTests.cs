@@ -24,8 +24,9 @@ public sealed partial class FolderTests
                                   Telemetry Tls Wire
             Sessions            : Client Server.Messages Machine Snapshots Peers Log UserCode Settings Dispatch Telemetry
                                   Wire
+            Actors              : Typed Client
             Typed               : Client
-            Client              : Client.Connections Operations Snapshots Log Settings Dispatch Telemetry Wire
+            Client              : Client.Connections Tls Operations Snapshots Log Settings Dispatch Telemetry Wire
             Tcp                 : Tls Inbound Access Dispatch Telemetry Wire
             Server              : Server.Roles Server.Membership Server.State Server.Messages Machine Snapshots Peers Log
                                   Settings Dispatch Telemetry
@@ -55,6 +56,7 @@ public sealed partial class FolderTests
             Wire                :
             """,
         ["RaftAkka.KeyValue"] = """
+            Actors           : . Data
             Recipes          : . Data
             .                : Wire Storage Data
             Wire             : Storage Data

@@ -24,7 +24,8 @@ internal static class ApplicationSystem
     private static readonly (string Key, string Wanted, Func<Config, string, bool> IsSet, string Otherwise)[] Wishes =
     [
         ("akka.remote.dot-netty.tcp.maximum-frame-size", "2359296b",
-            (config, key) => config.GetByteSize(key) >= 2359296, "larger commands are refused, and larger results are lost"),
+            (config, key) => config.GetByteSize(key) >= 2359296,
+            "larger commands are refused, and results that are larger together break the connection until their calls time out"),
         ("akka.remote.retry-gate-closed-for", "100 ms",
             (config, key) => config.GetTimeSpan(key) <= TimeSpan.FromSeconds(1), "a restarted server is cut off for as long"),
         ("akka.remote.transport-failure-detector.acceptable-heartbeat-pause", "4 s",
@@ -42,7 +43,7 @@ internal static class ApplicationSystem
 
     /// <summary>The fallback for the application's settings.</summary>
     public static Config Additions { get; } = Dispatchers.Concat(["akka.actor.serializers.raft", "akka.actor.serialization-bindings"])
-        .Select(path => Part(ReferenceConfig.Default, path)).Aggregate((one, other) => one.WithFallback(other));
+        .Select(path => ConfigSections.Part(ReferenceConfig.Default, path)).Aggregate((one, other) => one.WithFallback(other));
 
     /// <summary>Refuses <c>raft.tls</c> together with a transport that ignores it and sends everything unencrypted.</summary>
     /// <exception cref="RaftConfigurationException">TLS is on, and the actor system has such a transport.</exception>
@@ -86,17 +87,6 @@ internal static class ApplicationSystem
                 LogId.SettingsMissing,
                 "Raft runs in the actor system {0} and leaves its settings unchanged. Raft also needs: {1}. Set them, or "
                 + "host Raft in an actor system of its own with services.AddRaft.", system.Name, string.Join("; ", missing));
-    }
-
-    /// <summary>One section of a configuration, at the same path.</summary>
-    public static Config Part(Config config, string path)
-    {
-        var keys = path.Split('.');
-        var value = config.GetValue(path).AtKey(keys[^1]);
-        var part = keys[..^1].Reverse().Aggregate(value, (inner, key) => inner.Root.AtKey(key));
-
-        // The value of a section does not include what the fallback adds to it.
-        return config.Fallback is { } fallback && fallback.HasPath(path) ? part.WithFallback(Part(fallback, path)) : part;
     }
 
     private static bool HasOwnTransport(Config config) =>

@@ -50,16 +50,6 @@ internal sealed class HostLogger : UntypedActor, IRequiresMessageQueue<ILoggerMe
     };
 }
 
-/// <summary>
-/// Writes nothing. Akka prints its last lines to standard output, whatever the level, once its other loggers have stopped.
-/// </summary>
-internal sealed class SilentLogger : MinimalLogger
-{
-    protected override void Log(object message)
-    {
-    }
-}
-
 /// <summary>Hands the application's loggers to <see cref="HostLogger"/>.</summary>
 internal sealed class HostLoggerSetup(ILoggerFactory loggers) : Setup
 {

@@ -3,11 +3,13 @@ using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
 using Microsoft.Extensions.Logging;
+using RaftAkka.Client;
 using RaftAkka.Peers;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Settings;
 using RaftAkka.Tcp;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Hosting.Systems;
 
@@ -19,7 +21,6 @@ internal static class OwnSystem
 {
     // The default of the clients' setting server-system, so that node processes and hosted servers find each other.
     private const string ServerName = "raftakka";
-    private const string ClientName = "raftakka-client";
 
     /// <summary>Akka's settings that the methods below decide, and where the same is set instead.</summary>
     public static readonly IReadOnlyDictionary<string, string> Decided = new Dictionary<string, string>
@@ -32,18 +33,6 @@ internal static class OwnSystem
         ["akka.stdout-loglevel"] = "The application's loggers get the log",
     };
 
-    /// <summary>
-    /// For an actor system that only runs clients: others can send it replies, and nothing else. Without these settings, one
-    /// message of a stranger could stop the client's actor for good.
-    /// </summary>
-    public const string OnlyReplies =
-        """
-        akka.remote {
-          untrusted-mode = on
-          dot-netty.tcp.inbound-messages = replies
-        }
-        """;
-
     /// <summary>How long a synchronous end waits for an actor system.</summary>
     public static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
 
@@ -51,12 +40,7 @@ internal static class OwnSystem
     public static string TrustedPaths(GroupName group) =>
         $"akka.remote.trusted-selection-paths = [\"/user/{group}/sessions\", \"/user/{group}/server\"]";
 
-    private static readonly string Logging =
-        $"""
-        akka.loggers = ["{typeof(HostLogger).FullName}, {typeof(HostLogger).Assembly.GetName().Name}"]
-        akka.stdout-loglevel = OFF
-        akka.stdout-logger-class = "{typeof(SilentLogger).FullName}, {typeof(SilentLogger).Assembly.GetName().Name}"
-        """;
+    private static readonly string Logging = SilentLogger.Beside(typeof(HostLogger));
 
     /// <summary>Starts the system of a server, with the settings of a node process.</summary>
     /// <exception cref="InvalidOperationException">The server cannot listen on its address; the message says why.</exception>
@@ -95,27 +79,8 @@ internal static class OwnSystem
     /// <param name="host">The host to listen on.</param>
     /// <param name="config">The client's HOCON settings, such as those of TLS.</param>
     /// <param name="loggers">The application's loggers.</param>
-    public static ActorSystem StartClient(string host, Config config, ILoggerFactory loggers)
-    {
-        var decided =
-            $$"""
-            {{Logging}}
-            {{OnlyReplies}}
-            akka.remote.dot-netty.tcp {
-              hostname = "{{host}}"
-              port = 0
-            }
-            """;
-        const string Defaults =
-            """
-            akka {
-              actor.provider = remote
-              log-dead-letters = off
-              coordinated-shutdown.run-by-clr-shutdown-hook = off
-            }
-            """;
-        return Start(ClientName, decided, config.WithFallback(Defaults).WithFallback(ReferenceConfig.Default), loggers);
-    }
+    public static ActorSystem StartClient(string host, Config config, ILoggerFactory loggers) =>
+        ClientSystem.Start(host, config, typeof(HostLogger), new HostLoggerSetup(loggers));
 
     private static ActorSystem Start(string name, Config decided, Config config, ILoggerFactory loggers) => ActorSystem.Create(
         name,

@@ -5,10 +5,17 @@ using RaftAkka.TestKit.Worlds;
 namespace RaftAkka.TestKit.Users;
 
 /// <summary>A user's client. It records each call for the judge, and completes its task on the thread of the simulation.</summary>
-internal sealed class RecordingClient(World world, SimulatedClient client, CallHistory history) : IRaftClient
+internal sealed class RecordingClient(World world, SimulatedClient client, CallHistory history) : IRaftClient, IOrderingClient
 {
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan PollTimeout = TimeSpan.FromDays(1);
+
+    public TimeSpan Timeout => DefaultTimeout;
+
+    public int CallsMax => world.Settings.Client.CallsInFlightMax;
+
+    public Task<ReadOnlyMemory<byte>> ExecuteAsync(ReadOnlyMemory<byte> command, TimeSpan timeout, CommandOrder order) =>
+        CallAsync(new ClientCall(ClientCallKind.Command, command, timeout) { Order = order }, CancellationToken.None);
 
     public Task<ReadOnlyMemory<byte>> ExecuteAsync(
         ReadOnlyMemory<byte> command, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>

@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Configuration;
 using RaftAkka.Client;
-using RaftAkka.Hosting.Systems;
 using RaftAkka.KeyValue;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
@@ -61,7 +60,7 @@ internal sealed partial class RaftCommands : IClusterCommands
 
     /// <summary>Starts an actor system for clients, with its own port for the servers' answers.</summary>
     public static ActorSystem StartSystem(ClientFile file) => ActorSystem.Create("raftakka-client", ConfigurationFactory
-        .ParseString(OwnSystem.OnlyReplies)
+        .ParseString(ClientSystem.OnlyReplies)
         .WithFallback(file.Config)
         .WithFallback(ConfigurationFactory.ParseString(SystemConfig))
         .WithFallback($"akka.remote.dot-netty.tcp.hostname = \"{LocalAddress.Towards(file.Settings.Seeds)}\"")

@@ -1,6 +1,6 @@
 using Akka.Event;
-using RaftAkka.Hosting.Systems;
 using RaftAkka.Tcp;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Tool.Node;
 

@@ -39,6 +39,7 @@ internal sealed class BatchPacker(OpenCalls calls)
 
             waiting.RemoveFirst();
             if (!call.IsOpen) continue;   // Its deadline passed while it waited.
+            if (call.Order?.TryJoin(batch, call) == false) continue;
             if (CommandBatch.HeaderBytes + callBytes > to.PayloadBytesMax)
             {
                 RefuseTooLarge(call, to);

@@ -33,7 +33,7 @@ internal sealed class CallResults(
             completed.Dispatch();   // Also if this actor fails here: it has closed these calls, and would not end them.
         }
 
-        if (notApplied is not null) calls.Commands.PutBack(notApplied);
+        if (notApplied is not null) batch.Successors.InsertRange(0, notApplied);
         if (batch.OpenCalls == 0) batches.Remove(batch);
         else Retry(batch, isLatest, withoutResult > 0);
         context.ScheduleFlush();

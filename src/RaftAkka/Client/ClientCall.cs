@@ -69,6 +69,9 @@ public sealed class ClientCall : IFacadeRequest
     /// <summary>The call's name in error messages: query or command.</summary>
     internal string Noun => Kind == ClientCallKind.Query ? "query" : "command";
 
+    /// <summary>The earlier commands that this one must not overtake; null if any order will do.</summary>
+    internal CommandOrder? Order { get; init; }
+
     // Only the client's actor uses the following properties. A wrapper for them would cost one more object per command.
 
     /// <summary>The call's activity; null if it is not traced.</summary>

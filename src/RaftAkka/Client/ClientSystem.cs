@@ -1,18 +1,65 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
+using Akka.Actor.Setup;
+using Akka.Configuration;
 using Akka.Remote;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Settings;
+using RaftAkka.Telemetry;
 using RaftAkka.Wire;
 
 namespace RaftAkka.Client;
 
 /// <summary>
-/// Checks that an actor system has the settings with which a client can reach servers. Without them, no server would
-/// answer, and no error would name the cause.
+/// Starts or checks an actor system with the settings with which a client can reach servers. Without them, no server
+/// would answer, and no error would name the cause.
 /// </summary>
 internal static class ClientSystem
 {
+    /// <summary>
+    /// For an actor system that only runs clients: others can send it replies, and nothing else. Without these settings, one
+    /// message of a stranger could stop the client's actor for good.
+    /// </summary>
+    public const string OnlyReplies =
+        """
+        akka.remote {
+          untrusted-mode = on
+          dot-netty.tcp.inbound-messages = replies
+        }
+        """;
+
+    private const string Defaults =
+        """
+        akka {
+          actor.provider = remote
+          log-dead-letters = off
+          coordinated-shutdown.run-by-clr-shutdown-hook = off
+        }
+        """;
+
+    private const string Advice = "Use RaftClient.For(system), which leaves this actor system as it is.";
+
+    /// <summary>Starts an actor system for a client, which listens for answers on a free port.</summary>
+    /// <param name="host">The host to listen on.</param>
+    /// <param name="config">The client's HOCON settings, such as those of TLS.</param>
+    /// <param name="logger">The actor that gets the log.</param>
+    /// <param name="loggerSetup">Tells that actor where to write.</param>
+    public static ActorSystem Start(string host, Config config, Type logger, Setup loggerSetup)
+    {
+        Config decided =
+            $$"""
+            {{SilentLogger.Beside(logger)}}
+            {{OnlyReplies}}
+            akka.remote.dot-netty.tcp {
+              hostname = "{{host}}"
+              port = 0
+            }
+            """;
+        var all = decided.WithFallback(config).WithFallback(Defaults).WithFallback(ReferenceFiles.Default);
+        return ActorSystem.Create(
+            "raftakka-client", ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(all), loggerSetup));
+    }
+
     /// <exception cref="RaftConfigurationException">A setting is missing; the message names it.</exception>
     public static void Check(ActorSystem system) =>
         SettingRules.Require($"The actor system '{system.Name}' of a Raft client", [.. Mistakes(system)]);
@@ -20,7 +67,7 @@ internal static class ClientSystem
     private static IEnumerable<string> Mistakes(ActorSystem system)
     {
         if (((ExtendedActorSystem)system).Provider is not IRemoteActorRefProvider provider)
-            yield return "akka.actor.provider is not remote, so the client cannot reach any server. Set it to remote; with "
+            yield return $"akka.actor.provider is not remote, so the client cannot reach any server. {Advice} Or set it to remote; with "
                 + "Akka.Hosting, set RaftClientOptions.ListenOn to the host on which answers are to arrive, or call WithRemoting.";
         else if (provider.Transport.Addresses.Count == 0)
             yield return "akka.remote has no transport that listens, so no answer can arrive. Set "
@@ -28,7 +75,8 @@ internal static class ClientSystem
 
         if (!HasSerializer(system))
             yield return "akka.actor.serialization-bindings does not bind RaftAkka's messages to RaftAkka's serializer, so no "
-                + "server can read them. Add ReferenceConfig.Default to the configuration of the actor system.";
+                + $"server can read them. {Advice} Or add ReferenceConfig.Default to its configuration, which turns off "
+                + "its JSON serializer and replaces its transport.";
     }
 
     private static bool HasSerializer(ActorSystem system)

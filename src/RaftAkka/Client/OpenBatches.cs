@@ -173,6 +173,10 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
     {
         (batch.Reader is null ? _toLeader : _toReaders).Remove(batch);
         foreach (var number in batch.OpenTries) _tries.Remove(number);
+        if (batch.Successors.Count == 0) return;
+
+        calls.Commands.PutBack(batch.Successors);
+        batch.Successors.Clear();
     }
 
     // The other calls of the batch are sent again without those that caused the refusal.

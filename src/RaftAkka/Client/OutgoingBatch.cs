@@ -29,6 +29,9 @@ internal sealed class OutgoingBatch(OpenSession? session) : PendingRequest
     /// <summary>The calls in the order of their numbers, including those that have ended since.</summary>
     public List<ClientCall> Calls { get; } = [];
 
+    /// <summary>The commands that are sent only after this batch has ended, the oldest first.</summary>
+    public List<ClientCall> Successors { get; } = [];
+
     /// <summary>The number of calls without an outcome.</summary>
     public int OpenCalls { get; set; }
 

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Event;
 using RaftAkka.Client.Connections;
 using RaftAkka.Dispatch;
@@ -21,7 +22,7 @@ namespace RaftAkka.Client;
 /// token ended it, with <see cref="CallCanceledException"/>, which tells which of the last two is true. A query ends with
 /// its result, with <see cref="QueryFailedException"/> or with <see cref="CallCanceledException"/>.
 /// </remarks>
-public sealed class RaftClient : IRaftClient, IAsyncDisposable, IDisposable
+public sealed class RaftClient : IRaftClient, IOrderingClient, IAsyncDisposable, IDisposable
 {
     // For a backup through an actor of the caller's, which may never answer.
     private static readonly TimeSpan BackupTimeoutMax = TimeSpan.FromDays(1);
@@ -33,6 +34,7 @@ public sealed class RaftClient : IRaftClient, IAsyncDisposable, IDisposable
     private readonly IRequestChannel _channel;
     private readonly Action<ClientCall> _withdraw;
     private CallTelemetry? _telemetry;
+    private int _callsMax = 1;   // Until the settings are known.
 
     /// <summary>
     /// Makes a client over an actor that handles <see cref="ClientCall"/>: in tests, a probe. Stopping this client does not
@@ -59,6 +61,33 @@ public sealed class RaftClient : IRaftClient, IAsyncDisposable, IDisposable
     {
         ThrowIfNotPositive(timeout, nameof(timeout));
         (_timeout, _channel, _withdraw) = (timeout, channel, channel.Withdraw);
+    }
+
+    /// <summary>
+    /// Returns the client of the cluster in the section <c>raft</c> of an actor system's HOCON. The first
+    /// call starts it with <see cref="StartBeside"/>. All callers share it, so do not dispose it.
+    /// </summary>
+    /// <exception cref="RaftConfigurationException">The message lists the invalid settings.</exception>
+    public static RaftClient For(ActorSystem system)
+    {
+        ArgumentNullException.ThrowIfNull(system);
+        return DefaultClient.Of(system);
+    }
+
+    /// <summary>
+    /// Starts a client in an actor system of its own, so the caller's keeps its serializers and needs no
+    /// remoting. The client logs to the caller's actor system, and stops after that system's actors.
+    /// </summary>
+    /// <param name="system">The caller's actor system.</param>
+    /// <param name="config">A configuration whose section <c>raft</c> has the client's settings.</param>
+    /// <exception cref="RaftConfigurationException">The message lists the invalid settings.</exception>
+    public static RaftClient StartBeside(ActorSystem system, Config config)
+    {
+        ArgumentNullException.ThrowIfNull(system);
+        ArgumentNullException.ThrowIfNull(config);
+        var own = new OwnClient(system, config, "The Raft client");
+        own.StopWith(system);
+        return own.Client;
     }
 
     /// <summary>
@@ -132,6 +161,7 @@ public sealed class RaftClient : IRaftClient, IAsyncDisposable, IDisposable
 
         // The actor system of a test may lack RaftAkka's configuration: the client runs on the default dispatcher there.
         if (system.Dispatchers.HasDispatcher(CallerRunsDispatcher.Name)) props = props.WithDispatcher(CallerRunsDispatcher.Name);
+        _callsMax = settings.CallsInFlightMax;
         _telemetry = new CallTelemetry(settings, system.Scheduler);
         channel.Connect(system.ActorOf(props, name));
     }
@@ -305,6 +335,19 @@ public sealed class RaftClient : IRaftClient, IAsyncDisposable, IDisposable
 
     /// <inheritdoc/>
     public override string ToString() => $"raft client {_channel}";
+
+    /// <summary>Ends when the client's own actor has stopped.</summary>
+    internal Task Stopped => ((OwnActorChannel)_channel).Submissions.Closed;
+
+    TimeSpan IOrderingClient.Timeout => _timeout;
+
+    int IOrderingClient.CallsMax => _channel is OwnActorChannel ? _callsMax : int.MaxValue;
+
+    Task<ReadOnlyMemory<byte>> IOrderingClient.ExecuteAsync(
+        ReadOnlyMemory<byte> command, TimeSpan timeout, CommandOrder order) =>
+        CallAsync(
+            new(ClientCallKind.Command, command, timeout, _channel.CompletesInBatches) { Order = order },
+            CancellationToken.None);
 
     internal Task<ClusterMembers> AskMembersAsync(MembersCall call, CancellationToken cancellationToken)
     {

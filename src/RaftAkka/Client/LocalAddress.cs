@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace RaftAkka.Hosting.Systems;
+namespace RaftAkka.Client;
 
 /// <summary>Finds this machine's address on the way to the servers, to which they send their answers.</summary>
 internal static class LocalAddress

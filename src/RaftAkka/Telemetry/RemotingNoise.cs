@@ -1,6 +1,6 @@
 using Akka.Event;
 
-namespace RaftAkka.Hosting.Systems;
+namespace RaftAkka.Telemetry;
 
 /// <summary>Recognizes the lines that Akka.Remote logs at every attempt to reach a dead peer. Raft logs the loss once.</summary>
 internal static class RemotingNoise

@@ -1,0 +1,24 @@
+using Akka.Actor;
+
+namespace RaftAkka.Client;
+
+/// <summary>Keeps the one client that an actor system's own HOCON describes.</summary>
+internal sealed class DefaultClient(ActorSystem system) : IExtension
+{
+    private readonly Lock _starting = new();
+    private RaftClient? _client;
+
+    public static RaftClient Of(ActorSystem system) =>
+        ((DefaultClient)system.RegisterExtension(new Provider())).GetOrStart();
+
+    // Akka would keep the exception of a constructor, although a missing certificate can appear later.
+    private RaftClient GetOrStart()
+    {
+        lock (_starting) return _client ??= RaftClient.StartBeside(system, system.Settings.Config);
+    }
+
+    private sealed class Provider : ExtensionIdProvider<DefaultClient>
+    {
+        public override DefaultClient CreateExtension(ExtendedActorSystem system) => new(system);
+    }
+}

@@ -1,0 +1,13 @@
+using Akka.Configuration;
+
+namespace RaftAkka.Settings;
+
+/// <summary>The files with default settings that are embedded in this assembly.</summary>
+internal static class ReferenceFiles
+{
+    public static Config Default { get; } =
+        Load("RaftAkka.reference.conf").WithFallback(Load("RaftAkka.tls.conf"));
+
+    public static Config Load(string resource) =>
+        ConfigurationFactory.FromResource(resource, typeof(ReferenceFiles).Assembly);
+}
