@@ -3,6 +3,7 @@ using RaftAkka.Benchmarks;
 using RaftAkka.Benchmarks.Compare;
 using RaftAkka.Benchmarks.Counters;
 using RaftAkka.Benchmarks.Fleet;
+using RaftAkka.Benchmarks.Growth;
 using RaftAkka.Benchmarks.Heal;
 using RaftAkka.Benchmarks.Long;
 using RaftAkka.Benchmarks.Micro;
@@ -42,6 +43,9 @@ switch (args)
 
     case ["scale", ..]:
         return await ScaleRun.ShowAsync(arguments);
+
+    case ["growth", ..]:
+        return await GrowthRun.ShowAsync(arguments);
 
     case ["embedding", ..]:
         await EmbeddingRun.ShowAsync(arguments.At(1, 4));

@@ -51,6 +51,9 @@ internal static class Usage
                                          Linux)
 
         A large state:
+          growth [--keys N,N] [--seconds N,N] [--rate N] [--servers N] [--no-etcd]
+                                         elections, stalls and memory under writes, lists and snapshots, and a restart beside
+                                         etcd's (100,000, 1,000,000 and 4,000,000 keys for 60, 60 and 600 s; 10,000 puts a second)
           memory [KEYS] [VALUE_BYTES]    the heap for a key, a lease and an earlier value, without a cluster (200,000, 256)
           capture [KEYS] [VALUE_BYTES]   the pause and the cost of a snapshot, without a cluster (1,000,000, 256)
           state install [MB]             to a server that joins while 100 clients write: time, the leader's memory (500)

@@ -22,6 +22,7 @@ internal sealed class EtcdPeer : IPeer, IBenchTarget
     private readonly string _directory = Directory.CreateTempSubdirectory("raftakka-bench-etcd-").FullName;
     private readonly List<Process> _members = [];
     private EtcdClient[] _clients = [];
+    private int[] _ports = [];
 
     public string Name => Kind.Name;
 
@@ -38,7 +39,7 @@ internal sealed class EtcdPeer : IPeer, IBenchTarget
         var peer = new EtcdPeer();
         try
         {
-            var ports = FreePorts.Find(2 * Members).ToArray();
+            var ports = peer._ports = FreePorts.Find(2 * Members).ToArray();
             for (var member = 0; member < Members; member++) peer.StartMember(member, ports);
             var leader = await LeaderAsync(ports[..Members]);
             peer._clients = [.. Enumerable.Range(0, Connections).Select(_ => Connect(leader))];
@@ -57,6 +58,47 @@ internal sealed class EtcdPeer : IPeer, IBenchTarget
             Key = ByteString.CopyFrom(key.Span),
             Value = ByteString.CopyFrom(value.Span),
         });
+
+    /// <summary>Writes one value to several keys in one transaction.</summary>
+    public Task PutAllAsync(byte[][] keys, byte[] value) => _clients[0].TransactionAsync(new TxnRequest
+    {
+        Success =
+        {
+            keys.Select(key => new RequestOp
+            {
+                RequestPut = new PutRequest { Key = ByteString.CopyFrom(key), Value = ByteString.CopyFrom(value) },
+            }),
+        },
+    });
+
+    /// <summary>Kills a follower, and measures the time from its start until it answers a linearizable read.</summary>
+    public async Task<TimeSpan> RestartFollowerAsync()
+    {
+        var member = (Array.IndexOf(_ports, await LeaderAsync(_ports[..Members])) + 1) % Members;
+        using var killed = _members[member];
+        killed.Kill();
+        await killed.WaitForExitAsync();
+
+        var watch = Stopwatch.StartNew();
+        _members[member] = Process.Start(killed.StartInfo)!;
+
+        // Over HTTP, because the backoff of a gRPC client would count as etcd's time.
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        for (; ; await Task.Delay(50))
+        {
+            try
+            {
+                using var range = new StringContent("""{"key":"AA=="}""");
+                using var answer = await http.PostAsync(new Uri($"http://127.0.0.1:{_ports[member]}/v3/kv/range"), range);
+                answer.EnsureSuccessStatusCode();
+                return watch.Elapsed;
+            }
+            catch (HttpRequestException) when (watch.Elapsed < WaitMax)
+            {
+                // It does not serve yet.
+            }
+        }
+    }
 
     public Task Get(int caller, ReadOnlyMemory<byte> key) =>
         _clients[caller % Connections].GetAsync(new RangeRequest { Key = ByteString.CopyFrom(key.Span) });
