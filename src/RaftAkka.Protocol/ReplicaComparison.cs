@@ -1,6 +1,6 @@
 namespace RaftAkka.Protocol;
 
-/// <summary>How a server's state compares with the others'. The numbers are part of the wire format.</summary>
+/// <summary>How a server's state compares with the others'. The numbers are on the wire.</summary>
 public enum ReplicaState : byte
 {
     /// <summary>Unknown, because the server's release does not tell.</summary>
@@ -9,7 +9,7 @@ public enum ReplicaState : byte
     /// <summary>The state was not compared.</summary>
     NotCompared = 1,
 
-    /// <summary>The server has rebuilt its state from a snapshot or its log, so a comparison is due.</summary>
+    /// <summary>The server has rebuilt its state from a snapshot or its log; a comparison is due.</summary>
     Restored = 2,
 
     /// <summary>The state equals that of a majority, or of all servers that it was compared with.</summary>

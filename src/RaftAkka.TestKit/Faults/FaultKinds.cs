@@ -48,6 +48,10 @@ internal enum FaultKinds
     /// <summary>Second processes run with a server's identity, on copies of its disk.</summary>
     Twin = 8192,
 
+    /// <summary>The state of one server changes by itself, and an operator repairs it.</summary>
+    Diverge = 16384,
+
     /// <summary>Every kind, which is the default.</summary>
-    All = Network | Disk | Crash | Wipe | Members | Stranger | Clock | Rollback | Query | Anew | Buggy | Hang | Greedy | Twin,
+    All = Network | Disk | Crash | Wipe | Members | Stranger | Clock | Rollback | Query | Anew | Buggy | Hang | Greedy | Twin
+        | Diverge,
 }

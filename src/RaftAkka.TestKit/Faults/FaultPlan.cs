@@ -50,6 +50,9 @@ internal sealed record FaultPlan
     /// <summary>The mean time between two requests of a greedy client; null for none.</summary>
     public TimeSpan? GreedyEvery { get; init; }
 
+    /// <summary>The mean time between two corruptions of a state; null for none.</summary>
+    public TimeSpan? DivergesEvery { get; init; }
+
     /// <summary>The probability that a user sends a query that throws or stalls.</summary>
     public double QueryTroubleRate { get; init; }
 
@@ -92,6 +95,7 @@ internal sealed record FaultPlan
             QueryTroubleRate = DrawRate(FaultKinds.Query, 0.005, 0.05),
             SetsUpAnewAfter = DrawEvery(FaultKinds.Anew, 200, 1000, 3000),
             GreedyEvery = DrawEvery(FaultKinds.Greedy, 5, 50),
+            DivergesEvery = DrawEvery(FaultKinds.Diverge, 300, 2000),
         };
 
         double Sometimes(bool may, params double[] rates) =>
@@ -133,6 +137,7 @@ internal sealed record FaultPlan
         var text = "";
         if (StrangerEvery is { } forges) text += Every("a stranger forges", forges);
         if (GreedyEvery is { } asks) text += Every("a greedy client asks", asks);
+        if (DivergesEvery is { } flips) text += Every("a state diverges", flips);
         if (BuggyMemberEvery is { } errs) text += Every("a member sends nonsense", errs);
         if (SetsUpAnewAfter is { } anew)
             text += string.Create(CultureInfo.InvariantCulture, $"set up anew after {anew.TotalMilliseconds} ms, ");

@@ -88,6 +88,7 @@ internal sealed class Nemesis
 
         if (_plan.StrangerEvery is { } forges) Stranger = new ForgingHost(_world, forges);
         if (_plan.GreedyEvery is { } asks) Greedy = new GreedyClient(_world, asks);
+        if (_plan.DivergesEvery is { } flips) new BadMemory(_world, this, flips).Begin();
         if (_plan.BuggyMemberEvery is { } errs) Buggy = new BuggyMember(_world, this, errs);
         if (_plan.SetsUpAnewAfter is { } anew)
             _world.Loop.Agenda.Plan(_world.Loop.Now + _world.Loop.Dice.Fork("anew").Exponential(anew), null, SetUpAnew);

@@ -98,6 +98,7 @@ internal sealed class SeedRun
             WaitForDisks();
         }
 
+        if (_world.HadBadMemory) AwaitRepairs(Members);
         var agree = _world.RunUntil(
             () => _world.Protocol.IsMembershipSettledFor(_world.Protocol.Members)
                 && Members().All(server => server.IsUp && server.Applied == _world.Machines.CommandsApplied),
@@ -119,6 +120,19 @@ internal sealed class SeedRun
             [.. _world.Protocol.Members.Members.Select(member => _world[member.Id]).Where(server => !server.IsDamaged)];
 
         static string Progress(SimulatedServer server) => server.IsUp ? $"{server.Id} {server.Applied}" : $"{server.Id} down";
+    }
+
+    private void AwaitRepairs(Func<SimulatedServer[]> members)
+    {
+        var isRepaired = _world.RunUntil(
+            () => !members().Any(server => server.IsOutvoted)
+                && members().DistinctBy(server => server.Memory?.IsCorrupt).Count() == 1,
+            TimeSpan.FromMinutes(3));
+        _world.Violations.Require(isRepaired || _world.Violations.Any, "a divergence is found and repaired",
+            $"corrupt: {Names(one => one.Memory?.IsCorrupt == true)}; outvoted: {Names(one => one.IsOutvoted)}");
+
+        string Names(Func<SimulatedServer, bool> which) =>
+            string.Join(' ', members().Where(which).Select(server => server.Id));
     }
 
     private RunResult Result() => new(_world.Settings.Seed, _plan.ToString())

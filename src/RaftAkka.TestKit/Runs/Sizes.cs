@@ -29,6 +29,7 @@ internal static class Sizes
         SnapshotEveryBytes = dice.Pick([4 * 1024, 1024 * 1024]),
         SnapshotKeepEntries = dice.Pick([0, 5, 50]),
         SnapshotsKept = dice.Pick([1, 2]),
+        VerifyInterval = TimeSpan.FromSeconds(dice.Fork("verify").Pick([0.3, 2])),
         ClockDrift = Drift,
         Reads = dice.Pick([ReadMode.ReadIndex, ReadMode.ReadIndex, ReadMode.Lease]),
         ReadsWaitingBytesMax = dice.Pick([128, 1024 * 1024]),

@@ -42,7 +42,7 @@ internal sealed class UserWorkload(Func<IStateMachine> createMachine, Action<Use
         };
 
     // No promise survives the loss of all data, and only users send queries here.
-    public FaultKinds Tolerated => FaultKinds.All & ~(FaultKinds.Anew | FaultKinds.Query);
+    public FaultKinds Tolerated => FaultKinds.All & ~(FaultKinds.Anew | FaultKinds.Query | FaultKinds.Diverge);
 
     public TimeSpan CatchUpTimeout => SettleTimeout;
 

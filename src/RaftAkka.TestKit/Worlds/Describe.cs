@@ -33,6 +33,8 @@ internal static class Describe
         DiskRefused refused => $"DiskRefused {Head(refused)} {refused.Disk}",
         RemovalNotice notice => $"RemovalNotice {Head(notice)}",
         TimeoutNow now => $"TimeoutNow {Head(now)}",
+        AskDigest ask => $"AskDigest {Head(ask)} round {ask.Round} at {ask.Index}",
+        DigestVerdict verdict => $"DigestVerdict {Head(verdict)} round {verdict.Round}, {verdict.State}",
         AskConfiguration ask => $"AskConfiguration {Head(ask)} has {ask.Index}",
         ConfigurationReply reply => $"ConfigurationReply {Head(reply)} {reply.Index}: {reply.Members}",
         RequestVote request => $"RequestVote {Head(request)} last {request.LastLog}",

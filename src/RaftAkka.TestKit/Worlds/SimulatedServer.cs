@@ -26,6 +26,7 @@ internal sealed class SimulatedServer
     private IActorRef _server = ActorRefs.Nobody;
     private IActorRef _sessions = ActorRefs.Nobody;
     private WaitingReadChecks _waitingReads;
+    private OutvotingChecks? _outvoting;
 
     public SimulatedServer(World world, ServerId id)
     {
@@ -91,6 +92,11 @@ internal sealed class SimulatedServer
     /// <summary>The state that the running process's machine has reached.</summary>
     public string Digest => _world.Machine.Digest(Machine);
 
+    /// <summary>The part of the latest process's state that a fault can change.</summary>
+    public CorruptibleMachine? Memory { get; private set; }
+
+    public bool IsOutvoted => _outvoting?.IsOutvoted == true;
+
     /// <summary>How many commands the running process's machine has applied.</summary>
     public long Applied { get; private set; }
 
@@ -121,6 +127,7 @@ internal sealed class SimulatedServer
             LookedLate = () => LateLooks++,
         };
         Host.Filter = Filter;
+        _outvoting = new OutvotingChecks(_world.Violations, Id, () => _world.HadBadMemory);
         _waitingReads = new WaitingReadChecks(_world.Violations, Id, _world.Settings.Node.ReadsWaitingBytesMax);
         Host.Handling = OnHandling;
         Host.Watched = OnStep;
@@ -129,6 +136,13 @@ internal sealed class SimulatedServer
         Host.Run(() => Host.System.ActorOf(RaftNode.Props(_world.SettingsOf(Id), Parts()), _world.Group.Value));
         (_server, _sessions) = (ActorRefs.Nobody, ActorRefs.Nobody);
         _world.Events.Add(Name, "starts");
+    }
+
+    /// <summary>Changes the state of the running process, as bad memory does.</summary>
+    public void Corrupt()
+    {
+        (Memory!.IsCorrupt, _world.HadBadMemory) = (true, true);
+        _world.Events.Add(Name, "has bad memory");
     }
 
     /// <summary>The process ends, and leaves what it had written in the page cache.</summary>
@@ -212,6 +226,7 @@ internal sealed class SimulatedServer
         var host = Host!;
         var settings = _world.SettingsOf(Id);
         (_machine, Applied) = (_world.Machine.Create(_world, Id), 0);
+        Memory = new CorruptibleMachine(_machine);
         _failedReadsBefore = SnapshotDisk.Counts.FailedReads;
         return new RaftNodeParts
         {
@@ -238,7 +253,7 @@ internal sealed class SimulatedServer
 
     private IStateMachine DecorateMachine()
     {
-        var machine = new CheckedMachine(_world.Machines, Id, Machine, applied => Applied = applied)
+        var machine = new CheckedMachine(_world.Machines, Id, Memory!, applied => Applied = applied)
         {
             CountsTicks = _world.Machine.CountsTicks,
         };
@@ -256,7 +271,8 @@ internal sealed class SimulatedServer
                 new LogSettings { SegmentBytes = settings.SegmentBytes, TailBytesMax = settings.CacheBytesMax }),
             Snapshots = () => new SnapshotStore(() => snapshots.Mount(host)),
             Machine = () => new CheckedMachine(
-                new MachineChecks(new Violations(_world.Events)), Id, _world.Machine.Create(_world, Id), _ => { }),
+                new MachineChecks(new Violations(_world.Events)), Id,
+                new CorruptibleMachine(_world.Machine.Create(_world, Id)), _ => { }),
             Executor = new SimulatedExecutor(host),
             Peers = _ => new SimulatedPeers(_world, this, host) { IsWatched = false },
             Sessions = (server, snapshots, validation) => ClientSessions.Props(settings, server, snapshots, validation),
@@ -281,6 +297,7 @@ internal sealed class SimulatedServer
     private bool Filter(IActorRef receiver, ref Envelope envelope)
     {
         _waitingReads.OnTold(receiver, envelope.Message);
+        _outvoting?.OnTold(envelope.Message);
         switch (envelope.Message)
         {
             case WriteLog write: _world.Protocol.OnWrite(Id, write); break;

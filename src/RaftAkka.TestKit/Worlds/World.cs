@@ -64,6 +64,9 @@ internal sealed class World
     /// <summary>How often a query stalled its machine.</summary>
     public long QueriesThatStalled { get; set; }
 
+    /// <summary>Whether a fault has changed a server's state.</summary>
+    public bool HadBadMemory { get; set; }
+
     public NetworkModel Network { get; }
 
     public Remoting Remoting { get; }

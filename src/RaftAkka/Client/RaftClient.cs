@@ -357,6 +357,13 @@ public sealed class RaftClient : IRaftClient, IOrderingClient, IAsyncDisposable,
         return call.Outcome;
     }
 
+    internal Task<ReplicaComparison> VerifyAsync(VerifyCall call)
+    {
+        ThrowIfNotPositive(call.Timeout, "timeout");
+        _channel.Submit(call, call.Timeout);
+        return call.Outcome.Task.WaitAsync(call.Canceled);
+    }
+
     private static SessionToken DrawToken()
     {
         Span<byte> bits = stackalloc byte[2 * sizeof(ulong)];

@@ -34,7 +34,8 @@ internal sealed class VerifyRequest(
     private ICancelable? _retry;
     private bool _wasSent;
 
-    public static Props Props(VerifyCall call, RaftClientSettings settings, IServers servers, string[] known) =>
+    public static Props Props(
+        VerifyCall call, RaftClientSettings settings, IServers servers, string[] known) =>
         Akka.Actor.Props.Create(() => new VerifyRequest(call, settings, servers, known));
 
     protected override void PreStart()
@@ -58,7 +59,9 @@ internal sealed class VerifyRequest(
             case Retry: AskForLeader(); break;
             case ServerStatus status: OnStatus(status); break;
             case ReplicasVerified { Problem: "" } done: call.Outcome.TrySetResult(done.Comparison); break;
-            case ReplicasVerified failed: call.Refuse($"{call.Repair} is not repaired: {failed.Problem}."); break;
+            case ReplicasVerified failed:
+                call.Refuse($"{call.Repair} is not repaired: {failed.Problem}.");
+                break;
             case ClientRefused { IsNotPermitted: true } denied: call.Deny(denied.Reason); break;
             case ClientRefused refused: call.Refuse(refused.Reason); break;
             case ReceiveTimeout: OnTimeout(); break;
@@ -86,7 +89,8 @@ internal sealed class VerifyRequest(
         }
         else if (status.View.Members.FirstOrDefault(member => member.Server == status.Server) is { } leader)
         {
-            Send(leader.Address, new VerifyReplicas(settings.Cluster, settings.Group, call.Repair, call.Force));
+            var request = new VerifyReplicas(settings.Cluster, settings.Group, call.Repair, call.Force);
+            Send(leader.Address, request);
             _wasSent = true;
         }
     }

@@ -33,7 +33,8 @@ internal sealed class ComparisonSchedule(TimeSpan interval, TimeSpan start)
         if (interval == TimeSpan.Zero) return false;
 
         var passed = now - _last;
-        if (passed >= interval && (passed >= RegularPauseFactor * _duration || passed >= PauseMax)) return true;
+        if (passed >= interval && (passed >= RegularPauseFactor * _duration || passed >= PauseMax))
+            return true;
 
         var perAttempt = passed / (1 << Math.Min(incomplete, DoublingsMax));
         return (isUrgent || incomplete > 0)

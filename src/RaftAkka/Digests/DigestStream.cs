@@ -16,7 +16,8 @@ internal sealed class DigestStream : Stream
     private readonly long[]? _byteCounts;
     private int _buffered;
 
-    private DigestStream(IncrementalHash hash, long[]? byteCounts) => (_hash, _byteCounts) = (hash, byteCounts);
+    private DigestStream(IncrementalHash hash, long[]? byteCounts) =>
+        (_hash, _byteCounts) = (hash, byteCounts);
 
     public override bool CanRead => false;
 

@@ -23,7 +23,7 @@ internal sealed class DigestVote(Configuration members, IReadOnlyDictionary<Serv
         if (!own.HasHash) return (ReplicaState.NotCompared, own.Problem);
         if (IsProven(own)) return (ReplicaState.Equal, "");
 
-        var comparable = digests.Where(peer => peer.Value.HasHash && peer.Value.Format == own.Format).ToList();
+        var comparable = digests.Where(one => one.Value.HasHash && one.Value.Format == own.Format).ToList();
         var others = comparable.Where(peer => Contradict(own, peer.Value)).ToList();
         if (others.Count > 0)
         {
@@ -34,7 +34,7 @@ internal sealed class DigestVote(Configuration members, IReadOnlyDictionary<Serv
         }
 
         if (comparable.Any(peer => peer.Value.Hash != own.Hash))
-            return (ReplicaState.NotCompared, "its snapshot has the others' bytes in another order: sort them");
+            return (ReplicaState.NotCompared, "its snapshot has the others' bytes in another order");
         return comparable.Count > 1 || digests.Count == 1
             ? (ReplicaState.Equal, "")
             : (ReplicaState.NotCompared, "no other server has sent a digest of this program version");

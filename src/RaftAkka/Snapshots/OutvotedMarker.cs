@@ -12,7 +12,8 @@ internal static class OutvotedMarker
 {
     private const string Prefix = "outvoted-at-";
 
-    public static string NameOf(LogIndex index) => Prefix + index.Value.ToString(CultureInfo.InvariantCulture);
+    public static string NameOf(LogIndex index) =>
+        Prefix + index.Value.ToString(CultureInfo.InvariantCulture);
 
     /// <summary>The index at which the server was outvoted; null if it was not.</summary>
     public static LogIndex? Find(IEnumerable<string> names) =>
@@ -33,7 +34,8 @@ internal static class OutvotedMarker
 
     private static LogIndex? IndexIn(string name) =>
         name.StartsWith(Prefix, StringComparison.Ordinal)
-        && long.TryParse(name.AsSpan(Prefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var at)
+        && long.TryParse(
+            name.AsSpan(Prefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var at)
             ? new LogIndex(at)
             : null;
 }

@@ -72,7 +72,8 @@ internal static class ReplicaMessages
     };
 
     public static VerifyReplicas FromProto(string manifest, Proto.VerifyReplicas proto) => new(
-        Fields.Cluster(manifest, "the cluster", proto.Cluster), Fields.Group(manifest, "the group", proto.Group),
+        Fields.Cluster(manifest, "the cluster", proto.Cluster),
+        Fields.Group(manifest, "the group", proto.Group),
         proto.Repair.Length == 0 ? null : Fields.Server(manifest, "the server", proto.Repair), proto.Force);
 
     public static IMessage ToProto(ReplicasVerified message) => new Proto.ReplicasVerified

@@ -6,7 +6,7 @@ namespace RaftAkka.Tests.Digests;
 
 public sealed class DigestVoteTests
 {
-    // A word is a server's state. "-": no digest; "*": copied from a peer; "'": another format; "?": no voter.
+    // A word is a state. "-": no digest; "*": copied from a peer; "'": another format; "?": no voter.
     [Theory]
     [InlineData("a", "Equal")]
     [InlineData("a a a", "Equal Equal Equal")]
@@ -49,9 +49,11 @@ public sealed class DigestVoteTests
 
     private static string Judge(string states, bool isCanonical)
     {
-        var servers = states.Split(' ').Select((state, n) => (Id: new ServerId($"n{n}"), State: state)).ToList();
+        var servers =
+            states.Split(' ').Select((state, n) => (Id: new ServerId($"n{n}"), State: state)).ToList();
         var members = Configuration.Of(servers.Select(server => new Member(
-            server.Id, $"{server.Id}:1", server.State.EndsWith('?') ? MemberRole.Replica : MemberRole.Voter)));
+            server.Id, $"{server.Id}:1",
+            server.State.EndsWith('?') ? MemberRole.Replica : MemberRole.Voter)));
         var vote = new DigestVote(members, servers.ToDictionary(one => one.Id, one => DigestOf(one.State)));
         return string.Join(' ', servers.Select(server => vote.Judge(server.Id).State));
 

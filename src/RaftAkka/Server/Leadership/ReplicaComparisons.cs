@@ -111,8 +111,10 @@ internal sealed class ReplicaComparisons(
 
     private void Send(ServerId to, DigestVerdict verdict)
     {
-        if (to == server.Id) own.OnVerdict(verdict);
-        else if (followers.TryFind(to, out var peer) && DigestRound.CanAsk(peer, server)) server.Tell(to, verdict);
+        if (to == server.Id)
+            own.OnVerdict(verdict);
+        else if (followers.TryFind(to, out var peer) && DigestRound.CanAsk(peer, server))
+            server.Tell(to, verdict);
     }
 
     private sealed record Requester(object Key, Action<ReplicaComparison> Answer, long AfterRound);

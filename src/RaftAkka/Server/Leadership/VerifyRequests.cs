@@ -110,7 +110,8 @@ internal sealed class VerifyRequests(
         if (repair != _repair) return;
 
         repair.Comparison = result;
-        var differs = repair.Find(repair.Target) is { State: ReplicaState.Differs or ReplicaState.Outvoted } its
+        var differs =
+            repair.Find(repair.Target) is { State: ReplicaState.Differs or ReplicaState.Outvoted } its
             && its.Digest != repair.Find(server.Id)?.Digest;
         End(repair, differs
             ? $"it has restored the snapshot of {server.Id}, and differs again at index {result.Index}. The "
@@ -138,6 +139,7 @@ internal sealed class VerifyRequests(
 
         public ReplicaComparison Comparison { get; set; } = new(LogIndex.Zero, []);
 
-        public ComparedReplica? Find(ServerId id) => Comparison.Servers.FirstOrDefault(one => one.Server == id);
+        public ComparedReplica? Find(ServerId id) =>
+            Comparison.Servers.FirstOrDefault(one => one.Server == id);
     }
 }

@@ -22,7 +22,7 @@ internal sealed class OwnReplica(ServerContext server, Applier applier)
     /// <summary>The index of the last verdict; 0 if there was none.</summary>
     public LogIndex ComparedIndex { get; private set; }
 
-    /// <summary>A difference that does not stop the server, for the operator; null if there is none.</summary>
+    /// <summary>A difference that does not stop the server, for the operator; otherwise null.</summary>
     public string? Difference { get; private set; }
 
     /// <summary>The digest for the latest request; null while it is being computed.</summary>
