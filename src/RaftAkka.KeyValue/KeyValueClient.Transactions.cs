@@ -85,6 +85,10 @@ public sealed partial class KeyValueClient
         return ReplyReader.StoreStatus(Done(reply, "a status query")) ?? throw NoAnswerTo("a status query");
     }
 
+    /// <summary>Reads the size that counts towards the store's limit, and that limit; null from an older server.</summary>
+    internal async Task<(long Used, long? Limit)?> QuotaAsync(TimeSpan? timeout, CancellationToken cancellationToken) =>
+        QuotaCodec.Read(await _raft.QueryAsync(Request.Quota(), _reads, timeout, cancellationToken).ConfigureAwait(false));
+
     private static async Task<TransactionResult> TransactAsync(Task<ReadOnlyMemory<byte>> call)
     {
         var reply = await call.ConfigureAwait(false);

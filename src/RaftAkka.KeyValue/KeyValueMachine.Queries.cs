@@ -11,6 +11,7 @@ public sealed partial class KeyValueMachine
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query)
     {
         if (Request.TryDecodeGet(query.Span, out var key)) return Get(key);
+        if (Request.IsQuota(query.Span)) return Quota();
         if (!Request.TryDecode(query.Span, out var request)) return Reply.Refused(ReplyStatus.Malformed);
         if (request.Lease is { } lease) return new LeaseScope(_state, request.Key.ToArray()).Query(lease);
 

@@ -2,6 +2,7 @@ using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Storage;
 using RaftAkka.KeyValue.Wire;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Entries;
 
 namespace RaftAkka.KeyValue;
 
@@ -11,10 +12,12 @@ namespace RaftAkka.KeyValue;
 /// (<see cref="KeyValueSettings"/>). Use <see cref="KeyValueClient"/> to access it. Invalid requests, and requests beyond <see
 /// cref="KeyValueLimits"/>, get a result that says so.
 /// </summary>
-public sealed partial class KeyValueMachine : IStateMachine, ITimedMachine, IStateDigest
+public sealed partial class KeyValueMachine : IStateMachine, IManagedStore, ITimedMachine, IStateDigest
 {
     // After this many leases and keys, the other overdue leases wait for the next tick, so that requests run in between.
     private const int ExpiredPerTickMax = 10_000;
+
+    private const long RevisionsSkippedWithoutClock = 1L << 40;
 
     private readonly WaitingWatches _watches = new();
     private KeyValueState _state;
@@ -27,6 +30,12 @@ public sealed partial class KeyValueMachine : IStateMachine, ITimedMachine, ISta
 
     /// <inheritdoc/>
     public string DigestFormat => CanonicalState.Format;
+
+    long IManagedStore.PlannedMemoryLimit { get; set; }
+
+    StoreUsage IManagedStore.Usage => new(
+        Count, _state.Bytes, _state.Settings.StoreBytesMax is < long.MaxValue and var limit ? limit : null,
+        _state.HistoryBytes, _state.Memory, _state.MemoryLimit);
 
     /// <summary>The number of changes to the store.</summary>
     internal long Revision => _state.Revision;
@@ -42,6 +51,7 @@ public sealed partial class KeyValueMachine : IStateMachine, ITimedMachine, ISta
     public ReadOnlyMemory<byte> Apply(in CommittedCommand command)
     {
         if (command.FeatureLevel > Request.FeatureLevelMax) throw UnknownFeatureLevel(command);
+        if (command.IsFromLeader) return Apply(LeaderCommand.Decode(command.Body.Span)!.Value);
 
         _state.Time = command.Time.UtcTicks;
         var body = command.Body.Span;
@@ -101,6 +111,9 @@ public sealed partial class KeyValueMachine : IStateMachine, ITimedMachine, ISta
     public void Restore(Stream snapshot)
     {
         ArgumentNullException.ThrowIfNull(snapshot);
+
+        // Frees the old state first, so that the heap never has to hold both.
+        Replace(new KeyValueState());
         Replace(SnapshotReader.Read(snapshot));
     }
 
@@ -108,6 +121,21 @@ public sealed partial class KeyValueMachine : IStateMachine, ITimedMachine, ISta
     /// A hash of the whole state, which is equal on all replicas after the same commands.
     /// </summary>
     internal string Digest() => StateDigest.Of(_state);
+
+    private byte[] Apply(LeaderCommand command)
+    {
+        // A store makes less than one revision per microsecond, so the time is ahead of all lost revisions. A
+        // fixed step would repeat them if one backup is restored twice. It is only for a clock that is behind.
+        if (command.Kind == LeaderCommandKind.LimitMemory) _state.MemoryLimit = command.Number;
+        else Replace(_state.SkipTo(command.Number > Revision ? command.Number : Revision + RevisionsSkippedWithoutClock));
+        return [];
+    }
+
+    private byte[] Quota()
+    {
+        IManagedStore store = this;
+        return QuotaCodec.Write(Revision, store.Usage.Quota(store.PlannedMemoryLimit));
+    }
 
     private byte[] Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
@@ -128,7 +156,7 @@ public sealed partial class KeyValueMachine : IStateMachine, ITimedMachine, ISta
     }
 
     private bool HasRoomFor(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, StoredEntry? current) =>
-        _state.HasRoomFor(key.Length + value.Length - (current?.Bytes ?? 0));
+        _state.HasRoomFor(Footprint.Of(key.Length, value.Length) - Footprint.Of(current));
 
     private byte[] Delete(in Request request)
     {

@@ -16,6 +16,7 @@ public sealed class KeyValuePolicy : IKeyPolicy
     /// <inheritdoc/>
     public bool IsWithinAny(ReadOnlySpan<byte> request, IReadOnlyList<byte[]> prefixes)
     {
+        if (Request.IsQuota(request)) request = Request.Status();
         if (!Request.TryDecode(request, out var decoded)) return false;
 
         switch (decoded.Kind)

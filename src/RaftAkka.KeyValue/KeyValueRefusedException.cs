@@ -18,8 +18,8 @@ public enum KeyValueRefusal
     FutureRevision,
 
     /// <summary>
-    /// The store has reached <see cref="KeyValueSettings.StoreBytesMax"/>. Reads, deletes, and changes that add no data still
-    /// work. As soon as deletes have made room, the store grows again.
+    /// The store has reached <see cref="KeyValueSettings.StoreBytesMax"/>, or by default what the voters' memory holds. Reads,
+    /// deletes, and changes that add no data still work. As soon as deletes have made room, the store grows again.
     /// </summary>
     StoreFull,
 
@@ -72,7 +72,8 @@ public sealed class KeyValueRefusedException : Exception, IRefusal
     internal static KeyValueRefusedException StoreFull(string request) => new(
         KeyValueRefusal.StoreFull,
         $"The store is full, so it refused {request}. Nothing was changed. "
-        + "Delete keys, or raise the limit of the store's size (StoreBytesMax).");
+        + "Delete keys, or raise the limit of the store's size (StoreBytesMax). By default, the limit follows the memory "
+        + "of the smallest voter: see 'raftakka store show'.");
 
     internal static KeyValueRefusedException LeaseNotFound() => new(
         KeyValueRefusal.LeaseNotFound,

@@ -37,6 +37,7 @@ internal sealed class LeaseScope(KeyValueState state, byte[] prefix)
         if (prefix.Length > KeyValueLimits.LeasePrefixBytesMax) return Reply.Refused(ReplyStatus.KeyOutOfLimits);
         if (state.Leases.Find(grant.Id) is not null) return Reply.Refused(ReplyStatus.LeaseExists);
         if (state.Leases.Count >= KeyValueLimits.LeasesMax) return Reply.Refused(ReplyStatus.TooManyLeases);
+        if (!state.HasRoomFor(Footprint.OfLease)) return Reply.Refused(ReplyStatus.StoreFull);
 
         state.Leases.Add(new StoredLease(grant.Id, grant.TimeToLive, prefix));
         return Reply.Revision(state.Revision);

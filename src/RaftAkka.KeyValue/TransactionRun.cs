@@ -14,7 +14,7 @@ internal sealed class TransactionRun(KeyValueState state)
     private readonly Queue<bool> _outcomes = new();
     private readonly GrowingWriter _results = new();
     private int _rangeBytes;
-    private long _growth;
+    private Footprint _growth;
     private long _scanned;
     private ReplyStatus? _leaseRefusal;
 
@@ -90,7 +90,7 @@ internal sealed class TransactionRun(KeyValueState state)
     private void Prepare(Operation.PutOperation put)
     {
         var current = state.Find(put.Key.Span);
-        _growth += put.Key.Length + put.Value.Length - (current?.Bytes ?? 0);
+        _growth += Footprint.Of(put.Key.Length, put.Value.Length, put.Lease) - Footprint.Of(current);
         if (put.Lease.IsNone || put.Lease == current?.Version.Lease) return;
 
         _leaseRefusal ??= state.Leases.Find(put.Lease) switch

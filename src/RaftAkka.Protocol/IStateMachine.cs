@@ -132,6 +132,9 @@ public readonly record struct CommittedCommand(
     /// </summary>
     public byte FeatureLevel { get; init; }
 
+    /// <summary>Whether the body is a <c>LeaderCommand</c>, which has no session. No client can send one.</summary>
+    internal bool IsFromLeader { get; init; }
+
     /// <summary>Whether release aed9852 logged the command, so that its limits decide the effect.</summary>
     internal bool IsFromFirstRelease { get; init; }
 }

@@ -87,6 +87,8 @@ public sealed class RaftNode : UntypedActor
         var parts = new ServerParts(log, machine, snapshots, streams, Self, peers, _parts.Random, _parts.Rules)
         {
             Incarnation = _parts.Incarnation,
+            Features = stateMachine,
+            Capacity = _parts.Capacity,
         };
         _server = Start(RaftServer.Props(_settings, parts).WithDispatcher(CallerRunsDispatcher.Name), MemberAddresses.ServerName);
         var validation = new CommandValidation(() => stateMachine.Value.Validator, () => stateMachine.Value.Levels);
@@ -95,6 +97,7 @@ public sealed class RaftNode : UntypedActor
 
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
         Context.System.EventStream.Subscribe(Self, typeof(AssociationErrorEvent));
+        Context.System.EventStream.Subscribe(Self, typeof(TransportStopped));
 
         var certificates = SystemCertificates.Of(Context.System);
         certificates.OnMembers(_settings, _members.Count);
@@ -128,6 +131,7 @@ public sealed class RaftNode : UntypedActor
             case ServerReady: Announce(new RaftNodeReady(_settings.Server)); break;
             case DisassociatedEvent broken: OnDisassociated(broken); break;
             case AssociationErrorEvent failed: OnAssociationError(failed); break;
+            case TransportStopped: OnTransportStopped(); break;
             case Terminated: Context.Stop(Self); break;
             default: Unhandled(message); break;
         }
@@ -165,6 +169,14 @@ public sealed class RaftNode : UntypedActor
             _server.Tell(lost);
             _links.Tell(lost);
         }
+    }
+
+    private void OnTransportStopped()
+    {
+        Fail(new InvalidOperationException(
+            "Akka.Remote has stopped, so no server or client can reach this one. The data is unchanged. "
+            + "Look for the cause in the lines before this one, and restart the process."));
+        Context.Stop(Self);
     }
 
     private void Fail(Exception cause)

@@ -54,6 +54,9 @@ internal sealed record RaftNodeParts
     /// </summary>
     public required long Incarnation { get; init; }
 
+    /// <summary>The memory that the server has for a store, in bytes; 0 for no limit.</summary>
+    public long Capacity { get; init; }
+
     /// <summary>The rules of the protocol.</summary>
     public ServerRules Rules { get; init; } = ServerRules.Default;
 
@@ -65,6 +68,7 @@ internal sealed record RaftNodeParts
             () => ReadOnlyDisk.NamesIn(Path.Combine(settings.DataDirectory, SnapshotFileNames.Directory)).Any(SnapshotFileNames.IsAny)),
         Snapshots = () => new SnapshotStore(() => FileDisk.Below(settings.DataDirectory, SnapshotFileNames.Directory)),
         Machine = machine,
+        Capacity = StoreCapacity.OfHeap(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes),
         Peers = system => new RemotePeers(system, settings.Group),
         Links = PeerLinks.Props(settings),
         Sessions = (server, snapshots, validation) => ClientSessions.Props(settings, server, snapshots, validation),

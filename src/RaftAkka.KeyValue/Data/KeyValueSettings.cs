@@ -27,7 +27,8 @@ public sealed record KeyValueSettings
 
     /// <summary>
     /// The maximum size of all keys, values and history, in bytes. Beyond it, requests that add data fail with <see
-    /// cref="KeyValueRefusal.StoreFull"/>, until others have deleted some. Default: no limit.
+    /// cref="KeyValueRefusal.StoreFull"/>, until others have deleted some. With the default, <see cref="long.MaxValue"/>, the
+    /// limit is automatic: about a third of the smallest voter's heap. Any other value replaces the automatic limit.
     /// </summary>
     public long StoreBytesMax { get; init; } = long.MaxValue;
 

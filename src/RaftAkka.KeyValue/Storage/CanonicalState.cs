@@ -17,6 +17,7 @@ internal sealed class CanonicalState(KeyValueState state, CapturedLease[] leases
         var settings = state.Settings;
         Write(destination, state.Revision, state.Count, state.Bytes, leases.Length, settings.StoreBytesMax);
         Write(destination, settings.HistoryAge.Ticks, settings.HistoryRevisions, settings.HistoryBytesMax);
+        Write(destination, state.MemoryLimit);
         foreach (var (lease, remaining) in leases.OrderBy(captured => captured.Lease.Id.Value))
         {
             var left = remaining?.Ticks ?? StateSnapshot.NotStarted;

@@ -137,6 +137,9 @@ internal sealed partial class History
         return capture;
     }
 
+    /// <summary>Returns an empty history that has none of this one's positions, to which entries still refer.</summary>
+    public History Successor() => new() { _firstSegment = _firstSegment + _segments.Count };
+
     // Multiples of 8 keep the numbers aligned.
     private static int SizeOf(int keyBytes, int valueBytes) => (HeadBytes + keyBytes + valueBytes + 7) & ~7;
 

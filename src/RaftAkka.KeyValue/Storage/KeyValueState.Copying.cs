@@ -12,10 +12,10 @@ internal sealed partial class KeyValueState
     /// <param name="compacted">The earliest revision that the history will reach.</param>
     /// <param name="settings">The settings.</param>
     /// <param name="entries">The current entries.</param>
-    /// <param name="bytes">The size of their keys and values, in bytes.</param>
-    public KeyValueState(long revision, long compacted, KeyValueSettings settings, EntryTree entries, long bytes)
+    /// <param name="size">Their size.</param>
+    public KeyValueState(long revision, long compacted, KeyValueSettings settings, EntryTree entries, Footprint size)
         : this(entries, new History()) =>
-        (Revision, CompactedRevision, Settings, Bytes) = (revision, compacted, settings, bytes);
+        (Revision, CompactedRevision, Settings, _size) = (revision, compacted, settings, size);
 
     /// <summary>All current entries.</summary>
     public IEnumerable<StoredEntry> Entries => _entries.From(default);
@@ -29,9 +29,17 @@ internal sealed partial class KeyValueState
         _sharedThrough = Revision;
         return new KeyValueState(_entries.Capture(), _history.Capture())
         {
-            Revision = Revision, CompactedRevision = CompactedRevision, Settings = Settings, Bytes = Bytes,
+            Revision = Revision, CompactedRevision = CompactedRevision, Settings = Settings, _size = _size,
+            MemoryLimit = MemoryLimit,
         };
     }
+
+    /// <summary>Returns the state that replaces this one: the same keys at a later revision, without history.</summary>
+    public KeyValueState SkipTo(long revision) => new(_entries, _history.Successor())
+    {
+        Revision = revision, CompactedRevision = revision, Settings = Settings, _size = _size,
+        MemoryLimit = MemoryLimit, Leases = Leases, _sharedThrough = _sharedThrough,
+    };
 
     /// <summary>Adds a change to the history of a restored state, oldest first.</summary>
     /// <returns>

@@ -8,6 +8,9 @@ namespace RaftAkka.KeyValue.Storage;
 /// </summary>
 internal sealed partial class KeyValueState
 {
+    // The history has this much beside the memory limit, so that watches work in a full store.
+    private const long HistoryReserve = 16 * 1024 * 1024;
+
     private readonly EntryTree _entries;
     private readonly History _history;
 
@@ -17,6 +20,7 @@ internal sealed partial class KeyValueState
     // Entries last changed at this revision or earlier may be shared with a capture.
     private long _sharedThrough;
     private bool _hasChanged;
+    private Footprint _size;
 
     public KeyValueState() => (_entries, _history) = (new EntryTree(), new History());
 
@@ -38,7 +42,13 @@ internal sealed partial class KeyValueState
     public int Count => _entries.Count;
 
     /// <summary>The size of all keys and values, in bytes.</summary>
-    public long Bytes { get; private set; }
+    public long Bytes => _size.Bytes;
+
+    /// <summary>The estimated memory of keys, values and leases, in bytes.</summary>
+    public long Memory => _size.Memory + (Leases.Count * Footprint.OfLease.Memory);
+
+    /// <summary>The leader's limit for <see cref="Memory"/>, or 0. A limit in the settings replaces it.</summary>
+    public long MemoryLimit { get; set; }
 
     /// <summary>The size of the history, in bytes.</summary>
     public long HistoryBytes => _history.Bytes;
@@ -46,14 +56,18 @@ internal sealed partial class KeyValueState
     /// <summary>The number of changes in the history.</summary>
     public int HistoryCount => _history.Count;
 
+    private bool IsLimitedByMemory => MemoryLimit > 0 && Settings.StoreBytesMax == long.MaxValue;
+
     private long NextRevision => Revision + 1;
 
     public StoredEntry? Find(ReadOnlySpan<byte> key) => _entries.Find(key);
 
     public StoredEntry? Find(ReadOnlySpan<byte> key, out EntryTree.Place place) => _entries.Find(key, out place);
 
-    /// <summary>Whether there is room for so many more bytes of keys and values. A change that adds none always fits.</summary>
-    public bool HasRoomFor(long growth) => growth <= 0 || Bytes + growth <= Settings.StoreBytesMax;
+    /// <summary>Whether there is room for more data. A change that adds none always fits.</summary>
+    public bool HasRoomFor(Footprint growth) => IsLimitedByMemory
+        ? growth.Memory <= 0 || Memory + growth.Memory <= MemoryLimit
+        : growth.Bytes <= 0 || Bytes + growth.Bytes <= Settings.StoreBytesMax;
 
     /// <summary>
     /// Sets a key's value. Copies key and value, because a request's bytes are only valid during the call.
@@ -73,7 +87,7 @@ internal sealed partial class KeyValueState
         var isShared = current.Version.ModRevision <= _sharedThrough;
         var changed = current.Version with { ModRevision = NextRevision, Version = current.Version.Version + 1, Lease = lease };
         var change = Record(current, deletes: false);
-        Bytes += value.Length - current.Value.Length;
+        _size += Footprint.Of(key.Length, value.Length, lease) - Footprint.Of(current);
         if (!isShared && value.Length == current.Value.Length) current.Overwrite(value, changed, change);
         else _entries.Replace(place, new StoredEntry(key, value, changed, change));
         return changed;
@@ -84,7 +98,7 @@ internal sealed partial class KeyValueState
     {
         _hasChanged = true;
         var change = Record(current, deletes: true);
-        Bytes -= current.Bytes;
+        _size -= Footprint.Of(current);
         _entries.Remove(current.Key);
         if (!current.Version.Lease.IsNone) Leases.Move(current.Key.ToArray(), current.Version.Lease, LeaseId.None);
         _deleted.Put(new StoredEntry(current.Key, [], new KeyVersion(0, NextRevision, 0), change));
@@ -140,7 +154,7 @@ internal sealed partial class KeyValueState
         if (deleted is not null) _deleted.Remove(key);
 
         var entry = new StoredEntry(key, value, created, change);
-        Bytes += entry.Bytes;
+        _size += Footprint.Of(entry);
         _entries.Put(entry);
         if (!lease.IsNone) Leases.Move(key.ToArray(), LeaseId.None, lease);
         return created;
@@ -161,7 +175,8 @@ internal sealed partial class KeyValueState
     // A change is kept while it is young, or one of the latest, but only as long as there is room for it.
     private void DropOldHistory()
     {
-        var room = Math.Min(Settings.HistoryBytesMax, Settings.StoreBytesMax - Bytes);
+        var free = IsLimitedByMemory ? Math.Max(MemoryLimit - Memory, HistoryReserve) : Settings.StoreBytesMax - Bytes;
+        var room = Math.Min(Settings.HistoryBytesMax, free);
         while (_history.Count > 0)
         {
             var (revision, time, _) = _history.Oldest;

@@ -17,7 +17,7 @@ internal sealed class SnapshotReader
     private long _compacted;
     private byte[] _buffer = new byte[PieceBytes];
     private StoredEntry _last = new([], [], default);
-    private long _bytes;
+    private Footprint _size;
 
     // Entries whose last change must be in the history.
     private int _changed;
@@ -51,9 +51,10 @@ internal sealed class SnapshotReader
 
         _compacted = _revision;
         var settings = version == 1 ? new KeyValueSettings() : ReadSettings();
+        var limit = version > 3 ? ReadMemoryLimit() : 0;
         if (version > 2) ReadLeases();
         var entries = EntryTree.FromSorted((int)count, ReadCurrent);
-        var state = new KeyValueState(_revision, _compacted, settings, entries, _bytes) { Leases = _leases };
+        var state = new KeyValueState(_revision, _compacted, settings, entries, _size) { Leases = _leases, MemoryLimit = limit };
         if (version > 1) ReadHistory(state);
         Require(_snapshot.ReadByte() < 0, "continues after its end");
         return state;
@@ -71,6 +72,13 @@ internal sealed class SnapshotReader
         Require(_compacted >= 0 && _compacted <= _revision && settings.IsValid,
             $"was compacted at revision {_compacted} of {_revision}, with {settings}");
         return settings;
+    }
+
+    private long ReadMemoryLimit()
+    {
+        _snapshot.ReadExactly(_head, 0, sizeof(long));
+        Require(NumberAt(0) > 0, $"has a memory limit of {NumberAt(0)} bytes");
+        return NumberAt(0);
     }
 
     private void ReadLeases()
@@ -108,7 +116,7 @@ internal sealed class SnapshotReader
         }
 
         _last = entry;
-        _bytes += entry.Bytes;
+        _size += Footprint.Of(entry);
         if (version.ModRevision > _compacted) _changed++;
         return entry;
     }

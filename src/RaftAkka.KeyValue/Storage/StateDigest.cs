@@ -22,6 +22,7 @@ internal static class StateDigest
         Append(hash, state.Settings.HistoryRevisions);
         Append(hash, state.Settings.HistoryBytesMax);
         Append(hash, state.Settings.StoreBytesMax);
+        if (state.MemoryLimit > 0) Append(hash, -state.MemoryLimit);
         Append(hash, state.History.Count);
         foreach (var position in state.History.Positions)
         {

@@ -25,6 +25,7 @@ internal enum RequestKind : byte
     Watch = 20,
     GetLease = 21,
     ListLeases = 22,
+    Quota = 32,
 }
 
 /// <summary>
@@ -43,7 +44,7 @@ internal enum RequestKind : byte
 /// Get             key
 /// List            prefix (a key, may be empty), start key (empty: the first), u32 maximum number of entries
 /// Range           as in <see cref="RangeCodec"/>
-/// Status          nothing
+/// Status, Quota   nothing
 /// Watch           as in <see cref="WatchCodec"/>
 /// …Lease…         prefix of the leases (a key, may be empty), then as in <see cref="LeaseCodec"/>
 /// </code>
@@ -200,6 +201,8 @@ internal readonly ref struct Request
 
     public static byte[] Status() => Begin(RequestKind.Status, 0).Done();
 
+    public static byte[] Quota() => Begin(RequestKind.Quota, 0).Done();
+
     /// <summary>
     /// Decodes a request, which refers to <paramref name="bytes"/>. The machine checks the limits.
     /// </summary>
@@ -243,6 +246,9 @@ internal readonly ref struct Request
         request = decoded;
         return true;
     }
+
+    /// <summary>Whether the bytes are a quota query. As a command they are malformed, as in older releases.</summary>
+    public static bool IsQuota(ReadOnlySpan<byte> bytes) => bytes is [FormatVersion, (byte)RequestKind.Quota];
 
     /// <summary>The feature level of a request. Invalid bytes have level 0, so that they suspend no server.</summary>
     public static byte FeatureLevelOf(ReadOnlySpan<byte> bytes) =>

@@ -30,6 +30,7 @@ public static class EntryRule
         EntryKind.Clock => ClockTick.TryDecode(entry.Payload.Span, out _),
         EntryKind.OpenSession => SessionOpening.TryDecode(entry.Payload.Span, out _),
         EntryKind.CloseSession => SessionClosing.TryDecode(entry.Payload.Span, out _),
+        EntryKind.LeaderCommand => LeaderCommand.Decode(entry.Payload.Span) is not null,
         EntryKind.NoOp => entry.Payload.IsEmpty,
 
         // The payload of these kinds is never read.

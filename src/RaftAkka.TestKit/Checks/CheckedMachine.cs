@@ -147,6 +147,8 @@ internal sealed class MachineChecks(Violations violations)
 
         _digests.Add(digest);
         FirstApplied?.Invoke(server, new MachineStep(command), result);
+        if (command.IsFromLeader) return;
+
         _sessions.Add(command.Session);
         violations.Require(!_oldSessions.Contains(command.Session), "a new cluster knows no session of an old one",
             $"{server} applies command {command.Sequence} of session {command.Session}, in entry {command.Index}");

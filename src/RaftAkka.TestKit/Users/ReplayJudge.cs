@@ -29,6 +29,7 @@ internal sealed class ReplayJudge(IStateMachine reference, IEnumerable<RecordedC
         foreach (var (command, tick) in log)
         {
             if (tick is { } elapsed) ((ITimedMachine)reference).Tick(elapsed, command.Time);
+            else if (command.IsFromLeader) reference.Apply(command);
             else if (PlaceCommand(command) is { } violation) return violation;
             PlaceQueries();
         }

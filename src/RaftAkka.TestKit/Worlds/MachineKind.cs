@@ -15,4 +15,7 @@ internal sealed record MachineKind(Func<World, ServerId, IStateMachine> Create, 
 
     /// <summary>Whether ticks may change the state in this workload, so that the checks have to count them.</summary>
     public bool CountsTicks { get; init; }
+
+    /// <summary>Returns the memory that a server has for a store, at each start; null for no limit.</summary>
+    public Func<World, ServerId, long>? Capacity { get; init; }
 }

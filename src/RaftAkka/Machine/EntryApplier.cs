@@ -126,6 +126,10 @@ internal sealed class EntryApplier(MachineFeatures features, IActorRef host)
                 Sessions.Close(closing.Session);
                 return [];
 
+            case EntryKind.LeaderCommand:
+                _machine.Apply(new() { Index = entry.Index, Body = entry.Payload, IsFromLeader = true });
+                return [];
+
             case EntryKind.Clock:
                 _clock.Tick(entry, Sessions);
                 return [];

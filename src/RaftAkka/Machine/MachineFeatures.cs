@@ -28,6 +28,8 @@ internal sealed class MachineFeatures(IStateMachine machine)
 
     public IReadViews? Views { get; } = Find<IReadViews>(machine);
 
+    public IManagedStore? Store { get; } = Find<IManagedStore>(machine);
+
     public IStateDigest? Digest { get; } = Find<IStateDigest>(machine);
 
     /// <summary>How long a command or a query takes.</summary>

@@ -17,6 +17,7 @@ internal sealed class ServerReading(RoleContext context, Func<Role> role) : IObs
     {
         var (server, state, current) = (context.Server, context.Server.State, role());
         var last = state.Log.Last.Index.Value;
+        var store = server.Parts.Store;
         return new ServerSample
         {
             Term = state.Term.Value,
@@ -28,6 +29,8 @@ internal sealed class ServerReading(RoleContext context, Func<Role> role) : IObs
             SnapshotBytes = context.Snapshots.Newest?.Bytes ?? 0,
             HasDiverged = context.Replica.State is ReplicaState.Differs or ReplicaState.Outvoted,
             ComparedIndex = context.Replica.ComparedIndex.Value,
+            Store = store?.Usage,
+            StoreQuota = store?.Usage.Quota(store.PlannedMemoryLimit),
             Roles = TaggedValues.OneOf(TelemetryNames.Role, current.Name),
             Disk = TaggedValues.OneOf(TelemetryNames.DiskState, context.Disk.LastState),
             PeerLags = new(TelemetryNames.Peer,

@@ -168,6 +168,7 @@ internal class TcpTransport : Transport, IDisposable
 
     public override async Task<bool> Shutdown()
     {
+        System.EventStream.Publish(new TransportStopped());
         Dispose();
         foreach (var connection in _connections.Keys) connection.Disassociate(nameof(Shutdown), Log);
         if (_connections.IsEmpty) _allClosed.TrySetResult();

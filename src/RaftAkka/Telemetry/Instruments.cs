@@ -58,6 +58,10 @@ internal static class Instruments
         Observe(
             "raft.state.compared_index", "{entry}", "The index at which the server's state was last compared.",
             sample => sample.ComparedIndex);
+        Observe("raft.store.keys", "{key}", "Keys in the key-value store.", sample => sample.Store?.Keys);
+        Observe("raft.store.size", "By", "The store's size, as its limit counts it.", sample => sample.StoreQuota?.Used);
+        Observe("raft.store.limit", "By", "The size at which the store refuses new data.", sample => sample.StoreQuota?.Limit);
+        Observe("raft.store.history.size", "By", "The size of the store's history.", sample => sample.Store?.HistoryBytes);
         ObserveMany("raft.role", "{role}", "1 for the server's current role, 0 for the others.", sample => sample.Roles);
         ObserveMany("raft.disk.state", "{state}", "1 for the current state of the server's disk, 0 for the others.", sample => sample.Disk);
         ObserveMany(
@@ -80,9 +84,11 @@ internal static class Instruments
     private static Histogram<double> Duration(string name, string description) =>
         Meter.CreateHistogram(name, "s", description, tags: null, Durations);
 
-    private static void Observe(string name, string unit, string description, Func<ServerSample, long> value) =>
+    private static void Observe(string name, string unit, string description, Func<ServerSample, long?> value) =>
         Meter.CreateObservableGauge(
-            name, () => ObservedServers.Sample().Select(server => new Measurement<long>(value(server.Sample), server.Tags)),
+            name,
+            () => ObservedServers.Sample().Where(server => value(server.Sample) is not null)
+                .Select(server => new Measurement<long>(value(server.Sample)!.Value, server.Tags)),
             unit, description);
 
     private static void ObserveMany(

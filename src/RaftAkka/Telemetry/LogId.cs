@@ -63,6 +63,7 @@ internal enum LogId
     StateDiverged = 710,
     StateRepaired = 711,
     StateNotCompared = 712,
+    StoreFilling = 710,
 
     ClientConnected = 800,
     ClientSearching = 801,

@@ -1,3 +1,5 @@
+using RaftAkka.Protocol;
+
 namespace RaftAkka.Telemetry;
 
 /// <summary>The state of a server at one moment, for the gauges.</summary>
@@ -20,6 +22,11 @@ internal sealed record ServerSample
     public required bool HasDiverged { get; init; }
 
     public required long ComparedIndex { get; init; }
+
+    /// <summary>The size of the store; null for other state machines.</summary>
+    public StoreUsage? Store { get; init; }
+
+    public (long Used, long? Limit)? StoreQuota { get; init; }
 
     public required TaggedValues Roles { get; init; }
 

@@ -18,6 +18,7 @@ internal static class AppendCodec
     private const int LeaderCommit = 4;
     private const int Round = 5;
     private const int IsAnnouncement = 6;
+    private const int Capacity = 14;
     private const int Entries = 15;
     private const int Matched = 2;
     private const int AcceptedRound = 3;
@@ -32,6 +33,7 @@ internal static class AppendCodec
             NestedFieldBytes(headerBytes)
             + NumberFieldBytes(message.Previous.Term.Value) + NumberFieldBytes(message.Previous.Index.Value)
             + NumberFieldBytes(message.LeaderCommit.Value) + NumberFieldBytes(message.Round.Value)
+            + NumberFieldBytes(message.SmallestCapacity)
             + NumberFieldBytes(message.IsAnnouncement ? 1 : 0) + BytesFieldBytes(message.Entries.RecordBytes));
 
         var writer = new ProtoWriter(bytes);
@@ -42,6 +44,7 @@ internal static class AppendCodec
         writer.NumberField(LeaderCommit, message.LeaderCommit.Value);
         writer.NumberField(Round, message.Round.Value);
         writer.NumberField(IsAnnouncement, message.IsAnnouncement ? 1 : 0);
+        writer.NumberField(Capacity, message.SmallestCapacity);
         if (!message.Entries.IsEmpty)
         {
             writer.StartBytes(Entries, message.Entries.RecordBytes);
@@ -56,7 +59,7 @@ internal static class AppendCodec
     {
         const string manifest = Manifests.AppendEntries;
         MessageHeader? header = null;
-        long previousTerm = 0, previousIndex = 0, leaderCommit = 0, round = 0;
+        long previousTerm = 0, previousIndex = 0, leaderCommit = 0, round = 0, capacity = 0;
         var isAnnouncement = false;
         var records = ReadOnlyMemory<byte>.Empty;
 
@@ -72,6 +75,7 @@ internal static class AppendCodec
                 case Round << 3 | ProtoReader.Varint: round = (long)reader.ReadVarint(); break;
                 case IsAnnouncement << 3 | ProtoReader.Varint: isAnnouncement = reader.ReadVarint() != 0; break;
                 case Entries << 3 | ProtoReader.Bytes: records = reader.ReadBytes(); break;
+                case Capacity << 3 | ProtoReader.Varint: capacity = (long)reader.ReadVarint(); break;
                 default: reader.Skip(tag); break;
             }
         }
@@ -85,6 +89,7 @@ internal static class AppendCodec
             Fields.Index(manifest, "the commit index", leaderCommit), Fields.Round(manifest, round))
         {
             IsAnnouncement = isAnnouncement,
+            SmallestCapacity = Fields.Number(manifest, "the capacity", capacity),
         };
     }
 
@@ -94,7 +99,8 @@ internal static class AppendCodec
         var bytes = Allocate(Manifests.AppendAccepted,
             NestedFieldBytes(headerBytes) + NumberFieldBytes(message.Matched.Value)
             + NumberFieldBytes(message.Round.Value) + NumberFieldBytes(message.LeaseMilliseconds)
-            + NumberFieldBytes(message.Applied.Value) + NumberFieldBytes((long)message.Replica));
+            + NumberFieldBytes(message.Applied.Value)
+            + NumberFieldBytes(message.Capacity) + NumberFieldBytes((long)message.Replica));
 
         var writer = new ProtoWriter(bytes);
         writer.StartBytes(Header, headerBytes);
@@ -104,6 +110,7 @@ internal static class AppendCodec
         writer.NumberField(Lease, message.LeaseMilliseconds);
         writer.NumberField(Applied, message.Applied.Value);
         writer.NumberField(Replica, (long)message.Replica);
+        writer.NumberField(Capacity, message.Capacity);
         writer.ExpectFull();
         return bytes;
     }
@@ -112,7 +119,7 @@ internal static class AppendCodec
     {
         const string manifest = Manifests.AppendAccepted;
         MessageHeader? header = null;
-        long matched = 0, round = 0, lease = 0, applied = 0, replica = 0;
+        long matched = 0, round = 0, capacity = 0, lease = 0, applied = 0, replica = 0;
 
         var reader = new ProtoReader(manifest, bytes);
         while (reader.Next(out var tag))
@@ -125,6 +132,7 @@ internal static class AppendCodec
                 case Lease << 3 | ProtoReader.Varint: lease = (long)reader.ReadVarint(); break;
                 case Applied << 3 | ProtoReader.Varint: applied = (long)reader.ReadVarint(); break;
                 case Replica << 3 | ProtoReader.Varint: replica = (long)reader.ReadVarint(); break;
+                case Capacity << 3 | ProtoReader.Varint: capacity = (long)reader.ReadVarint(); break;
                 default: reader.Skip(tag); break;
             }
         }
@@ -134,6 +142,7 @@ internal static class AppendCodec
             Fields.Round(manifest, round), Fields.Number(manifest, "the lease", lease))
         {
             Applied = Fields.Index(manifest, "the applied index", applied),
+            Capacity = Fields.Number(manifest, "the capacity", capacity),
             Replica = ReplicaMessages.State(replica),
         };
     }

@@ -1,6 +1,7 @@
 using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Wire;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Entries;
 
 namespace RaftAkka.Testing.Model;
 
@@ -15,6 +16,13 @@ internal sealed class ModelCheck
         if (!Request.TryDecode(command, out var request)) return "the command is malformed";
 
         return Compare($"the result of {request.Kind}", Run(request), Show(request.Kind, reply)) ?? CompareState(machine);
+    }
+
+    /// <summary>Gives the model a command of the leader. A cluster that lost nothing must not skip revisions.</summary>
+    public string? Led(ReadOnlySpan<byte> command, IStateMachine machine)
+    {
+        if (LeaderCommand.Decode(command) is { Kind: LeaderCommandKind.LimitMemory } limit) Model.MemoryLimit = limit.Number;
+        return CompareState(machine);
     }
 
     /// <summary>Gives the model a tick that the machine has applied, and compares the state.</summary>
@@ -44,6 +52,7 @@ internal sealed class ModelCheck
 
         switch (request.Lease)
         {
+            case GrantLease grant when !Model.Has(grant.Id) && Model.IsFullFor(StoreModel.LeaseMemory): return "StoreFull";
             case GrantLease grant: return Model.Grant(grant.Id, grant.TimeToLive) ? $"{Model.Revision}" : "LeaseExists";
             case RenewLeases renew: return string.Join(' ', renew.Ids.Where(lease => !Model.Renew(lease)));
             case RevokeLease revoke: return $"{new DeleteResult(Model.Revoke(revoke.Id), Model.Revision)}";

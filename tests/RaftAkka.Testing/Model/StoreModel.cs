@@ -8,6 +8,8 @@ namespace RaftAkka.Testing.Model;
 /// <summary>The plainest store that can be written: it keeps the whole state of every revision. Its results are text.</summary>
 internal sealed class StoreModel
 {
+    public const int LeaseMemory = 512;
+
     private readonly List<State> _states = [State.Empty.WithComparers(StringComparer.Ordinal)];
 
     // The time that is left is null from a grant or renewal until the next tick.
@@ -16,6 +18,10 @@ internal sealed class StoreModel
     public long Revision => _states.Count - 1;
 
     public long CompactedRevision { get; set; }
+
+    public long? MemoryLimit { get; set; }
+
+    public long Memory => _states[^1].Keys.Sum(key => MemoryOf(key, _states[^1])) + (LeaseMemory * _leases.Count);
 
     public IEnumerable<LeaseInfo> Leases => _leases.Select(lease => new LeaseInfo(
         new LeaseId(lease.Key), lease.Value.Whole, lease.Value.Left ?? lease.Value.Whole, KeysOf(lease.Key).Count));
@@ -29,11 +35,16 @@ internal sealed class StoreModel
         Run(transaction, before, ref state, results);
         if (state.Values.Any(entry => entry.Version.Lease is { IsNone: false } lease && !Has(lease))) return "LeaseNotFound";
 
+        // Deletes make no room for the puts of the same transaction.
+        if (IsFullFor(state.Keys.Sum(key => MemoryOf(key, state) - MemoryOf(key, before)))) return "StoreFull";
+
         if (!ReferenceEquals(state, before)) _states.Add(state);
         return $"{results} at {Revision}";
     }
 
     public string Read(RangeQuery query, long revision) => ModelRules.Read(query, _states[(int)revision]);
+
+    public bool IsFullFor(long growth) => growth > 0 && Memory + growth > MemoryLimit;
 
     public bool Has(LeaseId lease) => _leases.ContainsKey(lease.Value);
 
@@ -61,6 +72,10 @@ internal sealed class StoreModel
             .Select(key => (key, before.GetValueOrDefault(key), after.GetValueOrDefault(key)))
             .Where(change => change.Item2 != change.Item3);
     }
+
+    private static int MemoryOf(string key, State state) => state.GetValueOrDefault(key) is { } entry
+        ? 112 + key.Length + entry.Value.Length + (entry.Version.Lease.IsNone ? 0 : 80 + key.Length)
+        : 0;
 
     private List<string> KeysOf(long lease) => [.. _states[^1].Where(entry => entry.Value.Version.Lease.Value == lease).Select(e => e.Key)];
 

@@ -24,6 +24,12 @@ public sealed record AppendEntries(
     /// of all messages.
     /// </summary>
     public bool IsAnnouncement { get; init; }
+
+    /// <summary>
+    /// The smallest <see cref="AppendAccepted.Capacity"/> of the voters, which the next leader assumes for
+    /// members that are down. 0 if the release of a member does not tell. Announcements leave it out.
+    /// </summary>
+    internal long SmallestCapacity { get; init; }
 }
 
 /// <summary>
@@ -46,6 +52,9 @@ public sealed record AppendAccepted(
     /// works. 0 if the follower's release does not tell.
     /// </summary>
     public LogIndex Applied { get; init; }
+
+    /// <summary>The bytes of memory that the follower has for a store; 0 if its release does not tell.</summary>
+    internal long Capacity { get; init; }
 
     /// <summary>How the follower's state compares; unknown if its release does not compare states.</summary>
     internal ReplicaState Replica { get; init; }

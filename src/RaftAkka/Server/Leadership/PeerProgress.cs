@@ -39,6 +39,9 @@ internal sealed class PeerProgress(ServerId peer, LogIndex last, TimeSpan now)
     /// <summary>The last entry that the follower's state machine has applied; 0 if its release does not tell.</summary>
     public LogIndex Applied { get; set; }
 
+    /// <summary>The memory that the follower has for a store; null until it accepts an append.</summary>
+    public long? Capacity { get; set; }
+
     /// <summary>How the follower's state compares; unknown if its release does not compare states.</summary>
     public ReplicaState Replica { get; set; }
 

@@ -106,7 +106,10 @@ internal sealed class Replicator(
         var previous = follower.Mode == PeerMode.Installing ? known.Base : known.IdAt(follower.Next.Previous);
         follower.OnSent(entries, server.State.CommitIndex, server.Now);
         server.Tell(follower.Peer, new AppendEntries(
-            server.Header, previous, entries, server.State.CommitIndex, rounds.Latest));
+            server.Header, previous, entries, server.State.CommitIndex, rounds.Latest)
+        {
+            SmallestCapacity = server.Capacity.Smallest ?? server.Capacity.Own,
+        });
     }
 }
 

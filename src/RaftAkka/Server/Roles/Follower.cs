@@ -75,6 +75,7 @@ internal sealed class Follower : Role
         Context.VoteLease.Grant(now);
         Server.View.PublishLeader(State.Term, leader);
         _reads.OnLeaderHeard(leader);
+        if (!append.IsAnnouncement) Server.Capacity.Learn(append.SmallestCapacity);
 
         switch (Server.Rules.Match(State.Log.Terms, append.Previous, append.Entries))
         {
@@ -110,6 +111,7 @@ internal sealed class Follower : Role
         {
             Applied = Context.Applier.AppliedIndex,
             Replica = Context.Replica.State,
+            Capacity = Server.Capacity.Own,
         };
 
     private void AcceptKnown(ServerId leader, ReadRound round, LogIndex through)

@@ -4,7 +4,6 @@ using RaftAkka.Dispatch;
 using RaftAkka.Log;
 using RaftAkka.Machine;
 using RaftAkka.Protocol;
-using RaftAkka.Protocol.Entries;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Messages.Peers;
@@ -25,6 +24,7 @@ internal sealed class Leader : Role
     private readonly Replicator _replicator;
     private readonly ProposalQueue _proposals;
     private readonly SessionExpiry _sessions;
+    private readonly MemoryLimit _memoryLimit;
     private readonly LeaderReads _reads;
     private readonly MembershipChanges _changes;
     private readonly LeadershipTransfer _transfer;
@@ -44,6 +44,7 @@ internal sealed class Leader : Role
         _replicator = new Replicator(server, members, context.Log, _followers, _installs, rounds);
         _proposals = new ProposalQueue(server, context.Disk, context.Applier.Awaited);
         _sessions = new SessionExpiry(server, context.Applier, _proposals);
+        _memoryLimit = new MemoryLimit(server, members, _followers, context.Applier, _proposals);
         _reads = new LeaderReads(server, members, context.Reads, lease, rounds, _followers, _replicator);
         _changes = new MembershipChanges(server, members, _replicator);
         _transfer = new LeadershipTransfer(server, members, _followers, lease);
@@ -72,13 +73,8 @@ internal sealed class Leader : Role
     {
         Context.Frame.StartTimer(Server.Settings.HeartbeatInterval, new HeartbeatTimer(this));
 
-        // §8: an entry of the leader's own term, which also commits all earlier entries. A cluster's first
-        // entry contains its members.
-        var id = new EntryId(State.Term, State.Log.Last.Index.Next);
-        _replicator.Append(LogSlice.Of(Members.AwaitsBootstrap
-            ? LogEntry.Create(
-                id, EntryKind.Configuration, ConfigurationCodec.Encode(Members.Current.WithDisks(_ballot.DiskOf)))
-            : LogEntry.Create(id, EntryKind.NoOp, [])));
+        var founders = Members.AwaitsBootstrap ? Members.Current.WithDisks(_ballot.DiskOf) : null;
+        _replicator.Append(FirstEntries.Of(Server, Members, founders));
     }
 
     public override void Leave()
@@ -165,6 +161,7 @@ internal sealed class Leader : Role
         if (IsOfFutureRound(accepted, accepted.Round) || !TryHear(accepted, out var follower)) return;
 
         follower.Applied = accepted.Applied;
+        follower.Capacity = accepted.Capacity;
         follower.Replica = accepted.Replica;
         if (follower.Doubt?.IsRefutedBy(accepted) == true) follower.EndDoubt();
 
@@ -277,6 +274,7 @@ internal sealed class Leader : Role
 
         _reads.RenewRound();
         _sessions.Beat();
+        _memoryLimit.Beat();
         _comparisons.Beat();
         _verifications.Beat();
         _replicator.SendDueHeartbeats();

@@ -39,6 +39,8 @@ internal sealed class ServerContext(
 
     public IActorRef Self => self;
 
+    public StoreCapacity Capacity => field ??= new StoreCapacity(parts, events);
+
     public ServerId Id => settings.Server;
 
     public TimeSpan Now => clock.MonotonicClock;

@@ -1,5 +1,7 @@
 using Akka.Actor;
+using RaftAkka.Machine;
 using RaftAkka.Peers;
+using RaftAkka.Protocol;
 using RaftAkka.Server.Messages;
 
 namespace RaftAkka.Server.State;
@@ -21,4 +23,13 @@ internal sealed record ServerParts(
 {
     /// <summary>A number that is unique among the starts of this server. Its request ids start there.</summary>
     public long Incarnation { get; init; }
+
+    /// <summary>The state machine. Reading the value waits for its constructor.</summary>
+    public Lazy<MachineFeatures>? Features { get; init; }
+
+    /// <summary>The state machine; null if it is no store, or does not exist yet.</summary>
+    public IManagedStore? Store => Features is { IsValueCreated: true } created ? created.Value.Store : null;
+
+    /// <summary>The memory that this server has for a store, in bytes.</summary>
+    public long Capacity { get; init; }
 }

@@ -147,6 +147,7 @@ internal sealed class Applier(ServerContext server, WaitingReads reads)
 
         (AppliedIndex, Sessions) = (through, sessions);
         server.MachineHealth.OnApplied(isIdle: through == DispatchedIndex);
+        server.Capacity.OnApplied();
     }
 
     private void Dispatch(LogSlice entries)

@@ -1,0 +1,43 @@
+using System.Buffers.Binary;
+
+namespace RaftAkka.Protocol.Entries;
+
+/// <summary>The kind of a <see cref="LeaderCommand"/>. The numbers are part of the format.</summary>
+internal enum LeaderCommandKind : byte
+{
+    /// <summary>The store may take so many bytes of memory.</summary>
+    LimitMemory = 1,
+
+    /// <summary>
+    /// The cluster was recovered or restored, so clients may have seen revisions that the log has lost. The
+    /// number is the leader's time in microseconds since 1970.
+    /// </summary>
+    SkipRevisions = 2,
+}
+
+/// <summary>
+/// The payload of an entry of kind <see cref="EntryKind.LeaderCommand"/>: u8 kind, and a little-endian i64.
+/// It carries a fact that only the leader knows, so that all servers act on the same one.
+/// </summary>
+internal readonly record struct LeaderCommand(LeaderCommandKind Kind, long Number)
+{
+    /// <summary>Small enough that sums do not overflow.</summary>
+    public const long NumberMax = 1L << 60;
+
+    private const int Bytes = 1 + sizeof(long);
+
+    public byte[] Encode()
+    {
+        var bytes = new byte[Bytes];
+        bytes[0] = (byte)Kind;
+        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(1), Math.Clamp(Number, 1, NumberMax));
+        return bytes;
+    }
+
+    /// <returns>Null unless the bytes are exactly one valid command.</returns>
+    public static LeaderCommand? Decode(ReadOnlySpan<byte> bytes) =>
+        bytes.Length == Bytes && Enum.IsDefined((LeaderCommandKind)bytes[0])
+        && BinaryPrimitives.ReadInt64LittleEndian(bytes[1..]) is > 0 and <= NumberMax and var number
+            ? new LeaderCommand((LeaderCommandKind)bytes[0], number)
+            : null;
+}

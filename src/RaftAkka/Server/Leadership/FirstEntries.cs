@@ -1,0 +1,44 @@
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Entries;
+using RaftAkka.Protocol.Membership;
+using RaftAkka.Server.Membership;
+using RaftAkka.Server.State;
+
+namespace RaftAkka.Server.Leadership;
+
+/// <summary>The entries with which a leader begins its term. They commit all earlier entries (§8).</summary>
+internal static class FirstEntries
+{
+    /// <param name="server">The new leader.</param>
+    /// <param name="members">Its members.</param>
+    /// <param name="founders">The members of a new cluster, with their disks; otherwise null.</param>
+    public static LogSlice Of(ServerContext server, Members members, Configuration? founders)
+    {
+        var entries = new List<LogEntry>();
+
+        // First, because any other entry hides the loss from the next leader.
+        var isRestored = founders is not null && server.State.Log.Base.Index > LogIndex.Zero;
+        if ((isRestored || IsRecovered(server, members)) && server.Parts.Features?.Value.Store is not null)
+        {
+            var now = (server.CalendarTime - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
+            Add(EntryKind.LeaderCommand, new LeaderCommand(LeaderCommandKind.SkipRevisions, now).Encode());
+        }
+
+        if (founders is null) Add(EntryKind.NoOp, []);
+        else Add(EntryKind.Configuration, ConfigurationCodec.Encode(founders));
+        return LogSlice.Of([.. entries]);
+
+        void Add(EntryKind kind, ReadOnlySpan<byte> payload) => entries.Add(LogEntry.Create(
+            new EntryId(server.State.Term, server.State.Log.Last.Index + entries.Count + 1), kind, payload));
+    }
+
+    // A recovery ends the log with a configuration of one server, in a term of its own. No leader begins
+    // its term with a configuration, except the first one of a cluster.
+    private static bool IsRecovered(ServerContext server, Members members)
+    {
+        var (log, last) = (server.State.Log, server.State.Log.Last);
+        return members.Others.Length == 0 && members.Index == last.Index
+            && last.Index > log.Base.Index && last.Index.Previous > LogIndex.Zero
+            && log.IdAt(last.Index.Previous).Term < last.Term;
+    }
+}
