@@ -51,17 +51,20 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
     public async Task<int> RunAsync(NodeArguments arguments)
     {
         var format = arguments.LogFormat ?? SystemdJournal.FormatOfProcess();
+        using var heap = new HeapWatch(failure => LogFailure(format, failure));
         try
         {
             return await RunAsync(arguments, format);
         }
         catch (Exception failure) when (format != LogFormat.Text && StatusOf(failure) is { } status)
         {
-            console.Error.WriteLine(
-                LogLine.Write(format, DateTime.UtcNow, LogLevel.ErrorLevel, "raftakka", failure.Message, LogId.Failed));
+            LogFailure(format, failure.Message);
             return status;
         }
     }
+
+    private void LogFailure(LogFormat format, string failure) => console.Error.WriteLine(
+        LogLine.Write(format, DateTime.UtcNow, LogLevel.ErrorLevel, "raftakka", failure, LogId.Failed));
 
     // Null for a bug, which must not be hidden.
     private static int? StatusOf(Exception failure) => failure switch

@@ -12,6 +12,8 @@ internal sealed partial class JsonResults
         json.WriteNumber("count", keys);
     });
 
+    public override void Store(StoreReport report) => Write(json => report.Write(json));
+
     public override void Compacted(long revision) => Write(json => json.WriteNumber("compactedRevision", revision));
 
     public override void Transacted(TransactionResult result) => Write(json =>

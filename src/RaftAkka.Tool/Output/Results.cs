@@ -34,6 +34,8 @@ internal abstract class Results
 
     public abstract void Changed(RevisionChanges revision);
 
+    public abstract void Store(StoreReport report);
+
     public abstract void Granted(LeaseId lease);
 
     public abstract void Renewed(LeaseId lease);

@@ -112,6 +112,8 @@ internal sealed class TextResults(ToolConsole console, bool valueEndsLine) : Res
         lines.Clear();
     }
 
+    public override void Store(StoreReport report) => report.Write(console.Out);
+
     public override void Granted(LeaseId lease) => console.Out.WriteLine(lease);
 
     public override void Renewed(LeaseId lease) => Say($"ok, lease {lease} is renewed");

@@ -74,6 +74,7 @@ internal static class DataVerbs
                 + "sessions, so a command that was applied before is not applied again. The members are those of the servers' "
                 + "files. The whole backup is verified before anything is written, and a directory that is not empty is "
                 + "refused. After an interrupted restore, no node starts with the directory: run the restore again. "
+                + "Keys keep their revisions; the store's own revision jumps ahead, so that fencing tokens do not repeat. "
                 + "Exit status 0: done; 1: the backup is damaged, or a disk error; 2: wrong usage, nothing was changed.",
             "raftakka restore friday.backup --data /var/lib/raft/n1 --cluster orders-2 --id n1",
             "raftakka restore friday.backup --data /var/lib/raft/n2 --cluster orders-2 --id n2")

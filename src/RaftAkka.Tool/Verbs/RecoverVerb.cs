@@ -63,6 +63,7 @@ internal static class RecoverVerb
             It becomes the only server of that cluster, at {plan.Members.Members[0].Address}. Removed permanently: {gone}.
             Acknowledged writes that this server does not have are LOST. It cannot tell which writes those are.
             Entries of this server that were not committed yet take effect now.
+            At the next start, a key-value store's revision jumps ahead, so that its fencing tokens do not repeat, and watches end.
             """;
     }
 

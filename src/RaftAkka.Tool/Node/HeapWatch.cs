@@ -1,0 +1,91 @@
+using System.Runtime;
+using System.Runtime.ExceptionServices;
+using RaftAkka.Tool.Cli;
+
+namespace RaftAkka.Tool.Node;
+
+/// <summary>
+/// Manages the heap of a process that only runs a server: collects garbage early and in the background, and
+/// ends the process when its memory has run out.
+/// </summary>
+internal sealed class HeapWatch : IDisposable
+{
+    // By itself, .NET lets a large heap double before it collects the old generation.
+    private const double GarbageShareMax = 0.15;
+    private const long GarbageBytesAllowed = 192 * 1024 * 1024;
+
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
+
+    private readonly ManualResetEventSlim _wake = new();
+    private readonly GCLatencyMode _modeBefore = GCSettings.LatencyMode;
+    private readonly Action<string> _logFailure;
+    private readonly Thread _thread;
+    private volatile bool _isOutOfMemory;
+
+    /// <param name="logFailure">Writes the last line of the process.</param>
+    public HeapWatch(Action<string> logFailure)
+    {
+        _logFailure = logFailure;
+
+        // Compacting a large heap stops all threads for longer than an election timeout. In this mode, .NET
+        // does so only when memory is short.
+        GCSettings.LatencyMode = GCLatencyMode.SustainedLowLatency;
+        AppDomain.CurrentDomain.FirstChanceException += OnException;
+        _thread = new Thread(Run) { IsBackground = true, Name = "heap watch" };
+        _thread.Start();
+    }
+
+    public void Dispose()
+    {
+        AppDomain.CurrentDomain.FirstChanceException -= OnException;
+        _wake.Set();
+        _thread.Join();
+        _wake.Dispose();
+        GCSettings.LatencyMode = _modeBefore;
+    }
+
+    // Akka and the sockets catch this exception too, and may leave a process that runs but serves nobody.
+    private void OnException(object? sender, FirstChanceExceptionEventArgs thrown)
+    {
+        if (thrown.Exception is not OutOfMemoryException) return;
+
+        _isOutOfMemory = true;
+        _wake.Set();
+    }
+
+    private void Run()
+    {
+        var failure = "The server has run out of memory: its heap may have "
+            + $"{GC.GetGCMemoryInfo().TotalAvailableMemoryBytes >> 20} MiB. It stops; no acknowledged write "
+            + "is lost. Start it with more memory, and compare the store's size and limit with "
+            + "'raftakka store show'.";
+        try
+        {
+            while (!_wake.Wait(Interval)) CollectIfDue();
+            if (_isOutOfMemory) _logFailure(failure);
+        }
+        catch (OutOfMemoryException)
+        {
+            Console.Error.WriteLine(failure);
+        }
+        finally
+        {
+            if (_isOutOfMemory) Environment.Exit(ExitCode.Failed);
+        }
+    }
+
+    private static void CollectIfDue()
+    {
+        var heap = GC.GetTotalMemory(forceFullCollection: false);
+
+        // The mode stays Batch if the operator has turned background collections off.
+        if (heap < GarbageBytesAllowed || GCSettings.LatencyMode == GCLatencyMode.Batch) return;
+
+        var (background, blocking) =
+            (GC.GetGCMemoryInfo(GCKind.Background), GC.GetGCMemoryInfo(GCKind.FullBlocking));
+        var last = background.Index > blocking.Index ? background : blocking;
+        var live = last.HeapSizeBytes - last.FragmentedBytes;
+        if (heap - live > Math.Max(GarbageBytesAllowed, live * GarbageShareMax))
+            GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
+    }
+}
