@@ -35,10 +35,14 @@ internal static class TransactionRules
 
     private static IEnumerable<Operation> OperationsOf(Transaction transaction) => transaction.Then.Concat(transaction.Else);
 
-    // The longest list, and those of all nested transactions.
-    private static int CountOf(Transaction transaction) =>
-        Math.Max(transaction.If.Count, Math.Max(transaction.Then.Count, transaction.Else.Count))
-        + OperationsOf(transaction).OfType<Operation.NestedOperation>().Sum(nested => CountOf(nested.Transaction));
+    // The longest list, and those of all nested transactions. It stops past the limit, however deep they are.
+    private static int CountOf(Transaction transaction, int before = 0)
+    {
+        var count = before + Math.Max(transaction.If.Count, Math.Max(transaction.Then.Count, transaction.Else.Count));
+        foreach (var nested in OperationsOf(transaction).OfType<Operation.NestedOperation>())
+            if (count <= KeyValueLimits.OperationsMax) count = CountOf(nested.Transaction, count);
+        return count;
+    }
 
     private static ReplyStatus CheckSizes(Transaction transaction)
     {
