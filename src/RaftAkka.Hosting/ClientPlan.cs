@@ -12,6 +12,9 @@ namespace RaftAkka.Hosting;
 /// <param name="ListenOn">The host to listen on; null for the address on the way to the servers.</param>
 internal sealed record ClientPlan(RaftClientSettings Settings, Config Config, TimeSpan DrainTimeout, string? ListenOn)
 {
+    /// <summary>What is suspicious in the settings, but may be meant.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
     /// <summary>Reads the options of a client in an actor system of its own.</summary>
     /// <param name="options">The options.</param>
     /// <param name="group">The group's name if no source has one.</param>
@@ -22,7 +25,8 @@ internal sealed record ClientPlan(RaftClientSettings Settings, Config Config, Ti
     public static ClientPlan? ForOwnSystem(
         RaftClientOptions options, string group, ServerPlan? server, List<string> mistakes, Config? raftSection = null)
     {
-        var file = HoconFile.Load(options.ConfigFile, mistakes);
+        var warnings = new List<string>();
+        var file = HoconFile.Load(options.ConfigFile, mistakes, warnings);
         var hocon = (file.IsEmpty, server) switch
         {
             (_, null) => file,
@@ -33,7 +37,7 @@ internal sealed record ClientPlan(RaftClientSettings Settings, Config Config, Ti
         var settings = layers.Read(SettingTables.Client, Defaults(group, server), options.Tune);
         mistakes.AddRange([.. MistakesIn(options), .. layers.Mistakes]);
         HoconFile.CheckSystem(layers.Config, mistakes);
-        return mistakes.Count == 0 ? new ClientPlan(settings, layers.Config, options.DrainTimeout, options.ListenOn) : null;
+        return mistakes.Count == 0 ? Create(settings, layers.Config, options, warnings) : null;
     }
 
     /// <summary>Reads the options of a client in the application's actor system.</summary>
@@ -44,21 +48,29 @@ internal sealed record ClientPlan(RaftClientSettings Settings, Config Config, Ti
     public static ClientPlan ForApplicationSystem(RaftClientOptions options, Config application, string? system)
     {
         var mistakes = MistakesIn(options);
-        var file = HoconFile.LoadForApplicationSystem(options.ConfigFile, mistakes);
+        var warnings = new List<string>();
+        var file = HoconFile.LoadForApplicationSystem(options.ConfigFile, mistakes, warnings);
         var layers = SettingLayers.OverApplication(options.ToValues(), file, application);
         var defaults = Defaults("raft", server: null);
         if (system is not null) defaults = defaults with { ServerSystem = system };
         var settings = layers.Read(SettingTables.Client, defaults, options.Tune);
         SettingRules.Require(nameof(RaftClientOptions), [.. mistakes, .. layers.Mistakes]);
-        return new ClientPlan(settings, layers.Config, options.DrainTimeout, options.ListenOn);
+        return Create(settings, layers.Config, options, warnings);
     }
 
     /// <summary>The group that a client's own sources name. Their mistakes are reported when the whole plan is read.</summary>
     public static string GroupOf(RaftClientOptions options, Config raftSection)
     {
-        var layers = SettingLayers.OverApplication(options.ToValues(), HoconFile.Load(options.ConfigFile, []), raftSection);
+        var layers = SettingLayers.OverApplication(options.ToValues(), HoconFile.Load(options.ConfigFile, [], []), raftSection);
         return layers.Read(SettingTables.Client, Defaults("raft", server: null), tune: null).Group.Value ?? "raft";
     }
+
+    private static ClientPlan Create(
+        RaftClientSettings settings, Config config, RaftClientOptions options, List<string> warnings) =>
+        new(settings, config, options.DrainTimeout, options.ListenOn)
+        {
+            Warnings = [.. warnings, .. SettingWarnings.Of(config)],
+        };
 
     private static List<string> MistakesIn(RaftClientOptions options)
     {

@@ -10,32 +10,30 @@ namespace RaftAkka.Hosting;
 internal static class HoconFile
 {
     /// <summary>Loads a file; an empty configuration without one, or after a mistake.</summary>
-    public static Config Load(string? file, List<string> mistakes)
+    public static Config Load(string? file, List<string> mistakes, List<string> warnings)
     {
         if (string.IsNullOrEmpty(file)) return Config.Empty;
         try
         {
-            return RaftConfigFile.Load(file).Config;
+            var loaded = RaftConfigFile.Load(file);
+            warnings.AddRange(loaded.Warnings);
+            return loaded.Config;
         }
         catch (RaftConfigurationException e)
         {
-            mistakes.AddRange(e.Mistakes.Select(mistake => $"{file}: {mistake}"));
+            mistakes.AddRange(MessageText.Lines(e.Mistakes).Select(mistake => $"{file}: {mistake}"));
             return Config.Empty;
         }
     }
 
     /// <summary>Loads a file for the application's actor system, which takes none of its own settings from there.</summary>
-    public static Config LoadForApplicationSystem(string? file, List<string> mistakes)
+    public static Config LoadForApplicationSystem(string? file, List<string> mistakes, List<string> warnings)
     {
-        var config = Load(file, mistakes);
+        var config = Load(file, mistakes, warnings);
         mistakes.AddRange(ApplicationSystem.Dispatchers.Prepend("akka").Where(config.HasPath).Select(section =>
             $"{file}: the section {section} has no effect in the application's actor system. Add it there with AddHocon."));
         return config;
     }
-
-    /// <summary>The full form of a path in a file, which may be relative to the file's directory.</summary>
-    public static string PathFrom(string file, string path) =>
-        Path.GetFullPath(path, Path.GetDirectoryName(Path.GetFullPath(file))!);
 
     /// <summary>Finds settings that an actor system of our own would ignore, and mistakes in those of TLS.</summary>
     public static void CheckSystem(Config config, List<string> mistakes)

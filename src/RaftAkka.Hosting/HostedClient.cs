@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using RaftAkka.Client;
+using RaftAkka.Hosting.Configuration;
 using RaftAkka.Hosting.Systems;
 
 namespace RaftAkka.Hosting;
@@ -30,6 +31,7 @@ internal sealed class HostedClient(Func<ClientPlan> readPlan, ILoggerFactory log
     {
         var host = Plan.ListenOn ?? LocalAddress.Towards(Plan.Settings.Seeds);
         System = OwnSystem.StartClient(host, Plan.Config, loggers);
+        SettingWarnings.Log(System, Plan.Warnings);
         Client.StartIn(System, Plan.Settings, "client");
     }
 

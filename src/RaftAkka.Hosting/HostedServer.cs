@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using RaftAkka.Hosting.Configuration;
 using RaftAkka.Hosting.Leadership;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Settings;
@@ -46,6 +47,7 @@ internal sealed class HostedServer(
     {
         TlsCheck.RunForHosted(Plan.Config, Settings, DateTimeOffset.UtcNow);
         System = OwnSystem.StartServer(Settings, Plan.Config, loggers);
+        SettingWarnings.Log(System, Plan.Warnings);
         NodeEvents.Subscribe(System, OnNodeEvent);
         _node = System.ActorOf(RaftNode.Props(Settings, Plan.Machine), Settings.Group.Value);
         Local = new LocalServer(System.ActorSelection(_node.Path / "server"));

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Options;
+using RaftAkka.Settings;
 
 namespace RaftAkka.Hosting;
 
@@ -30,7 +31,7 @@ internal sealed class ServerValidation(IEnumerable<RaftRegistration> registratio
 
         var mistakes = new List<string>();
         ServerPlan.ForOwnSystem(options, registration.Group, mistakes);
-        return mistakes.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(mistakes);
+        return mistakes.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(MessageText.Lines(mistakes));
     }
 }
 
@@ -55,6 +56,6 @@ internal sealed class ClientValidation(IEnumerable<RaftRegistration> registratio
             mistakes.AddRange(options.Mistakes);   // The server's options report their own.
         }
 
-        return mistakes.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(mistakes);
+        return mistakes.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(MessageText.Lines(mistakes));
     }
 }

@@ -13,6 +13,9 @@ namespace RaftAkka.Hosting;
 internal sealed record ServerPlan(
     RaftNodeSettings Settings, Func<IStateMachine> Machine, Config Config, bool StopsApplicationOnFailure)
 {
+    /// <summary>What is suspicious in the settings, but may be meant.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
     /// <summary>Reads the options of a server in an actor system of its own.</summary>
     /// <param name="options">The options.</param>
     /// <param name="group">The group's name if no source has one.</param>
@@ -23,10 +26,11 @@ internal sealed record ServerPlan(
     {
         if (!options.ConfigureRemoting)
             mistakes.Add("ConfigureRemoting is false without effect: this server has an actor system of its own.");
-        var file = HoconFile.Load(options.ConfigFile, mistakes);
+        var warnings = new List<string>();
+        var file = HoconFile.Load(options.ConfigFile, mistakes, warnings);
         var plan = Create(options, SettingLayers.OverApplication(options.ToValues(), file, raftSection), group, mistakes);
         HoconFile.CheckSystem(plan.Config, mistakes);
-        return mistakes.Count == 0 ? plan : null;
+        return mistakes.Count == 0 ? plan.WithWarnings(warnings) : null;
     }
 
     /// <summary>Reads the options of a server in the application's actor system.</summary>
@@ -36,19 +40,23 @@ internal sealed record ServerPlan(
     public static ServerPlan ForApplicationSystem(RaftOptions options, Config application)
     {
         var mistakes = MistakesWithoutHost(options);
-        var file = HoconFile.LoadForApplicationSystem(options.ConfigFile, mistakes);
+        var warnings = new List<string>();
+        var file = HoconFile.LoadForApplicationSystem(options.ConfigFile, mistakes, warnings);
         var layers = SettingLayers.OverApplication(options.ToValues(), file, application);
         var plan = Create(options, layers, "raft", mistakes);
         if (!options.ConfigureRemoting && (plan.Settings.Listen ?? plan.Settings.ListenClients) is not null)
             mistakes.Add("Listen and ListenClients have no effect while ConfigureRemoting is false. Configure Akka.Remote instead.");
         SettingRules.Require(nameof(RaftOptions), mistakes);
-        return plan;
+        return plan.WithWarnings(warnings);
     }
 
     /// <summary>Finds options that only a hosted service can honor.</summary>
     public static List<string> MistakesWithoutHost(RaftOptions options) => options.StopApplicationOnFailure
         ? ["StopApplicationOnFailure needs services.AddRaft. In AddAkka, subscribe to RaftNodeFailed on the event stream."]
         : [];
+
+    private ServerPlan WithWarnings(List<string> ofFile) =>
+        this with { Warnings = [.. ofFile, .. SettingWarnings.Of(Config, Settings)] };
 
     private static ServerPlan Create(RaftOptions options, SettingLayers layers, string group, List<string> mistakes)
     {
@@ -57,8 +65,13 @@ internal sealed record ServerPlan(
             Cluster = default, Group = new GroupName(group), Server = default, Members = [], DataDirectory = "",
         };
         var settings = layers.Read(SettingTables.Node, defaults, options.Tune);
-        if (layers.IsFromFile("data-directory") && options.ConfigFile is { } file)
-            settings = settings with { DataDirectory = HoconFile.PathFrom(file, settings.DataDirectory) };
+        var home = layers.IsFromFile("data-directory") && options.ConfigFile is { Length: > 0 } file
+            ? RaftConfigFile.HomeOf(file)
+            : "";
+        if (settings.DataDirectory is { Length: > 0 } path && PathRules.Mistake(path, home) is { } mistake)
+            mistakes.Add($"The data directory \"{path}\" {mistake}");
+        else if (home.Length > 0)
+            settings = settings with { DataDirectory = Path.GetFullPath(settings.DataDirectory, home) };
 
         mistakes.AddRange([.. options.Mistakes, .. layers.Mistakes]);
         if (options.StateMachine is null) mistakes.Add("StateMachine is missing: say what the cluster replicates.");

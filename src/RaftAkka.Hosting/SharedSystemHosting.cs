@@ -2,12 +2,14 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
+using RaftAkka.Hosting.Configuration;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Peers;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Settings;
 using RaftAkka.Tcp;
+using RaftAkka.Tls;
 
 namespace RaftAkka.Hosting;
 
@@ -41,6 +43,7 @@ public static class SharedSystemHosting
         var options = new RaftOptions();
         configure(options);
         var plan = ServerPlan.ForApplicationSystem(options, ConfigOf(builder));
+        builder.WithActors((system, _) => SettingWarnings.Log(system, plan.Warnings));
         return builder.WithTlsOf(plan.Config).StartServer(
             plan.Settings, system => ServerPlan.ForApplicationSystem(options, system.Settings.Config).Settings, plan.Machine,
             options.ConfigureRemoting);
@@ -86,9 +89,10 @@ public static class SharedSystemHosting
         configure(options);
         var application = ConfigOf(builder);
         var plan = ClientPlan.ForApplicationSystem(options, application, system: null);   // Report mistakes now, not at the start.
+        builder.WithActors((system, _) => SettingWarnings.Log(system, plan.Warnings));
 
         // A server in the same actor system shares the transport, and its certificate has to name the host.
-        if (!application.GetBoolean("raft.tls.enabled", false)) builder.WithTlsOf(plan.Config);
+        if (!TlsSettings.IsOn(application)) builder.WithTlsOf(plan.Config);
         return builder.StartClient(
             system => ClientPlan.ForApplicationSystem(options, system.Settings.Config, system.Name).Settings, options.ListenOn,
             options.DrainTimeout);

@@ -33,8 +33,16 @@ using var signals = CommandLine.HandlesCancellation(args) ? new StopSignals() : 
 var stop = signals?.Token ?? CancellationToken.None;
 
 var console = ToolConsole.OfProcess();
+if (!ArgumentRules.AreText(args))
+{
+    console.Error.WriteLine(
+        "raftakka: An argument is not valid UTF-8. Nothing was done. Convert the script or the terminal to "
+        + "UTF-8, or pass a binary value on standard input with '-'.");
+    return ExitCode.Usage;
+}
+
 var services = new Services(
-    RaftCommands.ConnectAsync,
+    target => RaftCommands.ConnectAsync(target, console.Warn),
     new NodeRunner(console, stop).RunAsync,
     new UpRunner(console, RaftCommands.ConnectAsync).RunAsync,
     new BenchRunner(console).RunAsync);

@@ -27,14 +27,14 @@ public sealed partial class FolderTests
             Actors              : Typed Client
             Typed               : Client
             Client              : Client.Connections Tls Operations Snapshots Log Settings Dispatch Telemetry Wire
-            Tcp                 : Tls Inbound Access Dispatch Telemetry Wire
+            Tcp                 : Tls Inbound Access Dispatch Telemetry Wire Settings
             Server              : Server.Roles Server.Membership Server.State Server.Messages Machine Snapshots Peers Log
                                   Settings Dispatch Telemetry
             Operations          : Snapshots Log
             Client.Connections  : UserCode Settings Dispatch Telemetry Wire
-            Tls                 : Access Settings Telemetry
+            Tls                 : Access Settings Telemetry Hocon
             Inbound             : Access Wire Telemetry
-            Access              : Settings
+            Access              : Hocon
             Server.Roles        : Server.Leadership Server.StateMachine Server.Reads Server.Membership Server.State
                                   Server.Messages Machine Snapshots Peers Log Dispatch
             Server.Leadership   : Server.StateMachine Server.Reads Server.Membership Server.State Server.Messages Machine
@@ -50,7 +50,8 @@ public sealed partial class FolderTests
             Log                 : Dispatch Telemetry Platform
             Platform            :
             UserCode            :
-            Settings            : Wire
+            Settings            : Wire Hocon
+            Hocon               :
             Dispatch            :
             Telemetry           :
             Wire                :
@@ -117,6 +118,7 @@ public sealed partial class FolderTests
             Client.Connections  : Client
             Client              : Server.Cast Snapshots Log Support
             Dispatch            : Server.Cast Snapshots Support
+            Hocon               :
             Inbound             :
             Machine             : Snapshots Support
             Operations          : Snapshots Log

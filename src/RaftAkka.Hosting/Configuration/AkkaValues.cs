@@ -14,9 +14,10 @@ namespace RaftAkka.Hosting.Configuration;
 internal static class AkkaValues
 {
     private const string Transport = "akka.remote.dot-netty.tcp";
+    private const string RemoteResource = "Akka.Remote.Configuration.Remote.conf";
 
     private static readonly Lazy<Config> AllDefaults = new(() => ReferenceConfig.Node
-        .WithFallback(ConfigurationFactory.FromResource<RemoteSettings>("Akka.Remote.Configuration.Remote.conf"))
+        .WithFallback(ConfigurationFactory.FromResource<RemoteSettings>(RemoteResource))
         .WithFallback(ConfigurationFactory.Default()));
 
     /// <summary>The defaults of RaftAkka, Akka.Remote and Akka.</summary>
@@ -44,8 +45,9 @@ internal static class AkkaValues
             var text = value.GetString() ?? "";
             if (Respelt(text, example) is { } respelt)
                 value.NewValue(HoconTree.FromText(respelt, HoconTree.OriginOf(value)).Values[0]);
-            else if (!Units.TryBoolean(text, out _) && !Units.TryBoolean(example, out _))
-                findings.Warn(value, $"{path} is {HoconTree.Describe(value)}. Expected a value like {example}.");
+            else if (!(Units.TryBoolean(example, out _) && Units.TryBytes(text, out _)))
+                findings.Warn(
+                    value, $"{path} is {HoconTree.Describe(value)}. Expected a value like {example}.");
         }
     }
 
@@ -56,7 +58,7 @@ internal static class AkkaValues
         {
             // A dispatcher may be the name of another one.
             if (!path.EndsWith("dispatcher", StringComparison.Ordinal))
-                findings.Refuse(value, $"{path} is {HoconTree.Describe(value)}. Expected a section: {{ … }}.");
+                findings.Refuse(value, $"{path} is {HoconTree.Describe(value)}. Expected a section.");
             return;
         }
 

@@ -14,6 +14,7 @@ internal sealed class BenchRunner(ToolConsole console)
     public async Task<int> RunAsync(BenchArguments arguments)
     {
         var file = ClientFile.Load(arguments.Target);
+        console.Warn(file.Warnings);
         using var signals = new StopSignals();
         await using var target = RaftTarget.Start(file, arguments.Settings, arguments.Target.Timeout);
 

@@ -1,6 +1,8 @@
 using Akka.Configuration;
 using RaftAkka.Hosting;
+using RaftAkka.Hosting.Configuration;
 using RaftAkka.Settings;
+using RaftAkka.Tcp;
 using RaftAkka.Tls;
 
 namespace RaftAkka.Tool.Cluster;
@@ -10,6 +12,9 @@ namespace RaftAkka.Tool.Cluster;
 /// <param name="Config">The whole file, including Akka's settings; empty without a file.</param>
 internal sealed record ClientFile(RaftClientSettings Settings, Config Config)
 {
+    /// <summary>What is suspicious in the settings, but may be meant.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
     /// <exception cref="RaftAkka.Settings.RaftConfigurationException">The file has mistakes.</exception>
     public static ClientFile Load(ClientTarget target)
     {
@@ -23,11 +28,19 @@ internal sealed record ClientFile(RaftClientSettings Settings, Config Config)
                 },
                 Config.Empty);
 
-        var file = RaftConfigFile.Load(target.ConfigFile);
+        return From(RaftConfigFile.Load(target.ConfigFile), target);
+    }
+
+    public static ClientFile From(RaftConfigFile file, ClientTarget target)
+    {
+        SettingRules.Require(file.Path, TcpSettings.MistakesIn(file.Config));
         TlsCheck.Run(file.Config, server: null, DateTimeOffset.UtcNow);
         var config = WithOverrides(file.Config, target);
         var settings = RaftConfiguration.ClientSettings(config, file.Path);
-        return new ClientFile(settings with { ReadFrom = target.ReadFrom ?? settings.ReadFrom }, config);
+        return new ClientFile(settings with { ReadFrom = target.ReadFrom ?? settings.ReadFrom }, config)
+        {
+            Warnings = [.. file.Warnings, .. SettingWarnings.Of(config)],
+        };
     }
 
     // Before the file is checked: it need not contain what the command line does.

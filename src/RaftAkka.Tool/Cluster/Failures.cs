@@ -34,6 +34,6 @@ internal static class Failures
         KeyValueRefusedException refused => (ExitCode.Failed, refused.Message),
         // The answer is invalid, so the change may have been made.
         KeyValueException odd => (ExitCode.Unknown, odd.Message),
-        _ => null,
+        _ => AkkaRefusals.Explain(exception) is { } setting ? Explain(setting) : null,
     };
 }

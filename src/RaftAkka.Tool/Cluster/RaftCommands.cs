@@ -54,9 +54,14 @@ internal sealed partial class RaftCommands : IClusterCommands
         _snapshotTimeout = timeout ?? DefaultSnapshotTimeout;
     }
 
-    public static Task<IClusterCommands> ConnectAsync(ClientTarget target) =>
-        Task.FromResult<IClusterCommands>(new RaftCommands(
-            ClientFile.Load(target), target.Timeout, target.Consistency));
+    public static Task<IClusterCommands> ConnectAsync(ClientTarget target) => ConnectAsync(target, _ => { });
+
+    public static Task<IClusterCommands> ConnectAsync(ClientTarget target, Action<IEnumerable<string>> warn)
+    {
+        var file = ClientFile.Load(target);
+        warn(file.Warnings);
+        return Task.FromResult<IClusterCommands>(new RaftCommands(file, target.Timeout, target.Consistency));
+    }
 
     /// <summary>Starts an actor system for clients, with its own port for the servers' answers.</summary>
     public static ActorSystem StartSystem(ClientFile file) => ActorSystem.Create("raftakka-client", ConfigurationFactory

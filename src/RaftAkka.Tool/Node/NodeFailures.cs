@@ -18,7 +18,7 @@ internal static class NodeFailures
         if (exception is ToolException) return null;   // Its message is complete.
         return Inside(exception).OfType<SocketException>().FirstOrDefault() is { } refused
             ? new ToolException(ExitCode.Usage, CannotListen(settings, refused), exception)
-            : null;
+            : AkkaRefusals.Explain(exception);
     }
 
     private static bool IsConfiguration(Exception cause) => cause

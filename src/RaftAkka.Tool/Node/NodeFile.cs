@@ -1,10 +1,13 @@
 using Akka.Configuration;
 using Akka.Event;
 using RaftAkka.Access;
+using RaftAkka.Hocon;
 using RaftAkka.Hosting;
+using RaftAkka.Hosting.Configuration;
 using RaftAkka.KeyValue;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Settings;
+using RaftAkka.Tcp;
 using RaftAkka.Tls;
 using RaftAkka.Tool.Cli;
 
@@ -33,15 +36,20 @@ internal sealed record NodeFile(RaftNodeSettings Settings, Config Config, bool U
     private static readonly Config KeysOfStore = ConfigurationFactory.ParseString(
         $"raft.tls.key-policy = \"{typeof(KeyValuePolicy).FullName}, {typeof(KeyValuePolicy).Assembly.GetName().Name}\"");
 
+    /// <summary>What is suspicious in the settings, but may be meant.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
     /// <exception cref="RaftAkka.Settings.RaftConfigurationException">The file has mistakes.</exception>
     /// <exception cref="ToolException">Another server has the port.</exception>
-    public static NodeFile Load(NodeArguments arguments)
+    public static NodeFile Load(NodeArguments arguments) => From(RaftConfigFile.Load(arguments.File), arguments);
+
+    public static NodeFile From(RaftConfigFile file, NodeArguments arguments)
     {
-        var file = RaftConfigFile.Load(arguments.File);
         SettingRules.Require(
             arguments.File,
             [.. SetByNode.Where(set => file.Config.HasPath(set.Key)).Select(set => $"{set.Key} has no effect here. "
-                + $"{set.Instead}."), .. LevelMistakes(file.Config)]);
+                + $"{set.Instead}.{HoconTree.Where(file.Config.GetValue(set.Key))}"),
+                .. LevelMistakes(file.Config), .. TcpSettings.MistakesIn(file.Config)]);
         var config = file.Config.WithFallback(KeysOfStore);
         var tls = TlsSettings.From(config);
         var settings = file.NodeSettings(arguments.Id, arguments.Data);
@@ -52,16 +60,20 @@ internal sealed record NodeFile(RaftNodeSettings Settings, Config Config, bool U
         if (arguments.Listen is not null) settings = settings with { Listen = arguments.Listen };
         if (arguments.Port is { } port) settings = settings with { Members = OnPort(settings, port) };
         return new NodeFile(
-            settings, config, tls is not null, arguments.LogLevel ?? LevelOf(file.Config) ?? LogLevel.InfoLevel);
+            settings, config, tls is not null, arguments.LogLevel ?? LevelOf(file.Config) ?? LogLevel.InfoLevel)
+        {
+            Warnings = [.. file.Warnings, .. SettingWarnings.Of(config, settings)],
+        };
     }
 
     private static IEnumerable<string> LevelMistakes(Config config)
     {
         if (config.HasPath(LevelKey) && LevelOf(config) is null)
-            yield return $"{LevelKey} is '{config.GetString(LevelKey)}'. Expected ERROR, WARNING, INFO or DEBUG.";
+            yield return $"{LevelKey} is '{config.GetString(LevelKey)}'. Expected ERROR, WARNING, INFO or DEBUG."
+                + HoconTree.Where(config.GetValue(LevelKey));
     }
 
-    private static LogLevel? LevelOf(Config config) => config.GetString(LevelKey, "").ToUpperInvariant() switch
+    private static LogLevel? LevelOf(Config config) => config.GetString(LevelKey)?.ToUpperInvariant() switch
     {
         "ERROR" => LogLevel.ErrorLevel,
         "WARNING" => LogLevel.WarningLevel,

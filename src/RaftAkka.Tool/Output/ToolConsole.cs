@@ -1,4 +1,5 @@
 using System.Text;
+using RaftAkka.Settings;
 
 namespace RaftAkka.Tool.Output;
 
@@ -52,6 +53,11 @@ internal sealed class ToolConsole(Stream input, Stream output, Stream error)
     public void RequireReader()
     {
         if (OutIsBrokenPipe()) throw new BrokenPipeException();
+    }
+
+    public void Warn(IEnumerable<string> warnings)
+    {
+        foreach (var warning in warnings) Error.WriteLine($"raftakka: warning: {MessageText.Line(warning)}");
     }
 
     /// <summary>Writes bytes unchanged.</summary>

@@ -1,4 +1,3 @@
-using System.Text;
 using System.Threading.Channels;
 using RaftAkka.Tool.Output;
 
@@ -21,8 +20,8 @@ internal sealed class LineSource : ILineSource
     {
         if (!console.InIsTerminal)
         {
-            var lines = new StreamReader(console.In, Encoding.UTF8);
-            return new LineSource(lines.ReadLine);
+            var script = ScriptReader.Open(console.In);
+            return new LineSource(() => ScriptReader.ReadLine(script));
         }
 
         // The editor draws on standard output, and needs the size of the terminal. A serial line has none.

@@ -28,12 +28,14 @@ internal static class ShellLine
 
     private static string? Word(string line, ref int position, StringBuilder word)
     {
+        var isJson = line[position] is '{' or '[';
         while (position < line.Length && !char.IsWhiteSpace(line[position]))
         {
             var c = line[position++];
             var error = c switch
             {
                 '\'' => SingleQuoted(line, ref position, word),
+                '"' when isJson => "JSON would lose its quotes here; put single quotes around the whole value",
                 '"' => DoubleQuoted(line, ref position, word),
                 _ => Plain(c, word),
             };

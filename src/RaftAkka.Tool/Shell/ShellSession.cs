@@ -39,7 +39,7 @@ internal sealed class ShellSession(ILineSource lines, ShellCommands commands, To
         }
         catch (Exception exception) when (exception is not BrokenPipeException && Failures.Explain(exception) is { } failure)
         {
-            console.Error.WriteLine(failure.Message);
+            console.Error.WriteLine(ArgumentRules.Printable(failure.Message, words));
             return failure.ExitCode;
         }
     }

@@ -53,11 +53,11 @@ internal sealed class BenchVerb
         CustomParser = Rate,
     };
 
-    private readonly Option<int?> _valueBytes = new("--value-bytes")
+    private readonly Option<long?> _valueBytes = new("--value-bytes")
     {
-        Description = $"The length of a value in bytes. Default: {Defaults.ValueBytes}.",
+        Description = $"The length of a value, such as 100 or 4KiB. Default: {Defaults.ValueBytes}.",
         HelpName = "N",
-        CustomParser = Parse.Count("value length", 0, KeyValueLimits.ValueBytesMax),
+        CustomParser = Parse.Bytes("value length", 0, KeyValueLimits.ValueBytesMax),
     };
 
     private readonly Option<int?> _keys = new("--keys")
@@ -142,7 +142,7 @@ internal sealed class BenchVerb
             MixedReadsPercent = result.GetValue(_reads) ?? Defaults.MixedReadsPercent,
             InFlight = inFlight,
             Rate = rate,
-            ValueBytes = result.GetValue(_valueBytes) ?? Defaults.ValueBytes,
+            ValueBytes = (int?)result.GetValue(_valueBytes) ?? Defaults.ValueBytes,
             Keys = result.GetValue(_keys) ?? Defaults.Keys,
             Distribution = result.GetValue(_distribution),
             Clients = clients,

@@ -199,8 +199,14 @@ internal sealed partial class KeyVerbs
         if (text != "-") return Bytes(text);
 
         // Standard input has no cancellation: a thread keeps reading it until the process ends.
-        var all = new MemoryStream();
-        await Task.Run(() => _console.In.CopyTo(all), CancellationToken.None).WaitAsync(stop);
-        return all.ToArray();
+        var value = new byte[KeyValueLimits.ValueBytesMax + 1];
+        var length = await Task
+            .Run(() => _console.In.ReadAtLeast(value, value.Length, throwOnEndOfStream: false), CancellationToken.None)
+            .WaitAsync(stop);
+        return length < value.Length
+            ? value.AsMemory(0, length)
+            : throw ToolException.Usage(
+                $"Standard input has more than {KeyValueLimits.ValueBytesMax} bytes, the limit of a value. "
+                + "Nothing was sent. Split the value over several keys.");
     }
 }

@@ -26,7 +26,8 @@ internal static class HoconTree
         {
             var (keys, section) = (path.Split('.'), root.GetObject());
             foreach (var key in keys[..^1])
-                section = section.GetKey(key)?.GetObject() ?? (section.Items[key] = EmptySection()).GetObject();
+                section = section.GetKey(key)?.GetObject()
+                    ?? (section.Items[key] = EmptySection()).GetObject();
             section.Items[keys[^1]] = value;
         }
 
@@ -63,7 +64,7 @@ internal static class HoconTree
     /// </summary>
     public static string? CycleIn(HoconValue root) =>
         FindCycle(root, new HashSet<object>(ReferenceEqualityComparer.Instance)) is { } name
-            ? $"The substitution ${{{name}}} refers to itself. Replace one substitution of the cycle with a value."
+            ? $"The substitution ${{{name}}} refers to itself. Replace it with a value."
             : null;
 
     /// <summary>Describes a value in a message.</summary>

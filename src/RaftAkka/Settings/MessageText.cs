@@ -10,7 +10,8 @@ internal static class MessageText
     /// <summary>One line without control characters. A very long one loses its middle.</summary>
     public static string Line(string message)
     {
-        if (message.Length > LengthMax) message = $"{message[..(LengthMax / 2)]}…{message[^(LengthMax / 4)..]}";
+        if (message.Length > LengthMax)
+            message = $"{message[..(LengthMax / 2)]}…{message[^(LengthMax / 4)..]}";
         return string.Concat(message.Select(c => c switch
         {
             '\n' => @"\n",

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace RaftAkka.Settings;
 
-/// <summary>Finds paths that a file system accepts, but that lead elsewhere than their author meant.</summary>
+/// <summary>Finds paths that a file system accepts, but that their author has not meant.</summary>
 internal static partial class PathRules
 {
     /// <summary>The rest of a sentence about an unusable path; null if the path is usable.</summary>

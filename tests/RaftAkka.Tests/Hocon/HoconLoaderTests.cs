@@ -35,7 +35,8 @@ public sealed class HoconLoaderTests
     [InlineData("t = 1, x { t = 2, include required( file(\"uses.conf\") ) }", "{ t = 2, u = 2 }")]
     [InlineData("x { l = [1], include \"adds\" }", "{ l = [1, 2] }")]
     [InlineData("x { include \"both\" }", "{ j = 1, k = 2 }")]
-    public void A_text_has_the_meaning_of_the_specification(string text, string x) => Assert.Equal(x, X(text));
+    public void A_text_has_the_meaning_of_the_specification(string text, string x) =>
+        Assert.Equal(x, X(text));
 
     [Theory]
     [InlineData("x { a { b = 1 } c = 2 }", "{ a = { b = 1 }, c = 2 }")]

@@ -8,7 +8,8 @@ namespace RaftAkka.Tests.Hocon;
 /// <summary>Draws a tree, and writes it with a random choice of HOCON's forms.</summary>
 public sealed class HoconPropertyTests
 {
-    private static readonly string[] Strays = ["; note", "---", "};", "include 'a'", "500,000", "<<<<<<< HEAD"];
+    private static readonly string[] Strays =
+        ["; note", "---", "};", "include 'a'", "500,000", "<<<<<<< HEAD"];
 
     [Fact]
     public void Every_way_to_write_a_tree_yields_that_tree() => Assert.All(Enumerable.Range(0, 500), seed =>
@@ -46,7 +47,8 @@ public sealed class HoconPropertyTests
         public FilesInMemory Files { get; } = [];
 
         public JsonObject Section(int depth) => new(
-            random.GetItems(Texts, random.Next(5)).Distinct().Select(k => KeyValuePair.Create(k, Draw(depth))));
+            random.GetItems(Texts, random.Next(5)).Distinct()
+                .Select(k => KeyValuePair.Create(k, Draw(depth))));
 
         public string Write(JsonObject tree)
         {
@@ -67,10 +69,12 @@ public sealed class HoconPropertyTests
         private string Field(string key, JsonNode? value, bool hasPath) =>
             (hasPath ? random.Next(7) : -1, value) switch
             {
-                (0, JsonObject { Count: > 0 } all) => Join(all.Select(f => Field($"{key}.{Word(f.Key)}", f.Value, true))),
+                (0, JsonObject { Count: > 0 } all) =>
+                    Join(all.Select(f => Field($"{key}.{Word(f.Key)}", f.Value, true))),
                 (1, JsonObject all) => Join([$"{key} {Braces(all.Take(1), true)}", $"{key} = {Rest(all)}"]),
                 (2, JsonObject all) => Join([$"{key} = {Rest(all)}", $"{key} {Braces(all.Take(1), true)}"]),
-                (< 3 and >= 0, JsonArray { Count: > 0 } all) => Join(all.Select(i => $"{key} += {Value(i, false)}")),
+                (< 3 and >= 0, JsonArray { Count: > 0 } all) =>
+                    Join(all.Select(i => $"{key} += {Value(i, false)}")),
                 (3, _) => Join([$"{key}.old = 1", $"{key} = null", $"{key} = {Value(value, true)}"]),
                 (4, _) => Join([Field(key, value, true), $"{key} = ${{?unset}}"]),
                 (5, _) => Included(Field(key, value, true)),
@@ -94,7 +98,8 @@ public sealed class HoconPropertyTests
         private string Braces(IEnumerable<KeyValuePair<string, JsonNode?>> fields, bool hasPath) =>
             $"{{{Join(fields.Select(field => Field(Word(field.Key), field.Value, hasPath)))}}}";
 
-        private string Brackets(IEnumerable<JsonNode?> items) => $"[{Join(items.Select(i => Value(i, false)))}]";
+        private string Brackets(IEnumerable<JsonNode?> items) =>
+            $"[{Join(items.Select(i => Value(i, false)))}]";
 
         private string Shared(string value)
         {

@@ -1,0 +1,36 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Event;
+using RaftAkka.Settings;
+using RaftAkka.Telemetry;
+using RaftAkka.Tls;
+
+namespace RaftAkka.Hosting.Configuration;
+
+/// <summary>Finds settings that work, but that their author has probably not meant.</summary>
+internal static class SettingWarnings
+{
+    /// <param name="config">The HOCON of all sources.</param>
+    /// <param name="server">The settings of the server; null for a client.</param>
+    public static IEnumerable<string> Of(Config config, RaftNodeSettings? server = null) =>
+        TlsSettings.Warnings(config).Concat(server is null ? [] : OfServer(config, server))
+            .Select(MessageText.Line);
+
+    public static void Log(ActorSystem system, IEnumerable<string> warnings)
+    {
+        foreach (var warning in warnings)
+            Logging.GetLogger(system, typeof(SettingWarnings)).Warning(LogId.SettingsMissing, "{0}", warning);
+    }
+
+    private static IEnumerable<string> OfServer(Config config, RaftNodeSettings server)
+    {
+        if (config.GetString("raft.data-directory") is { } path && PathRules.Doubt(path) is { } doubt)
+            yield return $"The data directory \"{path}\" {doubt} Move its data before you change it.";
+
+        var ids = server.Members.Select(member => member.Server.Value);
+        foreach (var same in ids.GroupBy(id => id, StringComparer.OrdinalIgnoreCase))
+            if (same.Count() > 1)
+                yield return $"The server ids {string.Join(" and ", same)} differ only in case. "
+                    + "If they mean one server, remove one.";
+    }
+}
