@@ -64,7 +64,7 @@ public sealed class LeaseVerbTests
 
     private Called Run(params string[] arguments) => _call.With([.. arguments, "--seed", "h:1"]);
 
-    private sealed class MachineClient : IRaftClient
+    internal sealed class MachineClient : IRaftClient
     {
         public KeyValueMachine Machine { get; } = new();
 

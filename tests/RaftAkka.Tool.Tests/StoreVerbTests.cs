@@ -1,4 +1,5 @@
 using RaftAkka.KeyValue;
+using static RaftAkka.Tool.Tests.LeaseVerbTests;
 
 namespace RaftAkka.Tool.Tests;
 
