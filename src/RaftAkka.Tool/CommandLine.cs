@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
 using System.CommandLine.Parsing;
+using RaftAkka.Settings;
 using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Cluster;
 using RaftAkka.Tool.Output;
@@ -34,6 +35,7 @@ internal sealed class CommandLine
         _root.Add(new LockVerbs(console, services).Elect());
         _root.Add(MemberVerbs.Make(console, services));
         _root.Add(MemberVerbs.Transfer(console, services));
+        _root.Add(CheckVerb.Make(console));
         _root.Add(DataVerbs.Inspect(console));
         _root.Add(DataVerbs.Restore(console));
         _root.Add(RecoverVerb.Make(console));
@@ -52,8 +54,7 @@ internal sealed class CommandLine
     /// <param name="stop">Cancels a verb that handles cancellation.</param>
     public async Task<int> RunAsync(IReadOnlyList<string> arguments, CancellationToken stop = default)
     {
-        // No response files: a value may start with an @.
-        var parsed = _root.Parse(arguments, new ParserConfiguration { ResponseFileTokenReplacer = null });
+        var parsed = ParseLine(arguments);
         if (!AsksForHelp(parsed)
             && (UnknownCommands.Mistake(parsed, arguments) ?? UnknownOptions.Mistake(parsed, arguments)) is { } mistake)
             return UsageError(parsed, [mistake]);
@@ -62,6 +63,7 @@ internal sealed class CommandLine
             // misspelt.
             return UsageError(parsed, parsed.Errors.Skip(parsed.Errors.Count > 1 && parsed.CommandResult.Command == _root ? 1 : 0)
                 .Select(error => error.Message));
+        if (!AsksForHelp(parsed) && ArgumentRules.PathMistake(parsed) is { } path) return UsageError(parsed, [path]);
 
         try
         {
@@ -80,7 +82,7 @@ internal sealed class CommandLine
         }
         catch (Exception exception) when (Failures.Explain(exception) is { } failure)
         {
-            _console.Error.WriteLine($"raftakka: {failure.Message}");
+            _console.Error.WriteLine($"raftakka: {ArgumentRules.Printable(failure.Message, arguments)}");
             return failure.ExitCode;
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -90,11 +92,28 @@ internal sealed class CommandLine
         }
     }
 
+    // The help flags of Windows are also valid keys and values, so they only count where they can be neither.
+    private ParseResult ParseLine(IReadOnlyList<string> arguments)
+    {
+        // No response files: a value may start with an @.
+        var configuration = new ParserConfiguration { ResponseFileTokenReplacer = null };
+        var aliases = _root.Options.OfType<HelpOption>().Single().Aliases;
+        var flags = aliases.Where(alias => alias[0] == '/').Intersect(arguments).ToList();
+        flags.ForEach(flag => aliases.Remove(flag));
+        var asData = _root.Parse(arguments, configuration);
+        flags.ForEach(aliases.Add);
+
+        var isHelp = flags.Exists(flag => asData.UnmatchedTokens.Contains(flag)
+            || ArgumentRules.Paths(asData).Any(given => given.Path == flag)
+            || (asData.Errors.Count > 0 && asData.Tokens.Count(token => token.Type != TokenType.Command) == 1));
+        return isHelp ? _root.Parse(arguments, configuration) : asData;
+    }
+
     private static bool AsksForHelp(ParseResult parsed) => parsed.Action is HelpWithExamples;
 
     private int UsageError(ParseResult parsed, IEnumerable<string> mistakes)
     {
-        foreach (var mistake in mistakes) _console.Error.WriteLine($"raftakka: {mistake}");
+        foreach (var mistake in mistakes) _console.Error.WriteLine($"raftakka: {MessageText.Line(mistake)}");
 
         var verb = "";
         for (var result = parsed.CommandResult; result.Command != _root; result = (CommandResult)result.Parent!)

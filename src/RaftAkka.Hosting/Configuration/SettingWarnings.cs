@@ -19,7 +19,7 @@ internal static class SettingWarnings
     public static void Log(ActorSystem system, IEnumerable<string> warnings)
     {
         foreach (var warning in warnings)
-            Logging.GetLogger(system, typeof(SettingWarnings)).Warning(LogId.SettingsMissing, "{0}", warning);
+            Logging.GetLogger(system, typeof(SettingWarnings)).Warning(LogId.SettingDoubtful, "{0}", warning);
     }
 
     private static IEnumerable<string> OfServer(Config config, RaftNodeSettings server)

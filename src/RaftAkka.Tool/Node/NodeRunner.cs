@@ -82,6 +82,9 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
         using var host = Build(file, StandardErrorLogger.Hocon(file.LogLevel, format), events);
 
         if (stop.IsCancellationRequested) return ExitCode.Done;
+        foreach (var warning in file.Warnings)
+            console.Error.WriteLine(LogLine.Write(
+                format, DateTime.UtcNow, LogLevel.WarningLevel, "raftakka", warning, LogId.SettingDoubtful));
         WarnIfOpen(file, format);
         var observers = arguments.Http is { } address ? await HttpEndpoint.FindFreeAsync(address) : null;
         using var metrics = observers is null ? null : HttpEndpoint.CollectMetrics();

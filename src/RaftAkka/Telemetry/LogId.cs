@@ -10,6 +10,7 @@ internal enum LogId
     Stopped = 102,
     Failed = 103,
     SettingsMissing = 104,
+    SettingDoubtful = 105,
 
     Campaigning = 200,
     Elected = 201,

@@ -55,7 +55,7 @@ public sealed class BenchArgumentTests
     [InlineData("--seed h:1 --in-flight 0", "invalid number of operations in flight '0'")]
     [InlineData("--seed h:1 --rate 0", "invalid rate '0'")]
     [InlineData("--seed h:1 --rate -1", "invalid rate '-1'")]
-    [InlineData("--seed h:1 --value-bytes 2097153", "expected 0 to 2097152")]
+    [InlineData("--seed h:1 --value-bytes 2097153", "expected at most 2 MiB")]
     [InlineData("--seed h:1 --keys 0", "invalid number of keys '0'")]
     [InlineData("--seed h:1 --distribution normal", "uniform, zipf, sequential")]
     [InlineData("--seed h:1 --clients 5 --in-flight 4", "5 clients need at least 5")]

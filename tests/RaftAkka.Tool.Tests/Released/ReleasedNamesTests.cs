@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using Akka.Actor;
+using RaftAkka.Tls;
 using RaftAkka.Tool.Http;
 using RaftAkka.Tool.Live;
 using RaftAkka.Tool.Tests.Live;
@@ -38,7 +39,9 @@ public sealed class ReleasedNamesTests
         var address = new IPEndPoint(IPAddress.Loopback, FreePorts.Find(1)[0]);
         var cluster = Task.FromResult(Observed.Cluster(commit: 1, term: 1, "n1"));
         var feed = new LiveFeed(new(new("orders"), new("n1")), () => cluster, TimeProvider.System);
-        var failed = new NodeHealth(ActorRefs.Nobody, Task.FromResult<Exception>(new IOException()));
+        using var system = ActorSystem.Create("routes");
+        var failed = new NodeHealth(
+            ActorRefs.Nobody, Task.FromResult<Exception>(new IOException()), SystemCertificates.Of(system));
         using var metrics = HttpEndpoint.CollectMetrics();
         await using var endpoint = await HttpEndpoint.StartAsync([address], metrics, failed, feed);
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });

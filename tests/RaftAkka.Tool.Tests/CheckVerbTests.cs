@@ -1,0 +1,144 @@
+using System.Text;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Tool.Tests;
+
+public sealed class CheckVerbTests : IDisposable
+{
+    private const string Tcp = "akka.remote.dot-netty.tcp";
+    private const string Node =
+        """raft { cluster-id = c, id = n1, data-directory = d, members += { id = n1, address = "h:1" } }""";
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("raftakka-check-").FullName;
+
+    private string FilePath => Path.Combine(_folder, "n.conf");
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Theory]
+    [InlineData("", "raft.snapshots.keep = 2\n")]
+    [InlineData("raft { snapshots { keep = 3 }, join = yes }", "raft.snapshots.keep = 3   # n.conf, line 2")]
+    [InlineData("raft.tls = null", "raft.tls.enabled = off\n")]
+    [InlineData("akka.log-config-on-start = No", "akka.log-config-on-start = off")]
+    [InlineData("akka.remote.retry-gate-closed-for = 1 sec", "closed-for = \"1 s\"")]
+    [InlineData(Tcp + ".maximum-frame-size = 2.5M", "maximum-frame-size = \"2560 KiB\"")]
+    [InlineData(Tcp + ".send-timeout = 15000", "send-timeout = 15000")]
+    [InlineData("own.type = Dispatcher, akka.remote.use-dispatcher = own", "use-dispatcher = own")]
+    public void A_valid_file_shows_its_effective_settings(string line, string expected)
+    {
+        var called = Check(line);
+
+        Assert.Equal((0, $"{FilePath} is valid for server n1. TLS is off.\n"), (called.Status, called.Error));
+        Assert.Contains(expected, called.Out, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("tls { enabled = on, authorities = [ca.pem] }", "Write raft.tls")]
+    [InlineData("Raft.join = on", "lower case")]
+    [InlineData("\"raft.join\" = on", "Remove the quotes")]
+    [InlineData("akka { raft.join = on }", "Move raft out")]
+    [InlineData("raft { \"snapshots.keep\" = 3 }", "Did you mean raft.snapshots.keep?")]
+    [InlineData("raft.tls = on", "Expected a section")]
+    [InlineData("raft.tls.enabled = \"\"", "is empty")]
+    [InlineData("raft.members = [{ id = n1, address = null }]", "needs an id and an address")]
+    [InlineData("raft.heartbeat-interval = 1 hour", "more than half")]
+    [InlineData("raft.reads = \"\\u001b[2J\\nx\"", @"'\u001b[2J\nx'")]
+    [InlineData(Tcp + ".check-orign = off", "check-origin?")]
+    [InlineData(Tcp + ".connections-max = 5k", "Expected a whole number")]
+    [InlineData("raft.data-directory = '/data'", "a quote")]
+    [InlineData("raft.data-directory = “/data”", "a quote")]
+    [InlineData("raft.data-directory = ~/raft", "only a shell")]
+    [InlineData("raft.data-directory = /data;", "';'")]
+    [InlineData("raft.data-directory = \"${HOME}/raft\"", "not expanded")]
+    [InlineData("raft.data-directory = \"data\\n1\"", "control character")]
+    public void A_mistake_is_refused_with_its_file_line_and_cause(string line, string cause)
+    {
+        var called = Check(line);
+
+        Assert.Equal((2, ""), (called.Status, called.Out));
+        Assert.Contains(cause, called.Error, StringComparison.Ordinal);
+        Assert.EndsWith("(n.conf, line 2)\n", called.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("raft.tls.certificate = n1.pem", "warning: TLS is off")]
+    [InlineData("join = on", "Did you mean raft.join?")]
+    [InlineData("shop.port = 80", "warning: Neither RaftAkka nor Akka reads shop")]
+    [InlineData("raft.members += { id = N1, address = \"h:2\" }", "differ only in case")]
+    [InlineData("raft.data-directory = 'exists'", "Move its data")]
+    public void A_doubtful_file_is_valid_with_a_warning(string line, string warning)
+    {
+        Directory.CreateDirectory(Path.Combine(_folder, "'exists'"));
+
+        var called = Check(line);
+
+        Assert.Equal(0, called.Status);
+        Assert.Contains(warning, called.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void No_value_of_any_setting_ends_in_an_exception()
+    {
+        string[] values = ["null", "[null, {}]", "{ a = 1 }", "-1", "\"\\u0000\""];
+        var keys = SettingKeys.All.Concat(SettingKeys.OfAkka).Select(key => $"raft.{key}")
+            .Concat(KeysOf("raft.tls")).Concat(KeysOf(Tcp)).Concat(["raft", "akka", Tcp, "akka.loglevel"]);
+
+        Assert.All(
+            keys.SelectMany(key => values.Select(value => $"{key} = {value}")),
+            line => Assert.True(Check(line).Status is 0 or 2));
+
+        static IEnumerable<string> KeysOf(string path) =>
+            ReferenceConfig.Default.GetValue(path).GetObject().Items.Keys.Select(key => $"{path}.{key}");
+    }
+
+    [Fact]
+    public void Inherited_TLS_is_on_and_needs_its_certificates()
+    {
+        const string Tls = """
+            shared { enabled = true, authorities = [ca.pem], directory = keys }
+            raft.tls = ${shared} { certificate = n1.pem, key = n1.key }
+            """;
+        Assert.Equal(2, Check(Tls).Status);
+
+        new Calling().With("cert", "ca", "--dir", Path.Combine(_folder, "keys"));
+        new Calling().With("cert", "node", "n1", "h", "--dir", Path.Combine(_folder, "keys"));
+
+        Assert.EndsWith("TLS is on.\n", Check(Tls).Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Secrets_are_not_shown()
+    {
+        var called = Check("pw = sesame, raft.tls.password = ${pw}, akka.persistence.connection = ${pw}");
+
+        Assert.Contains("raft.tls.password = \"(hidden)\"", called.Out, StringComparison.Ordinal);
+        Assert.DoesNotContain("sesame", called.Out + called.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_file_with_seeds_and_no_id_is_a_clients() => Assert.Contains(
+        "valid for a client.",
+        Check("raft { id = null, client.seeds = [\"h:1\"] }").Error,
+        StringComparison.Ordinal);
+
+    [Fact]
+    public void Only_the_first_mistakes_are_listed() => Assert.EndsWith(
+        "… and 980 more.\n",
+        Check(string.Join('\n', Enumerable.Range(0, 1_000).Select(n => $"raft.key{n} = 1"))).Error,
+        StringComparison.Ordinal);
+
+    [Fact]
+    public void A_line_appended_as_UTF_16_is_refused()
+    {
+        Check("");
+        File.AppendAllText(FilePath, "raft.join = on", Encoding.Unicode);
+
+        Assert.Contains("not UTF-8", new Calling().With("check", FilePath).Error, StringComparison.Ordinal);
+    }
+
+    private Called Check(string lines)
+    {
+        File.WriteAllText(FilePath, $"{Node}\n{lines}");
+        return new Calling().With("check", FilePath);
+    }
+}
