@@ -12,7 +12,7 @@ public static class RaftHealth
     /// Adds two checks of a server that <c>AddRaft</c> hosts. <c>raft-live</c>, with the tag <c>live</c>, is unhealthy once the
     /// server has failed: only a restart of the application helps then. <c>raft-ready</c>, with the tag <c>ready</c>, is healthy
     /// while the server has contact with a leader and has applied everything that the cluster has committed. It is
-    /// degraded while new connections fail because of a certificate.
+    /// degraded while new connections fail because of a certificate, or while its status shows a problem.
     /// </summary>
     /// <param name="checks">The application's health checks.</param>
     /// <param name="group">
@@ -62,8 +62,10 @@ public static class RaftHealth
             // Only degraded, because the application is served as long as the open connections last.
             var certificates = SystemCertificates.Of(server.System!);
             var ready = $"Server {name} has applied everything that is committed. {leader} leads.";
-            return certificates.Fault is { } fault
-                ? HealthCheckResult.Degraded($"{ready} {fault}")
+            var problems = await server.Local!.ProblemsAsync(Timeout, cancellationToken).ConfigureAwait(false);
+            if (certificates.Fault is { } fault) problems = [fault, .. problems];
+            return problems.Length > 0
+                ? HealthCheckResult.Degraded(string.Join(' ', problems.Prepend(ready)))
                 : HealthCheckResult.Healthy(string.Join(' ', certificates.ExpiryWarnings.Prepend(ready)));
         }
     }

@@ -199,6 +199,19 @@ internal sealed class FakeCluster : IClusterCommands
         return Task.FromResult(Changed ?? Members.Peek());
     }
 
+    /// <summary>The answer to a comparison or a repair.</summary>
+    public ReplicaComparison Comparison { get; set; } = new(LogIndex.Zero, []);
+
+    public (string Server, bool Force)? RepairAsked { get; private set; }
+
+    public Task<ReplicaComparison> VerifyAsync(CancellationToken stop) => Task.FromResult(Comparison);
+
+    public Task<ReplicaComparison> RepairAsync(ServerId server, bool force, CancellationToken stop)
+    {
+        RepairAsked = (server.Value, force);
+        return VerifyAsync(stop);
+    }
+
     public Task<ClusterMembers> TransferAsync(ServerId? target, CancellationToken stop)
     {
         ThrowOnDemand();

@@ -24,6 +24,10 @@ internal sealed class LocalServer(ICanTell server) : ILeadershipProof
             _ => "it has not applied everything that is committed, or has no contact with the leader",
         };
 
+    /// <summary>The problems in the server's status; none if it does not answer.</summary>
+    public async Task<string[]> ProblemsAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
+        await AskAsync(AskProblems.Instance, timeout, cancellationToken).ConfigureAwait(false) as string[] ?? [];
+
     /// <inheritdoc/>
     public async Task<long?> ClaimAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {

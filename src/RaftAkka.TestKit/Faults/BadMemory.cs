@@ -28,7 +28,7 @@ internal sealed class BadMemory(World world, Nemesis nemesis, TimeSpan every)
         var victim =
             world.Leader is { } leader && _dice.Chance(0.5) ? leader : _dice.Pick([.. world.Servers]);
         if (victim is { IsUp: true, Memory.DigestFormat: not null }
-            && !world.Servers.Any(server => server.Memory?.IsCorrupt == true || server.IsOutvoted))
+            && !world.Servers.Any(Nemesis.HasDiverged) && nemesis.MayDamage(victim))
         {
             victim.Corrupt();
             Count("states corrupted");

@@ -67,9 +67,12 @@ internal sealed class Nemesis
     {
         var voters = members.Count(member => member.IsVoter);
         var damaged = members.Count(member => member.Role != MemberRole.Replica
-            && (_world[member.Id].IsDamaged || member.Id == next?.Id));
+            && (_world[member.Id].IsDamaged || HasDiverged(_world[member.Id]) || member.Id == next?.Id));
         return damaged <= (voters - 1) / 2;
     }
+
+    // Like a damaged disk, a wrong state is a failure that lasts until an operator ends it.
+    public static bool HasDiverged(SimulatedServer server) => server.Memory?.IsCorrupt == true || server.IsOutvoted;
 
     public void Begin()
     {

@@ -80,6 +80,12 @@ internal interface IClusterCommands : IAsyncDisposable
     /// <returns>The members, with the new leader.</returns>
     Task<ClusterMembers> TransferAsync(ServerId? target, CancellationToken stop);
 
+    /// <summary>Compares the states of all servers.</summary>
+    Task<ReplicaComparison> VerifyAsync(CancellationToken stop);
+
+    /// <summary>Replaces a server's state with the leader's, and compares again.</summary>
+    Task<ReplicaComparison> RepairAsync(ServerId server, bool force, CancellationToken stop);
+
     /// <summary>Writes the cluster's state to a file.</summary>
     /// <param name="file">The path of the file.</param>
     /// <param name="server">The server that provides the backup; null for any server, preferably a follower.</param>

@@ -129,6 +129,12 @@ internal sealed partial class RaftCommands : IClusterCommands
     public Task<ClusterMembers> TransferAsync(ServerId? target, CancellationToken stop) =>
         MapErrorsAsync(() => _admin.TransferAsync(target, _timeout, stop));
 
+    public Task<ReplicaComparison> VerifyAsync(CancellationToken stop) =>
+        _admin.VerifyAsync(_snapshotTimeout, stop);
+
+    public Task<ReplicaComparison> RepairAsync(ServerId server, bool force, CancellationToken stop) =>
+        _admin.RepairAsync(server, force, _snapshotTimeout, stop);
+
     public async ValueTask DisposeAsync()
     {
         await _raft.StopAsync();

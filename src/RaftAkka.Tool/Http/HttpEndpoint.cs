@@ -147,7 +147,8 @@ internal sealed class HttpEndpoint : IAsyncDisposable
         {
             (false, _) => (HttpStatusCode.NotFound, "Not found. There are /, /metrics, /health/live and /health/ready."),
             (true, null) when check.Value == "/ready" =>
-                (HttpStatusCode.OK, string.Join('\n', health.Warnings.Prepend("ok"))),
+                (HttpStatusCode.OK,
+                    string.Join('\n', (await health.WarningsAsync(context.RequestAborted)).Prepend("ok"))),
             (true, null) => (HttpStatusCode.OK, "ok"),
             (true, _) => (HttpStatusCode.ServiceUnavailable, obstacle),
         };

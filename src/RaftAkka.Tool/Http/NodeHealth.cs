@@ -19,7 +19,8 @@ internal sealed class NodeHealth(ICanTell server, Task<Exception> failure, Syste
     public string? Failure => failure.IsCompletedSuccessfully ? $"it has failed: {failure.Result.Message}" : null;
 
     /// <summary>What needs an operator soon, although the server is ready.</summary>
-    public IEnumerable<string> Warnings => certificates.ExpiryWarnings;
+    public async Task<IEnumerable<string>> WarningsAsync(CancellationToken stop) =>
+        certificates.ExpiryWarnings.Concat(await _local.ProblemsAsync(Timeout, stop));
 
     /// <summary>Waits until the server has applied everything that the cluster had committed before the call.</summary>
     /// <returns>Why the server is not ready; null if it is.</returns>

@@ -110,6 +110,9 @@ internal sealed partial class JsonResults(ToolConsole console) : Results
 
     public override void Members(ClusterMembers members) => Write(json => MemberTable.Write(members, json));
 
+    public override void Compared(ReplicaComparison comparison) =>
+        Write(json => ComparisonTable.Write(comparison, json));
+
     public override void Transferred(ServerId leader, bool wasLeader) => Write(json =>
     {
         json.WriteString("leader", leader.Value);

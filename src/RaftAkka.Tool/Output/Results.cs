@@ -55,6 +55,8 @@ internal abstract class Results
 
     public abstract void Members(ClusterMembers members);
 
+    public abstract void Compared(ReplicaComparison comparison);
+
     public abstract void Transferred(ServerId leader, bool wasLeader);
 
     public abstract void Snapshot(string server, long index, bool wasThere);

@@ -142,6 +142,9 @@ internal sealed class TextResults(ToolConsole console, bool valueEndsLine) : Res
 
     public override void Members(ClusterMembers members) => MemberTable.Write(members, console.Out, console.UsesColour);
 
+    public override void Compared(ReplicaComparison comparison) =>
+        ComparisonTable.Write(comparison, console.Out, console.UsesColour);
+
     public override void Transferred(ServerId leader, bool wasLeader) =>
         Say(wasLeader ? $"nothing to do: {leader} is already the leader" : $"ok, {leader} is the leader");
 

@@ -40,7 +40,7 @@ internal sealed class ClientOptions
     private readonly Option<TimeSpan?> _timeout = new(TimeoutName)
     {
         Description = "The timeout, such as 500ms, 5s or 2m. Default: from the file, or 10s; 2s for status; 1m for snapshot, "
-            + "backup and member add.",
+            + "backup, verify, repair and member add.",
         HelpName = "TIME",
         CustomParser = Parse.Duration,
     };

@@ -19,6 +19,7 @@ namespace RaftAkka.Client;
 public sealed class RaftAdminClient(RaftClient raft)
 {
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan VerifyTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>Asks the leader for the members of the cluster, and for the progress of each.</summary>
     /// <param name="timeout">How long to try.</param>
@@ -143,6 +144,34 @@ public sealed class RaftAdminClient(RaftClient raft)
         ServerId? target = null, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
         raft.AskMembersAsync(
             new MembersCall([], timeout ?? DefaultTimeout) { IsTransfer = true, Target = target }, cancellationToken);
+
+    /// <summary>
+    /// Compares the states of all servers at one index. As in the regular comparisons, a server that a
+    /// majority outvotes stops answering.
+    /// </summary>
+    /// <param name="timeout">How long to try. Default: one minute.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <exception cref="VerificationFailedException">The leader's release does not compare.</exception>
+    /// <exception cref="OutcomeUnknownException">No leader finished the comparison in time.</exception>
+    public Task<ReplicaComparison> VerifyAsync(
+        TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        raft.VerifyAsync(new VerifyCall(null, Force: false, timeout ?? VerifyTimeout, cancellationToken));
+
+    /// <summary>
+    /// Replaces the state of an outvoted server with a snapshot of the leader. Without effect if its state
+    /// is equal already.
+    /// </summary>
+    /// <param name="server">The server.</param>
+    /// <param name="force">Whether to take the leader's state even if no majority proves it right.</param>
+    /// <param name="timeout">How long to try. Default: one minute.</param>
+    /// <param name="cancellationToken">Ends the wait, but not a repair that has begun.</param>
+    /// <returns>The comparison after the repair.</returns>
+    /// <exception cref="VerificationFailedException">It is not repaired; the message says why.</exception>
+    /// <exception cref="OutcomeUnknownException">The repair did not end in time, and may continue.</exception>
+    public Task<ReplicaComparison> RepairAsync(
+        ServerId server, bool force = false, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) =>
+        raft.VerifyAsync(new VerifyCall(server, force, timeout ?? VerifyTimeout, cancellationToken));
 
     /// <summary>Creates the change that adds a server, for <see cref="ChangeAsync"/>.</summary>
     /// <param name="server">The new server's id.</param>

@@ -40,6 +40,11 @@ internal sealed class SnapshotInspection(IDisk? disk, LogIdentity? identity)
             if (SnapshotFileNames.FinishedIn(name) is { } last) Verify(name, last);
             else if (Leftover(name) is { } leftover) _leftovers.Insert(0, $"{name}: {leftover}");
         }
+
+        if (OutvotedMarker.Find(disk.List()) is { } index)
+            _damages.Add($"The state of this server was outvoted at index {index}, so its snapshots may be wrong. "
+                + "Start it, and run 'raftakka repair'. If no other server and no backup is left, delete "
+                + $"{SnapshotFileNames.Directory}/{OutvotedMarker.NameOf(index)} to accept this state.");
     }
 
     private void Verify(string name, EntryId last)

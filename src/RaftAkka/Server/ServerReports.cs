@@ -36,7 +36,7 @@ internal static class ServerReports
             role.Progress);
     }
 
-    private static IEnumerable<string> Problems(RoleContext context, Role role)
+    public static IEnumerable<string> Problems(RoleContext context, Role role)
     {
         var members = context.Members;
         if (context.Disk.Problem is { } disk) yield return disk;

@@ -1,3 +1,4 @@
+using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.TestKit.Worlds;
 
@@ -105,6 +106,19 @@ public sealed class DivergingReplicas
         Assert.True(copy.Memory!.IsCorrupt);
         Assert.All(World.Servers, server => Assert.Equal(ReplicaState.Differs, StatusOf(server).Replica));
         Assert.Contains("do not prove", Repair(right).Problem);
+    }
+
+    [Fact]
+    public void The_last_servers_with_the_right_state_cannot_be_removed()
+    {
+        var (leader, right) = (_story.Leader, _story.Followers[0]);
+        Outvoted(_story.Followers[1]);
+        MemberChange[] both = [new MemberChange.Remove(leader.Id), new MemberChange.Remove(right.Id)];
+
+        var answer =
+            Ask<MembersNotChanged>(leader, new ChangeMembership(World.Cluster, World.Group, 1, both));
+
+        Assert.Equal(MembershipRefusal.NoVoterLeft, answer.Reason);
     }
 
     private SimulatedServer Outvoted(SimulatedServer server)

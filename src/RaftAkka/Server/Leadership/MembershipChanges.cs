@@ -13,7 +13,8 @@ namespace RaftAkka.Server.Leadership;
 /// Membership changes (§6). A change of voters goes through a joint configuration. The leader in whose term
 /// it commits completes the change. Learners are promoted when they have caught up.
 /// </summary>
-internal sealed class MembershipChanges(ServerContext server, Members members, Replicator replicator)
+internal sealed class MembershipChanges(
+    ServerContext server, Members members, Replicator replicator, Followers followers)
 {
     private (IActorRef From, long Id)? _request;   // The request that is in progress.
 
@@ -26,6 +27,12 @@ internal sealed class MembershipChanges(ServerContext server, Members members, R
                 break;
             case MembershipDecision.AlreadySo:
                 from.Tell(new MembersChanged(change.Id, server.Id, members.Index, members.Current));
+                break;
+            case MembershipDecision.Accepted accepted
+                when accepted.Next.Members.All(member => !member.IsVoter || IsOutvoted(member.Id)):
+                from.Tell(new MembersNotChanged(
+                    change.Id, MembershipRefusal.NoVoterLeft,
+                    "only voters whose state has diverged would remain; repair them first", server.View.Current));
                 break;
             case MembershipDecision.Accepted accepted:
                 Append(accepted.Next);
@@ -94,6 +101,10 @@ internal sealed class MembershipChanges(ServerContext server, Members members, R
     {
         if (_request is var (from, id)) from.Tell(new MembersNotChanged(id, null, "", server.View.Current));
     }
+
+    private bool IsOutvoted(ServerId id) => id == server.Id
+        ? server.MachineHealth.Divergence is not null
+        : followers.TryFind(id, out var follower) && follower.Replica == ReplicaState.Outvoted;
 
     private MembershipDecision Decide(IReadOnlyList<MemberChange> changes) => server.Rules.ChangeMembers(
         members.Current, members.IsCommitted, server.State.HasCommittedInTerm, changes);

@@ -41,5 +41,11 @@ internal sealed class ReadyToStop : INoSerializationVerificationNeeded
     public static readonly ReadyToStop Instance = new();
 }
 
+/// <summary>A health check asks for the problems in the server's status. Answered with their array.</summary>
+internal sealed class AskProblems : INoSerializationVerificationNeeded
+{
+    public static readonly AskProblems Instance = new();
+}
+
 /// <summary>The server has recovered its log and takes part in its group.</summary>
 internal sealed record ServerReady(LogIndex Last);

@@ -46,7 +46,7 @@ internal sealed class Leader : Role
         _sessions = new SessionExpiry(server, context.Applier, _proposals);
         _memoryLimit = new MemoryLimit(server, members, _followers, context.Applier, _proposals);
         _reads = new LeaderReads(server, members, context.Reads, lease, rounds, _followers, _replicator);
-        _changes = new MembershipChanges(server, members, _replicator);
+        _changes = new MembershipChanges(server, members, _replicator, _followers);
         _transfer = new LeadershipTransfer(server, members, _followers, lease);
         _transferPolicy = new TransferPolicy(server, members, _followers, context.Disk, context.Applier, _transfer);
         _rollbacks = new RollbackDetection(server, members, rounds, _reads, _installs, _replicator, _changes);

@@ -1,0 +1,67 @@
+using System.CommandLine;
+using RaftAkka.Protocol;
+using RaftAkka.Tool.Cli;
+using RaftAkka.Tool.Cluster;
+using RaftAkka.Tool.Output;
+
+namespace RaftAkka.Tool.Verbs;
+
+/// <summary>The verbs <c>verify</c> and <c>repair</c>, which compare and replace servers' states.</summary>
+internal sealed class VerifyVerbs(ToolConsole console, Services services)
+{
+    public Verb Verify() => WithAction(
+        new Verb(
+            "verify",
+            "Compares the states of all servers at one index, while they serve clients. A server that a "
+                + "majority outvotes stops answering. Exit status 0: all are equal; 1: a state differs, or "
+                + "refused; 2: wrong usage; 3: not all were compared; 4: not permitted.",
+            "raftakka verify --config hocon/client.conf"),
+        (cluster, _, stop) => cluster.VerifyAsync(stop),
+        comparison => comparison.AreEqual ? ExitCode.Done
+            : comparison.Servers.Any(ComparisonTable.HasDiverged) ? ExitCode.Failed
+            : ExitCode.Unknown);
+
+    public Verb Repair()
+    {
+        var id = new Argument<ServerId?>("ID")
+        {
+            Description = "The server.",
+            Arity = ArgumentArity.ExactlyOne,
+            CustomParser = Parse.ServerId,
+        };
+        var force = new Option<bool>("--force")
+        {
+            Description = "Take the leader's state even if no majority proves it right.",
+        };
+        var verb = new Verb(
+            "repair",
+            "Replaces the state of an outvoted server with the leader's. Then compares again. The "
+                + "server must run. Exit status 0: it has the right state; 1: not repaired, with the reason; "
+                + "2: wrong usage; 3: not finished in time; 4: not permitted. Safe to repeat.",
+            "raftakka repair --config hocon/client.conf n2")
+        {
+            id, force,
+        };
+        return WithAction(
+            verb,
+            (cluster, line, stop) =>
+                cluster.RepairAsync(line.GetValue(id)!.Value, line.GetValue(force), stop),
+            _ => ExitCode.Done);
+    }
+
+    private Verb WithAction(
+        Verb verb, Func<IClusterCommands, ParseResult, CancellationToken, Task<ReplicaComparison>> run,
+        Func<ReplicaComparison, int> status)
+    {
+        var options = new ClientOptions();
+        options.AddTo(verb);
+        verb.SetAction(async (line, stop) =>
+        {
+            await using var cluster = await services.Connect(options.Target(line));
+            var comparison = await run(cluster, line, stop);
+            options.Results(line, console).Compared(comparison);
+            return status(comparison);
+        });
+        return verb;
+    }
+}
