@@ -29,7 +29,7 @@ public sealed partial class FolderTests
             Client              : Client.Connections Tls Operations Snapshots Log Settings Dispatch Telemetry Wire
             Tcp                 : Tls Inbound Access Dispatch Telemetry Wire Settings
             Server              : Server.Roles Server.Membership Server.State Server.Messages Machine Snapshots Peers Log
-                                  Settings Dispatch Telemetry
+                                  Digests Settings Dispatch Telemetry
             Operations          : Snapshots Log
             Client.Connections  : UserCode Settings Dispatch Telemetry Wire
             Tls                 : Access Settings Telemetry Hocon
@@ -38,13 +38,14 @@ public sealed partial class FolderTests
             Server.Roles        : Server.Leadership Server.StateMachine Server.Reads Server.Membership Server.State
                                   Server.Messages Machine Snapshots Peers Log Dispatch
             Server.Leadership   : Server.StateMachine Server.Reads Server.Membership Server.State Server.Messages Machine
-                                  Snapshots Log Dispatch
-            Server.StateMachine : Server.Reads Server.Membership Server.State Machine Snapshots Log Settings
+                                  Digests Snapshots Log Dispatch
+            Server.StateMachine : Server.Reads Server.Membership Server.State Machine Digests Snapshots Log Settings
             Server.Reads        : Server.Membership Server.State Machine Settings Dispatch
             Server.Membership   : Server.State Snapshots Peers Log Settings
             Server.State        : Server.Messages Snapshots Peers Log Settings Telemetry
             Server.Messages     : Machine
-            Machine             : Snapshots Log UserCode Dispatch Wire Telemetry
+            Machine             : Digests Snapshots Log UserCode Dispatch Wire Telemetry
+            Digests             : Snapshots UserCode
             Snapshots           : Peers Log UserCode Dispatch Telemetry
             Peers               : Settings Dispatch Telemetry
             Log                 : Dispatch Telemetry Platform
@@ -121,6 +122,7 @@ public sealed partial class FolderTests
             Hocon               :
             Inbound             :
             Machine             : Snapshots Support
+            Digests             :
             Operations          : Snapshots Log
             Peers               : Support
             Platform            :

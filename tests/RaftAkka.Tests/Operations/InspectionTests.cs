@@ -14,6 +14,16 @@ public sealed class InspectionTests : IDisposable
     public void Dispose() => _data.Dispose();
 
     [Fact]
+    public void The_data_of_an_outvoted_server_does_not_become_a_new_cluster()
+    {
+        File.WriteAllBytes(Path.Combine(_data.Snapshots, "outvoted-at-41"), []);
+
+        var refusal = Assert.Throws<OperationRefusedException>(() => LostQuorum.Plan(_data.Inspect(), "h1:1"));
+
+        Assert.Contains("outvoted at index 41", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_valid_directory_is_reported_in_full()
     {
         var report = _data.Inspect();
