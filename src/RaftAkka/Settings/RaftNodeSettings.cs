@@ -141,7 +141,7 @@ public sealed record RaftNodeSettings
 
     /// <summary>
     /// The shortest pause between two regular comparisons of the servers' states; a large state makes it
-    /// longer. Zero compares only on request. Default 30 seconds.
+    /// longer. Zero compares only on request. Default 30 s.
     /// </summary>
     public TimeSpan VerifyInterval { get; init; } = TimeSpan.FromSeconds(30);
 

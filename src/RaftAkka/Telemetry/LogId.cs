@@ -61,10 +61,10 @@ internal enum LogId
     Busy = 700,
     MachineSuspended = 701,
     QueryFailed = 702,
-    StateDiverged = 710,
-    StateRepaired = 711,
-    StateNotCompared = 712,
     StoreFilling = 710,
+    StateDiverged = 720,
+    StateRepaired = 721,
+    StateNotCompared = 722,
 
     ClientConnected = 800,
     ClientSearching = 801,

@@ -1,6 +1,7 @@
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Entries;
 using RaftAkka.Protocol.Membership;
+using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Snapshots;
 
 namespace RaftAkka.Server.Leadership;
@@ -36,14 +37,17 @@ internal sealed class PeerProgress(ServerId peer, LogIndex last, TimeSpan now)
     /// <summary>The last index that is durable on the follower (figure 2, <c>matchIndex</c>).</summary>
     public LogIndex Match { get; private set; }
 
+    /// <summary>The follower's latest acceptance, which also describes its state machine.</summary>
+    public AppendAccepted? Report { get; set; }
+
     /// <summary>The last entry that the follower's state machine has applied; 0 if its release does not tell.</summary>
-    public LogIndex Applied { get; set; }
+    public LogIndex Applied => Report?.Applied ?? LogIndex.Zero;
 
     /// <summary>The memory that the follower has for a store; null until it accepts an append.</summary>
-    public long? Capacity { get; set; }
+    public long? Capacity => Report?.Capacity;
 
     /// <summary>How the follower's state compares; unknown if its release does not compare states.</summary>
-    public ReplicaState Replica { get; set; }
+    public ReplicaState Replica => Report?.Replica ?? ReplicaState.Unknown;
 
     public PeerMode Mode { get; private set; } = PeerMode.Probing;
 

@@ -36,7 +36,7 @@ internal sealed class VerifyRequests(
         if (_repair is null || _repair.Request != request)
         {
             Stop();
-            var repair = _repair = new Repair(request, target);
+            var repair = _repair = new Repair(request, target, client);
             comparisons.Request(repair, result => OnComparedBefore(repair, result));
         }
 
@@ -125,13 +125,13 @@ internal sealed class VerifyRequests(
         Stop();
     }
 
-    private sealed class Repair(VerifyReplicas request, ServerId target)
+    private sealed class Repair(VerifyReplicas request, ServerId target, IActorRef client)
     {
         public VerifyReplicas Request => request;
 
         public ServerId Target => target;
 
-        public IActorRef Client { get; set; } = ActorRefs.Nobody;
+        public IActorRef Client { get; set; } = client;
 
         public TimeSpan Expires { get; set; }
 

@@ -4,7 +4,6 @@ using RaftAkka.Dispatch;
 using RaftAkka.Log;
 using RaftAkka.Machine;
 using RaftAkka.Protocol;
-using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Protocol.Rules;
@@ -23,15 +22,12 @@ internal sealed class Leader : Role
     private readonly SnapshotInstalls _installs;
     private readonly Replicator _replicator;
     private readonly ProposalQueue _proposals;
-    private readonly SessionExpiry _sessions;
-    private readonly MemoryLimit _memoryLimit;
+    private readonly MachineUpkeep _upkeep;
     private readonly LeaderReads _reads;
     private readonly MembershipChanges _changes;
     private readonly LeadershipTransfer _transfer;
     private readonly TransferPolicy _transferPolicy;
     private readonly RollbackDetection _rollbacks;
-    private readonly ReplicaComparisons _comparisons;
-    private readonly VerifyRequests _verifications;
 
     // The role is complete before the server enters it, so that it can handle queued commands at once.
     public Leader(RoleContext context, Ballot ballot) : base(context)
@@ -43,17 +39,18 @@ internal sealed class Leader : Role
         _installs = new SnapshotInstalls(server, context.Snapshots);
         _replicator = new Replicator(server, members, context.Log, _followers, _installs, rounds);
         _proposals = new ProposalQueue(server, context.Disk, context.Applier.Awaited);
-        _sessions = new SessionExpiry(server, context.Applier, _proposals);
-        _memoryLimit = new MemoryLimit(server, members, _followers, context.Applier, _proposals);
+        var sessions = new SessionExpiry(server, context.Applier, _proposals);
+        var memoryLimit = new MemoryLimit(server, members, _followers, context.Applier, _proposals);
         _reads = new LeaderReads(server, members, context.Reads, lease, rounds, _followers, _replicator);
         _changes = new MembershipChanges(server, members, _replicator, _followers);
         _transfer = new LeadershipTransfer(server, members, _followers, lease);
         _transferPolicy = new TransferPolicy(server, members, _followers, context.Disk, context.Applier, _transfer);
         _rollbacks = new RollbackDetection(server, members, rounds, _reads, _installs, _replicator, _changes);
-        _comparisons = new ReplicaComparisons(server, members, _followers, context.Replica, _installs);
-        _verifications = new VerifyRequests(
-            server, _followers, context.Replica, _comparisons,
+        var comparisons = new ReplicaComparisons(server, members, _followers, context.Replica, _installs);
+        var verifications = new VerifyRequests(
+            server, _followers, context.Replica, comparisons,
             follower => new RepairStream(server, context.Applier, context.Snapshots, _proposals, follower));
+        _upkeep = new MachineUpkeep(sessions, memoryLimit, comparisons, verifications);
     }
 
     public override ServerRole Name => ServerRole.Leader;
@@ -81,7 +78,7 @@ internal sealed class Leader : Role
     {
         _proposals.RefuseAll();
         _changes.Abandon();
-        _verifications.Stop();
+        _upkeep.Verifications.Stop();
         foreach (var follower in _followers.All) _installs.End(follower);
         _transfer.End();
         _reads.RefuseAll();
@@ -101,14 +98,14 @@ internal sealed class Leader : Role
             case ConfirmLeadership when !Context.Replica.IsOutvoted: _reads.OnConfirmLeadership(Sender); break;
             case SelfTick tick when tick == _reads.RoundTick: _reads.OnRoundTick(); break;
             case SessionEvent activity: Server.Parts.Machine.Tell(activity); break;
-            case SessionConfirmed confirmed: _sessions.OnConfirmed(confirmed.Event); break;
+            case SessionConfirmed confirmed: _upkeep.Sessions.OnConfirmed(confirmed.Event); break;
             case ChangeMembership change: _changes.OnRequest(change, Sender); break;
             case TransferLeadership request: _transfer.OnRequest(request, Sender); break;
             case PrepareToStop: OnPrepareToStop(); break;
             case SnapshotChunkStored stored: OnChunkStored(stored); break;
-            case DigestReply reply: _comparisons.OnReply(reply); break;
-            case VerifyReplicas request: _verifications.OnRequest(request, Sender); break;
-            case BackupSnapshotFailed(var problem): _verifications.OnSnapshotFailed(problem); break;
+            case DigestReply reply: _upkeep.Comparisons.OnReply(reply); break;
+            case VerifyReplicas request: _upkeep.Verifications.OnRequest(request, Sender); break;
+            case BackupSnapshotFailed(var problem): _upkeep.Verifications.OnSnapshotFailed(problem); break;
             default: Context.Frame.ReceiveInEveryRole(message); break;
         }
     }
@@ -139,7 +136,7 @@ internal sealed class Leader : Role
     public override void OnSnapshotNotSent(SnapshotNotSent failed)
     {
         if (failed.To is { } to && _followers.TryFind(to, out var follower)) _installs.OnNotSent(follower, failed);
-        _verifications.Stream?.OnSnapshotUnusable();
+        _upkeep.Verifications.Stream?.OnSnapshotUnusable();
     }
 
     private void OnPropose(Propose propose)
@@ -160,9 +157,7 @@ internal sealed class Leader : Role
     {
         if (IsOfFutureRound(accepted, accepted.Round) || !TryHear(accepted, out var follower)) return;
 
-        follower.Applied = accepted.Applied;
-        follower.Capacity = accepted.Capacity;
-        follower.Replica = accepted.Replica;
+        follower.Report = accepted;
         if (follower.Doubt?.IsRefutedBy(accepted) == true) follower.EndDoubt();
 
         // The index from which on the follower no longer needs the snapshot.
@@ -184,7 +179,8 @@ internal sealed class Leader : Role
     {
         if (IsOfFutureRound(rejected, rejected.Round) || !TryHear(rejected, out var follower)) return;
 
-        follower.Replica = ReplicaState.Unknown;   // It may have restarted with an older release.
+        // It may have restarted with an older release.
+        if (follower.Report is { } report) follower.Report = report with { Replica = ReplicaState.Unknown };
         _reads.OnRoundAnswered(follower.Peer, rejected.Round, rejected.LeaseMilliseconds);
 
         // The follower rejected an append from an earlier term of this leader. That says nothing about its
@@ -210,7 +206,7 @@ internal sealed class Leader : Role
             return;
         }
 
-        _verifications.Stream?.OnStored(stored);
+        _upkeep.Verifications.Stream?.OnStored(stored);
         if (TryHear(stored, out var follower) && _installs.OnStored(follower, stored)) _replicator.Replicate(follower);
     }
 
@@ -273,10 +269,7 @@ internal sealed class Leader : Role
         if (!CheckTransfer()) return;
 
         _reads.RenewRound();
-        _sessions.Beat();
-        _memoryLimit.Beat();
-        _comparisons.Beat();
-        _verifications.Beat();
+        _upkeep.Beat();
         _replicator.SendDueHeartbeats();
         Context.Frame.StartTimer(Server.Settings.HeartbeatInterval, timer);
     }

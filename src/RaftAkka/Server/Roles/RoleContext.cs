@@ -35,8 +35,7 @@ internal sealed class RoleContext
         VoteLease = new VoteLease(server, Members);
         Reads = new WaitingReads(server);
         Applier = new Applier(server, Reads);
-        Replica = new OwnReplica(server, Applier);
-        Snapshots = new SnapshotKeeper(server, Members, Log, Applier, Replica);
+        Snapshots = new SnapshotKeeper(server, Members, Log, Applier, new OwnReplica(server, Applier));
         Disk = new DiskMonitor(server);
         Elections = new Elections(server, Members, Bootstrap, VoteLease, Disk, Snapshots);
     }
@@ -59,7 +58,7 @@ internal sealed class RoleContext
 
     public Applier Applier { get; }
 
-    public OwnReplica Replica { get; }
+    public OwnReplica Replica => Snapshots.Replica;
 
     public SnapshotKeeper Snapshots { get; }
 

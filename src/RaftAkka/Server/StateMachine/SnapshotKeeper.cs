@@ -30,6 +30,9 @@ internal sealed class SnapshotKeeper(
     /// <summary>The newest snapshot on disk that this server has reached.</summary>
     public StoredSnapshot? Newest { get; private set; }
 
+    /// <summary>Whether the state that the snapshots have is right.</summary>
+    public OwnReplica Replica => replica;
+
     // Why the machine has no state that a snapshot should have.
     private string? Obstacle =>
         replica.IsOutvoted ? "its state has diverged, and waits for its repair"
