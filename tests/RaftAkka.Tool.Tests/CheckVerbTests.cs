@@ -38,6 +38,7 @@ public sealed class CheckVerbTests : IDisposable
     [InlineData("\"raft.join\" = on", "Remove the quotes")]
     [InlineData("akka { raft.join = on }", "Move raft out")]
     [InlineData("raft { \"snapshots.keep\" = 3 }", "Did you mean raft.snapshots.keep?")]
+    [InlineData("raft.log-dispatcher.type = Pinned", "PinnedDispatcher")]
     [InlineData("raft.tls = on", "Expected a section")]
     [InlineData("raft.tls.enabled = \"\"", "is empty")]
     [InlineData("raft.members = [{ id = n1, address = null }]", "needs an id and an address")]

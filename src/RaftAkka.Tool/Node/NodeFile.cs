@@ -49,7 +49,8 @@ internal sealed record NodeFile(RaftNodeSettings Settings, Config Config, bool U
             arguments.File,
             [.. SetByNode.Where(set => file.Config.HasPath(set.Key)).Select(set => $"{set.Key} has no effect here. "
                 + $"{set.Instead}.{HoconTree.Where(file.Config.GetValue(set.Key))}"),
-                .. LevelMistakes(file.Config), .. TcpSettings.MistakesIn(file.Config)]);
+                .. LevelMistakes(file.Config), .. TcpSettings.MistakesIn(file.Config),
+                .. AkkaRefusals.DispatcherMistakes(file.Config)]);
         var config = file.Config.WithFallback(KeysOfStore);
         var tls = TlsSettings.From(config);
         var settings = file.NodeSettings(arguments.Id, arguments.Data);

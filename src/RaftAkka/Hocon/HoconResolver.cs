@@ -10,7 +10,6 @@ namespace RaftAkka.Hocon;
 internal sealed class HoconResolver(SectionSyntax root, Func<string, string?> variable)
 {
     private readonly Dictionary<HoconSyntax, HoconSyntax?> _results = new(ReferenceEqualityComparer.Instance);
-    private readonly HashSet<HoconSyntax> _evaluating = new(ReferenceEqualityComparer.Instance);
     private int _lookBacks;
     private int _chain;
     private int _values;
@@ -55,14 +54,14 @@ internal sealed class HoconResolver(SectionSyntax root, Func<string, string?> va
         if (value is TextSyntax or ListSyntax) return value;
         if (_results.TryGetValue(value, out var result)) return result;
 
-        _evaluating.Add(value);
+        value.IsEvaluating = true;
         result = value switch
         {
             SubstitutionSyntax substitution => Substitute(substitution),
             ConcatenationSyntax concatenation => Concatenate(concatenation),
             _ => new Layers(value.Origin, [(SectionSyntax)value]),
         };
-        _evaluating.Remove(value);
+        value.IsEvaluating = false;
         return _results[value] = result;
     }
 
@@ -89,7 +88,7 @@ internal sealed class HoconResolver(SectionSyntax root, Func<string, string?> va
             if (layer.Fields.TryGetValue(key, out var own)) definitions.AddRange(own);
         Spend(section.Sections.Count + definitions.Count, section);
 
-        var first = definitions.FindIndex(_evaluating.Contains);
+        var first = definitions.FindIndex(definition => definition.IsEvaluating);
         if (first < 0) return definitions;
         _lookBacks++;
         return definitions[..first];
@@ -105,9 +104,9 @@ internal sealed class HoconResolver(SectionSyntax root, Func<string, string?> va
         var (name, lookBacks) = (string.Join('.', path), _lookBacks);
         var found = Find([.. scope, .. path]) ?? (scope.Length > 0 ? Find(path) : null);
         _chain--;
-        if (found is not null) return found with { Origin = origin };
-        if (variable(name) is { } text) return new TextSyntax(origin, text);
-        if (isOptional) return null;
+        if (found is not null) found = found with { Origin = origin };
+        else if (variable(name) is { } text) found = new TextSyntax(origin, text);
+        if (found is not null || isOptional) return found;
         throw new HoconException(origin, _lookBacks > lookBacks
             ? $"The substitution ${{{name}}} refers to itself. Give the key a value before this line."
             : $"${{{name}}} is neither a key of the file nor an environment variable. Set it, write the "

@@ -1,7 +1,11 @@
 namespace RaftAkka.Hocon;
 
 /// <summary>A value as it is written, before substitution.</summary>
-internal abstract record HoconSyntax(HoconOrigin Origin);
+internal abstract record HoconSyntax(HoconOrigin Origin)
+{
+    /// <summary>Whether the resolver is working on this value, so that using it would be a cycle.</summary>
+    public bool IsEvaluating { get; set; }
+}
 
 /// <summary>A string, number or boolean. The text of <c>null</c> is null.</summary>
 internal sealed record TextSyntax(HoconOrigin Origin, string? Text) : HoconSyntax(Origin)
