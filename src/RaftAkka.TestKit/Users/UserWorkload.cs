@@ -35,10 +35,14 @@ internal sealed class UserWorkload(Func<IStateMachine> createMachine, Action<Use
 
     public CancellationToken Stopping => _stopping.Token;
 
+    /// <inheritdoc cref="MachineKind.Capacity"/>
+    public Func<World, ServerId, long>? Capacity { get; init; }
+
     public MachineKind Machine =>
         new((world, server) => new ObservedMachine(world.Break.Application(createMachine()), server, Always, world.Violations), Digest)
         {
             CountsTicks = true,
+            Capacity = Capacity,
         };
 
     // No promise survives the loss of all data, and only users send queries here.

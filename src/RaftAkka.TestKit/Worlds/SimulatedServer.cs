@@ -247,6 +247,7 @@ internal sealed class SimulatedServer
             Sessions = (server, snapshots, validation) => ClientSessions.Props(settings, server, snapshots, validation),
             Incarnation = (long)_dice.Below(int.MaxValue) << 20,
             Random = new Random(_dice.Below(int.MaxValue)),
+            Capacity = _world.Machine.Capacity?.Invoke(_world, Id) ?? 0,
             Rules = _world.Rules,
         };
     }

@@ -31,6 +31,8 @@ internal static class AllBreaks
         ["read-without-quorum"] = () => new ReadWithoutQuorum(),
         ["removed-server-campaigns"] = WrongRules.RemovedServerCampaigns,
         ["revision-used-twice"] = WrongStores.RevisionUsedTwice,
+        ["store-ignores-limit"] = WrongStores.MemoryLimitIgnored,
+        ["tokens-repeat"] = WrongStores.TokensRepeat,
         ["rolled-back-disk-counts"] = WrongRules.RolledBackDiskCounts,
         ["session-by-index"] = () => new SessionByIndex(),
         ["skip-prev-check"] = WrongRules.SkipPreviousCheck,
@@ -61,6 +63,8 @@ internal static class AllBreaks
         ["fast-ticks"] = "store",
         ["lease-expires-early"] = "store",
         ["revision-used-twice"] = "store",
+        ["store-ignores-limit"] = "store",
+        ["tokens-repeat"] = "store",
         ["watch-skips-after-install"] = "store",
     };
 

@@ -17,6 +17,10 @@ internal sealed class WrongStores(Func<KeyValueMachine, IStateMachine> wrap) : B
 
     public static Breakage LeaseExpiresEarly() => new WrongStores(store => new EarlyStarts(store));
 
+    public static Breakage MemoryLimitIgnored() => new WrongStores(store => new IgnoredLeader(store, LeaderCommandKind.LimitMemory));
+
+    public static Breakage TokensRepeat() => new WrongStores(store => new IgnoredLeader(store, LeaderCommandKind.SkipRevisions));
+
     public static Breakage RevisionUsedTwice() => new WrongStores(store => new UncountedRevocations(store));
 
     public static Breakage WatchSkipsAfterInstall() => new WrongStores(store => new SkippedHistory(store));
@@ -28,6 +32,12 @@ internal sealed class WrongStores(Func<KeyValueMachine, IStateMachine> wrap) : B
 
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "set_Revision")]
     private static extern void SetRevision(KeyValueState state, long revision);
+
+    private sealed class IgnoredLeader(KeyValueMachine store, LeaderCommandKind kind) : MachineDecorator(store)
+    {
+        public override ReadOnlyMemory<byte> Apply(in CommittedCommand command) =>
+            command.IsFromLeader && LeaderCommand.Decode(command.Body.Span)?.Kind == kind ? default : base.Apply(command);
+    }
 
     // A lease's time starts with the tick before its renewal.
     private sealed class EarlyStarts(KeyValueMachine store) : MachineDecorator(store)

@@ -17,10 +17,11 @@ internal sealed class Story
 
     public Story(
         int servers, ulong seed = 1, Breakage? breakage = null, RaftNodeSettings? node = null,
-        RaftClientSettings? client = null)
+        RaftClientSettings? client = null, MachineKind? machine = null)
     {
         var settings = new WorldSettings { Seed = seed, Servers = servers, Break = breakage ?? Breakage.None };
-        World = new World(RegisterWorkload.Store, settings with { Node = node ?? settings.Node, Client = client ?? settings.Client });
+        World = new World(
+            machine ?? RegisterWorkload.Store, settings with { Node = node ?? settings.Node, Client = client ?? settings.Client });
         History = new KeyValueHistory(World);
     }
 

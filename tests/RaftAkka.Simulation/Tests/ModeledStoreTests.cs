@@ -16,6 +16,8 @@ public sealed class ModeledStoreTests
     [InlineData("fast-ticks", LeaseHolders.NeverEarly)]
     [InlineData("lease-expires-early", ModeledStore.MatchesModel)]
     [InlineData("revision-used-twice", ModeledStore.MatchesModel)]
+    [InlineData("store-ignores-limit", ModeledStore.MatchesModel)]
+    [InlineData("tokens-repeat", Disaster.TokensNeverRepeat)]
     [InlineData("watch-skips-after-install", ModeledStore.WatchGuarantees)]
     public void Each_known_bug_breaks_the_promise_that_it_is_meant_to_test(string bug, string promise)
     {

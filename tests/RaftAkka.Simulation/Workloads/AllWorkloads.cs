@@ -1,6 +1,7 @@
 using RaftAkka.KeyValue;
 using RaftAkka.TestKit;
 using RaftAkka.TestKit.Runs;
+using RaftAkka.TestKit.Users;
 
 namespace RaftAkka.Simulation.Workloads;
 
@@ -13,7 +14,10 @@ internal static class AllWorkloads
     {
         ["counters"] = Simulator.WorkloadOf(() => new KeyValueMachine(), SharedCounter.SetUp),
         [Default] = () => new RegisterWorkload(),
-        ["store"] = Simulator.WorkloadOf(() => new KeyValueMachine(), ModeledStore.SetUp),
+        ["store"] = () => new UserWorkload(() => new KeyValueMachine(), ModeledStore.SetUp)
+        {
+            Capacity = SmallHeaps.CapacityOf,
+        },
     };
 
     public static IReadOnlyCollection<string> Names => ByName.Keys;

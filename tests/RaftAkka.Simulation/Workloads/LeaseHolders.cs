@@ -31,6 +31,10 @@ internal sealed class LeaseHolders(SimulatedCluster<KeyValueMachine> cluster, St
         {
             // The lease expired during an outage. Check says whether that was too early.
         }
+        catch (KeyValueRefusedException refused) when (refused.Reason == KeyValueRefusal.StoreFull)
+        {
+            // The model says whether the store was full.
+        }
         finally
         {
             Check();

@@ -2,6 +2,7 @@ using RaftAkka.KeyValue;
 using RaftAkka.Testing.Model;
 using RaftAkka.TestKit;
 using RaftAkka.TestKit.Checks;
+using RaftAkka.TestKit.Users;
 
 namespace RaftAkka.Simulation.Workloads;
 
@@ -20,8 +21,9 @@ internal sealed class ModeledStore(SimulatedCluster<KeyValueMachine> cluster)
 
     private StoreModel Model => _check.Model;
 
-    public static void SetUp(SimulatedCluster<KeyValueMachine> cluster)
+    public static void SetUp(UserWorkload workload)
     {
+        var cluster = new SimulatedCluster<KeyValueMachine>(workload);
         var store = new ModeledStore(cluster);
         var holders = new LeaseHolders(cluster, store.Model);
         cluster.World.Machines.FirstApplied += store.Compare;
@@ -29,6 +31,11 @@ internal sealed class ModeledStore(SimulatedCluster<KeyValueMachine> cluster)
         cluster.AddUsers(5, store.CallAsync);
         cluster.AddUsers(3, store.WatchAsync);
         cluster.AddUsers(1, holders.HoldAsync);
+
+        var disaster = new Disaster(cluster.World);
+        cluster.World.Machines.FirstApplied += (server, _, _) => disaster.OnApplied(cluster.World[server]);
+        workload.AtEnd.Add(SmallHeaps.LimitFits, _ => SmallHeaps.LimitSettles(cluster.World, store.Model));
+        workload.AtEnd.Add(Disaster.TokensNeverRepeat, _ => disaster.Strike(seen: store.Model.Revision));
     }
 
     private void Compare(ServerId server, MachineStep step, ReadOnlyMemory<byte> result)
@@ -36,7 +43,9 @@ internal sealed class ModeledStore(SimulatedCluster<KeyValueMachine> cluster)
         var machine = cluster.World[server].Machine;
         Report(
             MatchesModel,
-            step.Tick is { } elapsed ? _check.Ticked(elapsed, machine) : _check.Applied(step.Command.Body.Span, result, machine));
+            step.Tick is { } elapsed ? _check.Ticked(elapsed, machine)
+            : step.Command.IsFromLeader ? _check.Led(step.Command.Body.Span, machine)
+            : _check.Applied(step.Command.Body.Span, result, machine));
     }
 
     private async Task CallAsync(SimulatedUser user)
