@@ -37,7 +37,9 @@ public sealed class BackupTests
             Assert.StartsWith($"{number} ", value, StringComparison.Ordinal);
         }
 
-        await other.Keys.PutAsync("after", "2");
+        var lost = await client.Keys.PutAsync("lost", "");
+        Assert.True((await other.Keys.PutAsync("after", "2")).ModRevision > lost.ModRevision);
+        Assert.Equal(1, (await other.Keys.GetAsync("key 0"))?.ModRevision);
 
         // The restored cluster is durable: every server has the data after a restart.
         foreach (var id in again.Ids)

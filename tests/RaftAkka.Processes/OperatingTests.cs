@@ -76,6 +76,7 @@ public sealed class OperatingTests
         await using var client = new TestClient(cluster.ClientFile);
         await client.Keys.PutAsync("key", "value");
         var survivor = (await client.SettledAsync()).Leader!.Value.Value;
+        var watching = client.Keys.WatchAsync(new KeyValue.Data.WatchQuery("other") { From = 2 }).FirstAsync().AsTask();
         await cluster.KillAsync(cluster.Ids.Where(id => id != survivor));
 
         var lost = await RunningTool.RunAsync("status", "--config", cluster.ClientFile);
@@ -90,6 +91,8 @@ public sealed class OperatingTests
 
         Assert.Equal("value", (await client.Keys.GetAsync("key"))?.ValueText);
         Assert.Equal(survivor, (await client.LeaderAsync()));
+        var ended = await Assert.ThrowsAsync<KeyValueRefusedException>(() => watching.WaitAsync(TimeSpan.FromMinutes(1)));
+        Assert.Equal(KeyValueRefusal.Compacted, ended.Reason);
         var back = cluster.Ids.First(id => id != survivor);
         await cluster.StartAsync(back);
         await cluster[back].ComplainsAsync("was removed from the cluster");

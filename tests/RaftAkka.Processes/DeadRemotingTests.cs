@@ -1,0 +1,32 @@
+using Akka.Actor;
+using Akka.Configuration;
+using RaftAkka.Hosting;
+using RaftAkka.Processes.Support;
+using RaftAkka.Tool.Node;
+
+namespace RaftAkka.Processes;
+
+public sealed class DeadRemotingTests
+{
+    [Fact]
+    public async Task A_server_fails_when_its_remoting_dies()
+    {
+        using var server = new OneServer();
+        var config = ConfigurationFactory.ParseString($$"""
+            akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = remote }
+            akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{server.Port}} }
+            akka.remote.shutdown-timeout = 100 ms
+            """);
+        using var system = ActorSystem.Create("raftakka", config.WithFallback(ReferenceConfig.Default));
+        var (ready, failed) = NodeWatch.Start(system);
+        var settings = RaftConfigFile.Load(server.NodeFile).NodeSettings();
+        system.ActorOf(RaftNode.Props(settings, () => new KeyValueMachine()), "raft");
+        await ready.WaitAsync(TimeSpan.FromMinutes(1));
+
+        system.ActorSelection("/system/endpointManager").Tell(Kill.Instance);
+
+        var cause = await failed.WaitAsync(TimeSpan.FromMinutes(1));
+        Assert.StartsWith("Akka.Remote has stopped", cause.Message, StringComparison.Ordinal);
+        await system.Terminate();
+    }
+}
