@@ -31,6 +31,24 @@ public sealed class HostLogTests : HostedApplication
 
     [Theory]
     [InlineData(false), InlineData(true)]
+    public async Task A_doubtful_setting_is_a_warning(bool inApplicationSystem)
+    {
+        await File.WriteAllTextAsync(PathOf("raft.conf"), "join = on");
+        using var host = Host(services => Add(services, inApplicationSystem, options =>
+        {
+            Server(options);
+            options.ConfigFile = PathOf("raft.conf");
+        }));
+        await host.StartAsync();
+
+        var line = await LineAsync("Did you mean raft.join?");
+
+        Assert.Equal((LogLevel.Warning, "SettingDoubtful"), (line.Level, line.Id.Name));
+        await host.StopAsync();
+    }
+
+    [Theory]
+    [InlineData(false), InlineData(true)]
     public async Task Failed_attempts_to_reach_a_dead_peer_are_only_logged_for_debugging(bool inApplicationSystem)
     {
         var dead = FreeAddress();
