@@ -73,7 +73,7 @@ public sealed class HoconPropertyTests
                     Join(all.Select(f => Field($"{key}.{Word(f.Key)}", f.Value, true))),
                 (1, JsonObject all) => Join([$"{key} {Braces(all.Take(1), true)}", $"{key} = {Rest(all)}"]),
                 (2, JsonObject all) => Join([$"{key} = {Rest(all)}", $"{key} {Braces(all.Take(1), true)}"]),
-                (< 3 and >= 0, JsonArray { Count: > 0 } all) =>
+                (0 or 1 or 2, JsonArray { Count: > 0 } all) =>
                     Join(all.Select(i => $"{key} += {Value(i, false)}")),
                 (3, _) => Join([$"{key}.old = 1", $"{key} = null", $"{key} = {Value(value, true)}"]),
                 (4, _) => Join([Field(key, value, true), $"{key} = ${{?unset}}"]),
