@@ -1,4 +1,3 @@
-using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.TestKit.Worlds;
 
@@ -119,6 +118,24 @@ public sealed class DivergingReplicas
             Ask<MembersNotChanged>(leader, new ChangeMembership(World.Cluster, World.Group, 1, both));
 
         Assert.Equal(MembershipRefusal.NoVoterLeft, answer.Reason);
+    }
+
+    [Fact]
+    public void A_repair_ends_although_a_server_joins_while_the_snapshot_is_on_its_way()
+    {
+        var (leader, wrong) = (_story.Leader, Outvoted(_story.Followers[0]));
+        _story.Puts("ann", Enumerable.Range(0, 20).Select(key => $"k{key}"));
+        wrong.SnapshotDisk.Faults.IsFull = true;
+        leader.Ask(Request(wrong), _ => { });
+        _story.RunFor(Story.Second);
+
+        var joiner = World.AddServer();
+        var joins = new MemberChange.Add(new Member(joiner.Id, joiner.Addresses[0], MemberRole.Replica));
+        Ask<MembersChanged>(leader, new ChangeMembership(World.Cluster, World.Group, 1, [joins]));
+        _story.RunFor(Story.Second);
+        wrong.SnapshotDisk.Faults.Heal();
+
+        _story.RunUntil(() => !wrong.Memory!.IsCorrupt, "it is repaired");
     }
 
     private SimulatedServer Outvoted(SimulatedServer server)

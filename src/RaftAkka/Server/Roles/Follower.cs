@@ -229,9 +229,12 @@ internal sealed class Follower : Role
 
         _watch.OnHeard(leader, Server.Now);
 
+        // The snapshot for a repair may be older than the committed members.
+        var known = install.Last.Index > State.CommitIndex ? Members.At(State.CommitIndex) : null;
+
         // The state never moves back. Committed entries are also in the leader's log (§5.4), so acknowledge those.
         if (Context.Snapshots.Needs(install.Last))
-            Server.Parts.Streams.Tell(new ReceiveChunk(install) { Known = Members.At(State.CommitIndex) });
+            Server.Parts.Streams.Tell(new ReceiveChunk(install) { Known = known });
         else
             AcceptKnown(leader, ReadRound.None, State.CommitIndex);
     }
