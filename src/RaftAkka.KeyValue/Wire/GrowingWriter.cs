@@ -10,6 +10,9 @@ internal sealed class GrowingWriter
 
     public int Length => _bytes.WrittenCount;
 
+    /// <summary>Makes room at once, which leaves less garbage than doubling.</summary>
+    public void Reserve(int bytes) => _bytes.GetSpan(bytes);
+
     public void U8(byte value) => _bytes.Write([value]);
 
     public void U32(int value)

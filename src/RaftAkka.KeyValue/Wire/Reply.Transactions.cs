@@ -74,6 +74,7 @@ internal static partial class Reply
         writer.I64(found.Count);
         writer.Flag(found.HasMore);
         writer.U32(found.Entries.Count);
+        writer.Reserve(found.Bytes);
         foreach (var entry in found.Entries)
         {
             writer.Key(entry.Key);

@@ -84,7 +84,7 @@ internal sealed class HeapWatch : IDisposable
         var (background, blocking) =
             (GC.GetGCMemoryInfo(GCKind.Background), GC.GetGCMemoryInfo(GCKind.FullBlocking));
         var last = background.Index > blocking.Index ? background : blocking;
-        var live = last.HeapSizeBytes - last.FragmentedBytes;
+        var live = last.PromotedBytes;
         if (heap - live > Math.Max(GarbageBytesAllowed, live * GarbageShareMax))
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
     }
