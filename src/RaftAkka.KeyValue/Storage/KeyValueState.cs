@@ -66,7 +66,7 @@ internal sealed partial class KeyValueState
 
     /// <summary>Whether there is room for more data. A change that adds none always fits.</summary>
     public bool HasRoomFor(Footprint growth) => IsLimitedByMemory
-        ? growth.Memory <= 0 || Memory + growth.Memory <= MemoryLimit
+        ? growth.Fits(Memory, MemoryLimit)
         : growth.Bytes <= 0 || Bytes + growth.Bytes <= Settings.StoreBytesMax;
 
     /// <summary>

@@ -36,7 +36,8 @@ internal sealed class StoreModel
         if (state.Values.Any(entry => entry.Version.Lease is { IsNone: false } lease && !Has(lease))) return "LeaseNotFound";
 
         // Deletes make no room for the puts of the same transaction.
-        if (IsFullFor(state.Keys.Sum(key => MemoryOf(key, state) - MemoryOf(key, before)))) return "StoreFull";
+        var isPermanent = state.Keys.Sum(key => PermanentOf(key, state) - PermanentOf(key, before)) > 0;
+        if (IsFullFor(state.Keys.Sum(key => MemoryOf(key, state) - MemoryOf(key, before)), isPermanent)) return "StoreFull";
 
         if (!ReferenceEquals(state, before)) _states.Add(state);
         return $"{results} at {Revision}";
@@ -44,7 +45,8 @@ internal sealed class StoreModel
 
     public string Read(RangeQuery query, long revision) => ModelRules.Read(query, _states[(int)revision]);
 
-    public bool IsFullFor(long growth) => growth > 0 && Memory + growth > MemoryLimit;
+    public bool IsFullFor(long growth, bool isPermanent = false) =>
+        growth > 0 && Memory + growth > (isPermanent ? MemoryLimit : MemoryLimit * 17 / 16);
 
     public bool Has(LeaseId lease) => _leases.ContainsKey(lease.Value);
 
@@ -72,6 +74,9 @@ internal sealed class StoreModel
             .Select(key => (key, before.GetValueOrDefault(key), after.GetValueOrDefault(key)))
             .Where(change => change.Item2 != change.Item3);
     }
+
+    private static int PermanentOf(string key, State state) =>
+        state.GetValueOrDefault(key) is { Version.Lease.IsNone: true } ? MemoryOf(key, state) : 0;
 
     private static int MemoryOf(string key, State state) => state.GetValueOrDefault(key) is { } entry
         ? 112 + key.Length + entry.Value.Length + (entry.Version.Lease.IsNone ? 0 : 80 + key.Length)
