@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using RaftAkka.Digests;
 using RaftAkka.KeyValue.Wire;
 using RaftAkka.Log;
 using RaftAkka.Protocol;
@@ -28,6 +29,7 @@ internal sealed class CaptureRun(int keys, int valueBytes)
         new Random(1).NextBytes(_value);
         Fill();
         CaptureAlone();
+        Digest();
         CaptureSessions();
         WriteAndRestore();
     }
@@ -39,6 +41,14 @@ internal sealed class CaptureRun(int keys, int valueBytes)
         for (var key = 0; key < keys; key++) Put(key);
         Console.WriteLine($"{keys:N0} keys of {valueBytes} bytes: put in {watch.Elapsed.TotalSeconds:F1} s, "
             + $"{Mib(GC.GetTotalMemory(forceFullCollection: true) - before)} MiB of memory");
+    }
+
+    private void Digest()
+    {
+        var watch = Stopwatch.StartNew();
+        using var state = _machine.CaptureDigest();
+        DigestStream.Of(state, _machine.DigestFormat, isCanonical: true);
+        Console.WriteLine($"digest: {watch.Elapsed.TotalSeconds:F2} s in the background");
     }
 
     // Enough puts precede each capture to replace the tree's nodes, so that the capture has work to do.
