@@ -25,7 +25,9 @@ public sealed partial class FolderTests
             Sessions            : Client Server.Messages Machine Snapshots Peers Log UserCode Settings Dispatch Telemetry
                                   Wire
             Actors              : Typed Client
-            Typed               : Client
+            Typed               : Client Typed.Json Typed.Shapes UserCode
+            Typed.Json          : Typed.Shapes
+            Typed.Shapes        :
             Client              : Client.Connections Tls Operations Snapshots Log Settings Dispatch Telemetry Wire
             Tcp                 : Tls Inbound Access Dispatch Telemetry Wire Settings
             Server              : Server.Roles Server.Membership Server.State Server.Messages Machine Snapshots Peers Log

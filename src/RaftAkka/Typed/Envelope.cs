@@ -11,7 +11,7 @@ namespace RaftAkka.Typed;
 /// result,
 /// answer   u8 0xF9, u8 1, result or answer
 /// refusal  u8 0xF9, u8 0: the request does not have this format
-/// lost     u8 0xF9, u8 2: the command was applied, but the codec cannot encode its result
+/// lost     u8 0xF9, u8 2, the reason in UTF-8: the command was applied, but the codec cannot encode its result
 /// snapshot u8 0xF9, u8 1, state
 /// </code>
 /// So a state machine recognizes requests from clients of other state machines, such as <c>raftakka put</c>,
@@ -33,6 +33,8 @@ internal static class Envelope
     public static ReadOnlyMemory<byte> LostResult { get; } = new byte[] { Mark, Lost };
 
     public static byte[] Wrap(byte[] body) => [Mark, Version, .. body];
+
+    public static byte[] WrapLost(string reason) => [Mark, Lost, .. Encoding.UTF8.GetBytes(reason)];
 
     public static byte[] WrapQuery(string name, byte[] query)
     {

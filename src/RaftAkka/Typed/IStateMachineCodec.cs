@@ -7,7 +7,8 @@ namespace RaftAkka.Typed;
 /// </summary>
 /// <remarks>
 /// The bytes outlive the program: they are in the log, in snapshots and in backups. So every version of the
-/// application has to decode what earlier versions have encoded.
+/// application has to decode what earlier versions have encoded. Every value is decoded right after it is
+/// encoded, and refused if its public members differ.
 /// </remarks>
 public interface IStateMachineCodec
 {

@@ -1,124 +1,172 @@
-using System.Collections;
-using System.Reflection;
+using System.Buffers;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using System.Text.Json.Serialization.Metadata;
+using RaftAkka.Protocol;
+using RaftAkka.Typed.Json;
+using RaftAkka.Typed.Shapes;
 
 namespace RaftAkka.Typed;
 
 /// <summary>
-/// Encodes typed commands, results, queries, answers and states as JSON, with System.Text.Json.
+/// Encodes typed commands, results, queries, answers and states as JSON. A value comes back exactly, or is
+/// refused with a <see cref="NotSupportedException"/> that names the member.
 /// </summary>
 /// <remarks>
 /// <para>
-/// An abstract record stands for its subtypes: those of its <see cref="JsonDerivedTypeAttribute"/>, or if it has
-/// none, all in its assembly, by the names of their types. The attributes keep the names when types are renamed.
+/// The codec decodes what it has encoded, and compares the fields of the two values. If the JSON of
+/// System.Text.Json loses anything, it writes the fields themselves, including private ones. Members with
+/// <see cref="JsonIgnoreAttribute"/> are not part of the value.
 /// </para>
 /// <para>
-/// A new version of the application may add types and properties: a property that is missing in older JSON gets
+/// A type stands for the subtypes in its assembly, by their names. <see cref="JsonDerivedTypeAttribute"/>
+/// keeps the name of a subtype when it is renamed.
+/// </para>
+/// <para>
+/// A new version of the application may add types and members: a member that is missing in older JSON gets
 /// its default value. It must not remove or rename any, or change their meaning, because the log and backups
-/// contain them. In commands, queries and states, unknown types and properties are errors; in results and
-/// answers, unknown properties are ignored.
+/// contain them. In commands, queries and states, unknown types are errors, and so are unknown members unless
+/// they have their default value. In results and answers, unknown members are ignored.
 /// </para>
 /// </remarks>
 public sealed class JsonStateMachineCodec : IStateMachineCodec
 {
-    private readonly JsonSerializerOptions _requests;
-    private readonly JsonSerializerOptions _sent;
-    private readonly JsonSerializerOptions _replies;
-    private readonly JsonSerializerOptions _statesRead;
-    private readonly JsonSerializerOptions _statesWritten;
+    private readonly PlainJson _plain;
 
     /// <summary>Creates a codec.</summary>
     /// <param name="options">
-    /// Converters and other settings; a copy is used. By default, enums are written by their names, and public
-    /// fields are included.
+    /// Converters and other settings; a copy is used. By default, enums are written by their
+    /// names, and public fields are included.
     /// </param>
-    public JsonStateMachineCodec(JsonSerializerOptions? options = null)
-    {
-        options ??= new JsonSerializerOptions { IncludeFields = true, Converters = { new JsonStringEnumConverter() } };
-        var resolver = (options.TypeInfoResolver ?? new DefaultJsonTypeInfoResolver()).WithAddedModifier(AddDerivedTypes);
-
-        _requests = new JsonSerializerOptions(options)
-        {
-            TypeInfoResolver = resolver, UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
-        };
-
-        // Only here: the log may contain commands from before a type forbade null.
-        _sent = new JsonSerializerOptions(_requests) { RespectNullableAnnotations = true };
-        _replies = new JsonSerializerOptions(_requests) { UnmappedMemberHandling = JsonUnmappedMemberHandling.Skip };
-
-        // Fills the collections of read-only properties, which would otherwise stay empty.
-        _statesRead = new JsonSerializerOptions(_requests)
-        {
-            PreferredObjectCreationHandling = JsonObjectCreationHandling.Populate,
-            TypeInfoResolver = resolver.WithAddedModifier(ReplaceInitialValues),
-        };
-        _statesWritten = new JsonSerializerOptions(_requests);
-        _statesWritten.Converters.Insert(0, new SortedCollectionConverter());
-    }
+    public JsonStateMachineCodec(JsonSerializerOptions? options = null) => _plain = new PlainJson(
+        options ?? new() { IncludeFields = true, Converters = { new JsonStringEnumConverter() } });
 
     /// <summary>The codec with the default options.</summary>
     public static JsonStateMachineCodec Default { get; } = new();
 
     /// <inheritdoc/>
-    public byte[] EncodeRequest(object request, Type type) => JsonSerializer.SerializeToUtf8Bytes(request, type, _sent);
+    public byte[] EncodeRequest(object request, Type type) => Encode(request, type, ValueRole.Request, out _);
 
     /// <inheritdoc/>
-    public byte[] Encode(object? value, Type type) => JsonSerializer.SerializeToUtf8Bytes(value, type, _requests);
+    public byte[] Encode(object? value, Type type) => Encode(value, type, ValueRole.Reply, out _);
 
     /// <inheritdoc/>
     public object? DecodeRequest(ReadOnlySpan<byte> request, Type type) =>
-        JsonSerializer.Deserialize(request, type, _requests);
+        Decode(request, type, ValueRole.Request);
 
     /// <inheritdoc/>
-    public object? DecodeReply(ReadOnlySpan<byte> reply, Type type) => JsonSerializer.Deserialize(reply, type, _replies);
+    public object? DecodeReply(ReadOnlySpan<byte> reply, Type type) => Preamble.Starts(reply)
+        ? FieldReader.Read(Preamble.FieldsOf(new(reply.ToArray())), ShapeOf(type), ValueRole.Reply)
+        : Decode(reply, type, ValueRole.Reply);
 
     /// <inheritdoc/>
-    public void CheckState(Type type) => new JsonStateCheck(_statesRead).Check(type);
+    public void CheckState(Type type)
+    {
+        if (new StateTypeCheck().Find(ShapeOf(type)) is { } loss)
+            throw new NotSupportedException($"A snapshot cannot hold the state: {loss.Describe(type)}");
+    }
 
     /// <inheritdoc/>
     public void WriteState(Stream destination, object state, Type type)
     {
-        using var writer = new Utf8JsonWriter(destination, new JsonWriterOptions { SkipValidation = true });
-        JsonSerializer.Serialize(writer, state, type, _statesWritten);
+        ArgumentNullException.ThrowIfNull(destination);
+        ChunkBuffer.Copy(DeepStack.Run(() => EncodeState(state, ShapeOf(type))), destination);
     }
 
     /// <inheritdoc/>
-    public object ReadState(Stream snapshot, Type type) =>
-        JsonSerializer.Deserialize(snapshot, type, _statesRead) ?? throw new JsonException("The state is null.");
-
-    // A new state may have initial values, such as a list with an item. The snapshot has the current ones.
-    private static void ReplaceInitialValues(JsonTypeInfo info)
+    public object ReadState(Stream snapshot, Type type)
     {
-        if (info.Kind != JsonTypeInfoKind.Object) return;
-
-        var filled = new List<Func<object, object?>>();
-        foreach (var property in info.Properties)
-        {
-            if (property.Set is not null) property.ObjectCreationHandling = JsonObjectCreationHandling.Replace;
-            else if (property.Get is { } get && Clear(property.PropertyType) is not null) filled.Add(get);
-        }
-
-        if (filled.Count == 0) return;
-        info.OnDeserializing = state =>
-        {
-            foreach (var get in filled)
-                if (get(state) is { } collection) Clear(collection.GetType())?.Invoke(collection, null);
-        };
+        ArgumentNullException.ThrowIfNull(snapshot);
+        var bytes = ChunkBuffer.ReadAll(snapshot);
+        return DeepStack.Run(() => DecodeState(bytes, type)) ?? throw new JsonException("The state is null.");
     }
 
-    private static MethodInfo? Clear(Type type) =>
-        Immutability.IsImmutable(type) ? null : type.GetMethod(nameof(IList.Clear), Type.EmptyTypes);
+    internal Shape ShapeOf(Type type) => _plain.Shapes.Of(type);
 
-    private static void AddDerivedTypes(JsonTypeInfo info)
+    /// <summary>Encodes a reply so that clients that only know plain JSON still get what that has.</summary>
+    internal byte[] EncodeReply(object? value, Type type)
     {
-        if (info.Kind != JsonTypeInfoKind.Object || !info.Type.IsAbstract || info.PolymorphismOptions is not null) return;
+        var exact = Encode(value, type, ValueRole.Reply, out var lossy);
+        if (lossy is null) return exact;
 
-        var subtypes = DerivedTypes.Named(info.Type);
-        if (subtypes.Count == 0) return;
+        var both = Preamble.Join(new(exact), new(lossy));
+        return both.Length + Envelope.HeaderBytes <= IStateMachine.ResultBytesMax ? both.ToArray() : exact;
+    }
 
-        info.PolymorphismOptions = new JsonPolymorphismOptions();
-        foreach (var subtype in subtypes) info.PolymorphismOptions.DerivedTypes.Add(subtype);
+    private byte[] Encode(object? value, Type type, ValueRole role, out byte[]? lossy)
+    {
+        var shape = ShapeOf(type);
+        lossy = null;
+        LazySequences.Begin();
+        try
+        {
+            try
+            {
+                var plain = _plain.WriteMessage(value, type, role);
+                var copy = _plain.ReadMessage(plain, type, role);
+                if (new Comparison(role, isPlain: true).Find(value, copy, shape) is null) return plain;
+
+                lossy = plain;
+            }
+            catch (Exception e) when (e is not OutOfMemoryException)
+            {
+                // Plain JSON cannot hold the value. If its fields cannot either, that error says why.
+            }
+
+            return EncodeFields(value, shape, role);
+        }
+        finally
+        {
+            LazySequences.End();
+        }
+    }
+
+    private static byte[] EncodeFields(object? value, Shape shape, ValueRole role)
+    {
+        var fields = FieldWriter.Write(value, shape, role);
+        ReadBack.Require(value, shape, role, () => FieldReader.Read(fields, shape, role));
+        return fields.ToArray();
+    }
+
+    private object? Decode(ReadOnlySpan<byte> bytes, Type type, ValueRole role) =>
+        bytes.StartsWith(FieldFormat.Mark)
+            ? FieldReader.Read(new(bytes.ToArray()), ShapeOf(type), role)
+            : _plain.ReadMessage(bytes, type, role);
+
+    private ReadOnlySequence<byte> EncodeState(object state, Shape shape)
+    {
+        var (plain, isExact) = TryPlainState(state, shape);
+        if (isExact) return plain;
+
+        var bytes = FieldWriter.Write(state, shape, ValueRole.State);
+        if (!plain.IsEmpty) bytes = Preamble.Join(bytes, plain);
+        ReadBack.Require(state, shape, ValueRole.State, () => DecodeState(bytes, shape.Type));
+        return bytes;
+    }
+
+    // The JSON is empty if it loses values. It is inexact if it only loses which objects are
+    // shared, for example.
+    private (ReadOnlySequence<byte> Json, bool IsExact) TryPlainState(object state, Shape shape)
+    {
+        try
+        {
+            if (_plain.FillsStaticCollections(shape)) return default;
+
+            var json = _plain.WriteState(state, shape.Type);
+            var copy = _plain.ReadState(json, shape.Type);
+            var isExact = new Comparison(ValueRole.State, isPlain: true).Find(state, copy, shape) is null;
+            return isExact || Comparison.AreSame(state, copy, shape) ? (json, isExact) : default;
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            return default;
+        }
+    }
+
+    private object? DecodeState(ReadOnlySequence<byte> bytes, Type type)
+    {
+        if (Preamble.Starts(bytes.FirstSpan)) bytes = Preamble.FieldsOf(bytes);
+        return bytes.FirstSpan.StartsWith(FieldFormat.Mark)
+            ? FieldReader.Read(bytes, ShapeOf(type), ValueRole.State)
+            : _plain.ReadState(bytes, type);
     }
 }

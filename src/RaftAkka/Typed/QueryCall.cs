@@ -28,5 +28,6 @@ internal sealed class QueryCall<TQuery, TAnswer>(IQueryHandler<TQuery, TAnswer> 
     where TQuery : IQuery<TAnswer>
 {
     public override byte[] Answer(IStateMachineCodec codec, ReadOnlySpan<byte> query) =>
-        codec.Encode(handler.Query((TQuery)codec.DecodeRequest(query, typeof(TQuery))!), typeof(TAnswer));
+        codec.EncodeCheckedReply(
+            handler.Query((TQuery)codec.DecodeRequest(query, typeof(TQuery))!), typeof(TAnswer));
 }

@@ -1,4 +1,7 @@
+using System.Buffers.Binary;
 using RaftAkka.Protocol;
+using RaftAkka.Typed.Shapes;
+using RaftAkka.UserCode;
 
 namespace RaftAkka.Typed;
 
@@ -24,11 +27,10 @@ namespace RaftAkka.Typed;
 /// <typeparam name="TState">The type of the state.</typeparam>
 /// <typeparam name="TCommand">The type of the commands, often an abstract record with one subtype for each.</typeparam>
 /// <typeparam name="TResult">The type of their results.</typeparam>
-public abstract class StateMachine<TState, TCommand, TResult> : IStateMachine, ICommandValidator
+public abstract class StateMachine<TState, TCommand, TResult> : IStateMachine, ICommandValidator, IStateDigest
     where TState : notnull
 {
-    private static readonly bool IsImmutable = Immutability.IsImmutable(typeof(TState));
-
+    private readonly Shape _shape;
     private readonly IStateMachineCodec _codec;
     private readonly IReadOnlyDictionary<string, QueryCall> _queries;
 
@@ -41,8 +43,10 @@ public abstract class StateMachine<TState, TCommand, TResult> : IStateMachine, I
     protected StateMachine(TState initial, IStateMachineCodec? codec = null)
     {
         (State, _codec) = (initial, codec ?? JsonStateMachineCodec.Default);
+        _shape = (_codec as JsonStateMachineCodec)?.ShapeOf(typeof(TState))
+            ?? ShapeCatalog.Foreign.Of(typeof(TState));
         _codec.CheckState(typeof(TState));
-        _codec.WriteState(Stream.Null, initial, typeof(TState));   // Finds what depends on the value, such as comparers.
+        CheckInitialState();
         _queries = QueryCall.AllOf(this);
     }
 
@@ -56,10 +60,13 @@ public abstract class StateMachine<TState, TCommand, TResult> : IStateMachine, I
     /// commands replace the state. Choose this for large states.
     /// </para>
     /// <para>
-    /// Otherwise, the whole state is encoded into memory between two commands, and commands wait until then.
+    /// Otherwise, its mutable parts are copied between two commands, and commands wait until then.
     /// </para>
     /// </remarks>
     public TState State { get; protected set; }
+
+    // The bytes of the application's own codec may not be canonical, so they are only compared and reported.
+    string? IStateDigest.DigestFormat => field ??= _shape.Catalog.IsForeign ? null : ValueHash.FormatOf(_shape);
 
     /// <summary>Applies a command.</summary>
     /// <param name="command">The command.</param>
@@ -84,12 +91,12 @@ public abstract class StateMachine<TState, TCommand, TResult> : IStateMachine, I
         var result = Apply(Decode(body, command.Index), new CommandContext(command.Index, command.Time));
         try
         {
-            return Envelope.Wrap(_codec.Encode(result, typeof(TResult)));
+            return Envelope.Wrap(_codec.EncodeCheckedReply(result, typeof(TResult)));
         }
-        catch (Exception)
+        catch (Exception e)
         {
             // The command is applied, and an exception would stop every server. The client learns it.
-            return Envelope.LostResult;
+            return Envelope.WrapLost(UserFailure.Describe(e));
         }
     }
 
@@ -104,9 +111,9 @@ public abstract class StateMachine<TState, TCommand, TResult> : IStateMachine, I
         return Envelope.Wrap(call.Answer(_codec, body));
     }
 
-    ISnapshotSource IStateMachine.CaptureSnapshot() => IsImmutable
-        ? new StateInUse(_codec, State, typeof(TState))
-        : new EncodedState(_codec, State, typeof(TState));
+    ISnapshotSource IStateMachine.CaptureSnapshot() => CapturedState.Of(State, _shape, WriteSnapshot);
+
+    ISnapshotSource IStateDigest.CaptureDigest() => CapturedState.Of(State, _shape, WriteDigest);
 
     void IStateMachine.Restore(Stream snapshot)
     {
@@ -129,6 +136,34 @@ public abstract class StateMachine<TState, TCommand, TResult> : IStateMachine, I
                 $"The snapshot's state cannot be decoded as {typeof(TState).Name}: {e.Message} If the snapshot is from a newer "
                 + "version of the application, upgrade this server.", e);
         }
+    }
+
+    private void CheckInitialState()
+    {
+        if (!_shape.Catalog.IsForeign && new CultureCheck().Find(State, _shape) is { } loss)
+            throw new NotSupportedException($"Servers could differ: {loss.Describe(typeof(TState))}");
+
+        try
+        {
+            WriteSnapshot(Stream.Null, State);
+        }
+        catch (NotSupportedException e)
+        {
+            throw new NotSupportedException($"A snapshot cannot hold the state: {e.Message}", e);
+        }
+    }
+
+    private void WriteSnapshot(Stream destination, object state)
+    {
+        destination.Write(Envelope.Header);
+        _codec.WriteCheckedState(destination, state, typeof(TState));
+    }
+
+    private void WriteDigest(Stream destination, object state)
+    {
+        Span<byte> digest = stackalloc byte[sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64LittleEndian(digest, DeepStack.Run(() => ValueHash.Of(state, _shape)));
+        destination.Write(digest);
     }
 
     private TCommand Decode(ReadOnlySpan<byte> body, LogIndex index)

@@ -1,6 +1,7 @@
-using System.Collections.Concurrent;
+using System.Text;
 using RaftAkka.Client;
 using RaftAkka.Protocol;
+using RaftAkka.Typed.Json;
 
 namespace RaftAkka.Typed;
 
@@ -19,8 +20,6 @@ namespace RaftAkka.Typed;
 /// <typeparam name="TResult">The type of their results, as in the state machine.</typeparam>
 public class StateMachineClient<TCommand, TResult>
 {
-    private static readonly ConcurrentDictionary<(IStateMachineCodec Codec, Type Type), bool> Decodable = new();
-
     private readonly IRaftClient _raft;
     private readonly IStateMachineCodec _codec;
     private readonly ReadConsistency _reads;
@@ -54,13 +53,12 @@ public class StateMachineClient<TCommand, TResult>
     /// The codec cannot encode the command, for example because a property is null and its type does not allow that. The
     /// command was not sent.
     /// </exception>
-    /// <exception cref="NotSupportedException">The codec cannot decode the command that it has encoded. It was not sent.</exception>
+    /// <exception cref="NotSupportedException">The command's bytes do not decode to the same command. It was not sent.</exception>
     public Task<TResult> ExecuteAsync(
         TCommand command, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(command);
         var body = Encode(command, typeof(TCommand), nameof(command));
-        RequireDecodable(command.GetType(), body);
         return ReplyAsync<TResult>(_raft.ExecuteAsync(Envelope.Wrap(body), timeout, cancellationToken));
     }
 
@@ -69,6 +67,7 @@ public class StateMachineClient<TCommand, TResult>
     /// <param name="timeout">The time limit; null for the client's default.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <exception cref="ArgumentException">The codec cannot encode the query. It was not sent.</exception>
+    /// <exception cref="NotSupportedException">Its bytes do not decode to the same query. It was not sent.</exception>
     public Task<TAnswer> QueryAsync<TAnswer>(
         IQuery<TAnswer> query, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
@@ -82,7 +81,12 @@ public class StateMachineClient<TCommand, TResult>
     {
         try
         {
-            return _codec.EncodeRequest(request, type);
+            return _codec.EncodeCheckedRequest(request, type);
+        }
+        catch (ReadBackException e)
+        {
+            throw new NotSupportedException(
+                $"The {request.GetType().Name} would not arrive as it is, and was not sent: {e.Message}", e);
         }
         catch (Exception e)
         {
@@ -91,36 +95,11 @@ public class StateMachineClient<TCommand, TResult>
         }
     }
 
-    // A command that no server can decode would stop all of them. This finds mistakes in types and converters,
-    // and costs one decoding per type.
-    private void RequireDecodable(Type type, byte[] body)
-    {
-        if (Decodable.ContainsKey((_codec, type))) return;
-
-        object? decoded;
-        try
-        {
-            decoded = _codec.DecodeRequest(body, typeof(TCommand));
-        }
-        catch (Exception e)
-        {
-            throw new NotSupportedException(
-                $"The codec cannot decode the {type.Name} that it has encoded, so no server could apply it: {e.Message} The command "
-                + "was not sent.", e);
-        }
-
-        if (decoded?.GetType() != type)
-            throw new NotSupportedException(
-                $"The codec decodes a {type.Name} as {decoded?.GetType().Name ?? "null"}, so the servers would apply another command. "
-                + $"The command was not sent. Make {typeof(TCommand).Name} abstract, or name its subtypes with [JsonDerivedType].");
-
-        Decodable.TryAdd((_codec, type), true);
-    }
-
     private async Task<T> ReplyAsync<T>(Task<ReadOnlyMemory<byte>> call)
     {
         var reply = await call.ConfigureAwait(false);
-        if (reply.Span.SequenceEqual(Envelope.LostResult.Span)) throw new UnexpectedReplyException(typeof(T));
+        if (reply.Span.StartsWith(Envelope.LostResult.Span))
+            throw new UnexpectedReplyException(typeof(T), reply.Span[Envelope.HeaderBytes..]);
         if (!Envelope.TryUnwrap(reply.Span, out var body)) throw new UnexpectedReplyException();
 
         return (T)_codec.DecodeReply(body, typeof(T))!;
@@ -140,10 +119,10 @@ public sealed class UnexpectedReplyException : Exception
     {
     }
 
-    internal UnexpectedReplyException(Type result)
+    internal UnexpectedReplyException(Type result, ReadOnlySpan<byte> reason)
         : base(
-            $"The command was applied, but the servers cannot encode its result as {result.Name}, for example because it "
-            + "contains NaN or an exception. Change the type of the result.")
+            $"The command was applied, but the servers cannot encode its result as {result.Name}. "
+            + (reason.IsEmpty ? "Change the type of the result." : Encoding.UTF8.GetString(reason)))
     {
     }
 }

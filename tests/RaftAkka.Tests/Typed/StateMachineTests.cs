@@ -60,9 +60,11 @@ public sealed class StateMachineTests
     {
         IStateMachine average = new Average();
 
-        Assert.Equal([0xF9, 2], average.Apply(Command(Envelope.Wrap("0"u8.ToArray()))).ToArray());
+        var lost = average.Apply(Command(Envelope.Wrap("0"u8.ToArray()))).ToArray();
+        Assert.Equal([0xF9, 2], lost[..2]);
+        Assert.Contains("Mean.Error has the type Exception", Encoding.UTF8.GetString(lost), StringComparison.Ordinal);
 
-        Assert.Equal([0xF9, 1, (byte)'2'], average.Apply(Command(Envelope.Wrap("4"u8.ToArray()))).ToArray());
+        Assert.Equal(new Mean(2, null), Apply<int, Mean>(average, 4));
     }
 
     // These bytes are in logs and backups, and between applications of different versions.
@@ -135,9 +137,12 @@ public sealed class StateMachineTests
     private sealed record WhoHas(string Title) : IQuery<string?>;
     private sealed record CountLoans : IQuery<int>;
 
-    private sealed class Average() : StateMachine<int, int, double>(0)
+    private sealed record Mean(int Value, Exception? Error);
+
+    private sealed class Average() : StateMachine<int, int, Mean>(0)
     {
-        public override double Apply(int command, CommandContext context) => (State += command) / (command / 2.0);
+        public override Mean Apply(int command, CommandContext context) =>
+            command == 0 ? new(0, new DivideByZeroException()) : new((State += command) / 2, null);
     }
 
     private sealed class Library()

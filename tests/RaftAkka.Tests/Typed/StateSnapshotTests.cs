@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 using RaftAkka.Typed;
+using RaftAkka.Typed.Shapes;
 using static RaftAkka.Tests.Typed.StateMachineTests;
 
 namespace RaftAkka.Tests.Typed;
@@ -52,14 +53,10 @@ public sealed class StateSnapshotTests
     }
 
     [Theory]
-    [InlineData(typeof(WithPrivateField), "WithPrivateField._total")]
-    [InlineData(typeof(WithPrivateSetter), "WithPrivateSetter.Total")]
-    [InlineData(typeof(Dictionary<string, WithPrivateField>), "WithPrivateField._total")]
-    [InlineData(typeof(SortedDictionary<string, int>), "sort in queries")]
     [InlineData(typeof(Dictionary<string, object>), "of type object")]
-    [InlineData(typeof(ImmutableStack<int>), "opposite order")]
-    [InlineData(typeof(Dictionary<Place, int>), "keys of type Place")]
-    [InlineData(typeof(List<Vehicle>), "may also be a Truck")]
+    [InlineData(typeof(List<(int, Random)>), "[].Item2 has the type Random")]
+    [InlineData(typeof(Queue<Func<int>>), "[] has the type Func<Int32>")]
+    [InlineData(typeof(System.Collections.ArrayList), "has the type ArrayList")]
     public void A_state_that_a_snapshot_would_lose_is_refused_at_the_start(Type state, string named)
     {
         var refused = Assert.Throws<NotSupportedException>(() => JsonStateMachineCodec.Default.CheckState(state));
@@ -70,7 +67,7 @@ public sealed class StateSnapshotTests
     [Fact]
     public void A_comparer_that_a_snapshot_would_lose_is_refused_at_the_start()
     {
-        var tally = new Tally { Counts = new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase) };
+        var tally = new Tally { Counts = new(EqualityComparer<string>.Create((a, b) => a == b, _ => 0)) };
 
         Assert.Throws<NotSupportedException>(() => new Counter<Tally>(tally, (same, _) => same));
     }
@@ -159,22 +156,6 @@ public sealed class StateSnapshotTests
     {
         public List<string> Parts { get; set; } = ["sports", "weather"];
         public HashSet<string> Readers { get; } = ["nobody"];
-    }
-
-    private readonly record struct Place(int Row, int Seat);
-    private record Vehicle(int Wheels);
-    private sealed record Truck(int Wheels, int Tons) : Vehicle(Wheels);
-
-    private sealed class WithPrivateField
-    {
-        private int _total;
-        public int Add() => ++_total;
-    }
-
-    private sealed class WithPrivateSetter
-    {
-        public int Total { get; private set; }
-        public int Add() => ++Total;
     }
 
     private abstract record Shape;

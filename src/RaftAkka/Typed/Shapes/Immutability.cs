@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 using System.Numerics;
 using System.Reflection;
 
-namespace RaftAkka.Typed;
+namespace RaftAkka.Typed.Shapes;
 
 /// <summary>
 /// Finds out whether the values of a type can never change, so that a reference to one is a consistent copy.
@@ -33,9 +33,10 @@ internal static class Immutability
         if (IsImmutableCollection(type)) return type.GetGenericArguments().All(item => IsImmutable(item, seen));
         if (type.IsInterface || type.IsArray || type.IsPointer || type == typeof(object)) return false;
 
-        // The codec only accepts the known subtypes of an abstract type.
-        if (type.IsAbstract && (DerivedTypes.Of(type) is not { Count: > 0 } subtypes || !subtypes.All(one => IsImmutable(one.Type, seen))))
-            return false;
+        // The codec only accepts the known subtypes.
+        var subtypes = DerivedTypes.Of(type);
+        if (type.IsAbstract && subtypes.Count == 0) return false;
+        if (!subtypes.All(one => IsImmutable(one.Type, seen))) return false;
 
         // The fields of a struct change only with the variable that contains it.
         return FieldsOf(type).All(field => (field.IsInitOnly || type.IsValueType) && IsImmutable(field.FieldType, seen));

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace RaftAkka.Typed;
+namespace RaftAkka.Typed.Json;
 
 /// <summary>
 /// Writes dictionaries and sets in the order of their JSON texts. Their own order depends on hash codes, which
@@ -10,9 +10,6 @@ namespace RaftAkka.Typed;
 /// </summary>
 internal sealed class SortedCollectionConverter : JsonConverterFactory
 {
-    // Longer JSON is written in parts, so that a large state is never in memory as a whole.
-    public const int BufferedBytesMax = 64 * 1024;
-
     public override bool CanConvert(Type typeToConvert) => Converter(typeToConvert) is not null;
 
     public override JsonConverter CreateConverter(Type typeToConvert, JsonSerializerOptions options) =>
@@ -31,29 +28,12 @@ internal sealed class SortedCollectionConverter : JsonConverterFactory
         .FirstOrDefault(one => one.IsGenericType && one.GetGenericTypeDefinition() == definition);
 }
 
-/// <summary>Writes a collection whose JSON does not contain its comparer.</summary>
+/// <summary>Writes a collection, and cannot read it.</summary>
 internal abstract class CollectionWriter<T> : JsonConverter<T>
 {
-    // Other options read states.
+    // Other options read.
     public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
         throw new NotSupportedException();
-
-    // With another comparer, a restored server would find other keys than the others.
-    protected static void RequireDefaultComparer(T collection, params ReadOnlySpan<object> defaults)
-    {
-        var type = collection!.GetType();
-        var property = type.GetProperty("KeyComparer") ?? type.GetProperty("Comparer");
-        if (property?.GetValue(collection) is not { } comparer || defaults.Contains(comparer)) return;
-
-        throw new NotSupportedException(
-            $"The state has a {type.Name} with the comparer {comparer.GetType().Name}, which a snapshot does not contain. Use the "
-            + "default comparer, and normalize the keys instead.");
-    }
-
-    protected static void FlushIfLong(Utf8JsonWriter writer)
-    {
-        if (writer.BytesPending > SortedCollectionConverter.BufferedBytesMax) writer.Flush();
-    }
 }
 
 internal sealed class SortedDictionaryConverter<TDictionary, TKey, TValue> : CollectionWriter<TDictionary>
@@ -62,8 +42,6 @@ internal sealed class SortedDictionaryConverter<TDictionary, TKey, TValue> : Col
 {
     public override void Write(Utf8JsonWriter writer, TDictionary value, JsonSerializerOptions options)
     {
-        RequireDefaultComparer(value, EqualityComparer<TKey>.Default, Comparer<TKey>.Default, StringComparer.Ordinal);
-
         var entries = value.Select(entry => (Name: NameOf(entry.Key, options), entry.Value)).ToArray();
         Array.Sort(entries, (left, right) => string.CompareOrdinal(left.Name, right.Name));
 
@@ -72,7 +50,6 @@ internal sealed class SortedDictionaryConverter<TDictionary, TKey, TValue> : Col
         {
             writer.WritePropertyName(name);
             JsonSerializer.Serialize(writer, item, options);
-            FlushIfLong(writer);
         }
 
         writer.WriteEndObject();
@@ -102,18 +79,32 @@ internal sealed class SortedSetConverter<TSet, TItem> : CollectionWriter<TSet>
 {
     public override void Write(Utf8JsonWriter writer, TSet value, JsonSerializerOptions options)
     {
-        RequireDefaultComparer(value, EqualityComparer<TItem>.Default, Comparer<TItem>.Default, StringComparer.Ordinal);
-
+        // Each item gets a writer of its own, which does not know the depth, so a cycle would never end.
+        using var nesting = SetNesting.Enter();
         var items = value.Select(item => JsonSerializer.SerializeToUtf8Bytes(item, options)).ToArray();
         Array.Sort(items, (left, right) => left.AsSpan().SequenceCompareTo(right));
 
         writer.WriteStartArray();
-        foreach (var item in items)
-        {
-            writer.WriteRawValue(item, skipInputValidation: true);
-            FlushIfLong(writer);
-        }
-
+        foreach (var item in items) writer.WriteRawValue(item, skipInputValidation: true);
         writer.WriteEndArray();
     }
+}
+
+/// <summary>Counts the sets within sets that this thread is writing.</summary>
+internal readonly struct SetNesting : IDisposable
+{
+    private const int DepthMax = 32;
+
+    [ThreadStatic]
+    private static int _depth;
+
+    public static SetNesting Enter()
+    {
+        if (_depth == DepthMax) throw new JsonException($"Sets are nested deeper than {DepthMax} levels.");
+
+        _depth++;
+        return default;
+    }
+
+    public void Dispose() => _depth--;
 }

@@ -1,0 +1,26 @@
+using RaftAkka.Protocol;
+using RaftAkka.Typed.Json;
+using RaftAkka.Typed.Shapes;
+
+namespace RaftAkka.Typed;
+
+/// <summary>A state as it was between two commands, for a snapshot or a digest.</summary>
+internal sealed class CapturedState(Action<Stream> write) : ISnapshotSource
+{
+    /// <summary>Leaves the writing to the background if the state is immutable or can be copied.</summary>
+    public static CapturedState Of(object state, Shape shape, Action<Stream, object> write)
+    {
+        var kept = shape.IsImmutable ? state : shape.Catalog.IsForeign ? null : StateCopy.Of(state, shape);
+        if (kept is not null) return new(destination => write(destination, kept));
+
+        var buffer = new ChunkBuffer();
+        write(buffer, state);
+        return new(destination => ChunkBuffer.Copy(buffer.Bytes, destination));
+    }
+
+    public void WriteTo(Stream destination) => write(destination);
+
+    public void Dispose()
+    {
+    }
+}

@@ -1,0 +1,64 @@
+using System.Buffers;
+using RaftAkka.Typed.Json;
+using RaftAkka.Typed.Shapes;
+
+namespace RaftAkka.Typed;
+
+/// <summary>
+/// Encodes with any codec, and refuses values that do not come back. The JSON codec checks itself; the
+/// application's own codec is checked here.
+/// </summary>
+internal static class CheckedCodec
+{
+    public static byte[] EncodeCheckedRequest(this IStateMachineCodec codec, object request, Type type)
+    {
+        var bytes = codec.EncodeRequest(request, type);
+        if (codec is not JsonStateMachineCodec) Check(codec, request, type, ValueRole.Request, bytes);
+        return bytes;
+    }
+
+    public static byte[] EncodeCheckedReply(this IStateMachineCodec codec, object? reply, Type type)
+    {
+        if (codec is JsonStateMachineCodec json) return json.EncodeReply(reply, type);
+
+        var bytes = codec.Encode(reply, type);
+        try
+        {
+            Check(codec, reply, type, ValueRole.Reply, bytes);
+        }
+        catch (ReadBackException e) when (e.InnerException is not null)
+        {
+            // A server's codec need not decode replies. If the client's cannot either, the client says so.
+        }
+
+        return bytes;
+    }
+
+    public static void WriteCheckedState(
+        this IStateMachineCodec codec, Stream destination, object state, Type type)
+    {
+        if (codec is JsonStateMachineCodec) codec.WriteState(destination, state, type);
+        else ChunkBuffer.Copy(DeepStack.Run(() => EncodeState(codec, state, type)), destination);
+    }
+
+    private static ReadOnlySequence<byte> EncodeState(IStateMachineCodec codec, object state, Type type)
+    {
+        // A codec may seek while it writes a mutable state. An immutable one may exceed the size of an array.
+        var shape = ShapeCatalog.Foreign.Of(type);
+        using Stream buffer = shape.IsImmutable ? new ChunkBuffer() : new MemoryStream();
+        codec.WriteState(buffer, state, type);
+        var bytes = buffer is ChunkBuffer chunks ? chunks.Bytes : new(((MemoryStream)buffer).ToArray());
+
+        // Compared as a request, because few formats keep which objects are shared.
+        ReadBack.Require(
+            state, shape, ValueRole.Request, () => codec.ReadState(ChunkBuffer.Open(bytes), type));
+        return bytes;
+    }
+
+    private static void Check(
+        IStateMachineCodec codec, object? value, Type type, ValueRole role, byte[] bytes) =>
+        ReadBack.Require(
+            value, ShapeCatalog.Foreign.Of(type), role,
+            () => role == ValueRole.Reply ? codec.DecodeReply(bytes, type)
+                : codec.DecodeRequest(bytes, type));
+}

@@ -1,0 +1,33 @@
+using RaftAkka.Typed.Shapes;
+
+namespace RaftAkka.Typed.Json;
+
+/// <summary>
+/// The format for values that plain JSON would change. It is <c>#2</c>, which no JSON reader
+/// accepts, and then:
+/// <code>
+/// value   null | text | {"$ref":id} | {header, content}
+/// text    the scalar as a string, or its UTF-16 code units as numbers if they are no valid Unicode
+/// header  "$type":name, "$id":id, "$comparer":name, "$lengths":[n]; each optional, in this order
+/// content "$static":name | "$value":text | "$json":a converter's JSON | members, "$items":[value]
+/// member  "Name":value, or "Name?":value if that is its default: a reader without the member skips it
+/// </code>
+/// </summary>
+internal static class FieldFormat
+{
+    public const string Reference = "$ref";
+    public const string Type = "$type";
+    public const string Id = "$id";
+    public const string Comparer = "$comparer";
+    public const string Lengths = "$lengths";
+    public const string Constant = "$static";
+    public const string Value = "$value";
+    public const string Json = "$json";
+    public const string Items = "$items";
+    public const char Unused = '?';
+
+    public static ReadOnlySpan<byte> Mark => "#2"u8;
+
+    /// <summary>How deep JSON may nest. A message must fit the stack of every thread.</summary>
+    public static int DepthMax(ValueRole role) => role == ValueRole.State ? 200_000 : 256;
+}

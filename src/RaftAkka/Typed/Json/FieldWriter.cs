@@ -1,0 +1,181 @@
+using System.Buffers;
+using System.Runtime.CompilerServices;
+using System.Text;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using RaftAkka.Typed.Shapes;
+
+namespace RaftAkka.Typed.Json;
+
+/// <summary>Writes one value in the <see cref="FieldFormat"/>.</summary>
+internal sealed class FieldWriter(Utf8JsonWriter json, Shape root, ValueRole role)
+{
+    private readonly Dictionary<object, int> _ids = new(ReferenceEqualityComparer.Instance);
+
+    /// <exception cref="NotSupportedException">The format cannot hold a part of the value.</exception>
+    /// <exception cref="JsonException">A request has a null that its type forbids.</exception>
+    public static ReadOnlySequence<byte> Write(object? value, Shape shape, ValueRole role)
+    {
+        var buffer = new ChunkBuffer();
+        buffer.Write(FieldFormat.Mark);
+        var options = new JsonWriterOptions
+        {
+            MaxDepth = int.MaxValue,
+            SkipValidation = true,
+            Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+        };
+        using var json = new Utf8JsonWriter((IBufferWriter<byte>)buffer, options);
+        if (new FieldWriter(json, shape, role).WriteValue(value, shape) is { } loss)
+            throw new NotSupportedException(loss.Describe(value!.GetType()));
+
+        json.Flush();
+        return buffer.Bytes;
+    }
+
+    private Loss? WriteValue(object? value, Shape declared)
+    {
+        if (value is null || declared.Normalize(value) is null)
+        {
+            json.WriteNullValue();
+            return null;
+        }
+
+        if (declared is { Scalar: { } scalar, HasIdentity: false })
+        {
+            WriteText(scalar.Format(value));
+            return null;
+        }
+
+        RuntimeHelpers.EnsureSufficientExecutionStack();
+        if (json.CurrentDepth + 2 >= FieldFormat.DepthMax(role))
+        {
+            return new Loss(
+                $"is nested deeper than {FieldFormat.DepthMax(role)} levels. Keep the objects "
+                + "in a collection, and let them refer to each other by id.");
+        }
+
+        json.WriteStartObject();
+        var loss =
+            declared.Kind == ShapeKind.Opaque ? WriteOpaque(value, declared) : WriteObject(value, declared);
+        json.WriteEndObject();
+        return loss;
+    }
+
+    private Loss? WriteOpaque(object value, Shape shape)
+    {
+        if (shape.Type != typeof(object) || (value is not JsonElement && role != ValueRole.Reply))
+            return Loss.OfType(shape.Type);
+
+        WriteJson(value, shape);
+        return null;
+    }
+
+    private Loss? WriteObject(object value, Shape declared)
+    {
+        var shape = declared.Of(value);
+        var constant = shape.ConstantName(value);
+        var isTracked = constant is null && shape.IsTracked(value);
+        if (isTracked && _ids.TryGetValue(value, out var id))
+        {
+            json.WriteNumber(FieldFormat.Reference, id);
+            return null;
+        }
+
+        if (shape.Kind == ShapeKind.Opaque) return Loss.OfType(shape.Type);
+        if (role == ValueRole.State && shape.IsView(value)) return Loss.OfView(value.GetType());
+        if (shape != declared)
+        {
+            if (declared.NameOf(shape) is not { } name) return Loss.OfSubtype(declared.Type, shape.Type);
+            json.WriteString(FieldFormat.Type, name);
+        }
+
+        if (isTracked) json.WriteNumber(FieldFormat.Id, _ids[value] = _ids.Count);
+        if (constant is not null) json.WriteString(FieldFormat.Constant, constant);
+        else if (shape.Kind == ShapeKind.Converted) WriteJson(value, shape);
+        else if (shape.Scalar is { } scalar) WriteScalar(scalar.Format(value));
+        else return WriteLayout(value, shape) ?? WriteMembers(value, shape) ?? WriteItems(value, shape);
+
+        return null;
+    }
+
+    private Loss? WriteLayout(object value, Shape shape)
+    {
+        if (value is Array array && shape.Type.IsArray)
+        {
+            json.WritePropertyName(FieldFormat.Lengths);
+            WriteNumbers(Container.LengthsOf(array));
+        }
+
+        if (shape.Container?.ComparerOf(value) is not { } comparer) return null;
+
+        var name = Comparers.NameOf(comparer);
+        json.WriteString(FieldFormat.Comparer, name);
+        return Comparers.Find(name, shape.Container.ComparerType, root) is not null ? null : new Loss(
+            $"has the comparer {comparer.GetType().Display()}, which cannot be stored. Use an ordinal or "
+            + "invariant StringComparer, or a class without fields in the assembly of the value's types.");
+    }
+
+    private Loss? WriteMembers(object owner, Shape shape)
+    {
+        (owner as IJsonOnSerializing)?.OnSerializing();
+        foreach (var member in shape.Members)
+        {
+            var value = member.Get(owner);
+            if (value is null && role == ValueRole.Request && member.Json is { IsGetNullable: false } shown
+                && shown.Get!(owner) is null)
+                throw new JsonException(
+                    $"{shape.Type.Display()}.{member.Name} is null, which its type forbids.");
+
+            var isUnused = shape.Construction.IsDefault(member, value);
+            json.WritePropertyName(isUnused ? member.StoredName + FieldFormat.Unused : member.StoredName);
+            if (WriteValue(value, member.Shape) is { } loss) return loss.Under($".{member.Name}");
+        }
+
+        return null;
+    }
+
+    private Loss? WriteItems(object collection, Shape shape)
+    {
+        if (shape.Container is null) return null;
+
+        // Equal states have equal bytes. A message keeps the order that its sender sees.
+        var items = shape.ItemsOf(collection);
+        if (role == ValueRole.State && !shape.Container.IsOrdered && !shape.IsCollectionInterface)
+            items = ValueHash.Sort(items, shape.Item).Select(one => one.Item);
+
+        json.WriteStartArray(FieldFormat.Items);
+        foreach (var item in items)
+            if (WriteValue(item, shape.Item) is { } loss) return loss.Under("[]");
+        json.WriteEndArray();
+        return null;
+    }
+
+    private void WriteJson(object value, Shape shape)
+    {
+        var options = shape.Converter ?? shape.Catalog.Options;
+        json.WritePropertyName(FieldFormat.Json);
+        json.WriteRawValue(JsonSerializer.SerializeToUtf8Bytes(value, shape.Type, options));
+    }
+
+    private void WriteScalar(string text)
+    {
+        json.WritePropertyName(FieldFormat.Value);
+        WriteText(text);
+    }
+
+    private void WriteText(string text)
+    {
+        var isUnicode = !text.AsSpan().ContainsAnyInRange('\uD800', '\uDFFF')
+            || Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text)) == text;
+        if (isUnicode) json.WriteStringValue(text);
+        else WriteNumbers(text.Select(unit => (int)unit));
+    }
+
+    private void WriteNumbers(IEnumerable<int> numbers)
+    {
+        json.WriteStartArray();
+        foreach (var number in numbers) json.WriteNumberValue(number);
+        json.WriteEndArray();
+    }
+}

@@ -1,0 +1,46 @@
+using System.Buffers;
+using System.IO.Compression;
+
+namespace RaftAkka.Typed.Json;
+
+/// <summary>
+/// The field format as white space before plain JSON: a mark, then its Brotli stream with two bits in each
+/// character. Versions that only know plain JSON reject every other addition. They skip this one, so they
+/// still read the snapshots and replies that they could before. Commands never have a preamble, because all
+/// servers must decode them alike.
+/// </summary>
+internal static class Preamble
+{
+    private static ReadOnlySpan<byte> Mark => "\t\r\t\r"u8;
+
+    private static ReadOnlySpan<byte> Digits => " \t\n\r"u8;
+
+    public static bool Starts(ReadOnlySpan<byte> bytes) => bytes.StartsWith(Mark);
+
+    public static ReadOnlySequence<byte> Join(ReadOnlySequence<byte> fields, ReadOnlySequence<byte> plain)
+    {
+        var (packed, joined) = (new ChunkBuffer(), new ChunkBuffer());
+        using (var brotli = new BrotliStream(packed, CompressionLevel.Fastest, leaveOpen: true))
+            ChunkBuffer.Copy(fields, brotli);
+
+        joined.Write(Mark);
+        for (var reader = new SequenceReader<byte>(packed.Bytes); reader.TryRead(out var one);)
+            joined.Write([Digits[one >> 6], Digits[(one >> 4) & 3], Digits[(one >> 2) & 3], Digits[one & 3]]);
+        ChunkBuffer.Copy(plain, joined);
+        return joined.Bytes;
+    }
+
+    public static ReadOnlySequence<byte> FieldsOf(ReadOnlySequence<byte> joined)
+    {
+        var packed = new ChunkBuffer();
+        var reader = new SequenceReader<byte>(joined.Slice(Mark.Length));
+        for (var bits = 0; reader.TryRead(out var one) && Digits.IndexOf(one) is >= 0 and var digit;)
+        {
+            bits = (bits << 2) | digit;
+            if (reader.Consumed % 4 == 0) packed.Write([(byte)bits]);
+        }
+
+        using var brotli = new BrotliStream(ChunkBuffer.Open(packed.Bytes), CompressionMode.Decompress);
+        return ChunkBuffer.ReadAll(brotli);
+    }
+}

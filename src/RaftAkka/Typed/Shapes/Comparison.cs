@@ -1,0 +1,217 @@
+using System.Collections;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+
+namespace RaftAkka.Typed.Shapes;
+
+/// <summary>What a value is for. It decides what belongs to the value.</summary>
+internal enum ValueRole
+{
+    /// <summary>A command or query: members and items, but not which objects are shared.</summary>
+    Request,
+
+    /// <summary>A result or answer: like a request, but an <c>object</c> may become a JsonElement.</summary>
+    Reply,
+
+    /// <summary>
+    /// A state: also which objects are shared, and which collection is behind an interface.
+    /// </summary>
+    State,
+}
+
+/// <summary>Compares a decoded value with its original, by their real fields and items.</summary>
+/// <param name="role">What the value is for.</param>
+/// <param name="isPlain">Whether the copy comes from plain JSON, which leaves fields to initializers.</param>
+internal sealed class Comparison(ValueRole role, bool isPlain = false)
+{
+    private const string Cure =
+        "Correct the converter, codec or constructor that handles it, or mark it with [JsonIgnore] if it is "
+        + "not part of the value.";
+
+    private Dictionary<object, object>? _copies;
+    private HashSet<object>? _taken;
+
+    private bool IsTrial { get; init; }
+
+    public static bool AreSame(object? a, object? b, Shape shape) =>
+        a is not null && b is not null && shape.Scalar is { } scalar
+            ? scalar.AreSame(a, b)
+            : a == b || new Comparison(ValueRole.Request).Find(a, b, shape) is null;
+
+    /// <summary>The first difference; null if there is none.</summary>
+    public Loss? Find(object? original, object? copy, Shape declared)
+    {
+        (original, copy) = (declared.Normalize(original), declared.Normalize(copy));
+        if (original is null || copy is null) return original == copy ? null : Changed();
+        if (role == ValueRole.Reply && declared.Type == typeof(object) && copy is JsonElement) return null;
+
+        var (shape, other) = (declared.Of(original), declared.Of(copy));
+        var isByItems = declared.IsCollectionInterface
+            && (shape == declared || (role != ValueRole.State && shape.Type.IsOfDotNet()));
+        if (!isByItems && shape != other)
+            return new Loss($"is a {shape.Type.Display()}, but comes back as {other.Type.Display()}. {Cure}");
+        if (role == ValueRole.State && shape.IsView(original)) return Loss.OfView(original.GetType());
+
+        if (role == ValueRole.State ? shape.IsTracked(original) : shape.IsRecursive)
+        {
+            _copies ??= new(ReferenceEqualityComparer.Instance);
+            if (_copies.TryGetValue(original, out var earlier) && earlier == copy) return null;
+            if (role == ValueRole.State
+                && (earlier is not null || !(_taken ??= new(ReferenceEqualityComparer.Instance)).Add(copy)))
+                return new Loss($"is not shared with the same members when it comes back. {Cure}");
+
+            _copies[original] = copy;
+        }
+
+        if (isByItems) return InSequence(original, copy, declared);
+        return shape.Kind switch
+        {
+            ShapeKind.Scalar => IsSameScalar(original, copy, shape) ? null : Changed(),
+            ShapeKind.Composite => InComposite(original, copy, shape),
+            ShapeKind.Converted => InConverted(original, copy, shape),
+            _ => InOpaque(original, copy, shape),
+        };
+    }
+
+    private static Loss Changed() => new("comes back with another value. " + Cure);
+
+    // The application's own format decides about the scale of a decimal and the zone of a time.
+    private static bool IsSameScalar(object original, object copy, Shape shape) =>
+        shape.Scalar!.AreSame(original, copy) || (shape.Catalog.IsForeign && (original.Equals(copy)
+            || (original is DateTime time && time.ToUniversalTime() == ((DateTime)copy).ToUniversalTime())));
+
+    private Loss? InConverted(object original, object copy, Shape shape) =>
+        new Comparison(role == ValueRole.State ? ValueRole.Request : role)
+            .Find(original, copy, ShapeCatalog.Foreign.Of(shape.Type));
+
+    private Loss? InOpaque(object original, object copy, Shape shape)
+    {
+        if (shape.Catalog.IsForeign || original.Equals(copy)) return null;
+        if (!shape.Type.IsMadeFrom(typeof(Lazy<>))) return Loss.OfType(shape.Type);
+
+        var value = shape.Type.GetProperty(nameof(Lazy<>.Value))!;
+        return Find(value.GetValue(original), value.GetValue(copy), shape.Catalog.Of(value.PropertyType));
+    }
+
+    private Loss? InComposite(object original, object copy, Shape shape)
+    {
+        RuntimeHelpers.EnsureSufficientExecutionStack();
+
+        // A message with one instance, such as Stop.Instance, is recognized by its type.
+        if (original != copy && !shape.Catalog.IsForeign && shape.ConstantName(original) is not null
+            && (role == ValueRole.State || shape.Constants.Length > 1))
+            return Changed();
+
+        foreach (var member in shape.Members)
+            if (InMember(original, copy, member) is { } loss) return loss.Under($".{member.Name}");
+        if (shape.Container is not { } container) return null;
+
+        if (original is Array { Rank: > 1 } grid
+            && !Container.LengthsOf(grid).SequenceEqual(Container.LengthsOf((Array)copy)))
+            return Changed();
+
+        return InComparers(container.ComparerOf(original), container.ComparerOf(copy))
+            ?? InItems(original, copy, shape, container.IsOrdered);
+    }
+
+    private Loss? InMember(object original, object copy, Member member)
+    {
+        // The initializer has set the member. Another server, or a later version, may set another value.
+        if (isPlain && !member.IsSetByJson)
+        {
+            var isFilled = member is { Json: not null, Shape: { HasIdentity: true, Type.IsArray: false } };
+            if (role == ValueRole.State ? !isFilled : member.IsAmbient) return Changed();
+        }
+
+        var value = member.Get(original);
+        if (isPlain && value is not null) member.LazyGetter?.Invoke(copy);
+        return Find(value, member.Get(copy), member.Shape);
+    }
+
+    // A member with a collection interface promises items and lookups, but no class.
+    private Loss? InSequence(object original, object copy, Shape declared)
+    {
+        var (shape, other) = (declared.Of(original), declared.Of(copy));
+
+        // The application's codec has already run a lazy sequence.
+        if (declared.Catalog.IsForeign && shape.IsView(original)) return null;
+
+        var hasLookups = !Array.Exists(declared.Subtypes, one => one.Shape.Type.IsArray);
+        var isOrdered = declared.Container!.IsOrdered
+            || (!hasLookups && shape.Container?.IsOrdered == true && other.Container?.IsOrdered == true);
+        return (hasLookups ? InComparers(LookupOf(original, shape), LookupOf(copy, other)) : null)
+            ?? InItems(original, copy, declared, isOrdered);
+    }
+
+    private static object? LookupOf(object collection, Shape shape)
+    {
+        if (Containers.IsWrapper(shape.Type) && shape.Members[0].Get(collection) is { } inner)
+            return LookupOf(inner, shape.Members[0].Shape.Of(inner));
+
+        var comparer = shape.Catalog.Of(collection.GetType()).Container?.ComparerOf(collection);
+        return StringComparer.Ordinal.Equals(comparer) ? null : comparer;
+    }
+
+    private static Loss? InComparers(object? original, object? copy) =>
+        Comparers.AreSame(original, copy) ? null : new Loss("comes back with another comparer. " + Cure);
+
+    private Loss? InItems(object original, object copy, Shape shape, bool isOrdered)
+    {
+        if (original is ICollection these && copy is ICollection those && these.Count != those.Count)
+            return OtherCount();
+
+        var (originals, copies) = (shape.ItemsOf(original), shape.ItemsOf(copy));
+        if (!isOrdered)
+        {
+            var sorted = ValueHash.Sort(copies, shape.Item);
+            var wanted = ValueHash.Sort(originals.Take(sorted.Count + 1), shape.Item);
+            if (wanted.Count != sorted.Count) return OtherCount();
+
+            PairTies(wanted, sorted, shape.Item);
+            (originals, copies) = (wanted.Select(one => one.Item), sorted.Select(one => one.Item));
+        }
+
+        var finds = shape.Item.IsImmutable ? null : shape.Container!.Finds;
+        using var next = copies.GetEnumerator();
+        var index = 0;
+        foreach (var item in originals)
+        {
+            if (!next.MoveNext()) return OtherCount();
+
+            var loss = Find(item, next.Current, shape.Item);
+            if (loss is null && finds is not null && !finds(copy, next.Current))
+                loss = new Loss("is not found when it comes back. Compute its hash code from a fixed id.");
+            if (loss is not null) return loss.Under(isOrdered ? $"[{index}]" : "[]");
+
+            index++;
+        }
+
+        return next.MoveNext() ? OtherCount() : null;
+
+        static Loss OtherCount() => new("comes back with another number of items. " + Cure);
+    }
+
+    // Different items can have one hash, so each of them looks for its own copy.
+    private void PairTies(List<HashedItem> originals, List<HashedItem> copies, Shape shape)
+    {
+        for (var at = 0; at + 1 < copies.Count; at++)
+        {
+            var (hash, item) = originals[at];
+            if (copies[at + 1].Hash != hash || item is null) continue;
+
+            var known = _copies?.GetValueOrDefault(item);
+            for (var other = at; other < copies.Count && copies[other].Hash == hash; other++)
+            {
+                if (known is null ? !MayBeCopy(item, copies[other].Item) : known != copies[other].Item)
+                    continue;
+
+                (copies[at], copies[other]) = (copies[other], copies[at]);
+                break;
+            }
+        }
+
+        // A trial within a trial could follow a cycle for ever.
+        bool MayBeCopy(object item, object? copy) => _taken?.Contains(copy!) != true && (IsTrial
+            || new Comparison(ValueRole.Reply) { IsTrial = true }.Find(item, copy, shape) is null);
+    }
+}

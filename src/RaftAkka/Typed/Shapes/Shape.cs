@@ -1,0 +1,185 @@
+using System.Collections.Immutable;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+
+namespace RaftAkka.Typed.Shapes;
+
+/// <summary>What the values of a type consist of.</summary>
+internal enum ShapeKind
+{
+    /// <summary>One text: see <see cref="Shapes.Scalar"/>.</summary>
+    Scalar,
+
+    /// <summary>The JSON of the application's converter.</summary>
+    Converted,
+
+    /// <summary>Members, items, or both.</summary>
+    Composite,
+
+    /// <summary>
+    /// Unknown: <c>object</c>, delegates, pointers, and classes of .NET with private fields.
+    /// </summary>
+    Opaque,
+}
+
+/// <summary>
+/// A type by its real fields and items, whatever JSON would make of it. Comparison, hash, copy and the field
+/// format all walk values by their shapes. Thread-safe.
+/// </summary>
+internal sealed class Shape
+{
+    private readonly object? _unset;
+    private readonly Lazy<bool> _isRecursive;
+
+    public Shape(ShapeCatalog catalog, Type type, JsonSerializerOptions? converter)
+    {
+        (Catalog, Type, Converter) = (catalog, type, converter);
+        IsImmutable = Immutability.IsImmutable(type);
+        _isRecursive = new(() => HasIdentity && !type.IsOfDotNet() && Parts.Contains(this));
+        if (converter is not null)
+        {
+            Kind = ShapeKind.Converted;
+            return;
+        }
+
+        Scalar = Scalar.Of(type);
+        Container = Scalar is null && !type.IsPointer && !type.IsFunctionPointer ? Containers.Of(type) : null;
+        Kind = Scalar is not null ? ShapeKind.Scalar
+            : Container is not null || MemberFinder.CanSeeInto(type) ? ShapeKind.Composite
+            : ShapeKind.Opaque;
+        if (Kind == ShapeKind.Composite) (Members, HasIgnoredFields) = new MemberFinder(this).Find();
+        if (type.IsMadeFrom(typeof(ImmutableArray<>))) _unset = type.Zero();
+
+        var equalsByReference = !type.IsOfDotNet()
+            && type.GetMethod(nameof(Equals), [typeof(object)])?.DeclaringType == typeof(object);
+        var isFixed = Container is { Build: not null, Type: { IsNested: false, IsInterface: false } };
+        HasIdentity = !type.IsValueType && !isFixed && (!IsImmutable || equalsByReference);
+    }
+
+    public ShapeCatalog Catalog { get; }
+
+    public Type Type { get; }
+
+    public ShapeKind Kind { get; }
+
+    public Scalar? Scalar { get; }
+
+    /// <summary>The options with the application's converter for this type.</summary>
+    public JsonSerializerOptions? Converter { get; }
+
+    public Container? Container { get; }
+
+    public Shape Item => field ??= Catalog.Of(Container!.Item);
+
+    public Member[] Members { get; } = [];
+
+    /// <summary>Whether the type has fields that are no members, which only a constructor sets.</summary>
+    public bool HasIgnoredFields { get; }
+
+    public bool IsImmutable { get; }
+
+    /// <summary>Whether a program can tell one shared instance from two equal ones.</summary>
+    public bool HasIdentity { get; }
+
+    /// <summary>Whether an instance can be part of a cycle.</summary>
+    public bool IsRecursive => _isRecursive.Value;
+
+    public bool IsCollectionInterface => Container is not null && Type.IsInterface;
+
+    public Construction Construction => field ??= new Construction(this);
+
+    /// <summary>The other types that a member of this type may hold, by name.</summary>
+    public (string Name, Shape Shape)[] Subtypes => field ??=
+        [.. FindSubtypes().DistinctBy(one => one.Name).Select(one => (one.Name, Catalog.Of(one.Type)))];
+
+    /// <summary>The instances in static fields, such as <c>Status.Open</c>, if they equal no copy.</summary>
+    public (string Name, object? Value)[] Constants => field ??= !IsImmutable || !HasIdentity ? [] :
+    [
+        .. Type.WithBases()
+            .SelectMany(one => one.GetFields(Types.Own ^ BindingFlags.Instance | BindingFlags.Static))
+            .Where(one => one.IsInitOnly && one.FieldType.IsAssignableFrom(Type))
+            .Select(one => (MemberFinder.NameOf(one), one.GetValue(null))),
+    ];
+
+    /// <summary>All shapes that a value of this one may contain.</summary>
+    public IReadOnlySet<Shape> Parts => field ??= FindParts();
+
+    /// <summary>A default <see cref="ImmutableArray{T}"/> counts as null.</summary>
+    public object? Normalize(object? value) => _unset?.Equals(value) == true ? null : value;
+
+    /// <summary>
+    /// The shape of a value in a member of this shape. A collection interface stands for the sequences that
+    /// only come back as their items.
+    /// </summary>
+    public Shape Of(object value)
+    {
+        if (value.GetType() == Type || Kind is ShapeKind.Scalar or ShapeKind.Converted) return this;
+
+        var actual = Catalog.Of(value.GetType());
+        var hasMore = actual is { Container: not null, Members.Length: > 0 };
+        return IsCollectionInterface && !hasMore && NameOf(actual) is null ? this : actual;
+    }
+
+    public string? NameOf(Shape subtype)
+    {
+        foreach (var (name, shape) in Subtypes)
+            if (shape == subtype) return name;
+        return null;
+    }
+
+    public string? ConstantName(object value)
+    {
+        foreach (var (name, constant) in Constants)
+            if (constant == value) return name;
+        return null;
+    }
+
+    /// <summary>Whether it matters who else refers to this value. All empty arrays are alike.</summary>
+    public bool IsTracked(object value) => HasIdentity && value is not Array { Length: 0 };
+
+    /// <summary>Whether a sequence may compute its items from other data, as a LINQ query does.</summary>
+    public bool IsView(object value) =>
+        IsCollectionInterface && value.GetType() is var type && Catalog.Of(type).Container is null
+        && !type.Name.StartsWith("<>z__", StringComparison.Ordinal)   // A collection expression.
+        && !type.Name.StartsWith("RangeIterator", StringComparison.Ordinal);
+
+    public IEnumerable<object?> ItemsOf(object value) => Container!.Items(value).Cast<object?>();
+
+    /// <summary>A value without members and items; null if it can only be built from its items.</summary>
+    public object? CreateEmpty(object? comparer, int[]? lengths) => Container switch
+    {
+        null => RuntimeHelpers.GetUninitializedObject(Type),
+        { Add: not null } => Container.CreateEmpty(Type, comparer),
+        { Build: null } => Array.CreateInstanceFromArrayType(Type, lengths!),
+        _ => null,
+    };
+
+    private IEnumerable<(Type Type, string Name)> FindSubtypes()
+    {
+        if (Kind != ShapeKind.Composite) return [];
+        if (IsCollectionInterface)
+        {
+            return Containers.TypesBehind(Type, Container!.Item)
+                .Select(one => (one, one.IsArray ? "Array" : one.DeclaringType?.Name + one.Name));
+        }
+
+        var configured = Catalog.ContractOf(Type)?.PolymorphismOptions?.DerivedTypes ?? [];
+        return configured.Select(one => (one.DerivedType, $"{one.TypeDiscriminator ?? one.DerivedType.Name}"))
+            .Concat(DerivedTypes.Of(Type));
+    }
+
+    private HashSet<Shape> FindParts()
+    {
+        var (parts, open) = (new HashSet<Shape>(), new Stack<Shape>([this]));
+        while (open.TryPop(out var shape))
+        {
+            var next = shape.Members.Select(member => member.Shape);
+            if (shape.Container is not null) next = next.Append(shape.Item);
+            if (!shape.IsCollectionInterface) next = next.Concat(shape.Subtypes.Select(one => one.Shape));
+            foreach (var part in next.Where(parts.Add)) open.Push(part);
+        }
+
+        return parts;
+    }
+}

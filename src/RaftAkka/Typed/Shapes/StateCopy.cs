@@ -1,0 +1,82 @@
+using System.Runtime.CompilerServices;
+
+namespace RaftAkka.Typed.Shapes;
+
+/// <summary>
+/// Copies the mutable parts of a state. That is faster than encoding and checking it, which can then
+/// happen in the background.
+/// </summary>
+internal sealed class StateCopy
+{
+    private readonly Dictionary<object, object> _copies = new(ReferenceEqualityComparer.Instance);
+
+    /// <summary>A state that commands do not change; null if it has parts that cannot be copied.</summary>
+    public static object? Of(object state, Shape shape)
+    {
+        try
+        {
+            return new StateCopy().Copy(state, shape);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            return null;
+        }
+    }
+
+    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = nameof(MemberwiseClone))]
+    private static extern object Clone(object value);
+
+    private object? Copy(object? value, Shape declared)
+    {
+        if (value is null || declared.IsImmutable || declared.Normalize(value) is null) return value;
+
+        var shape = declared.Of(value);
+        if (shape.IsImmutable) return value;
+        if (shape.HasIdentity && _copies.TryGetValue(value, out var known)) return known;
+
+        var copy = shape switch
+        {
+            { Scalar: { } scalar } =>
+                value is byte[] bytes ? bytes.Clone() : scalar.Parse(scalar.Format(value)),
+            { Kind: ShapeKind.Composite, HasIgnoredFields: false } when !shape.IsView(value) =>
+                CopyParts(value, shape),
+            _ => throw new NotSupportedException(),
+        };
+        if (shape.HasIdentity) _copies[value] = copy;
+        return copy;
+    }
+
+    private object CopyParts(object value, Shape shape)
+    {
+        RuntimeHelpers.EnsureSufficientExecutionStack();
+
+        var comparer = shape.Container?.ComparerOf(value);
+        var isCloned = value is Array || (shape.Container is null && !Containers.IsWrapper(shape.Type));
+
+        // Only its own constructor and its own Add make such a collection, and both may do anything.
+        if (shape.Container is { Type.Namespace: "System.Collections.ObjectModel" }
+            && !shape.Type.IsOfDotNet())
+            throw new NotSupportedException();
+
+        var copy = isCloned ? Clone(value) : shape.CreateEmpty(comparer, lengths: null);
+        if (shape.HasIdentity && copy is not null) _copies[value] = copy;
+        foreach (var member in shape.Members)
+            if (!isCloned || !member.Shape.IsImmutable)
+                member.Set!(copy!, Copy(member.Get(value), member.Shape));
+        if (shape.Container is null || (isCloned && shape.Item.IsImmutable)) return copy!;
+
+        return CopyItems(value, copy, shape, comparer);
+    }
+
+    private object CopyItems(object value, object? copy, Shape shape, object? comparer)
+    {
+        var items = shape.ItemsOf(value).Select(item => Copy(item, shape.Item));
+        if (copy is null) copy = shape.Container!.Build!([.. items], comparer);
+        else shape.Container!.Fill(copy, items);
+
+        // Items of a set may have become equal since they were added.
+        var isWhole = shape.Container.ComparerType is null || shape.Item.IsImmutable
+            || shape.ItemsOf(copy).Count() == shape.ItemsOf(value).Count();
+        return isWhole ? copy : throw new NotSupportedException();
+    }
+}

@@ -1,0 +1,160 @@
+using System.Runtime.CompilerServices;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
+
+namespace RaftAkka.Typed.Shapes;
+
+/// <summary>
+/// Hashes values alike in every process. The hash does not depend on the order of sets and dictionaries, on
+/// which objects are shared, or on caches that getters fill. It finds accidents, not attacks.
+/// </summary>
+internal sealed class ValueHash
+{
+    // Raise it with every change of the hash, or two versions report each other as diverged.
+    private const int Version = 1;
+
+    private static readonly ValueHash Shallow = new(labels: null);
+
+    // An object that may be in a cycle counts by its label: its hash without other such objects.
+    private readonly Dictionary<object, ulong>? _labels;
+    private readonly Queue<(object Value, Shape Shape)> _open = new();
+
+    private ValueHash(Dictionary<object, ulong>? labels) => _labels = labels;
+
+    public static ulong Of(object value, Shape shape)
+    {
+        var walk = new ValueHash(new(ReferenceEqualityComparer.Instance));
+        var (sum, seen) = (walk.Hash(value, shape, opens: false), new HashSet<ulong>());
+        while (walk._open.TryDequeue(out var next))
+        {
+            var hash = walk.HashParts(next.Value, next.Shape, opens: false);
+            if (seen.Add(hash)) sum += hash;
+        }
+
+        return sum;
+    }
+
+    /// <summary>Names the types of a state. Only states of the same types have comparable hashes.</summary>
+    public static string FormatOf(Shape root)
+    {
+        var sum = 0UL;
+        foreach (var shape in root.Parts.Append(root))
+        {
+            var names = shape.Members
+                .Select(one => $"{one.StoredName} {one.Type.Display()} {one.LazyGetter is null}")
+                .Concat(shape.Type.IsEnum ? Enum.GetNames(shape.Type) : []);
+
+            // A new build of a converter may write other JSON for the same value.
+            var converter = shape.Converter?.GetConverter(shape.Type).GetType().Module.ModuleVersionId;
+            sum += Text($"{shape.Type.Display()} {converter} {string.Join(',', names)}");
+        }
+
+        return $"typed/{Version}/{sum:x16}";
+    }
+
+    /// <summary>Puts the items of a set or dictionary into an order that only depends on the items.</summary>
+    public static List<HashedItem> Sort(IEnumerable<object?> items, Shape shape)
+    {
+        var key = shape.Type.IsMadeFrom(typeof(KeyValuePair<,>))
+            ? Array.Find(shape.Members, one => one is { Name: "key", Shape.Kind: ShapeKind.Scalar })
+            : null;
+        return [.. items.Select(item => new HashedItem(HashOf(item), item)).OrderBy(one => one.Hash)];
+
+        ulong HashOf(object? item) =>
+            Shallow.Hash(key is null ? item : key.Get(item!), key?.Shape ?? shape, opens: true);
+    }
+
+    // With 'opens', the shallow hash looks into the first object on each path that may be in a cycle.
+    private ulong Hash(object? value, Shape declared, bool opens)
+    {
+        if (declared.Normalize(value) is null) return 0;
+
+        var isDeclared = declared.IsCollectionInterface || declared.Kind == ShapeKind.Opaque;
+        var shape = isDeclared ? declared : declared.Of(value!);
+        if (shape.Kind != ShapeKind.Composite) return HashLeaf(value!, shape);
+
+        var type = shape == declared ? 1 : Text(shape.Type.Name);
+        if (!shape.IsRecursive) return Mix(type, HashParts(value!, shape, opens));
+        if (_labels is null) return opens ? Mix(type, HashParts(value!, shape, opens: false)) : type;
+        if (!_labels.TryGetValue(value!, out var label))
+        {
+            _labels[value!] = label = Shallow.HashParts(value!, shape, opens: false);
+            _open.Enqueue((value!, shape));
+        }
+
+        return Mix(type, label);
+    }
+
+    private ulong HashParts(object value, Shape shape, bool opens)
+    {
+        RuntimeHelpers.EnsureSufficientExecutionStack();
+        if (_labels is not null) (value as IJsonOnSerializing)?.OnSerializing();
+
+        var hash = 1UL;
+        foreach (var member in shape.Members)
+            if (member.LazyGetter is null) hash = Mix(hash, Hash(member.Get(value), member.Shape, opens));
+        if (shape.Container is not { IsOrdered: var isOrdered }) return hash;
+
+        foreach (var item in shape.ItemsOf(value))
+        {
+            var next = Hash(item, shape.Item, opens);
+            hash = isOrdered ? Mix(hash, next) : hash + Mix(1, next);
+        }
+
+        return hash;
+    }
+
+    private static ulong HashLeaf(object value, Shape shape) => value switch
+    {
+        _ when shape.Converter is { } options =>
+            Tokens(JsonSerializer.SerializeToUtf8Bytes(value, shape.Type, options)),
+        _ when shape.Scalar is null => 1,
+        int number => Mix(1, (ulong)number),
+        long number => Mix(1, (ulong)number),
+        decimal number when shape.Catalog.IsForeign => Mix(1, (ulong)number.GetHashCode()),
+        DateTimeOffset time =>
+            Mix(shape.Catalog.IsForeign ? 0 : (ulong)time.Offset.Ticks, (ulong)time.UtcTicks),
+
+        // A local time is an instant: each server shows it in its own zone.
+        DateTime time =>
+            Mix(1, (ulong)(time.Kind == DateTimeKind.Local ? time.ToUniversalTime() : time).Ticks),
+        JsonNode json => Tokens(Encoding.UTF8.GetBytes(json.ToJsonString())),
+        _ => Text(shape.Scalar.Format(value)),
+    };
+
+    // A converter may write a set in any order, so a token counts together with its name, but not its place.
+    private static ulong Tokens(byte[] json)
+    {
+        var (sum, name) = (0UL, 0UL);
+        for (var reader = new Utf8JsonReader(json, new() { MaxDepth = int.MaxValue }); reader.Read();)
+        {
+            var hash = name;
+            foreach (var one in reader.ValueSpan) hash = Mix(hash, one);
+            name = reader.TokenType == JsonTokenType.PropertyName ? hash : 0;
+            sum += hash;
+        }
+
+        return sum;
+    }
+
+    private static ulong Text(string text)
+    {
+        var hash = 1UL;
+        foreach (var one in text) hash = Mix(hash, one);
+        return hash;
+    }
+
+    // The finalizer of SplitMix64.
+    private static ulong Mix(ulong hash, ulong next)
+    {
+        var mixed = ((hash + 1) * 0x9E3779B97F4A7C15) + next;
+        mixed = (mixed ^ (mixed >> 30)) * 0xBF58476D1CE4E5B9;
+        mixed = (mixed ^ (mixed >> 27)) * 0x94D049BB133111EB;
+        return mixed ^ (mixed >> 31);
+    }
+}
+
+/// <summary>An item of a set or dictionary, with the hash that gives it its place.</summary>
+internal readonly record struct HashedItem(ulong Hash, object? Item);

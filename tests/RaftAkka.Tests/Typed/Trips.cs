@@ -1,0 +1,74 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using RaftAkka.Typed;
+
+namespace RaftAkka.Tests.Typed;
+
+/// <summary>The ways on which a typed value becomes bytes and comes back.</summary>
+internal static class Trips
+{
+    public static JsonStateMachineCodec Codec => JsonStateMachineCodec.Default;
+
+    /// <summary>How versions without the field format decode commands.</summary>
+    public static JsonSerializerOptions OlderServer { get; } = new()
+    {
+        IncludeFields = true,
+        Converters = { new JsonStringEnumConverter() },
+        UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
+    };
+
+    public static byte[] Request<T>(T value, IStateMachineCodec? codec = null) =>
+        (codec ?? Codec).EncodeCheckedRequest(value!, typeof(T));
+
+    public static T Receive<T>(byte[] request, IStateMachineCodec? codec = null) =>
+        (T)(codec ?? Codec).DecodeRequest(request, typeof(T))!;
+
+    public static T Sent<T>(T value, IStateMachineCodec? codec = null) =>
+        Receive<T>(Request(value, codec), codec);
+
+    public static T Answered<T>(T value, IStateMachineCodec? codec = null) =>
+        (T)(codec ??= Codec).DecodeReply(codec.EncodeCheckedReply(value, typeof(T)), typeof(T))!;
+
+    public static byte[] Snapshot<T>(T state, IStateMachineCodec? codec = null)
+        where T : notnull => Bytes(((IStateMachine)new Keeper<T>(state, codec)).CaptureSnapshot());
+
+    public static T Restore<T>(byte[] snapshot, IStateMachineCodec? codec = null) =>
+        (T)(codec ?? Codec).ReadState(new MemoryStream(snapshot[Envelope.HeaderBytes..]), typeof(T));
+
+    /// <summary>Also checks that the restored server has the digest of the others.</summary>
+    public static T Restored<T>(T state, IStateMachineCodec? codec = null)
+        where T : notnull
+    {
+        var restored = Restore<T>(Snapshot(state, codec), codec);
+        Assert.Equal(Digest(state, codec), Digest(restored, codec));
+        return restored;
+    }
+
+    public static T[] AllWays<T>(T value, IStateMachineCodec? codec = null)
+        where T : notnull => [Sent(value, codec), Answered(value, codec), Restored(value, codec)];
+
+    public static (string? Format, string Hash) Digest<T>(T state, IStateMachineCodec? codec = null)
+        where T : notnull
+    {
+        IStateDigest machine = new Keeper<T>(state, codec);
+        return (machine.DigestFormat, Convert.ToHexString(Bytes(machine.CaptureDigest())));
+    }
+
+    public static byte[] Bytes(ISnapshotSource captured)
+    {
+        var bytes = new MemoryStream();
+        using (captured) captured.WriteTo(bytes);
+        return bytes.ToArray();
+    }
+
+    public static void IsRefused(string named, Func<object?> trip) =>
+        Assert.Contains(
+            named, Assert.ThrowsAny<NotSupportedException>(trip).Message, StringComparison.Ordinal);
+}
+
+internal sealed class Keeper<T>(T state, IStateMachineCodec? codec = null)
+    : StateMachine<T, int, int>(state, codec)
+    where T : notnull
+{
+    public override int Apply(int command, CommandContext context) => command;
+}

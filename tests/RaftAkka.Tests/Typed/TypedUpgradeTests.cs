@@ -1,0 +1,147 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using static RaftAkka.Tests.Typed.Trips;
+
+namespace RaftAkka.Tests.Typed;
+
+/// <summary>Two versions of an application, or of this library, with the same bytes.</summary>
+public sealed class TypedUpgradeTests
+{
+    // NaN needs the field format.
+    [Theory]
+    [InlineData(1.5)]
+    [InlineData(double.NaN)]
+    public void Unused_new_properties_do_not_stop_the_older_application(double price)
+    {
+        Assert.Equal(new First(price), Receive<First>(Request(new Second(price))));
+        Assert.Equal([new First(price)], Restore<HashSet<First>>(Snapshot<HashSet<Second>>([new(price)])));
+    }
+
+    [Theory]
+    [InlineData(1.5)]
+    [InlineData(double.NaN)]
+    public void The_older_application_never_drops_a_new_property_in_use(double price) => Assert.All(
+        [new Second(price, Note: ""), new(price, Count: 0), new(price) { Tags = { "a" } }], used =>
+        {
+            Assert.Throws<JsonException>(() => Receive<First>(Request(used)));
+            Assert.Throws<JsonException>(() => Restore<First>(Snapshot(used)));
+        });
+
+    [Theory]
+    [InlineData(1.5)]
+    [InlineData(double.NaN)]
+    public void New_properties_get_their_defaults(double price) => Assert.All(
+        [Receive<Second>(Request(new First(price))), Restore<Second>(Snapshot(new First(price)))],
+        read => Assert.Equal((price, 1, true, 0), (read.Price, read.Count, read.IsOpen, read.Tags.Count)));
+
+    [Theory]
+    [InlineData(1.5)]
+    [InlineData(double.NaN)]
+    public void A_changed_default_does_not_change_old_entries(double price) =>
+        Assert.Equal(1, Receive<Third>(Request(new Second(price))).Count);
+
+    [Fact]
+    public void Digests_of_states_with_other_members_are_not_compared() =>
+        Assert.NotEqual(Digest(new First(1)).Format, Digest(new Later.First(1)).Format);
+
+    [Fact]
+    public void A_renamed_command_keeps_its_name_and_so_do_the_others()
+    {
+        Assert.Equal("""{"$type":"Cancel"}""", Encoding.UTF8.GetString(Request<Command>(new Release())));
+        Assert.IsType<Reserve>(Receive<Command>("""{"$type":"Reserve"}"""u8.ToArray()));
+    }
+
+    [Fact]
+    public void Old_entries_and_snapshots_lose_what_they_always_lost()
+    {
+        Assert.Equal(0, Receive<PrivateSetter<int>>("""{"Value":5}"""u8.ToArray()).Value);
+        Assert.Equal([0, 5], Restore<GetOnlyList<int>>([0xF9, 1, .. """{"Items":[5]}"""u8]).Items);
+    }
+
+    [Fact]
+    public void An_older_server_reads_a_command_with_constants_and_caches()
+    {
+        var greeting = new Greeting("ann");
+        Assert.Equal("hello ann", greeting.Text);
+
+        Assert.Equal(greeting.Id, JsonSerializer.Deserialize<Greeting>(Request(greeting), OlderServer)!.Id);
+    }
+
+    [Fact]
+    public void A_cache_that_a_query_fills_does_not_change_the_digest()
+    {
+        var greeting = new Greeting("ann");
+        IStateDigest machine = new Keeper<List<Greeting>>([]) { State = { greeting } };
+        var before = Bytes(machine.CaptureDigest());
+
+        Assert.Equal("hello ann", greeting.Text);
+
+        Assert.Equal(before, Bytes(machine.CaptureDigest()));
+    }
+
+    [Fact]
+    public void An_older_server_reads_a_snapshot_with_shared_objects()
+    {
+        List<int> shared = [1];
+
+        var snapshot = Snapshot(new[] { shared, shared });
+
+        Assert.Equal([[1], [1]], JsonSerializer.Deserialize<int[][]>(snapshot.AsSpan(2), OlderServer)!);
+    }
+
+    [Fact]
+    public void An_older_client_gets_the_part_of_a_reply_that_it_always_got()
+    {
+        var reply = Codec.EncodeReply(new Derived<int>(1), typeof(Base<int>));
+
+        Assert.Equal(new Base<int>(7), JsonSerializer.Deserialize<Base<int>>(reply, OlderServer));
+    }
+
+    // These bytes are in logs and backups.
+    [Fact]
+    public void Marks_and_fields_have_these_bytes()
+    {
+        Assert.Equal("""{"Price":1,"Count" :2}""", Encoding.UTF8.GetString(Request(new Third(1))));
+        Assert.Equal(
+            """#2{"$id":0,"$items":[{"key":"a","value":{"Price":"NaN","Count?":"2"}}]}""",
+            Encoding.UTF8.GetString(Request(new Dictionary<string, Third> { ["a"] = new(double.NaN) })));
+    }
+
+    private sealed record First(double Price);
+
+    private sealed record Second(double Price, string? Note = null, int Count = 1)
+    {
+        public bool IsOpen { get; init; } = true;
+
+        public List<string> Tags { get; } = [];
+
+        public double Total => Price * Count;
+    }
+
+    private sealed record Third(double Price, int Count = 2);
+
+    private static class Later
+    {
+        public sealed record First(double Price, string? Note = null);
+    }
+
+    // System.Text.Json rejects this subtype, which must not affect the others.
+    private sealed record Unlisted([property: JsonPropertyName("$type")] string Kind) : Command;
+
+    [JsonDerivedType(typeof(Release), "Cancel")]
+    private abstract record Command;
+
+    private sealed record Release : Command;
+
+    private sealed record Reserve : Command;
+
+    private sealed record Greeting(string Name)
+    {
+        public Guid Id { get; init; } = Guid.NewGuid();
+
+        public string Word { get; } = "hello";
+
+        public string Text => field ??= $"{Word} {Name}";
+    }
+}
