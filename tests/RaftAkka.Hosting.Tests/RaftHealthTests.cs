@@ -1,7 +1,9 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using RaftAkka.Client;
 using RaftAkka.KeyValue;
+using RaftAkka.Typed;
 
 namespace RaftAkka.Hosting.Tests;
 
@@ -51,6 +53,39 @@ public sealed class RaftHealthTests : HostedApplication
         Assert.Equal((HealthStatus.Unhealthy, HealthStatus.Unhealthy), await CheckAsync(host));
         var reason = await Assert.ThrowsAnyAsync<Exception>(() => host.StopAsync());
         Assert.Contains("Raft server n1 failed", reason.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_server_is_degraded_while_its_snapshots_fail()
+    {
+        using var host = Application(options =>
+        {
+            Server(options);
+            options.StateMachine = () => new Numbers();
+        });
+        await host.StartAsync();
+        var client = host.Services.GetRequiredService<RaftClient>();
+        var numbers = new StateMachineClient<bool, bool>(client);
+        var server = (await client.StatusAsync()).Servers[0].Address;
+
+        await numbers.ExecuteAsync(true);
+        await Assert.ThrowsAsync<SnapshotFailedException>(() => client.TakeSnapshotAsync(server));
+        Assert.Equal((HealthStatus.Healthy, HealthStatus.Degraded), await CheckAsync(host));
+
+        await numbers.ExecuteAsync(false);
+        await client.TakeSnapshotAsync(server);
+        Assert.Equal((HealthStatus.Healthy, HealthStatus.Healthy), await CheckAsync(host));
+        await host.StopAsync();
+    }
+
+    // No snapshot can hold a lazy sequence.
+    private sealed class Numbers() : StateMachine<IEnumerable<int>, bool, bool>([])
+    {
+        public override bool Apply(bool command, CommandContext context)
+        {
+            State = command ? State.Append(1) : [];
+            return command;
+        }
     }
 
     private static IHost Application(Action<RaftOptions> configure) => Host(services =>

@@ -28,7 +28,7 @@ internal sealed class SnapshotTaker(
     {
         if (Obstacle is { } obstacle)
         {
-            server.Tell(new SnapshotNotWritten(obstacle));
+            server.Tell(new SnapshotNotWritten(obstacle, WasTried: false));
             return;
         }
 

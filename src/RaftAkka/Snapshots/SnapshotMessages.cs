@@ -31,7 +31,8 @@ internal sealed record SnapshotWritten(StoredSnapshot Snapshot) : INoSerializati
 /// The snapshot failed, and why. A later attempt may succeed.
 /// </summary>
 /// <param name="Facts">What happened. The sender has already logged it.</param>
-internal sealed record SnapshotNotWritten(string Facts);
+/// <param name="WasTried">False if it was only the wrong moment for a snapshot.</param>
+internal sealed record SnapshotNotWritten(string Facts, bool WasTried = true);
 
 /// <summary>
 /// The server asks the <see cref="SnapshotWriter"/> to delete old snapshots; see <see

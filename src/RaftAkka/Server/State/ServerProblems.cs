@@ -30,6 +30,10 @@ internal static class ServerProblems
         + "state is right, so the server keeps answering. Check that the state machine is deterministic and "
         + "that its snapshots are complete, and run 'raftakka verify'.";
 
+    public static string SnapshotFailed(string facts) =>
+        $"Its last snapshot failed, so its log is not compacted: {facts.TrimEnd('.')}. "
+        + "'raftakka snapshot' tries again.";
+
     public static string DiskIsRefused(ServerId by) =>
         $"{by} knows this server with another disk: its data directory was lost or replaced, so it is no longer part "
         + "of the cluster. Restore the old directory, or remove the server and add it under a new server id with an "

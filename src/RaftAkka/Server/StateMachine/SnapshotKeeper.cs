@@ -43,6 +43,9 @@ internal sealed class SnapshotKeeper(
     public bool Needs(EntryId snapshot) =>
         server.Rules.Install(snapshot, replica.IsOutvoted ? applier.DispatchedIndex : server.State.CommitIndex);
 
+    /// <summary>Why the last snapshot failed, for the operator; null if it did not.</summary>
+    public string? Problem { get; private set; }
+
     public void Recover(StoredSnapshot? snapshot)
     {
         var (@base, last) = (server.State.Log.Base, snapshot?.Last ?? EntryId.Zero);
@@ -117,6 +120,7 @@ internal sealed class SnapshotKeeper(
         Invariant.Holds(snapshot.Last.Index <= server.State.CommitIndex, "only committed entries are in a snapshot");
 
         server.Metrics.SnapshotWritten();
+        Problem = null;
         AnswerRequesters(snapshot.Last.Index, problem: "");
         var isNews = _policy.OnWritten(snapshot.Last.Index);
         // The same snapshot again, after its file was damaged.
@@ -141,6 +145,7 @@ internal sealed class SnapshotKeeper(
     public void OnNotWritten(SnapshotNotWritten failed)
     {
         server.Metrics.SnapshotFailed();
+        if (failed.WasTried) Problem = ServerProblems.SnapshotFailed(failed.Facts);
         AnswerRequesters(LogIndex.Zero, failed.Facts);
         _backups.RefuseAll(failed.Facts);
         _policy.OnNotWritten(server.Now);
@@ -186,6 +191,7 @@ internal sealed class SnapshotKeeper(
 
         server.Events.Installs(snapshot);
         server.Metrics.SnapshotInstalled();
+        Problem = null;
         Newest = snapshot;
         var write = Compact(snapshot.Last);
         var isRepair = replica.IsOutvoted;
