@@ -37,6 +37,7 @@ public sealed class FeatureLevelTests
     private static readonly byte[][] Others =
     [
         Request.Get("k"u8),
+        Request.Quota(),
         Request.Leasing(new GetLease(Lease, [])),
         Request.Leasing(new ListLeases(default)),
     ];
@@ -46,10 +47,11 @@ public sealed class FeatureLevelTests
     {
         byte[][] samples = [.. LevelZero, .. Others];
 
-        Assert.Equal([RequestKind.None], Enum.GetValues<RequestKind>().Except(samples.Select(sample => Decode(sample).Kind)));
+        Assert.Equal([RequestKind.None], Enum.GetValues<RequestKind>().Except(samples.Select(sample => Request.KindOf(sample))));
         Assert.Empty(typeof(Operation).GetNestedTypes(BindingFlags.NonPublic)
             .Where(type => type.BaseType == typeof(Operation))
-            .Except(samples.SelectMany(sample => Decode(sample).Transaction?.Then ?? []).Select(operation => operation.GetType())));
+            .Except(samples.Where(sample => Request.KindOf(sample) == RequestKind.Transaction)
+                .SelectMany(sample => Decode(sample).Transaction?.Then ?? []).Select(operation => operation.GetType())));
     }
 
     [Fact]

@@ -29,6 +29,8 @@ internal readonly struct StoredEntry
         Overwrite(value, version, lastChange);
     }
 
+    private StoredEntry(byte[] bytes) => _bytes = bytes;
+
     public ReadOnlySpan<byte> Key => _bytes.AsSpan(KeyOffset, KeyLength);
 
     public ReadOnlySpan<byte> Value => _bytes.AsSpan(KeyOffset + KeyLength);
@@ -56,6 +58,10 @@ internal readonly struct StoredEntry
         MemoryMarshal.Write(_bytes.AsSpan(0, LastChangeOffset), in version);
         LinkTo(lastChange);
     }
+
+    /// <summary>Returns an entry with this content, to store in place of another one.</summary>
+    public StoredEntry Replacing(StoredEntry replaced, EntryRecycler recycler) =>
+        new(recycler.Exchange(replaced._bytes, _bytes));
 
     /// <summary>Sets the position of the last change of an entry that no capture shares.</summary>
     public void LinkTo(long lastChange) =>

@@ -11,8 +11,8 @@ namespace RaftAkka.Tool.Node;
 internal sealed class HeapWatch : IDisposable
 {
     // By itself, .NET lets a large heap double before it collects the old generation.
-    private const double GarbageShareMax = 0.15;
-    private const long GarbageBytesAllowed = 192 * 1024 * 1024;
+    private const double GarbageShareMax = 0.1;
+    private const long GarbageBytesAllowed = 128 * 1024 * 1024;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
 
