@@ -102,6 +102,8 @@ internal sealed partial class EntryTree
             // Full children are split on the way down, so that the parent always has room for the middle entry.
             if (node.Children[at].IsFull)
             {
+                if (TryShiftLeft(node, at)) continue;
+
                 SplitChild(node, at);
                 var order = entry.Key.SequenceCompareTo(node.Entries[at].Key);
                 if (order == 0)
@@ -180,6 +182,23 @@ internal sealed partial class EntryTree
     }
 
     private Node OwnChild(Node parent, int at) => parent.Children![at] = Own(parent.Children[at]);
+
+    // Makes room in a full leaf by moving entries to its left neighbour. With splits alone, ascending keys
+    // would leave all leaves half empty, and each capture would cost twice as many copies.
+    private bool TryShiftLeft(Node parent, int at)
+    {
+        if (at == 0 || parent.Children![at - 1] is not { Children: null, Count: < EntriesMax - 4 }) return false;
+
+        var (left, full, between) = (OwnChild(parent, at - 1), OwnChild(parent, at), parent.Entries[at - 1]);
+        for (var moves = (EntriesMax - left.Count) / 2; moves > 0; moves--)
+        {
+            left.Insert(left.Count, between);
+            between = full.TakeAt(0);
+        }
+
+        parent.SetAt(at - 1, between);
+        return true;
+    }
 
     // Splits a full child of an owned parent with room: the middle entry moves up, and the later ones into a
     // new node.
