@@ -51,6 +51,10 @@ switch (args)
         await EmbeddingRun.ShowAsync(arguments.At(1, 4));
         return 0;
 
+    case ["actors", ..]:
+        await ActorsRun.ShowAsync(arguments.At(1, 9));
+        return 0;
+
     case ["counters", ..]:
         return await CountersRun.ShowAsync(arguments.At(1, 5));
 
