@@ -57,7 +57,7 @@ public static class RaftHealth
             };
             var (name, leader) = (server.Settings.Server, server.Leaders.Current.Leader?.Value ?? "no server");
             if (problem is not null)
-                return new HealthCheckResult(context.Registration.FailureStatus, $"Server {name} is not ready: {problem}.");
+                return new HealthCheckResult(context.Registration.FailureStatus, $"Server {name} is not ready: {problem.TrimEnd('.')}.");
 
             // Only degraded, because the application is served as long as the open connections last.
             var certificates = SystemCertificates.Of(server.System!);
