@@ -1,7 +1,4 @@
-using System.Runtime.CompilerServices;
 using RaftAkka.KeyValue.Data;
-using RaftAkka.KeyValue.Wire;
-using RaftAkka.Protocol;
 
 namespace RaftAkka.KeyValue;
 
@@ -21,7 +18,7 @@ public sealed partial class KeyValueClient
     /// <param name="cancellationToken">Ends the watch.</param>
     /// <exception cref="ArgumentException">A key is beyond the limits, or the first revision is negative.</exception>
     /// <exception cref="KeyValueRefusedException">
-    /// The history no longer has the next revision; or the store has not reached it, for example because the cluster was restored from
+    /// The history no longer has the next change; or the store has not reached it, for example because the cluster was restored from
     /// a backup.
     /// </exception>
     /// <exception cref="Client.QueryFailedException">The client was stopped.</exception>
@@ -39,21 +36,6 @@ public sealed partial class KeyValueClient
             throw new ArgumentException(
                 $"The watch begins with revision {query.From}. The minimum is 0, the next one. Nothing was sent.", nameof(query));
 
-        return FollowAsync(query, cancellationToken);
-    }
-
-    private async IAsyncEnumerable<RevisionChanges> FollowAsync(
-        WatchQuery query, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        var progress = new WatchProgress(query);
-        while (true)
-        {
-            // The watch begins with the current revision, so this one has to be current.
-            var reads = progress.Cursor.After < 0 ? ReadConsistency.Linearizable : _reads;
-            var request = Request.Watching(new WatchRequest(query, progress.Cursor, reads == ReadConsistency.Linearizable));
-            var reply = await _raft.LongPollAsync(request, reads, cancellationToken).ConfigureAwait(false);
-            var answer = ReplyReader.Watch(Done(reply, "a watch")) ?? throw NoAnswerTo("a watch");
-            foreach (var revision in progress.Take(answer) ?? throw NoAnswerTo("a watch")) yield return revision;
-        }
+        return WatchStream.ReadAsync(_raft, query, _reads, query.ProgressRequests?.Next, cancellationToken);
     }
 }

@@ -180,7 +180,7 @@ public sealed partial class KeyValueClient : IKeyValueClient
         return ReplyReader.Swap(Done(reply, "a compare-and-swap")) ?? throw NoAnswerTo("a compare-and-swap");
     }
 
-    private static ReadOnlyMemory<byte> Done(ReadOnlyMemory<byte> reply, string request) =>
+    internal static ReadOnlyMemory<byte> Done(ReadOnlyMemory<byte> reply, string request) =>
         ReplyReader.Status(reply) switch
         {
             ReplyStatus.Done => reply,

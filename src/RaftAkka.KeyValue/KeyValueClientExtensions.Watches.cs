@@ -19,6 +19,27 @@ public static partial class KeyValueClientExtensions
         this IKeyValueClient store, KeyRange keys, long from = 0, CancellationToken cancellationToken = default) =>
         OneByOneAsync(store.WatchAsync(new WatchQuery(keys) { From = from }, cancellationToken), cancellationToken);
 
+    /// <summary>
+    /// Returns the current state of a range, however many keys it has, and then its changes, one revision at a
+    /// time and without a gap. A reader that has missed a change gets the whole state again.
+    /// </summary>
+    /// <param name="store">The store.</param>
+    /// <param name="keys">The range, or a single key. Its state has to fit into this process's memory.</param>
+    /// <param name="cancellationToken">Ends the watch.</param>
+    /// <exception cref="ArgumentException">A key is beyond the limits.</exception>
+    /// <exception cref="Client.QueryFailedException">
+    /// No server answered in time while the state was read, or the client was stopped.
+    /// </exception>
+    /// <exception cref="KeyValueRefusedException">Five lists in a row have lost their revision.</exception>
+    public static IAsyncEnumerable<RangeUpdate> ListAndWatchAsync(
+        this IKeyValueClient store, KeyRange keys, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(store);
+        ArgumentNullException.ThrowIfNull(keys);
+        Check.Range(new RangeQuery(keys));
+        return ListAndWatch.ReadAsync(store, keys, cancellationToken);
+    }
+
     private static async IAsyncEnumerable<KeyValueChange> OneByOneAsync(
         IAsyncEnumerable<RevisionChanges> revisions, [EnumeratorCancellation] CancellationToken cancellationToken)
     {

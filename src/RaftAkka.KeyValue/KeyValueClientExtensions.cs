@@ -95,7 +95,8 @@ public static partial class KeyValueClientExtensions
     /// <param name="timeout">The time limit for each page; null for the client's default.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <exception cref="KeyValueRefusedException">
-    /// The history no longer has the revision. This can happen between two pages, too.
+    /// The history no longer has the revision. The server keeps it for a running list, but for at most 10
+    /// minutes, and 1 minute between two pages.
     /// </exception>
     public static IAsyncEnumerable<KeyValueEntry> ListAsync(
         this IKeyValueClient store, RangeQuery query, int limit = int.MaxValue,
@@ -136,7 +137,7 @@ public static partial class KeyValueClientExtensions
     {
         while (true)
         {
-            var page = await store.RangeAsync(query with { Limit = Math.Min(limit, query.Limit) }, timeout, cancellationToken)
+            var page = await ReadPageAsync(store, query with { Limit = Math.Min(limit, query.Limit) }, timeout, cancellationToken)
                 .ConfigureAwait(false);
             foreach (var entry in page.Entries) yield return entry;
 
@@ -148,6 +149,26 @@ public static partial class KeyValueClientExtensions
                 Keys = query.Keys.Beyond(page.Entries[^1].Key, query.Descending),
                 Revision = query.Revision == 0 ? page.Revision : query.Revision,
             };
+        }
+    }
+
+    // Only the servers that have answered a page keep its revision. A client that reads from all servers asks
+    // them in turn.
+    private static async Task<RangeResult> ReadPageAsync(
+        IKeyValueClient store, RangeQuery query, TimeSpan? timeout, CancellationToken cancellationToken)
+    {
+        const int AttemptsMax = 16;
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return await store.RangeAsync(query, timeout, cancellationToken).ConfigureAwait(false);
+            }
+            catch (KeyValueRefusedException refused)
+                when (refused.Reason == KeyValueRefusal.Compacted && attempt < AttemptsMax)
+            {
+                // The next attempt may reach another server.
+            }
         }
     }
 

@@ -17,59 +17,42 @@ public sealed partial class KeyValueMachine
 
         return request.Kind switch
         {
-            RequestKind.List => List(request),
-            RequestKind.Range => Range(request.Range!),
-            RequestKind.Transaction => ReadOnly(request.Transaction!),
             RequestKind.Status => Reply.Status(_state),
-            RequestKind.Watch => Changes(request.Watch),
-            _ => Reply.Refused(ReplyStatus.Malformed),
+            _ => Prepare(request, onView: false)(),
         };
     }
 
-    private byte[] Range(RangeQuery query)
+    // On a view, the returned function may run on another thread, beside later commands.
+    private Func<ReadOnlyMemory<byte>> Prepare(in Request request, bool onView)
     {
-        if (!query.Keys.IsWithinLimits) return Reply.Refused(ReplyStatus.KeyOutOfLimits);
-        if (query.Revision > Revision) return Reply.Refused(ReplyStatus.FutureRevision);
-        if (query.Revision != 0 && query.Revision < _state.CompactedRevision) return Reply.Compacted(_state.CompactedRevision);
+        if (request.Range is { } range) return RangeReads.Prepare(_state, range, onView);
+        if (request.Kind == RequestKind.Watch)
+        {
+            if (WatchRead.AnswerWithoutReading(_state, request.Watch) is { } answer) return () => answer;
 
-        if (query is { CountOnly: false, ReadsAll: true } && _state.CountIn(query.Keys) > KeyValueLimits.ScannedEntriesMax)
-            return Reply.Refused(ReplyStatus.TooManyEntries);
+            var read = new WatchRead(_state, request.Watch, onView);
+            return () => read.Answer(out _);
+        }
 
-        return Reply.Range(Revision, RangeReader.Read(_state, query), query.KeysOnly);
+        var state = onView ? _state.CaptureView(Revision) : _state;
+        if (request.Transaction is { } transaction) return () => ReadOnly(state, transaction);
+        if (request.Kind != RequestKind.List) return Malformed;
+
+        var (prefix, from, limit) = (request.Key.ToArray(), request.From.ToArray(), request.Limit);
+        return () => RangeReads.List(state, prefix, from, limit);
     }
 
+    private static ReadOnlyMemory<byte> Malformed() => Reply.Refused(ReplyStatus.Malformed);
+
     // A transaction that changes nothing needs no log entry.
-    private byte[] ReadOnly(Transaction transaction)
+    private static byte[] ReadOnly(KeyValueState state, Transaction transaction)
     {
         var status = TransactionRules.OnlyReads(transaction) ? TransactionRules.Check(transaction) : ReplyStatus.Malformed;
-        return status == ReplyStatus.Done ? new TransactionRun(_state).Execute(transaction) : Reply.Refused(status);
+        return status == ReplyStatus.Done ? new TransactionRun(state).Execute(transaction) : Reply.Refused(status);
     }
 
     private byte[] Get(ReadOnlySpan<byte> key) =>
         key.Length is 0 or > KeyValueLimits.KeyBytesMax
             ? Reply.Refused(ReplyStatus.KeyOutOfLimits)
             : Reply.Get(Revision, _state.Find(key));
-
-    private byte[] List(in Request request)
-    {
-        if (Math.Max(request.Key.Length, request.From.Length) > KeyValueLimits.KeyBytesMax)
-            return Reply.Refused(ReplyStatus.KeyOutOfLimits);
-
-        // All keys with the prefix come after the prefix itself.
-        var first = request.From.SequenceCompareTo(request.Key) > 0 ? request.From : request.Key;
-        var limit = Math.Clamp(request.Limit, 1, KeyValueLimits.PageEntriesMax);
-        var page = new List<StoredEntry>();
-        var pageBytes = 0;
-        foreach (var entry in _state.From(first.ToArray()))
-        {
-            if (!entry.Key.StartsWith(request.Key)) break;
-
-            pageBytes += Reply.BytesInList(entry);
-            if (page.Count == limit || (page.Count > 0 && pageBytes > KeyValueLimits.PageBytesMax))
-                return Reply.List(Revision, page, next: entry.Key);
-            page.Add(entry);
-        }
-
-        return Reply.List(Revision, page, next: []);
-    }
 }

@@ -1,4 +1,3 @@
-using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Storage;
 using RaftAkka.KeyValue.Wire;
 using RaftAkka.Protocol;
@@ -13,27 +12,10 @@ public sealed partial class KeyValueMachine : ILongPolling
     {
         ArgumentNullException.ThrowIfNull(wake);
         var canWait = Request.TryDecode(query.Span, out var request) && request.Kind == RequestKind.Watch
-            && request.Watch.Cursor.After >= 0 && Refusal(request.Watch) is null;
-        return canWait ? new Poll(this, new Watch(request.Watch.Query, request.Watch.Cursor, wake)) : null;
+            && WatchRead.AnswerWithoutReading(_state, request.Watch) is null
+            && !WatchRead.IsLong(_state, request.Watch);
+        return canWait ? new Poll(this, request.Watch, wake) : null;
     }
-
-    private byte[] Changes(in WatchRequest watch)
-    {
-        if (Refusal(watch) is { } refusal) return refusal;
-        if (watch.Cursor.After < 0) return Reply.Watch(new WatchCursor(Revision), count: 0, items: []);
-
-        return Changes(watch.Query, watch.Cursor);
-    }
-
-    private byte[]? Refusal(in WatchRequest watch) =>
-        !watch.Query.Keys.IsWithinLimits ? Reply.Refused(ReplyStatus.KeyOutOfLimits)
-        : watch.IsCurrent && watch.Cursor.After > Revision ? Reply.Refused(ReplyStatus.FutureRevision)
-        : null;
-
-    private byte[] Changes(WatchQuery query, WatchCursor cursor) =>
-        cursor.After < _state.CompactedRevision
-            ? Reply.Compacted(_state.CompactedRevision)
-            : new WatchReply(_state, query, cursor).Write(ChangeReader.Read(_state, query, cursor));
 
     private void Replace(KeyValueState state)
     {
@@ -43,37 +25,37 @@ public sealed partial class KeyValueMachine : ILongPolling
         _watches.OnReplaced(seen);
     }
 
-    private sealed class Poll(KeyValueMachine machine, Watch watch) : ILongPoll
+    private sealed class Poll(KeyValueMachine machine, WatchRequest request, Action wake) : ILongPoll
     {
+        private readonly Watch _watch = new(request.Query, request.Cursor, wake);
+        private bool _isRunning = request.IsRunning;
+
         public bool TryAnswer(out ReadOnlyMemory<byte> answer)
         {
-            var state = machine._state;
-            if (watch.Cursor.After >= state.CompactedRevision)
-            {
-                var found = ChangeReader.Read(state, watch.Query, watch.Cursor);
-                if (found.Changes.Count == 0 && found.Through >= state.Revision)
-                {
-                    watch.Pass(found.Through);
-                    machine._watches.Add(watch);
-                    answer = default;
-                    return false;
-                }
+            answer = Read(out var isIdle);
+            if (!isIdle || _watch.OwesProgress) return true;
 
-                answer = new WatchReply(state, watch.Query, watch.Cursor).Write(found);
-                return true;
-            }
-
-            answer = Answer();
-            return true;
+            _isRunning = true;
+            _watch.Pass(machine.Revision);
+            if (_watch.Place is null) machine._watches.Add(_watch);
+            return false;
         }
 
-        public ReadOnlyMemory<byte> Answer()
+        public ReadOnlyMemory<byte> Answer() => Read(out _);
+
+        public void Dispose() => machine._watches.Remove(_watch);
+
+        private byte[] Read(out bool isIdle)
         {
             // A watch that still waits needs none of the changes since it began to.
-            if (watch.Place is not null) watch.Pass(machine.Revision);
-            return machine.Changes(watch.Query, watch.Cursor);
-        }
+            if (_watch.Place is not null) _watch.Pass(machine.Revision);
 
-        public void Dispose() => machine._watches.Remove(watch);
+            var now = new WatchRequest(_watch.Query, _watch.Cursor) { IsRunning = _isRunning };
+            if (!WatchRead.IsLong(machine._state, now)) return new WatchRead(machine._state, now).Answer(out isIdle);
+
+            // The client asks again, and that query runs beside the commands.
+            isIdle = false;
+            return Reply.Watch(_watch.Cursor, count: 0, items: []);
+        }
     }
 }

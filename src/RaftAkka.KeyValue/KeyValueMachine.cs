@@ -70,6 +70,8 @@ public sealed partial class KeyValueMachine : IStateMachine, IManagedStore, ITim
                 return status == ReplyStatus.Done
                     ? new TransactionRun(_state).Execute(request.Transaction!)
                     : Reply.Refused(status);
+            case RequestKind.Watch when request.Watch.IsRunning:
+                return Reply.Refused(ReplyStatus.Malformed);   // As on servers that do not know the flag.
             case RequestKind.Compact: return Compact(request.Revision);
             case RequestKind.Configure:
                 _state.Configure(request.Settings!);
@@ -170,7 +172,7 @@ public sealed partial class KeyValueMachine : IStateMachine, IManagedStore, ITim
     {
         if (revision > Revision) return Reply.Refused(ReplyStatus.FutureRevision);
 
-        _state.Compact(revision);
+        _state.Erase(revision);
         return Reply.Revision(Revision);
     }
 

@@ -36,6 +36,7 @@ public sealed class RaftNode : UntypedActor
     private readonly RaftNodeParts _parts;
     private readonly SnapshotStore _snapshots;
     private IActorRef _server = ActorRefs.Nobody;
+    private IActorRef _machine = ActorRefs.Nobody;
     private IActorRef _sessions = ActorRefs.Nobody;
     private IActorRef _links = ActorRefs.Nobody;
     private IReadOnlyList<MemberAddress> _members;
@@ -74,17 +75,18 @@ public sealed class RaftNode : UntypedActor
         var stateMachine = new Lazy<MachineFeatures>(() => new MachineFeatures(_parts.Machine()));
         var log = Start(_parts.Log, "log");
         var snapshots = Start(SnapshotWriter.Props(_snapshots), "snapshots");
-        var machine = Start(
+        _machine = Start(
             MachineHost.Props(() => stateMachine.Value, new MachineSnapshots(_snapshots, snapshots, _settings.Server), _parts.Executor)
                 .WithDispatcher(CallerRunsDispatcher.MachineName),
             "machine");
+        _machine.Tell(new LeaderKnown(false));
         var peers = _parts.Peers(Context.System);
         var streams = Start(
             SnapshotStreams.Props(
                 _settings.Server, _snapshots, peers, new SendingPace(_settings.ElectionTimeoutMax, _parts.SnapshotChunkBytes),
                 (server, client) => BackupSender.Props(_settings.Server, _snapshots, server, client, _parts.SnapshotChunkBytes)),
             "streams");
-        var parts = new ServerParts(log, machine, snapshots, streams, Self, peers, _parts.Random, _parts.Rules)
+        var parts = new ServerParts(log, _machine, snapshots, streams, Self, peers, _parts.Random, _parts.Rules)
         {
             Incarnation = _parts.Incarnation,
             Features = stateMachine,
@@ -145,6 +147,7 @@ public sealed class RaftNode : UntypedActor
         if (_members.Count > 0) SystemCertificates.Of(Context.System).OnMembers(_settings, _members.Count);
         var leader = new RaftLeaderChanged(_settings.Server, changed.View.Term, changed.View.Leader);
         if (leader != _leader) Announce(_leader = leader);
+        _machine.Tell(new LeaderKnown(changed.View.Leader is not null));
         _sessions.Tell(changed);
         _links.Tell(changed);
     }

@@ -1,4 +1,5 @@
 using System.Text;
+using RaftAkka.Machine;
 
 namespace RaftAkka.KeyValue.Tests;
 
@@ -39,6 +40,13 @@ internal sealed class Store
     {
         Tick(0);
         Tick(seconds);
+    }
+
+    /// <summary>Lets the server's own time pass.</summary>
+    public void Sweep(double seconds)
+    {
+        ((IReadViews)Machine).Sweep(TimeSpan.FromSeconds(seconds));
+        Applied?.Invoke();
     }
 
     /// <summary>Puts the same value under each key, in this order.</summary>

@@ -39,6 +39,13 @@ internal sealed class WatchWorld
             Append(Request.Leasing(new GrantLease(new LeaseId(id), TimeSpan.FromMinutes(1))));
         }
 
+        // Even seeds have a history of a few changes, and servers with tails of different sizes.
+        if (seed % 2 == 0)
+        {
+            Append(Request.Configure(new KeyValueSettings { HistoryBytesMax = 400 * seed }));
+            (_servers[0].MemoryMax, _servers[1].MemoryMax) = (0, 2_000);
+        }
+
         _watchers = [.. Enumerable.Range(0, 8).Select(_ => new Watcher(this))];
     }
 
@@ -60,6 +67,7 @@ internal sealed class WatchWorld
         }
 
         foreach (var server in _servers) server.Apply(_log, _log.Count);
+        Assert.Single(_servers.Select(server => server.Store.Machine.Digest()).Distinct());
         foreach (var watcher in _watchers) watcher.CatchUp();
         return _watchers.Select(watcher => watcher.Broken).FirstOrDefault(broken => broken is not null);
     }
@@ -92,6 +100,7 @@ internal sealed class WatchWorld
                 break;
             case < 24:
                 watcher.TimeIsOver();
+                server.Store.Sweep(1);
                 break;
             default:
                 watcher.Ask();
@@ -111,8 +120,14 @@ internal sealed class WatchWorld
 
         public Store Store { get; } = new();
 
+        public long MemoryMax { get; set; } = 1_000_000;
+
+        /// <summary>The last snapshot lacked the changes up to this revision.</summary>
+        public long UnknownThrough { get; private set; }
+
         public void Apply(List<byte[]> log, int count)
         {
+            StoreMemory.Limit(Store.Machine, MemoryMax);
             for (; count > 0 && _applied < log.Count; count--) Store.Apply(log[_applied++]);
         }
 
@@ -120,6 +135,7 @@ internal sealed class WatchWorld
         {
             Store.Install(other.Store);
             _applied = other._applied;
+            UnknownThrough = Store.Status().CompactedRevision;
         }
     }
 
@@ -228,7 +244,7 @@ internal sealed class WatchWorld
             Compactions++;
             Assert.True(_progress.Cursor.After < earliest, $"hears that {earliest} was compacted, and has it");
             _progress = new WatchProgress(_query with { From = earliest + 1 });
-            if (_world._bug != WatchBug.CompactionEatsDelete) _check.Compacted(earliest);
+            if (_world._bug != WatchBug.CompactionEatsDelete) _check.Compacted(earliest, Server.UnknownThrough);
         }
 
         private void Check(RevisionChanges returned)

@@ -86,6 +86,8 @@ public sealed class KeyRange
     /// <summary>Whether the range ends after a key.</summary>
     internal bool EndsAfter(ReadOnlySpan<byte> key) => End is not { } end || key.SequenceCompareTo(end.Span) < 0;
 
+    internal bool Contains(ReadOnlySpan<byte> key) => key.SequenceCompareTo(First.Span) >= 0 && EndsAfter(key);
+
     /// <summary>Whether both ranges can have the same key.</summary>
     internal bool Overlaps(KeyRange other) => EndsAfter(other.First.Span) && other.EndsAfter(First.Span);
 

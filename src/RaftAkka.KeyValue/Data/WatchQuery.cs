@@ -5,8 +5,8 @@ namespace RaftAkka.KeyValue.Data;
 public sealed record WatchQuery(KeyRange Keys)
 {
     /// <summary>
-    /// The first revision whose changes are returned. It must still be in the history, or be the next one. Default: 0, the next one
-    /// when the watch begins.
+    /// The first revision whose changes are returned. The history must still have the range's changes from
+    /// there on. Default: 0, the next one when the watch begins.
     /// </summary>
     public long From { get; init; }
 
@@ -18,9 +18,12 @@ public sealed record WatchQuery(KeyRange Keys)
 
     /// <summary>
     /// Whether to return a revision without changes from time to time, at least every 10 seconds while nothing changes in the
-    /// range: every change up to it was returned. Default: no.
+    /// range: every change up to it was returned. An idle store repeats its revision. Default: no.
     /// </summary>
     public bool WithProgress { get; init; }
+
+    /// <summary>Lets the application ask for such a report at any time. Default: null.</summary>
+    public ProgressRequests? ProgressRequests { get; init; }
 }
 
 /// <summary>How far a watch has come.</summary>

@@ -6,11 +6,17 @@ internal sealed partial class History
     private long _latestRevision;
     private long _latest;
 
+    /// <summary>The size of the changes of the latest revision, in bytes.</summary>
+    public long LatestBytes { get; private set; }
+
     /// <summary>The positions of the changes of the latest revision in the history, in their order.</summary>
     public IEnumerable<long> LatestPositions => PositionsFrom(_latest);
 
     /// <summary>The positions of all changes after a revision, oldest first. The history must not change meanwhile.</summary>
-    public IEnumerable<long> PositionsAfter(long revision)
+    public IEnumerable<long> PositionsAfter(long revision) =>
+        PositionsFrom(SearchStart(revision)).SkipWhile(position => RevisionAt(position) <= revision);
+
+    private long SearchStart(long revision)
     {
         // The last segment that begins at or before the revision may also have the next one.
         var (low, high) = (0, _segments.Count);
@@ -21,8 +27,7 @@ internal sealed partial class History
             else high = middle;
         }
 
-        return PositionsFrom(low == 0 ? First : (_firstSegment + low) << OffsetBits)
-            .SkipWhile(position => RevisionAt(position) <= revision);
+        return low == 0 ? First : (_firstSegment + low) << OffsetBits;
     }
 
     private IEnumerable<long> PositionsFrom(long position)
@@ -34,8 +39,9 @@ internal sealed partial class History
                 yield return ((_firstSegment + i) << OffsetBits) + offset;
     }
 
-    private void OnAdded(long revision, long position)
+    private void OnAdded(long revision, long position, int bytes)
     {
-        if (revision != _latestRevision) (_latestRevision, _latest) = (revision, position);
+        if (revision != _latestRevision) (_latestRevision, _latest, LatestBytes) = (revision, position, 0);
+        LatestBytes += bytes;
     }
 }

@@ -6,7 +6,8 @@ namespace RaftAkka.KeyValue.Storage;
 
 /// <summary>
 /// The store's latest changes, oldest first. Each has the key's state before it, because the tree has the state after the last
-/// one. Each change leads to the previous one of its key.
+/// one. Each change leads to the previous one of its key. Compacted changes become the
+/// <see cref="HistoryTail"/>, which does not count as history, but can be read until it is dropped.
 /// </summary>
 /// <remarks>
 /// The changes are bytes in large arrays. As objects they would live for minutes, which is expensive for the garbage collector.
@@ -23,6 +24,7 @@ internal sealed partial class History
     private readonly List<Segment> _segments = [];
     private long _firstSegment = 1;   // So that no position is 0.
     private int _firstOffset;
+    private long _oldest;   // The position of the first change after the tail, if there is one.
 
     // Segments through this one may be shared with a capture, and are not used again.
     private long _sharedThrough;
@@ -31,6 +33,10 @@ internal sealed partial class History
     /// <summary>The size of the changes, in bytes.</summary>
     public long Bytes { get; private set; }
 
+    public long BytesWithTail { get; private set; }
+
+    public bool HasTail => BytesWithTail > Bytes;
+
     /// <summary>The size of the arrays that hold the changes, in bytes.</summary>
     public long Capacity => _segments.Sum(segment => (long)segment.Bytes.Length);
 
@@ -38,15 +44,7 @@ internal sealed partial class History
     public int Count { get; private set; }
 
     /// <summary>The positions of all changes, oldest first. The history must not change meanwhile.</summary>
-    public IEnumerable<long> Positions
-    {
-        get
-        {
-            for (var i = 0; i < _segments.Count; i++)
-                for (var offset = i == 0 ? _firstOffset : 0; offset < _segments[i].Used; offset += SizeOf(_segments[i].HeadAt(offset)))
-                    yield return ((_firstSegment + i) << OffsetBits) + offset;
-        }
-    }
+    public IEnumerable<long> Positions => Count == 0 ? [] : PositionsFrom(_oldest);
 
     /// <summary>The change at a position. Its bytes are valid until the store changes.</summary>
     public PastChange this[long position]
@@ -58,23 +56,19 @@ internal sealed partial class History
             return new PastChange
             {
                 Revision = head.Revision, Time = head.Time, Deletes = head.Deletes, Previous = head.Previous,
-                VersionBefore = head.VersionBefore,
+                VersionBefore = head.VersionBefore, LacksValue = head.LacksValue,
                 Key = data[..head.KeyBytes], ValueBefore = data.Slice(head.KeyBytes, head.ValueBytes),
             };
         }
     }
 
     /// <summary>The revision, the time and the kind of the oldest change, which must exist.</summary>
-    public (long Revision, long Time, bool Deletes) Oldest
-    {
-        get
-        {
-            ref var head = ref _segments[0].HeadAt(_firstOffset);
-            return (head.Revision, head.Time, head.Deletes);
-        }
-    }
+    public (long Revision, long Time, bool Deletes) Oldest => HeadAt(_oldest).Summary;
 
-    /// <summary>The position of the oldest change.</summary>
+    /// <summary>The same of the oldest change in the tail, which must exist.</summary>
+    public (long Revision, long Time, bool Deletes) OldestInTail => _segments[0].HeadAt(_firstOffset).Summary;
+
+    /// <summary>The position of the oldest change, including the tail.</summary>
     public long First => (_firstSegment << OffsetBits) + _firstOffset;
 
     /// <summary>Whether the change at a position was not dropped. There is none at position 0.</summary>
@@ -100,25 +94,36 @@ internal sealed partial class History
         head.ValueBytes = change.ValueBefore.Length;
         head.KeyBytes = (ushort)change.Key.Length;
         head.Deletes = change.Deletes;
+        head.LacksValue = change.LacksValue;
         var data = segment.Bytes.AsSpan(offset + HeadBytes);
         change.Key.CopyTo(data);
         change.ValueBefore.CopyTo(data[change.Key.Length..]);
 
         segment.Used = offset + size;
         Bytes += size;
-        Count++;
+        BytesWithTail += size;
         var position = ((_firstSegment + _segments.Count - 1) << OffsetBits) + offset;
-        OnAdded(change.Revision, position);
+        if (Count++ == 0) _oldest = position;
+        OnAdded(change.Revision, position, size);
         return position;
     }
 
-    /// <summary>Drops the oldest change.</summary>
+    /// <summary>Moves the oldest change to the tail.</summary>
+    public void CompactOldest()
+    {
+        var (segment, offset) = (SegmentOf(_oldest), OffsetOf(_oldest));
+        var size = SizeOf(segment.HeadAt(offset));
+        Bytes -= size;
+        Count--;
+        _oldest += offset + size < segment.Used ? size : SegmentBytes - offset;
+    }
+
+    /// <summary>Drops the oldest change of the tail.</summary>
     public void DropFirst()
     {
         var segment = _segments[0];
         var size = SizeOf(segment.HeadAt(_firstOffset));
-        Bytes -= size;
-        Count--;
+        BytesWithTail -= size;
         _firstOffset += size;
         if (_firstOffset < segment.Used) return;
 
@@ -128,17 +133,34 @@ internal sealed partial class History
         _firstOffset = 0;
     }
 
-    /// <summary>Returns the current changes, which later ones do not affect.</summary>
+    /// <summary>Returns the current changes without the tail. Later changes do not affect them.</summary>
     public History Capture()
     {
-        _sharedThrough = _firstSegment + _segments.Count - 1;
-        var capture = new History { _firstSegment = _firstSegment, _firstOffset = _firstOffset, Bytes = Bytes, Count = Count };
-        foreach (var segment in _segments) capture._segments.Add(new Segment(segment.Bytes) { Used = segment.Used });
+        if (Count == 0) return new History();
+
+        var capture = CaptureFrom(_oldest);
+        (capture._oldest, capture.Bytes, capture.Count) = (_oldest, Bytes, Count);
         return capture;
     }
 
+    /// <summary>Returns at least the kept changes after a revision, to be read by their positions.</summary>
+    public History CaptureAfter(long revision) => CaptureFrom(SearchStart(revision));
+
     /// <summary>Returns an empty history that has none of this one's positions, to which entries still refer.</summary>
     public History Successor() => new() { _firstSegment = _firstSegment + _segments.Count };
+
+    private History CaptureFrom(long first)
+    {
+        _sharedThrough = _firstSegment + _segments.Count - 1;
+        var capture = new History { _firstSegment = first >> OffsetBits, _firstOffset = OffsetOf(first) };
+        var segments = capture._segments;
+        segments.AddRange(CollectionsMarshal.AsSpan(_segments)[(int)(capture._firstSegment - _firstSegment)..]);
+
+        // Only the last segment still grows.
+        if (segments is [.., var last]) segments[^1] = new Segment(last.Bytes) { Used = last.Used };
+        capture.BytesWithTail = capture.Capacity;
+        return capture;
+    }
 
     // Multiples of 8 keep the numbers aligned.
     private static int SizeOf(int keyBytes, int valueBytes) => (HeadBytes + keyBytes + valueBytes + 7) & ~7;
@@ -194,5 +216,8 @@ internal sealed partial class History
         public int ValueBytes;
         public ushort KeyBytes;
         public bool Deletes;
+        public bool LacksValue;   // It fits into the padding: the size of a change is replicated state.
+
+        public readonly (long Revision, long Time, bool Deletes) Summary => (Revision, Time, Deletes);
     }
 }

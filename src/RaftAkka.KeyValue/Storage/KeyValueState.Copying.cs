@@ -5,7 +5,11 @@ namespace RaftAkka.KeyValue.Storage;
 // Captures for snapshots, and how a state is built from one.
 internal sealed partial class KeyValueState
 {
-    private KeyValueState(EntryTree entries, History history) => (_entries, _history) = (entries, history);
+    private KeyValueState(EntryTree entries, History history, EntryTree deleted, long compacted)
+    {
+        (_entries, _history, _deleted, CompactedRevision) = (entries, history, deleted, compacted);
+        Tail = new HistoryTail(history, deleted, compacted);
+    }
 
     /// <summary>A state without history.</summary>
     /// <param name="revision">The current revision.</param>
@@ -14,8 +18,8 @@ internal sealed partial class KeyValueState
     /// <param name="entries">The current entries.</param>
     /// <param name="size">Their size.</param>
     public KeyValueState(long revision, long compacted, KeyValueSettings settings, EntryTree entries, Footprint size)
-        : this(entries, new History()) =>
-        (Revision, CompactedRevision, Settings, _size) = (revision, compacted, settings, size);
+        : this(entries, new History(), new EntryTree(), compacted) =>
+        (Revision, Settings, _size) = (revision, settings, size);
 
     /// <summary>All current entries.</summary>
     public IEnumerable<StoredEntry> Entries => _entries.From(default);
@@ -24,20 +28,27 @@ internal sealed partial class KeyValueState
     public History History => _history;
 
     /// <summary>Returns the current state for reading, which later commands do not change.</summary>
-    public KeyValueState Capture()
+    public KeyValueState Capture() => Capture(_history.Capture(), new EntryTree());
+
+    /// <summary>The same for queries, on any thread, which read no revision before the given one.</summary>
+    public KeyValueState CaptureView(long earliest) => earliest < Revision
+        ? Capture(_history.CaptureAfter(earliest), _deleted.Capture())
+        : Capture(new History(), new EntryTree());
+
+    private KeyValueState Capture(History history, EntryTree deleted)
     {
         _sharedThrough = Revision;
-        return new KeyValueState(_entries.Capture(), _history.Capture())
+        return new KeyValueState(_entries.Capture(), history, deleted, CompactedRevision)
         {
-            Revision = Revision, CompactedRevision = CompactedRevision, Settings = Settings, _size = _size,
+            Revision = Revision, Settings = Settings, _size = _size,
             MemoryLimit = MemoryLimit,
         };
     }
 
     /// <summary>Returns the state that replaces this one: the same keys at a later revision, without history.</summary>
-    public KeyValueState SkipTo(long revision) => new(_entries, _history.Successor())
+    public KeyValueState SkipTo(long revision) => new(_entries, _history.Successor(), new EntryTree(), revision)
     {
-        Revision = revision, CompactedRevision = revision, Settings = Settings, _size = _size,
+        Revision = revision, Settings = Settings, _size = _size,
         MemoryLimit = MemoryLimit, Leases = Leases, _sharedThrough = _sharedThrough,
     };
 

@@ -30,7 +30,7 @@ internal sealed partial class KeyValueState
         foreach (var position in _history.PositionsAfter(revision))
         {
             var change = _history[position];
-            var isInRange = change.Key.SequenceCompareTo(range.First.Span) >= 0 && range.EndsAfter(change.Key);
+            var isInRange = range.Contains(change.Key);
             var isFirstSince = !(_history.Has(change.Previous) && _history.RevisionAt(change.Previous) > revision);
             if (isInRange && isFirstSince) count += (change.ExistedBefore ? 1 : 0) - (Find(change.Key) is null ? 0 : 1);
         }

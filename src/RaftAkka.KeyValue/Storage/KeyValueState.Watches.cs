@@ -1,10 +1,25 @@
 namespace RaftAkka.KeyValue.Storage;
 
-// What watches need.
+// What this server keeps for its watches and lists. None of it is replicated.
 internal sealed partial class KeyValueState
 {
     /// <summary>The watches that hear of each revision; null for a captured state.</summary>
     public WaitingWatches? Watches { get; set; }
+
+    /// <summary>The compacted changes that watches can still read.</summary>
+    public HistoryTail Tail { get; }
+
+    /// <summary>The revisions that lists are reading.</summary>
+    public PinnedRevisions Pins { get; } = new();
+
+    /// <summary>Compacts for a client, which also wants the old values removed from tail and lists.</summary>
+    public void Erase(long revision)
+    {
+        Compact(revision);
+        Tail.OnErased(revision, Time);
+        Pins.OnErased(revision);
+        Watches?.ReportProgress(this);
+    }
 
     /// <summary>The revision of a key's last change; 0 if the history has none and the key does not exist.</summary>
     public long LastRevisionOf(ReadOnlySpan<byte> key) => (_entries.Find(key) ?? _deleted.Find(key))?.Version.ModRevision ?? 0;

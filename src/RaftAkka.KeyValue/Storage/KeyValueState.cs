@@ -11,18 +11,24 @@ internal sealed partial class KeyValueState
     // The history has this much beside the memory limit, so that watches work in a full store.
     private const long HistoryReserve = 16 * 1024 * 1024;
 
+    // A watch that keeps up is at most so many revisions behind.
+    private const int RecentRevisions = 100;
+
     private readonly EntryTree _entries;
     private readonly History _history;
 
     // Deleted keys whose deletion is in the history, so that reads of an earlier revision find them.
-    private readonly EntryTree _deleted = new();
+    private readonly EntryTree _deleted;
 
     // Entries last changed at this revision or earlier may be shared with a capture.
     private long _sharedThrough;
     private bool _hasChanged;
     private Footprint _size;
 
-    public KeyValueState() => (_entries, _history) = (new EntryTree(), new History());
+    public KeyValueState()
+        : this(new EntryTree(), new History(), new EntryTree(), compacted: 0)
+    {
+    }
 
     /// <summary>The number of revisions: commands that changed something.</summary>
     public long Revision { get; private set; }
@@ -81,6 +87,7 @@ internal sealed partial class KeyValueState
         ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, StoredEntry? found, EntryTree.Place place, LeaseId lease = default)
     {
         _hasChanged = true;
+        Pins.OnChanging(found);
         if (found is not { } current) return Create(key, value, lease);
         if (current.Version.Lease.Value != lease.Value) Leases.Move(current.Key.ToArray(), current.Version.Lease, lease);
 
@@ -97,7 +104,12 @@ internal sealed partial class KeyValueState
     public void Delete(StoredEntry current)
     {
         _hasChanged = true;
-        var change = Record(current, deletes: true);
+        Pins.OnChanging(current);
+
+        // A revision that is compacted already exists only for watches, and most of them need only its keys.
+        var lacksValue = CompactedRevision == NextRevision
+            && !Tail.HasRoomForValue(Settings, isRecent: Revision - current.Version.ModRevision < RecentRevisions);
+        var change = Record(current, deletes: true, lacksValue);
         _size -= Footprint.Of(current);
         _entries.Remove(current.Key);
         if (!current.Version.Lease.IsNone) Leases.Move(current.Key.ToArray(), current.Version.Lease, LeaseId.None);
@@ -105,6 +117,7 @@ internal sealed partial class KeyValueState
 
         // Commit would drop it anyway. Until then, a command that deletes a large range would need memory for all old values.
         while (_history.Bytes > Settings.HistoryBytesMax) Compact(_history.Oldest.Revision);
+        Tail.Limit(Settings);
     }
 
     /// <summary>Ends a lease, and deletes its keys in one revision. A lease without keys costs no revision.</summary>
@@ -125,14 +138,13 @@ internal sealed partial class KeyValueState
         Watches?.OnCommitted(this);
         if (CompactedRevision == Revision) Compact(Revision);   // The rest of a revision that was dropped in part.
         DropOldHistory();
+        Tail.OnCommitted(Revision, Time, Settings);
     }
 
     /// <summary>Drops the history before a revision, which must exist.</summary>
     public void Compact(long revision)
     {
-        for (; _history.Count > 0 && _history.Oldest.Revision <= revision; _history.DropFirst())
-            if (_history.Oldest.Deletes) ForgetDeleted(_history[_history.First]);
-
+        while (_history.Count > 0 && _history.Oldest.Revision <= revision) _history.CompactOldest();
         CompactedRevision = Math.Max(CompactedRevision, revision);
     }
 
@@ -160,16 +172,10 @@ internal sealed partial class KeyValueState
         return created;
     }
 
-    // A key that was created and deleted again is still needed for the later deletion.
-    private void ForgetDeleted(in PastChange change)
-    {
-        if (_deleted.Find(change.Key)?.Version.ModRevision == change.Revision) _deleted.Remove(change.Key);
-    }
-
-    private long Record(StoredEntry before, bool deletes) => _history.Add(new PastChange
+    private long Record(StoredEntry before, bool deletes, bool lacksValue = false) => _history.Add(new PastChange
     {
         Revision = NextRevision, Time = Time, Deletes = deletes, Key = before.Key, Previous = before.LastChange,
-        VersionBefore = before.Version, ValueBefore = before.Value,
+        VersionBefore = before.Version, ValueBefore = lacksValue ? [] : before.Value, LacksValue = lacksValue,
     });
 
     // A change is kept while it is young, or one of the latest, but only as long as there is room for it.

@@ -21,6 +21,9 @@ internal readonly ref struct PastChange
 
     public ReadOnlySpan<byte> ValueBefore { get; init; }
 
+    /// <summary>Whether <see cref="ValueBefore"/> was left out to save memory. Only in the tail.</summary>
+    public bool LacksValue { get; init; }
+
     /// <summary>The position of the key's previous change; 0 if the history has none.</summary>
     public long Previous { get; init; }
 

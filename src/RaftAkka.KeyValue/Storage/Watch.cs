@@ -10,6 +10,12 @@ internal sealed class Watch(WatchQuery query, WatchCursor cursor, Action wake)
 {
     public WatchQuery Query => query;
 
+    /// <summary>The revision with which the client would continue at another server.</summary>
+    public long KnownToClient { get; } = cursor.After;
+
+    /// <summary>Whether the client gets an answer even if there are no changes for it.</summary>
+    public bool OwesProgress { get; set; }
+
     /// <summary>The changes that the client has, or does not need.</summary>
     public WatchCursor Cursor { get; private set; } = cursor;
 
@@ -34,8 +40,12 @@ internal sealed class Watch(WatchQuery query, WatchCursor cursor, Action wake)
 /// <summary>The watches that wait for a change. Finds those that a change concerns, without looking at the others.</summary>
 internal sealed class WaitingWatches
 {
+    // Each report costs another poll.
+    private const int ReportsMax = 2_000;
+
     private readonly RangeIndex<Watch> _byKeys = new();
     private readonly List<Watch> _found = [];
+    private long _reportedAt;
 
     public int Count { get; private set; }
 
@@ -44,6 +54,7 @@ internal sealed class WaitingWatches
     {
         watch.Place = _byKeys.Add(watch.Query.Keys, watch);
         Count++;
+        _reportedAt = Math.Min(_reportedAt, watch.KnownToClient);
     }
 
     public void Remove(Watch watch)
@@ -60,19 +71,41 @@ internal sealed class WaitingWatches
     {
         if (_byKeys.IsEmpty) return;
 
-        // A command that deletes more than the history can hold has dropped some of its own changes.
-        if (state.CompactedRevision >= state.Revision) _byKeys.FindAll(_found);
-        else
-            foreach (var position in state.History.LatestPositions)
-                _byKeys.Find(state.History[position].Key, _found);
-
-        foreach (var watch in _found)
+        // A command that deletes more than the tail can hold has dropped some of its own changes.
+        if (state.Tail.KeptAfter >= state.Revision)
         {
-            // A watch whose client has a later revision from another server keeps waiting. One can be found for several keys.
-            if (state.Revision <= watch.Cursor.After || watch.Place is null) continue;
+            _byKeys.FindAll(_found);
+            WakeFound(state.Revision);
+            return;
+        }
 
+        foreach (var position in state.History.LatestPositions)
+        {
+            _byKeys.Find(state.History[position].Key, _found);
+            WakeFound(state.Revision);
+        }
+    }
+
+    /// <summary>Whether the history was compacted since all waiting clients heard of their progress.</summary>
+    public bool OwesProgress(KeyValueState state) => Count > 0 && state.CompactedRevision > _reportedAt;
+
+    /// <summary>
+    /// Moves the clients' cursors before they leave the history. A server that starts from a snapshot knows
+    /// nothing before its history, so it could not continue their watches.
+    /// </summary>
+    public void ReportProgress(KeyValueState state)
+    {
+        if (!OwesProgress(state)) return;
+
+        var middle = state.CompactedRevision + ((state.Revision - state.CompactedRevision) / 2);
+        _byKeys.FindAll(_found);
+        _found.RemoveAll(watch => watch.KnownToClient >= middle);
+        if (_found.Count <= ReportsMax) _reportedAt = state.CompactedRevision;
+        foreach (var watch in _found.OrderBy(watch => watch.KnownToClient).Take(ReportsMax))
+        {
             Remove(watch);
-            watch.Wake(state.Revision - 1);
+            watch.OwesProgress = true;
+            watch.Wake(state.Revision);
         }
 
         _found.Clear();
@@ -87,6 +120,20 @@ internal sealed class WaitingWatches
         {
             Remove(watch);
             watch.Wake(seen);
+        }
+
+        _found.Clear();
+    }
+
+    private void WakeFound(long revision)
+    {
+        foreach (var watch in _found)
+        {
+            // A watch whose client has a later revision from another server keeps waiting.
+            if (revision <= watch.Cursor.After) continue;
+
+            Remove(watch);
+            watch.Wake(revision - 1);
         }
 
         _found.Clear();

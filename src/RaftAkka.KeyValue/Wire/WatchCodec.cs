@@ -9,7 +9,11 @@ namespace RaftAkka.KeyValue.Wire;
 /// Whether the state that answers has every revision that a client can know. If it does not have that of the cursor, the cluster was
 /// restored from a backup, and the watch would wait forever.
 /// </param>
-internal readonly record struct WatchRequest(WatchQuery Query, WatchCursor Cursor, bool IsCurrent = false);
+internal readonly record struct WatchRequest(WatchQuery Query, WatchCursor Cursor, bool IsCurrent = false)
+{
+    /// <summary>Whether the watch has had an answer before, so that it may read the history's tail.</summary>
+    public bool IsRunning { get; init; }
+}
 
 /// <summary>
 /// The format of watches and of their answers, with numbers, keys and values as in <see cref="Request"/>. A cursor names the changes
@@ -18,7 +22,7 @@ internal readonly record struct WatchRequest(WatchQuery Query, WatchCursor Curso
 /// <code>
 /// cursor  i64 revision (-1: the client only asks for the store's revision), u32 items of the next revision
 /// watch   range as in <see cref="RangeCodec"/>, cursor, u8 flags (1: only puts, 2: only deletes, 4: with
-///         previous entries, 8: the state is current)
+///         previous entries, 8: the state is current, 16: the watch is running)
 /// answer  the next cursor, u32 items; for each:
 ///         u8 1 (put), key, three i64, value
 ///         u8 2 (delete), key, i64 revision
@@ -36,6 +40,7 @@ internal static class WatchCodec
     private const int OnlyDeletes = 2;
     private const int WithPrevious = 4;
     private const int IsCurrent = 8;
+    private const int IsRunning = 16;
 
     public static void Write(GrowingWriter writer, in WatchRequest watch)
     {
@@ -45,14 +50,15 @@ internal static class WatchCodec
         writer.U32(cursor.Skipped);
         writer.U8((byte)(
             (query.Only == ChangeKind.Put ? OnlyPuts : 0) + (query.Only == ChangeKind.Delete ? OnlyDeletes : 0)
-            + (query.WithPrevious ? WithPrevious : 0) + (isCurrent ? IsCurrent : 0)));
+            + (query.WithPrevious ? WithPrevious : 0) + (isCurrent ? IsCurrent : 0)
+            + (watch.IsRunning ? IsRunning : 0)));
     }
 
     public static WatchRequest Read(ref ByteReader reader)
     {
         var keys = RangeCodec.ReadRange(ref reader);
         var cursor = ReadCursor(ref reader);
-        var flags = reader.U8(max: OnlyDeletes + WithPrevious + IsCurrent);
+        var flags = reader.U8(max: OnlyDeletes + WithPrevious + IsCurrent + IsRunning);
         if ((flags & (OnlyPuts + OnlyDeletes)) == OnlyPuts + OnlyDeletes) reader.Fail();
         return new WatchRequest(
             new WatchQuery(keys)
@@ -60,7 +66,7 @@ internal static class WatchCodec
                 Only = (flags & OnlyPuts) != 0 ? ChangeKind.Put : (flags & OnlyDeletes) != 0 ? ChangeKind.Delete : null,
                 WithPrevious = (flags & WithPrevious) != 0,
             },
-            cursor, (flags & IsCurrent) != 0);
+            cursor, (flags & IsCurrent) != 0) { IsRunning = (flags & IsRunning) != 0 };
     }
 
     public static WatchCursor ReadCursor(ref ByteReader reader)

@@ -10,12 +10,13 @@ internal sealed class WatchReply(KeyValueState state, WatchQuery query, WatchCur
     private int _count;
 
     // How far the answer has come: the revision of the last change, and the number of its items.
-    private long _revision = cursor.After;
+    private long _revision = cursor.After + 1;
     private int _itemsOfRevision;
 
     /// <param name="changes">The changes after the cursor.</param>
     public byte[] Write(in FoundChanges changes)
     {
+        _itemsOfRevision = changes.Skipped;
         foreach (var found in changes.Changes)
         {
             var change = state.History[found.Position];

@@ -89,6 +89,9 @@ internal sealed class MachineChecks(Violations violations)
 
     public long CommandsApplied => _digests.Count;
 
+    /// <summary>The number of steps in the latest snapshot that any machine has restored.</summary>
+    public long LatestRestored { get; private set; }
+
     /// <summary>Is called for each step of the log, in order, with the first server that has applied it, and the result.</summary>
     public Action<ServerId, MachineStep, ReadOnlyMemory<byte>>? FirstApplied { get; set; }
 
@@ -114,11 +117,14 @@ internal sealed class MachineChecks(Violations violations)
     }
 
     /// <summary>A machine continues from a snapshot, which must be a state that some machine has had.</summary>
-    public void OnRestored(ServerId server, long number, LogIndex last, ulong digest) =>
+    public void OnRestored(ServerId server, long number, LogIndex last, ulong digest)
+    {
+        LatestRestored = Math.Max(LatestRestored, number);
         violations.Require(
             number == 0 ? digest == 0 : number <= _digests.Count && _digests[(int)number - 1] == digest,
             "every machine applies the same and answers alike",
             $"{server} continues from a snapshot after command {number}, in entry {last}, that no machine has had");
+    }
 
     public void OnTicked(ServerId server, long number, MachineStep tick, ulong digest)
     {

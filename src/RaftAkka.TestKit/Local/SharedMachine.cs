@@ -18,6 +18,8 @@ internal sealed class SharedMachine<TMachine>(TMachine machine)
 
     public ISnapshotSource CaptureDigest() => Read(static inner => ((IStateDigest)inner).CaptureDigest());
 
+    public bool NeedsSweep => Read(static inner => ((IReadViews)inner).NeedsSweep);
+
     public T Read<T>(Func<TMachine, T> read)
     {
         lock (_lock) return read(machine);
@@ -31,6 +33,11 @@ internal sealed class SharedMachine<TMachine>(TMachine machine)
     public void Tick(TimeSpan elapsed, DateTimeOffset time)
     {
         lock (_lock) (machine as ITimedMachine)?.Tick(elapsed, time);
+    }
+
+    public void Sweep(TimeSpan elapsed)
+    {
+        lock (_lock) ((IReadViews)machine).Sweep(elapsed);
     }
 
     public RequestCost CostOf(ReadOnlySpan<byte> request)

@@ -99,6 +99,9 @@ internal sealed class OpenPolls(ClientContext context, Readers readers)
             case RefusalReason.TooLarge or RefusalReason.Malformed:
                 poll.Call.FailQuery($"{poll.At.Server} refused the query as {refused.Reason}: {refused.Facts}");
                 break;
+            case var _ when readers.AnswerAllQueries && readers.TryAvoid(poll.At, context.Now + RetryDelay):
+                Add(poll.Call);
+                break;
             default:
                 _refused.Add((poll.Call, context.Now + RetryDelay));
                 break;

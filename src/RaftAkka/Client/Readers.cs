@@ -27,9 +27,17 @@ internal sealed class Readers(ClientContext context, OpenCalls calls, OpenBatche
     /// <summary>The server that has waited longest for a query, whatever it has to do; null if there is none.</summary>
     public Connection? NextInTurn()
     {
-        var next = _readers.Values.MinBy(reader => reader.LastRead);
+        var next = _readers.Values.MinBy(reader => (IsAvoided(reader), reader.LastRead));
         if (next is not null) next.LastRead = ++_readsSent;
         return next;
+    }
+
+    /// <summary>Prefers other servers for polls for a while.</summary>
+    /// <returns>Whether there is one.</returns>
+    public bool TryAvoid(Connection server, TimeSpan until)
+    {
+        server.AvoidedUntil = until;
+        return !_readers.Values.All(IsAvoided);
     }
 
     public void Add(Connection reader)
@@ -93,6 +101,8 @@ internal sealed class Readers(ClientContext context, OpenCalls calls, OpenBatche
         foreach (var reader in _readers.Values.ToArray())
             if (reader.IsAt(remote)) Drop(reader.Server);
     }
+
+    private bool IsAvoided(Connection reader) => reader.AvoidedUntil > context.Now;
 
     private void Send(WaitingCalls waiting, ReadConsistency consistency)
     {

@@ -9,6 +9,8 @@ namespace RaftAkka.Client;
 /// <summary>The client sends its calls to a leader, until that server fails or another one leads.</summary>
 internal sealed class Serving(ClientParts parts, Connection leader) : ClientState(parts)
 {
+    private bool _wasWithoutLeader;
+
     public override void Begin()
     {
         Context.Events.FoundLeader(leader.Server, Context.Map.LeaderTerm);
@@ -50,7 +52,22 @@ internal sealed class Serving(ClientParts parts, Connection leader) : ClientStat
     {
         leader.OnKeepAliveReply(Sender);
         Parts.Readers.OnKeepAliveReply(Sender);
+        if (Sender.Equals(leader.Session) && StaysWithoutLeader(reply.View))
+        {
+            Context.Map.Learn(reply.View, leader.Server);
+            Leave("it does not lead");
+            return;
+        }
+
         OnView(reply.View);
+    }
+
+    // A former leader usually names the next one soon. A removed one never does, and refuses no stale query.
+    private bool StaysWithoutLeader(ClusterView view)
+    {
+        var before = _wasWithoutLeader;
+        _wasWithoutLeader = view.Leader is null && view.Term >= Context.Map.LeaderTerm;
+        return before && _wasWithoutLeader;
     }
 
     private void OnConnected(ClientConnected connected)

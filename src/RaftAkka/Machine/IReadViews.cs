@@ -18,6 +18,14 @@ internal enum RequestCost
 /// <summary>A state machine that answers long queries from a captured view of its state.</summary>
 internal interface IReadViews
 {
+    /// <summary>Whether the machine keeps something for its readers that expires.</summary>
+    bool NeedsSweep { get; }
+
+    /// <summary>
+    /// Lets this server's own time pass, which no replicated state may depend on. It may wake polls.
+    /// </summary>
+    void Sweep(TimeSpan elapsed);
+
     /// <summary>
     /// The cost, in the current state, of a request that may be long (<see cref="ILongRequests.IsLong"/>).
     /// </summary>

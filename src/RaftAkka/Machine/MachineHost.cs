@@ -20,6 +20,7 @@ internal sealed class MachineHost : UntypedActor
     private readonly QueryRunner _queries;
     private readonly ViewReads _views;
     private readonly Subscriptions _subscriptions;
+    private readonly ViewSweeper _sweeper;
     private readonly SnapshotTaker _taker;
     private readonly SnapshotLoader _loader;
     private readonly DigestCaptures _digests;
@@ -33,6 +34,7 @@ internal sealed class MachineHost : UntypedActor
         _views = new ViewReads(features, Self, executor, answers);
         _subscriptions = new Subscriptions(features.Polling, Context, answers);
         _queries = new QueryRunner(features, Self, _gate, answers, _subscriptions, _views);
+        _sweeper = new ViewSweeper(features.Views, Context, _gate, _subscriptions);
         _taker = new SnapshotTaker(features.Machine, _applier, snapshots, NewFailureLog());
         _loader = new SnapshotLoader(features.Machine, _applier, snapshots.Store, _gate, Context);
         _digests = new DigestCaptures(features.Machine, features.Digest, Context);
@@ -45,7 +47,13 @@ internal sealed class MachineHost : UntypedActor
         Func<MachineFeatures> create, MachineSnapshots snapshots, IMachineExecutor executor) =>
         Akka.Actor.Props.Create(() => new MachineHost(create, snapshots, executor));
 
-    protected override void PostStop() => _subscriptions.Stop();
+    protected override void PreStart() => _sweeper.Schedule();
+
+    protected override void PostStop()
+    {
+        _subscriptions.Stop();
+        _sweeper.Stop();
+    }
 
     // An exception from the machine stops this actor, and its supervisors log it.
     protected override bool AroundReceive(Receive receive, object message)
@@ -64,7 +72,7 @@ internal sealed class MachineHost : UntypedActor
     {
         switch (message)
         {
-            case RestoreEnded ended: OnRestoreEnded(ended); break;
+            case RestoreEnded ended: _loader.OnEnded(ended); break;
             case MachineGate.WorkEnded ended: _gate.OnWorkEnded(ended); break;
             case MachineGate.Resume: _gate.OnResume(Handle); break;
             case var _ when _gate.MustWait: _gate.Hold(message, Sender); break;
@@ -80,13 +88,15 @@ internal sealed class MachineHost : UntypedActor
             case AnswerQueries queries: OnAnswerQueries(queries, from); break;
             case AnswersSent: OnAnswersSent(); break;
             case ViewReads.ReadEnded ended: _views.OnReadEnded(ended); break;
+            case ViewSweeper.Due: _sweeper.OnDue(); break;
+            case LeaderKnown leader: _subscriptions.OnLeaderKnown(leader.IsKnown); break;
             case Subscriptions.AskPolls: _subscriptions.OnAskPolls(); break;
             case Subscriptions.PollsDue: _subscriptions.OnPollsDue(); break;
             case Terminated stopped: _subscriptions.OnSessionStopped(stopped.ActorRef); break;
             case SessionEvent activity: OnSessionEvent(activity, from); break;
             case CaptureSnapshot: OnCaptureSnapshot(from); break;
             case SnapshotWritten or SnapshotNotWritten: _taker.OnEnded(message); break;
-            case RestoreSnapshot restore: _loader.Begin(restore.Snapshot, from); break;
+            case RestoreSnapshot restore: OnRestoreSnapshot(restore, from); break;
             case CaptureDigest capture: OnCaptureDigest(capture, from); break;
             case DigestComputed computed: _digests.OnComputed(computed); break;
             case SuspendMachine: OnSuspendMachine(from); break;
@@ -148,10 +158,12 @@ internal sealed class MachineHost : UntypedActor
         OnStateChanged(server);
     }
 
-    private void OnRestoreEnded(RestoreEnded ended)
+    // A restore can take minutes, and other servers can answer meanwhile.
+    private void OnRestoreSnapshot(RestoreSnapshot restore, IActorRef server)
     {
-        _loader.OnEnded(ended);
-        _subscriptions.AskWoken();
+        _subscriptions.AnswerAll();
+        Refuse([.. _subscriptions.GiveUp(), .. _views.GiveUp()], server);
+        _loader.Begin(restore.Snapshot, server);
     }
 
     private void OnSessionEvent(SessionEvent activity, IActorRef leader)

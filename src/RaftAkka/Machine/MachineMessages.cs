@@ -29,7 +29,7 @@ internal sealed record Applied(LogIndex Through, SessionsNow Sessions = default)
 /// <param name="Reason">What is unknown, and what to do.</param>
 internal sealed record MachineSuspended(string Reason);
 
-/// <summary>The suspended machine does not serve these clients. The server refuses their requests.</summary>
+/// <summary>The machine cannot serve these clients. The server refuses their requests.</summary>
 /// <param name="Commands">The clients' sessions that wait for an entry to be applied.</param>
 /// <param name="Queries">The queries.</param>
 internal sealed record ClientsNotServed(IReadOnlyList<Waiter> Commands, IReadOnlyList<QueuedRead> Queries)
@@ -77,6 +77,9 @@ internal readonly record struct QueuedRead(IActorRef From, long Batch, ReadOnlyM
 internal sealed record QueriesAnswered(
     long Batch, IReadOnlyList<CommandResult> Results, int Bytes = 0, AnswerQuota? Quota = null)
     : INoSerializationVerificationNeeded;
+
+/// <summary>The node tells the machine whether its server has a leader, without which no changes come.</summary>
+internal sealed record LeaderKnown(bool IsKnown);
 
 /// <summary>The machine may answer queries again: see <see cref="AnswerQuota.IsExhausted"/>.</summary>
 internal sealed class AnswersSent

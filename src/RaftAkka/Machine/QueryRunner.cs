@@ -32,7 +32,7 @@ internal sealed class QueryRunner(
         while (next < queries.Reads.Count
             && bytes < QueryAnswers.BytesPerTurnMax && count < QueriesPerTurnMax)
         {
-            var turn = Begin(new OpenRead(queries.Reads[next++], queries.Quota));
+            var turn = Begin(new OpenRead(queries.Reads[next++], queries.Quota), server);
             (bytes, count) = (bytes + turn.Bytes, count + turn.Queries);
         }
 
@@ -47,13 +47,14 @@ internal sealed class QueryRunner(
     }
 
     // Returns how much of the turn the read has used.
-    private (int Bytes, int Queries) Begin(in OpenRead open)
+    private (int Bytes, int Queries) Begin(in OpenRead open, IActorRef server)
     {
         var queries = open.Decode();
         if (open.Read.Polls is not null)
         {
             // A client sends one poll per batch. If there are more, it repeats those without a result.
-            if (subscriptions.TryBegin(open, queries[0], out var bytes)) return (bytes, QueriesPerPoll);
+            if (subscriptions.TryBegin(open, queries[0], server, out var bytes))
+                return (bytes, QueriesPerPoll);
             queries = [queries[0]];
         }
 

@@ -21,15 +21,17 @@ internal sealed class Subscriptions(ILongPolling? machine, IActorContext host, Q
     private readonly WaitingPolls _polls = new();
     private ICancelable? _dueCheck;
     private bool _continuesLater;
+    private bool _lacksLeader;
 
     private TimeSpan Now => host.System.Scheduler.MonotonicClock;
 
     /// <summary>Answers a poll, or lets it wait.</summary>
     /// <param name="open">The request.</param>
     /// <param name="query">Its query.</param>
+    /// <param name="server">Refuses the request if it cannot wait here.</param>
     /// <param name="bytes">The size of the answer, if there is one already.</param>
     /// <returns>False if the query cannot wait, and is an ordinary one.</returns>
-    public bool TryBegin(in OpenRead open, in Command query, out int bytes)
+    public bool TryBegin(in OpenRead open, in Command query, IActorRef server, out int bytes)
     {
         bytes = 0;
         var poll = new WaitingPoll(open, query.Sequence, Now + ILongPolling.TimeMax);
@@ -48,6 +50,13 @@ internal sealed class Subscriptions(ILongPolling? machine, IActorContext host, Q
         _polls.Add(poll);
         bytes = Ask(poll);
         if (poll.Place is null) return true;
+
+        if (_lacksLeader)
+        {
+            Close(poll);
+            server.Tell(new ClientsNotServed([], [open.Read]));
+            return true;
+        }
 
         host.Watch(poll.From);   // So that nothing remains of a client that leaves.
         ScheduleDueCheck();
@@ -69,6 +78,20 @@ internal sealed class Subscriptions(ILongPolling? machine, IActorContext host, Q
 
             if (_polls.TakeWoken() is { } poll) bytes += Ask(poll);
         }
+    }
+
+    /// <summary>No poll waits at a server without a leader: it may be cut off, or removed for good.</summary>
+    public void OnLeaderKnown(bool isKnown)
+    {
+        _lacksLeader = !isKnown;
+        if (_lacksLeader) AnswerAll();
+    }
+
+    /// <summary>Ends the time of all polls, so that their clients take their progress elsewhere.</summary>
+    public void AnswerAll()
+    {
+        _polls.WakeDue(TimeSpan.MaxValue);
+        AskWoken();
     }
 
     public void OnAskPolls()

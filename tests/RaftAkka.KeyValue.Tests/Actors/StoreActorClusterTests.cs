@@ -47,9 +47,8 @@ public sealed class StoreActorClusterTests()
         Assert.Equal("2", subscriber.ExpectMsg<RevisionChanges>().Changes.Single().ValueText);
 
         await _store.Ask<KeyVersion>(new Put("a", "3"));
-        await _store.Ask<KeyVersion>(new Put("a", "4"));
-        var last = await _store.Ask<KeyVersion>(new Put("a", "5"));
-        await _store.Ask<long>(new CompactStore(last.ModRevision));
+        var large = new Put("b", new string('x', 2_000_000));
+        await Task.WhenAll(Enumerable.Repeat(large, 10).Select(put => _store.Ask<KeyVersion>(put)));
         watch.Tell(WatchAck.Instance);
 
         // The watch has read nothing ahead, so the next change is gone.

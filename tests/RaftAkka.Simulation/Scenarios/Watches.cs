@@ -1,6 +1,7 @@
 using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Wire;
 using RaftAkka.Simulation.Workloads;
+using RaftAkka.TestKit.Checks;
 using RaftAkka.TestKit.Worlds;
 
 namespace RaftAkka.Simulation.Scenarios;
@@ -38,10 +39,11 @@ public sealed class Watches
         story.RunFor(2 * Story.Second);   // Until all of them know all servers.
         for (var round = 0; round < 4; round++) story.Puts("writer", keys);
 
-        // Users still reach the follower, and some wait there. It misses more than a snapshot has, so it gets one.
+        // The follower misses more than a snapshot has, so it gets one. The users miss the same changes.
         story.RunFor(Story.Second);
         var follower = story.Followers[0];
         story.Isolate(follower);
+        foreach (var name in names) story.CutsOff(name);
         for (var round = 0; round < 70; round++)
         {
             story.EachCallsPut(keys);
@@ -49,7 +51,10 @@ public sealed class Watches
         }
 
         world.Network.MendAll();
+        foreach (var name in names) story.CutsOff(name);
         story.RunUntil(() => follower.Applied == world.Machines.CommandsApplied, "the follower has caught up");
+        world.Network.MendAll();
+        story.RunFor(15 * Story.Second);   // Until the users have continued, some at the follower.
 
         var leader = story.Leader;
         leader.Kill("with the watches that wait there");
@@ -67,46 +72,26 @@ public sealed class Watches
     private static long RevisionOf(SimulatedServer server) =>
         ReplyReader.Watch(server.Query(Request.Watching(new(new WatchQuery(KeyRange.All), new(-1)))))!.Next.After;
 
-    /// <summary>After a snapshot was installed, the watches that wait continue with its revision.</summary>
+    /// <summary>After a snapshot was installed, watches continue with its revision.</summary>
     private sealed class SkipsInstalled : Breakage
     {
         public override IStateMachine Machine(IStateMachine machine) => new Skipping(machine);
 
-        private sealed class Skipping(IStateMachine machine) : IStateMachine, ILongPolling
+        private sealed class Skipping(IStateMachine machine) : MachineDecorator(machine)
         {
-            private int _installed;
+            private WatchCursor _installed;
 
-            public ReadOnlyMemory<byte> Apply(in CommittedCommand command) => machine.Apply(command);
-
-            public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => machine.Query(query);
-
-            public ISnapshotSource CaptureSnapshot() => machine.CaptureSnapshot();
-
-            public void Restore(Stream snapshot)
+            public override void Restore(Stream snapshot)
             {
-                _installed++;
-                machine.Restore(snapshot);
+                base.Restore(snapshot);
+                _installed = new WatchCursor(ReplyReader.StoreStatus(Query(Request.Status()))!.Revision);
             }
 
-            public ILongPoll? BeginPoll(ReadOnlyMemory<byte> query, Action wake) =>
-                ((ILongPolling)machine).BeginPoll(query, wake) is { } poll ? new Poll(this, poll, _installed) : null;
-
-            private sealed class Poll(Skipping machine, ILongPoll poll, int installed) : ILongPoll
-            {
-                public bool TryAnswer(out ReadOnlyMemory<byte> answer)
-                {
-                    if (machine._installed == installed) return poll.TryAnswer(out answer);
-
-                    answer = Answer();
-                    return true;
-                }
-
-                public ReadOnlyMemory<byte> Answer() => machine._installed == installed
-                    ? poll.Answer()
-                    : machine.Query(Request.Watching(new(new WatchQuery(KeyRange.All), new(-1))));
-
-                public void Dispose() => poll.Dispose();
-            }
+            public override ILongPoll? BeginPoll(ReadOnlyMemory<byte> query, Action wake) => base.BeginPoll(
+                Request.TryDecode(query.Span, out var request) && request.Watch.Cursor.After < _installed.After
+                    ? Request.Watching(request.Watch with { Cursor = _installed })
+                    : query,
+                wake);
         }
     }
 }

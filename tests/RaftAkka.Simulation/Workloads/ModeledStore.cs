@@ -18,6 +18,7 @@ internal sealed class ModeledStore(SimulatedCluster<KeyValueMachine> cluster)
     private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromMinutes(2);
 
     private readonly ModelCheck _check = new();
+    private readonly List<long> _compactedAtStep = [0];
 
     private StoreModel Model => _check.Model;
 
@@ -46,6 +47,11 @@ internal sealed class ModeledStore(SimulatedCluster<KeyValueMachine> cluster)
             step.Tick is { } elapsed ? _check.Ticked(elapsed, machine)
             : step.Command.IsFromLeader ? _check.Led(step.Command.Body.Span, machine)
             : _check.Applied(step.Command.Body.Span, result, machine));
+        _compactedAtStep.Add(Model.CompactedRevision);
+
+        // Tail and lists get room for a few changes, or for none.
+        while (machine is MachineDecorator decorator) machine = decorator.Inner;
+        StoreMemory.Limit((KeyValueMachine)machine, Model.Revision / 16 % 4 * 1_000);
     }
 
     private async Task CallAsync(SimulatedUser user)
@@ -95,7 +101,7 @@ internal sealed class ModeledStore(SimulatedCluster<KeyValueMachine> cluster)
             }
             catch (KeyValueRefusedException refused) when (refused.Reason == KeyValueRefusal.Compacted)
             {
-                check.Compacted(Model.CompactedRevision);
+                check.Compacted(Model.CompactedRevision, _compactedAtStep[(int)cluster.World.Machines.LatestRestored]);
             }
             catch (OperationCanceledException) when (end.IsCancellationRequested)
             {

@@ -7,7 +7,8 @@ using RaftAkka.TestKit.Worlds;
 namespace RaftAkka.Simulation.Workloads;
 
 /// <summary>A user that watches all keys from the first revision on, and notes what it gets.</summary>
-internal sealed class WatchingUser(World world, SimulatedClient client)
+internal sealed class WatchingUser(
+    World world, SimulatedClient client, ReadConsistency reads = ReadConsistency.Linearizable)
 {
     private static readonly WatchQuery Query = new(KeyRange.All) { From = 1, WithPrevious = true };
 
@@ -20,8 +21,12 @@ internal sealed class WatchingUser(World world, SimulatedClient client)
 
     public void Watch()
     {
-        var request = Request.Watching(new WatchRequest(Query, _progress.Cursor, IsCurrent: true));
-        client.Call(new ClientCall(ClientCallKind.Query, request, TimeSpan.FromDays(1)) { IsLongPoll = true }, (reply, failure) =>
+        var request = Request.Watching(new WatchRequest(Query, _progress.Cursor, reads == ReadConsistency.Linearizable));
+        var call = new ClientCall(ClientCallKind.Query, request, TimeSpan.FromDays(1))
+        {
+            IsLongPoll = true, Consistency = reads,
+        };
+        client.Call(call, (reply, failure) =>
         {
             if (reply is not { } answer || ReplyReader.Status(answer) != ReplyStatus.Done)
             {

@@ -18,6 +18,7 @@ internal sealed class WatchCheck(StoreModel model, WatchQuery query)
     public void Received(RevisionChanges returned)
     {
         var revision = returned.Revision;
+        if (revision == Last && returned.Changes.Count == 0 && query.WithProgress) return;   // An idle store.
         if (revision == Last) Broken ??= $"not unique: revision {revision} comes twice";
         if (revision < Last) Broken ??= $"not ordered: revision {revision} comes after {Last}";
         if (revision > model.Revision) Broken ??= $"not bookmarkable: revision {revision} does not exist yet";
@@ -31,9 +32,13 @@ internal sealed class WatchCheck(StoreModel model, WatchQuery query)
     }
 
     /// <summary>The watcher hears that its next revision was compacted, and continues after the earliest one.</summary>
-    public void Compacted(long earliest)
+    /// <param name="earliest">The revision at which the history begins.</param>
+    /// <param name="unknownThrough">The server has started from a snapshot without the changes up to this revision.</param>
+    public void Compacted(long earliest, long unknownThrough)
     {
         if (Last >= earliest) Broken ??= $"not resumable: refused after revision {Last}, although the history begins at {earliest}";
+        else if (Last >= unknownThrough && !HasOwnChangeUpTo(earliest))
+            Broken ??= $"ended without a reason: none of its keys changed from revision {Last + 1} to {earliest}";
         Last = earliest;
     }
 
@@ -46,6 +51,9 @@ internal sealed class WatchCheck(StoreModel model, WatchQuery query)
 
     /// <summary>Whether the model has a change that the watcher has yet to get.</summary>
     public bool IsBehind() => Enumerable.Range((int)Last + 1, (int)(model.Revision - Last)).Any(next => Expected(next).Length > 0);
+
+    private bool HasOwnChangeUpTo(long revision) => Enumerable.Range((int)Last + 1, (int)(revision - Last))
+        .Any(next => model.ChangesOf(next).Any(change => ModelRules.Contains(query.Keys, change.Key)));
 
     private string Expected(long revision) => string.Join(' ', model.ChangesOf(revision)
         .Where(change => query.Only is not { } kind || kind == (change.After is null ? ChangeKind.Delete : ChangeKind.Put))

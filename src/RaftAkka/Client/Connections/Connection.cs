@@ -36,6 +36,9 @@ internal sealed class Connection(ClientContext context, IActorRef session, Clien
     /// <summary>The number of the latest read sent to the server. Of two idle servers, the one with the lower number is next.</summary>
     public long LastRead { get; set; }
 
+    /// <summary>Until when other servers get the polls, because this one has refused one.</summary>
+    public TimeSpan AvoidedUntil { get; set; }
+
     /// <summary>When the next keep-alive renews the client's session.</summary>
     public TimeSpan RenewalDue => _lastRenewed + context.Settings.KeepAliveInterval;
 

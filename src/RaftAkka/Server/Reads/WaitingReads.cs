@@ -11,7 +11,7 @@ namespace RaftAkka.Server.Reads;
 /// covers everything that was acknowledged before the read arrived, and is passed to the machine after the
 /// entries up to this index.
 /// </summary>
-internal sealed class WaitingReads(ServerContext server)
+internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = null)
 {
     /// <summary>
     /// How long a read waits for the entries up to its index. They may never come: the server may have been removed or
@@ -36,9 +36,9 @@ internal sealed class WaitingReads(ServerContext server)
     public bool TryAdmit(SendQueries read, IActorRef from, out QueuedRead queued)
     {
         queued = default;
-        if (server.MachineHealth.Suspension is { } suspension)
+        if (ObstacleTo(read) is { } obstacle)
         {
-            server.Refuse(from, read.Batch, RefusalReason.Busy, suspension);
+            server.Refuse(from, read.Batch, RefusalReason.Busy, obstacle);
             return false;
         }
 
@@ -132,6 +132,18 @@ internal sealed class WaitingReads(ServerContext server)
     {
         Refuse(_ahead.UnorderedItems.SelectMany(waiting => waiting.Element.Reads));
         _ahead.Clear();
+    }
+
+    // A read does not wait here if another server can answer it. An impaired leader hands over by itself.
+    private string? ObstacleTo(SendQueries read)
+    {
+        if (server.MachineHealth.Suspension is { } suspension) return suspension;
+        if (server.View.Current.Leader == server.Id) return null;
+        if (server.MachineHealth.IsImpaired)
+            return server.MachineHealth.Problem ?? $"{server.Id} is restoring a snapshot";
+
+        var needsEntries = read.IsLongPoll || read.Consistency != ReadConsistency.Stale;
+        return needsEntries && disk is { State: DiskState.Full } ? $"the disk of {server.Id} is full" : null;
     }
 
     // The machine's mailbox already contains the entries, so they are applied before the reads.

@@ -33,10 +33,10 @@ internal sealed class RoleContext
         Bootstrap = new Bootstrap(server, Members);
         Log = new LogWriter(server, Members);
         VoteLease = new VoteLease(server, Members);
-        Reads = new WaitingReads(server);
+        Disk = new DiskMonitor(server);
+        Reads = new WaitingReads(server, Disk);
         Applier = new Applier(server, Reads);
         Snapshots = new SnapshotKeeper(server, Members, Log, Applier, new OwnReplica(server, Applier));
-        Disk = new DiskMonitor(server);
         Elections = new Elections(server, Members, Bootstrap, VoteLease, Disk, Snapshots);
     }
 

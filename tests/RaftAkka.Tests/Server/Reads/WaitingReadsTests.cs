@@ -39,6 +39,17 @@ public sealed class WaitingReadsTests
     }
 
     [Fact]
+    public void No_read_waits_at_a_follower_that_restores_a_snapshot()
+    {
+        _sam.Server.MachineHealth.OnRestoring();
+        Assert.False(_reads.TryAdmit(Query(1), _sam.Cora, out _));
+        Assert.Equal(RefusalReason.Busy, _sam.Cora.Hears<ProposalRefused>().Reason);
+
+        _sam.Server.MachineHealth.OnRestored();
+        Assert.True(_reads.TryAdmit(Query(2), _sam.Cora, out _));
+    }
+
+    [Fact]
     public void Long_polls_leave_room_for_other_reads()
     {
         var poll = Query(1) with { IsLongPoll = true };

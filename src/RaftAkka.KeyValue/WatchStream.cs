@@ -1,0 +1,118 @@
+using System.Runtime.CompilerServices;
+using RaftAkka.Client;
+using RaftAkka.KeyValue.Data;
+using RaftAkka.KeyValue.Wire;
+using RaftAkka.Protocol;
+
+namespace RaftAkka.KeyValue;
+
+/// <summary>The requests of one watch: one poll after the other, and queries to report progress.</summary>
+internal sealed class WatchStream
+{
+    private readonly IRaftClient _raft;
+    private readonly WatchQuery _query;
+    private readonly ReadConsistency _reads;
+    private readonly WatchProgress _progress;
+    private readonly CancellationToken _stop;
+
+    // A poll stays open while progress is reported, because its server would keep it in any case.
+    private (Task<ReadOnlyMemory<byte>> Reply, WatchCursor Cursor)? _poll;
+    private Task? _progressRequest;
+
+    // The revision up to which a progress report is owed.
+    private long? _owed;
+    private bool _isRunning;
+
+    private WatchStream(IRaftClient raft, WatchQuery query, ReadConsistency reads, CancellationToken stop) =>
+        (_raft, _query, _reads, _progress, _stop) = (raft, query, reads, new WatchProgress(query), stop);
+
+    /// <param name="raft">The client.</param>
+    /// <param name="query">The changes to return.</param>
+    /// <param name="reads">The consistency of the polls.</param>
+    /// <param name="progressRequest">The first request for progress since the watch was created.</param>
+    /// <param name="cancellationToken">Ends the watch.</param>
+    public static async IAsyncEnumerable<RevisionChanges> ReadAsync(
+        IRaftClient raft, WatchQuery query, ReadConsistency reads, Task? progressRequest,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var stream =
+            new WatchStream(raft, query, reads, cancellationToken) { _progressRequest = progressRequest };
+        while (true)
+        {
+            var next = stream._owed is { } owed ? stream.CatchUpAsync(owed) : stream.WaitAsync();
+            foreach (var revision in await next.ConfigureAwait(false)) yield return revision;
+        }
+    }
+
+    private async Task<IReadOnlyList<RevisionChanges>> WaitAsync()
+    {
+        var (poll, cursor) = _poll ??= (AskAsync(_progress.Cursor, waits: true), _progress.Cursor);
+        if (_progressRequest is { } request && cursor.After >= 0
+            && await Task.WhenAny(request, poll).ConfigureAwait(false) == request)
+        {
+            _progressRequest = _query.ProgressRequests!.Next;
+            _owed = await CurrentRevisionAsync().ConfigureAwait(false);
+            return [];
+        }
+
+        var reply = await poll.ConfigureAwait(false);
+        _poll = null;
+        if (cursor != _progress.Cursor) return [];   // A progress report has overtaken the poll.
+
+        var revisions = Take(reply);
+        return _query.WithProgress && _progress.Cursor == cursor ? Report() : revisions;
+    }
+
+    private async Task<IReadOnlyList<RevisionChanges>> CatchUpAsync(long owed)
+    {
+        if (_progress.Cursor.After >= owed)
+        {
+            _owed = null;
+            return Report();
+        }
+
+        try
+        {
+            var revisions = Take(await AskAsync(_progress.Cursor, waits: false).ConfigureAwait(false));
+            return revisions is [{ Changes.Count: 0 }] ? [] : revisions;
+        }
+        catch (QueryFailedException)
+        {
+            // Unlike a query, this poll waits until the cluster is back. It fails if the client was stopped.
+            await CurrentRevisionAsync().ConfigureAwait(false);
+            return [];
+        }
+    }
+
+    private async Task<long> CurrentRevisionAsync() =>
+        Decode(await AskAsync(new WatchCursor(-1), waits: true).ConfigureAwait(false)).Next.After;
+
+    private async Task<ReadOnlyMemory<byte>> AskAsync(WatchCursor cursor, bool waits)
+    {
+        // A watch that begins with the current revision needs a current one.
+        var reads = cursor.After < 0 || !waits ? ReadConsistency.Linearizable : _reads;
+        var request = new WatchRequest(_query, cursor, reads == ReadConsistency.Linearizable);
+        var reply = await SendAsync(request).ConfigureAwait(false);
+        if (!_isRunning || ReplyReader.Status(reply) != ReplyStatus.Compacted) return reply;
+
+        // Only the second attempt has the flag, because older servers do not know it.
+        var second = await SendAsync(request with { IsRunning = true }).ConfigureAwait(false);
+        return ReplyReader.Status(second) == ReplyStatus.Malformed ? reply : second;
+
+        Task<ReadOnlyMemory<byte>> SendAsync(WatchRequest watch) => waits
+            ? _raft.LongPollAsync(Request.Watching(watch), reads, _stop)
+            : _raft.QueryAsync(Request.Watching(watch), reads, cancellationToken: _stop);
+    }
+
+    private IReadOnlyList<RevisionChanges> Take(ReadOnlyMemory<byte> reply)
+    {
+        _isRunning = true;
+        return _progress.Take(Decode(reply)) ?? throw KeyValueClient.NoAnswerTo("a watch");
+    }
+
+    private RevisionChanges[] Report() => [new RevisionChanges(_progress.Cursor.After, [])];
+
+    private static WatchAnswer Decode(ReadOnlyMemory<byte> reply) =>
+        ReplyReader.Watch(KeyValueClient.Done(reply, "a watch"))
+        ?? throw KeyValueClient.NoAnswerTo("a watch");
+}
