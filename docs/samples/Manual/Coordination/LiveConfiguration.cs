@@ -13,19 +13,14 @@ public sealed class LiveConfiguration(IKeyValueClient store)
 
     public async Task FollowAsync(CancellationToken stop)
     {
-        while (true)
+        await foreach (var update in store.ListAndWatchAsync(Keys, stop))
         {
-            var found = await store.RangeAsync(new RangeQuery(Keys), cancellationToken: stop);
-            Current = found.Entries.ToImmutableDictionary(entry => entry.KeyText, entry => entry.ValueText);
-            try
-            {
-                await foreach (var change in store.WatchAsync(Keys, from: found.Revision + 1, stop))
-                    Current = change.IsDelete ? Current.Remove(change.KeyText) : Current.SetItem(change.KeyText, change.ValueText);
-            }
-            catch (KeyValueRefusedException refused) when (refused.Reason == KeyValueRefusal.Compacted)
-            {
-                // This process was paused for longer than the history reaches back. It begins anew.
-            }
+            var next = update.IsWholeState ? Current.Clear() : Current;
+            foreach (var change in update.Changes)
+                next = change.IsDelete
+                    ? next.Remove(change.KeyText)
+                    : next.SetItem(change.KeyText, change.ValueText);
+            Current = next;
         }
     }
 }
