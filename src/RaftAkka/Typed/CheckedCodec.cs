@@ -50,14 +50,14 @@ internal static class CheckedCodec
         var bytes = buffer is ChunkBuffer chunks ? chunks.Bytes : new(((MemoryStream)buffer).ToArray());
 
         // Compared as a request, because few formats keep which objects are shared.
-        ReadBack.Require(
+        RoundTrip.Require(
             state, shape, ValueRole.Request, () => codec.ReadState(ChunkBuffer.Open(bytes), type));
         return bytes;
     }
 
     private static void Check(
         IStateMachineCodec codec, object? value, Type type, ValueRole role, byte[] bytes) =>
-        ReadBack.Require(
+        RoundTrip.Require(
             value, ShapeCatalog.Foreign.Of(type), role,
             () => role == ValueRole.Reply ? codec.DecodeReply(bytes, type)
                 : codec.DecodeRequest(bytes, type));

@@ -103,7 +103,7 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
             {
                 var plain = _plain.WriteMessage(value, type, role);
                 var copy = _plain.ReadMessage(plain, type, role);
-                if (new Comparison(role, isPlain: true).Find(value, copy, shape) is null) return plain;
+                if (new ValueDiff(role, isPlain: true).Find(value, copy, shape) is null) return plain;
 
                 lossy = plain;
             }
@@ -123,7 +123,7 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
     private static byte[] EncodeFields(object? value, Shape shape, ValueRole role)
     {
         var fields = FieldWriter.Write(value, shape, role);
-        ReadBack.Require(value, shape, role, () => FieldReader.Read(fields, shape, role));
+        RoundTrip.Require(value, shape, role, () => FieldReader.Read(fields, shape, role));
         return fields.ToArray();
     }
 
@@ -139,7 +139,7 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
 
         var bytes = FieldWriter.Write(state, shape, ValueRole.State);
         if (!plain.IsEmpty) bytes = Preamble.Join(bytes, plain);
-        ReadBack.Require(state, shape, ValueRole.State, () => DecodeState(bytes, shape.Type));
+        RoundTrip.Require(state, shape, ValueRole.State, () => DecodeState(bytes, shape.Type));
         return bytes;
     }
 
@@ -153,8 +153,8 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
 
             var json = _plain.WriteState(state, shape.Type);
             var copy = _plain.ReadState(json, shape.Type);
-            var isExact = new Comparison(ValueRole.State, isPlain: true).Find(state, copy, shape) is null;
-            return isExact || Comparison.AreSame(state, copy, shape) ? (json, isExact) : default;
+            var isExact = new ValueDiff(ValueRole.State, isPlain: true).Find(state, copy, shape) is null;
+            return isExact || ValueDiff.AreSame(state, copy, shape) ? (json, isExact) : default;
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {

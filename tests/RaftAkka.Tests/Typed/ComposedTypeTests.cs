@@ -15,11 +15,11 @@ namespace RaftAkka.Tests.Typed;
 /// </summary>
 public sealed class ComposedTypeTests
 {
-    private const int Layers = 46;
+    internal const int Layers = 46;
 
     private static readonly JsonStateMachineCodec Web = new(JsonSerializerOptions.Web);
 
-    private static readonly Sample[] Scalars =
+    private static readonly Composed[] Scalars =
     [
         OneOf(text => string.Join('.', text.Select(unit => (int)unit)), "", "ann", "é\" :😀", "a😀"[..2]),
         OneOf(number => $"{number}", 0, -1, int.MaxValue),
@@ -33,7 +33,7 @@ public sealed class ComposedTypeTests
         OneOf(number => $"{number}", BigInteger.Zero, BigInteger.Pow(7, 50)),
         OneOf<byte[]>(Convert.ToHexString, [], [1, 255]),
         OneOf<Positional<long?>>(box => $"{box.Value}", new(null), new(0), new(5)),
-        new Sample<Random>(_ => new Random(1), _ => "", IsStorable: false),
+        new Composed<Random>(_ => new Random(1), _ => "", IsStorable: false),
     ];
 
     [Fact]
@@ -49,111 +49,111 @@ public sealed class ComposedTypeTests
         });
     }
 
-    private static Sample<T> OneOf<T>(Func<T, string> show, params T[] values)
+    private static Composed<T> OneOf<T>(Func<T, string> show, params T[] values)
         where T : notnull => new(random => values[random.Next(values.Length)], show, IsStorable: true);
+}
 
-    private abstract record Sample
+internal abstract record Composed
+{
+    public abstract Composed Wrap(int layer);
+
+    public abstract void Check(Random random, JsonStateMachineCodec codec);
+}
+
+internal sealed record Composed<T>(Func<Random, T> Make, Func<T, string> Show, bool IsStorable) : Composed
+    where T : notnull
+{
+    public override void Check(Random random, JsonStateMachineCodec codec)
     {
-        public abstract Sample Wrap(int layer);
-
-        public abstract void Check(Random random, JsonStateMachineCodec codec);
-    }
-
-    private sealed record Sample<T>(Func<Random, T> Make, Func<T, string> Show, bool IsStorable) : Sample
-        where T : notnull
-    {
-        public override void Check(Random random, JsonStateMachineCodec codec)
+        var value = Make(random);
+        if (!IsStorable)
         {
-            var value = Make(random);
-            if (!IsStorable)
-            {
-                Trips.IsRefused("Random", () => Trips.Sent(value, codec));
-                Trips.IsRefused("Random", () => Trips.Answered(value, codec));
-                Trips.IsRefused("Random", () => new Keeper<T>(value, codec));
-                return;
-            }
-
-            var expected = Show(value);
-            Assert.All(Trips.AllWays(value, codec), copy => Assert.Equal(expected, Show(copy)));
-            if (codec == Web) return;
-
-            // An older server decodes the same command, or none.
-            var (request, older) = (Trips.Request(value), value);
-            _ = Record.Exception(() => older = JsonSerializer.Deserialize<T>(request, Trips.OlderServer)!);
-            Assert.Equal(expected, Show(older));
+            Trips.IsRefused("Random", () => Trips.Sent(value, codec));
+            Trips.IsRefused("Random", () => Trips.Answered(value, codec));
+            Trips.IsRefused("Random", () => new Keeper<T>(value, codec));
+            return;
         }
 
-        // Each layer is a lambda, so that only the chosen one is compiled for this T.
-        public override Sample Wrap(int layer) => new Func<Sample>[Layers]
-        {
-            () => One(one => new Positional<T>(one), box => box.Value),
-            () => One(one => new RecordStruct<T>(one), box => box.Value),
-            () => One(one => new TwoConstructors<T>(one), box => box.Value),
-            () => One(one => new Settable<T> { Value = one }, box => box.Value),
-            () => One(PrivateSetter<T>.Of, box => box.Value),
-            () => One(one => new PrimaryConstructor<T>(one), box => box.Reveal()),
-            () => One(one => new GetOnlyStruct<T>(one), box => box.Value),
-            () => One(one => new GetOnlyList<T> { Items = { [0] = one } }, box => box.Items.Single()),
-            () => One(one => new ReadOnlyView<T>().With(one), box => box.Items.Single()),
-            () => One(one => new IgnoredField<T> { Value = one }, box => box.Value),
-            () => One(one => new ListSubclass<T> { Extra = one }, box => box.Extra),
-            () => One<Base<T>>(one => new Derived<T>(one), box => ((Derived<T>)box).Value),
-            () => One(
-                one => new Ring<T> { Value = one }.Closed(), box => box.Others.First().Others.First().Value),
-            () => One(one => (1, one), pair => pair.one),
-            () => One(one => Tuple.Create(one, "a"), pair => pair.Item1),
-            () => One(one => new { Value = one }, box => box.Value),
-            () => One(one => new[,] { { one, one, one }, { one, one, one } }, grid => grid[1, 2]),
-            () => One(one => new Dictionary<T, int> { [one] = 1 }, map => map.Keys.Single()),
-            () => One(one => new PriorityQueue<T, int>([(one, 1)]), queue => queue.Peek()),
-            () => One(one => new ReadOnlyMemory<T>([one]), memory => memory.Span[0]),
-            () => Many(all => all),
-            () => Many(all => all.ToList()),
-            () => Many<IReadOnlyList<T>>(all => [.. all]),
-            () => Many<IEnumerable<T>>(all => new Queue<T>(all)),
-            () => Many<IReadOnlyCollection<T>>(all => new Stack<T>(all)),
-            () => Many<IImmutableList<T>>(all => all.ToImmutableList()),
-            () => Many(all => new Stack<T>(all)),
-            () => Many(all => new ConcurrentQueue<T>(all)),
-            () => Many(all => new LinkedList<T>(all)),
-            () => Many(all => new ObservableCollection<T>(all)),
-            () => Many(all => all.AsReadOnly()),
-            () => Many(all => all.ToImmutableArray()),
-            () => Many(ImmutableStack.CreateRange),
-            () => Many(ImmutableQueue.CreateRange),
-            () => Set(all => all.ToHashSet()),
-            () => Set(all => all.ToImmutableHashSet()),
-            () => Set(all => all.ToFrozenSet()),
-            () => Set<IReadOnlySet<T>>(all => all.ToHashSet()),
-            () => Map(all => all),
-            () => Map(all => new ConcurrentDictionary<string, T>(all, StringComparer.OrdinalIgnoreCase)),
-            () => Map(all => all.ToImmutableDictionary()),
-            () => Map(all => all.ToFrozenDictionary(StringComparer.OrdinalIgnoreCase)),
-            () => Map<IReadOnlyDictionary<string, T>>(all => all.AsReadOnly()),
-            () => Map<IReadOnlyDictionary<string, T>>(
-                all => all.ToDictionary(StringComparer.OrdinalIgnoreCase)),
-            () => Map(all => new SortedDictionary<string, T>(all, StringComparer.Ordinal), isOrdered: true),
-            () => Map(all => new OrderedDictionary<string, T>(all), isOrdered: true),
-        }[layer]();
+        var expected = Show(value);
+        Assert.All(Trips.AllWays(value, codec), copy => Assert.Equal(expected, Show(copy)));
+        if (codec != Trips.Codec) return;
 
-        private Sample<TBox> One<TBox>(Func<T, TBox> wrap, Func<TBox, T> unwrap)
-            where TBox : notnull => new(random => wrap(Make(random)), box => Show(unwrap(box)), IsStorable);
-
-        private Sample<TAll> Many<TAll>(Func<T[], TAll> collect, bool isOrdered = true)
-            where TAll : IEnumerable<T> => new(
-                random => collect([Make(random), Make(random), Make(random)]),
-                all => Join(all.Select(Show), isOrdered), IsStorable);
-
-        private Sample<TAll> Set<TAll>(Func<T[], TAll> collect)
-            where TAll : IEnumerable<T> => Many(collect, isOrdered: false);
-
-        private Sample<TAll> Map<TAll>(Func<Dictionary<string, T>, TAll> collect, bool isOrdered = false)
-            where TAll : IReadOnlyDictionary<string, T> => new(
-                random => collect(new() { ["zoe"] = Make(random), ["Ann"] = Make(random) }),
-                all => Join(all.Select(one => one.Key + Show(one.Value)), isOrdered) + all.ContainsKey("ZOE"),
-                IsStorable);
-
-        private static string Join(IEnumerable<string> items, bool isOrdered) =>
-            $"[{string.Join(',', isOrdered ? items : items.Order(StringComparer.Ordinal))}]";
+        // An older server decodes the same command, or none.
+        var (request, older) = (Trips.Request(value), value);
+        _ = Record.Exception(() => older = JsonSerializer.Deserialize<T>(request, Trips.OlderServer)!);
+        Assert.Equal(expected, Show(older));
     }
+
+    // Each layer is a lambda, so that only the chosen one is compiled for this T.
+    public override Composed Wrap(int layer) => new Func<Composed>[ComposedTypeTests.Layers]
+    {
+        () => One(one => new Positional<T>(one), box => box.Value),
+        () => One(one => new RecordStruct<T>(one), box => box.Value),
+        () => One(one => new TwoConstructors<T>(one), box => box.Value),
+        () => One(one => new Settable<T> { Value = one }, box => box.Value),
+        () => One(PrivateSetter<T>.Of, box => box.Value),
+        () => One(one => new PrimaryConstructor<T>(one), box => box.Reveal()),
+        () => One(one => new GetOnlyStruct<T>(one), box => box.Value),
+        () => One(one => new GetOnlyList<T> { Items = { [0] = one } }, box => box.Items.Single()),
+        () => One(one => new ReadOnlyView<T>().With(one), box => box.Items.Single()),
+        () => One(one => new IgnoredField<T> { Value = one }, box => box.Value),
+        () => One(one => new ListSubclass<T> { Extra = one }, box => box.Extra),
+        () => One<Base<T>>(one => new Derived<T>(one), box => ((Derived<T>)box).Value),
+        () => One(
+            one => new Ring<T> { Value = one }.Closed(), box => box.Others.First().Others.First().Value),
+        () => One(one => (1, one), pair => pair.one),
+        () => One(one => Tuple.Create(one, "a"), pair => pair.Item1),
+        () => One(one => new { Value = one }, box => box.Value),
+        () => One(one => new[,] { { one, one, one }, { one, one, one } }, grid => grid[1, 2]),
+        () => One(one => new Dictionary<T, int> { [one] = 1 }, map => map.Keys.Single()),
+        () => One(one => new PriorityQueue<T, int>([(one, 1)]), queue => queue.Peek()),
+        () => One(one => new ReadOnlyMemory<T>([one]), memory => memory.Span[0]),
+        () => Many(all => all),
+        () => Many(all => all.ToList()),
+        () => Many<IReadOnlyList<T>>(all => [.. all]),
+        () => Many<IEnumerable<T>>(all => new Queue<T>(all)),
+        () => Many<IReadOnlyCollection<T>>(all => new Stack<T>(all)),
+        () => Many<IImmutableList<T>>(all => all.ToImmutableList()),
+        () => Many(all => new Stack<T>(all)),
+        () => Many(all => new ConcurrentQueue<T>(all)),
+        () => Many(all => new LinkedList<T>(all)),
+        () => Many(all => new ObservableCollection<T>(all)),
+        () => Many(all => all.AsReadOnly()),
+        () => Many(all => all.ToImmutableArray()),
+        () => Many(ImmutableStack.CreateRange),
+        () => Many(ImmutableQueue.CreateRange),
+        () => Set(all => all.ToHashSet()),
+        () => Set(all => all.ToImmutableHashSet()),
+        () => Set(all => all.ToFrozenSet()),
+        () => Set<IReadOnlySet<T>>(all => all.ToHashSet()),
+        () => Map(all => all),
+        () => Map(all => new ConcurrentDictionary<string, T>(all, StringComparer.OrdinalIgnoreCase)),
+        () => Map(all => all.ToImmutableDictionary()),
+        () => Map(all => all.ToFrozenDictionary(StringComparer.OrdinalIgnoreCase)),
+        () => Map<IReadOnlyDictionary<string, T>>(all => all.AsReadOnly()),
+        () => Map<IReadOnlyDictionary<string, T>>(
+            all => all.ToDictionary(StringComparer.OrdinalIgnoreCase)),
+        () => Map(all => new SortedDictionary<string, T>(all, StringComparer.Ordinal), isOrdered: true),
+        () => Map(all => new OrderedDictionary<string, T>(all), isOrdered: true),
+    }[layer]();
+
+    private Composed<TBox> One<TBox>(Func<T, TBox> wrap, Func<TBox, T> unwrap)
+        where TBox : notnull => new(random => wrap(Make(random)), box => Show(unwrap(box)), IsStorable);
+
+    private Composed<TAll> Many<TAll>(Func<T[], TAll> collect, bool isOrdered = true)
+        where TAll : IEnumerable<T> => new(
+            random => collect([Make(random), Make(random), Make(random)]),
+            all => Join(all.Select(Show), isOrdered), IsStorable);
+
+    private Composed<TAll> Set<TAll>(Func<T[], TAll> collect)
+        where TAll : IEnumerable<T> => Many(collect, isOrdered: false);
+
+    private Composed<TAll> Map<TAll>(Func<Dictionary<string, T>, TAll> collect, bool isOrdered = false)
+        where TAll : IReadOnlyDictionary<string, T> => new(
+            random => collect(new() { ["zoe"] = Make(random), ["Ann"] = Make(random) }),
+            all => Join(all.Select(one => one.Key + Show(one.Value)), isOrdered) + all.ContainsKey("ZOE"),
+            IsStorable);
+
+    private static string Join(IEnumerable<string> items, bool isOrdered) =>
+        $"[{string.Join(',', isOrdered ? items : items.Order(StringComparer.Ordinal))}]";
 }

@@ -44,7 +44,7 @@ internal sealed class SnapshotKeeper(
         server.Rules.Install(snapshot, replica.IsOutvoted ? applier.DispatchedIndex : server.State.CommitIndex);
 
     /// <summary>Why the last snapshot failed, for the operator; null if it did not.</summary>
-    public string? Problem { get; private set; }
+    public string? Problem => _policy.Failure is { } facts ? ServerProblems.SnapshotFailed(facts) : null;
 
     public void Recover(StoredSnapshot? snapshot)
     {
@@ -120,7 +120,7 @@ internal sealed class SnapshotKeeper(
         Invariant.Holds(snapshot.Last.Index <= server.State.CommitIndex, "only committed entries are in a snapshot");
 
         server.Metrics.SnapshotWritten();
-        Problem = null;
+        _policy.Failure = null;
         AnswerRequesters(snapshot.Last.Index, problem: "");
         var isNews = _policy.OnWritten(snapshot.Last.Index);
         // The same snapshot again, after its file was damaged.
@@ -145,7 +145,7 @@ internal sealed class SnapshotKeeper(
     public void OnNotWritten(SnapshotNotWritten failed)
     {
         server.Metrics.SnapshotFailed();
-        if (failed.WasTried) Problem = ServerProblems.SnapshotFailed(failed.Facts);
+        if (failed.WasTried) _policy.Failure = failed.Facts;
         AnswerRequesters(LogIndex.Zero, failed.Facts);
         _backups.RefuseAll(failed.Facts);
         _policy.OnNotWritten(server.Now);
@@ -191,7 +191,7 @@ internal sealed class SnapshotKeeper(
 
         server.Events.Installs(snapshot);
         server.Metrics.SnapshotInstalled();
-        Problem = null;
+        _policy.Failure = null;
         Newest = snapshot;
         var write = Compact(snapshot.Last);
         var isRepair = replica.IsOutvoted;

@@ -20,6 +20,9 @@ internal sealed class SnapshotPolicy(RaftNodeSettings settings)
     /// <summary>Whether a snapshot is in progress. Only one at a time.</summary>
     public bool IsTaking { get; private set; }
 
+    /// <summary>Why the last snapshot failed; null if it did not.</summary>
+    public string? Failure { get; set; }
+
     /// <summary>
     /// The log can be compacted up to this entry. The log after the oldest kept snapshot remains, so that a
     /// start from any kept snapshot is possible. More remains for slow followers, but nothing before the

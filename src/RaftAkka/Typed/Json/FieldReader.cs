@@ -90,9 +90,9 @@ internal ref struct FieldReader
         return target!;
     }
 
-    private List<(Member Member, object? Value)> ReadMembers(object? target, Shape shape)
+    private List<(Slot Member, object? Value)> ReadMembers(object? target, Shape shape)
     {
-        var values = new List<(Member Member, object? Value)>(shape.Members.Length);
+        var values = new List<(Slot Member, object? Value)>(shape.Members.Length);
         while (_json.TokenType == JsonTokenType.PropertyName && !_json.ValueTextEquals(FieldFormat.Items))
         {
             var written = ReadText();

@@ -142,13 +142,25 @@ internal sealed class FieldWriter(Utf8JsonWriter json, Shape root, ValueRole rol
         // Equal states have equal bytes. A message keeps the order that its sender sees.
         var items = shape.ItemsOf(collection);
         if (role == ValueRole.State && !shape.Container.IsOrdered && !shape.IsCollectionInterface)
-            items = ValueHash.Sort(items, shape.Item).Select(one => one.Item);
+            items = Sorted(items, shape.Item);
 
         json.WriteStartArray(FieldFormat.Items);
         foreach (var item in items)
             if (WriteValue(item, shape.Item) is { } loss) return loss.Under("[]");
         json.WriteEndArray();
         return null;
+    }
+
+    // Scalars go by their texts, as in plain JSON, so both formats restore the same order.
+    private static IEnumerable<object?> Sorted(IEnumerable<object?> items, Shape shape)
+    {
+        var key = ValueHash.ScalarKeyOf(shape);
+        if ((key?.Shape ?? shape).Scalar is not { } scalar)
+            return ValueHash.Sort(items, shape).Select(one => one.Item);
+
+        return items.OrderBy(
+            item => (key is null ? item : key.Get(item!)) is { } value ? scalar.Format(value) : null,
+            StringComparer.Ordinal);
     }
 
     private void WriteJson(object value, Shape shape)

@@ -79,7 +79,7 @@ internal static class UnusedProperties
 
     // Returns a twin with the suffix. Exactly one of the two writes the value.
     private static JsonPropertyInfo Split(
-        JsonTypeInfo contract, JsonPropertyInfo property, Shape shape, Member[] members)
+        JsonTypeInfo contract, JsonPropertyInfo property, Shape shape, Slot[] members)
     {
         var zero = property.PropertyType.Zero();
         var isWritten = property.ShouldSerialize ?? contract.Options.DefaultIgnoreCondition switch

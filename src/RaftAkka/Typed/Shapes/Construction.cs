@@ -13,7 +13,7 @@ internal sealed class Construction
     private readonly Shape _shape;
     private readonly ConstructorInfo? _constructor;
     private readonly ParameterInfo[] _parameters;
-    private readonly Lazy<Dictionary<Member, object?>> _defaults;
+    private readonly Lazy<Dictionary<Slot, object?>> _defaults;
 
     public Construction(Shape shape)
     {
@@ -35,13 +35,13 @@ internal sealed class Construction
         string.Equals(a?.TrimStart('_'), b?.TrimStart('_'), StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Whether a member has the value that it gets if the bytes lack it.</summary>
-    public bool IsDefault(Member member, object? value) =>
-        _defaults.Value.TryGetValue(member, out var usual) && Comparison.AreSame(value, usual, member.Shape);
+    public bool IsDefault(Slot member, object? value) =>
+        _defaults.Value.TryGetValue(member, out var usual) && ValueDiff.AreSame(value, usual, member.Shape);
 
     /// <summary>Finishes an object that was created without a constructor.</summary>
     /// <param name="target">The object.</param>
     /// <param name="values">The members that were read.</param>
-    public void Complete(object target, List<(Member Member, object? Value)> values)
+    public void Complete(object target, List<(Slot Member, object? Value)> values)
     {
         if (_shape is { HasIgnoredFields: true, Container: null })
         {
@@ -63,10 +63,10 @@ internal sealed class Construction
         if (_shape.HasIgnoredFields) (target as IJsonOnDeserialized)?.OnDeserialized();
     }
 
-    private Member? MemberOf(ParameterInfo parameter) =>
+    private Slot? MemberOf(ParameterInfo parameter) =>
         Array.Find(_shape.Members, member => AreAlike(member.Name, parameter.Name));
 
-    private void Run(object target, List<(Member Member, object? Value)> values)
+    private void Run(object target, List<(Slot Member, object? Value)> values)
     {
         var arguments = Array.ConvertAll(_parameters, parameter =>
         {
@@ -78,7 +78,7 @@ internal sealed class Construction
         _constructor?.Invoke(target, BindingFlags.DoNotWrapExceptions, null, arguments, null);
     }
 
-    private object CreateModel(List<(Member, object?)> values)
+    private object CreateModel(List<(Slot, object?)> values)
     {
         var model = RuntimeHelpers.GetUninitializedObject(_shape.Type);
         try
@@ -99,13 +99,13 @@ internal sealed class Construction
         return model;
     }
 
-    private Dictionary<Member, object?> FindDefaults()
+    private Dictionary<Slot, object?> FindDefaults()
     {
         if (_shape.Type.IsOfDotNet() || _shape.Type.IsAbstract) return [];
 
         // Many initializers reject a null string.
         var texts = _parameters.Where(one => !one.HasDefaultValue && one.ParameterType == typeof(string))
-            .Select(MemberOf).OfType<Member>().ToList();
+            .Select(MemberOf).OfType<Slot>().ToList();
         var model = CreateModel([.. texts.Select(member => (member, (object?)"text"))]);
         var optional = _shape.Members.Where(member => !member.IsAmbient && member.Json?.IsRequired != true);
         return optional.ToDictionary(

@@ -41,7 +41,7 @@ internal sealed class MemberFinder(Shape shape)
     public static string NameOf(FieldInfo field) =>
         field.Name[0] == '<' ? field.Name[1..field.Name.LastIndexOf('>')] : field.Name;
 
-    public (Member[] Members, bool HasIgnoredFields) Find()
+    public (Slot[] Members, bool HasIgnoredFields) Find()
     {
         var fields = Immutability.FieldsOf(shape.Type).Where(one => !IsOfCollection(one)).ToList();
         var members = fields.Where(one => !IsIgnored(one)).Select(FromField).ToList();
@@ -49,7 +49,7 @@ internal sealed class MemberFinder(Shape shape)
         if (hasIgnoredFields)
         {
             var others = _json.Except(members.Select(member => member.Json!)).ToList();
-            members.InsertRange(0, others.Select(FromProperty).OfType<Member>());
+            members.InsertRange(0, others.Select(FromProperty).OfType<Slot>());
         }
 
         // A set within a cycle hashes its items before they are complete, so their keys come first.
@@ -130,12 +130,12 @@ internal sealed class MemberFinder(Shape shape)
                 && of.HasSameMetadataDefinitionAs(one)))
         .FirstOrDefault();
 
-    private Member FromField(FieldInfo field)
+    private Slot FromField(FieldInfo field)
     {
         var name = Containers.IsWrapper(field.DeclaringType!) ? "Items" : NameOf(field);
         var source = IsAutomatic(field) ? PropertiesOf(field).FirstOrDefault<MemberInfo>() : field;
         var lazy = PropertiesOf(field).FirstOrDefault(one => IsLazy(one, field));
-        return new Member(shape.Catalog, field.FieldType)
+        return new Slot(shape.Catalog, field.FieldType)
         {
             Name = name,
             StoredName = StoredName(name, source),
@@ -147,12 +147,12 @@ internal sealed class MemberFinder(Shape shape)
         };
     }
 
-    private Member? FromProperty(JsonPropertyInfo json)
+    private Slot? FromProperty(JsonPropertyInfo json)
     {
         if (json is not { Get: { } get, AttributeProvider: PropertyInfo property }) return null;
         if (json is { Set: null, AssociatedParameter: null }) return null;
 
-        return new Member(shape.Catalog, json.PropertyType)
+        return new Slot(shape.Catalog, json.PropertyType)
         {
             Name = property.Name,
             StoredName = StoredName(property.Name, property),

@@ -72,7 +72,7 @@ internal sealed class Shape
 
     public Shape Item => field ??= Catalog.Of(Container!.Item);
 
-    public Member[] Members { get; } = [];
+    public Slot[] Members { get; } = [];
 
     /// <summary>Whether the type has fields that are no members, which only a constructor sets.</summary>
     public bool HasIgnoredFields { get; }

@@ -54,12 +54,15 @@ internal sealed class ValueHash
         return $"typed/{Version}/{sum:x16}";
     }
 
+    /// <summary>The key of a dictionary's pairs; null if it is no scalar, or this is no pair.</summary>
+    public static Slot? ScalarKeyOf(Shape pair) => pair.Type.IsMadeFrom(typeof(KeyValuePair<,>))
+        ? Array.Find(pair.Members, one => one is { Name: "key", Shape.Kind: ShapeKind.Scalar })
+        : null;
+
     /// <summary>Puts the items of a set or dictionary into an order that only depends on the items.</summary>
     public static List<HashedItem> Sort(IEnumerable<object?> items, Shape shape)
     {
-        var key = shape.Type.IsMadeFrom(typeof(KeyValuePair<,>))
-            ? Array.Find(shape.Members, one => one is { Name: "key", Shape.Kind: ShapeKind.Scalar })
-            : null;
+        var key = ScalarKeyOf(shape);
         return [.. items.Select(item => new HashedItem(HashOf(item), item)).OrderBy(one => one.Hash)];
 
         ulong HashOf(object? item) =>

@@ -3,7 +3,7 @@ using RaftAkka.Typed.Shapes;
 namespace RaftAkka.Typed.Json;
 
 /// <summary>Decodes what was just encoded, and refuses a value that does not come back.</summary>
-internal static class ReadBack
+internal static class RoundTrip
 {
     /// <exception cref="ReadBackException">The bytes decode to another value, or not at all.</exception>
     public static void Require(object? value, Shape shape, ValueRole role, Func<object?> decode)
@@ -12,7 +12,7 @@ internal static class ReadBack
         Loss? loss;
         try
         {
-            loss = new Comparison(role).Find(value, decode(), shape);
+            loss = new ValueDiff(role).Find(value, decode(), shape);
         }
         catch (Exception e) when (e is not (OutOfMemoryException or InsufficientExecutionStackException))
         {

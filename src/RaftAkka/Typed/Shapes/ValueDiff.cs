@@ -22,7 +22,7 @@ internal enum ValueRole
 /// <summary>Compares a decoded value with its original, by their real fields and items.</summary>
 /// <param name="role">What the value is for.</param>
 /// <param name="isPlain">Whether the copy comes from plain JSON, which leaves fields to initializers.</param>
-internal sealed class Comparison(ValueRole role, bool isPlain = false)
+internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
 {
     private const string Cure =
         "Correct the converter, codec or constructor that handles it, or mark it with [JsonIgnore] if it is "
@@ -36,7 +36,7 @@ internal sealed class Comparison(ValueRole role, bool isPlain = false)
     public static bool AreSame(object? a, object? b, Shape shape) =>
         a is not null && b is not null && shape.Scalar is { } scalar
             ? scalar.AreSame(a, b)
-            : a == b || new Comparison(ValueRole.Request).Find(a, b, shape) is null;
+            : a == b || new ValueDiff(ValueRole.Request).Find(a, b, shape) is null;
 
     /// <summary>The first difference; null if there is none.</summary>
     public Loss? Find(object? original, object? copy, Shape declared)
@@ -81,7 +81,7 @@ internal sealed class Comparison(ValueRole role, bool isPlain = false)
             || (original is DateTime time && time.ToUniversalTime() == ((DateTime)copy).ToUniversalTime())));
 
     private Loss? InConverted(object original, object copy, Shape shape) =>
-        new Comparison(role == ValueRole.State ? ValueRole.Request : role)
+        new ValueDiff(role == ValueRole.State ? ValueRole.Request : role)
             .Find(original, copy, ShapeCatalog.Foreign.Of(shape.Type));
 
     private Loss? InOpaque(object original, object copy, Shape shape)
@@ -114,7 +114,7 @@ internal sealed class Comparison(ValueRole role, bool isPlain = false)
             ?? InItems(original, copy, shape, container.IsOrdered);
     }
 
-    private Loss? InMember(object original, object copy, Member member)
+    private Loss? InMember(object original, object copy, Slot member)
     {
         // The initializer has set the member. Another server, or a later version, may set another value.
         if (isPlain && !member.IsSetByJson)
@@ -212,6 +212,6 @@ internal sealed class Comparison(ValueRole role, bool isPlain = false)
 
         // A trial within a trial could follow a cycle for ever.
         bool MayBeCopy(object item, object? copy) => _taken?.Contains(copy!) != true && (IsTrial
-            || new Comparison(ValueRole.Reply) { IsTrial = true }.Find(item, copy, shape) is null);
+            || new ValueDiff(ValueRole.Reply) { IsTrial = true }.Find(item, copy, shape) is null);
     }
 }

@@ -2,8 +2,8 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace RaftAkka.Typed.Shapes;
 
-/// <summary>A part of a value: a field, or a property that stands for ignored fields.</summary>
-internal sealed class Member(ShapeCatalog catalog, Type type)
+/// <summary>A member of a type: a field, or a property that stands for ignored fields.</summary>
+internal sealed class Slot(ShapeCatalog catalog, Type type)
 {
     /// <summary>The name in the source code.</summary>
     public required string Name { get; init; }
