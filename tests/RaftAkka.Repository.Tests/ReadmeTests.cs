@@ -5,7 +5,7 @@ public sealed class ReadmeTests
 {
     private const int WordsMax = 1000;
     private const int LinesMax = 150;
-    private const int ExampleLinesMax = 22;
+    private const int ExampleLinesMax = 10;
 
     private static readonly MarkdownPage Readme = MarkdownPage.Read("README.md");
 
@@ -20,11 +20,13 @@ public sealed class ReadmeTests
     }
 
     [Fact]
-    public void It_shows_a_picture_real_output_and_one_short_example()
+    public void It_shows_a_picture_real_output_and_three_short_examples()
     {
         Assert.Single(Readme.Blocks("mermaid"));
         Assert.Single(Readme.Blocks("console"));   // RaftAkka.Processes compares it with what the program prints.
-        Assert.InRange(Assert.Single(Readme.Blocks("csharp")).Count(character => character == '\n'), 1, ExampleLinesMax);
+        var examples = Readme.Blocks("hocon").Concat(Readme.Blocks("csharp")).ToList();
+        Assert.Equal(3, examples.Count);
+        Assert.All(examples, example => Assert.InRange(example.AsSpan().Count('\n'), 1, ExampleLinesMax));
     }
 
     [Fact]

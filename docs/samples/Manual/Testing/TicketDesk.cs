@@ -13,7 +13,7 @@ public enum Reservation
 }
 
 /// <summary>An application's service over a replicated state machine; it is what the examples test.</summary>
-public sealed class TicketDesk(RaftClient cluster)
+public sealed class TicketDesk(IRaftClient cluster)
 {
     public async Task<Reservation> ReserveAsync(string seat, string guest)
     {
