@@ -35,11 +35,13 @@ public sealed class SenderOrderTests
             for (var left = user.Pick(5, 40); left > 0; left--)
             {
                 var timeout = TimeSpan.FromSeconds(user.Pick(0.3, 5, 5, 30));
-                user.Pick(customers).Send(client, user.Random.Next(12) == 0 ? new Drawn() : new Draw(), timeout);
+                user.Pick(customers).Send(
+                    client, user.Random.Next(12) == 0 ? new Drawn() : new Draw(), timeout);
                 await user.DelayAsync(TimeSpan.FromMilliseconds(user.Pick(0, 0.1, 1, 30)));
             }
 
-            while (customers.Any(customer => customer.Waits)) await user.DelayAsync(TimeSpan.FromSeconds(0.02));
+            while (customers.Any(customer => customer.Waits))
+                await user.DelayAsync(TimeSpan.FromSeconds(0.02));
         });
         cluster.AtEnd(
             "a refused command is never applied",
@@ -77,7 +79,8 @@ public sealed class SenderOrderTests
 
         public void OnReply(RaftReply reply)
         {
-            cluster.Require("one reply each, in order", _open.TryDequeue(out var sent) && sent == reply.Correlation);
+            cluster.Require(
+                "one reply each, in order", _open.TryDequeue(out var sent) && sent == reply.Correlation);
             if (sent is Draw && reply.Message is not Status.Failure { Cause: CommandNotAppliedException })
                 MayHaveDrawn++;
             if (reply.Message is not long number) return;

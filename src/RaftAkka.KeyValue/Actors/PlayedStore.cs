@@ -21,7 +21,9 @@ internal sealed class PlayedStore(IActorRef actor, Bytes? leasePrefix) : IKeyVal
         ReadOnlyMemory<byte> key, TimeSpan? timeout, CancellationToken cancellationToken)
     {
         var got = await AskAsync<GetResult?>(new Get(key), timeout, cancellationToken).ConfigureAwait(false);
-        return got?.Value is null ? null : new KeyValueEntry(got.Key.Memory, got.Value.Memory, got.KeyVersion);
+        return got?.Value is null
+            ? null
+            : new KeyValueEntry(got.Key.Memory, got.Value.Memory, got.KeyVersion);
     }
 
     public Task<KeyVersion> PutAsync(
@@ -97,7 +99,8 @@ internal sealed class PlayedStore(IActorRef actor, Bytes? leasePrefix) : IKeyVal
         try
         {
             var request = new WatchKeys(query, subscriber);
-            var started = await AskAsync<WatchStarted>(request, null, cancellationToken).ConfigureAwait(false);
+            var started =
+                await AskAsync<WatchStarted>(request, null, cancellationToken).ConfigureAwait(false);
             await foreach (var changes in inbox.Reader.ReadAllAsync(cancellationToken).ConfigureAwait(false))
             {
                 yield return changes;

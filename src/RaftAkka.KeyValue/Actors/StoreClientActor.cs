@@ -71,7 +71,8 @@ internal sealed class StoreClientActor(IRaftClient connection) : ClientActor(con
         {
             var count = new RangeQuery(request.Query.Keys) { CountOnly = true };
             var current = await store.RangeAsync(count).ConfigureAwait(false);
-            return new WatchStarted(watch, request.Query.From > 0 ? request.Query.From : current.Revision + 1);
+            return new WatchStarted(
+                watch, request.Query.From > 0 ? request.Query.From : current.Revision + 1);
         }
         catch (Exception e)
         {

@@ -71,6 +71,9 @@ internal sealed class BatchPacker(OpenCalls calls)
         if (batch.Calls.RemoveAll(call => !call.IsOpen) > 0 || batch.Payload.IsEmpty) Encode(batch);
     }
 
+    /// <summary>Packs one query into each batch, until an answer shows the size of the results.</summary>
+    public void ExpectLargeResults() => _resultBytes = IStateMachine.ResultBytesMax;
+
     /// <summary>Learns from an answer to queries how large the next answers will be.</summary>
     public void OnQueryResults(IReadOnlyList<CommandResult> results)
     {

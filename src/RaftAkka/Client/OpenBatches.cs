@@ -2,6 +2,7 @@ using RaftAkka.Client.Connections;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Telemetry;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Client;
 
@@ -98,7 +99,19 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
         }
 
         _packer.Refresh(batch);
-        Send(to, batch);
+        var hasSmallFrames = context.FrameBatchBytes < FrameSize.RecommendedBatchBytes;
+        if (hasSmallFrames && batch is { Kind: ClientCallKind.Query, OpenCalls: > 1 }) Split(batch);
+        else Send(to, batch);
+    }
+
+    // An answer that exceeds the client's frame breaks the connection, and would do so at each retry.
+    private void Split(OutgoingBatch queries)
+    {
+        foreach (var call in queries.Calls) call.Batch = null;
+        calls.WaitingFor(queries.Calls[0]).PutBack(queries.Calls);
+        Remove(queries);
+        _packer.ExpectLargeResults();
+        context.ScheduleFlush();
     }
 
     /// <summary>Whether the leader has not answered a batch in time.</summary>

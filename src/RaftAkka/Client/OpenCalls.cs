@@ -98,7 +98,7 @@ internal sealed class OpenCalls(int callsMax, TimeSpan now)
     /// <summary>Finds all calls, at the end of the client.</summary>
     public void TakeAll(List<ClientCall> calls) => _deadlines.TakeAll(calls);
 
-    private WaitingCalls WaitingFor(ClientCall call) =>
+    public WaitingCalls WaitingFor(ClientCall call) =>
         call.Kind == ClientCallKind.Command ? Commands
         : call.Consistency == ReadConsistency.Stale ? StaleQueries
         : Queries;

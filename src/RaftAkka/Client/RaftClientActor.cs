@@ -32,6 +32,7 @@ internal sealed class RaftClientActor : UntypedActor, IClientFrame
         var events = new ClientEvents(Context.GetLogger(), client);
         var context = new ClientContext(settings, client, servers, events, Self, Context.System.Scheduler)
         {
+            FrameBatchBytes = FrameSize.BatchBytesOf(Context.System),
             Aliases = AddressAliases.Of(Context.System),
             Failures = DialFailures.Of(Context.System),
         };

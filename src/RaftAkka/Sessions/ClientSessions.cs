@@ -11,6 +11,7 @@ using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Settings;
 using RaftAkka.Snapshots;
 using RaftAkka.Telemetry;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Sessions;
 
@@ -23,9 +24,6 @@ namespace RaftAkka.Sessions;
 internal sealed class ClientSessions : UntypedActor
 {
     private const int ClientNameLengthMax = 128;
-
-    // The part of a frame that is kept free for Akka's envelope, and for the headers of message and entry.
-    private const int FrameOverheadBytes = 16 * 1024;
 
     private readonly RaftNodeSettings _settings;
     private readonly IActorRef _server;
@@ -93,10 +91,7 @@ internal sealed class ClientSessions : UntypedActor
     // No frame limits a client in the leader's own actor system. An entry that fits into no frame would never reach a follower,
     // nor would any entry after it.
     private static RaftNodeSettings WithinFrame(RaftNodeSettings settings, ExtendedActorSystem system) =>
-        system.Provider is IRemoteActorRefProvider
-        && system.Settings.Config.GetByteSize("akka.remote.dot-netty.tcp.maximum-frame-size", null) is { } frameBytes
-            ? settings with { BatchBytesMax = (int)Math.Min(settings.BatchBytesMax, frameBytes - FrameOverheadBytes) }
-            : settings;
+        settings with { BatchBytesMax = Math.Min(settings.BatchBytesMax, FrameSize.BatchBytesOf(system)) };
 
     private void OnConnect(ConnectClient connect)
     {

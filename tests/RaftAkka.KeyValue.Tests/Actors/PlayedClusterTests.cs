@@ -16,7 +16,8 @@ public sealed class PlayedClusterTests()
     public async Task A_query_gets_its_answer_or_null()
     {
         Assert.Equal("ann", await Play(Names.QueryAsync(new NameOf(1)), new NameOf(1), "ann"));
-        Assert.Null(await Play(Names.QueryAsync(new NameOf(2)), new NameOf(2), new NullResult(new NameOf(2))));
+        Assert.Null(
+            await Play(Names.QueryAsync(new NameOf(2)), new NameOf(2), new NullResult(new NameOf(2))));
     }
 
     [Fact]
@@ -24,7 +25,8 @@ public sealed class PlayedClusterTests()
     {
         var full = new KeyValueRefusedException(KeyValueRefusal.StoreFull, "full");
 
-        var put = Play(TestActor.AsKeyValueClient().PutAsync("a", "1"), new Put("a", "1"), new Status.Failure(full));
+        var put =
+            Play(TestActor.AsKeyValueClient().PutAsync("a", "1"), new Put("a", "1"), new Status.Failure(full));
 
         Assert.Same(full, await Assert.ThrowsAsync<KeyValueRefusedException>(() => put));
     }

@@ -31,6 +31,9 @@ internal sealed class ClientContext(
 
     public TimeSpan Now => scheduler.MonotonicClock;
 
+    /// <summary>The largest batch that fits into a frame of the client's actor system, in bytes.</summary>
+    public int FrameBatchBytes { get; init; } = int.MaxValue;
+
     public required AddressAliases Aliases { get; init; }
 
     public DialFailures Failures { get; init; } = new();

@@ -21,7 +21,7 @@ internal sealed class Connection(ClientContext context, IActorRef session, Clien
     public IActorRef Session => session;
 
     /// <summary>The largest payload that the server accepts, in bytes.</summary>
-    public int PayloadBytesMax { get; } = connected.BatchBytesMax;
+    public int PayloadBytesMax { get; } = Math.Min(connected.BatchBytesMax, context.FrameBatchBytes);
 
     /// <summary>The size of the client's batches for this server, in bytes. A single larger command may exceed it.</summary>
     public int BatchBytes => Math.Min(context.Settings.BatchBytesMax, PayloadBytesMax);
