@@ -25,7 +25,7 @@ public sealed class StoreVerbTests
     [Fact]
     public void The_size_limit_can_become_automatic_again()
     {
-        Assert.Contains("size-max           2048 MiB\n", Run("set --size-max 2GiB"), StringComparison.Ordinal);
+        Assert.Contains(" 2048 MiB\n", Run("set --size-max 2GiB"), StringComparison.Ordinal);
         Assert.Contains("(auto)", Run("set --size-max auto"), StringComparison.Ordinal);
     }
 

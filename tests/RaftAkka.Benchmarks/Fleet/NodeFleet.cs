@@ -102,12 +102,15 @@ internal sealed class NodeFleet : IDisposable
     public RaftClientSettings ClientSettings => new() { Cluster = new ClusterId("bench"), Seeds = Addresses };
 
     /// <summary>Starts one node and waits until it says that it is ready.</summary>
-    public async Task StartNodeAsync(int node)
+    public Task StartNodeAsync(int node) => StartWithOptionsAsync(node, []);
+
+    /// <summary>The same with more options for <c>raftakka node</c>.</summary>
+    public async Task StartWithOptionsAsync(int node, string[] options)
     {
         string[] command = [.. _places.PrefixOf(node), await PublishedTool.PathAsync(), "node", ConfigOf(node), "--log-level", "warning"];
         var process = new Process
         {
-            StartInfo = new ProcessStartInfo(command[0], command[1..])
+            StartInfo = new ProcessStartInfo(command[0], [.. command[1..], .. options])
             {
                 RedirectStandardOutput = true,
                 WorkingDirectory = _directory,

@@ -5,6 +5,7 @@ using RaftAkka.Benchmarks.Fleet;
 using RaftAkka.Benchmarks.Peers;
 using RaftAkka.Benchmarks.State;
 using RaftAkka.KeyValue.Data;
+using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Benchmarks.Growth;
 
@@ -63,11 +64,23 @@ internal static class GrowthRun
         await load.RunAsync(time);
 
         var follower = (await fleet.LeaderAsync() + 1) % fleet.Nodes.Count;
-        return (load, await MedianAsync(async () =>
+        return (load, await MedianAsync(() => RestartAsync(fleet.Nodes, follower)));
+    }
+
+    // As for etcd: until the server itself passes a linearizable read, without a client's reconnect.
+    private static async Task<double> RestartAsync(NodeFleet nodes, int node)
+    {
+        nodes.Kill(node);
+        var address = $"127.0.0.1:{FreePorts.Find(1).Single()}";
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        var watch = Stopwatch.StartNew();
+        await nodes.StartWithOptionsAsync(node, ["--http", address]);
+        for (; ; await Task.Delay(50, timeout.Token))
         {
-            fleet.Nodes.Kill(follower);
-            return (await fleet.StartAndCatchUpAsync(follower)).CaughtUp;
-        }));
+            using var answer = await http.GetAsync(new Uri($"http://{address}/health/ready"), timeout.Token);
+            if (answer.IsSuccessStatusCode) return watch.Elapsed.TotalSeconds;
+        }
     }
 
     private static async Task<double> RestartOfEtcdAsync(int keys)
