@@ -44,7 +44,7 @@ public sealed partial class FolderTests
             Server.StateMachine : Server.Reads Server.Membership Server.State Machine Digests Snapshots Log Settings
             Server.Reads        : Server.Membership Server.State Machine Settings Dispatch
             Server.Membership   : Server.State Snapshots Peers Log Settings
-            Server.State        : Server.Messages Snapshots Peers Log Settings Telemetry
+            Server.State        : Server.Messages Machine Snapshots Peers Log Settings Telemetry
             Server.Messages     : Machine
             Machine             : Digests Snapshots Log UserCode Dispatch Wire Telemetry
             Digests             : Snapshots UserCode
@@ -168,8 +168,9 @@ public sealed partial class FolderTests
             Support :
             """,
         ["RaftAkka.Benchmarks"] = """
-            .        : Counters Heal Micro Scale Stress Long Compare Peers State Fleet
+            .        : Counters Growth Heal Micro Scale Stress Long Compare Peers State Fleet
             Counters : Fleet Watch
+            Growth   : State Peers Watch Fleet
             Heal     : Long Compare Fleet
             Micro    :
             Scale    : Compare Fleet

@@ -31,7 +31,8 @@ internal static class RangeReader
 
         var found = new List<StoredEntry>();
         var bytes = 0;
-        foreach (var entry in Sorted(all.Where(entry => query.Accepts(entry.Version)), query, entry => entry.ValueMemory, entry => entry.Version))
+        var accepted = all.Where(entry => query.Accepts(entry.Version));
+        foreach (var entry in Sorted(accepted, query, entry => entry.ValueMemory, entry => entry.Version))
         {
             var size = EntryHeadBytes + entry.Key.Length + (query.KeysOnly ? 0 : entry.Value.Length)
                 + (entry.Version.Lease.IsNone ? 0 : sizeof(long));
