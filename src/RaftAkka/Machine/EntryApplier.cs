@@ -14,7 +14,7 @@ namespace RaftAkka.Machine;
 internal sealed class EntryApplier(MachineFeatures features, IActorRef host)
 {
     private readonly IStateMachine _machine = features.Machine;
-    private readonly MachineClock _clock = new(features.Timed);
+    private readonly MachineTime _clock = new(features.Timed);
     private readonly Func<ReadOnlySpan<byte>, bool> _isLong =
         command => features.CostOf(command) != RequestCost.Short;
 

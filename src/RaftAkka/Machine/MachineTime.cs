@@ -5,7 +5,7 @@ using RaftAkka.Protocol.Sessions;
 namespace RaftAkka.Machine;
 
 /// <summary>Passes the log's time to the sessions and the machine, whose timeouts depend on it.</summary>
-internal sealed class MachineClock(ITimedMachine? machine)
+internal sealed class MachineTime(ITimedMachine? machine)
 {
     /// <summary>How long after the last tick the machine needs the next; null if it needs none.</summary>
     public TimeSpan? NextTick => machine?.NextTick;
