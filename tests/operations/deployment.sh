@@ -66,7 +66,7 @@ ok "kubernetes.yaml, also after a pod has got a new IP address"
 crash 1
 rm -r "$work/pod0"
 pod 1 0
-eventually grep -q 'new id' "$work/pod0.log"
+eventually grep -q DiskRefused "$work/pod0.log"
 admin member remove raftakka-0
 sed -i 's/id = raftakka-0,/id = raftakka-0b,/; s/id = raftakka-0 }/id = raftakka-0b, join = on }/' /etc/raftakka/*.conf
 stop 1
