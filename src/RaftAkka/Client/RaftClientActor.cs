@@ -64,6 +64,7 @@ internal sealed class RaftClientActor : UntypedActor, IClientFrame
     {
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
         Context.System.EventStream.Subscribe(Self, typeof(AssociatedEvent));
+        Context.System.EventStream.Subscribe(Self, typeof(AssociationErrorEvent));
         Context.System.EventStream.Subscribe(Self, typeof(AliasFound));
         _state.Begin();
     }
@@ -107,6 +108,7 @@ internal sealed class RaftClientActor : UntypedActor, IClientFrame
             case ClientCall call: OnCall(call); break;
             case SessionRegistered registered: OnRegistered(registered); break;
             case AssociatedEvent connected: _parts.Error.OnAssociated(connected); break;
+            case AssociationErrorEvent failed: _parts.Error.OnAssociationError(failed); break;
             case AliasFound found: _parts.Error.OnAlias(found); break;
             case IFacadeRequest request: OnRequest(request); break;
             case StopClient stop: StopOnceDrained(_parts.Context.Now + stop.DrainTimeout); break;

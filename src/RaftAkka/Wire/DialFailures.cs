@@ -23,7 +23,14 @@ internal sealed class DialFailures
 
     private readonly ConcurrentDictionary<string, DialFailure> _last = new(StringComparer.OrdinalIgnoreCase);
 
-    public static DialFailures Of(ActorSystem system) => BySystem.GetValue(system, static _ => new());
+    /// <summary>Whether the system has another transport, so that only Akka's events name causes.</summary>
+    public bool NeedsEvents { get; private init; }
+
+    public static DialFailures Of(ActorSystem system) => BySystem.GetValue(system, static owner => new()
+    {
+        NeedsEvents = !owner.Settings.Config.GetString("akka.remote.dot-netty.tcp.transport-class", "")
+            .StartsWith(nameof(RaftAkka), StringComparison.Ordinal),
+    });
 
     public DialFailure? At(string address) => _last.GetValueOrDefault(address);
 

@@ -97,6 +97,23 @@ public sealed class TlsClientTests : IAsyncLifetime, IDisposable
         Assert.All(errors, error => Assert.Contains(cause, error.Message, StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task A_client_with_Akkas_transport_says_why_it_cannot_connect()
+    {
+        var system = Start("client", """
+            akka.remote.dot-netty.tcp {
+              transport-class = "Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote"
+            }
+            """);
+        var closed = $"127.0.0.1:{_ports[1]}";
+        await using var client = RaftClient.Start(system, new() { Cluster = Cluster, Seeds = [closed] });
+        await Within.Eventually("a failed dial", () => DialFailures.Of(system).At(closed) is not null);
+
+        var error = await Assert.ThrowsAnyAsync<Exception>(() => client.QueryAsync(new byte[1], Briefly));
+
+        Assert.Matches($"cannot connect to {closed}: .*refused", error.Message);
+    }
+
     private RaftClient StartClient(ActorSystem system) => RaftClient.Start(
         system, new RaftClientSettings { Cluster = Cluster, Seeds = [Address], Timeout = Within.Deadline });
 

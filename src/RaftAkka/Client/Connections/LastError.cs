@@ -20,9 +20,18 @@ internal sealed class LastError(ClientContext context, KnownServers servers)
         if (context.Map.AllAddresses.Contains(found.Alias, StringComparer.Ordinal)) _alias = found;
     }
 
+    public void OnAssociationError(AssociationErrorEvent failed)
+    {
+        if (failed.IsInbound || !context.Failures.NeedsEvents) return;
+
+        var reason = failed.Cause.GetBaseException().Message.TrimEnd('.');
+        context.Failures.Record(failed.RemoteAddress, new DialFailure(reason, IsOfTls: false));
+    }
+
     // A connection alone proves little: an actor system accepts messages for any other one on its port, and drops them.
     public void OnAssociated(AssociatedEvent connected)
     {
+        if (context.Failures.NeedsEvents) context.Failures.Clear(connected.RemoteAddress);
         if (connected.IsInbound || !servers.IsEmpty) return;
 
         var remote = connected.RemoteAddress;
