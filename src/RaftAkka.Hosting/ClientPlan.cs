@@ -2,6 +2,7 @@ using Akka.Configuration;
 using RaftAkka.Hosting.Configuration;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;
+using RaftAkka.Tls;
 
 namespace RaftAkka.Hosting;
 
@@ -37,6 +38,7 @@ internal sealed record ClientPlan(RaftClientSettings Settings, Config Config, Ti
         var settings = layers.Read(SettingTables.Client, Defaults(group, server), options.Tune);
         mistakes.AddRange([.. MistakesIn(options), .. layers.Mistakes]);
         HoconFile.CheckSystem(layers.Config, mistakes);
+        if (server is null && mistakes.Count == 0) CheckCertificate(layers.Config, mistakes);
         return mistakes.Count == 0 ? Create(settings, layers.Config, options, warnings) : null;
     }
 
@@ -71,6 +73,18 @@ internal sealed record ClientPlan(RaftClientSettings Settings, Config Config, Ti
         {
             Warnings = [.. warnings, .. SettingWarnings.Of(config)],
         };
+
+    private static void CheckCertificate(Config config, List<string> mistakes)
+    {
+        try
+        {
+            TlsCheck.Run(config, server: null, DateTimeOffset.UtcNow);
+        }
+        catch (RaftConfigurationException e)
+        {
+            mistakes.AddRange(e.Mistakes);
+        }
+    }
 
     private static List<string> MistakesIn(RaftClientOptions options)
     {

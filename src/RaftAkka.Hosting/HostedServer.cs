@@ -45,7 +45,7 @@ internal sealed class HostedServer(
 
     public override void Start()
     {
-        TlsCheck.RunForHosted(Plan.Config, Settings, DateTimeOffset.UtcNow);
+        TlsCheck.Run(Plan.Config, Settings, DateTimeOffset.UtcNow);
         System = OwnSystem.StartServer(Settings, Plan.Config, loggers);
         SettingWarnings.Log(System, Plan.Warnings);
         NodeEvents.Subscribe(System, OnNodeEvent);

@@ -46,7 +46,7 @@ internal sealed class SystemGroups(ActorSystem system) : IExtension
         CheckSystemOnce();
         AddServer(settings.Group);
         ApplicationSystem.RequireAddressOf(system, settings);
-        TlsCheck.RunForHosted(system.Settings.Config, settings, system.Scheduler.Now);
+        TlsCheck.Run(system.Settings.Config, settings, system.Scheduler.Now);
         return system.ActorOf(RaftNode.Props(settings, machine), settings.Group.Value);
     }
 

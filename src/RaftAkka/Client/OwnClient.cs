@@ -25,7 +25,7 @@ internal sealed class OwnClient
         var raft = ConfigSections.Raft(config);
         var settings = RaftConfiguration.ClientSettings(
             raft, $"{owner} of the actor system '{application.Name}'");
-        TlsCredentials.Require(raft);
+        TlsCheck.Run(raft, server: null, application.Scheduler.Now);
         var system = ClientSystem.Start(
             LocalAddress.Towards(settings.Seeds),
             raft.WithFallback($"akka.loglevel = {application.Settings.LogLevel}"),

@@ -14,7 +14,8 @@ internal static class CertificateHosts
     public static string Describe(X509Certificate2 certificate)
     {
         var hosts = certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>()
-            .SelectMany(all => all.EnumerateDnsNames().Concat(all.EnumerateIPAddresses().Select(ip => $"{ip}")))
+            .SelectMany(all => all.EnumerateDnsNames()
+                .Concat(all.EnumerateIPAddresses().Select(ip => $"{ip}")))
             .ToList();
         return hosts.Count == 0
             ? "it has no host among its subject alternative names"

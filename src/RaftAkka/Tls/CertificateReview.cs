@@ -59,10 +59,18 @@ internal sealed class CertificateReview
         if (_needed.Find(one => one.End < now) is { } expired) return expired.WarningAt(now);
         if (_authorities.All(one => one.End < now)) return _authorities[0].WarningAt(now);
 
+        // Servers use a connection in both directions, so one usage is enough while the others have both.
+        if (!use.IsPeer || !(_mayDial || _mayAccept)) return MissingUsage(use);
+        return WrongHost(use);
+    }
+
+    /// <summary>Says which extended key usage the certificate lacks; null if none.</summary>
+    public string? MissingUsage(CertificateUse use)
+    {
         var missing = use.Dials && !_mayDial ? "clientAuth"
             : use.Accepts && !_mayAccept ? "serverAuth"
             : null;
-        if (missing is null) return use.IsPeer ? WrongHost(use) : null;
+        if (missing is null) return null;
 
         return $"{Name} lacks the extended key usage {missing}, or its CA does. " + (use.IsPeer
             ? "Servers connect to each other, so ask your CA for one with serverAuth and clientAuth."
@@ -77,6 +85,7 @@ internal sealed class CertificateReview
         var lostChain = current is { _unknownIssuer: null, _hasIssuers: true }
             && !_hasIssuers && _leaf.Issuer == current._leaf.Issuer;
         return FaultAt(now, use)
+            ?? (current.MissingUsage(use) is null ? MissingUsage(use) : null)
             ?? (current.NotValidYet(now) is null ? NotValidYet(now) : null)
             ?? (current.WrongHost(use) is null ? WrongHost(use) : null)
             ?? (lostChain ? UnknownIssuer() : null);
@@ -88,7 +97,7 @@ internal sealed class CertificateReview
 
     /// <summary>What others will probably refuse.</summary>
     public IEnumerable<string> Doubts(CertificateUse use) =>
-        new[] { Revoked(), use.IsPeer ? UnknownIssuer() : WrongHost(use) }.OfType<string>();
+        new[] { MissingUsage(use), Revoked(), use.IsPeer ? UnknownIssuer() : WrongHost(use) }.OfType<string>();
 
     /// <summary>A warning for each certificate that is not valid, or expires soon.</summary>
     public IEnumerable<string> ExpiryWarningsAt(DateTimeOffset now) =>
@@ -101,7 +110,7 @@ internal sealed class CertificateReview
     private string? UnknownIssuer() => _unknownIssuer is null
         ? null
         : $"{Name} has a chain that ends at the issuer {_unknownIssuer}, which is not in "
-            + "raft.tls.authorities. Unless the others list that CA, append the intermediate CAs to the file.";
+            + "raft.tls.authorities. Unless the others list that CA, append the intermediate CAs.";
 
     private string? WrongHost(CertificateUse use) =>
         !_settings.ChecksHost || use.Host is not { } host || CertificateHosts.Include(_leaf, host)

@@ -17,27 +17,24 @@ internal static class TlsCheck
         if (TlsSettings.From(config) is not { } settings) return [];
         if (server is null) return Run(settings, CertificateUse.Client, now);
 
-        var warnings = Run(settings, CertificateUse.OfServer(server, server.Members.Count), now);
+        var use = CertificateUse.OfServer(server, server.Members.Count);
+        var warnings = Run(settings, use, now, HasData(server.DataDirectory));
         return server.ListenClients is null
             ? warnings
             : [.. warnings.Union(Run(settings.ForClients(), CertificateUse.AddressForClients, now))];
     }
 
-    /// <summary>
-    /// Checks a server in an application. A single one serves the application without a connection, so it
-    /// starts with any certificate, and logs the fault.
-    /// </summary>
-    /// <exception cref="RaftConfigurationException">The files cannot work; the message says why.</exception>
-    public static void RunForHosted(Config config, RaftNodeSettings server, DateTimeOffset now)
+    private static List<string> Run(
+        TlsSettings settings, CertificateUse use, DateTimeOffset now, bool hasData = false)
     {
-        if (server.Members.Count > 1) Run(config, server, now);
-    }
-
-    private static List<string> Run(TlsSettings settings, CertificateUse use, DateTimeOffset now)
-    {
+        // A cluster may need the vote of a server with data, which can get by with one usage.
         var review = TlsCredentials.Require(settings).Review;
-        return review.FaultAt(now, use) is { } fault
+        return (review.FaultAt(now, use) ?? (hasData ? null : review.MissingUsage(use))) is { } fault
             ? throw new RaftConfigurationException("raft.tls", [fault])
             : [.. review.Doubts(use), .. review.ExpiryWarningsAt(now)];
     }
+
+    private static bool HasData(string directory) =>
+        new DirectoryInfo(directory) is { Exists: true } found
+        && found.EnumerateFiles("*", new EnumerationOptions { IgnoreInaccessible = true }).Any();
 }

@@ -7,7 +7,7 @@ using RaftAkka.Testing.Disks;
 namespace RaftAkka.Tests.Tls;
 
 /// <summary>
-/// Certificates as a company has them, in files: <c>ca.pem</c> is the root, and an intermediate CA issues them.
+/// Certificates as a company has them: <c>ca.pem</c> is the root, and an intermediate CA issues them.
 /// </summary>
 internal sealed class CertificateFolder : IDisposable
 {
@@ -55,7 +55,7 @@ internal sealed class CertificateFolder : IDisposable
     public void Trust(params X509Certificate2[] authorities) =>
         File.WriteAllLines(this["ca.pem"], authorities.Select(one => one.ExportCertificatePem()));
 
-    /// <summary>Issues a certificate, with its CA and its key in the same file. A client has no hosts.</summary>
+    /// <summary>Issues a certificate, with its CA and key in one file. A client has no hosts.</summary>
     public string Issue(
         string name, string[] hosts, DateTimeOffset? at = null, TimeSpan? validity = null,
         string[]? usages = null, AsymmetricAlgorithm? key = null, bool withIssuer = true)

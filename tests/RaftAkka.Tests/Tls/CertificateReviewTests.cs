@@ -95,6 +95,20 @@ public sealed class CertificateReviewTests : StillTestKit
         if (warning is not null) ExpectWarning(warning);
     }
 
+    [Theory]
+    [InlineData("serverAuth only")]
+    [InlineData("clientAuth only")]
+    public void One_of_several_servers_restarts_with_one_usage_and_a_warning(string kind)
+    {
+        Issue(kind);
+        Directory.CreateDirectory(_files["data"]);
+        Assert.Throws<RaftConfigurationException>(() => Check(members: 3));
+
+        File.WriteAllText(_files["data/log"], "");
+
+        Assert.Contains("lacks the extended key usage", Assert.Single(Check(3)), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void An_early_renewal_takes_effect_once_it_is_valid()
     {
@@ -138,11 +152,11 @@ public sealed class CertificateReviewTests : StillTestKit
     private static Config ConfigOf(CertificateFolder files) =>
         ConfigurationFactory.ParseString(files.Settings("n1"));
 
-    private static RaftNodeSettings Server(int members) => new()
+    private RaftNodeSettings Server(int members) => new()
     {
         Cluster = new ClusterId("demo"),
         Server = new ServerId("n1"),
-        DataDirectory = "nowhere",
+        DataDirectory = _files["data"],
         Members = [.. Enumerable.Range(1, members)
             .Select(n => new MemberAddress(new ServerId($"n{n}"), $"n{n}.example.com:4051"))],
     };
