@@ -25,8 +25,8 @@ public sealed class PlayedClusterTests()
     {
         var full = new KeyValueRefusedException(KeyValueRefusal.StoreFull, "full");
 
-        var put =
-            Play(TestActor.AsKeyValueClient().PutAsync("a", "1"), new Put("a", "1"), new Status.Failure(full));
+        var put = Play(
+            TestActor.AsKeyValueClient().PutAsync("a", "1"), new Put("a", "1"), new Status.Failure(full));
 
         Assert.Same(full, await Assert.ThrowsAsync<KeyValueRefusedException>(() => put));
     }
