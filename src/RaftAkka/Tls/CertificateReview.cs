@@ -97,7 +97,8 @@ internal sealed class CertificateReview
 
     /// <summary>What others will probably refuse.</summary>
     public IEnumerable<string> Doubts(CertificateUse use) =>
-        new[] { MissingUsage(use), Revoked(), use.IsPeer ? UnknownIssuer() : WrongHost(use) }.OfType<string>();
+        new[] { MissingUsage(use), Revoked(), use.IsPeer ? UnknownIssuer() : WrongHost(use) }
+            .OfType<string>();
 
     /// <summary>A warning for each certificate that is not valid, or expires soon.</summary>
     public IEnumerable<string> ExpiryWarningsAt(DateTimeOffset now) =>
