@@ -1,4 +1,3 @@
-using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Wire;
 
 namespace RaftAkka.KeyValue.Tests;

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using RaftAkka.Protocol;
 
 namespace RaftAkka.Tool.Tests;
 
