@@ -1,5 +1,3 @@
-using RaftAkka.KeyValue.Wire;
-
 namespace RaftAkka.KeyValue.Tests;
 
 public sealed class DeepTransactionTests
