@@ -128,7 +128,6 @@ public sealed partial class PackageTests(PackedFeed feed) : IClassFixture<Packed
         File.Copy(Repository.PathOf("tests/RaftAkka.Repository.Tests/Examples/ShopCluster.cs"), Path.Combine(folder, "ShopCluster.cs"));
         File.WriteAllText(Path.Combine(folder, "Directory.Build.props"), $"""
             <Project>
-              <PropertyGroup><EnableRuntimePackDownload>false</EnableRuntimePackDownload></PropertyGroup>
               <ItemGroup><PackageReference Include="Akka.Cluster" Version="{PinnedVersionOf("Akka.Cluster")}" /></ItemGroup>
             </Project>
             """);
