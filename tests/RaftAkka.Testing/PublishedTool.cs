@@ -24,7 +24,11 @@ internal static class PublishedTool
         var directory = Path.Combine(AppContext.BaseDirectory, "published");
         Console.Error.WriteLine("dotnet publish: the nodes' executable");
         var start = new ProcessStartInfo(
-            "dotnet", ["publish", project, "-c", "Release", "-o", directory, "-v", "quiet", "-nologo", "-nodeReuse:false"])
+            "dotnet",
+            [
+                "publish", project, "-c", "Release", "-o", directory, "-v", "quiet", "-nologo", "-nodeReuse:false",
+                "-p:RunAnalyzers=false",   // The build has run them.
+            ])
         {
             RedirectStandardOutput = true,
         };
