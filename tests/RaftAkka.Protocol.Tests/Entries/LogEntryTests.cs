@@ -49,7 +49,7 @@ public sealed class LogEntryTests
 
     [Theory]
     [InlineData(0)]
-    [InlineData(9)]
+    [InlineData(10)]
     [InlineData(0x7F)]
     [InlineData(0xF0)]
     public void A_valid_record_of_an_unknown_kind_is_not_an_entry(byte kind) =>

@@ -36,8 +36,12 @@ public sealed class LostLeaderTests : ServerStory
     public void A_server_with_a_full_disk_refuses_its_reads_and_names_no_leader()
     {
         FollowsAnn(term: 5, log: [5]);
-        Disk.Says(new RaftAkka.Log.LogOutOfSpace("0 bytes are left"));
         Cora.Reads(1);
+        Disk.Says(new RaftAkka.Log.LogOutOfSpace("0 bytes are left"));
+
+        // A new read does not wait here, because another server can answer it.
+        Cora.Reads(2);
+        Assert.Equal([(2L, RefusalReason.Busy)], Refusals());
 
         Wait(1000);
 
