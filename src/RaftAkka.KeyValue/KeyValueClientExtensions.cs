@@ -185,6 +185,13 @@ public static partial class KeyValueClientExtensions
 
             limit -= page.Entries.Count;
             next = page.Next;
+            if (limit == 0 || next is not { Length: > KeyValueLimits.KeyBytesMax } longKey) continue;
+
+            // A client of etcd wrote this key. Only a range query can begin with it.
+            var rest = new RangeQuery(KeyRange.Prefix(prefix).Onward(longKey));
+            await foreach (var entry in FollowPagesAsync(store, rest, limit, timeout, cancellationToken).ConfigureAwait(false))
+                yield return entry;
+            yield break;
         }
     }
 }

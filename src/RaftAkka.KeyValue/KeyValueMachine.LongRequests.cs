@@ -26,7 +26,8 @@ public sealed partial class KeyValueMachine : ILongRequests, IReadViews
             RequestKind.Watch => OnViewIf(decoded.Watch.Cursor.After >= 0 && WatchRead.IsLong(_state, decoded.Watch)),
 
             // Not by the size of its ranges: earlier commands of the batch may fill them.
-            RequestKind.Transaction => OnViewIf(!TransactionRules.KeysOf(decoded.Transaction!).All(keys => keys.IsKey)),
+            RequestKind.Transaction => OnViewIf(!TransactionRules.HasFewKeys(decoded.Transaction!)),
+            RequestKind.Hash => RequestCost.LongOnView,
             RequestKind.Status => RequestCost.Short,
             _ => RequestCost.Long,
         };

@@ -26,6 +26,7 @@ public sealed partial class KeyValueMachine
     private Func<ReadOnlyMemory<byte>> Prepare(in Request request, bool onView)
     {
         if (request.Range is { } range) return RangeReads.Prepare(_state, range, onView);
+        if (request.Kind == RequestKind.Hash) return RangeReads.PrepareHash(_state, request.Revision, onView);
         if (request.Kind == RequestKind.Watch)
         {
             if (WatchRead.AnswerWithoutReading(_state, request.Watch) is { } answer) return () => answer;
@@ -35,7 +36,7 @@ public sealed partial class KeyValueMachine
         }
 
         var state = onView ? _state.CaptureView(Revision) : _state;
-        if (request.Transaction is { } transaction) return () => ReadOnly(state, transaction);
+        if (request is { Transaction: { } transaction, Dialect: var dialect }) return () => ReadOnly(state, transaction, dialect);
         if (request.Kind != RequestKind.List) return Malformed;
 
         var (prefix, from, limit) = (request.Key.ToArray(), request.From.ToArray(), request.Limit);
@@ -45,11 +46,10 @@ public sealed partial class KeyValueMachine
     private static ReadOnlyMemory<byte> Malformed() => Reply.Refused(ReplyStatus.Malformed);
 
     // A transaction that changes nothing needs no log entry.
-    private static byte[] ReadOnly(KeyValueState state, Transaction transaction)
-    {
-        var status = TransactionRules.OnlyReads(transaction) ? TransactionRules.Check(transaction) : ReplyStatus.Malformed;
-        return status == ReplyStatus.Done ? new TransactionRun(state).Execute(transaction) : Reply.Refused(status);
-    }
+    private static byte[] ReadOnly(KeyValueState state, Transaction transaction, Dialect dialect) =>
+        TransactionRules.OnlyReads(transaction)
+            ? new TransactionRun(state, dialect, state.EarliestRevision).Execute(transaction)
+            : Reply.Refused(ReplyStatus.Malformed);
 
     private byte[] Get(ReadOnlySpan<byte> key) =>
         key.Length is 0 or > KeyValueLimits.KeyBytesMax

@@ -57,22 +57,24 @@ public sealed partial class KeyValueMachine : IStateMachine, IManagedStore, ITim
         var body = command.Body.Span;
 
         // An older leader did not know this command, so the servers of its version refuse it.
-        if (Request.FeatureLevelOf(body) > command.FeatureLevel) return Reply.Refused(ReplyStatus.Malformed);
+        if (Request.ClaimedLevelOf(body) > command.FeatureLevel) return Reply.Refused(ReplyStatus.Malformed);
         if (Request.TryDecodePut(body, out var key, out var value)) return Put(key, value);
 
         if (!Request.TryDecode(body, out var request)) return Reply.Refused(ReplyStatus.Malformed);
-        if (request.Lease is { } lease) return new LeaseScope(_state, request.Key.ToArray()).Apply(lease);
+        if (request.Kind == RequestKind.Hash) return Reply.Refused(ReplyStatus.Malformed);
+        if (request.Dialect == Dialect.Etcd) _state.OpenForEtcd();
+        if (request.Lease is { } lease) return new LeaseScope(_state, request.Key.ToArray()).Apply(lease, request.Dialect);
 
         switch (request.Kind)
         {
             case RequestKind.Transaction:
-                var status = TransactionRules.Check(request.Transaction!);
-                return status == ReplyStatus.Done
-                    ? new TransactionRun(_state).Execute(request.Transaction!)
-                    : Reply.Refused(status);
+                // Servers that started with different snapshots may differ in their earlier history.
+                var earliest = Math.Max(_state.EarliestRevision, _state.Etcd?.OpenedAt ?? 0);
+                return new TransactionRun(_state, request.Dialect, earliest).Execute(request.Transaction!);
             case RequestKind.Watch when request.Watch.IsRunning:
                 return Reply.Refused(ReplyStatus.Malformed);   // As on servers that do not know the flag.
-            case RequestKind.Compact: return Compact(request.Revision);
+            case RequestKind.Compact:
+                return request.Dialect == Dialect.Etcd ? CompactAsEtcd(request.Revision) : Compact(request.Revision);
             case RequestKind.Configure:
                 _state.Configure(request.Settings!);
                 return Reply.Revision(Revision);
@@ -174,6 +176,18 @@ public sealed partial class KeyValueMachine : IStateMachine, IManagedStore, ITim
 
         _state.Erase(revision);
         return Reply.Revision(Revision);
+    }
+
+    // Only earlier requests count, so a client's compaction succeeds although the store has dropped more by itself.
+    private byte[] CompactAsEtcd(long revision)
+    {
+        var etcd = _state.Etcd!.Value;
+        if (revision <= etcd.CompactedAt) return Reply.Compacted(etcd.CompactedAt);
+        if (revision > Revision) return Reply.Refused(ReplyStatus.FutureRevision);
+
+        // A watch can still begin with the revision's own changes.
+        _state.Etcd = etcd with { CompactedAt = revision };
+        return Compact(revision - 1);
     }
 
     private byte[] SwapIfValue(in Request request)

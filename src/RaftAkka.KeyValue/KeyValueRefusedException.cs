@@ -54,10 +54,16 @@ public sealed class KeyValueRefusedException : Exception, IRefusal
     /// <summary>The reason.</summary>
     public KeyValueRefusal Reason { get; }
 
+    /// <summary>
+    /// With <see cref="KeyValueRefusal.Compacted"/>, where the history begins: a refused read can have this revision instead,
+    /// and a refused watch can begin with the next one. Otherwise 0.
+    /// </summary>
+    public long CompactedRevision { get; init; }
+
     internal static KeyValueRefusedException Compacted(long earliest) => new(
         KeyValueRefusal.Compacted,
         $"The requested revision was compacted: the history begins at revision {earliest}. Nothing was read. "
-        + "Read the current state, or a later revision.");
+        + "Read the current state, or a later revision.") { CompactedRevision = earliest };
 
     internal static KeyValueRefusedException FutureRevision() => new(
         KeyValueRefusal.FutureRevision,

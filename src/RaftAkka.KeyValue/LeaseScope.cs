@@ -10,10 +10,10 @@ namespace RaftAkka.KeyValue;
 /// </summary>
 internal sealed class LeaseScope(KeyValueState state, byte[] prefix)
 {
-    public byte[] Apply(LeaseRequest request) => request switch
+    public byte[] Apply(LeaseRequest request, Dialect dialect) => request switch
     {
         GrantLease grant => Grant(grant),
-        RenewLeases renew => Renew(renew.Ids),
+        RenewLeases renew => Renew(renew.Ids, dialect),
         RevokeLease revoke => Revoke(Find(revoke.Id)),
         _ => Reply.Refused(ReplyStatus.Malformed),
     };
@@ -43,7 +43,7 @@ internal sealed class LeaseScope(KeyValueState state, byte[] prefix)
         return Reply.Revision(state.Revision);
     }
 
-    private byte[] Renew(IReadOnlyCollection<LeaseId> ids)
+    private byte[] Renew(IReadOnlyCollection<LeaseId> ids, Dialect dialect)
     {
         var missing = new List<LeaseId>();
         foreach (var id in ids)
@@ -52,7 +52,9 @@ internal sealed class LeaseScope(KeyValueState state, byte[] prefix)
             else missing.Add(id);
         }
 
-        return LeaseCodec.Missing(state.Revision, missing);
+        return dialect == Dialect.Etcd
+            ? LeaseCodec.TimesToLive(state.Revision, [.. ids.Select(id => Find(id)?.TimeToLive ?? TimeSpan.Zero)])
+            : LeaseCodec.Missing(state.Revision, missing);
     }
 
     private byte[] Revoke(StoredLease? lease)

@@ -24,8 +24,8 @@ internal static class RangeReads
     /// <param name="onView">Whether commands may run before the answer is computed.</param>
     public static Func<ReadOnlyMemory<byte>> Prepare(KeyValueState state, RangeQuery query, bool onView)
     {
-        var (current, compacted) = (state.Revision, state.CompactedRevision);
-        if (!query.Keys.IsWithinLimits) return () => Reply.Refused(ReplyStatus.KeyOutOfLimits);
+        var (current, compacted) = (state.Revision, state.EarliestRevision);
+        if (!query.Keys.Fits(EtcdLimits.KeyBytesMax)) return () => Reply.Refused(ReplyStatus.KeyOutOfLimits);
         if (query.Revision > current) return () => Reply.Refused(ReplyStatus.FutureRevision);
 
         var revision = query.Revision == 0 ? current : query.Revision;
@@ -69,6 +69,19 @@ internal static class RangeReads
         }
 
         return Reply.List(state.Revision, page, next: []);
+    }
+
+    /// <summary>Chooses the state from which the hash of a revision is computed.</summary>
+    public static Func<ReadOnlyMemory<byte>> PrepareHash(KeyValueState state, long revision, bool onView)
+    {
+        var (current, earliest) = (state.Revision, state.EarliestRevision);
+        if (revision <= 0) revision = current;
+        if (revision > current) return () => Reply.Refused(ReplyStatus.FutureRevision);
+        if (revision < earliest) return () => Reply.Compacted(earliest);
+
+        var view = onView ? state.CaptureView(revision) : state;
+        var compactedAt = state.Etcd?.CompactedAt ?? EtcdState.NeverCompacted;
+        return () => HashCodec.Write(current, StateDigest.OfEntries(view, revision), compactedAt);
     }
 
     // A capture slows down the next writes, so a range that surely fits into one answer gets none.

@@ -6,11 +6,15 @@ namespace RaftAkka.KeyValue;
 /// <summary>The limits of a transaction. The client checks them before it sends one, and the machine before it runs one.</summary>
 internal static class TransactionRules
 {
-    public static ReplyStatus Check(Transaction transaction)
+    public static ReplyStatus Check(Transaction transaction, Dialect dialect = Dialect.Native)
     {
-        if (CountOf(transaction) > KeyValueLimits.OperationsMax) return ReplyStatus.TooManyOperations;
+        var total = 0;
+        var fits = dialect == Dialect.Etcd
+            ? FitsEachPath(transaction, KeyValueLimits.OperationsMax, ref total)
+            : CountOf(transaction) <= KeyValueLimits.OperationsMax;
+        if (!fits) return ReplyStatus.TooManyOperations;
 
-        var status = CheckSizes(transaction);
+        var status = CheckSizes(transaction, dialect);
         return status != ReplyStatus.Done ? status
             : PutsAgain(transaction.Then, []) || PutsAgain(transaction.Else, []) ? ReplyStatus.DuplicateKey
             : ReplyStatus.Done;
@@ -23,6 +27,13 @@ internal static class TransactionRules
     /// <summary>All keys that a transaction changes, reads or compares, also in branches that may not run.</summary>
     public static IEnumerable<KeyRange> KeysOf(Transaction transaction) =>
         transaction.If.Select(condition => condition.Keys).Concat(OperationsOf(transaction).SelectMany(KeysOf));
+
+    /// <summary>Whether a transaction has only single keys, and no more than one without nesting can have.</summary>
+    public static bool HasFewKeys(Transaction transaction)
+    {
+        var left = 3 * KeyValueLimits.OperationsMax;
+        return KeysOf(transaction).All(keys => keys.IsKey && --left >= 0);
+    }
 
     private static IEnumerable<KeyRange> KeysOf(Operation operation) => operation switch
     {
@@ -38,34 +49,52 @@ internal static class TransactionRules
     // The longest list, and those of all nested transactions. It stops past the limit, however deep they are.
     private static int CountOf(Transaction transaction, int before = 0)
     {
-        var count = before + Math.Max(transaction.If.Count, Math.Max(transaction.Then.Count, transaction.Else.Count));
+        var count = before + LongestListOf(transaction);
         foreach (var nested in OperationsOf(transaction).OfType<Operation.NestedOperation>())
             if (count <= KeyValueLimits.OperationsMax) count = CountOf(nested.Transaction, count);
         return count;
     }
 
-    private static ReplyStatus CheckSizes(Transaction transaction)
+    // Each nested transaction has what its ancestors have left, whatever its siblings take.
+    private static bool FitsEachPath(Transaction transaction, int left, ref int total)
     {
-        if (!transaction.If.All(condition => condition.Keys.IsWithinLimits)) return ReplyStatus.KeyOutOfLimits;
+        left -= LongestListOf(transaction);
+        total += transaction.If.Count + transaction.Then.Count + transaction.Else.Count;
+        if (left < 0 || total > EtcdLimits.AllOperationsMax) return false;
 
-        return OperationsOf(transaction).Select(CheckSizes).FirstOrDefault(status => status != ReplyStatus.Done);
+        foreach (var nested in OperationsOf(transaction).OfType<Operation.NestedOperation>())
+            if (!FitsEachPath(nested.Transaction, left, ref total)) return false;
+        return true;
     }
 
-    private static ReplyStatus CheckSizes(Operation operation) => operation switch
+    private static int LongestListOf(Transaction transaction) =>
+        Math.Max(transaction.If.Count, Math.Max(transaction.Then.Count, transaction.Else.Count));
+
+    private static int KeyBytesMax(Dialect dialect) => dialect == Dialect.Etcd ? EtcdLimits.KeyBytesMax : KeyValueLimits.KeyBytesMax;
+
+    private static ReplyStatus CheckSizes(Transaction transaction, Dialect dialect)
     {
-        Operation.PutOperation put => CheckSizes(put.Key.Length, put.Value.Length),
-        Operation.DeleteOperation { Keys.IsWithinLimits: false } => ReplyStatus.KeyOutOfLimits,
-        Operation.RangeOperation { Query.Keys.IsWithinLimits: false } => ReplyStatus.KeyOutOfLimits,
+        if (!transaction.If.All(condition => condition.Keys.Fits(KeyBytesMax(dialect)))) return ReplyStatus.KeyOutOfLimits;
+
+        return OperationsOf(transaction).Select(operation => CheckSizes(operation, dialect))
+            .FirstOrDefault(status => status != ReplyStatus.Done);
+    }
+
+    private static ReplyStatus CheckSizes(Operation operation, Dialect dialect) => operation switch
+    {
+        Operation.PutOperation put => CheckSizes(put.Key.Length, put.Value.Length, KeyBytesMax(dialect)),
+        Operation.DeleteOperation delete when !delete.Keys.Fits(KeyBytesMax(dialect)) => ReplyStatus.KeyOutOfLimits,
+        Operation.RangeOperation range when !range.Query.Keys.Fits(KeyBytesMax(dialect)) => ReplyStatus.KeyOutOfLimits,
 
         // Servers that started with different snapshots may have different histories, but must have the same results.
-        Operation.RangeOperation { Query.Revision: not 0 } => ReplyStatus.Malformed,
-        Operation.NestedOperation nested => CheckSizes(nested.Transaction),
+        Operation.RangeOperation { Query.Revision: not 0 } when dialect == Dialect.Native => ReplyStatus.Malformed,
+        Operation.NestedOperation nested => CheckSizes(nested.Transaction, dialect),
         _ => ReplyStatus.Done,
     };
 
     /// <summary>Checks the sizes of a key and its value, in bytes.</summary>
-    public static ReplyStatus CheckSizes(int key, long value) =>
-        key is 0 or > KeyValueLimits.KeyBytesMax ? ReplyStatus.KeyOutOfLimits
+    public static ReplyStatus CheckSizes(int key, long value, int keyBytesMax = KeyValueLimits.KeyBytesMax) =>
+        key == 0 || key > keyBytesMax ? ReplyStatus.KeyOutOfLimits
         : value > KeyValueLimits.ValueBytesMax ? ReplyStatus.ValueOutOfLimits
         : ReplyStatus.Done;
 

@@ -32,9 +32,13 @@ internal sealed class WatchRead
 
     /// <summary>The answer to a request that reads no changes; null for all others.</summary>
     public static byte[]? AnswerWithoutReading(KeyValueState state, in WatchRequest watch) =>
-        !watch.Query.Keys.IsWithinLimits ? Reply.Refused(ReplyStatus.KeyOutOfLimits)
+        !watch.Query.Keys.Fits(EtcdLimits.KeyBytesMax) ? Reply.Refused(ReplyStatus.KeyOutOfLimits)
         : watch.IsCurrent && watch.Cursor.After > state.Revision ? Reply.Refused(ReplyStatus.FutureRevision)
         : watch.Cursor.After < 0 ? Reply.Watch(new WatchCursor(state.Revision), count: 0, items: [])
+
+        // As in etcd, whether or not the compacted changes concern the watch.
+        : !watch.IsRunning && watch.Cursor.After < state.Etcd?.CompactedAt - 1
+            ? Reply.Compacted(state.CompactedRevision)
         : null;
 
     /// <summary>Whether the read passes a large revision, or has to check many keys.</summary>

@@ -33,11 +33,30 @@ public sealed class FeatureLevelTests
         Request.Watching(new(new WatchQuery("k"), new WatchCursor(0))),
     ];
 
+    private static readonly byte[][] LevelOne =
+    [
+        Request.Transact(new(), Dialect.Etcd),
+        Request.Transact(
+            new()
+            {
+                Then =
+                [
+                    new Operation.PutOperation("k"u8.ToArray(), default, default) { WithPrevious = true, KeepsValue = true, KeepsLease = true },
+                    Operation.Range(new RangeQuery("k") { Revision = 1 }),
+                ],
+            },
+            Dialect.Etcd),
+        Request.Transact(new() { Then = [new Operation.DeleteOperation("k") { WithPrevious = true }] }, Dialect.Etcd),
+        Request.Compact(1, Dialect.Etcd),
+        Request.Leasing(new RenewLeases([Lease]), dialect: Dialect.Etcd),
+    ];
+
     // These are malformed as commands of level 0. Add new commands and queries here.
     private static readonly byte[][] Others =
     [
         Request.Get("k"u8),
         Request.Quota(),
+        Request.Hash(0),
         Request.Leasing(new GetLease(Lease, [])),
         Request.Leasing(new ListLeases(default)),
     ];
@@ -60,6 +79,30 @@ public sealed class FeatureLevelTests
             command => Assert.Equal(ReplyStatus.Malformed, new Store().StatusOf(command)));
 
     [Fact]
+    public void A_command_of_level_1_is_malformed_if_its_leader_did_not_know_that_level() =>
+        Assert.All(LevelOne, command =>
+        {
+            var store = new Store();
+            Assert.Equal(1, store.Machine.FeatureLevelOf(command));
+            Assert.Equal(ReplyStatus.Malformed, store.StatusOf(command));
+            Assert.Equal(new Store().Machine.Digest(), store.Machine.Digest());
+        });
+
+    [Fact]
+    public void A_command_of_level_0_has_the_same_outcome_in_a_batch_of_level_1() =>
+        Assert.All(LevelZero, command => Assert.Equal(Outcome(command, level: 0), Outcome(command, level: 1)));
+
+    [Fact]
+    public void Level_1_keeps_its_results_and_states()
+    {
+        var commands = LevelOne.SelectMany(sample => Enumerable.Range(0, sample.Length).SelectMany(at => Variants(sample, at)));
+
+        Assert.Equal(
+            "823dc1ec46f34c5acab2d8a05607a4af",
+            Convert.ToHexStringLower(SHA256.HashData([.. commands.SelectMany(command => Outcome(command, level: 1))]))[..32]);
+    }
+
+    [Fact]
     public void The_commands_of_level_0_keep_their_level() =>
         Assert.All(LevelZero, command => Assert.Equal(0, new KeyValueMachine().FeatureLevelOf(command)));
 
@@ -75,7 +118,7 @@ public sealed class FeatureLevelTests
 
         Assert.Equal(
             "901e293cf2075ba4ba4a20a59bf8d5b9",
-            Convert.ToHexStringLower(SHA256.HashData([.. commands.SelectMany(Outcome)]))[..32]);
+            Convert.ToHexStringLower(SHA256.HashData([.. commands.SelectMany(command => Outcome(command, level: 0))]))[..32]);
     }
 
     [Theory]
@@ -92,6 +135,12 @@ public sealed class FeatureLevelTests
     public void Level_0_keeps_its_limits(int expected, params int[] limits) =>
         Assert.All(limits, limit => Assert.Equal(expected, limit));
 
+    [Theory]
+    [InlineData(60 * 1024, EtcdLimits.KeyBytesMax)]
+    [InlineData(4096, EtcdLimits.AllOperationsMax)]
+    [InlineData(1L << 30, EtcdLimits.HistoryBytesMax)]
+    public void Level_1_keeps_its_limits(long expected, long limit) => Assert.Equal(expected, limit);
+
     private static Request Decode(byte[] sample)
     {
         Assert.True(Request.TryDecode(sample, out var request));
@@ -101,11 +150,11 @@ public sealed class FeatureLevelTests
     private static IEnumerable<byte[]> Variants(byte[] sample, int at) =>
         Enumerable.Range(0, 256).Select(value => (byte[])[.. sample[..at], (byte)value, .. sample[(at + 1)..]]);
 
-    private static byte[] Outcome(byte[] command)
+    private static byte[] Outcome(byte[] command, byte level)
     {
         var store = new Store();
         store.Put("k", "v", store.Grant(Lease.Value, seconds: 1));
-        var result = store.Apply(command);
+        var result = store.Apply(command, level);
         return [.. result.Span, .. Convert.FromHexString(store.Machine.Digest())];
     }
 }

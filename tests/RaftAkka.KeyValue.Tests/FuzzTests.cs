@@ -23,6 +23,18 @@ public sealed class FuzzTests
         Request.SwapIfRevision("key"u8, 7, "new"u8),
         Request.Transact(AnyTransaction),
         Request.Compact(1),
+        Request.Compact(2, Dialect.Etcd),
+        Request.Transact(
+            AnyTransaction with
+            {
+                Else =
+                [
+                    new Operation.PutOperation("key"u8.ToArray(), default, default) { WithPrevious = true, KeepsValue = true },
+                    new Operation.DeleteOperation(KeyRange.Prefix("o")) { WithPrevious = true },
+                    Operation.Range(new RangeQuery("key") { Revision = 1 }),
+                ],
+            },
+            Dialect.Etcd),
         Request.Configure(new KeyValueSettings { HistoryRevisions = 5 }),
     ];
 
@@ -33,6 +45,7 @@ public sealed class FuzzTests
         Request.ReadRange(new RangeQuery(KeyRange.Prefix("k")) { Revision = 1, MinModRevision = 1 }),
         Request.Transact(new Transaction { Then = [Operation.Get("key")] }),
         Request.Status(),
+        Request.Hash(1),
         Request.Watching(new(new WatchQuery(KeyRange.Prefix("k")) { WithPrevious = true }, new WatchCursor(0))),
     ];
 
@@ -101,9 +114,9 @@ public sealed class FuzzTests
         {
             var bytes = Damaged(random, Requests[random.Next(Requests.Length)]);
 
-            var result = store.Apply(bytes);
+            var result = store.Apply(bytes, Request.FeatureLevelMax);
             Assert.NotNull(ReplyReader.Status(result));
-            Assert.Equal(result.Span, replica.Apply(bytes).Span);
+            Assert.Equal(result.Span, replica.Apply(bytes, Request.FeatureLevelMax).Span);
             Assert.NotNull(ReplyReader.Status(store.Machine.Query(bytes)));
             using var poll = store.Machine.BeginPoll(bytes, () => { });
             if (poll?.TryAnswer(out _) == false) Assert.NotNull(ReplyReader.Status(poll.Answer()));
@@ -121,7 +134,7 @@ public sealed class FuzzTests
         store.Put("key", "value");
         byte[][] replies =
         [
-            .. Commands.Select(request => store.Apply(request).ToArray()),
+            .. Commands.Select(request => store.Apply(request, Request.FeatureLevelMax).ToArray()),
             .. Queries.Select(request => store.Machine.Query(request).ToArray()),
         ];
 

@@ -102,10 +102,10 @@ internal sealed class Store
         Machine.Restore(snapshot);
     }
 
-    public ReadOnlyMemory<byte> Apply(byte[] command)
+    public ReadOnlyMemory<byte> Apply(byte[] command, byte level = 0)
     {
         var result = Machine.Apply(new CommittedCommand(
-            new LogIndex(++_index), new SessionId(1), new SequenceNumber(_index), command) { Time = Now });
+            new LogIndex(++_index), new SessionId(1), new SequenceNumber(_index), command) { Time = Now, FeatureLevel = level });
         Applied?.Invoke();
         return result;
     }

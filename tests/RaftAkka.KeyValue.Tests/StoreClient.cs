@@ -13,13 +13,17 @@ internal sealed class StoreClient(Store store) : IRaftClient
     /// <summary>Runs once, between the next command and its answer.</summary>
     public Action? BeforeNextAnswer { get; set; }
 
+    /// <summary>Runs between each query and its answer.</summary>
+    public Action? AfterQuery { get; set; }
+
     public Task<ReadOnlyMemory<byte>> ExecuteAsync(
         ReadOnlyMemory<byte> command, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         Commands++;
         if (IsCutOff) return Task.FromException<ReadOnlyMemory<byte>>(new OutcomeUnknownException("No server answers."));
 
-        var (result, meanwhile) = (store.Apply(command.ToArray()), BeforeNextAnswer);
+        var (result, meanwhile) = (store.Apply(command.ToArray(), store.Machine.FeatureLevelOf(command.Span)), BeforeNextAnswer);
+        Assert.InRange(result.Length, 0, IStateMachine.ResultBytesMax);
         BeforeNextAnswer = null;
         meanwhile?.Invoke();
         return Task.FromResult(result);
@@ -27,8 +31,13 @@ internal sealed class StoreClient(Store store) : IRaftClient
 
     public Task<ReadOnlyMemory<byte>> QueryAsync(
         ReadOnlyMemory<byte> query, ReadConsistency consistency, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) =>
-        Task.FromResult(store.Machine.Query(query));
+        CancellationToken cancellationToken = default)
+    {
+        var answer = store.Machine.Query(query);
+        Assert.InRange(answer.Length, 0, IStateMachine.ResultBytesMax);
+        AfterQuery?.Invoke();
+        return Task.FromResult(answer);
+    }
 
     // The task ends within the call that applies the change, on the test's thread.
     public Task<ReadOnlyMemory<byte>> LongPollAsync(

@@ -62,6 +62,7 @@ public sealed partial class FolderTests
         ["RaftAkka.KeyValue"] = """
             Actors           : . Data
             Recipes          : . Data
+            Etcd             : . Wire Storage Data
             .                : Wire Storage Data
             Wire             : Storage Data
             Storage          : Data

@@ -74,14 +74,22 @@ public sealed class KeyRange
     /// <inheritdoc cref="op_Implicit(string)"/>
     public static implicit operator KeyRange(ReadOnlyMemory<byte> key) => Key(key);
 
+    internal bool IsWithinLimits => Fits(ContinuesList ? EtcdLimits.KeyBytesMax : KeyValueLimits.KeyBytesMax);
+
+    // Its bound is a key of the store, which a client of etcd may have written.
+    private bool ContinuesList { get; init; }
+
     // A bound may also be the next key after one of maximum length.
-    internal bool IsWithinLimits => IsKey
-        ? First.Length is > 0 and <= KeyValueLimits.KeyBytesMax
-        : First.Length <= KeyValueLimits.KeyBytesMax + 1 && (End?.Length ?? 0) <= KeyValueLimits.KeyBytesMax + 1;
+    internal bool Fits(int keyBytesMax) => IsKey
+        ? First.Length > 0 && First.Length <= keyBytesMax
+        : First.Length <= keyBytesMax + 1 && (End?.Length ?? 0) <= keyBytesMax + 1;
 
     /// <summary>The rest of the range after or, in descending order, before one of its keys.</summary>
     internal KeyRange Beyond(ReadOnlyMemory<byte> key, bool descending) =>
-        descending ? new KeyRange(First, key) : new KeyRange(Key(key).End!.Value, End);
+        descending ? new KeyRange(First, key) { ContinuesList = true } : Onward(Key(key).End!.Value);
+
+    /// <summary>The rest of the range from one of its keys on.</summary>
+    internal KeyRange Onward(ReadOnlyMemory<byte> key) => new(key, End) { ContinuesList = true };
 
     /// <summary>Whether the range ends after a key.</summary>
     internal bool EndsAfter(ReadOnlySpan<byte> key) => End is not { } end || key.SequenceCompareTo(end.Span) < 0;

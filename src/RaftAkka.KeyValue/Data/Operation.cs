@@ -39,9 +39,25 @@ public abstract record Operation
     /// </param>
     public static Operation Run(Transaction transaction) => new NestedOperation(transaction);
 
-    internal sealed record PutOperation(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Value, LeaseId Lease) : Operation;
+    internal sealed record PutOperation(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Value, LeaseId Lease) : Operation
+    {
+        /// <summary>Whether the result has the entry before the put. Only by etcd's rules, as are the other options.</summary>
+        public bool WithPrevious { get; init; }
 
-    internal sealed record DeleteOperation(KeyRange Keys) : Operation;
+        /// <summary>Whether the key, which must exist, keeps its value.</summary>
+        public bool KeepsValue { get; init; }
+
+        /// <summary>Whether the key, which must exist, keeps its lease.</summary>
+        public bool KeepsLease { get; init; }
+
+        public bool HasOptions => WithPrevious || KeepsValue || KeepsLease;
+    }
+
+    internal sealed record DeleteOperation(KeyRange Keys) : Operation
+    {
+        /// <summary>Whether the result has the deleted entries. Only by etcd's rules.</summary>
+        public bool WithPrevious { get; init; }
+    }
 
     internal sealed record RangeOperation(RangeQuery Query) : Operation;
 

@@ -16,11 +16,22 @@ public abstract record OperationResult
 
 /// <summary>The result of a put.</summary>
 /// <param name="KeyVersion">The key's revisions afterwards. Version 1 means that the key was created.</param>
-public sealed record PutResult(KeyVersion KeyVersion) : OperationResult;
+public sealed record PutResult(KeyVersion KeyVersion) : OperationResult
+{
+    /// <summary>The entry before a put that asked for it; null if the key did not exist.</summary>
+    internal KeyValueEntry? Previous { get; init; }
+}
 
 /// <summary>The result of a delete.</summary>
 /// <param name="Deleted">The number of deleted keys.</param>
-public sealed record DeleteRangeResult(long Deleted) : OperationResult;
+public sealed record DeleteRangeResult(long Deleted) : OperationResult
+{
+    /// <summary>The store's revision after the delete. Only set for clients of etcd.</summary>
+    internal long Revision { get; init; }
+
+    /// <summary>The deleted entries, if the delete asked for them.</summary>
+    internal IReadOnlyList<KeyValueEntry> Previous { get; init; } = [];
+}
 
 /// <summary>The result of a range query.</summary>
 /// <param name="Revision">

@@ -18,6 +18,7 @@ internal sealed class CanonicalState(KeyValueState state, CapturedLease[] leases
         Write(destination, state.Revision, state.Count, state.Bytes, leases.Length, settings.StoreBytesMax);
         Write(destination, settings.HistoryAge.Ticks, settings.HistoryRevisions, settings.HistoryBytesMax);
         Write(destination, state.MemoryLimit);
+        if (state.Etcd is var (openedAt, compactedAt)) Write(destination, openedAt, compactedAt);
         foreach (var (lease, remaining) in leases.OrderBy(captured => captured.Lease.Id.Value))
         {
             var left = remaining?.Ticks ?? StateSnapshot.NotStarted;

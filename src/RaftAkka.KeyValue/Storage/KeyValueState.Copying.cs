@@ -41,7 +41,7 @@ internal sealed partial class KeyValueState
         return new KeyValueState(_entries.Capture(), history, deleted, CompactedRevision)
         {
             Revision = Revision, Settings = Settings, _size = _size,
-            MemoryLimit = MemoryLimit,
+            MemoryLimit = MemoryLimit, Etcd = Etcd,
         };
     }
 
@@ -49,7 +49,7 @@ internal sealed partial class KeyValueState
     public KeyValueState SkipTo(long revision) => new(_entries, _history.Successor(), new EntryTree(), revision)
     {
         Revision = revision, Settings = Settings, _size = _size,
-        MemoryLimit = MemoryLimit, Leases = Leases, _sharedThrough = _sharedThrough,
+        MemoryLimit = MemoryLimit, Etcd = Etcd, Leases = Leases, _sharedThrough = _sharedThrough,
     };
 
     /// <summary>Adds a change to the history of a restored state, oldest first.</summary>

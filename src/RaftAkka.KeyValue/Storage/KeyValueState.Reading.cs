@@ -24,6 +24,8 @@ internal sealed partial class KeyValueState
     /// <summary>The number of entries in a range at a revision that the store has.</summary>
     public long CountIn(KeyRange range, long revision)
     {
+        if (range.IsKey) return In(range, revision, backwards: false).Count();
+
         var count = CountIn(range);
         if (revision >= Revision) return count;
 

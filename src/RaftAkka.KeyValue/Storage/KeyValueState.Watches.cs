@@ -17,7 +17,7 @@ internal sealed partial class KeyValueState
     {
         Compact(revision);
         Tail.OnErased(revision, Time);
-        Pins.OnErased(revision);
+        Pins.OnErased(Math.Max(revision, Etcd?.CompactedAt ?? 0));
         Watches?.ReportProgress(this);
     }
 

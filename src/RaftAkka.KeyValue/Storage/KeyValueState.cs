@@ -36,6 +36,12 @@ internal sealed partial class KeyValueState
     /// <summary>The history before this revision was dropped. The state at this revision can still be read.</summary>
     public long CompactedRevision { get; private set; }
 
+    /// <summary>The earliest revision that can be read.</summary>
+    public long EarliestRevision => Math.Max(CompactedRevision, Etcd?.CompactedAt ?? 0);
+
+    /// <summary>Null before the first command by etcd's rules.</summary>
+    public EtcdState? Etcd { get; set; }
+
     public KeyValueSettings Settings { get; private set; } = new();
 
     /// <summary>The leases. A captured state has none: <see cref="LeaseTable.Capture"/> returns them.</summary>
@@ -153,6 +159,18 @@ internal sealed partial class KeyValueState
     {
         Settings = settings;
         DropOldHistory();
+    }
+
+    /// <summary>Prepares the store for clients of etcd, unless that was done before.</summary>
+    public void OpenForEtcd()
+    {
+        if (Etcd is not null) return;
+
+        // For them, revision 0 means "none", and an empty store has revision 1.
+        Revision = Math.Max(Revision, 1);
+        Etcd = new EtcdState(OpenedAt: Revision, EtcdState.NeverCompacted);
+        if (Settings.HistoryBytesMax == new KeyValueSettings().HistoryBytesMax)
+            Settings = Settings with { HistoryBytesMax = EtcdLimits.HistoryBytesMax };
     }
 
     private KeyVersion Create(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, LeaseId lease)

@@ -15,7 +15,7 @@ internal static class RangeReader
     // Length fields and revisions.
     private const int EntryHeadBytes = 30;
 
-    private static readonly Comparer<ReadOnlyMemory<byte>> ByBytes =
+    public static readonly Comparer<ReadOnlyMemory<byte>> ByBytes =
         Comparer<ReadOnlyMemory<byte>>.Create((a, b) => a.Span.SequenceCompareTo(b.Span));
 
     /// <summary>Reads a range.</summary>

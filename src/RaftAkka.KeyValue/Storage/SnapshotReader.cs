@@ -15,6 +15,7 @@ internal sealed class SnapshotReader
     private readonly LeaseTable _leases = new();
     private long _revision;
     private long _compacted;
+    private int _keyBytesMax = KeyValueLimits.KeyBytesMax;
     private byte[] _buffer = new byte[PieceBytes];
     private StoredEntry _last = new([], [], default);
     private Footprint _size;
@@ -51,10 +52,14 @@ internal sealed class SnapshotReader
 
         _compacted = _revision;
         var settings = version == 1 ? new KeyValueSettings() : ReadSettings();
-        var limit = version > 3 ? ReadMemoryLimit() : 0;
+        var limit = version > 3 ? ReadMemoryLimit(min: version > 4 ? 0 : 1) : 0;
+        EtcdState? etcd = version > 4 ? ReadEtcd() : null;
         if (version > 2) ReadLeases();
         var entries = EntryTree.FromSorted((int)count, ReadCurrent);
-        var state = new KeyValueState(_revision, _compacted, settings, entries, _size) { Leases = _leases, MemoryLimit = limit };
+        var state = new KeyValueState(_revision, _compacted, settings, entries, _size)
+        {
+            Leases = _leases, MemoryLimit = limit, Etcd = etcd,
+        };
         if (version > 1) ReadHistory(state);
         Require(_snapshot.ReadByte() < 0, "continues after its end");
         return state;
@@ -74,11 +79,22 @@ internal sealed class SnapshotReader
         return settings;
     }
 
-    private long ReadMemoryLimit()
+    private long ReadMemoryLimit(long min)
     {
         _snapshot.ReadExactly(_head, 0, sizeof(long));
-        Require(NumberAt(0) > 0, $"has a memory limit of {NumberAt(0)} bytes");
+        Require(NumberAt(0) >= min, $"has a memory limit of {NumberAt(0)} bytes");
         return NumberAt(0);
+    }
+
+    private EtcdState ReadEtcd()
+    {
+        _snapshot.ReadExactly(_head, 0, 2 * sizeof(long));
+        var etcd = new EtcdState(NumberAt(0), NumberAt(8));
+        Require(etcd is { OpenedAt: >= 1, CompactedAt: >= EtcdState.NeverCompacted }
+            && Math.Max(etcd.OpenedAt, etcd.CompactedAt) <= _revision && etcd.CompactedAt - 1 <= _compacted,
+            $"has {etcd} at revision {_revision}");
+        _keyBytesMax = EtcdLimits.KeyBytesMax;
+        return etcd;
     }
 
     private void ReadLeases()
@@ -152,7 +168,7 @@ internal sealed class SnapshotReader
         var version = new KeyVersion(NumberAt(0), NumberAt(8), NumberAt(16));
         var keyBytes = BinaryPrimitives.ReadUInt16LittleEndian(_head.AsSpan(24));
         var valueBytes = BinaryPrimitives.ReadUInt32LittleEndian(_head.AsSpan(26));
-        if (keyBytes is 0 or > KeyValueLimits.KeyBytesMax || valueBytes > KeyValueLimits.ValueBytesMax)
+        if (keyBytes == 0 || keyBytes > _keyBytesMax || valueBytes > KeyValueLimits.ValueBytesMax)
             throw Invalid($"has a key of {keyBytes} bytes with a value of {valueBytes} bytes");
         if (version.Version < 0)
         {

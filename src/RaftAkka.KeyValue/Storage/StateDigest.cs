@@ -23,6 +23,12 @@ internal static class StateDigest
         Append(hash, state.Settings.HistoryBytesMax);
         Append(hash, state.Settings.StoreBytesMax);
         if (state.MemoryLimit > 0) Append(hash, -state.MemoryLimit);
+        if (state.Etcd is var (openedAt, compactedAt))
+        {
+            Append(hash, -openedAt);
+            Append(hash, compactedAt);
+        }
+
         Append(hash, state.History.Count);
         foreach (var position in state.History.Positions)
         {
@@ -44,6 +50,16 @@ internal static class StateDigest
         }
 
         return Convert.ToHexStringLower(hash.GetHashAndReset());
+    }
+
+    /// <summary>The first 32 bits of the hash of all entries at a revision that the store has.</summary>
+    public static uint OfEntries(KeyValueState state, long revision)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        Append(hash, revision);
+        foreach (var entry in state.In(KeyRange.All, revision, backwards: false))
+            Append(hash, entry.Key, entry.Value, entry.Version);
+        return BinaryPrimitives.ReadUInt32LittleEndian(hash.GetHashAndReset());
     }
 
     private static void Append(IncrementalHash hash, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, KeyVersion version)

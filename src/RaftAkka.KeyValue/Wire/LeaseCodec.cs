@@ -21,7 +21,8 @@ internal sealed record ListLeases(LeaseId After) : LeaseRequest(RequestKind.List
 /// <code>
 ///              request                 result
 /// GrantLease   id, time to live        i64 revision of the store
-/// RenewLeases  list of ids             i64 revision of the store, list of the ids that were not found
+/// RenewLeases  list of ids             i64 revision of the store, list of the ids that were not found;
+///                                      by etcd's rules, the list has the time to live of each lease instead, or 0
 /// RevokeLease  id                      as for a delete
 /// GetLease     id, key to start after  i64 revision of the store, flag (found), if so lease, flag (more), list of keys
 /// ListLeases   id to start after or 0  i64 revision of the store, list of leases
@@ -78,6 +79,22 @@ internal static class LeaseCodec
         var reader = AfterRevision(reply);
         var missing = ReadIds(ref reader);
         return reader.EndsHere ? missing : null;
+    }
+
+    public static byte[] TimesToLive(long revision, IReadOnlyCollection<TimeSpan> times)
+    {
+        var writer = Reply.BeginGrowing(revision);
+        writer.U32(times.Count);
+        foreach (var time in times) writer.I64(time.Ticks);
+        return writer.Done();
+    }
+
+    public static TimeSpan[]? ReadTimesToLive(ReadOnlyMemory<byte> reply)
+    {
+        var reader = AfterRevision(reply);
+        var times = new TimeSpan[reader.Count(KeyValueLimits.RenewalsMax, sizeof(long))];
+        for (var i = 0; i < times.Length; i++) times[i] = new TimeSpan(reader.I64());
+        return reader.EndsHere ? times : null;
     }
 
     public static byte[] Details(long revision, LeaseDetails? details)

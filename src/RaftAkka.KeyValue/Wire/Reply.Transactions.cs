@@ -10,6 +10,7 @@ internal static partial class Reply
     public const byte DeleteResult = 2;
     public const byte RangeResult = 3;
     public const byte NestedResult = 4;
+    public const byte PreviousEntries = 5;
 
     public static byte[] Compacted(long earliest)
     {
@@ -31,7 +32,7 @@ internal static partial class Reply
     public static byte[] Status(KeyValueState state)
     {
         var writer = BeginGrowing(state.Revision);
-        writer.I64(state.CompactedRevision);
+        writer.I64(state.EarliestRevision);
         writer.I64(state.Count);
         writer.I64(state.Bytes);
         writer.I64(state.HistoryBytes);

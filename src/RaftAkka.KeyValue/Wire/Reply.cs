@@ -47,6 +47,9 @@ internal enum ReplyStatus : byte
 
     /// <summary>A put names a lease whose prefix the key does not have.</summary>
     KeyOutsideLease = 14,
+
+    /// <summary>A put keeps the value or the lease of a key that does not exist.</summary>
+    KeyNotFound = 15,
 }
 
 /// <summary>
@@ -73,6 +76,8 @@ internal enum ReplyStatus : byte
 ///              u8 2 (delete), i64 deleted keys
 ///              u8 3 (range), i64 keys in the range, flag (more), u32 entries: for each key, three i64, value
 ///              u8 4 (nested transaction), flag (succeeded), u8 results, then each result
+///              u8 5 (previous entries), then a range's result, and then that of the put or delete
+/// Hash    as in <see cref="HashCodec"/>
 /// </code>
 /// </summary>
 internal static partial class Reply

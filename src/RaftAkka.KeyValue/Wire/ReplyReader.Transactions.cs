@@ -43,17 +43,32 @@ internal static partial class ReplyReader
 
     private static OperationResult ResultOf(ref ByteReader reader, long revision, int levels)
     {
-        switch (reader.U8(max: Reply.NestedResult))
+        switch (reader.U8(max: Reply.PreviousEntries))
         {
             case Reply.PutResult: return new PutResult(Version(ref reader));
             case Reply.DeleteResult: return new DeleteRangeResult(reader.I64());
             case Reply.RangeResult: return RangeOf(ref reader, revision);
             case Reply.NestedResult: return TransactionOf(ref reader, reader.Flag(), revision, levels);
-            default:
-                reader.Fail();
-                return new DeleteRangeResult(0);
+            case Reply.PreviousEntries when reader.U8() == Reply.RangeResult:
+                var previous = RangeOf(ref reader, revision);
+                var kind = reader.U8();
+                if (kind == Reply.PutResult) return new PutResult(Version(ref reader)) { Previous = previous.Entry };
+                if (kind == Reply.DeleteResult) return new DeleteRangeResult(reader.I64()) { Previous = previous.Entries };
+                break;
         }
+
+        reader.Fail();
+        return new DeleteRangeResult(0);
     }
+
+    /// <summary>Decodes the answer to a get as that to a range query for the key.</summary>
+    public static RangeResult? GetAsRange(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> bytes) =>
+        TryGet(key, bytes, out var entry)
+            ? new RangeResult(FirstRevision(bytes), entry is null ? [] : [entry], entry is null ? 0 : 1, HasMore: false)
+            : null;
+
+    /// <summary>The store's revision in a valid answer that begins with it.</summary>
+    public static long FirstRevision(ReadOnlyMemory<byte> bytes) => Body(bytes).I64();
 
     private static RangeResult RangeOf(ref ByteReader reader, long revision)
     {

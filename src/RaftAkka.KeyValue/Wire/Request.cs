@@ -25,6 +25,7 @@ internal enum RequestKind : byte
     Watch = 20,
     GetLease = 21,
     ListLeases = 22,
+    Hash = 23,
     Quota = 32,
 }
 
@@ -47,15 +48,20 @@ internal enum RequestKind : byte
 /// Status, Quota   nothing
 /// Watch           as in <see cref="WatchCodec"/>
 /// …Lease…         prefix of the leases (a key, may be empty), then as in <see cref="LeaseCodec"/>
+/// Hash            i64 revision (0: the current one); only in version 2
 /// </code>
+/// Version 2 is for etcd's rules (<see cref="Dialect"/>), and also has Transaction, Compact and RenewLeases.
 /// </summary>
 internal readonly ref struct Request
 {
     /// <summary>The highest feature level that this version knows. docs/contributing.md says when and how to raise it.</summary>
-    public const byte FeatureLevelMax = 0;
+    public const byte FeatureLevelMax = 1;
 
     private const byte FormatVersion = 1;
+    private const byte EtcdVersion = FormatVersion + (byte)Dialect.Etcd;
     private const int HeaderBytes = 2;
+
+    public Dialect Dialect { get; private init; }
 
     public RequestKind Kind { get; private init; }
 
@@ -78,7 +84,7 @@ internal readonly ref struct Request
     /// <summary>The maximum number of entries in a page.</summary>
     public uint Limit { get; private init; }
 
-    /// <summary>The revision through which history is dropped.</summary>
+    /// <summary>The revision of a compaction or of a hash.</summary>
     public long Revision { get; private init; }
 
     public Transaction? Transaction { get; private init; }
@@ -156,19 +162,17 @@ internal readonly ref struct Request
         return writer.Done();
     }
 
-    public static byte[] Transact(Transaction transaction)
+    public static byte[] Transact(Transaction transaction, Dialect dialect = Dialect.Native)
     {
-        var writer = BeginGrowing(RequestKind.Transaction);
+        var writer = BeginGrowing(RequestKind.Transaction, dialect);
         TransactionCodec.Write(writer, transaction);
         return writer.Done();
     }
 
-    public static byte[] Compact(long revision)
-    {
-        var writer = Begin(RequestKind.Compact, sizeof(long));
-        writer.I64(revision);
-        return writer.Done();
-    }
+    public static byte[] Compact(long revision, Dialect dialect = Dialect.Native) =>
+        WithRevision(RequestKind.Compact, dialect, revision);
+
+    public static byte[] Hash(long revision) => WithRevision(RequestKind.Hash, Dialect.Etcd, revision);
 
     public static byte[] Configure(KeyValueSettings settings)
     {
@@ -191,9 +195,9 @@ internal readonly ref struct Request
         return writer.Done();
     }
 
-    public static byte[] Leasing(LeaseRequest request, ReadOnlySpan<byte> prefix = default)
+    public static byte[] Leasing(LeaseRequest request, ReadOnlySpan<byte> prefix = default, Dialect dialect = Dialect.Native)
     {
-        var writer = BeginGrowing(request.Kind);
+        var writer = BeginGrowing(request.Kind, dialect);
         writer.Key(prefix);
         LeaseCodec.Write(writer, request);
         return writer.Done();
@@ -210,10 +214,12 @@ internal readonly ref struct Request
     public static bool TryDecode(ReadOnlySpan<byte> bytes, out Request request)
     {
         request = default;
-        var reader = new ByteReader(bytes);
-        if (reader.U8() != FormatVersion) return false;
+        var kind = KindOf(bytes);
+        if (kind == RequestKind.None) return false;
 
-        var decoded = (RequestKind)reader.U8() switch
+        var dialect = (Dialect)ClaimedLevelOf(bytes);
+        var reader = new ByteReader(bytes[HeaderBytes..]);
+        var decoded = kind switch
         {
             RequestKind.Put => new Request
             {
@@ -224,9 +230,9 @@ internal readonly ref struct Request
             RequestKind.SwapIfRevision => ReadSwapIfRevision(ref reader),
             RequestKind.Transaction => new Request
             {
-                Kind = RequestKind.Transaction, Transaction = TransactionCodec.Read(ref reader),
+                Kind = RequestKind.Transaction, Transaction = TransactionCodec.Read(ref reader, dialect),
             },
-            RequestKind.Compact => new Request { Kind = RequestKind.Compact, Revision = reader.I64() },
+            RequestKind.Compact or RequestKind.Hash => new Request { Kind = kind, Revision = reader.I64() },
             RequestKind.Configure => new Request
             {
                 Kind = RequestKind.Configure, Settings = SettingsCodec.Read(ref reader),
@@ -236,14 +242,14 @@ internal readonly ref struct Request
             RequestKind.Range => new Request { Kind = RequestKind.Range, Range = RangeCodec.ReadQuery(ref reader) },
             RequestKind.Status => new Request { Kind = RequestKind.Status },
             RequestKind.Watch => new Request { Kind = RequestKind.Watch, Watch = WatchCodec.Read(ref reader) },
-            (RequestKind.GrantLease or RequestKind.RenewLeases or RequestKind.RevokeLease or RequestKind.GetLease
-                or RequestKind.ListLeases) and var kind =>
+            RequestKind.GrantLease or RequestKind.RenewLeases or RequestKind.RevokeLease or RequestKind.GetLease
+                or RequestKind.ListLeases =>
                 new Request { Kind = kind, Key = reader.Key(), Lease = LeaseCodec.Read(kind, ref reader) },
             _ => default,
         };
         if (decoded.Kind == RequestKind.None || !reader.EndsHere) return false;
 
-        request = decoded;
+        request = decoded with { Dialect = dialect };
         return true;
     }
 
@@ -252,11 +258,21 @@ internal readonly ref struct Request
 
     /// <summary>The feature level of a request. Invalid bytes have level 0, so that they suspend no server.</summary>
     public static byte FeatureLevelOf(ReadOnlySpan<byte> bytes) =>
-        bytes is [> FormatVersion, ..] && TryDecode(bytes, out _) ? (byte)(bytes[0] - FormatVersion) : (byte)0;
+        ClaimedLevelOf(bytes) is > 0 and var level && TryDecode(bytes, out _) ? level : (byte)0;
+
+    /// <summary>The feature level that the first byte names, whether or not the rest is valid.</summary>
+    public static byte ClaimedLevelOf(ReadOnlySpan<byte> bytes) =>
+        bytes is [> FormatVersion and var version, ..] ? (byte)(version - FormatVersion) : (byte)0;
 
     /// <summary>Reads only the kind of a request; None if its format is unknown.</summary>
     public static RequestKind KindOf(ReadOnlySpan<byte> bytes) =>
-        bytes.Length >= HeaderBytes && bytes[0] == FormatVersion ? (RequestKind)bytes[1] : RequestKind.None;
+        bytes.Length < HeaderBytes ? RequestKind.None : (bytes[0], (RequestKind)bytes[1]) switch
+        {
+            (FormatVersion, not RequestKind.Hash)
+                or (EtcdVersion, RequestKind.Transaction or RequestKind.Compact or RequestKind.RenewLeases or RequestKind.Hash) =>
+                (RequestKind)bytes[1],
+            _ => RequestKind.None,
+        };
 
     /// <summary>Decodes a put, the most frequent request, without the fields of other requests.</summary>
     /// <returns>Whether the bytes are exactly one valid put.</returns>
@@ -319,10 +335,17 @@ internal readonly ref struct Request
         return writer;
     }
 
-    private static GrowingWriter BeginGrowing(RequestKind kind)
+    private static byte[] WithRevision(RequestKind kind, Dialect dialect, long revision)
+    {
+        var writer = BeginGrowing(kind, dialect);
+        writer.I64(revision);
+        return writer.Done();
+    }
+
+    private static GrowingWriter BeginGrowing(RequestKind kind, Dialect dialect = Dialect.Native)
     {
         var writer = new GrowingWriter();
-        writer.U8(FormatVersion);
+        writer.U8((byte)(FormatVersion + (byte)dialect));
         writer.U8((byte)kind);
         return writer;
     }

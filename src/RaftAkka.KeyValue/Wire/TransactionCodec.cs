@@ -8,7 +8,9 @@ namespace RaftAkka.KeyValue.Wire;
 /// <code>
 /// If          range, u8 target, u8 comparison, then the expected value or, for other targets, an i64
 /// Then, Else  u8 operation: 1 put (key, value), 2 delete (range), 3 range query, 4 nested transaction,
-///             5 put with a lease (key, value, i64 lease)
+///             5 put with a lease (key, value, i64 lease);
+///             only by etcd's rules: 6 put with options (key, value, i64 lease or 0, and the flags
+///             with previous, keeps value, keeps lease), 7 delete with previous (range)
 /// </code>
 /// </summary>
 internal static class TransactionCodec
@@ -18,6 +20,8 @@ internal static class TransactionCodec
     private const byte Range = 3;
     private const byte Nested = 4;
     private const byte LeasedPut = 5;
+    private const byte PutWithOptions = 6;
+    private const byte DeleteWithPrevious = 7;
 
     public static void Write(GrowingWriter writer, Transaction transaction)
     {
@@ -37,10 +41,11 @@ internal static class TransactionCodec
 
     /// <summary>Reads a transaction. The machine checks its other limits.</summary>
     /// <param name="reader">The reader.</param>
+    /// <param name="dialect">The rules of the request.</param>
     /// <param name="levels">
     /// The number of levels that may follow, because a request must not decide how deep the stack gets.
     /// </param>
-    public static Transaction Read(ref ByteReader reader, int levels = KeyValueLimits.OperationsMax)
+    public static Transaction Read(ref ByteReader reader, Dialect dialect, int levels = KeyValueLimits.OperationsMax)
     {
         var conditions = new Condition[reader.U8(max: KeyValueLimits.OperationsMax)];
         for (var i = 0; i < conditions.Length; i++) conditions[i] = ReadCondition(ref reader);
@@ -48,7 +53,7 @@ internal static class TransactionCodec
         // Initializers run in their written order, which must be the order of the fields on the wire.
         return new Transaction
         {
-            If = conditions, Then = ReadOperations(ref reader, levels), Else = ReadOperations(ref reader, levels),
+            If = conditions, Then = ReadOperations(ref reader, dialect, levels), Else = ReadOperations(ref reader, dialect, levels),
         };
     }
 
@@ -59,6 +64,15 @@ internal static class TransactionCodec
         {
             switch (operation)
             {
+                case Operation.PutOperation { HasOptions: true } put:
+                    writer.U8(PutWithOptions);
+                    writer.Key(put.Key.Span);
+                    writer.Value(put.Value.Span);
+                    writer.I64(put.Lease.Value);
+                    writer.Flag(put.WithPrevious);
+                    writer.Flag(put.KeepsValue);
+                    writer.Flag(put.KeepsLease);
+                    break;
                 case Operation.PutOperation put:
                     writer.U8(put.Lease.IsNone ? Put : LeasedPut);
                     writer.Key(put.Key.Span);
@@ -66,7 +80,7 @@ internal static class TransactionCodec
                     if (!put.Lease.IsNone) writer.I64(put.Lease.Value);
                     break;
                 case Operation.DeleteOperation delete:
-                    writer.U8(Delete);
+                    writer.U8(delete.WithPrevious ? DeleteWithPrevious : Delete);
                     RangeCodec.Write(writer, delete.Keys);
                     break;
                 case Operation.RangeOperation range:
@@ -91,18 +105,23 @@ internal static class TransactionCodec
             : Condition.Compare(keys, target, comparison, reader.I64());
     }
 
-    private static Operation[] ReadOperations(ref ByteReader reader, int levels)
+    private static Operation[] ReadOperations(ref ByteReader reader, Dialect dialect, int levels)
     {
         var operations = new Operation[reader.U8(max: levels > 0 ? KeyValueLimits.OperationsMax : 0)];
         for (var i = 0; i < operations.Length; i++)
         {
-            operations[i] = reader.U8(max: LeasedPut) switch
+            operations[i] = reader.U8(max: dialect == Dialect.Etcd ? DeleteWithPrevious : LeasedPut) switch
             {
                 Put => Operation.Put(reader.Key().ToArray(), reader.Value().ToArray()),
                 LeasedPut => Operation.Put(reader.Key().ToArray(), reader.Value().ToArray(), LeaseCodec.ReadId(ref reader)),
                 Delete => Operation.Delete(RangeCodec.ReadRange(ref reader)),
                 Range => Operation.Range(RangeCodec.ReadQuery(ref reader)),
-                Nested => Operation.Run(Read(ref reader, levels - 1)),
+                Nested => Operation.Run(Read(ref reader, dialect, levels - 1)),
+                PutWithOptions => new Operation.PutOperation(reader.Key().ToArray(), reader.Value().ToArray(), new LeaseId(reader.I64()))
+                {
+                    WithPrevious = reader.Flag(), KeepsValue = reader.Flag(), KeepsLease = reader.Flag(),
+                },
+                DeleteWithPrevious => new Operation.DeleteOperation(RangeCodec.ReadRange(ref reader)) { WithPrevious = true },
                 _ => Invalid(ref reader),
             };
         }

@@ -1,0 +1,85 @@
+using RaftAkka.KeyValue.Data;
+using RaftAkka.KeyValue.Wire;
+
+namespace RaftAkka.KeyValue.Etcd;
+
+/// <summary>The calls of an <see cref="EtcdStore"/> for the leases within a key prefix.</summary>
+internal sealed class EtcdLeases(EtcdCall call, ReadOnlyMemory<byte> prefix)
+{
+    private const string Name = "a request for a lease";
+
+    public async Task<(long Revision, LeaseId Id)> GrantAsync(LeaseId id, TimeSpan timeToLive)
+    {
+        if (!KeyValueLimits.IsTimeToLive(timeToLive))
+            throw new EtcdStoreException(
+                EtcdError.TimeToLiveOutOfLimits,
+                $"The lease would live for {timeToLive}; the limits are 100 ms and 365 days. Nothing was "
+                + "granted. Renew a shorter lease instead.");
+
+        if (id.IsNone) id = new LeaseId(Random.Shared.NextInt64(1, long.MaxValue));
+        var reply = await call.ExecuteAsync(Encode(new GrantLease(id, timeToLive)), Name).ConfigureAwait(false);
+        return (ReplyReader.Revision(reply) ?? throw KeyValueClient.NoAnswerTo(Name), id);
+    }
+
+    public async Task<(long Revision, TimeSpan? TimeToLive)> RenewAsync(LeaseId id)
+    {
+        var reply = await call.ExecuteAsync(Encode(new RenewLeases([id]), Dialect.Etcd), Name)
+            .ConfigureAwait(false);
+        if (LeaseCodec.ReadTimesToLive(reply) is not [var time]) throw KeyValueClient.NoAnswerTo(Name);
+
+        return (ReplyReader.FirstRevision(reply), time > TimeSpan.Zero ? time : null);
+    }
+
+    public async Task<long> RevokeAsync(LeaseId id)
+    {
+        var reply = await call.ExecuteAsync(Encode(new RevokeLease(id)), Name).ConfigureAwait(false);
+        var (existed, revision) = ReplyReader.Delete(reply) ?? throw KeyValueClient.NoAnswerTo(Name);
+        return existed ? revision : throw EtcdStoreException.From(KeyValueRefusedException.LeaseNotFound(), 0);
+    }
+
+    public async Task<(long Revision, LeaseDetails? Lease)> GetAsync(LeaseId id, bool withKeys)
+    {
+        var reply = await call.QueryAsync(Encode(new GetLease(id, [])), Name).ConfigureAwait(false);
+        if (!LeaseCodec.TryReadDetails(reply, out var details)) throw KeyValueClient.NoAnswerTo(Name);
+
+        var revision = ReplyReader.FirstRevision(reply);
+        if (details is null || (withKeys && !details.HasMore)) return (revision, details);
+
+        var keys = withKeys ? await AllKeysAsync(details, revision).ConfigureAwait(false) : [];
+        return (revision, new LeaseDetails(details.Lease, keys, HasMore: false));
+    }
+
+    public async Task<(long Revision, IReadOnlyList<LeaseId> Leases)> ListAsync()
+    {
+        var leases = new List<LeaseId>();
+        while (true)
+        {
+            var reply = await call.QueryAsync(Encode(new ListLeases(leases.LastOrDefault())), Name)
+                .ConfigureAwait(false);
+            var page = LeaseCodec.ReadPage(reply) ?? throw KeyValueClient.NoAnswerTo(Name);
+            leases.AddRange(page.Select(lease => lease.Id));
+            if (page.Length < KeyValueLimits.PageEntriesMax) return (ReplyReader.FirstRevision(reply), leases);
+        }
+    }
+
+    // A lease's list of keys has no history, but each entry names its lease at every revision.
+    private async Task<List<ReadOnlyMemory<byte>>> AllKeysAsync(LeaseDetails first, long revision)
+    {
+        var (keys, last) = (first.Keys.ToList(), first.Keys[^1]);
+        while (keys.Count < first.Lease.KeyCount)
+        {
+            var rest = KeyRange.Prefix(prefix).Beyond(last, descending: false);
+            var page = await call.ReadPageAsync(new RangeQuery(rest) { Revision = revision, KeysOnly = true })
+                .ConfigureAwait(false);
+            if (page.Entries.Count == 0) throw KeyValueClient.NoAnswerTo(Name);
+
+            keys.AddRange(page.Entries.Where(entry => entry.Lease == first.Lease.Id).Select(entry => entry.Key));
+            last = page.Entries[^1].Key;
+        }
+
+        return keys;
+    }
+
+    private byte[] Encode(LeaseRequest request, Dialect dialect = Dialect.Native) =>
+        Request.Leasing(request, prefix.Span, dialect);
+}

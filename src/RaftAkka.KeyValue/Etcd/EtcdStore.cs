@@ -1,0 +1,221 @@
+using System.Runtime.CompilerServices;
+using RaftAkka.Client;
+using RaftAkka.KeyValue.Data;
+using RaftAkka.KeyValue.Wire;
+using RaftAkka.Protocol;
+
+namespace RaftAkka.KeyValue.Etcd;
+
+/// <summary>
+/// The store as clients of etcd expect it: by etcd's rules, and with whole answers of any size. A refusal is
+/// an <see cref="EtcdStoreException"/>. Each request to the cluster stays within the keys of its call, so
+/// <see cref="KeyValuePolicy"/> can check it. Thread-safe, and cheap to create.
+/// </summary>
+internal sealed class EtcdStore(IRaftClient raft)
+{
+    // A compaction can overtake a read of several pages, which then begins anew.
+    private const int AttemptsMax = 3;
+
+    private static readonly long DefaultAnswerBytesMax = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 16;
+
+    /// <summary>As in <see cref="KeyValueClient.WithLeasePrefix"/>.</summary>
+    public ReadOnlyMemory<byte> LeasePrefix { get; init; }
+
+    /// <summary>The memory that an answer of several pages may take, in bytes.</summary>
+    public long AnswerBytesMax { get; init; } = DefaultAnswerBytesMax;
+
+    /// <summary>The time limit of each request to the cluster; null for the client's default.</summary>
+    public TimeSpan? Timeout { get; init; }
+
+    /// <summary>Opens the store for clients of etcd. Call it before all else; it may be repeated.</summary>
+    public async Task OpenAsync(CancellationToken stop) =>
+        await Call(stop).ExecuteAsync(Request.Transact(new Transaction(), Dialect.Etcd), "etcd's rules")
+            .ConfigureAwait(false);
+
+    /// <summary>Reads a range. Its limit may be any positive number.</summary>
+    public async Task<RangeResult> RangeAsync(RangeQuery query, ReadConsistency reads, CancellationToken stop)
+    {
+        CheckKeys(query.Keys);
+        if (query.Revision < 0) query = query with { Revision = 0 };
+        if (query is { Keys: { IsKey: true, IsWithinLimits: true }, Revision: 0 }
+            and { ReadsAll: false, KeysOnly: false, CountOnly: false })
+        {
+            var key = query.Keys.First;
+            var reply = await Call(reads, stop).QueryAsync(Request.Get(key.Span), "a get")
+                .ConfigureAwait(false);
+            return ReplyReader.GetAsRange(key, reply) ?? throw KeyValueClient.NoAnswerTo("a get");
+        }
+
+        for (var attempt = 1; ; attempt++, reads = ReadConsistency.Linearizable)
+        {
+            var first = await Call(reads, stop).ReadPageAsync(query).ConfigureAwait(false);
+            if (WholeRanges.IsWhole(query, first)) return first;
+
+            try
+            {
+                var fixedQuery = query.Revision == 0 ? query with { Revision = first.Revision } : query;
+                return await Ranges(reads, stop).CompleteAsync(fixedQuery, first).ConfigureAwait(false);
+            }
+            catch (EtcdStoreException failure) when (MayRepeat(failure, attempt))
+            {
+                // The next attempt reads a revision that the store has.
+            }
+        }
+    }
+
+    public async Task<PutResult> PutAsync(Operation.PutOperation put, CancellationToken stop)
+    {
+        if (put.HasOptions || !put.Lease.IsNone
+            || TransactionRules.CheckSizes(put.Key.Length, put.Value.Length) != ReplyStatus.Done)
+            return (PutResult)await RunAsync(put, stop).ConfigureAwait(false);
+
+        var reply = await Call(stop).ExecuteAsync(Request.Put(put.Key.Span, put.Value.Span), "a put")
+            .ConfigureAwait(false);
+        return new PutResult(ReplyReader.Put(reply) ?? throw KeyValueClient.NoAnswerTo("a put"));
+    }
+
+    public async Task<DeleteRangeResult> DeleteAsync(Operation.DeleteOperation delete, CancellationToken stop) =>
+        (DeleteRangeResult)await RunAsync(delete, stop).ConfigureAwait(false);
+
+    /// <summary>Runs a transaction. One that only reads is a query with the given consistency.</summary>
+    public async Task<TransactionResult> TransactAsync(
+        Transaction transaction, ReadConsistency reads, CancellationToken stop)
+    {
+        const string Name = "a transaction";
+        EtcdStoreException.ThrowIfInvalid(TransactionRules.Check(transaction, Dialect.Etcd));
+        var request = Request.Transact(transaction, Dialect.Etcd);
+        var onlyReads = TransactionRules.OnlyReads(transaction);
+        if (!onlyReads) reads = ReadConsistency.Linearizable;
+        for (var attempt = 1; ; attempt++, reads = ReadConsistency.Linearizable)
+        {
+            var reply = onlyReads
+                ? await Call(reads, stop).QueryAsync(request, Name).ConfigureAwait(false)
+                : await Call(stop).ExecuteAsync(request, Name).ConfigureAwait(false);
+            var result = ReplyReader.Transaction(reply) ?? throw KeyValueClient.NoAnswerTo(Name);
+            var hasChanges = WholeTransaction.HasChanges(result);
+            try
+            {
+                return await new WholeTransaction(Ranges(reads, stop), result.Revision - (hasChanges ? 1 : 0))
+                    .CompleteAsync(transaction, result).ConfigureAwait(false);
+            }
+            catch (Exception failure) when (hasChanges && failure is EtcdStoreException or QueryFailedException)
+            {
+                throw new EtcdStoreException(
+                    EtcdError.AppliedWithoutAnswer,
+                    $"The request was applied as revision {result.Revision}, so do not repeat it. Its "
+                    + $"results could not be read: {failure.Message}",
+                    failure);
+            }
+            catch (EtcdStoreException failure) when (MayRepeat(failure, attempt))
+            {
+                // Nothing was changed.
+            }
+        }
+    }
+
+    /// <returns>The store's revision.</returns>
+    public async Task<long> CompactAsync(long revision, CancellationToken stop)
+    {
+        const string Name = "a compaction";
+        var reply = await Call(stop).ExecuteAsync(Request.Compact(revision, Dialect.Etcd), Name)
+            .ConfigureAwait(false);
+        return ReplyReader.Revision(reply) ?? throw KeyValueClient.NoAnswerTo(Name);
+    }
+
+    /// <summary>A hash of all entries at a revision, or with 0 at the current one.</summary>
+    public async Task<(long Revision, uint Hash, long CompactRevision)> HashAsync(
+        long revision, ReadConsistency reads, CancellationToken stop)
+    {
+        var reply = await Call(reads, stop).QueryAsync(Request.Hash(revision), "a hash").ConfigureAwait(false);
+        return HashCodec.Read(reply) ?? throw KeyValueClient.NoAnswerTo("a hash");
+    }
+
+    /// <summary>The store's revision, for a client with the right to some keys.</summary>
+    public async Task<long> RevisionAsync(KeyRange keys, CancellationToken stop)
+    {
+        CheckKeys(keys);
+        return RevisionIn(await Call(stop).QueryAsync(RevisionQuery(keys), "a watch").ConfigureAwait(false));
+    }
+
+    /// <summary>As <see cref="KeyValueClient.WatchAsync"/>, but the watch may begin in the future.</summary>
+    public async IAsyncEnumerable<RevisionChanges> WatchAsync(
+        WatchQuery query, [EnumeratorCancellation] CancellationToken stop)
+    {
+        CheckKeys(query.Keys);
+        ArgumentOutOfRangeException.ThrowIfNegative(query.From);
+        query = query with { MayBeginInFuture = true };
+        var (reads, reached) = (ReadConsistency.Linearizable, 0L);
+        var stream = WatchStream.ReadAsync(raft, query, reads, query.ProgressRequests?.Next, stop)
+            .GetAsyncEnumerator(stop);
+        await using var disposal = stream.ConfigureAwait(false);
+        while (await MoveAsync(stream).ConfigureAwait(false))
+        {
+            // Until its first revision, a watch reports the one before that, which may not exist yet.
+            var next = stream.Current;
+            if (next.Revision >= query.From) reached = next.Revision;
+            else if (next.Revision > reached)
+                reached = RevisionIn(
+                    await raft.LongPollAsync(RevisionQuery(query.Keys), reads, stop).ConfigureAwait(false));
+            yield return next.Revision > reached ? next with { Revision = reached } : next;
+        }
+    }
+
+    /// <summary>Grants a lease, with a random id unless one is given.</summary>
+    public Task<(long Revision, LeaseId Id)> GrantAsync(LeaseId id, TimeSpan timeToLive, CancellationToken stop) =>
+        Leases(stop).GrantAsync(id, timeToLive);
+
+    /// <returns>The time to live is null if there is no such lease.</returns>
+    public Task<(long Revision, TimeSpan? TimeToLive)> RenewAsync(LeaseId id, CancellationToken stop) =>
+        Leases(stop).RenewAsync(id);
+
+    /// <returns>The store's revision afterwards.</returns>
+    public Task<long> RevokeAsync(LeaseId id, CancellationToken stop) => Leases(stop).RevokeAsync(id);
+
+    /// <summary>Reads a lease, and if asked, all keys that it had at that revision.</summary>
+    public Task<(long Revision, LeaseDetails? Lease)> GetLeaseAsync(
+        LeaseId id, bool withKeys, CancellationToken stop) =>
+        Leases(stop).GetAsync(id, withKeys);
+
+    /// <summary>Lists at least the leases that exist throughout the call.</summary>
+    public Task<(long Revision, IReadOnlyList<LeaseId> Leases)> ListLeasesAsync(CancellationToken stop) =>
+        Leases(stop).ListAsync();
+
+    private static bool MayRepeat(EtcdStoreException failure, int attempt) =>
+        attempt < AttemptsMax && failure.Error is EtcdError.Compacted or EtcdError.FutureRevision;
+
+    private static void CheckKeys(KeyRange keys)
+    {
+        if (!keys.Fits(EtcdLimits.KeyBytesMax)) EtcdStoreException.ThrowIfInvalid(ReplyStatus.KeyOutOfLimits);
+    }
+
+    private static byte[] RevisionQuery(KeyRange keys) =>
+        Request.Watching(new WatchRequest(new WatchQuery(keys), new WatchCursor(-1)));
+
+    private static long RevisionIn(ReadOnlyMemory<byte> reply) =>
+        ReplyReader.Watch(reply)?.Next.After ?? throw KeyValueClient.NoAnswerTo("a watch");
+
+    private static async ValueTask<bool> MoveAsync(IAsyncEnumerator<RevisionChanges> stream)
+    {
+        try
+        {
+            return await stream.MoveNextAsync().ConfigureAwait(false);
+        }
+        catch (KeyValueRefusedException refused)
+        {
+            throw EtcdStoreException.From(refused, compactRevision: refused.CompactedRevision + 1);
+        }
+    }
+
+    private async Task<OperationResult> RunAsync(Operation operation, CancellationToken stop) =>
+        (await TransactAsync(new Transaction { Then = [operation] }, ReadConsistency.Linearizable, stop)
+            .ConfigureAwait(false)).Results[0];
+
+    private EtcdCall Call(CancellationToken stop) => Call(ReadConsistency.Linearizable, stop);
+
+    private EtcdCall Call(ReadConsistency reads, CancellationToken stop) => new(raft, reads, Timeout, stop);
+
+    private WholeRanges Ranges(ReadConsistency reads, CancellationToken stop) =>
+        new(Call(reads, stop), AnswerBytesMax);
+
+    private EtcdLeases Leases(CancellationToken stop) => new(Call(stop), LeasePrefix);
+}

@@ -1,0 +1,75 @@
+using RaftAkka.KeyValue.Data;
+using RaftAkka.KeyValue.Storage;
+
+namespace RaftAkka.KeyValue.Etcd;
+
+/// <summary>
+/// Reads what did not fit into the store's first answer, page by page and at the same revision. All ranges
+/// of one call share a limit for their memory.
+/// </summary>
+internal sealed class WholeRanges(EtcdCall call, long bytesMax)
+{
+    // The objects of an entry here and in the endpoint's answer.
+    private const int EntryOverheadBytes = 256;
+
+    private long _bytes;
+
+    public static bool IsWhole(RangeQuery query, RangeResult found) =>
+        !found.HasMore || found.Entries.Count == query.Limit;
+
+    /// <summary>Reads the answer to a query with a revision.</summary>
+    public async Task<RangeResult> ReadAsync(RangeQuery query) =>
+        await CompleteAsync(query, await call.ReadPageAsync(query).ConfigureAwait(false))
+            .ConfigureAwait(false);
+
+    /// <summary>Completes the first page of a query with a revision.</summary>
+    public async Task<RangeResult> CompleteAsync(RangeQuery query, RangeResult first)
+    {
+        if (query.SortBy != RangeSort.Key && !IsWhole(query, first))
+            return Arranged(query, first, (await ReadAsync(ByKey(query)).ConfigureAwait(false)).Entries);
+
+        var (entries, page) = (new List<KeyValueEntry>(), first);
+        while (true)
+        {
+            Count(page.Entries);
+            entries.AddRange(page.Entries);
+            if (!page.HasMore || entries.Count == query.Limit)
+                return first with { Entries = entries, HasMore = page.HasMore };
+
+            var rest = entries is [.., var last] ? query.Keys.Beyond(last.Key, query.Descending) : query.Keys;
+            page = await call.ReadPageAsync(query with { Keys = rest, Limit = query.Limit - entries.Count })
+                .ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>The query for all entries that another one sorts.</summary>
+    public static RangeQuery ByKey(RangeQuery query) => query with
+    {
+        SortBy = RangeSort.Key,
+        Descending = false,
+        Limit = int.MaxValue,
+        KeysOnly = query.KeysOnly && query.SortBy != RangeSort.Value,
+    };
+
+    /// <summary>Filters, sorts and cuts entries, which are sorted by their keys, as the store does.</summary>
+    public static RangeResult Arranged(RangeQuery query, RangeResult first, IEnumerable<KeyValueEntry> all)
+    {
+        var accepted = all.Where(entry => query.Accepts(entry.KeyVersion)).ToList();
+        if (query.ReadsBackwards) accepted.Reverse();
+
+        var entries = RangeReader.Sorted(accepted, query, entry => entry.Value, entry => entry.KeyVersion)
+            .Take(query.Limit)
+            .Select(entry => query.KeysOnly ? new KeyValueEntry(entry.Key, default, entry.KeyVersion) : entry);
+        return first with { Entries = [.. entries], HasMore = accepted.Count > query.Limit };
+    }
+
+    private void Count(IReadOnlyList<KeyValueEntry> entries)
+    {
+        _bytes += entries.Sum(entry => (long)EntryOverheadBytes + entry.Key.Length + entry.Value.Length);
+        if (_bytes > bytesMax)
+            throw new EtcdStoreException(
+                EtcdError.AnswerTooLarge,
+                $"The answer needs more than {bytesMax} bytes of memory, the limit of this endpoint. Read the "
+                + "range in parts, with a limit and sorted by keys, or give the server more memory.");
+    }
+}

@@ -1,0 +1,71 @@
+using RaftAkka.KeyValue.Etcd;
+
+namespace RaftAkka.KeyValue.Tests.Etcd;
+
+public sealed class EtcdLeaseTests : EtcdStory
+{
+    private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
+
+    [Fact]
+    public async Task Each_answer_has_the_revision_and_a_renewal_the_time_to_live()
+    {
+        var (granted, id) = await Etcd.GrantAsync(default, Minute, default);
+        await Etcd.PutAsync(Put("k", lease: id), default);
+
+        Assert.Equal(1, granted);
+        Assert.Equal((2, Minute), await Etcd.RenewAsync(id, default));
+        Assert.Equal(2, (await Etcd.GetLeaseAsync(id, withKeys: false, default)).Revision);
+        Assert.Equal(3, await Etcd.RevokeAsync(id, default));
+    }
+
+    [Fact]
+    public async Task A_renewal_restarts_the_time()
+    {
+        var id = Store.Grant(7, seconds: 10);
+        Store.Pass(8);
+
+        await Etcd.RenewAsync(id, default);
+        Store.Pass(8);
+
+        Assert.Equal([id], (await Etcd.ListLeasesAsync(default)).Leases);
+    }
+
+    [Fact]
+    public async Task A_lease_outside_the_prefix_is_unknown_and_only_its_revocation_is_an_error()
+    {
+        var id = Store.Grant(7, seconds: 10);
+        var limited = new EtcdStore(Client) { LeasePrefix = Store.Bytes("a") };
+
+        Assert.Equal((1, null), await limited.RenewAsync(id, default));
+        Assert.Equal((1, null), await limited.GetLeaseAsync(id, withKeys: true, default));
+        await FailsAsync(EtcdError.LeaseNotFound, limited.RevokeAsync(id, default));
+    }
+
+    [Fact]
+    public async Task A_grant_fails_for_an_id_in_use_and_beyond_a_year()
+    {
+        await FailsAsync(EtcdError.LeaseExists, Etcd.GrantAsync(Store.Grant(7, seconds: 10), Minute, default));
+        await FailsAsync(EtcdError.TimeToLiveOutOfLimits, Etcd.GrantAsync(default, TimeSpan.FromDays(400), default));
+    }
+
+    [Fact]
+    public async Task The_keys_of_a_large_lease_are_those_of_one_revision()
+    {
+        var id = Store.Grant(7, seconds: 10);
+        var keys = Enumerable.Range(100, 20).Select(i => $"{i}{Text(50_000)}").ToList();
+        foreach (var key in keys) await RunAsync(Put(key, lease: id), Put($"{key} without"));
+        Client.AfterQuery = () => Store.Apply(Request.Leasing(new RevokeLease(id)));
+
+        var (_, lease) = await Etcd.GetLeaseAsync(id, withKeys: true, default);
+
+        Assert.Equal(keys.Select(Store.Bytes), lease!.Keys.Select(key => key.ToArray()));
+    }
+
+    [Fact]
+    public async Task A_list_has_the_leases_of_all_pages()
+    {
+        for (var id = 1; id <= 10_001; id++) Store.Grant(id, seconds: 10);
+
+        Assert.Equal(10_001, (await Etcd.ListLeasesAsync(default)).Leases.Distinct().Count());
+    }
+}
