@@ -8,7 +8,11 @@ namespace RaftAkka.KeyValue;
 // Only requests for a single key take microseconds, whatever the size of the store.
 public sealed partial class KeyValueMachine : ILongRequests, IReadViews
 {
-    bool IReadViews.NeedsSweep => _state.History.HasTail || _state.Pins.Count > 0 || _watches.OwesProgress(_state);
+    bool IReadViews.NeedsSweep => _state.History.HasTail || _state.Pins.Count > 0 || _watches.OwesProgress(_state)
+        || CountsLeasesDown;
+
+    // Clients of etcd expect a lease's remaining time to fall with each second.
+    private bool CountsLeasesDown => _state is { Etcd: not null, Leases.Count: > 0 };
 
     /// <inheritdoc/>
     public bool IsLong(ReadOnlySpan<byte> request) => request is [_, var kind, ..]
@@ -42,6 +46,7 @@ public sealed partial class KeyValueMachine : ILongRequests, IReadViews
     {
         _state.Tail.Sweep(elapsed);
         _state.Pins.Sweep(elapsed);
+        if (CountsLeasesDown) _state.Leases.Sweep(elapsed);
         _watches.ReportProgress(_state);
     }
 }

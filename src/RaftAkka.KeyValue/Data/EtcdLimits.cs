@@ -6,7 +6,7 @@ namespace RaftAkka.KeyValue.Data;
 /// </summary>
 internal static class EtcdLimits
 {
-    /// <summary>Lengths of keys have 16 bits, and a key with the largest value has to fit into a result.</summary>
+    /// <summary>A length has 16 bits, and a key with the largest value must fit into a result.</summary>
     public const int KeyBytesMax = 60 * 1024;
 
     /// <summary>All conditions and operations of a transaction and of the nested ones together.</summary>

@@ -4,7 +4,7 @@ namespace RaftAkka.KeyValue.Data;
 /// <param name="Id">The id.</param>
 /// <param name="TimeToLive">How long the lease lasts after a grant or a renewal.</param>
 /// <param name="Remaining">
-/// The time that was left at the last tick of the log's clock. Less is left now, so a holder must not rely on it.
+/// The time that was left at the last tick of the log's clock, or later. Less is left now, so a holder must not rely on it.
 /// </param>
 /// <param name="KeyCount">The number of attached keys.</param>
 public sealed record LeaseInfo(LeaseId Id, TimeSpan TimeToLive, TimeSpan Remaining, int KeyCount);

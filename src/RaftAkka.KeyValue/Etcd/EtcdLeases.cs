@@ -17,7 +17,8 @@ internal sealed class EtcdLeases(EtcdCall call, ReadOnlyMemory<byte> prefix)
                 + "granted. Renew a shorter lease instead.");
 
         if (id.IsNone) id = new LeaseId(Random.Shared.NextInt64(1, long.MaxValue));
-        var reply = await call.ExecuteAsync(Encode(new GrantLease(id, timeToLive)), Name).ConfigureAwait(false);
+        var reply = await call.ExecuteAsync(Encode(new GrantLease(id, timeToLive)), Name)
+            .ConfigureAwait(false);
         return (ReplyReader.Revision(reply) ?? throw KeyValueClient.NoAnswerTo(Name), id);
     }
 
@@ -34,7 +35,9 @@ internal sealed class EtcdLeases(EtcdCall call, ReadOnlyMemory<byte> prefix)
     {
         var reply = await call.ExecuteAsync(Encode(new RevokeLease(id)), Name).ConfigureAwait(false);
         var (existed, revision) = ReplyReader.Delete(reply) ?? throw KeyValueClient.NoAnswerTo(Name);
-        return existed ? revision : throw EtcdStoreException.From(KeyValueRefusedException.LeaseNotFound(), 0);
+        return existed
+            ? revision
+            : throw EtcdStoreException.From(KeyValueRefusedException.LeaseNotFound(), 0);
     }
 
     public async Task<(long Revision, LeaseDetails? Lease)> GetAsync(LeaseId id, bool withKeys)
@@ -58,7 +61,8 @@ internal sealed class EtcdLeases(EtcdCall call, ReadOnlyMemory<byte> prefix)
                 .ConfigureAwait(false);
             var page = LeaseCodec.ReadPage(reply) ?? throw KeyValueClient.NoAnswerTo(Name);
             leases.AddRange(page.Select(lease => lease.Id));
-            if (page.Length < KeyValueLimits.PageEntriesMax) return (ReplyReader.FirstRevision(reply), leases);
+            if (page.Length < KeyValueLimits.PageEntriesMax)
+                return (ReplyReader.FirstRevision(reply), leases);
         }
     }
 
@@ -73,7 +77,8 @@ internal sealed class EtcdLeases(EtcdCall call, ReadOnlyMemory<byte> prefix)
                 .ConfigureAwait(false);
             if (page.Entries.Count == 0) throw KeyValueClient.NoAnswerTo(Name);
 
-            keys.AddRange(page.Entries.Where(entry => entry.Lease == first.Lease.Id).Select(entry => entry.Key));
+            keys.AddRange(
+                page.Entries.Where(entry => entry.Lease == first.Lease.Id).Select(entry => entry.Key));
             last = page.Entries[^1].Key;
         }
 

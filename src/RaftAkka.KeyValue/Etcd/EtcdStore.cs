@@ -74,7 +74,8 @@ internal sealed class EtcdStore(IRaftClient raft)
         return new PutResult(ReplyReader.Put(reply) ?? throw KeyValueClient.NoAnswerTo("a put"));
     }
 
-    public async Task<DeleteRangeResult> DeleteAsync(Operation.DeleteOperation delete, CancellationToken stop) =>
+    public async Task<DeleteRangeResult> DeleteAsync(
+        Operation.DeleteOperation delete, CancellationToken stop) =>
         (DeleteRangeResult)await RunAsync(delete, stop).ConfigureAwait(false);
 
     /// <summary>Runs a transaction. One that only reads is a query with the given consistency.</summary>
@@ -98,7 +99,8 @@ internal sealed class EtcdStore(IRaftClient raft)
                 return await new WholeTransaction(Ranges(reads, stop), result.Revision - (hasChanges ? 1 : 0))
                     .CompleteAsync(transaction, result).ConfigureAwait(false);
             }
-            catch (Exception failure) when (hasChanges && failure is EtcdStoreException or QueryFailedException)
+            catch (Exception failure)
+                when (hasChanges && failure is EtcdStoreException or QueryFailedException)
             {
                 throw new EtcdStoreException(
                     EtcdError.AppliedWithoutAnswer,
@@ -126,7 +128,8 @@ internal sealed class EtcdStore(IRaftClient raft)
     public async Task<(long Revision, uint Hash, long CompactRevision)> HashAsync(
         long revision, ReadConsistency reads, CancellationToken stop)
     {
-        var reply = await Call(reads, stop).QueryAsync(Request.Hash(revision), "a hash").ConfigureAwait(false);
+        var reply = await Call(reads, stop).QueryAsync(Request.Hash(revision), "a hash")
+            .ConfigureAwait(false);
         return HashCodec.Read(reply) ?? throw KeyValueClient.NoAnswerTo("a hash");
     }
 
@@ -161,7 +164,8 @@ internal sealed class EtcdStore(IRaftClient raft)
     }
 
     /// <summary>Grants a lease, with a random id unless one is given.</summary>
-    public Task<(long Revision, LeaseId Id)> GrantAsync(LeaseId id, TimeSpan timeToLive, CancellationToken stop) =>
+    public Task<(long Revision, LeaseId Id)> GrantAsync(
+        LeaseId id, TimeSpan timeToLive, CancellationToken stop) =>
         Leases(stop).GrantAsync(id, timeToLive);
 
     /// <returns>The time to live is null if there is no such lease.</returns>

@@ -35,7 +35,7 @@ internal sealed class EtcdStoreException(EtcdError error, string message, Except
 {
     public EtcdError Error => error;
 
-    /// <summary>With <see cref="EtcdError.Compacted"/>, the first revision that the request can have.</summary>
+    /// <summary>With <see cref="EtcdError.Compacted"/>, the first revision that is left.</summary>
     public long CompactRevision { get; init; }
 
     /// <summary>Returns a reply, unless it is a refusal.</summary>
@@ -60,7 +60,7 @@ internal sealed class EtcdStoreException(EtcdError error, string message, Except
             ReplyStatus.KeyNotFound =>
                 (EtcdError.KeyNotFound, "A put keeps the value or the lease of a key that does not exist."),
             ReplyStatus.DuplicateKey =>
-                (EtcdError.DuplicateKey, "The transaction puts a key that it also puts or deletes elsewhere."),
+                (EtcdError.DuplicateKey, "The transaction puts a key that it changes elsewhere, too."),
             ReplyStatus.TooManyOperations => (EtcdError.TooManyOperations,
                 $"The transaction has more than {KeyValueLimits.OperationsMax} operations on one path, or "
                 + $"{EtcdLimits.AllOperationsMax} in all."),

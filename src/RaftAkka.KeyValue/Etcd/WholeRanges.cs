@@ -59,7 +59,7 @@ internal sealed class WholeRanges(EtcdCall call, long bytesMax)
 
         var entries = RangeReader.Sorted(accepted, query, entry => entry.Value, entry => entry.KeyVersion)
             .Take(query.Limit)
-            .Select(entry => query.KeysOnly ? new KeyValueEntry(entry.Key, default, entry.KeyVersion) : entry);
+            .Select(entry => query.KeysOnly ? new(entry.Key, default, entry.KeyVersion) : entry);
         return first with { Entries = [.. entries], HasMore = accepted.Count > query.Limit };
     }
 
@@ -69,7 +69,7 @@ internal sealed class WholeRanges(EtcdCall call, long bytesMax)
         if (_bytes > bytesMax)
             throw new EtcdStoreException(
                 EtcdError.AnswerTooLarge,
-                $"The answer needs more than {bytesMax} bytes of memory, the limit of this endpoint. Read the "
-                + "range in parts, with a limit and sorted by keys, or give the server more memory.");
+                $"The answer needs more than {bytesMax} bytes of memory, the limit of this endpoint. Read "
+                + "the range in parts, with a limit and sorted by keys, or give the server more memory.");
     }
 }

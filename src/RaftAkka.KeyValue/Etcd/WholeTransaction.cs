@@ -39,7 +39,7 @@ internal sealed class WholeTransaction(WholeRanges ranges, long before)
                 (Operation.DeleteOperation delete, DeleteRangeResult done) =>
                     await CompleteAsync(delete, done).ConfigureAwait(false),
                 (Operation.RangeOperation range, RangeResult found) =>
-                    await CompleteAsync(range.Query, found).ConfigureAwait(false) with { Revision = Revision },
+                    await CompleteAsync(range.Query, found).ConfigureAwait(false),
                 (Operation.NestedOperation nested, TransactionResult done) =>
                     await CompleteAsync(nested.Transaction, done).ConfigureAwait(false),
                 _ => throw KeyValueClient.NoAnswerTo("a transaction"),
@@ -75,7 +75,10 @@ internal sealed class WholeTransaction(WholeRanges ranges, long before)
         return done with { Revision = Revision };
     }
 
-    private async ValueTask<RangeResult> CompleteAsync(RangeQuery query, RangeResult first)
+    private async ValueTask<RangeResult> CompleteAsync(RangeQuery query, RangeResult first) =>
+        await ReadAsync(query, first).ConfigureAwait(false) with { Revision = Revision };
+
+    private async ValueTask<RangeResult> ReadAsync(RangeQuery query, RangeResult first)
     {
         if (query.Revision != 0) return await ranges.ReadAsync(query).ConfigureAwait(false);
         if (WholeRanges.IsWhole(query, first)) return first;

@@ -22,6 +22,9 @@ internal sealed class LeaseTable
     // Starts again with each restore, so only differences may reach a result or a snapshot.
     private TimeSpan _now;
 
+    // At least so much of this server's own time has passed since the last tick. Only queries may depend on it.
+    private TimeSpan? _sinceTick;
+
     public int Count => _leases.Count;
 
     /// <summary>How long after the last tick the next one is needed; null without leases.</summary>
@@ -46,8 +49,15 @@ internal sealed class LeaseTable
     public IEnumerable<StoredLease> After(LeaseId after) =>
         (after.IsNone ? _ids : _ids.GetViewBetween(after.Value, long.MaxValue)).Where(id => id != after.Value).Select(id => _leases[id]);
 
-    public LeaseInfo InfoOf(StoredLease lease) => new(
-        lease.Id, lease.TimeToLive, lease.Deadline < _now ? TimeSpan.Zero : (lease.Deadline - _now) ?? lease.TimeToLive, lease.KeyCount);
+    public LeaseInfo InfoOf(StoredLease lease)
+    {
+        var now = _now + (_sinceTick ?? TimeSpan.Zero);
+        return new(
+            lease.Id, lease.TimeToLive, lease.Deadline < now ? TimeSpan.Zero : (lease.Deadline - now) ?? lease.TimeToLive, lease.KeyCount);
+    }
+
+    /// <summary>Lets queries see the time pass between two ticks. The first interval may have begun before the tick.</summary>
+    public void Sweep(TimeSpan elapsed) => _sinceTick = (_sinceTick + elapsed) ?? TimeSpan.Zero;
 
     /// <summary>Adds a lease with an unused id. Without a remaining time, the next tick starts its time to live.</summary>
     public void Add(StoredLease lease, TimeSpan? remaining = null)
@@ -82,7 +92,7 @@ internal sealed class LeaseTable
     /// <summary>Advances the clock, and starts the time of the leases that were granted or renewed since the last tick.</summary>
     public void Tick(TimeSpan elapsed)
     {
-        _now += elapsed;
+        (_now, _sinceTick) = (_now + elapsed, null);
         foreach (var lease in _renewed) _running.Start(lease, _now + lease.TimeToLive);
         _renewed.Clear();
     }

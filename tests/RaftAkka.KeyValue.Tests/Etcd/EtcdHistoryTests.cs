@@ -32,7 +32,8 @@ public sealed class EtcdHistoryTests : EtcdStory
         await Etcd.CompactAsync(3, default);
 
         Assert.Equal(2, (await RangeAsync(All with { Revision = 3 })).Count);
-        Assert.Equal(3, (await FailsAsync(EtcdError.Compacted, RangeAsync(All with { Revision = 2 }))).CompactRevision);
+        var failure = await FailsAsync(EtcdError.Compacted, RangeAsync(All with { Revision = 2 }));
+        Assert.Equal(3, failure.CompactRevision);
         var refused = await Assert.ThrowsAsync<KeyValueRefusedException>(
             () => new KeyValueClient(Client).RangeAsync(All with { Revision = 2 }));
         Assert.Equal((3, 3), (refused.CompactedRevision, Store.Status().CompactedRevision));
@@ -102,7 +103,8 @@ public sealed class EtcdHistoryTests : EtcdStory
     {
         Store.PutEach(Enumerable.Range(0, 18).Select(i => $"large/{i}"), Text(1_000_000));
         var unrelated = FirstAsync(new WatchQuery("k") { From = 20 });
-        var related = FirstAsync(new WatchQuery(KeyRange.Prefix("large/")) { From = 20, WithPrevious = true });
+        var related =
+            FirstAsync(new WatchQuery(KeyRange.Prefix("large/")) { From = 20, WithPrevious = true });
 
         await Etcd.DeleteAsync(new Operation.DeleteOperation(KeyRange.Prefix("large/")), default);
         Assert.Equal(18_000_000, (await related).Changes.Sum(change => change.Previous!.Value.Length));

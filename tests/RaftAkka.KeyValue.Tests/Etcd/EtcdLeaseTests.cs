@@ -31,6 +31,23 @@ public sealed class EtcdLeaseTests : EtcdStory
     }
 
     [Fact]
+    public async Task The_remaining_time_falls_between_two_ticks_but_is_no_part_of_the_state()
+    {
+        var id = Store.Grant(7, seconds: 3_600);
+        Store.Tick(0);
+        var digest = Store.Machine.Digest();
+
+        for (var i = 0; i < 3; i++) Store.Sweep(1);
+        Assert.Equal((3_598, digest), (await RemainingAsync(), Store.Machine.Digest()));
+
+        Store.Tick(3);
+        Assert.Equal(3_597, await RemainingAsync());
+
+        async Task<double> RemainingAsync() =>
+            (await Etcd.GetLeaseAsync(id, withKeys: false, default)).Lease!.Lease.Remaining.TotalSeconds;
+    }
+
+    [Fact]
     public async Task A_lease_outside_the_prefix_is_unknown_and_only_its_revocation_is_an_error()
     {
         var id = Store.Grant(7, seconds: 10);
@@ -44,8 +61,10 @@ public sealed class EtcdLeaseTests : EtcdStory
     [Fact]
     public async Task A_grant_fails_for_an_id_in_use_and_beyond_a_year()
     {
-        await FailsAsync(EtcdError.LeaseExists, Etcd.GrantAsync(Store.Grant(7, seconds: 10), Minute, default));
-        await FailsAsync(EtcdError.TimeToLiveOutOfLimits, Etcd.GrantAsync(default, TimeSpan.FromDays(400), default));
+        await FailsAsync(
+            EtcdError.LeaseExists, Etcd.GrantAsync(Store.Grant(7, seconds: 10), Minute, default));
+        await FailsAsync(
+            EtcdError.TimeToLiveOutOfLimits, Etcd.GrantAsync(default, TimeSpan.FromDays(400), default));
     }
 
     [Fact]

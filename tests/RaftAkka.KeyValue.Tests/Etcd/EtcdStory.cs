@@ -24,7 +24,8 @@ public abstract class EtcdStory
 
     private protected static string Text(int length) => new('v', length);
 
-    private protected static Operation.PutOperation Put(string key, string value = "", LeaseId lease = default) =>
+    private protected static Operation.PutOperation Put(
+        string key, string value = "", LeaseId lease = default) =>
         new(Store.Bytes(key), Store.Bytes(value), lease);
 
     private protected static string KeysOf(IEnumerable<KeyValueEntry> entries) =>
@@ -37,7 +38,8 @@ public abstract class EtcdStory
         return failure;
     }
 
-    private protected Task<RangeResult> RangeAsync(RangeQuery query) => Etcd.RangeAsync(query, Reads, default);
+    private protected Task<RangeResult> RangeAsync(RangeQuery query) =>
+        Etcd.RangeAsync(query, Reads, default);
 
     private protected Task<TransactionResult> RunAsync(params Operation[] operations) =>
         Etcd.TransactAsync(new Transaction { Then = operations }, Reads, default);

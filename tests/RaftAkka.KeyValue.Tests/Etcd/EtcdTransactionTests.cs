@@ -33,7 +33,8 @@ public sealed class EtcdTransactionTests : EtcdStory
     public async Task Keeping_a_part_of_an_absent_key_refuses_the_whole_transaction(bool value, bool lease)
     {
         await FailsAsync(
-            EtcdError.KeyNotFound, RunAsync(Put("a"), Put("b") with { KeepsValue = value, KeepsLease = lease }));
+            EtcdError.KeyNotFound,
+            RunAsync(Put("a"), Put("b") with { KeepsValue = value, KeepsLease = lease }));
 
         Assert.Null(Store.Get("a"));
     }
@@ -44,7 +45,8 @@ public sealed class EtcdTransactionTests : EtcdStory
         Store.Put("a", Text(100));
         Store.Apply(Request.Configure(new KeyValueSettings { StoreBytesMax = 150 }));
 
-        await FailsAsync(EtcdError.StoreFull, RunAsync(Put("a") with { KeepsValue = true }, Put("b", Text(90))));
+        await FailsAsync(
+            EtcdError.StoreFull, RunAsync(Put("a") with { KeepsValue = true }, Put("b", Text(90))));
     }
 
     [Fact]
@@ -62,7 +64,8 @@ public sealed class EtcdTransactionTests : EtcdStory
 
     [Theory]
     [InlineData(2, EtcdError.Compacted), InlineData(4, EtcdError.FutureRevision)]
-    internal async Task A_revision_that_cannot_be_read_refuses_the_whole_transaction(long revision, EtcdError error)
+    internal async Task A_revision_that_cannot_be_read_refuses_the_whole_transaction(
+        long revision, EtcdError error)
     {
         Store.PutEach(["a", "b"]);
         await Etcd.CompactAsync(3, default);
@@ -70,7 +73,8 @@ public sealed class EtcdTransactionTests : EtcdStory
         await FailsAsync(error, RunAsync(Put("k"), Get(revision)));
 
         Assert.Null(Store.Get("k"));
-        await Etcd.TransactAsync(new Transaction { Then = [Put("k")], Else = [Get(revision)] }, Reads, default);
+        await Etcd.TransactAsync(
+            new Transaction { Then = [Put("k")], Else = [Get(revision)] }, Reads, default);
     }
 
     [Fact]
@@ -82,7 +86,8 @@ public sealed class EtcdTransactionTests : EtcdStory
         await etcd.OpenAsync(default);
 
         // A server that started from a snapshot of format 1 would not have it.
-        await FailsAsync(EtcdError.Compacted, etcd.TransactAsync(new() { Then = [Put("l"), Get(1)] }, Reads, default));
+        await FailsAsync(
+            EtcdError.Compacted, etcd.TransactAsync(new() { Then = [Put("l"), Get(1)] }, Reads, default));
 
         var result = await etcd.TransactAsync(new() { Then = [Get(1)] }, Reads, default);
         Assert.Equal(1, Assert.IsType<RangeResult>(result.Results[0]).Entry!.Version);
@@ -151,7 +156,8 @@ public sealed class EtcdTransactionTests : EtcdStory
             Request.Transact(new() { Else = [Operation.Run(new() { Then = [operation] })] }, Dialect.Etcd);
     }
 
-    private static Operation Get(long revision) => Operation.Range(new RangeQuery("k") { Revision = revision });
+    private static Operation Get(long revision) =>
+        Operation.Range(new RangeQuery("k") { Revision = revision });
 
     private static Operation Gets(int count) =>
         Operation.Run(new Transaction { Then = [.. Enumerable.Repeat(Get(0), count)] });

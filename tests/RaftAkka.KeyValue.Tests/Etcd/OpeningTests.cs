@@ -71,7 +71,8 @@ public sealed class OpeningTests : EtcdStory
 
         Assert.Equal(Store.Machine.Digest(), restored.Machine.Digest());
         Assert.Equal(Canonical(Store), Canonical(restored));
-        await FailsAsync(EtcdError.Compacted, new EtcdStore(new StoreClient(restored)).CompactAsync(3, default));
+        await FailsAsync(
+            EtcdError.Compacted, new EtcdStore(new StoreClient(restored)).CompactAsync(3, default));
     }
 
     [Fact]

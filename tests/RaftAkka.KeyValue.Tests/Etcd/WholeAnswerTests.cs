@@ -8,7 +8,8 @@ public sealed class WholeAnswerTests : EtcdStory
     private static readonly string Large = Text(300_000);
 
     [Theory]
-    [InlineData(int.MaxValue, 10_050, false), InlineData(10_020, 10_020, true), InlineData(10_050, 10_050, false)]
+    [InlineData(int.MaxValue, 10_050, false), InlineData(10_020, 10_020, true)]
+    [InlineData(10_050, 10_050, false)]
     public async Task A_range_has_all_entries_up_to_its_limit(int limit, int expected, bool hasMore)
     {
         Store.PutEach(Enumerable.Range(0, 10_050).Select(i => $"{i:d5}"));
@@ -58,8 +59,8 @@ public sealed class WholeAnswerTests : EtcdStory
     {
         Store.PutEach(["a", "b", "c"], Text(KeyValueLimits.ValueBytesMax));
 
-        var deleted =
-            await Etcd.DeleteAsync(new Operation.DeleteOperation(KeyRange.All) { WithPrevious = true }, default);
+        var deleted = await Etcd.DeleteAsync(
+            new Operation.DeleteOperation(KeyRange.All) { WithPrevious = true }, default);
 
         Assert.Equal((3, 5, "a b c"), (deleted.Deleted, deleted.Revision, KeysOf(deleted.Previous)));
         Assert.All(deleted.Previous, entry => Assert.Equal(KeyValueLimits.ValueBytesMax, entry.Value.Length));
@@ -109,7 +110,8 @@ public sealed class WholeAnswerTests : EtcdStory
     {
         PutResult put => $"put {put.KeyVersion} {Describe(put.Previous is { } entry ? [entry] : [])}",
         DeleteRangeResult delete => $"delete {delete.Revision} {delete.Deleted} {Describe(delete.Previous)}",
-        RangeResult range => $"range {range.Revision} {range.Count} {range.HasMore} {Describe(range.Entries)}",
+        RangeResult range =>
+            $"range {range.Revision} {range.Count} {range.HasMore} {Describe(range.Entries)}",
         _ => string.Join("\n", ((TransactionResult)result).Results.Select(Describe)),
     };
 
