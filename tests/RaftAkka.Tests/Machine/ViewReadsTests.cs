@@ -88,7 +88,8 @@ public sealed class ViewReadsTests : StillTestKit
 
     private void Apply(EntryKind kind, byte[] payload)
     {
-        var entry = LogEntry.Create(new EntryId(new Term(1), new LogIndex(++_index)), kind, payload);
+        var id = new EntryId(new Term(1), new LogIndex(++_index));
+        var entry = LogEntry.Create(id, kind, payload, DateTimeOffset.UnixEpoch);
         _host.Tell(new ApplyEntries(LogSlice.Of(entry), []), TestActor);
     }
 
