@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Makes the API and the names of this checkout those that later builds must keep. Needs zip.
+# Makes the API, the names and the data of this checkout those that later builds must keep. Needs zip.
 # First append each new HTTP route to names.txt, because the tests cannot list routes.
 #   tests/compatibility/add-release.sh NAME
 set -eu -o pipefail
@@ -10,6 +10,7 @@ command -v zip >/dev/null || { echo "zip is missing: install it"; exit 1; }
 # This build keeps the last release's API, so it can replace that as the baseline.
 dotnet test tests/RaftAkka.Repository.Tests -c Release --filter ApiTests
 dotnet test tests/RaftAkka.Tool.Tests -c Release --filter ReleasedNamesTests
+tests/compatibility/add-data.sh "$release" .
 
 zip -9jqX tests/compatibility/api.zip src/*/obj/Release/*/ref/*.dll \
   tests/RaftAkka.Repository.Tests/PublicApi/*.approved.txt
@@ -18,3 +19,4 @@ names=tests/compatibility/names.txt
 cat tests/RaftAkka.Tool.Tests/bin/Release/*/new-names.txt >>"$names"
 checksum=$(sha256sum <"$names" | cut -d' ' -f1)
 echo "# end of $release: $checksum" >>"$names"
+sed -i "s/^old=.*/old=\${1:-$(git rev-parse --short HEAD)}/" tests/operations/upgrade.sh

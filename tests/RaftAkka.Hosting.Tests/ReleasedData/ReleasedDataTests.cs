@@ -1,0 +1,93 @@
+using RaftAkka.Compatibility;
+using RaftAkka.KeyValue;
+using RaftAkka.Operations;
+using RaftAkka.Protocol;
+
+namespace RaftAkka.Hosting.Tests.ReleasedData;
+
+/// <summary>
+/// What a release stored opens whole. The releases themselves wrote <c>tests/compatibility/data</c>, so if a
+/// test fails, correct the product and not the fixture.
+/// </summary>
+public sealed class ReleasedDataTests
+{
+    public static TheoryData<string, string> Fixtures
+    {
+        get
+        {
+            var fixtures = new TheoryData<string, string>();
+            foreach (var release in Fixture.Releases)
+            {
+                foreach (var name in Fixture.Of(release)) fixtures.Add(release, name);
+            }
+
+            return fixtures;
+        }
+    }
+
+    [Fact]
+    public void Each_release_has_its_fixtures()
+    {
+        Assert.Superset(new HashSet<string> { "aed9852", "70fefb1" }, Fixture.Releases.ToHashSet());
+        Assert.All(Fixture.Releases, release => Assert.Superset(
+            Scenario.OfEveryRelease.Select(scenario => scenario.Name).ToHashSet(),
+            Fixture.Of(release).ToHashSet()));
+    }
+
+    [Theory, MemberData(nameof(Fixtures))]
+    public void A_data_directory_replays_to_the_state_in_the_releases_own_backup(string release, string name)
+    {
+        using var fixture = new Fixture(release, name);
+        var expected = ReplicatedState.OfBackup(fixture.Backup, fixture.Scenario.Machine());
+
+        Assert.NotEmpty(fixture.Servers);
+        foreach (var directory in fixture.Servers.Select(server => Path.Combine(fixture.Root, server)))
+        {
+            Assert.Equal(DataVerdict.Valid, DataDirectory.Inspect(directory).Verdict);
+            var machine = fixture.Scenario.Machine();
+            var replayed = ReplicatedState.OfDirectory(directory, machine);
+
+            Assert.Equal(expected.Last, replayed.Last);
+            Assert.Equal(expected.Members, replayed.Members);
+            Assert.Equal(expected.Sessions, replayed.Sessions);
+            Assert.Equal(expected.Digest, replayed.Digest);
+
+            // A snapshot of the store adds its history, which aed9852 did not keep.
+            if (machine is KeyValueMachine && release != "aed9852")
+                Assert.Equal(expected.Snapshot, replayed.Snapshot);
+        }
+    }
+
+    [Theory, MemberData(nameof(Fixtures))]
+    public async Task Servers_on_old_directories_answer_what_the_release_answered(string release, string name)
+    {
+        using var fixture = new Fixture(release, name);
+        await using var cluster = new LoopbackCluster(fixture.Root, fixture.Scenario.Machine)
+        {
+            Tune = settings => settings with { PrefersMembersAddresses = true },
+        };
+        cluster.Start(fixture.Servers);
+
+        var view = await fixture.Scenario.Read(cluster.Client);
+        await view.AddMembersAsync(cluster.Client);
+
+        Assert.All(fixture.Told, section => Assert.Equal(section.Value, view[section.Key]));
+    }
+
+    [Theory]
+    [InlineData("aed9852", "sessions"), InlineData("70fefb1", "leases"), InlineData("70fefb1", "typed")]
+    public async Task An_old_backup_restores_into_a_new_cluster(string release, string name)
+    {
+        using var fixture = new Fixture(release, name);
+        Restoration.Run(fixture.Backup, Path.Combine(fixture.Root, "r1"), new("restored"), new("r1"));
+        await using var cluster = new LoopbackCluster(fixture.Root, fixture.Scenario.Machine, "restored");
+        cluster.Start("r1");
+
+        var view = await fixture.Scenario.Read(cluster.Client);
+
+        // The store skips revisions, because clients may have seen later ones than the backup has.
+        Assert.All(
+            fixture.Told.Where(section => section.Key is not ("members" or "revision" or "history")),
+            section => Assert.Equal(section.Value, view[section.Key]));
+    }
+}
