@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# Upgrades a cluster from an earlier version to the working tree, one server after the other and under load.
+# Upgrades a cluster from an earlier version to the working tree, one server after the other. Meanwhile,
+# clients of the earlier version write, watch every revision, and keep a lease.
 #
-#   tests/operations/upgrade.sh [COMMIT | EXECUTABLE]     the earlier version; default: HEAD~1
+#   tests/operations/upgrade.sh [COMMIT | EXECUTABLE]     the earlier version; default: the last release
 source "$(dirname "$0")/cluster.sh"
-old=${1:-HEAD~1}
+old=${1:-70fefb1}
 if [ ! -f "$old" ]; then
   git -C "$root" archive --prefix=sources/ "$old" | tar -x -C "$work"
   old=$(publish "$work/sources" previous)
@@ -14,12 +15,15 @@ new=$RAFTAKKA
 # A server that was away then needs a snapshot.
 settings="snapshots { every-entries = 100, keep-entries = 10, keep = 1 }"
 
-# leads N: the server becomes the leader, and the client of each version reads what the other one wrote.
+call() { client=$1 raftakka "${@:2}" --timeout 1m 2>>"$work/client.log"; }
+
+# leads N: the server becomes the leader, and the client of each version sees what the other one wrote.
 leads() {
+  local value=$1-$((++round))
   eventually raftakka transfer "n$1"
-  client=$old raftakka put from-old "$1-$((++round))" 2>>"$work/client.log" || fail "the old client's write"
-  client=$new raftakka put from-new "$1-$round" 2>>"$work/client.log" || fail "the new client's write"
-  [ "$(client=$new raftakka get from-old) $(client=$old raftakka get from-new)" = "$1-$round $1-$round" ] || fail "reads from n$1"
+  call "$old" put shared "$value" || fail "the old client's write"
+  call "$new" cas shared "$value" "$value-new" || fail "the new client's compare-and-swap"
+  [ "$(call "$old" get shared)" = "$value-new" ] || fail "the old client's read from n$1"
 }
 
 count() { grep --count "$2" "$work/n$1.log" || true; }
@@ -39,11 +43,25 @@ installs() {
 
 restart() { stop "$1"; start "$1" "$2"; ready "$1"; }
 
+# On a busy machine, bench can give up on its first look at the cluster.
+loads() {
+  if ! kill -0 "${load:-}"; then
+    "$old" bench --seed "$(address 2)" --rate 100 --keys 100000 --value-bytes 32 --seconds 3600 \
+      --timeout 1m >"$work/bench.log" 2>&1 &
+    load=$!
+  fi
+  grep --quiet bench/ "$work/changes.txt"
+}
+
 round=0
 for n in 1 2 3; do start "$n" "$old"; done
 ready 1 2 3
-"$old" bench --seed "$(address 2)" --rate 100 --keys 100000 --seconds 3600 >"$work/bench.log" 2>&1 &
-load=$!
+lease=$(call "$old" lease grant 2m)
+call "$old" put --lease "$lease" leased kept
+"$old" lease keep --seed "$(address 2)" --timeout 1m "$lease" >"$work/lease.log" 2>&1 &
+keeper=$!
+"$old" watch --seed "$(address 2)" --timeout 1m --from-revision 1 >"$work/changes.txt" 2>"$work/watch.log" &
+eventually loads
 
 leads 2
 installs 1 "$new" 2;  ok "a new server starts from old data, and installs an old leader's snapshot"
@@ -53,10 +71,25 @@ restart 1 "$old";     ok "an upgraded server goes back to the old version"
 restart 1 "$new"
 restart 2 "$new"
 leads 3;              ok "an old leader serves with new followers"
-raftakka status
+eventually raftakka status && cat "$work/last-command.log"
 restart 3 "$new"
 leads 3;              ok "all servers are upgraded"
+installs 2 "$old" 3;  ok "a server still goes back, because nobody has used a new feature"
+restart 2 "$new"
 
 kill "$load"
 wait "$load" || true   # The status is that of the signal.
 grep "all acknowledged writes are present" "$work/bench.log" || fail "the writes during the upgrade"
+! grep "; the first: " "$work/bench.log" || fail "some calls during the upgrade"
+ok "no write of the old client failed"
+
+kill -0 "$keeper" && [ "$(call "$new" get leased)" = kept ] || fail "the old client's lease"
+ok "the old client has kept its lease"
+
+call "$new" put last-change done
+eventually grep --quiet last-change "$work/changes.txt"
+awk '$1 != NR { exit 1 }' "$work/changes.txt" || fail "the old client's watch has a gap or a repeat"
+ok "the old client has watched all $(wc -l <"$work/changes.txt") revisions, each once"
+
+eventually raftakka verify
+ok "all servers have the same state"
