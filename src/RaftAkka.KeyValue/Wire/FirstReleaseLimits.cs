@@ -11,7 +11,7 @@ internal static class FirstReleaseLimits
     private const int ValueBytesMax = 1024 * 1024;
 
     /// <returns>Why that release refused a command; Done if it was within its limits.</returns>
-    public static ReplyStatus Check(ReadOnlySpan<byte> command)
+    public static ReplyStatus StatusOf(ReadOnlySpan<byte> command)
     {
         if (Request.FeatureLevelOf(command) > 0 || !Request.TryDecode(command, out var request))
             return ReplyStatus.Malformed;
