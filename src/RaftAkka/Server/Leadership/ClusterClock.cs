@@ -23,7 +23,13 @@ internal sealed class ClusterClock(TimeSpan sessionTimeout, TimeSpan beatMax, Ti
     private const int SessionsOfCrowd = SessionTable.SessionsMax / 2;
     private static readonly TimeSpan IntervalInCrowd = TimeSpan.FromSeconds(10);
 
+    // The time since the last tick is lost with the leader. So a machine that waits for a time gets a tick after
+    // a twentieth of the term so far, and at least every second, however far away that time is.
+    private const int TicksPerTerm = 20;
+    private static readonly TimeSpan IntervalForMachineMax = TimeSpan.FromSeconds(1);
+
     private readonly HashSet<LogIndex> _renewed = [];
+    private readonly TimeSpan _termStart = now;
     private TimeSpan _lastBeat = now;
     private TimeSpan _elapsed;
     private TimeSpan _proposed;
@@ -61,7 +67,7 @@ internal sealed class ClusterClock(TimeSpan sessionTimeout, TimeSpan beatMax, Ti
             return null;
         }
 
-        var isDue = _elapsed >= IntervalFor(applied.Count) || _elapsed >= applied.NextTick;
+        var isDue = _elapsed >= IntervalFor(applied.Count) || (applied.NextTick is { } next && IsDueForMachine(next));
         if (!isDue || applied.Time < _proposed) return null;
 
         _proposed = WholeMilliseconds(applied.Time + _elapsed);
@@ -70,6 +76,9 @@ internal sealed class ClusterClock(TimeSpan sessionTimeout, TimeSpan beatMax, Ti
         _renewed.Clear();
         return tick;
     }
+
+    private bool IsDueForMachine(TimeSpan next) =>
+        _elapsed >= next || _elapsed >= IntervalForMachineMax || _elapsed >= (_lastBeat - _termStart) / TicksPerTerm;
 
     private TimeSpan IntervalFor(int sessions)
     {

@@ -85,11 +85,27 @@ public sealed class ClusterClockTests
     public void A_state_machine_gets_the_tick_that_it_needs_also_without_sessions()
     {
         var applied = new SessionsNow(0, TimeSpan.FromSeconds(70), NextTick: TimeSpan.FromMilliseconds(250));
+        Beats(100);
+        Assert.Null(_clock.TakeDue(new SessionsNow(0, default)));
         Beats(2);
         Assert.Null(_clock.TakeDue(applied));
 
         Beats(1);
         Assert.Equal(TimeSpan.FromMilliseconds(70_300), Taken(applied).Time);
+    }
+
+    [Theory, InlineData(1), InlineData(7), InlineData(95), InlineData(5999)]
+    public void A_term_of_any_length_loses_at_most_a_twentieth_and_a_second_of_a_distant_deadline(int beats)
+    {
+        var (clock, logged) = (new ClusterClock(TimeSpan.FromHours(1), TimeSpan.FromMilliseconds(500), _now), TimeSpan.Zero);
+        for (var beat = 0; beat < beats; beat++)
+        {
+            clock.Beat(_now += TimeSpan.FromMilliseconds(100));
+            var due = clock.TakeDue(new SessionsNow(0, logged, NextTick: TimeSpan.FromDays(18)));
+            if (ClockTick.TryDecode(due, out var tick)) logged = tick.Time;
+        }
+
+        Assert.InRange((beats * 100) - logged.TotalMilliseconds, 0, Math.Min(beats * 100 / 20, 1000));
     }
 
     [Fact]
