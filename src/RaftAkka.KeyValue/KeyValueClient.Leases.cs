@@ -1,3 +1,4 @@
+using RaftAkka.Client;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Wire;
 
@@ -99,7 +100,9 @@ public sealed partial class KeyValueClient
     }
 
     private Task<ReadOnlyMemory<byte>> ExecuteAsync(LeaseRequest request, TimeSpan? timeout, CancellationToken cancellationToken) =>
-        _raft.ExecuteAsync(Request.Leasing(request, _leasePrefix), timeout, cancellationToken);
+        request is RenewLeases or RevokeLease
+            ? _raft.ExecuteUrgentlyAsync(Request.Leasing(request, _leasePrefix), timeout, cancellationToken)
+            : _raft.ExecuteAsync(Request.Leasing(request, _leasePrefix), timeout, cancellationToken);
 
     private Task<ReadOnlyMemory<byte>> QueryAsync(LeaseRequest request, TimeSpan? timeout, CancellationToken cancellationToken) =>
         _raft.QueryAsync(Request.Leasing(request, _leasePrefix), _reads, timeout, cancellationToken);

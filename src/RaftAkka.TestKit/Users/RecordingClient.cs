@@ -5,7 +5,8 @@ using RaftAkka.TestKit.Worlds;
 namespace RaftAkka.TestKit.Users;
 
 /// <summary>A user's client. It records each call for the judge, and completes its task on the thread of the simulation.</summary>
-internal sealed class RecordingClient(World world, SimulatedClient client, CallHistory history) : IRaftClient, IOrderingClient
+internal sealed class RecordingClient(World world, SimulatedClient client, CallHistory history)
+    : IRaftClient, IOrderingClient, IUrgentClient
 {
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan PollTimeout = TimeSpan.FromDays(1);
@@ -20,6 +21,10 @@ internal sealed class RecordingClient(World world, SimulatedClient client, CallH
     public Task<ReadOnlyMemory<byte>> ExecuteAsync(
         ReadOnlyMemory<byte> command, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
         CallAsync(new ClientCall(ClientCallKind.Command, command, OrDefault(timeout)), cancellationToken);
+
+    public Task<ReadOnlyMemory<byte>> ExecuteUrgentlyAsync(
+        ReadOnlyMemory<byte> command, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        CallAsync(new ClientCall(ClientCallKind.Command, command, OrDefault(timeout)) { IsUrgent = true }, cancellationToken);
 
     public Task<ReadOnlyMemory<byte>> QueryAsync(
         ReadOnlyMemory<byte> query, ReadConsistency consistency, TimeSpan? timeout = null,

@@ -32,7 +32,7 @@ internal sealed class BatchPacker(OpenCalls calls)
         var session = batch.Session;
         var callsMax = CallsMax(to, batch.Kind);
         var bytes = CommandBatch.HeaderBytes;
-        while (session is not { HasRoom: false } && batch.Calls.Count < callsMax && waiting.TryPeek(out var call))
+        while (HasNumber(batch) && batch.Calls.Count < callsMax && waiting.TryPeek(out var call))
         {
             var callBytes = CommandBatch.CommandHeaderBytes + call.Body.Length;
             if (call.IsOpen && batch.Calls.Count > 0 && bytes + callBytes > to.BatchBytes) break;
@@ -84,6 +84,9 @@ internal sealed class BatchPacker(OpenCalls calls)
         _resultBytes = (int)(bytes / results.Count);
     }
 
+    private static bool HasNumber(OutgoingBatch batch) =>
+        batch.Session is not { } session || (batch.IsUrgent ? session.HasReserve : session.HasRoom);
+
     // The answer should be about as large as a batch, if its results are as large as the latest ones. .NET puts much
     // larger answers on the large object heap, on both sides, and only a full collection frees them.
     private int CallsMax(Connection to, ClientCallKind kind) => kind == ClientCallKind.Query
@@ -107,6 +110,7 @@ internal sealed class BatchPacker(OpenCalls calls)
         call.Refuse(
             $"The {call.Noun} has {call.Body.Length} bytes; {to.Server} takes at most {to.PayloadBytesMax - header}: its batches "
             + $"have at most {to.PayloadBytesMax} bytes (batch-bytes-max, within Akka's maximum-frame-size), {header} of them for "
-            + $"headers. The {call.Noun} was not sent. Split it.");
+            + $"headers. The {call.Noun} was not sent. Split it.",
+            FailureKind.Permanent);
     }
 }

@@ -5,7 +5,7 @@ namespace RaftAkka.Client;
 
 /// <summary>
 /// One command or query, as a <see cref="RaftClient"/> sends it to its actor. In a test, a probe in the actor's place
-/// expects it and answers with <see cref="Complete"/>, <see cref="Refuse"/> or <see cref="LeaveUnknown"/>; the first answer
+/// expects it and answers with <see cref="Complete"/>, <see cref="Refuse(string)"/> or <see cref="LeaveUnknown"/>; the first answer
 /// counts.
 /// </summary>
 public sealed class ClientCall : IFacadeRequest
@@ -72,6 +72,9 @@ public sealed class ClientCall : IFacadeRequest
     /// <summary>The earlier commands that this one must not overtake; null if any order will do.</summary>
     internal CommandOrder? Order { get; init; }
 
+    /// <summary>Whether the command has room of its own: <see cref="IUrgentClient"/>.</summary>
+    internal bool IsUrgent { get; init; }
+
     // Only the client's actor uses the following properties. A wrapper for them would cost one more object per command.
 
     /// <summary>The call's activity; null if it is not traced.</summary>
@@ -117,10 +120,14 @@ public sealed class ClientCall : IFacadeRequest
     internal void Deliver(ReadOnlyMemory<byte> result) => _outcome.SetResult(result);
 
     /// <summary>Ends a command that was not applied, and never will be; or a query that was not answered.</summary>
-    public void Refuse(string reason) =>
+    public void Refuse(string reason) => Refuse(reason, FailureKind.Unavailable);
+
+    void IFacadeRequest.Refuse(string reason) => Refuse(reason, FailureKind.Permanent);
+
+    internal void Refuse(string reason, FailureKind kind) =>
         Fail(Kind == ClientCallKind.Query
-            ? new QueryFailedException(reason)
-            : new CommandNotAppliedException(reason));
+            ? new QueryFailedException(reason) { Kind = kind }
+            : new CommandNotAppliedException(reason) { Kind = kind });
 
     /// <summary>
     /// Ends a command with an unknown outcome, or a query without an answer.
@@ -131,10 +138,11 @@ public sealed class ClientCall : IFacadeRequest
             : new OutcomeUnknownException(reason));
 
     /// <summary>Ends a call that the servers do not permit. A command was not applied, and never will be.</summary>
-    internal void Deny(string reason) => Fail(new NotPermittedException(reason));
+    internal void Deny(string reason) => Fail(new NotPermittedException(reason) { Kind = FailureKind.Permanent });
 
     /// <summary>Ends a query that the servers cannot answer: the same query would fail again.</summary>
-    internal void FailQuery(string reason) => Fail(new QueryFailedException(reason) { IsFinal = true });
+    internal void FailQuery(string reason) =>
+        Fail(new QueryFailedException(reason) { IsFinal = true, Kind = FailureKind.Permanent });
 
     /// <summary>Lets a token end the call. Call it once, before the call is submitted.</summary>
     /// <param name="token">The caller's token.</param>

@@ -30,18 +30,20 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
     /// <param name="session">The session that numbers commands; null for queries.</param>
     public void SendWaiting(Connection leader, WaitingCalls waiting, OpenSession? session)
     {
+        var isUrgent = waiting == calls.UrgentCommands;
+        var inFlightMax = isUrgent ? SendCommands.UrgentInFlightMax : leader.BatchesInFlightMax;
         var kind = session is null ? ClientCallKind.Query : ClientCallKind.Command;
         var inFlight = 0;
         foreach (var batch in _toLeader)
-            if (batch.Kind == kind) inFlight++;
+            if (batch.Kind == kind && batch.IsUrgent == isUrgent) inFlight++;
 
-        for (; waiting.Count > 0 && inFlight < leader.BatchesInFlightMax; inFlight++)
+        for (; waiting.Count > 0 && inFlight < inFlightMax; inFlight++)
         {
             // A batch costs all servers as much as a hundred of its commands. So a partial batch waits for the next answer
             // if two others are in flight: one that the servers handle, and one that is already queued there.
             if (inFlight >= PartialBatchesMax && !_packer.HasFullBatch(leader, waiting, kind)) return;
 
-            var batch = new OutgoingBatch(session);
+            var batch = new OutgoingBatch(session) { IsUrgent = isUrgent };
             if (!_packer.TryFill(batch, leader, waiting)) return;
 
             _toLeader.Add(batch);
@@ -178,7 +180,7 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
         if (batch.MayBeInLog)
             call.LeaveUnknown($"An earlier try of the {call.Noun} may have been applied. The last one was not: {why}.");
         else
-            call.Refuse($"The {call.Noun} was not applied: {why}.");
+            call.Refuse($"The {call.Noun} was not applied: {why}.", FailureKind.Permanent);
     }
 
     /// <summary>Forgets a batch whose calls all have their outcome. Late answers to it are ignored.</summary>
@@ -188,7 +190,7 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
         foreach (var number in batch.OpenTries) _tries.Remove(number);
         if (batch.Successors.Count == 0) return;
 
-        calls.Commands.PutBack(batch.Successors);
+        calls.WaitingFor(batch.Successors[0]).PutBack(batch.Successors);
         batch.Successors.Clear();
     }
 
@@ -235,7 +237,7 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
         _tries.Add(number, batch);
         batch.OnSent(number, context.Now);
         to.Tell(batch.Kind == ClientCallKind.Command
-            ? new SendCommands(number, batch.Payload) { TraceParent = TraceParentOf(batch) }
+            ? new SendCommands(number, batch.Payload) { TraceParent = TraceParentOf(batch), IsUrgent = batch.IsUrgent }
             : new SendQueries(number, batch.Payload, batch.Consistency));
     }
 }

@@ -10,14 +10,21 @@ namespace RaftAkka.Client;
 /// <param name="now">The time.</param>
 internal sealed class OpenCalls(int callsMax, TimeSpan now)
 {
+    /// <summary>The maximum number of open urgent commands, beside the other calls.</summary>
+    public const int UrgentMax = 65_536;
+
     private static readonly TimeSpan TimeoutMax = TimeSpan.FromDays(365);
 
     private readonly DeadlineWheel _deadlines = new(now);
+    private int _urgent;
 
     public int Count { get; private set; }
 
     /// <summary>The commands that wait to be sent.</summary>
     public WaitingCalls Commands { get; } = new(2 * callsMax);
+
+    /// <summary>The urgent commands that wait to be sent.</summary>
+    public WaitingCalls UrgentCommands { get; } = new(2 * UrgentMax);
 
     /// <summary>The linearizable queries that wait to be sent.</summary>
     public WaitingCalls Queries { get; } = new(2 * callsMax);
@@ -30,11 +37,15 @@ internal sealed class OpenCalls(int callsMax, TimeSpan now)
     {
         if (call.IsOpen || call.HasEnded) return false;   // A duplicate, or canceled already.
 
-        if (Count >= callsMax)
+        if (call.IsUrgent ? _urgent >= UrgentMax : Count - _urgent >= callsMax)
         {
             call.Refuse(
-                $"The client is busy: {Count} calls wait for their results (CallsInFlightMax). This one was not sent. Wait for "
-                + "some of them to end, or raise the limit.");
+                call.IsUrgent
+                    ? $"The client is busy: {_urgent} renewals and revocations wait for their results. This one was not sent. "
+                        + "Renew many leases with one call."
+                    : $"The client is busy: {Count - _urgent} calls wait for their results (CallsInFlightMax). This one was not "
+                        + "sent. Wait for some of them to end, or raise the limit.",
+                FailureKind.ClientBusy);
             return false;
         }
 
@@ -42,6 +53,7 @@ internal sealed class OpenCalls(int callsMax, TimeSpan now)
         call.Deadline = now + (call.Timeout < TimeoutMax ? call.Timeout : TimeoutMax);
         _deadlines.Add(call);
         Count++;
+        if (call.IsUrgent) _urgent++;
         WaitingFor(call).Add(call);
         return true;
     }
@@ -53,6 +65,7 @@ internal sealed class OpenCalls(int callsMax, TimeSpan now)
         call.Batch = null;
         _deadlines.Remove(call);
         Count--;
+        if (call.IsUrgent) _urgent--;
     }
 
     /// <summary>The same for a call of a batch. Its number in the session is finished: the client does not send it again.</summary>
@@ -66,18 +79,21 @@ internal sealed class OpenCalls(int callsMax, TimeSpan now)
     /// <summary>Refuses every call that waits to be sent.</summary>
     public void RefuseWaiting(string reason)
     {
-        foreach (var waiting in (WaitingCalls[])[Commands, Queries, StaleQueries])
-            End(waiting, call => call.Refuse($"The {call.Noun} was not sent. {reason}"));
+        foreach (var waiting in (WaitingCalls[])[UrgentCommands, Commands, Queries, StaleQueries])
+            End(waiting, call => call.Refuse($"The {call.Noun} was not sent. {reason}", FailureKind.Permanent));
     }
 
     /// <summary>Ends every call that waits to be sent, because the servers do not permit it.</summary>
     public void DenyWaiting(string reason)
     {
-        foreach (var waiting in (WaitingCalls[])[Commands, Queries, StaleQueries]) End(waiting, call => call.Deny(reason));
+        foreach (var waiting in (WaitingCalls[])[UrgentCommands, Commands, Queries, StaleQueries]) End(waiting, call => call.Deny(reason));
     }
 
     /// <summary>The same for commands only.</summary>
-    public void DenyWaitingCommands(string reason) => End(Commands, call => call.Deny(reason));
+    public void DenyWaitingCommands(string reason)
+    {
+        foreach (var waiting in (WaitingCalls[])[UrgentCommands, Commands]) End(waiting, call => call.Deny(reason));
+    }
 
     private void End(WaitingCalls waiting, Action<ClientCall> end)
     {
@@ -99,7 +115,8 @@ internal sealed class OpenCalls(int callsMax, TimeSpan now)
     public void TakeAll(List<ClientCall> calls) => _deadlines.TakeAll(calls);
 
     public WaitingCalls WaitingFor(ClientCall call) =>
-        call.Kind == ClientCallKind.Command ? Commands
+        call.IsUrgent ? UrgentCommands
+        : call.Kind == ClientCallKind.Command ? Commands
         : call.Consistency == ReadConsistency.Stale ? StaleQueries
         : Queries;
 }

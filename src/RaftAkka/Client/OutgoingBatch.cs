@@ -18,6 +18,9 @@ internal sealed class OutgoingBatch(OpenSession? session) : PendingRequest
 
     public ClientCallKind Kind => session is null ? ClientCallKind.Query : ClientCallKind.Command;
 
+    /// <summary>Whether its commands are urgent.</summary>
+    public bool IsUrgent { get; init; }
+
     /// <summary>What the answers of queries promise.</summary>
     public ReadConsistency Consistency { get; init; }
 

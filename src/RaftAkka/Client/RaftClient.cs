@@ -22,7 +22,7 @@ namespace RaftAkka.Client;
 /// token ended it, with <see cref="CallCanceledException"/>, which tells which of the last two is true. A query ends with
 /// its result, with <see cref="QueryFailedException"/> or with <see cref="CallCanceledException"/>.
 /// </remarks>
-public sealed class RaftClient : IRaftClient, IOrderingClient, IAsyncDisposable, IDisposable
+public sealed class RaftClient : IRaftClient, IOrderingClient, IUrgentClient, IAsyncDisposable, IDisposable
 {
     // For a backup through an actor of the caller's, which may never answer.
     private static readonly TimeSpan BackupTimeoutMax = TimeSpan.FromDays(1);
@@ -348,6 +348,12 @@ public sealed class RaftClient : IRaftClient, IOrderingClient, IAsyncDisposable,
         CallAsync(
             new(ClientCallKind.Command, command, timeout, _channel.CompletesInBatches) { Order = order },
             CancellationToken.None);
+
+    Task<ReadOnlyMemory<byte>> IUrgentClient.ExecuteUrgentlyAsync(
+        ReadOnlyMemory<byte> command, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        CallAsync(
+            new(ClientCallKind.Command, command, timeout ?? _timeout, _channel.CompletesInBatches) { IsUrgent = true },
+            cancellationToken);
 
     internal Task<ClusterMembers> AskMembersAsync(MembersCall call, CancellationToken cancellationToken)
     {

@@ -9,6 +9,22 @@ public abstract class RaftClientException : Exception
     private protected RaftClientException(string message, Exception? inner = null) : base(message, inner)
     {
     }
+
+    /// <summary>What the failure says about another try.</summary>
+    internal FailureKind Kind { get; init; }
+}
+
+/// <summary>What a failed call says about another try.</summary>
+internal enum FailureKind
+{
+    /// <summary>The cluster did not answer, and may do so later.</summary>
+    Unavailable,
+
+    /// <summary>The client had too many open calls.</summary>
+    ClientBusy,
+
+    /// <summary>Another try fails, too: the client is stopped, or the servers refuse such a call.</summary>
+    Permanent,
 }
 
 /// <summary>The command was not applied, and never will be: calling again cannot apply it twice.</summary>

@@ -41,11 +41,19 @@ internal sealed class Serving(ClientParts parts, Connection leader) : ClientStat
     private void OnFlush()
     {
         Context.OnFlush();
-        if (Parts.Session.Current is { } session) Parts.Batches.SendWaiting(leader, Parts.Calls.Commands, session);
-        else if (Parts.Calls.Commands.Count > 0) Parts.Session.Register(leader);
+        SendCommands(Parts.Calls.UrgentCommands);
+        SendCommands(Parts.Calls.Commands);
         if (!Parts.Readers.AnswerAllQueries) Parts.Batches.SendWaiting(leader, Parts.Calls.Queries, session: null);
         Parts.Readers.Flush();
         Parts.Polls.Flush();
+    }
+
+    private void SendCommands(WaitingCalls commands)
+    {
+        if (commands.Count == 0) return;
+
+        if (Parts.Session.Current is { } session) Parts.Batches.SendWaiting(leader, commands, session);
+        else Parts.Session.Register(leader);
     }
 
     private void OnKeepAliveReply(KeepAliveReply reply)

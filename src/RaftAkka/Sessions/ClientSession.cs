@@ -196,7 +196,8 @@ internal sealed class ClientSession : UntypedActor
     private void OnCommands(SendCommands commands)
     {
         ResetIdleTimer();
-        if (!MayPropose(commands.Batch) || Decode(commands.Batch, commands.Payload) is not { } batch || !HasRoom(commands.Batch)) return;
+        if (!MayPropose(commands.Batch, commands.IsUrgent) || Decode(commands.Batch, commands.Payload) is not { } batch
+            || !HasRoom(commands.Batch, commands.IsUrgent)) return;
 
         if (_validation.FindInvalid(batch, out var why) is { Count: > 0 } invalid)
         {
@@ -207,7 +208,7 @@ internal sealed class ClientSession : UntypedActor
             return;
         }
 
-        Propose(commands.Batch, EntryKind.Commands, _validation.WithFeatureLevel(batch), commands.TraceParent);
+        Propose(commands.Batch, EntryKind.Commands, _validation.WithFeatureLevel(batch), commands.TraceParent, commands.IsUrgent);
     }
 
     private void OnQueries(SendQueries queries)
@@ -224,7 +225,7 @@ internal sealed class ClientSession : UntypedActor
 
         IClientReply reply = request.IsRegistration
             ? new SessionRegistered(applied.Batch, applied.Index)
-            : new BatchResults(applied.Batch, TruncateToFrame(applied.Results));
+            : new BatchResults(applied.Batch, ResultFrames.Fit(applied.Results));
         request.From.Tell(reply, Self);
         _telemetry.OnDone(request.Observed);
     }
@@ -237,28 +238,6 @@ internal sealed class ClientSession : UntypedActor
         request.From.Tell(new BatchResults(answered.Batch, _unsent.Count(answered, request.From)), Self);
         _telemetry.OnDone(request.Observed);
     }
-
-    // Small commands can have large results. A client repeats the commands without a result and gets it from
-    // the session table. Each answer contains at least one result.
-    private static IReadOnlyList<CommandResult> TruncateToFrame(IReadOnlyList<CommandResult> results)
-    {
-        var bytes = 0;
-        var count = 0;
-        foreach (var result in results)
-        {
-            bytes += Math.Min(result.Result.Length, IStateMachine.ResultBytesMax);
-            if (count > 0 && bytes > AnswerQuota.SharedMessageBytesMax) break;
-            count++;
-        }
-
-        var isWhole = count == results.Count && bytes == results.Sum(result => (long)result.Result.Length);
-        return isWhole ? results : [.. results.Take(count).Select(Truncate)];
-    }
-
-    private static CommandResult Truncate(CommandResult result) =>
-        result.Result.Length <= IStateMachine.ResultBytesMax
-            ? result
-            : new CommandResult(result.Sequence, CommandStatus.ResultTooLarge, default);
 
     private void OnProposalRefused(ProposalRefused refused)
     {
@@ -280,12 +259,12 @@ internal sealed class ClientSession : UntypedActor
             Self);
     }
 
-    private bool MayPropose(long batch)
+    private bool MayPropose(long batch, bool isUrgent = false)
     {
         // To a client, "refused" means that this request is certainly not in the log. If the server accepted
         // a duplicate from the network after refusing the original, that would be false.
         if (!_seen.IsNew(batch)) return false;
-        if (_inFlight.Count < _settings.BatchesInFlightMax) return true;
+        if (_inFlight.Count < _settings.BatchesInFlightMax + (isUrgent ? SendCommands.UrgentInFlightMax : 0)) return true;
 
         Refuse(batch, RefusalReason.Busy,
             $"{_settings.Server} has {_inFlight.Count} unanswered requests from this client, which is "
@@ -323,9 +302,9 @@ internal sealed class ClientSession : UntypedActor
     }
 
     // The server's limits on uncommitted entries and unanswered queries are for all clients together.
-    private bool HasRoom(long batch)
+    private bool HasRoom(long batch, bool isUrgent = false)
     {
-        if (_client.Host.Bytes < _settings.UncommittedBytesMax / 2) return true;
+        if (_client.Host.Bytes < (_settings.UncommittedBytesMax / 2) + (isUrgent ? _settings.UrgentReserveBytes : 0)) return true;
 
         Refuse(batch, RefusalReason.Busy,
             $"{_settings.Server} has {_client.Host.Bytes} bytes of unanswered requests from the clients on this host. The limit for "
@@ -337,13 +316,13 @@ internal sealed class ClientSession : UntypedActor
         _inFlight.Begin(
             batch, new OpenRequest(Sender, observed, _client.Host, bytes) { IsRegistration = isRegistration, IsLongPoll = isLongPoll });
 
-    private void Propose(long batch, EntryKind kind, ReadOnlyMemory<byte> payload, string traceParent = "")
+    private void Propose(long batch, EntryKind kind, ReadOnlyMemory<byte> payload, string traceParent = "", bool isUrgent = false)
     {
         // The answer goes to the sender of this request, so that it also arrives if the client has
         // reconnected with another reference since.
         var observed = _telemetry.OnReceived(kind == EntryKind.OpenSession ? "registration" : "commands", traceParent);
         Begin(batch, payload.Length, observed, kind == EntryKind.OpenSession);
-        _server.Tell(new Propose(batch, kind, payload) { Trace = observed?.Trace }, Self);
+        _server.Tell(new Propose(batch, kind, payload) { Trace = observed?.Trace, IsUrgent = isUrgent }, Self);
     }
 
     private void Read(SendQueries queries)

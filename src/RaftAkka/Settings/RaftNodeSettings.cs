@@ -151,6 +151,9 @@ public sealed record RaftNodeSettings
     /// </summary>
     public int BatchBytesMax { get; init; } = RecordCodec.PayloadBytesMax;
 
+    /// <summary>How far urgent entries may exceed a limit of bytes, which any batch may exceed by its size.</summary>
+    internal long UrgentReserveBytes => 2L * BatchBytesMax;
+
     /// <summary>The maximum number of unanswered batches per client. Default 64.</summary>
     public int BatchesInFlightMax { get; init; } = 64;
 

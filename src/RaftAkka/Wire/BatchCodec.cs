@@ -16,7 +16,7 @@ internal static class BatchCodec
     private const int Batch = 1;
     private const int Consistency = 2;
     private const int TraceParent = 3;
-    private const int LongPoll = 4;
+    private const int Flag = 4;   // "urgent" of commands, "long_poll" of queries.
     private const int Payload = 15;
     private const int Results = 15;
     private const int Sequence = 1;
@@ -25,7 +25,9 @@ internal static class BatchCodec
     private const int LaterStatus = 4;
 
     public static byte[] Encode(SendCommands message) =>
-        Encode(Manifests.SendCommands, message.Batch, consistency: 0, message.Payload, message.TraceParent, longPoll: 0);
+        Encode(
+            Manifests.SendCommands, message.Batch, consistency: 0, message.Payload, message.TraceParent,
+            message.IsUrgent ? 1 : 0);
 
     public static byte[] Encode(SendQueries message) =>
         Encode(
@@ -35,8 +37,8 @@ internal static class BatchCodec
     // The payload is not checked here. The client's session checks it, and can report mistakes.
     public static SendCommands DecodeCommands(ReadOnlyMemory<byte> bytes)
     {
-        var (batch, _, payload, trace, _) = Decode(Manifests.SendCommands, bytes);
-        return new SendCommands(batch, payload) { TraceParent = trace };
+        var (batch, _, payload, trace, urgent) = Decode(Manifests.SendCommands, bytes);
+        return new SendCommands(batch, payload) { TraceParent = trace, IsUrgent = urgent != 0 };
     }
 
     public static SendQueries DecodeQueries(ReadOnlyMemory<byte> bytes)
@@ -92,25 +94,25 @@ internal static class BatchCodec
     }
 
     private static byte[] Encode(
-        string manifest, long batch, long consistency, ReadOnlyMemory<byte> payload, string traceParent, long longPoll)
+        string manifest, long batch, long consistency, ReadOnlyMemory<byte> payload, string traceParent, long flag)
     {
         var bytes = Allocate(
             manifest, NumberFieldBytes(batch) + NumberFieldBytes(consistency) + TextFieldBytes(traceParent)
-                + NumberFieldBytes(longPoll) + BytesFieldBytes(payload.Length));
+                + NumberFieldBytes(flag) + BytesFieldBytes(payload.Length));
         var writer = new ProtoWriter(bytes);
         writer.NumberField(Batch, batch);
         writer.NumberField(Consistency, consistency);
         writer.TextField(TraceParent, traceParent);
-        writer.NumberField(LongPoll, longPoll);
+        writer.NumberField(Flag, flag);
         writer.BytesField(Payload, payload.Span);
         writer.ExpectFull();
         return bytes;
     }
 
-    private static (long Batch, long Consistency, ReadOnlyMemory<byte> Payload, string TraceParent, long LongPoll) Decode(
+    private static (long Batch, long Consistency, ReadOnlyMemory<byte> Payload, string TraceParent, long Flag) Decode(
         string manifest, ReadOnlyMemory<byte> bytes)
     {
-        long batch = 0, consistency = 0, longPoll = 0;
+        long batch = 0, consistency = 0, flag = 0;
         var payload = ReadOnlyMemory<byte>.Empty;
         var trace = "";
         var reader = new ProtoReader(manifest, bytes);
@@ -121,13 +123,13 @@ internal static class BatchCodec
                 case Batch << 3 | ProtoReader.Varint: batch = (long)reader.ReadVarint(); break;
                 case Consistency << 3 | ProtoReader.Varint: consistency = (long)reader.ReadVarint(); break;
                 case TraceParent << 3 | ProtoReader.Bytes: trace = ReadText(manifest, reader.ReadBytes()); break;
-                case LongPoll << 3 | ProtoReader.Varint: longPoll = (long)reader.ReadVarint(); break;
+                case Flag << 3 | ProtoReader.Varint: flag = (long)reader.ReadVarint(); break;
                 case Payload << 3 | ProtoReader.Bytes: payload = reader.ReadBytes(); break;
                 default: reader.Skip(tag); break;
             }
         }
 
-        return (Fields.Number(manifest, "the batch", batch), consistency, payload, trace, longPoll);
+        return (Fields.Number(manifest, "the batch", batch), consistency, payload, trace, flag);
     }
 
     private static string ReadText(string manifest, ReadOnlyMemory<byte> bytes) =>

@@ -207,6 +207,21 @@ public sealed class ClientSessionTests : SessionTest
     }
 
     [Fact]
+    public void Urgent_commands_have_a_reserve_beyond_the_limits_of_client_and_host()
+    {
+        Settings = Settings with { BatchesInFlightMax = 1, UncommittedBytesMax = 2 };
+        var session = StartSession();
+        session.Tell(new SendCommands(1, Payload()), Ann.Ref);
+        Assert.False(Server.ExpectMsg<Propose>().IsUrgent);
+
+        for (var batch = 2; batch <= 4; batch++) session.Tell(new SendCommands(batch, Payload()) { IsUrgent = true }, Ann.Ref);
+
+        Assert.True(Server.ExpectMsg<Propose>().IsUrgent);
+        var refused = Ann.ExpectMsg<BatchRefused>();
+        Assert.Equal((4, RefusalReason.Busy), (refused.Batch, refused.Reason));
+    }
+
+    [Fact]
     public void More_unanswered_requests_than_the_limit_are_refused_as_busy()
     {
         Settings = Settings with { BatchesInFlightMax = 2 };

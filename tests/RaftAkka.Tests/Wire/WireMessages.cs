@@ -53,7 +53,7 @@ internal static class WireMessages
         new DisconnectClient(new(42, new(7, 8))),
         new RegisterSession(1, new(7, 8)),
         new SessionRegistered(1, new(42)),
-        new SendCommands(2, Batch()) { TraceParent = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01" },
+        new SendCommands(2, Batch()) { TraceParent = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01", IsUrgent = true },
         new SendQueries(3, Batch(), ReadConsistency.Stale) { IsLongPoll = true },
         new BatchResults(2, [Result(1, CommandStatus.Done, 7, 8), Result(2, CommandStatus.SessionExpired)]),
         new BatchRefused(2, RefusalReason.NotPermitted, View, "no role write") { Causes = [new(7), new(300)] },

@@ -40,6 +40,12 @@ public sealed record SessionRegistered(long Batch, LogIndex Session) : IClientRe
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SendCommands(long Batch, ReadOnlyMemory<byte> Payload) : IClientRequest
 {
+    /// <summary>The unanswered urgent batches that a client may have, beside its other requests.</summary>
+    internal const int UrgentInFlightMax = 2;
+
+    /// <summary>Whether the commands may use the room that a busy server reserves for the renewals of leases.</summary>
+    public bool IsUrgent { get; init; }
+
     /// <summary>
     /// The trace to which one of the commands belongs, as a W3C <c>traceparent</c>; empty if none is traced, or if the
     /// client's release does not send it.

@@ -13,6 +13,8 @@ namespace RaftAkka.Client.Connections;
 /// <param name="drawToken">Creates a session's token, which is unique and cannot be guessed.</param>
 internal sealed class CommandSession(ClientContext context, Backoff backoff, Func<SessionToken> drawToken)
 {
+    private const int UrgentNumbersMin = 512;
+
     private Registration? _registration;
     private int _lossesInARow;
 
@@ -56,9 +58,9 @@ internal sealed class CommandSession(ClientContext context, Backoff backoff, Fun
         if (_registration is not { } registration || registered.Batch <= registration.LastEarlierRequest) return false;
 
         _registration = null;
+        var span = Math.Min(context.Settings.CallsInFlightMax, SessionTable.ResultsMax - UrgentNumbersMin);
         Current = new OpenSession(
-            new SessionId(registered.Session.Value, registration.Token),
-            Math.Min(context.Settings.CallsInFlightMax, SessionTable.ResultsMax));
+            new SessionId(registered.Session.Value, registration.Token), span, reserve: SessionTable.ResultsMax - span);
         return true;
     }
 

@@ -10,15 +10,17 @@ namespace RaftAkka.Client.Connections;
 internal sealed class OpenSession
 {
     private readonly bool[] _isFinished;
+    private readonly int _span;
     private long _last;
     private long _acknowledged;
 
     /// <param name="id">The session's id.</param>
     /// <param name="span">The maximum distance between the oldest unfinished command and the newest one.</param>
-    public OpenSession(SessionId id, int span)
+    /// <param name="reserve">How much further urgent commands may go.</param>
+    public OpenSession(SessionId id, int span, int reserve = 0)
     {
-        Id = id;
-        _isFinished = new bool[span];
+        (Id, _span) = (id, span);
+        _isFinished = new bool[span + reserve];
     }
 
     public SessionId Id { get; }
@@ -30,7 +32,10 @@ internal sealed class OpenSession
     /// Whether there is room for another command. There is none while an old command is unfinished and many newer ones are
     /// done: the servers would have to keep all their results.
     /// </summary>
-    public bool HasRoom => _last - _acknowledged < _isFinished.Length;
+    public bool HasRoom => _last - _acknowledged < _span;
+
+    /// <summary>Whether there is room for another urgent command.</summary>
+    public bool HasReserve => _last - _acknowledged < _isFinished.Length;
 
     public long TakeNumber()
     {

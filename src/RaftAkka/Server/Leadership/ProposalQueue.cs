@@ -33,11 +33,10 @@ internal sealed class ProposalQueue(ServerContext server, DiskMonitor disk, Awai
     public SelfTick FlushTick { get; } = new("Flush");
 
     /// <summary>Why further proposals are refused as busy; null if they are accepted.</summary>
-    public string? BusyReason => disk.BusyReason ?? server.MachineHealth.Suspension
-        ?? (UncommittedBytes < server.Settings.UncommittedBytesMax
-            ? null
-            : $"{UncommittedBytes} bytes of entries are not committed and applied yet; the limit is "
-                + $"{server.Settings.UncommittedBytesMax}");
+    public string? BusyReason => BusyReasonWith(reserve: 0);
+
+    /// <summary>The same for renewals of leases and for ticks, which must not depend on the load.</summary>
+    public string? UrgentBusyReason => BusyReasonWith(server.Settings.UrgentReserveBytes);
 
     private long UncommittedBytes => _queuedBytes + awaited.Bytes;
 
@@ -85,4 +84,10 @@ internal sealed class ProposalQueue(ServerContext server, DiskMonitor disk, Awai
         foreach (var proposal in _queued) server.Refuse(proposal.From, proposal.Batch, RefusalReason.NotLeader, "");
         foreach (var waiter in awaited.TakeAll()) server.Refuse(waiter.From, waiter.Batch, RefusalReason.LeadershipLost, "");
     }
+
+    private string? BusyReasonWith(long reserve) => disk.BusyReasonWith(reserve) ?? server.MachineHealth.Suspension
+        ?? (UncommittedBytes - reserve < server.Settings.UncommittedBytesMax
+            ? null
+            : $"{UncommittedBytes} bytes of entries are not committed and applied yet; the limit is "
+                + $"{server.Settings.UncommittedBytesMax}");
 }

@@ -20,6 +20,9 @@ internal sealed record Propose(long Batch, EntryKind Kind, ReadOnlyMemory<byte> 
 {
     /// <summary>The request's activity if it is traced; otherwise null.</summary>
     public Activity? Trace { get; init; }
+
+    /// <summary>Whether the entry may use the reserve of a busy leader.</summary>
+    public bool IsUrgent { get; init; }
 }
 
 /// <summary>The entry is not in the log, or the outcome is unknown.</summary>

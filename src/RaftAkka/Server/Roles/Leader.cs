@@ -141,7 +141,8 @@ internal sealed class Leader : Role
 
     private void OnPropose(Propose propose)
     {
-        if (_proposals.BusyReason is { } why) Server.Refuse(Sender, propose.Batch, RefusalReason.Busy, why);
+        var busy = propose.IsUrgent ? _proposals.UrgentBusyReason : _proposals.BusyReason;
+        if (busy is { } why) Server.Refuse(Sender, propose.Batch, RefusalReason.Busy, why);
         else _proposals.Add(new Proposal(Sender, propose.Batch, propose.Kind, propose.Payload) { Trace = propose.Trace });
     }
 

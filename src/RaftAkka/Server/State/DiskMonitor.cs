@@ -24,16 +24,14 @@ internal sealed class DiskMonitor(ServerContext server)
     public bool IsBacklogged => server.State.Ledger.PendingBytes >= server.Settings.UnsyncedBytesMax;
 
     /// <summary>Why the disk accepts no more entries; null if it does.</summary>
-    public string? BusyReason
+    /// <param name="reserve">The bytes that may wait for the disk beyond the limit.</param>
+    public string? BusyReasonWith(long reserve)
     {
-        get
-        {
-            if (_health.Full is { } full) return $"{server.Id} cannot write: {full}";
-            return IsBacklogged
-                ? $"{server.Id} cannot write: its disk is slow, and {server.State.Ledger.PendingBytes} bytes are "
-                    + $"waiting for it; the limit is {server.Settings.UnsyncedBytesMax} (unsynced-bytes-max)"
-                : null;
-        }
+        if (_health.Full is { } full) return $"{server.Id} cannot write: {full}";
+        return server.State.Ledger.PendingBytes - reserve >= server.Settings.UnsyncedBytesMax
+            ? $"{server.Id} cannot write: its disk is slow, and {server.State.Ledger.PendingBytes} bytes are "
+                + $"waiting for it; the limit is {server.Settings.UnsyncedBytesMax} (unsynced-bytes-max)"
+            : null;
     }
 
     /// <summary>The disk's problem, for the operator; null if there is none.</summary>

@@ -207,6 +207,20 @@ public sealed class ProposalTests : ServerStory
     }
 
     [Fact]
+    public void A_busy_leader_has_a_limited_reserve_for_urgent_proposals()
+    {
+        Settings = Settings with { UncommittedBytesMax = 2, BatchBytesMax = 100 };
+        LeadsInHarmony(term: 5);
+        Cora.Proposes(batch: 1, new string('x', 100));
+
+        Cora.Says(new Propose(2, EntryKind.Commands, new byte[100]) { IsUrgent = true });
+        Cora.HearsNothing();
+
+        Cora.Says(new Propose(3, EntryKind.Commands, new byte[100]) { IsUrgent = true });
+        Assert.Equal((3, RefusalReason.Busy), Refusal(Cora.Hears<ProposalRefused>()));
+    }
+
+    [Fact]
     public void Proposals_count_towards_the_limit_before_they_are_appended()
     {
         Settings = Settings with { UncommittedBytesMax = 2 * (RecordCodec.HeaderBytes + 5) };
