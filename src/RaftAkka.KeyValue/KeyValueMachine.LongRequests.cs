@@ -30,7 +30,8 @@ public sealed partial class KeyValueMachine : ILongRequests, IReadViews
             RequestKind.Watch => OnViewIf(decoded.Watch.Cursor.After >= 0 && WatchRead.IsLong(_state, decoded.Watch)),
 
             // Not by the size of its ranges: earlier commands of the batch may fill them.
-            RequestKind.Transaction => OnViewIf(!TransactionRules.HasFewKeys(decoded.Transaction!)),
+            RequestKind.Transaction => OnViewIf(
+                !TransactionRules.HasFewKeys(decoded.Transaction!) && !RangeReads.IsIndexed(_state, decoded.Transaction!)),
             RequestKind.Hash => RequestCost.LongOnView,
             RequestKind.Status => RequestCost.Short,
             _ => RequestCost.Long,

@@ -21,7 +21,7 @@ public sealed partial class KeyValueMachine : ILongPolling
     {
         var seen = Revision;
         _state = state;
-        _state.Watches = _watches;
+        (_state.Watches, _state.Creations) = (_watches, new CreationIndexes(state));
         _watches.OnReplaced(seen);
     }
 

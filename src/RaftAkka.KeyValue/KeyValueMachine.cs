@@ -20,10 +20,10 @@ public sealed partial class KeyValueMachine : IStateMachine, IManagedStore, ITim
     private const long RevisionsSkippedWithoutClock = 1L << 40;
 
     private readonly WaitingWatches _watches = new();
-    private KeyValueState _state;
+    private KeyValueState _state = new();
 
     /// <summary>Creates an empty store.</summary>
-    public KeyValueMachine() => _state = new KeyValueState { Watches = _watches };
+    public KeyValueMachine() => Replace(_state);
 
     /// <inheritdoc/>
     public TimeSpan? NextTick => _state.Leases.NextTick;

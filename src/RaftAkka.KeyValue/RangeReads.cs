@@ -16,7 +16,14 @@ internal static class RangeReads
 
     public static bool IsShort(KeyValueState state, RangeQuery query) =>
         (query.Revision == 0 || query.Revision >= state.Revision)
-        && (query is { ReadsAll: false, Limit: <= ShortEntriesMax } || IsSmall(state, query.Keys));
+        && (query is { ReadsAll: false, Limit: <= ShortEntriesMax } || IsSmall(state, query.Keys)
+            || state.Creations?.Answers(query) == true);
+
+    /// <summary>Whether a transaction only checks keys and reads from an index, as a waiter's does.</summary>
+    public static bool IsIndexed(KeyValueState state, Transaction transaction) =>
+        transaction is { Then: [Operation.RangeOperation read], Else: [] }
+        && transaction.If.All(condition => condition.Keys.IsKey)
+        && state.Creations?.Answers(read.Query) == true;
 
     /// <summary>Chooses the state that answers a query.</summary>
     /// <param name="state">The store.</param>

@@ -6,6 +6,9 @@ internal sealed partial class KeyValueState
     /// <summary>The watches that hear of each revision; null for a captured state.</summary>
     public WaitingWatches? Watches { get; set; }
 
+    /// <summary>The order of the waiters for locks; null for a captured state.</summary>
+    public CreationIndexes? Creations { get; set; }
+
     /// <summary>The compacted changes that watches can still read.</summary>
     public HistoryTail Tail { get; }
 

@@ -117,6 +117,7 @@ internal sealed partial class KeyValueState
             && !Tail.HasRoomForValue(Settings, isRecent: Revision - current.Version.ModRevision < RecentRevisions);
         var change = Record(current, deletes: true, lacksValue);
         _size -= Footprint.Of(current);
+        Creations?.OnDeleted(current.Key, current.Version.CreateRevision);
         _entries.Remove(current.Key);
         if (!current.Version.Lease.IsNone) Leases.Move(current.Key.ToArray(), current.Version.Lease, LeaseId.None);
         _deleted.Put(new StoredEntry(current.Key, [], new KeyVersion(0, NextRevision, 0), change));
@@ -186,6 +187,7 @@ internal sealed partial class KeyValueState
         var entry = new StoredEntry(key, value, created, change);
         _size += Footprint.Of(entry);
         _entries.Put(entry);
+        Creations?.OnCreated(key, NextRevision);
         if (!lease.IsNone) Leases.Move(key.ToArray(), LeaseId.None, lease);
         return created;
     }

@@ -32,7 +32,7 @@ internal static class RangeReader
         var found = new List<StoredEntry>();
         var bytes = 0;
         var accepted = all.Where(entry => query.Accepts(entry.Version));
-        foreach (var entry in Sorted(accepted, query, entry => entry.ValueMemory, entry => entry.Version))
+        foreach (var entry in state.Creations?.Read(query) ?? Sorted(accepted, query, entry => entry.ValueMemory, entry => entry.Version))
         {
             var size = EntryHeadBytes + entry.Key.Length + (query.KeysOnly ? 0 : entry.Value.Length)
                 + (entry.Version.Lease.IsNone ? 0 : sizeof(long));
