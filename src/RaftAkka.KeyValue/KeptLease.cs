@@ -25,6 +25,7 @@ public sealed class KeptLease : IAsyncDisposable
     private readonly CancellationTokenSource _lost = new();
     private long _renewalSent;
     private bool _hasEnded;
+    private bool _hadLapsed;
     private volatile bool _needsRevocation = true;
 
     internal KeptLease(IKeyValueClient store, TimeProvider time, LeaseId id, TimeSpan timeToLive, long sent, Action<KeptLease> ended)
@@ -59,6 +60,15 @@ public sealed class KeptLease : IAsyncDisposable
 
     /// <summary>Why the latest renewal, or the revocation in <see cref="DisposeAsync"/>, failed; null after a success.</summary>
     public Exception? LastFailure { get; internal set; }
+
+    /// <summary>Whether the local deadline passed before anything else ended the lease. The store may still have it.</summary>
+    internal bool HasLapsed
+    {
+        get
+        {
+            lock (_lock) return _hasEnded ? _hadLapsed : !IsHeld;
+        }
+    }
 
     /// <summary>The time since the last confirmed renewal was sent.</summary>
     internal TimeSpan Age => _time.GetElapsedTime(Volatile.Read(ref _renewalSent));
@@ -125,6 +135,7 @@ public sealed class KeptLease : IAsyncDisposable
     {
         lock (_lock)
         {
+            _hadLapsed = HasLapsed;
             _hasEnded = true;
             _deadline.Dispose();
         }

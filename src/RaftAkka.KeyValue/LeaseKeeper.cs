@@ -77,7 +77,9 @@ public sealed class LeaseKeeper : IAsyncDisposable
         await Task.WhenAll(leases.Select(lease => lease.DisposeAsync().AsTask())).ConfigureAwait(false);
     }
 
-    private async Task<KeptLease> RenewAndKeepAsync(LeaseId id, TimeSpan timeToLive, TimeSpan? timeout, CancellationToken cancellationToken)
+    /// <summary>Like <see cref="KeepAsync"/>, for a lease whose time to live is known.</summary>
+    internal async Task<KeptLease> RenewAndKeepAsync(
+        LeaseId id, TimeSpan timeToLive, TimeSpan? timeout, CancellationToken cancellationToken)
     {
         var sent = _time.GetTimestamp();
         var missing = await _store.RenewLeasesAsync([id], timeout, cancellationToken).ConfigureAwait(false);

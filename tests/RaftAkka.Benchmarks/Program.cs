@@ -72,6 +72,9 @@ switch (args)
             arguments.At(1, 10_000), arguments.At(2, 1_000), arguments.At(3, 10), arguments.Has("--any") ? ReadFrom.Any : ReadFrom.Leader);
         return 0;
 
+    case ["waiters", ..]:
+        return await WaitersRun.ShowAsync(arguments.At(1, 10_000), arguments.Number("--permits", 1));
+
     case ["transactions", ..]:
         return await StoreRuns.TransactionsAsync(arguments.At(1, 10));
 

@@ -28,6 +28,7 @@ internal static class Usage
                                          servers have watchers (10,000 watchers, 1,000 writes a second, 10 s)
           transactions [SECONDS]         transactions that compare, get and put a key, 1000 in flight (10 s)
           renewals [LEASES] [SECONDS]    the CPU time that keeps leases of 10 s alive (100,000 leases, 20 s)
+          waiters [N] [--permits N]      the time until all waiters for one lock or semaphore have had it (10,000)
           micro [--filter PATTERN]       the hot pieces alone, with their allocations
 
         Faults:

@@ -68,15 +68,71 @@ public sealed class DistributedLockTests : RecipeStory
     });
 
     [Fact]
-    public Task A_caller_whose_lease_ends_stops_waiting() => Tell(async () =>
+    public Task A_caller_whose_place_has_expired_joins_the_line_again() => Tell(async () =>
     {
-        await Bob.Lock("a").AcquireAsync();
+        var holder = await Bob.Lock("a").AcquireAsync();
+        var (waiting, later) = (Ann.Lock("a").AcquireAsync(), Bob.Lock("a").AcquireAsync());
+
+        AnnsNetwork.IsCutOff = true;
+        Pass(seconds: 60);
+        AnnsNetwork.IsCutOff = false;
+        Pass(seconds: 1);
+        await holder.DisposeAsync();
+        AssertWaiting(waiting);
+
+        await (await later).DisposeAsync();
+        Assert.True((await waiting).IsHeld);
+    });
+
+    [Fact]
+    public Task A_caller_keeps_its_place_through_an_outage_of_the_cluster() => Tell(async () =>
+    {
+        await Ann.Lock("a").AcquireAsync();
         var waiting = Ann.Lock("a").AcquireAsync();
 
         AnnsNetwork.IsCutOff = true;
+        PassWithoutLeader(seconds: 60);
+        AnnsNetwork.IsCutOff = false;
         Pass(seconds: 9);
+        AssertWaiting(waiting);   // The former holder's key has not expired yet.
+
+        Pass(seconds: 2);
+        Assert.Equal((true, 2), ((await waiting).IsHeld, (await waiting).Token));
+    });
+
+    [Fact]
+    public Task A_wait_ends_with_its_coordinator_also_during_an_outage() => Tell(async () =>
+    {
+        await Bob.Lock("a").AcquireAsync();
+        var waiting = Ann.Lock("a").AcquireAsync();
+        AnnsNetwork.IsCutOff = true;
+        Pass(seconds: 60);
+
+        await Ann.DisposeAsync();
 
         await Assert.ThrowsAsync<HoldLostException>(() => waiting);
+    });
+
+    [Fact]
+    public Task A_caller_that_never_reaches_the_cluster_fails() => Tell(async () =>
+    {
+        AnnsNetwork.IsCutOff = true;
+
+        await Assert.ThrowsAsync<OutcomeUnknownException>(() => Ann.Lock("a").AcquireAsync());
+    });
+
+    [Fact]
+    public Task A_release_of_a_semaphore_wakes_few_of_many_waiters() => Tell(async () =>
+    {
+        var semaphore = Ann.Semaphore("a", permits: 2);
+        var callers = Enumerable.Range(0, 200).Select(_ => semaphore.AcquireAsync()).ToList();
+        var before = AnnsNetwork.Queries;
+
+        await (await callers[1]).DisposeAsync();
+
+        Assert.True((await callers[2]).IsHeld);
+        AssertWaiting(callers[3]);
+        Assert.InRange(AnnsNetwork.Queries - before, 1, 3);
     });
 
     [Fact]
@@ -96,7 +152,7 @@ public sealed class DistributedLockTests : RecipeStory
         // The first answer is that of the grant.
         AnnsNetwork.BeforeNextAnswer = () => AnnsNetwork.BeforeNextAnswer = () => throw new OutcomeUnknownException("Lost.");
 
-        await Assert.ThrowsAsync<OutcomeUnknownException>(() => Ann.Lock("a").AcquireAsync());
+        await Assert.ThrowsAsync<OutcomeUnknownException>(() => Ann.Lock("a").TryAcquireAsync());
 
         Assert.NotNull(await Bob.Lock("a").TryAcquireAsync());
     });

@@ -35,5 +35,7 @@ public abstract class RecipeStory
         Store.Pass(seconds: 1);
     });
 
+    protected void PassWithoutLeader(int seconds) => Repeat.Times(seconds, _ => _clock.Advance(TimeSpan.FromSeconds(1)));
+
     private static Task Ended(Task story) => story.IsCompleted ? story : throw new TimeoutException("A call of the story still waits.");
 }

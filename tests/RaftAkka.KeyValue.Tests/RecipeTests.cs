@@ -51,9 +51,26 @@ public sealed class RecipeTests : RecipeStory
 
         AnnsNetwork.IsCutOff = true;
         Pass(seconds: 11);
+        AnnsNetwork.IsCutOff = false;
+        Pass(seconds: 1);
 
         await Assert.ThrowsAsync<HoldLostException>(() => gone);
         AssertWaiting(Bob.Barrier("a", parties: 2).ArriveAsync());
+    });
+
+    [Fact]
+    public Task A_party_and_a_consumer_outlast_an_outage() => Tell(async () =>
+    {
+        var (party, consumer) = (Ann.Barrier("a", parties: 2).ArriveAsync(), Ann.Queue("a").TakeAsync());
+
+        AnnsNetwork.IsCutOff = true;
+        PassWithoutLeader(seconds: 60);
+        AnnsNetwork.IsCutOff = false;
+        Pass(seconds: 1);
+        await Bob.Barrier("a", parties: 2).ArriveAsync();
+        await Bob.Queue("a").EnqueueAsync("job");
+
+        Assert.Equal((1, "job"), ((await party).Token, (await consumer).ValueText));
     });
 
     [Fact]

@@ -7,6 +7,8 @@ internal sealed class StoreClient(Store store) : IRaftClient
 {
     public int Commands { get; private set; }
 
+    public int Queries { get; private set; }
+
     /// <summary>Whether commands fail without reaching the store.</summary>
     public bool IsCutOff { get; set; }
 
@@ -33,6 +35,7 @@ internal sealed class StoreClient(Store store) : IRaftClient
         ReadOnlyMemory<byte> query, ReadConsistency consistency, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default)
     {
+        Queries++;
         var answer = store.Machine.Query(query);
         Assert.InRange(answer.Length, 0, IStateMachine.ResultBytesMax);
         AfterQuery?.Invoke();

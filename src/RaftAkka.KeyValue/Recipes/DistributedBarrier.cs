@@ -21,17 +21,17 @@ public sealed class DistributedBarrier
 
     /// <summary>Waits until the caller's group is complete, without a time limit. Dispose the result when the work is done.</summary>
     /// <param name="cancellationToken">Ends the wait, and withdraws the caller unless its group is already complete.</param>
-    /// <exception cref="HoldLostException">The caller has lost its place.</exception>
-    /// <exception cref="Client.RaftClientException">The cluster did not answer in time, or refused.</exception>
+    /// <exception cref="HoldLostException">The caller has lost its place, for example while it was cut off.</exception>
+    /// <exception cref="Client.RaftClientException">The cluster refused, or did not answer the first request in time.</exception>
     public Task<Hold> ArriveAsync(CancellationToken cancellationToken = default) =>
-        _store.WithLeaseAsync(_arrivals, WaitForGroupAsync, cancellationToken);
+        new Waiter(_store, _arrivals, AfterOutage.KeepPlace).RunAsync(WaitForGroupAsync, cancellationToken);
 
-    private async Task<Hold> WaitForGroupAsync(KeptLease lease, CancellationToken stop)
+    private async Task<Hold> WaitForGroupAsync(Waiter waiter)
     {
-        var hold = await _store.EnterAsync(_arrivals, "", lease, stop).ConfigureAwait(false);
+        var hold = await waiter.EnterAsync(_arrivals, "").ConfigureAwait(false);
         while (true)
         {
-            var gate = await _store.ReadAsync(hold, new RangeQuery(_passedKey), stop).ConfigureAwait(false);
+            var gate = await waiter.ReadAsync(hold, new RangeQuery(_passedKey)).ConfigureAwait(false);
             var passed = long.TryParse(gate.Entry?.ValueText, NumberStyles.None, CultureInfo.InvariantCulture, out var token) ? token : 0;
             if (hold.Token <= passed) return hold;
 
@@ -39,13 +39,13 @@ public sealed class DistributedBarrier
             {
                 MinCreateRevision = passed + 1, SortBy = RangeSort.CreateRevision, Limit = _parties,
             };
-            var group = (await _store.ReadAsync(hold, next, stop).ConfigureAwait(false)).Entries;
+            var group = (await waiter.ReadAsync(hold, next).ConfigureAwait(false)).Entries;
             if (group.Count < _parties)
-                await _store.WaitForChangeAsync(_passedKey, gate.Revision, ChangeKind.Put, stop).ConfigureAwait(false);
+                await _store.WaitForChangeAsync(_passedKey, gate.Revision, ChangeKind.Put, waiter.Stop).ConfigureAwait(false);
             else
                 await _store.Client.CompareAndSwapAsync(
                     _passedKey, gate.Entry?.ValueText, group[^1].CreateRevision.ToString(CultureInfo.InvariantCulture),
-                    cancellationToken: stop).ConfigureAwait(false);
+                    cancellationToken: waiter.Stop).ConfigureAwait(false);
         }
     }
 }

@@ -21,11 +21,11 @@ public sealed class DistributedElection
         _first = new RangeQuery(KeyRange.Prefix(prefix)) { SortBy = RangeSort.CreateRevision, Limit = 1 };
     }
 
-    /// <summary>Waits until the caller leads, without a time limit. Dispose the result to resign.</summary>
+    /// <summary>Waits until the caller leads, without a time limit and through outages. Dispose the result to resign.</summary>
     /// <param name="value">The value that observers see, such as the caller's address.</param>
     /// <param name="cancellationToken">Withdraws the candidate.</param>
-    /// <exception cref="HoldLostException">The caller has lost its place in the line.</exception>
-    /// <exception cref="Client.RaftClientException">The cluster did not answer in time, or refused.</exception>
+    /// <exception cref="HoldLostException">The caller's key was deleted, or the coordinator disposed.</exception>
+    /// <exception cref="Client.RaftClientException">The cluster refused, or did not answer the first request in time.</exception>
     public Task<Hold> CampaignAsync(string value, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(value);

@@ -10,15 +10,15 @@ public sealed class DistributedLock
 
     internal DistributedLock(WaitingLine line) => _line = line;
 
-    /// <summary>Waits for the lock, without a time limit. Dispose the result to release it.</summary>
+    /// <summary>Waits for the lock, without a time limit and through outages. Dispose the result to release it.</summary>
     /// <param name="cancellationToken">Ends the wait, and gives up the place in the line.</param>
-    /// <exception cref="HoldLostException">The caller has lost its place in the line.</exception>
-    /// <exception cref="Client.RaftClientException">The cluster did not answer in time, or refused.</exception>
+    /// <exception cref="HoldLostException">The caller's key was deleted, or the coordinator disposed.</exception>
+    /// <exception cref="Client.RaftClientException">The cluster refused, or did not answer the first request in time.</exception>
     /// <exception cref="KeyValueRefusedException">The store is full.</exception>
     /// <exception cref="InvalidOperationException">Others use the semaphore with another number of permits.</exception>
     public Task<Hold> AcquireAsync(CancellationToken cancellationToken = default) => _line.AcquireAsync(value: null, cancellationToken);
 
-    /// <summary>Acquires the lock without waiting for others; null if they hold it or wait for it.</summary>
+    /// <summary>Acquires the lock without waiting for others; null if they hold it or wait for it. An outage fails it.</summary>
     /// <inheritdoc cref="AcquireAsync"/>
     public Task<Hold?> TryAcquireAsync(CancellationToken cancellationToken = default) => _line.TryAcquireAsync(cancellationToken);
 }

@@ -48,11 +48,12 @@ public sealed class DistributedQueue
 
     /// <summary>Takes the oldest item that no other consumer has. Waits for one without a time limit.</summary>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="HoldLostException">The caller's lease has ended while it waited.</exception>
-    /// <exception cref="Client.RaftClientException">The cluster did not answer in time, or refused.</exception>
+    /// <exception cref="HoldLostException">The caller's lease was revoked, or the coordinator disposed.</exception>
+    /// <exception cref="Client.RaftClientException">The cluster refused, or did not answer the first request in time.</exception>
     /// <exception cref="KeyValueRefusedException">The store is full, and the room for one consumer is in use. Try again later.</exception>
     public Task<QueueItem> TakeAsync(CancellationToken cancellationToken = default) =>
-        _store.WithLeaseAsync(_prefix, WaitForItemAsync, cancellationToken);
+        new Waiter(_store, _prefix, AfterOutage.StartAgain)
+            .RunAsync(waiter => WaitForItemAsync(waiter.Lease, waiter.Stop), cancellationToken);
 
     private async Task<QueueItem> WaitForItemAsync(KeptLease lease, CancellationToken stop)
     {

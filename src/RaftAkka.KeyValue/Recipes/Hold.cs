@@ -30,6 +30,11 @@ public sealed class Hold : IAsyncDisposable
     /// <summary>Whether the hold is valid now. It reads the clock, so it is also right after a pause of the process.</summary>
     public bool IsHeld => _lease.IsHeld;
 
+    /// <summary>The time until <see cref="Lost"/> is canceled, unless a renewal succeeds.</summary>
+    internal TimeSpan Remaining => _lease.Remaining;
+
+    internal TimeSpan TimeToLive => _lease.TimeToLive;
+
     /// <summary>Releases the hold. Never throws: if the cluster does not answer, the hold expires. Safe to repeat.</summary>
     public ValueTask DisposeAsync() => _lease.DisposeAsync();
 }

@@ -6,60 +6,33 @@ namespace RaftAkka.KeyValue.Recipes;
 /// <summary>The steps that all recipes share.</summary>
 internal sealed class RecipeStore(IKeyValueClient store, TimeSpan timeToLive, TimeProvider? time) : IAsyncDisposable
 {
-    private readonly LeaseKeeper _keeper = new(store, time);
+    // Thousands of callers would otherwise take all of the client's room for calls.
+    private const int CallsMax = 256;
+
+    // Not disposed: it has no timer, and callers use its token after the end.
+    private readonly CancellationTokenSource _disposed = new();
 
     public IKeyValueClient Client { get; } = store.WithReads(ReadConsistency.Linearizable);
 
-    /// <summary>
-    /// Runs an attempt with a lease of its own, and revokes the lease unless the attempt has a result. That also undoes a put with an
-    /// unknown outcome: the store deletes its key, or refuses it when it arrives.
-    /// </summary>
-    /// <param name="prefix">The keys of the recipe, for errors.</param>
-    /// <param name="attempt">Gets the lease, and a token that the caller or the loss of the lease cancels.</param>
-    /// <param name="cancellationToken">The caller's token.</param>
-    public async Task<T> WithLeaseAsync<T>(
-        string prefix, Func<KeptLease, CancellationToken, Task<T>> attempt, CancellationToken cancellationToken)
-        where T : class?
+    public LeaseKeeper Keeper { get; } = new(store, time);
+
+    public TimeSpan TimeToLive => timeToLive;
+
+    /// <summary>Limits the calls of the callers that wait for a hold.</summary>
+    public CallGate Gate { get; } = new(CallsMax);
+
+    public LocalTurns Turns { get; } = new();
+
+    public CancellationToken Disposed => _disposed.Token;
+
+    /// <summary>Waits before another attempt.</summary>
+    public async Task PauseAsync(CancellationToken stop)
     {
-        KeptLease? lease = null;
-        var isInUse = false;
-        try
-        {
-            lease = await _keeper.GrantAsync(timeToLive, cancellationToken: cancellationToken).ConfigureAwait(false);
-            using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, lease.Lost);
-            var result = await attempt(lease, stop.Token).ConfigureAwait(false);
-            if (!lease.IsHeld) throw new HoldLostException(prefix, lease.LastFailure);
-
-            isInUse = result is not null;
-            return result;
-        }
-        catch (OperationCanceledException)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            throw new HoldLostException(prefix, lease?.LastFailure);
-        }
-        catch (KeyValueRefusedException refused) when (refused.Reason == KeyValueRefusal.LeaseNotFound)
-        {
-            throw new HoldLostException(prefix, refused);
-        }
-        finally
-        {
-            if (!isInUse && lease is not null) await lease.DisposeAsync().ConfigureAwait(false);
-        }
+        var over = new TaskCompletionSource();
+        using var timer = (time ?? TimeProvider.System).CreateTimer(
+            _ => over.TrySetResult(), null, LeaseTimes.RetryDelay(timeToLive), Timeout.InfiniteTimeSpan);
+        await over.WaitInlineAsync(stop).ConfigureAwait(false);
     }
-
-    /// <summary>Creates a key below a prefix that lives as long as the lease.</summary>
-    public async Task<Hold> EnterAsync(string prefix, string value, KeptLease lease, CancellationToken stop)
-    {
-        var key = $"{prefix}{lease.Id}";
-        var created = await Client.PutAsync(key, value, lease.Id, cancellationToken: stop).ConfigureAwait(false);
-        return new Hold(lease, key, created.CreateRevision);
-    }
-
-    /// <summary>Reads a range at a revision in which the caller's own key still exists.</summary>
-    /// <exception cref="HoldLostException">The key is gone.</exception>
-    public async Task<RangeResult> ReadAsync(Hold hold, RangeQuery query, CancellationToken stop) =>
-        (RangeResult)(await RunAsync(hold, [Operation.Range(query)], stop).ConfigureAwait(false)).Results[0];
 
     /// <summary>Runs operations if the caller's own key still exists.</summary>
     /// <exception cref="HoldLostException">The key is gone.</exception>
@@ -88,5 +61,11 @@ internal sealed class RecipeStore(IKeyValueClient store, TimeSpan timeToLive, Ti
         }
     }
 
-    public ValueTask DisposeAsync() => _keeper.DisposeAsync();
+    public ValueTask DisposeAsync()
+    {
+        // First, so that this call waits for the revocations of the waiters, too.
+        var revoked = Keeper.DisposeAsync();
+        _disposed.Cancel();
+        return revoked;
+    }
 }

@@ -18,35 +18,43 @@ internal sealed class WaitingLine(RecipeStore store, string prefix, string? riva
 
     private string Value => Permits?.ToString(CultureInfo.InvariantCulture) ?? "";
 
-    public Task<Hold> AcquireAsync(string? value, CancellationToken cancellationToken) => store.WithLeaseAsync(
-        prefix,
-        async (lease, stop) =>
-        {
-            var hold = await store.EnterAsync(prefix, value ?? Value, lease, stop).ConfigureAwait(false);
-            while (await FindBlockersAsync(hold, stop).ConfigureAwait(false) is var (keys, revision))
-                await store.WaitForChangeAsync(keys, revision, ChangeKind.Delete, stop).ConfigureAwait(false);
-            return hold;
-        },
-        cancellationToken);
+    public Task<Hold> AcquireAsync(string? value, CancellationToken cancellationToken) =>
+        new Waiter(store, prefix, AfterOutage.KeepOrRejoin).RunAsync(
+            async waiter =>
+            {
+                var hold = await waiter.EnterAsync(prefix, value ?? Value).ConfigureAwait(false);
+                if (Holders == 1)
+                    await WaitAsync(waiter, hold).ConfigureAwait(false);
+                else if (await FindBlockersAsync(waiter, hold).ConfigureAwait(false) is not null)
+                    await store.Turns.RunInTurnAsync(prefix, hold.Token, () => WaitAsync(waiter, hold), waiter.Stop).ConfigureAwait(false);
+                return hold;
+            },
+            cancellationToken);
 
-    public Task<Hold?> TryAcquireAsync(CancellationToken cancellationToken) => store.WithLeaseAsync(
-        prefix,
-        async (lease, stop) =>
-        {
-            var hold = await store.EnterAsync(prefix, Value, lease, stop).ConfigureAwait(false);
-            return await FindBlockersAsync(hold, stop).ConfigureAwait(false) is null ? hold : null;
-        },
-        cancellationToken);
+    public Task<Hold?> TryAcquireAsync(CancellationToken cancellationToken) =>
+        new Waiter(store, prefix, AfterOutage.Fail).RunAsync(
+            async waiter =>
+            {
+                var hold = await waiter.EnterAsync(prefix, Value).ConfigureAwait(false);
+                return await FindBlockersAsync(waiter, hold).ConfigureAwait(false) is null ? hold : null;
+            },
+            cancellationToken);
+
+    private async Task WaitAsync(Waiter waiter, Hold hold)
+    {
+        while (await FindBlockersAsync(waiter, hold).ConfigureAwait(false) is var (keys, revision))
+            await store.WaitForChangeAsync(keys, revision, ChangeKind.Delete, waiter.Stop).ConfigureAwait(false);
+    }
 
     // The keys of which one has to go before the caller's turn; null if it is the caller's turn.
-    private async Task<(KeyRange Keys, long Revision)?> FindBlockersAsync(Hold hold, CancellationToken stop)
+    private async Task<(KeyRange Keys, long Revision)?> FindBlockersAsync(Waiter waiter, Hold hold)
     {
         var query = new RangeQuery(_rivals)
         {
             MaxCreateRevision = hold.Token - 1, SortBy = RangeSort.CreateRevision, Descending = true, Limit = Holders,
             KeysOnly = Permits is null,
         };
-        var found = await store.ReadAsync(hold, query, stop).ConfigureAwait(false);
+        var found = await waiter.ReadAsync(hold, query).ConfigureAwait(false);
         var ahead = found.Entries;
         if (Permits is not null && ahead.Count > 0 && ahead[^1].ValueText != Value)
             throw new InvalidOperationException(
