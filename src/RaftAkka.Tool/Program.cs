@@ -4,16 +4,20 @@ using RaftAkka.Tool;
 using RaftAkka.Tool.Bench;
 using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Cluster;
+using RaftAkka.Tool.Guarding;
 using RaftAkka.Tool.Node;
 using RaftAkka.Tool.Output;
 using RaftAkka.Tool.Up;
 using RaftAkka.Tool.Verbs;
 
+if (args is [WatchdogProcess.Argument, var mark]) return WatchdogProcess.Run(mark);
+
 // Socket completions run on the thread that notices them, instead of waking up another thread. With one write
 // in flight, this saves a third of the nodes' CPU time. .NET reads the variable when it creates the first
 // socket. A value that is already set is kept. The programs of lock and elect must not inherit it: blocking code can deadlock.
 const string InlineCompletions = "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS";
-if (args is not ["lock" or "elect", ..] && Environment.GetEnvironmentVariable(InlineCompletions) is null)
+var runsProgram = args is ["lock" or "elect", ..];
+if (!runsProgram && Environment.GetEnvironmentVariable(InlineCompletions) is null)
     Environment.SetEnvironmentVariable(InlineCompletions, "1");
 
 // A client command ends before code that is generated at run time pays off. Without it, .NET interprets regular expressions
@@ -21,7 +25,9 @@ if (args is not ["lock" or "elect", ..] && Environment.GetEnvironmentVariable(In
 const string DynamicCode = "System.Runtime.CompilerServices.RuntimeFeature.IsDynamicCodeSupported";
 if (args is not ["node" or "up" or "bench", ..]) AppContext.SetSwitch(DynamicCode, false);
 
-UnixSignals.IgnoreFileSize();
+// A program inherits the signals that this process ignores.
+if (runsProgram) ProgramSignals.LetProgramsDieOfBrokenPipes();
+else UnixSignals.IgnoreFileSize();
 
 // The tool reads and writes UTF-8, and a console of Windows starts with another code page.
 if (OperatingSystem.IsWindows() && !Console.IsInputRedirected) Console.InputEncoding = Encoding.UTF8;
@@ -46,7 +52,9 @@ var services = new Services(
     new NodeRunner(console, stop).RunAsync,
     new UpRunner(console, RaftCommands.ConnectAsync).RunAsync,
     new BenchRunner(console).RunAsync);
-return await new CommandLine(console, services).RunAsync(args, stop);
+var status = await new CommandLine(console, services).RunAsync(args, stop);
+if (runsProgram && status == 128 + ProgramSignals.Interrupt && status == signals!.ExitStatus) ProgramSignals.DieOfInterrupt();
+return status;
 
 // Otherwise, ASP.NET Core's build would make this class public.
 internal partial class Program;

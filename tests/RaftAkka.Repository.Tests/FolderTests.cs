@@ -92,8 +92,8 @@ public sealed partial class FolderTests
             Chance  :
             """,
         ["RaftAkka.Tool"] = """
-            .                : Verbs Up Node Bench Cluster Output Cli
-            Verbs            : Up Shell Node Bench Certificates Cluster Output Cli
+            .                : Verbs Up Node Bench Guarding Cluster Output Cli
+            Verbs            : Up Shell Node Bench Certificates Guarding Cluster Output Cli
             Up               : Shell Certificates Cluster Output Cli
             Shell            : Cluster Output Cli
             Node             : Http Live Output Cli
@@ -101,6 +101,7 @@ public sealed partial class FolderTests
             Live             :
             Bench            : Cluster Output Cli
             Certificates     : Cli
+            Guarding         : Cli
             Cluster          : Output Cli
             Output           :
             Cli              :

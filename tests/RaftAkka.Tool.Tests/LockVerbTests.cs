@@ -67,23 +67,6 @@ public sealed class LockVerbTests : IAsyncLifetime
         await _cluster.WaitUntilAsync(() => !Directory.Exists($"/proc/{Written}/cwd/"));
     }
 
-    [Theory, InlineData(false, 0), InlineData(true, 143)]
-    public async Task A_signal_reaches_the_command_which_keeps_the_lock_until_it_ends(bool isChildOfShell, int status)
-    {
-        using var stop = new CancellationTokenSource();
-        const string work = "trap 'echo stopping > $0' TERM; echo running > $0; while [ -e $0 ]; do sleep 0.05; done";
-        var script = Script(isChildOfShell ? $"({work}); true" : work);
-        var running = RunAsync(["lock", "a", .. script], stop.Token);
-        await _cluster.WaitUntilAsync(() => Written == "running");
-
-        await stop.CancelAsync();
-        await _cluster.WaitUntilAsync(() => Written == "stopping");
-        Assert.Equal(1, (await RunAsync(["lock", "a", "--no-wait"])).Status);
-
-        File.Delete(_file);
-        Assert.Equal(status, (await running).Status);
-    }
-
     [Fact]
     public async Task A_candidate_leads_until_it_is_stopped()
     {

@@ -3,7 +3,7 @@ using RaftAkka.KeyValue;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Recipes;
 using RaftAkka.Tool.Cli;
-using RaftAkka.Tool.Cluster;
+using RaftAkka.Tool.Guarding;
 using RaftAkka.Tool.Output;
 
 namespace RaftAkka.Tool.Verbs;
@@ -12,7 +12,8 @@ namespace RaftAkka.Tool.Verbs;
 internal sealed class LockVerbs(ToolConsole console, Services services)
 {
     private const string Holding =
-        $" The command gets the fencing token in {GuardedCommand.TokenVariable}, and is killed with its children if the hold is lost. "
+        $" The command gets the fencing token in {GuardedCommand.TokenVariable}, and the signals for raftakka. It is killed with its "
+        + "children if the hold is lost, or raftakka is killed. A wait outlasts an outage. "
         + "Without a command, raftakka writes the token, and holds until it is stopped. Exit status: that of the command, or 0: "
         + "released; 1: not acquired; 2: wrong usage; 3: lost, or no quorum within the timeout; 4: not permitted.";
 
@@ -39,11 +40,12 @@ internal sealed class LockVerbs(ToolConsole console, Services services)
         {
             noWait,
         };
-        return Make(verb, async (coordinator, name, result, stop) =>
+        return Make(verb, async (coordinator, name, result, watchdog, stop) =>
         {
             var wanted = coordinator.Lock(name);
             var hold = result.GetValue(noWait) ? await wanted.TryAcquireAsync(stop) : await wanted.AcquireAsync(stop);
-            return await HoldAsync(hold ?? throw ToolException.Failed($"The lock '{name}' is taken. Nothing was run."), result, stop);
+            return await HoldAsync(
+                hold ?? throw ToolException.Failed($"The lock '{name}' is taken. Nothing was run."), result, watchdog, stop);
         });
     }
 
@@ -58,13 +60,13 @@ internal sealed class LockVerbs(ToolConsole console, Services services)
         {
             candidate, follow,
         };
-        return Make(verb, async (coordinator, name, result, stop) =>
+        return Make(verb, async (coordinator, name, result, watchdog, stop) =>
             (result.GetValue(candidate), result.GetValue(follow), result.GetValue(_command)) switch
             {
                 (null, _, [_, ..]) => throw ToolException.Usage("Only a candidate runs a command. Add --as VALUE."),
                 (null, var follows, _) => await ObserveAsync(coordinator.Election(name), follows, _client.Results(result, console), stop),
                 (_, true, _) => throw ToolException.Usage("A candidate cannot also follow. Remove --as or --follow."),
-                (var value, _, _) => await HoldAsync(await coordinator.Election(name).CampaignAsync(value, stop), result, stop),
+                (var value, _, _) => await HoldAsync(await coordinator.Election(name).CampaignAsync(value, stop), result, watchdog, stop),
             });
     }
 
@@ -86,16 +88,16 @@ internal sealed class LockVerbs(ToolConsole console, Services services)
         return ExitCode.Done;
     }
 
-    private async Task<int> HoldAsync(Hold hold, ParseResult result, CancellationToken stop)
+    private async Task<int> HoldAsync(Hold hold, ParseResult result, Watchdog? watchdog, CancellationToken stop)
     {
-        if (result.GetValue(_command) is [_, ..] command) return await GuardedCommand.RunAsync(command, hold, stop);
+        if (watchdog is not null) return await GuardedCommand.RunAsync(result.GetValue(_command)!, hold, watchdog, stop);
 
         _client.Results(result, console).Acquired(hold);
         await Task.WhenAny(Task.Delay(Timeout.Infinite, hold.Lost), Task.Delay(Timeout.Infinite, stop));
         return hold.IsHeld ? ExitCode.Done : throw GuardedCommand.Lost(hold, "Stop the work that it protected.");
     }
 
-    private Verb Make(Verb verb, Func<Coordinator, string, ParseResult, CancellationToken, Task<int>> run)
+    private Verb Make(Verb verb, Func<Coordinator, string, ParseResult, Watchdog?, CancellationToken, Task<int>> run)
     {
         verb.Add(_name);
         verb.Add(_command);
@@ -107,12 +109,13 @@ internal sealed class LockVerbs(ToolConsole console, Services services)
             if (timeToLive < KeyValueLimits.TimeToLiveMin || timeToLive > KeyValueLimits.TimeToLiveMax)
                 throw ToolException.Usage("Invalid --ttl: expected 100ms to 365 days.");
 
+            using var watchdog = result.GetValue(_command) is [_, ..] ? new Watchdog() : null;
             await using var cluster = await services.Connect(_client.Target(result));
             return await cluster.WithStoreAsync(async store =>
             {
                 // The prefix makes it work with a certificate that is limited to some keys.
                 await using var coordinator = new Coordinator(store.WithLeasePrefix(name), timeToLive);
-                return await run(coordinator, name, result, stop);
+                return await run(coordinator, name, result, watchdog, stop);
             });
         });
         return verb;
