@@ -72,6 +72,7 @@ public sealed class RaftNode : UntypedActor
             _settings.Cluster, _settings.Group,
             _settings.Members.FirstOrDefault(member => member.Server == _settings.Server)?.Address ?? "no address",
             _settings.DataDirectory);
+        Publish(ClusterView.Empty with { Members = _members });
         var stateMachine = new Lazy<MachineFeatures>(() => new MachineFeatures(_parts.Machine()));
         var log = Start(_parts.Log, "log");
         var snapshots = Start(SnapshotWriter.Props(_snapshots), "snapshots");
@@ -112,6 +113,7 @@ public sealed class RaftNode : UntypedActor
     {
         Context.System.EventStream.Unsubscribe(Self);
         ObservedCertificates.Remove(this);
+        Publish(LocalGroup.Of(Context.System, _settings.Group.Value).View with { Leader = null });
         _snapshots.Dispose();   // All actors that used the store have stopped.
         Context.GetLogger().Info(LogId.Stopped, "raft {0}: stopped", _settings.Server);
     }
@@ -144,12 +146,20 @@ public sealed class RaftNode : UntypedActor
     private void OnViewChanged(ViewChanged changed)
     {
         _members = changed.View.Members;
+        Publish(changed.View);
         if (_members.Count > 0) SystemCertificates.Of(Context.System).OnMembers(_settings, _members.Count);
         var leader = new RaftLeaderChanged(_settings.Server, changed.View.Term, changed.View.Leader);
         if (leader != _leader) Announce(_leader = leader);
         _machine.Tell(new LeaderKnown(changed.View.Leader is not null));
         _sessions.Tell(changed);
         _links.Tell(changed);
+    }
+
+    private void Publish(ClusterView view)
+    {
+        var system = Context.System.Name;
+        LocalGroup.Of(Context.System, _settings.Group.Value).Publish(
+            view, address => view.Members.Any(member => MemberAddresses.IsAt(address, member.Address, system)));
     }
 
     // When a peer's process dies, its sockets close long before its heartbeats are missed.

@@ -43,6 +43,10 @@ internal sealed class Grant(string certificate, IReadOnlyList<AccessRule> rules,
             : role;
     }
 
+    /// <summary>The first prefix to which the role read or write is limited; empty if it applies to all keys, or to none.</summary>
+    public byte[] FirstPrefixOf(Roles role) =>
+        _rolesForAllKeys.HasFlag(role) ? [] : (role == Roles.Write ? _prefixesToWrite : _prefixesToRead).FirstOrDefault([]);
+
     /// <summary>Why a request is not permitted, for its sender and the log.</summary>
     public string Explain(Roles required)
     {

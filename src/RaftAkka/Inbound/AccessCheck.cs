@@ -26,7 +26,8 @@ internal sealed class AccessCheck(string identity, Grant? grant, bool isForClien
     /// <param name="manifest">The manifest of a known message.</param>
     /// <param name="message">The message's bytes.</param>
     /// <param name="required">The role that the message requires.</param>
-    public Verdict Check(ReadOnlySpan<byte> manifest, ReadOnlySpan<byte> message, Roles required)
+    /// <param name="isForwarded">Whether the etcd endpoint of a member sends it, which has checked its own caller.</param>
+    public Verdict Check(ReadOnlySpan<byte> manifest, ReadOnlySpan<byte> message, Roles required, bool isForwarded = false)
     {
         if (isForClients && required == Roles.Peer)
         {
@@ -34,9 +35,11 @@ internal sealed class AccessCheck(string identity, Grant? grant, bool isForClien
             return Verdict.Drop;
         }
 
-        if (grant is not null && !grant.Has(required)) return Deny(manifest, message, required);
+        // A member has all data, and can write the log as the leader. So this gives it no new rights.
+        var limits = isForwarded && grant?.Has(Roles.Peer) is true ? null : grant;
+        if (limits is not null && !limits.Has(required)) return Deny(manifest, message, required);
         if (manifest.SequenceEqual("cc1"u8) || manifest.SequenceEqual("ob1"u8)) return AddIdentity(manifest, message);
-        return grant?.DependsOnRequest(required) == true ? CheckEach(grant, manifest, message, required) : Verdict.Pass;
+        return limits?.DependsOnRequest(required) == true ? CheckEach(limits, manifest, message, required) : Verdict.Pass;
     }
 
     private Verdict Deny(ReadOnlySpan<byte> manifest, ReadOnlySpan<byte> message, Roles required)

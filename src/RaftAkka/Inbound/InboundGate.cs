@@ -35,6 +35,7 @@ internal sealed class InboundGate(
 
     private byte[]? _origin;
     private bool _isSelection;
+    private bool _isForwarded;
     private volatile bool _hasSystemMessage;
 
     // Why messages between servers are dropped; empty until the host name is looked up, null if they are accepted.
@@ -265,6 +266,7 @@ internal sealed class InboundGate(
         if (IsForged(sender)) return Drop($"a message with a forged sender, {Printable(sender)}");
         if (!recipient.StartsWith(rules.OwnPrefix)) return Drop($"a message for {Printable(recipient)} in another "
             + "actor system");
+        _isForwarded = !sender.IsEmpty && rules.IsForwarder(Origin!, sender[_origin!.Length..]);
         return OnMessage(message, recipient[rules.OwnPrefix.Length..]);
     }
 
@@ -307,7 +309,7 @@ internal sealed class InboundGate(
 
     private Verdict CheckAccess(in Payload payload, Roles required)
     {
-        var verdict = access.Check(payload.Manifest, payload.Message, required);
+        var verdict = access.Check(payload.Manifest, payload.Message, required, _isForwarded);
         if (verdict is Verdict.Drop or Verdict.Deny) Reason = $"a message that is not permitted: {access.Reason}";
         return verdict;
     }

@@ -3,6 +3,7 @@ using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Akka.Actor;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Inbound;
 
@@ -41,6 +42,18 @@ internal sealed record InboundRules(bool OnlyRaft, bool ChecksOrigin, Address Ow
 
     /// <summary>The group's name.</summary>
     public byte[] GroupName { get; } = Encoding.UTF8.GetBytes(Group);
+
+    /// <summary>Whether the actor system at an address runs a member of the group.</summary>
+    public Predicate<Address> IsMember { get; init; } = _ => false;
+
+    private readonly byte[] _forwarderPath = Encoding.UTF8.GetBytes($"/user/{LocalGroup.ForwarderName(Group)}");
+
+    /// <summary>Whether an actor is the client of a member's etcd endpoint, or a child of that client.</summary>
+    /// <param name="origin">The address of the actor's system.</param>
+    /// <param name="path">The actor's path, without that address.</param>
+    public bool IsForwarder(Address origin, ReadOnlySpan<byte> path) =>
+        !IsForClients && path.StartsWith(_forwarderPath) && path[_forwarderPath.Length..] is [] or [(byte)'#' or (byte)'/', ..]
+        && IsMember(origin);
 
     /// <summary>The common prefix of all actor paths at an address: everything before the first slash.</summary>
     public static byte[] PrefixOf(Address address) => Encoding.UTF8.GetBytes(address.ToString());

@@ -231,7 +231,9 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
             case TakeSnapshot: _context.Snapshots.OnRequest(Sender); return true;
             case VerifyReplicas: return true;   // The client repeats it to the next leader.
             case RequestBackupSnapshot: _context.Snapshots.OnBackupRequest(Sender); return true;
-            case AskStatus ask: Sender.Tell(ServerReports.Status(_context, _role) with { Clients = ask.Clients }); return true;
+            case AskStatus ask:
+                Sender.Tell(ServerReports.Status(_context, _role) with { Clients = ask.Clients, EtcdUrl = ask.EtcdUrl });
+                return true;
             case AskProblems: Sender.Tell(ServerReports.Problems(_context, _role).ToArray()); return true;
             case AskMembers: Sender.Tell(ServerReports.Members(_context, _role)); return true;
             default: return false;

@@ -77,7 +77,7 @@ internal sealed class ClientSessions : UntypedActor
             case ConnectClient connect: OnConnect(connect); break;
             case RequestDenied denied: OnDenied(denied); break;
             case OpenBackup open: OnOpenBackup(open); break;
-            case AskStatus ask: OnRequest(ask with { Clients = _clients.Count }); break;
+            case AskStatus ask: OnAskStatus(ask); break;
             case IClusterRequest request: OnRequest(request); break;
             case StatusCall call: OnStatusCall(call); break;
             case CountClientsByHost: Sender.Tell(_clients.CountByHost()); break;
@@ -150,6 +150,9 @@ internal sealed class ClientSessions : UntypedActor
                 IsNotPermitted = true,
             },
             Self);
+
+    private void OnAskStatus(AskStatus ask) =>
+        OnRequest(ask with { Clients = _clients.Count, EtcdUrl = LocalGroup.Of(Context.System, _settings.Group.Value).EtcdUrl });
 
     // The server answers the client directly.
     private void OnRequest(IClusterRequest request)

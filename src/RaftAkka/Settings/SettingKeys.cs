@@ -6,10 +6,10 @@ internal static class SettingKeys
     /// <summary>The section that contains all settings.</summary>
     public const string Root = "raft";
 
-    /// <summary>Sections below <c>raft</c> that are read elsewhere: the dispatchers by Akka, TLS by the transport.</summary>
+    /// <summary>Sections below <c>raft</c> that are read elsewhere: the dispatchers by Akka, TLS and etcd by their users.</summary>
     public static readonly IReadOnlySet<string> OfAkka = new HashSet<string>
     {
-        "dispatcher", "machine-dispatcher", "log-dispatcher", "snapshot-dispatcher", "tls",
+        "dispatcher", "machine-dispatcher", "log-dispatcher", "snapshot-dispatcher", "tls", "etcd",
     };
 
     /// <summary>All keys, without <c>raft</c> before them.</summary>

@@ -4,6 +4,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using RaftAkka.Inbound;
 using RaftAkka.Settings;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Tcp;
 
@@ -193,17 +194,20 @@ internal sealed record TcpSettings
     /// <summary>The rules for incoming messages; null if all are accepted.</summary>
     /// <param name="own">The address of the transport.</param>
     /// <param name="isForClients">Whether only clients may connect.</param>
-    /// <param name="system">The actor system's configuration.</param>
-    public InboundRules? RulesAt(Address own, bool isForClients, Config system) => Accepted == InboundMessages.Unchecked
-        ? null
-        : new InboundRules(
-            OnlyRaft, ChecksOrigin, new Address($"akka.{own.Protocol}", own.System, own.Host, own.Port),
-            system.GetString("raft.group", "raft"))
+    /// <param name="system">The actor system.</param>
+    public InboundRules? RulesAt(Address own, bool isForClients, ActorSystem system)
+    {
+        if (Accepted == InboundMessages.Unchecked) return null;
+
+        var group = system.Settings.Config.GetString("raft.group", "raft");
+        return new InboundRules(OnlyRaft, ChecksOrigin, new Address($"akka.{own.Protocol}", own.System, own.Host, own.Port), group)
         {
             IsForClients = isForClients,
             OnlyReplies = Accepted == InboundMessages.Replies,
-            ServerSystem = system.GetString("raft.client.server-system", own.System),
+            ServerSystem = system.Settings.Config.GetString("raft.client.server-system", own.System),
+            IsMember = LocalGroup.Of(system, group).IsMember,
         };
+    }
 
     // As in all of Akka's sections, a bare number is in milliseconds. Every timer accepts 24 days.
     private static TimeSpan TimeLimit(SettingReader tcp, string key, double seconds) =>

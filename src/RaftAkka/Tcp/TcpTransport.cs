@@ -134,7 +134,7 @@ internal class TcpTransport : Transport, IDisposable
 
         var port = Settings.PublicPort ?? ((IPEndPoint)_listenSocket.LocalEndPoint!).Port;
         var own = new Address(SchemeIdentifier, System.Name, HostNames.InAddress(Settings.PublicHostname), port);
-        _rules = Settings.RulesAt(own, _isForClients, System.Settings.Config);
+        _rules = Settings.RulesAt(own, _isForClients, System);
         _lastCheck = System.Scheduler.MonotonicClock;
         _checkTimer = System.Scheduler.RunEvery(CheckInterval, CheckAllTimeouts);
         if (_tls is not null)   // On the pool, as it reads files.

@@ -73,6 +73,10 @@ internal enum LogId
     ClientFailed = 804,
     ClientStopping = 805,
 
+    EtcdListening = 850,
+    EtcdWaiting = 851,
+    EtcdCallFailed = 852,
+
     TlsReloaded = 900,
     TlsFilesUnusable = 901,
     CertificateExpiry = 902,

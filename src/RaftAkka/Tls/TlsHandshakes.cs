@@ -37,20 +37,28 @@ internal sealed class TlsHandshakes(TlsSettings settings, TlsCredentialStore cre
     public Task<SslStream> AcceptAsync(Socket socket, CancellationToken timeout)
     {
         var current = credentials.Current;
-        var options = new SslServerAuthenticationOptions
-        {
-            ServerCertificateContext = current.Own,
-            ClientCertificateRequired = true,
-            EnabledSslProtocols = Protocols,
-            CertificateChainPolicy = current.Authorities.Policy(),
-            AllowRenegotiation = false,
-            AllowTlsResume = false,
-        };
+        var options = ServerOptions(current);
         return AuthenticateAsync(socket, current, isDial: false, (stream, check) =>
         {
             options.RemoteCertificateValidationCallback = check;
             return stream.AuthenticateAsServerAsync(options, timeout);
         });
+    }
+
+    /// <summary>The options with which a web server performs the handshake of an incoming connection.</summary>
+    /// <param name="onRefusal">Gets the reason if the other side's certificate is refused.</param>
+    public SslServerAuthenticationOptions ServerOptions(Action<string> onRefusal)
+    {
+        var current = credentials.Current;
+        var options = ServerOptions(current);
+        options.RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
+        {
+            var refusal = RefusalOf(
+                certificate as X509Certificate2, chain, errors & ~SslPolicyErrors.RemoteCertificateNameMismatch, current, isDial: false);
+            if (refusal is not null) onRefusal(refusal);
+            return refusal is null;
+        };
+        return options;
     }
 
     /// <summary>Performs the handshake of an outgoing connection.</summary>
@@ -76,6 +84,16 @@ internal sealed class TlsHandshakes(TlsSettings settings, TlsCredentialStore cre
             return stream.AuthenticateAsClientAsync(options, timeout);
         });
     }
+
+    private static SslServerAuthenticationOptions ServerOptions(TlsCredentials current) => new()
+    {
+        ServerCertificateContext = current.Own,
+        ClientCertificateRequired = true,
+        EnabledSslProtocols = Protocols,
+        CertificateChainPolicy = current.Authorities.Policy(),
+        AllowRenegotiation = false,
+        AllowTlsResume = false,
+    };
 
     private async Task<SslStream> AuthenticateAsync(
         Socket socket, TlsCredentials current, bool isDial, Func<SslStream, RemoteCertificateValidationCallback, Task> shake)

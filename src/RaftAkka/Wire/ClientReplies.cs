@@ -100,6 +100,7 @@ internal static class ClientReplies
         Problems = { message.Problems.Take(WireLimits.ProblemsMax).Select(Fields.CutText) },
         Version = message.Version,
         Clients = message.Clients,
+        EtcdUrl = message.EtcdUrl,
         CommitDuration = int.CreateSaturating(message.CommitDuration.TotalMicroseconds),
         Progress = { message.Progress.Select(MemberMessages.ToProto) },
     };
@@ -120,6 +121,7 @@ internal static class ClientReplies
         Problems = Fields.Texts(manifest, "a problem", "problems", proto.Problems, WireLimits.ProblemsMax),
         Version = Fields.Text(manifest, "the version", proto.Version),
         Clients = Fields.Count(manifest, "the number of clients", proto.Clients),
+        EtcdUrl = Fields.Text(manifest, "the URL of the etcd endpoint", proto.EtcdUrl),
         CommitDuration = TimeSpan.FromMicroseconds(Fields.Count(manifest, "the commit duration", proto.CommitDuration)),
         Progress = MemberMessages.Progress(manifest, proto.Progress),
     };

@@ -18,6 +18,9 @@ public sealed record AskStatus(ClusterId Cluster, GroupName Group) : IClusterReq
     /// wire.
     /// </summary>
     public int Clients { get; init; }
+
+    /// <summary>The URL of the etcd endpoint, which the <c>sessions</c> actor also sets. Not on the wire.</summary>
+    internal string EtcdUrl { get; init; } = "";
 }
 
 /// <summary>The status of a server.</summary>
@@ -75,6 +78,9 @@ public sealed record ServerStatus(
     /// or if an older release does not send them.
     /// </summary>
     public IReadOnlyList<string> Problems { get; init; } = [];
+
+    /// <summary>The URL of the server's etcd endpoint; empty if it has none.</summary>
+    internal string EtcdUrl { get; init; } = "";
 }
 
 /// <summary>The state of a server's disk. The numbers are part of the wire format.</summary>

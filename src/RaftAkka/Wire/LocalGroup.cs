@@ -1,0 +1,43 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+using Akka.Actor;
+using RaftAkka.Protocol.Membership;
+
+namespace RaftAkka.Wire;
+
+/// <summary>
+/// What the transport and the etcd endpoint know about the server of a group in their actor system.
+/// Thread-safe.
+/// </summary>
+internal sealed class LocalGroup
+{
+    private static readonly ConditionalWeakTable<ActorSystem, ConcurrentDictionary<string, LocalGroup>>
+        BySystem = [];
+
+    private volatile ClusterView _view = ClusterView.Empty;
+    private volatile Predicate<Address> _isMember = _ => false;
+
+    /// <summary>Raised in the node's actor, so a handler must neither block nor throw.</summary>
+    public event Action? ViewChanged;
+
+    /// <summary>The server's term, leader and members.</summary>
+    public ClusterView View => _view;
+
+    /// <summary>The URL of the server's etcd endpoint; empty if it has none.</summary>
+    public string EtcdUrl { get; set; } = "";
+
+    public static LocalGroup Of(ActorSystem system, string group) =>
+        BySystem.GetOrCreateValue(system).GetOrAdd(group, static _ => new LocalGroup());
+
+    /// <summary>The name of the client, below <c>/user</c>, that forwards an endpoint's calls.</summary>
+    public static string ForwarderName(string group) => $"{group}-etcd";
+
+    /// <summary>Whether the actor system at an address runs a member.</summary>
+    public bool IsMember(Address address) => _isMember(address);
+
+    public void Publish(ClusterView view, Predicate<Address> isMember)
+    {
+        (_view, _isMember) = (view, isMember);
+        ViewChanged?.Invoke();
+    }
+}
