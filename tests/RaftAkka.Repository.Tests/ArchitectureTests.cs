@@ -12,10 +12,11 @@ public sealed class ArchitectureTests
         ["RaftAkka"] = new(["RaftAkka.Protocol"], ["Akka", "Akka.Remote", "Google.Protobuf", "Grpc.Tools"]),
         ["RaftAkka.KeyValue"] = new(["RaftAkka.Protocol", "RaftAkka"], []),
         ["RaftAkka.Coordination"] = new(["RaftAkka.Hosting", "RaftAkka.KeyValue"], ["Akka.Coordination"]),
+        ["RaftAkka.Etcd"] = new(["RaftAkka.Hosting", "RaftAkka.KeyValue"], ["Grpc.AspNetCore.Server", "Grpc.Tools"]),
         ["RaftAkka.Hosting"] = new(["RaftAkka"], ["Akka.Hosting", "Akka.Remote.Hosting"]),
         ["RaftAkka.TestKit"] = new(["RaftAkka"], []),
         ["RaftAkka.Tool"] = new(
-            ["RaftAkka.Hosting", "RaftAkka.KeyValue"],
+            ["RaftAkka.Etcd", "RaftAkka.Hosting", "RaftAkka.KeyValue"],
             ["System.CommandLine", "OpenTelemetry.Exporter.Prometheus.AspNetCore", "HdrHistogram", "PrettyPrompt", "Spectre.Console"]),
     };
 

@@ -72,6 +72,13 @@ public sealed partial class FolderTests
             .     : Store
             Store :
             """,
+        ["RaftAkka.Etcd"] = """
+            .             : Http Services Calls Configuration
+            Http          : Services Calls
+            Services      : Calls
+            Calls         : Configuration
+            Configuration :
+            """,
         ["RaftAkka.Hosting"] = """
             .             : Systems Configuration Leadership
             Systems       : Leadership

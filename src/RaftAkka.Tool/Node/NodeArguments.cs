@@ -18,6 +18,9 @@ internal sealed record NodeArguments(
     /// <summary>The address that serves metrics and health over HTTP; null for none.</summary>
     public string? Http { get; init; }
 
+    /// <summary>The address for etcd's API, which overrides <c>raft.etcd.listen</c> in the file; or null.</summary>
+    public string? Etcd { get; init; }
+
     /// <summary>The log level, which overrides <c>akka.loglevel</c> in the file; or null.</summary>
     public LogLevel? LogLevel { get; init; }
 

@@ -1,6 +1,7 @@
 using Akka.Configuration;
 using Akka.Event;
 using RaftAkka.Access;
+using RaftAkka.Etcd.Configuration;
 using RaftAkka.Hocon;
 using RaftAkka.Hosting;
 using RaftAkka.Hosting.Configuration;
@@ -36,6 +37,9 @@ internal sealed record NodeFile(RaftNodeSettings Settings, Config Config, bool U
     private static readonly Config KeysOfStore = ConfigurationFactory.ParseString(
         $"raft.tls.key-policy = \"{typeof(KeyValuePolicy).FullName}, {typeof(KeyValuePolicy).Assembly.GetName().Name}\"");
 
+    /// <summary>The options of the etcd endpoint; null if the server has none.</summary>
+    public EtcdOptions? Etcd { get; init; }
+
     /// <summary>What is suspicious in the settings, but may be meant.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
@@ -60,9 +64,11 @@ internal sealed record NodeFile(RaftNodeSettings Settings, Config Config, bool U
                 + "each other. Add a rule with the names of the servers' certificates; src/RaftAkka/tls.conf has an example."]);
         if (arguments.Listen is not null) settings = settings with { Listen = arguments.Listen };
         if (arguments.Port is { } port) settings = settings with { Members = OnPort(settings, port) };
+        var etcd = EtcdOptions.From(config, options => options.Listen = arguments.Etcd ?? options.Listen);
         return new NodeFile(
             settings, config, tls is not null, arguments.LogLevel ?? LevelOf(file.Config) ?? LogLevel.InfoLevel)
         {
+            Etcd = etcd.Listen is null ? null : etcd,
             Warnings = [.. file.Warnings, .. SettingWarnings.Of(config, settings)],
         };
     }

@@ -6,6 +6,7 @@ using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using OpenTelemetry.Metrics;
+using RaftAkka.Etcd;
 using RaftAkka.Hosting;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.KeyValue;
@@ -87,6 +88,7 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
                 format, DateTime.UtcNow, LogLevel.WarningLevel, "raftakka", warning, LogId.SettingDoubtful));
         WarnIfOpen(file, format);
         var observers = arguments.Http is { } address ? await HttpEndpoint.FindFreeAsync(address) : null;
+        if (file.Etcd?.Listen is { } etcdAddress) await EtcdEndpoint.FindFreeAsync(etcdAddress);
         using var metrics = observers is null ? null : HttpEndpoint.CollectMetrics();
         var system = await StartAsync(host, settings);
         try
@@ -101,6 +103,7 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
             if (arguments.StopOnInputEnd) StopOnInputEnd(lifetime);
             var observed = await events.Task;
             await using var http = observers is null ? null : await StartHttpAsync(observers, metrics!, system, settings, observed.Failed);
+            await using var etcd = file.Etcd is null ? null : await EtcdEndpoint.StartAsync(system, settings, file.Etcd);
             return await ServeAsync(host, settings, observed);
         }
         finally

@@ -13,6 +13,9 @@ internal sealed class LocalNodes(UpDirectory directory) : ILocalNodes, IAsyncDis
 
     private readonly Dictionary<string, NodeProcess> _processes = [];
 
+    /// <summary>The addresses for etcd's API; null if the nodes do not serve it.</summary>
+    public EtcdAddresses? Etcd { get; init; }
+
     /// <summary>Starts all nodes at once and waits until all are ready.</summary>
     public async Task StartAllAsync(CancellationToken stop)
     {
@@ -63,7 +66,7 @@ internal sealed class LocalNodes(UpDirectory directory) : ILocalNodes, IAsyncDis
     private NodeProcess Launch(string id)
     {
         if (_processes.Remove(id, out var ended)) ended.Dispose();
-        return _processes[id] = NodeProcess.Start(id, directory.ConfigFile(id), directory.LogFile(id));
+        return _processes[id] = NodeProcess.Start(id, directory.ConfigFile(id), directory.LogFile(id), Etcd?.FlagsOf(id) ?? []);
     }
 
     private NodeProcess? Running(string id)

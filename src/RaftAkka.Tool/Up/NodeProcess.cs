@@ -28,7 +28,7 @@ internal sealed class NodeProcess : IDisposable
     public bool IsRunning => !_process.HasExited;
 
     /// <summary>Starts a node, and appends its standard error to <paramref name="logFile"/>.</summary>
-    public static NodeProcess Start(string id, string configFile, string logFile)
+    public static NodeProcess Start(string id, string configFile, string logFile, params string[] flags)
     {
         // Opened first: if this fails, there is no process to stop.
         var stream = new FileStream(OwnFiles.Open(logFile, appends: true).Handle, FileAccess.Write);
@@ -36,7 +36,7 @@ internal sealed class NodeProcess : IDisposable
         var log = new StreamWriter(stream) { AutoFlush = true };
         try
         {
-            var process = Process.Start(ToolExecutable.With("node", configFile, "--stop-on-stdin-eof"))
+            var process = Process.Start(ToolExecutable.With(["node", configFile, "--stop-on-stdin-eof", .. flags]))
                 ?? throw ToolException.Failed($"The process of node {id} did not start.");
             return new NodeProcess(id, process, log);
         }

@@ -69,6 +69,12 @@ internal static class UpFiles
         return true;
     }
 
+    /// <summary>The files that a client needs; null if the directory has no certificates.</summary>
+    public static (string Authority, string Certificate, string Key)? ClientFiles(string directory) =>
+        CertificatesIn(directory) is { HasAuthority: true } files
+            ? (files.CertificateOf(CertificateDirectory.Authority), files.CertificateOf(ClientCertificate), files.KeyOf(ClientCertificate))
+            : null;
+
     public static void Delete(string directory, string id) => File.Delete(Path.Combine(directory, $"{id}.conf"));
 
     public static void Write(string directory, IReadOnlyList<UpNode> nodes)

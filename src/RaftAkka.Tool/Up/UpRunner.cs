@@ -34,11 +34,12 @@ internal sealed class UpRunner(ToolConsole console, Func<ClientTarget, Task<IClu
         console.Error.WriteLine(
             $"starting {directory.Ids.Count} server{(directory.Ids.Count == 1 ? "" : "s")}, files and data in {directory.Path}");
 
-        await using var nodes = new LocalNodes(directory);
+        await using var nodes = new LocalNodes(directory) { Etcd = arguments.Etcd ? new EtcdAddresses() : null };
         await nodes.StartAllAsync(stop);
         await using var cluster = await connect(
             new ClientTarget([], directory.ClientFile, Cluster: null, Timeout: null));
         await ShowStatusAsync(cluster, directory, stop);
+        if (nodes.Etcd is { } etcd) console.Error.WriteLine(etcd.Advice(directory));
 
         var results = new TextResults(console, valueEndsLine: true);
         var (keys, members) = (new KeyCommands(cluster, results), new MemberCommands(cluster, results, console));

@@ -60,6 +60,14 @@ internal sealed class NodeVerb
             result, ("text", LogFormat.Text), ("json", LogFormat.Json), ("systemd", LogFormat.Systemd)),
     };
 
+    private readonly Option<string?> _etcd = new("--etcd")
+    {
+        Description = "Serve etcd's v3 API, as gRPC and JSON, on this address. With raft.tls, callers need a certificate. "
+            + "Default: raft.etcd.listen in the file, or nowhere.",
+        HelpName = "HOST:PORT",
+        CustomParser = Parse.ListenAddress,
+    };
+
     private readonly Option<string?> _http = new("--http")
     {
         Description = "Serve a live page of the cluster, /metrics (Prometheus), /health/live and /health/ready on this address. "
@@ -90,7 +98,7 @@ internal sealed class NodeVerb
             "raftakka node hocon/node1.conf",
             "raftakka node hocon/cluster.conf --id n2 --data /var/lib/raft/n2")
         {
-            _file, _id, _port, _listen, _data, _level, _format, _http, _stopOnInputEnd, _verbose,
+            _file, _id, _port, _listen, _data, _level, _format, _http, _etcd, _stopOnInputEnd, _verbose,
         };
         verb.SetAction(result => services.RunNode(new NodeArguments(
             result.GetRequiredValue(_file), result.GetValue(_id), result.GetValue(_port), result.GetValue(_data),
@@ -100,6 +108,7 @@ internal sealed class NodeVerb
             LogLevel = result.GetValue(_level),
             LogFormat = result.GetValue(_format),
             Http = result.GetValue(_http),
+            Etcd = result.GetValue(_etcd),
         }));
         return verb;
     }

@@ -28,6 +28,11 @@ internal static class UpVerb
             Description = "Create certificates in DIR/certificates and use TLS. A DIR with certificates always uses TLS.",
         };
 
+        var etcd = new Option<bool>("--etcd")
+        {
+            Description = "Serve etcd's v3 API on each server: at 127.0.0.1, on the free ports from 2379 on.",
+        };
+
         var verb = new Verb(
             "up",
             "Starts a cluster of server processes on this machine and opens a shell: put, get, del, cas, list, "
@@ -37,10 +42,13 @@ internal static class UpVerb
             "raftakka up --nodes 5 --dir five",
             "printf 'put k v\\nget k\\n' | raftakka up")
         {
-            nodes, directory, tls,
+            nodes, directory, tls, etcd,
         };
         verb.SetAction(result => services.RunUp(
-            new UpArguments(result.GetValue(nodes), result.GetRequiredValue(directory), result.GetValue(tls))));
+            new UpArguments(result.GetValue(nodes), result.GetRequiredValue(directory), result.GetValue(tls))
+            {
+                Etcd = result.GetValue(etcd),
+            }));
         return verb;
     }
 }

@@ -1,0 +1,107 @@
+using Akka.Actor;
+using Akka.Event;
+using Grpc.Core;
+using RaftAkka.Client;
+using RaftAkka.Etcd.Configuration;
+using RaftAkka.KeyValue.Etcd;
+using RaftAkka.Settings;
+using RaftAkka.Telemetry;
+using RaftAkka.Wire;
+
+namespace RaftAkka.Etcd.Calls;
+
+/// <summary>
+/// What all calls share. They reach the cluster through one client, whose session applies a write once,
+/// however often a change of leader makes the client send it.
+/// </summary>
+internal sealed class Backend : IAsyncDisposable
+{
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+
+    private readonly CancellationTokenSource _stopping = new();
+    private long _lastFailure;
+
+    public Backend(ActorSystem system, RaftNodeSettings server, EtcdOptions options, ILoggingAdapter log)
+    {
+        var settings = new RaftClientSettings
+        {
+            Cluster = server.Cluster,
+            Group = server.Group,
+            Seeds = [.. server.Members.Select(member => member.Address)],
+            ServerSystem = system.Name,
+            Timeout = options.Timeout,
+        };
+        (Options, Log, Stopping) = (options, log, _stopping.Token);
+        Memory = new MemoryBudget(options.Memory);
+        Streams = new MemoryBudget(options.Memory * 3 / 4, Memory);
+        Member = new LocalMember(system, server, options.Timeout);
+        Client = RaftClient.Start(system, settings, LocalGroup.ForwarderName(server.Group.Value));
+
+        // A canceled call frees its slot before the client has withdrawn it.
+        Slots = new SemaphoreSlim(settings.CallsInFlightMax * 3 / 4);
+        Opened = OpenAsync();
+    }
+
+    public EtcdOptions Options { get; }
+
+    public ILoggingAdapter Log { get; }
+
+    public LocalMember Member { get; }
+
+    /// <summary>It has all rights, so a caller's requests go through its <see cref="EndpointCall"/>.</summary>
+    public RaftClient Client { get; }
+
+    /// <summary>Calls queue here, because the client would refuse those beyond its limit.</summary>
+    public SemaphoreSlim Slots { get; }
+
+    public MemoryBudget Memory { get; }
+
+    /// <summary>The part of the memory for calls without an end, so that others always find room.</summary>
+    public MemoryBudget Streams { get; }
+
+    /// <summary>Completes when the store has etcd's first revision and its length of history.</summary>
+    public Task Opened { get; }
+
+    public CancellationToken Stopping { get; }
+
+    /// <summary>Ends streams, and calls that wait for a lock.</summary>
+    public Task BeginStopAsync() => _stopping.CancelAsync();
+
+    /// <summary>Logs an exception that only a bug or another state machine can cause.</summary>
+    public RpcException Unexpected(string method, Exception failure)
+    {
+        var now = Environment.TickCount64;
+        if (now - Interlocked.Exchange(ref _lastFailure, now) > 1000)
+            Log.Error(LogId.EtcdCallFailed, failure, "etcd endpoint: {0} failed: {1}", method, failure.Message);
+        return EtcdErrors.Of(
+            StatusCode.Internal, $"raftakka: {method} failed, and a write may be applied: {failure.Message}");
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await BeginStopAsync().ConfigureAwait(false);
+        await Client.StopAsync().ConfigureAwait(false);
+        Member.Dispose();
+    }
+
+    private async Task OpenAsync()
+    {
+        for (string? logged = null; ; await Task.Delay(RetryDelay, Stopping).ConfigureAwait(false))
+        {
+            try
+            {
+                await new EtcdStore(Client).OpenAsync(Stopping).ConfigureAwait(false);
+                return;
+            }
+            catch (Exception failure) when (!Stopping.IsCancellationRequested)
+            {
+                if (logged != failure.GetType().Name)
+                    Log.Warning(
+                        LogId.EtcdWaiting,
+                        "etcd endpoint: calls wait, because the store could not be opened: {0} It needs a "
+                        + "leader, the key-value store, and this version on all servers.", failure.Message);
+                logged = failure.GetType().Name;
+            }
+        }
+    }
+}

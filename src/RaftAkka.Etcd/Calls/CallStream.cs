@@ -1,0 +1,34 @@
+using Grpc.Core;
+
+namespace RaftAkka.Etcd.Calls;
+
+/// <summary>The messages of a streaming call, over gRPC or the JSON gateway.</summary>
+/// <param name="read">Reads the next request; null at the end of the requests.</param>
+/// <param name="write">Writes a response.</param>
+/// <param name="abort">Resets the stream.</param>
+internal sealed class CallStream<TRequest, TResponse>(
+    Func<CancellationToken, Task<TRequest?>> read, Func<TResponse, Task> write, Action abort)
+{
+    public Task<TRequest?> ReadAsync(CancellationToken stop) => read(stop);
+
+    /// <summary>Writes a response. Only one write may run at a time.</summary>
+    public async Task WriteAsync(TResponse response)
+    {
+        try
+        {
+            await write(response).WaitAsync(SlowReaders.Timeout);
+        }
+        catch (TimeoutException)
+        {
+            abort();   // A status would queue behind the unread response.
+            throw EtcdErrors.Of(StatusCode.Unavailable, "raftakka: the client reads too slowly.");
+        }
+    }
+}
+
+/// <summary>The limit for clients that do not read, because their responses stay in memory.</summary>
+internal static class SlowReaders
+{
+    /// <summary>The time within which a client has to read a response.</summary>
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
+}

@@ -1,0 +1,199 @@
+using Grpc.Core;
+using RaftAkka.Access;
+using RaftAkka.Client;
+using RaftAkka.Etcd.Proto;
+using RaftAkka.KeyValue.Etcd;
+using RaftAkka.Protocol;
+
+namespace RaftAkka.Etcd.Calls;
+
+/// <summary>
+/// One call of one caller, and its only way to the cluster. It checks each request with the rules for native
+/// clients, and counts each answer against a budget until the call is disposed.
+/// </summary>
+/// <param name="backend">The endpoint's client.</param>
+/// <param name="grant">What the caller may do; null without TLS, when everything is permitted.</param>
+/// <param name="memory">The budget.</param>
+/// <param name="aborted">Canceled when the caller has gone.</param>
+internal sealed class EndpointCall(Backend backend, Grant? grant, MemoryBudget memory, CancellationToken aborted)
+    : IRaftClient, IDisposable
+{
+    /// <summary>The memory for each byte of a message: as it was sent, as objects, and translated.</summary>
+    public const int Copies = 4;
+
+    private const int UncountedBytesMax = 256;
+    private const long Ended = long.MinValue / 2;
+
+    private static readonly TimeSpan MemoryRetryDelay = TimeSpan.FromMilliseconds(100);
+
+    private long _held;
+    private bool _hasWritten;
+
+    public Backend Backend => backend;
+
+    public CancellationToken Aborted => aborted;
+
+    /// <summary>Whether the caller has asked for an error instead of a wait without a leader.</summary>
+    public bool RequiresLeader { get; init; }
+
+    public bool LacksLeader => RequiresLeader && backend.Member.Leaderless.IsCancellationRequested;
+
+    public long Held => Interlocked.Read(ref _held);
+
+    /// <summary>The store, with the caller's rights.</summary>
+    public EtcdStore Store => field ??= new EtcdStore(this)
+    {
+        // Revoking a lease deletes its keys, so a caller's leases only hold keys that it may write.
+        LeasePrefix = grant?.FirstPrefixOf(grant.Has(Roles.Write) ? Roles.Write : Roles.Read),
+        AnswerBytesMax = Math.Min(backend.Memory.Max / (Copies + 1), int.MaxValue - (1 << 20)),
+    };
+
+    public ResponseHeader Header(long revision) => backend.Member.Header(revision);
+
+    /// <summary>A part of a stream's work, with the same rights, whose memory is returned earlier.</summary>
+    public EndpointCall Part(MemoryBudget? budget = null) => new(backend, grant, budget ?? memory, aborted);
+
+    /// <summary>Links everything that ends a lasting call.</summary>
+    public CancellationTokenSource LinkEnds() => CancellationTokenSource.CreateLinkedTokenSource(
+        aborted, backend.Stopping, RequiresLeader ? backend.Member.Leaderless : default);
+
+    public void Require(Roles role)
+    {
+        if (grant?.Has(role) is false) throw EtcdErrors.PermissionDenied;
+    }
+
+    /// <summary>Whether the caller may read all keys, and so learn about the whole store.</summary>
+    public bool ReadsAllKeys => grant?.DependsOnRequest(Roles.Read) is not true;
+
+    /// <summary>Takes memory, or ends the call.</summary>
+    public void Reserve(long bytes)
+    {
+        if (!TryReserve(bytes)) throw EtcdErrors.TooManyRequests;
+    }
+
+    public void Release(long bytes)
+    {
+        if (Interlocked.Add(ref _held, -bytes) >= 0) memory.Return(bytes);
+    }
+
+    public void Dispose()
+    {
+        if (Interlocked.Exchange(ref _held, Ended) is > 0 and var held) memory.Return(held);
+    }
+
+    public async Task<ReadOnlyMemory<byte>> ExecuteAsync(
+        ReadOnlyMemory<byte> command, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        Check(Roles.Command, command);
+        if (!IsAdmittedAtOnce()) await AdmitAsync(cancellationToken);
+        try
+        {
+            var result = await backend.Client.ExecuteAsync(command, timeout, cancellationToken);
+            _hasWritten = true;
+            return Count(result);
+        }
+        finally
+        {
+            backend.Slots.Release();
+        }
+    }
+
+    public async Task<ReadOnlyMemory<byte>> QueryAsync(
+        ReadOnlyMemory<byte> query, ReadConsistency consistency, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default)
+    {
+        Check(Roles.Read, query);
+        if (!IsAdmittedAtOnce()) await AdmitAsync(cancellationToken);
+        try
+        {
+            return Count(await backend.Client.QueryAsync(query, consistency, timeout, cancellationToken));
+        }
+        finally
+        {
+            backend.Slots.Release();
+        }
+    }
+
+    public async Task<ReadOnlyMemory<byte>> LongPollAsync(
+        ReadOnlyMemory<byte> query, ReadConsistency consistency = ReadConsistency.Linearizable,
+        CancellationToken cancellationToken = default)
+    {
+        Check(Roles.Read, query);
+        while (true)
+        {
+            // The query has the watch's cursor, so an answer without room is dropped and read again later.
+            var (answer, bytes) = await PollAsync(query, consistency, cancellationToken);
+            if (answer is { } kept) return kept;
+
+            await WaitForRoomAsync(bytes, cancellationToken);
+        }
+    }
+
+    private async Task<(ReadOnlyMemory<byte>? Answer, long Bytes)> PollAsync(
+        ReadOnlyMemory<byte> query, ReadConsistency consistency, CancellationToken cancellationToken)
+    {
+        var answer = await backend.Client.LongPollAsync(query, consistency, cancellationToken);
+        var bytes = (long)Copies * answer.Length;
+
+        // An idle watch gets a small answer every few seconds, and would never return its memory.
+        if (answer.Length < UncountedBytesMax || TryReserve(bytes)) return (answer, bytes);
+        return (null, bytes);
+    }
+
+    private async Task WaitForRoomAsync(long bytes, CancellationToken cancellationToken)
+    {
+        for (var waited = TimeSpan.Zero; ; waited += MemoryRetryDelay)
+        {
+            await Task.Delay(MemoryRetryDelay * (0.5 + Random.Shared.NextDouble()), cancellationToken);
+            if (memory.TryTake(bytes)) break;
+
+            // Watchers with parts of a large revision could otherwise wait for each other for ever.
+            if (Held == 0 || waited < backend.Options.Timeout) continue;
+            throw Held + bytes <= memory.Max ? EtcdErrors.TimedOut : EtcdErrors.Of(
+                StatusCode.ResourceExhausted,
+                $"raftakka: the watcher's unsent changes need more than the {memory.Max >> 20} MiB that a "
+                + "stream may use. Watch fewer keys, or raise raft.etcd.memory-max.");
+        }
+
+        memory.Return(bytes);
+    }
+
+    private void Check(Roles role, ReadOnlyMemory<byte> request)
+    {
+        if (grant is not null && grant.DependsOnRequest(role)
+            && grant.MissingFor(role, request.Span) != Roles.None)
+            throw EtcdErrors.PermissionDenied;
+    }
+
+    private bool IsAdmittedAtOnce() => backend.Opened.IsCompletedSuccessfully && backend.Slots.Wait(0);
+
+    private async Task AdmitAsync(CancellationToken cancellationToken)
+    {
+        await backend.Opened.WaitAsync(backend.Options.Timeout, cancellationToken);
+        if (!await backend.Slots.WaitAsync(backend.Options.Timeout, cancellationToken))
+            throw EtcdErrors.TimedOut;
+    }
+
+    // After a write, "too many requests" would make the caller repeat it.
+    private ReadOnlyMemory<byte> Count(ReadOnlyMemory<byte> answer)
+    {
+        var bytes = (long)Copies * answer.Length;
+        if (_hasWritten) memory.Take(bytes);
+        else if (!memory.TryTake(bytes)) throw EtcdErrors.TooManyRequests;
+        Hold(bytes);
+        return answer;
+    }
+
+    private bool TryReserve(long bytes)
+    {
+        if (!memory.TryTake(bytes)) return false;
+        Hold(bytes);
+        return true;
+    }
+
+    // A poll can still end after its call.
+    private void Hold(long bytes)
+    {
+        if (Interlocked.Add(ref _held, bytes) < 0) memory.Return(bytes);
+    }
+}

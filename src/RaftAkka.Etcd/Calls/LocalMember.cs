@@ -1,0 +1,107 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+using Akka.Actor;
+using RaftAkka.Client;
+using RaftAkka.Etcd.Proto;
+using RaftAkka.Machine;
+using RaftAkka.Peers;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Membership;
+using RaftAkka.Protocol.Messages.Clients;
+using RaftAkka.Protocol.Sessions;
+using RaftAkka.Server.Messages;
+using RaftAkka.Settings;
+using RaftAkka.Wire;
+
+namespace RaftAkka.Etcd.Calls;
+
+/// <summary>
+/// The server beside the endpoint: its ids, its view of the cluster, and queries of its own state machine.
+/// </summary>
+internal sealed class LocalMember : IRaftClient, IDisposable
+{
+    private readonly RaftNodeSettings _settings;
+    private readonly LocalGroup _group;
+    private readonly ICanTell _server;
+    private readonly TimeSpan _timeout;
+    private readonly ulong _clusterId;
+    private readonly Lock _gate = new();
+    private CancellationTokenSource _leaderless = new();
+    private bool _hadLeader = true;
+    private long _revision;
+
+    public LocalMember(ActorSystem system, RaftNodeSettings settings, TimeSpan timeout)
+    {
+        (_settings, _timeout) = (settings, timeout);
+        (_clusterId, Id) = (Number(settings.Cluster.Value), IdOf(settings.Server));
+        _server = system.ActorSelection($"/user/{settings.Group}/{MemberAddresses.ServerName}");
+        _group = LocalGroup.Of(system, settings.Group.Value);
+        _group.ViewChanged += OnViewChanged;
+        OnViewChanged();
+    }
+
+    public ulong Id { get; }
+
+    public ClusterView View => _group.View;
+
+    public bool IsLeader => View.Leader == _settings.Server;
+
+    /// <summary>Canceled when the server has known no leader for longer than an election takes.</summary>
+    public CancellationToken Leaderless => Volatile.Read(ref _leaderless).Token;
+
+    /// <summary>A revision that the store has reached: about the latest in any header.</summary>
+    public long Revision => Volatile.Read(ref _revision);
+
+    public ulong IdOf(ServerId server) => Number($"{_settings.Cluster}/{server}");
+
+    public ResponseHeader Header(long revision)
+    {
+        if (revision > Revision) Volatile.Write(ref _revision, revision);
+        return new ResponseHeader
+        {
+            ClusterId = _clusterId,
+            MemberId = Id,
+            Revision = revision,
+            RaftTerm = (ulong)View.Term.Value,
+        };
+    }
+
+    public Task<ServerStatus> StatusAsync(CancellationToken cancellationToken) =>
+        _server.Ask<ServerStatus>(new AskStatus(_settings.Cluster, _settings.Group), _timeout, cancellationToken);
+
+    public async Task<ReadOnlyMemory<byte>> QueryAsync(
+        ReadOnlyMemory<byte> query, ReadConsistency consistency, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default)
+    {
+        var payload = CommandBatch.Encode(
+            new SessionId(0), new SequenceNumber(0), [new Command(new SequenceNumber(1), query)]);
+        var queries = new ValidatedQueries(new SendQueries(Batch: 1, payload) { Consistency = consistency });
+        return await _server.Ask<object>(queries, timeout ?? _timeout, cancellationToken) switch
+        {
+            QueriesAnswered { Results: [{ Status: CommandStatus.Done } answer] } => answer.Result,
+            _ => throw (View.Leader is null ? EtcdErrors.NoLeader : EtcdErrors.TimedOut),
+        };
+    }
+
+    Task<ReadOnlyMemory<byte>> IRaftClient.ExecuteAsync(
+        ReadOnlyMemory<byte> command, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("Commands need a session.");
+
+    public void Dispose() => _group.ViewChanged -= OnViewChanged;
+
+    private static ulong Number(string name) =>
+        BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(name))) | 1;
+
+    private void OnViewChanged()
+    {
+        lock (_gate)
+        {
+            if (_hadLeader == (View.Leader is not null)) return;
+
+            _hadLeader = !_hadLeader;
+            _leaderless.CancelAfter(_hadLeader ? Timeout.InfiniteTimeSpan : 3 * _settings.ElectionTimeoutMax);
+            if (_hadLeader && _leaderless.IsCancellationRequested) _leaderless = new CancellationTokenSource();
+        }
+    }
+}

@@ -1,0 +1,114 @@
+using System.Text.RegularExpressions;
+using Akka.Configuration;
+using RaftAkka.Hocon;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Etcd.Configuration;
+
+/// <summary>The options of an etcd endpoint. They start as the server's HOCON has them in <c>raft.etcd</c>.</summary>
+public sealed partial class EtcdOptions
+{
+    private const string Section = "raft.etcd";
+    private const int MiB = 1024 * 1024;
+    private const long MemoryMin = 32 * MiB;
+
+    private static readonly string[] Keys =
+    [
+        "listen", "advertise", "insecure", "version", "timeout", "request-bytes-max", "memory-max",
+        "connections-max",
+    ];
+
+    /// <summary>The address, <c>host:port</c>, for gRPC and JSON. Default: null, no endpoint.</summary>
+    public string? Listen { get; set; }
+
+    /// <summary>
+    /// The address, <c>host:port</c>, that the member list names. Default: <see cref="Listen"/>; for a
+    /// wildcard, with the server's own host.
+    /// </summary>
+    public string? Advertise { get; set; }
+
+    /// <summary>
+    /// Whether the endpoint has no TLS although the cluster has. Everybody who can connect may then read and
+    /// change all data. Default: no.
+    /// </summary>
+    public bool Insecure { get; set; }
+
+    /// <summary>The version of etcd that the endpoint reports. Default: 3.5.13.</summary>
+    public string Version { get; set; } = "3.5.13";
+
+    /// <summary>How long a call waits for the cluster. Default: 10 s.</summary>
+    public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>The maximum size of a request, up to 2 MiB. Default: 1.5 MiB, as in etcd.</summary>
+    public int RequestBytesMax { get; set; } = 3 * MiB / 2;
+
+    /// <summary>
+    /// The bytes of memory for open calls and watches, at least 32 MiB. One answer can have a quarter of
+    /// them. Default: 0, a quarter of the heap.
+    /// </summary>
+    public long MemoryMax { get; set; }
+
+    /// <summary>
+    /// The maximum number of connections. Default: 0, two for each MiB of the heap and at most 10,000.
+    /// </summary>
+    public int ConnectionsMax { get; set; }
+
+    internal long Memory => MemoryMax > 0 ? MemoryMax : Math.Max(MemoryMin, Heap / 4);
+
+    internal int Connections => ConnectionsMax > 0 ? ConnectionsMax : (int)Math.Min(10_000, 2 * Heap / MiB);
+
+    // As in etcd, a request that is a little too large is still read, so that it gets etcd's own error.
+    internal int MessageBytesMax => RequestBytesMax + (MiB / 2);
+
+    private static long Heap => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+
+    /// <summary>Reads the options from HOCON, and lets the program change them.</summary>
+    /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
+    internal static EtcdOptions From(Config config, Action<EtcdOptions>? configure)
+    {
+        var (mistakes, options) = (new List<string>(), new EtcdOptions());
+        var section = HoconTree.Find(config.Root, Section) is { } value && !value.IsObject()
+            ? value
+            : config.GetConfig(Section)?.Root;
+        var reader = new SettingReader(section, Section, mistakes);
+        reader.RefuseUnknown(Keys);
+        options.Read(reader);
+        configure?.Invoke(options);
+        options.Check(reader);
+        SettingRules.Require(Section, mistakes);
+        return options;
+    }
+
+    private void Read(SettingReader reader)
+    {
+        (Listen, Advertise) = (reader.Text("listen"), reader.Text("advertise"));
+        Insecure = reader.Boolean("insecure", Insecure);
+        Version = reader.Text("version") ?? Version;
+        Timeout = reader.Duration("timeout", Timeout);
+        RequestBytesMax = reader.Bytes("request-bytes-max", RequestBytesMax);
+        MemoryMax = reader.LongBytes("memory-max", MemoryMax);
+        ConnectionsMax = reader.Count("connections-max", ConnectionsMax);
+    }
+
+    private void Check(SettingReader reader)
+    {
+        if (Listen is "") Listen = null;
+        if (Advertise is "") Advertise = null;
+        if (Listen is not null && AddressRules.MistakeOfForm(Listen) is { } listen)
+            reader.Refuse("listen", $"is '{Listen}', which {listen}");
+        if (Advertise is not null && AddressRules.Mistake(Advertise) is { } advertise)
+            reader.Refuse("advertise", $"is '{Advertise}', which {advertise}");
+        if (!VersionForm().IsMatch(Version))
+            reader.Refuse("version", $"is '{Version}'. Expected a version like 3.5.13.");
+        if (Timeout < TimeSpan.FromSeconds(2) || Timeout > TimeSpan.FromHours(1))
+            reader.Refuse("timeout", $"is {Timeout}. Expected 2 s to 1 hour.");
+        if (RequestBytesMax is < 1024 or > 2 * MiB)
+            reader.Refuse("request-bytes-max", $"is {RequestBytesMax} bytes. Expected 1 KiB to 2 MiB.");
+        if (MemoryMax is not 0 and < MemoryMin)
+            reader.Refuse("memory-max", $"is {MemoryMax} bytes. Expected 0, or at least 32 MiB.");
+        if (ConnectionsMax < 0) reader.Refuse("connections-max", $"is {ConnectionsMax}. Expected 0 or more.");
+    }
+
+    [GeneratedRegex(@"^3\.[0-9]{1,4}\.[0-9]{1,4}\z")]
+    private static partial Regex VersionForm();
+}

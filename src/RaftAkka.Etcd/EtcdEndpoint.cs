@@ -1,0 +1,159 @@
+using System.Net;
+using System.Net.Sockets;
+using Akka.Actor;
+using Akka.Event;
+using Grpc.AspNetCore.Server.Model;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using RaftAkka.Etcd.Calls;
+using RaftAkka.Etcd.Configuration;
+using RaftAkka.Etcd.Http;
+using RaftAkka.Etcd.Services;
+using RaftAkka.Inbound;
+using RaftAkka.Protocol.Membership;
+using RaftAkka.Settings;
+using RaftAkka.Telemetry;
+using RaftAkka.Tls;
+using RaftAkka.Wire;
+
+namespace RaftAkka.Etcd;
+
+/// <summary>Serves etcd's v3 API beside a server of the key-value store.</summary>
+internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsyncDisposable
+{
+    // A node has five seconds for its whole stop.
+    private static readonly TimeSpan DrainTimeout = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Finds out where to listen, and that it is possible.</summary>
+    /// <param name="address">The address, <c>host:port</c>; the host may be a wildcard.</param>
+    /// <exception cref="RaftConfigurationException">It is in use, or not one of this machine.</exception>
+    public static async Task<IReadOnlyList<IPEndPoint>> FindFreeAsync(string address)
+    {
+        try
+        {
+            // Kestrel would listen on all addresses for a name other than localhost.
+            var host = Addresses.HostOf(address);
+            var hosts = IPAddress.TryParse(host, out var literal)
+                ? [literal]
+                : await Dns.GetHostAddressesAsync(host).ConfigureAwait(false);
+            var found = hosts.Distinct().Select(one => new IPEndPoint(one, Addresses.PortOf(address))).ToList();
+            foreach (var one in found)
+            {
+                using var listener = new TcpListener(one);
+                listener.Start();
+            }
+
+            return found;
+        }
+        catch (SocketException refused)
+        {
+            throw CannotListen(address, refused);
+        }
+    }
+
+    /// <summary>Starts to listen. Calls wait until the cluster has a leader.</summary>
+    /// <param name="system">The server's actor system.</param>
+    /// <param name="server">The server's settings.</param>
+    /// <param name="options">Valid options, with an address.</param>
+    /// <exception cref="RaftConfigurationException">It is in use, or not one of this machine.</exception>
+    public static async Task<EtcdEndpoint> StartAsync(ActorSystem system, RaftNodeSettings server, EtcdOptions options)
+    {
+        var addresses = await FindFreeAsync(options.Listen!).ConfigureAwait(false);
+        var log = Logging.GetLogger(system, $"akka://{system.Name}/user/{LocalGroup.ForwarderName(server.Group.Value)}");
+        var ofCluster = TlsSettings.From(system.Settings.Config);
+        var tls = options.Insecure ? null : ofCluster?.ForClients();
+        var connections = new EtcdConnections(
+            options.Connections,
+            tls is null ? null : (new(tls, SystemCertificates.Of(system).Load(tls, isForClients: true, log)), tls.Access),
+            new RemoteWarnings(log, () => system.Scheduler.MonotonicClock));
+
+        var backend = new Backend(system, server, options, log);
+        var cluster = new ClusterService(backend, ofCluster is null ? "http" : "https");
+        var web = Build(backend, cluster, tls is not null, host => host.ConfigureKestrel(
+            kestrel => connections.Configure(kestrel, addresses)));
+        var endpoint = new EtcdEndpoint(web, backend);
+        try
+        {
+            await web.StartAsync().ConfigureAwait(false);
+        }
+        catch (Exception refused) when (refused is IOException or SocketException)
+        {
+            await endpoint.DisposeAsync().ConfigureAwait(false);
+            throw CannotListen(options.Listen!, refused);
+        }
+
+        var url = $"{(tls is null ? "http" : "https")}://{options.Advertise ?? Reachable(options.Listen!, addresses, server)}";
+        LocalGroup.Of(system, server.Group.Value).EtcdUrl = url;
+        log.Info(LogId.EtcdListening, "raft {0}: serving etcd's API at {1}", server.Server, url);
+        if (tls is null && (ofCluster is not null || !addresses.All(one => IPAddress.IsLoopback(one.Address))))
+            log.Warning(
+                LogId.SettingDoubtful,
+                "raft {0}: the etcd endpoint at {1} has no TLS, so everyone who can connect may read and change all "
+                + "data. Let only trusted machines reach the port.", server.Server, options.Listen);
+        return endpoint;
+    }
+
+    /// <summary>Ends streams, and gives other calls a moment to finish.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await backend.BeginStopAsync().ConfigureAwait(false);
+        using (var drain = new CancellationTokenSource(DrainTimeout))
+            await web.StopAsync(drain.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await web.DisposeAsync().ConfigureAwait(false);
+        await backend.DisposeAsync().ConfigureAwait(false);
+    }
+
+    private static WebApplication Build(
+        Backend backend, ClusterService cluster, bool usesTls, Action<IWebHostBuilder> listen)
+    {
+        var (grpc, gateway) = (new GrpcMethods(), new JsonGateway());
+        new EtcdRoutes(cluster, grpc).BindAll();
+        new EtcdRoutes(cluster, gateway).BindAll();
+
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        listen(builder.WebHost.UseKestrelCore());
+        builder.Services.AddSingleton<IHostLifetime, NoSignals>().AddRoutingCore()
+            .AddSingleton<SingleRequests>().AddSingleton<IServiceMethodProvider<SingleRequests>>(grpc)
+            .AddSingleton<StreamedRequests>().AddSingleton<IServiceMethodProvider<StreamedRequests>>(grpc)
+            .AddGrpc(options =>
+            {
+                options.MaxReceiveMessageSize = backend.Options.MessageBytesMax;
+                options.IgnoreUnknownServices = true;
+            })
+            .AddServiceOptions<StreamedRequests>(options => options.MaxReceiveMessageSize = StreamedRequests.BytesMax);
+
+        // As in etcd, there is no compression. The memory is reserved by the size of a request on the wire.
+        builder.Services.PostConfigure<Grpc.AspNetCore.Server.GrpcServiceOptions>(
+            options => options.CompressionProviders.Clear());
+
+        var web = builder.Build();
+        web.Use(new CallDispatch(backend, grpc, gateway, usesTls).DispatchAsync);
+        web.UseRouting();
+        web.MapGrpcService<SingleRequests>();
+        web.MapGrpcService<StreamedRequests>();
+        return web;
+    }
+
+    private static string Reachable(string listen, IReadOnlyList<IPEndPoint> addresses, RaftNodeSettings server)
+    {
+        if (!addresses[0].Address.Equals(IPAddress.Any) && !addresses[0].Address.Equals(IPAddress.IPv6Any)) return listen;
+
+        var own = server.Members.Single(member => member.Server == server.Server).Address;
+        return $"{own[..own.LastIndexOf(':')]}:{addresses[0].Port}";
+    }
+
+    private static RaftConfigurationException CannotListen(string address, Exception refused) => new(
+        "The etcd endpoint",
+        [$"It cannot listen on {address}: {refused.GetBaseException().Message}. Choose an address of this machine "
+            + "that no other process uses."]);
+
+    // The default lifetime would take the process's signals from its application.
+    private sealed class NoSignals : IHostLifetime
+    {
+        public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    }
+}

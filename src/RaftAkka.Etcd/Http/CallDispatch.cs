@@ -1,0 +1,97 @@
+using Grpc.Core;
+using Microsoft.AspNetCore.Http;
+using RaftAkka.Access;
+using RaftAkka.Etcd.Calls;
+using RaftAkka.Etcd.Services;
+
+namespace RaftAkka.Etcd.Http;
+
+/// <summary>Admits each HTTP request, and passes it to gRPC, the JSON gateway or a page.</summary>
+/// <param name="backend">The endpoint's client.</param>
+/// <param name="grpc">The gRPC methods.</param>
+/// <param name="gateway">The JSON gateway.</param>
+/// <param name="usesTls">Whether every connection has a grant.</param>
+internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGateway gateway, bool usesTls)
+{
+    // What an HTTP stream and a call take, without their messages.
+    private const int CallBytes = 8 * 1024;
+    private const int LastingCallBytes = 32 * 1024;
+
+    private static readonly Status FromBrowser = new(
+        StatusCode.PermissionDenied,
+        "raftakka: the request has an Origin header, so it comes from a web page. Nothing was done. "
+        + "Call the endpoint from a program.");
+
+    private readonly StatusPages _pages = new(backend);
+
+    public Task DispatchAsync(HttpContext context, RequestDelegate toGrpc)
+    {
+        var (request, path) = (context.Request, context.Request.Path.Value ?? "");
+        var isGrpc = request.ContentType?.StartsWith("application/grpc", StringComparison.Ordinal) is true;
+        if (!isGrpc && StatusPages.Has(path)) return _pages.AnswerAsync(path, context);
+
+        // A browser sends this header with every POST, even if the page's own host name leads here.
+        if (request.Headers.Origin.Count > 0) return Refuse(context, isGrpc, FromBrowser);
+        if (isGrpc && grpc.Find(path) is { } method) return ServeAsync(context, method, toGrpc, null);
+        if (isGrpc || gateway.Find(path) is not var (route, serve))
+            return Refuse(context, isGrpc, Unserved(path, isGrpc));
+        if (HttpMethods.IsPost(request.Method)) return ServeAsync(context, route, toGrpc, serve);
+
+        context.Response.Headers.Allow = HttpMethods.Post;
+        JsonGateway.Refuse(
+            context.Response, new Status(StatusCode.Unimplemented, "Method Not Allowed"),
+            StatusCodes.Status405MethodNotAllowed);
+        return Task.CompletedTask;
+    }
+
+    private static Status Unserved(string path, bool isGrpc) =>
+        EtcdRoutes.AdviceFor(JsonGateway.BelowVersion(path))?.Status ?? (isGrpc
+            ? new Status(StatusCode.Unimplemented, "raftakka: unknown method. Use those of etcd 3.5.")
+            : new Status(StatusCode.NotFound, "Not Found"));
+
+    private static Task Refuse(HttpContext context, bool isGrpc, Status status)
+    {
+        if (isGrpc) GrpcMethods.Refuse(context.Response, status);
+        else JsonGateway.Refuse(context.Response, status);
+        return Task.CompletedTask;
+    }
+
+    private async Task ServeAsync(
+        HttpContext context, EtcdRoute route, RequestDelegate toGrpc, Func<HttpContext, EndpointCall, Task>? toJson)
+    {
+        var grant = usesTls ? context.Features.Get<Grant>() ?? throw EtcdErrors.PermissionDenied : null;
+        var leader = context.Request.Headers[toJson is null ? "hasleader" : "Grpc-Metadata-hasleader"];
+        using var call = new EndpointCall(
+            backend, grant, route.IsLasting ? backend.Streams : backend.Memory, context.RequestAborted)
+        {
+            RequiresLeader = leader == "true",
+        };
+        try
+        {
+            if (route.Paths.Length > 0) call.Require(Roles.Client);   // gRPC's health needs no role.
+            call.Reserve(route.IsLasting ? LastingCallBytes : CallBytes);
+            if (toJson is not null)
+            {
+                await toJson(context, call);
+            }
+            else
+            {
+                if (!route.IsDuplex) await GrpcMethods.ReserveAsync(context.Request, call);
+                context.Features.Set(call);
+                await toGrpc(context);
+            }
+
+            // A large answer counts until the client has read it.
+            if (call.Held > 2 * LastingCallBytes && !route.IsDuplex)
+                await context.Response.BodyWriter.FlushAsync().AsTask().WaitAsync(SlowReaders.Timeout);
+        }
+        catch (RpcException error) when (!context.Response.HasStarted)
+        {
+            await Refuse(context, toJson is null, error.Status);
+        }
+        catch (TimeoutException)
+        {
+            context.Abort();
+        }
+    }
+}

@@ -1,0 +1,124 @@
+using System.Net;
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
+using RaftAkka.Access;
+using RaftAkka.Inbound;
+using RaftAkka.Tcp;
+using RaftAkka.Tls;
+
+namespace RaftAkka.Etcd.Http;
+
+/// <summary>Admits connections, and finds their protocol and what their certificate permits.</summary>
+/// <param name="connectionsMax">The maximum number of connections.</param>
+/// <param name="tls">The handshakes and the rules; null without TLS.</param>
+/// <param name="warnings">The log for refused connections.</param>
+internal sealed class EtcdConnections(
+    int connectionsMax, (TlsHandshakes Handshakes, AccessRules Rules)? tls, RemoteWarnings warnings)
+{
+    private static readonly TimeSpan FirstBytesTimeout = TimeSpan.FromSeconds(30);
+
+    private readonly HostPlaces _places = new(connectionsMax, Math.Max(1, connectionsMax * 3 / 4));
+
+    public void Configure(KestrelServerOptions kestrel, IEnumerable<IPEndPoint> addresses)
+    {
+        kestrel.AddServerHeader = false;
+        kestrel.AllowAlternateSchemes = true;   // A plain connection looks like one with TLS: see PlainHttp2.
+
+        // The methods limit each message, and the memory limits the number of calls.
+        kestrel.Limits.MaxRequestBodySize = null;
+        kestrel.Limits.KeepAliveTimeout = TimeSpan.FromHours(2);
+        kestrel.Limits.MinResponseDataRate = null;
+        kestrel.Limits.Http2.MaxStreamsPerConnection = 10_000;
+        kestrel.Limits.Http2.InitialConnectionWindowSize = 512 * 1024;
+        kestrel.Limits.Http2.InitialStreamWindowSize = 128 * 1024;
+        kestrel.Limits.Http2.KeepAlivePingDelay = TimeSpan.FromMinutes(10);
+        kestrel.Limits.Http2.KeepAlivePingTimeout = TimeSpan.FromMinutes(1);
+        foreach (var address in addresses) kestrel.Listen(address, Configure);
+    }
+
+    private static IPAddress HostOf(BaseConnectionContext connection) =>
+        ConnectionLimits.HostOf(((IPEndPoint)connection.RemoteEndPoint!).Address);
+
+    private void Configure(ListenOptions listen)
+    {
+        listen.Use(next => connection => AdmitAsync(connection, next));
+        if (tls is not var (handshakes, rules))
+        {
+            listen.Use(next => connection => DetectProtocolAsync(connection, next));
+            return;
+        }
+
+        listen.UseHttps(new TlsHandshakeCallbackOptions
+        {
+            OnConnection = hello => new ValueTask<SslServerAuthenticationOptions>(handshakes.ServerOptions(
+                refusal => Warn(hello.Connection, refusal))),
+        });
+        listen.Use(next => connection =>
+        {
+            var certificate = connection.Features.GetRequiredFeature<ITlsConnectionFeature>().ClientCertificate;
+            connection.Features.Set(rules.GrantOf(certificate!));
+            return next(connection);
+        });
+    }
+
+    // Kestrel closes the connection when this method ends.
+    private async Task AdmitAsync(ConnectionContext connection, ConnectionDelegate next)
+    {
+        var host = HostOf(connection);
+        if (!_places.TryTake(host))
+        {
+            Warn(connection, $"the limit is {connectionsMax} connections, and three quarters of them for one host "
+                + "(raft.etcd.connections-max)");
+            return;
+        }
+
+        try
+        {
+            await next(connection);
+        }
+        finally
+        {
+            _places.Release(host);
+        }
+    }
+
+    private void Warn(ConnectionContext connection, string reason) => warnings.Warn(
+        HostOf(connection), $"etcd endpoint: refused a connection from {connection.RemoteEndPoint}: {reason}.");
+
+    // Without TLS nothing negotiates the protocol, but HTTP/2 begins with a word that is no method.
+    private static async Task DetectProtocolAsync(ConnectionContext connection, ConnectionDelegate next)
+    {
+        using (var timeout = new CancellationTokenSource(FirstBytesTimeout))
+        {
+            var first = (await connection.Transport.Input.ReadAtLeastAsync(3, timeout.Token)).Buffer;
+            var isHttp2 = new System.Buffers.SequenceReader<byte>(first).IsNext("PRI"u8);
+            connection.Transport.Input.AdvanceTo(first.Start);
+            if (isHttp2)
+            {
+                connection.Features.Set<ITlsApplicationProtocolFeature>(PlainHttp2.Instance);
+                connection.Features.Set<ITlsConnectionFeature>(PlainHttp2.Instance);
+            }
+        }
+
+        await next(connection);
+    }
+
+    // Kestrel only chooses between the protocols by what TLS has negotiated.
+    private sealed class PlainHttp2 : ITlsApplicationProtocolFeature, ITlsConnectionFeature
+    {
+        public static readonly PlainHttp2 Instance = new();
+
+        public ReadOnlyMemory<byte> ApplicationProtocol => SslApplicationProtocol.Http2.Protocol;
+
+        public X509Certificate2? ClientCertificate { get; set; }
+
+        public Task<X509Certificate2?> GetClientCertificateAsync(CancellationToken cancellationToken) =>
+            Task.FromResult(ClientCertificate);
+    }
+}

@@ -1,0 +1,99 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using System.Text;
+using System.Text.Json;
+using Google.Protobuf;
+using RaftAkka.Etcd.Calls;
+
+namespace RaftAkka.Etcd.Http;
+
+/// <summary>Reads the JSON objects of a request's body, each as soon as it is complete.</summary>
+/// <param name="body">The body.</param>
+/// <param name="bytesMax">The maximum size of one object.</param>
+/// <param name="call">The call whose memory they use.</param>
+internal sealed class JsonRequests(PipeReader body, int bytesMax, EndpointCall call)
+{
+    // Each nested transaction takes three levels.
+    private const int DepthMax = 128;
+
+    // The bytes, and their text in UTF-16, in addition to the copies of any message.
+    private const int Copies = EndpointCall.Copies + 2;
+
+    private static readonly JsonParser Strict = new(new JsonParser.Settings(DepthMax));
+    private static readonly JsonParser Lenient = new(new JsonParser.Settings(DepthMax).WithIgnoreUnknownFields(true));
+
+    private long _reserved;
+
+    /// <summary>Reads the next object; null at the end of the body.</summary>
+    public async Task<TRequest?> ReadAsync<TRequest>(CancellationToken stop)
+        where TRequest : class, IMessage, new()
+    {
+        call.Release(_reserved);
+        _reserved = 0;
+        var (state, scanned) = (new JsonReaderState(new JsonReaderOptions { MaxDepth = DepthMax }), 0L);
+        while (true)
+        {
+            var read = await body.ReadAsync(stop);
+            var (consumed, examined) = (read.Buffer.Start, read.Buffer.End);
+            try
+            {
+                var isComplete = Scan(read.Buffer, ref scanned, ref state);
+                Reserve(isComplete ? scanned : read.Buffer.Length);
+                if (isComplete)
+                {
+                    consumed = examined = read.Buffer.GetPosition(scanned);
+                    return Parse<TRequest>(Encoding.UTF8.GetString(read.Buffer.Slice(0, scanned)));
+                }
+
+                if (!read.IsCompleted) continue;
+
+                consumed = examined;
+                return Encoding.UTF8.GetString(read.Buffer).AsSpan().IsWhiteSpace()
+                    ? null
+                    : throw EtcdErrors.Invalid("raftakka: the body ends before its JSON object does.");
+            }
+            catch (Exception invalid) when (invalid is JsonException or IOException)
+            {
+                throw EtcdErrors.Invalid($"raftakka: the body is not a valid request: {invalid.Message}");
+            }
+            finally
+            {
+                body.AdvanceTo(consumed, examined);
+            }
+        }
+    }
+
+    private static bool Scan(ReadOnlySequence<byte> bytes, ref long scanned, ref JsonReaderState state)
+    {
+        var reader = new Utf8JsonReader(bytes.Slice(scanned), isFinalBlock: false, state);
+        var isComplete = false;
+        while (!isComplete && reader.Read())
+            isComplete = reader.CurrentDepth == 0 && reader.TokenType != JsonTokenType.StartObject;
+        (scanned, state) = (scanned + reader.BytesConsumed, reader.CurrentState);
+        return isComplete;
+    }
+
+    // The lenient parser would also ignore a misspelt value of an enum, and so compare something else.
+    private static TRequest Parse<TRequest>(string json)
+        where TRequest : class, IMessage, new()
+    {
+        try
+        {
+            return Strict.Parse<TRequest>(json);
+        }
+        catch (InvalidProtocolBufferException unknown)
+            when (unknown.Message.StartsWith("Unknown field", StringComparison.Ordinal))
+        {
+            return Lenient.Parse<TRequest>(json);
+        }
+    }
+
+    private void Reserve(long bytes)
+    {
+        if (bytes > bytesMax) throw EtcdErrors.RequestTooLarge;
+        if (Copies * bytes <= _reserved) return;
+
+        call.Reserve((Copies * bytes) - _reserved);
+        _reserved = Copies * bytes;
+    }
+}

@@ -1,0 +1,111 @@
+using Grpc.Core;
+using RaftAkka.Etcd.Calls;
+using RaftAkka.Etcd.Proto;
+using RaftAkka.KeyValue.Data;
+using RaftAkka.KeyValue.Etcd;
+using RaftAkka.Protocol;
+
+namespace RaftAkka.Etcd.Services;
+
+/// <summary>The service <c>v3electionpb.Election</c>.</summary>
+internal static class ElectionService
+{
+    private static RpcException NotLeader => EtcdErrors.Of(StatusCode.Unknown, "election: not leader");
+
+    public static async Task<CampaignResponse> CampaignAsync(
+        CampaignRequest request, EndpointCall call, CancellationToken stop)
+    {
+        var (own, revision) = await new LockLine(request.Name, call).AcquireAsync(request.Lease, request.Value, stop);
+        if (own is null) throw NotLeader;
+
+        var leader = new LeaderKey
+        {
+            Name = request.Name,
+            Key = KeyResponses.Bytes(own.Key),
+            Rev = own.CreateRevision,
+            Lease = own.Lease.Value,
+        };
+        return new CampaignResponse { Header = call.Header(revision), Leader = leader };
+    }
+
+    public static async Task<ProclaimResponse> ProclaimAsync(ProclaimRequest request, EndpointCall call)
+    {
+        var result = await AsLeaderAsync(request.Leader, call, leader =>
+            new Operation.PutOperation(leader.Key.Memory, request.Value.Memory, LeaseId.None) { KeepsLease = true });
+        return result.Succeeded ? new ProclaimResponse { Header = call.Header(result.Revision) } : throw NotLeader;
+    }
+
+    public static async Task<ResignResponse> ResignAsync(ResignRequest request, EndpointCall call)
+    {
+        var result = await AsLeaderAsync(request.Leader, call, leader => Operation.Delete(leader.Key.Memory));
+        return new ResignResponse { Header = call.Header(result.Revision) };
+    }
+
+    public static async Task<LeaderResponse> LeaderAsync(LeaderRequest request, EndpointCall call)
+    {
+        var found = await new LockLine(request.Name, call).OwnerAsync(call.Aborted);
+        return found.Entry is { } leader
+            ? Response(leader, found.Revision, call)
+            : throw EtcdErrors.Of(StatusCode.Unknown, "election: no leader");
+    }
+
+    public static async Task ObserveAsync(
+        CallStream<LeaderRequest, LeaderResponse> stream, EndpointCall call, CancellationToken stop)
+    {
+        var line = new LockLine((await stream.ReadAsync(stop) ?? new LeaderRequest()).Name, call);
+        for (var told = 0L; ;)
+        {
+            var found = await line.OwnerAsync(stop);
+            if (found.Entry is not { } leader)
+            {
+                await line.WaitForChangeAsync(line.Keys, ChangeKind.Put, found.Revision, stop);
+                continue;
+            }
+
+            if (leader.ModRevision != told) await stream.WriteAsync(Response(leader, found.Revision, call));
+            told = await FollowAsync(leader, found.Revision, stream, call, stop);
+        }
+    }
+
+    // Sends the leader's proclamations until its key is gone, and returns the revision of the last one.
+    private static async Task<long> FollowAsync(
+        KeyValueEntry leader, long after, CallStream<LeaderRequest, LeaderResponse> stream, EndpointCall call,
+        CancellationToken stop)
+    {
+        using var part = call.Part();
+        var (query, told) = (new WatchQuery(leader.Key) { From = after + 1 }, leader.ModRevision);
+        try
+        {
+            await foreach (var (revision, changes) in part.Store.WatchAsync(query, stop))
+            {
+                if (changes is not [{ IsDelete: false } change]) break;
+
+                await stream.WriteAsync(Response(change.Entry, told = revision, call));
+                part.Release(part.Held);
+            }
+        }
+        catch (EtcdStoreException lost) when (lost.Error == EtcdError.Compacted)
+        {
+            // The caller reads the current leader next.
+        }
+
+        return told;
+    }
+
+    private static LeaderResponse Response(KeyValueEntry leader, long revision, EndpointCall call) =>
+        new() { Header = call.Header(revision), Kv = KeyResponses.Entry(leader) };
+
+    private static Task<TransactionResult> AsLeaderAsync(
+        LeaderKey? leader, EndpointCall call, Func<LeaderKey, Operation> operation)
+    {
+        if (leader is null) throw EtcdErrors.Of(StatusCode.Unknown, "\"leader\" field must be provided");
+        if (leader.Key.IsEmpty) throw EtcdErrors.EmptyKey;
+
+        var transaction = new Transaction
+        {
+            If = [Condition.Exists(leader.Key.Memory), LockLine.CreatedAt(leader.Key.Memory, leader.Rev)],
+            Then = [operation(leader)],
+        };
+        return call.Store.TransactAsync(transaction, ReadConsistency.Linearizable, call.Aborted);
+    }
+}

@@ -1,0 +1,41 @@
+using RaftAkka.Etcd.Calls;
+using RaftAkka.Etcd.Proto;
+using RaftAkka.Protocol;
+
+namespace RaftAkka.Etcd.Services;
+
+/// <summary>The service <c>etcdserverpb.KV</c>.</summary>
+internal static class KeyService
+{
+    public static async Task<RangeResponse> RangeAsync(RangeRequest request, EndpointCall call)
+    {
+        var result = await call.Store.RangeAsync(
+            KeyRequests.Range(request), Reads(request.Serializable), call.Aborted);
+        return KeyResponses.Range(result, call.Header(result.Revision));
+    }
+
+    public static async Task<PutResponse> PutAsync(PutRequest request, EndpointCall call)
+    {
+        var result = await call.Store.PutAsync(KeyRequests.Put(request), call.Aborted);
+        return KeyResponses.Put(result, call.Header(result.KeyVersion.ModRevision));
+    }
+
+    public static async Task<DeleteRangeResponse> DeleteAsync(DeleteRangeRequest request, EndpointCall call)
+    {
+        var result = await call.Store.DeleteAsync(KeyRequests.Delete(request), call.Aborted);
+        return KeyResponses.Delete(result, call.Header(result.Revision));
+    }
+
+    public static async Task<TxnResponse> TransactAsync(TxnRequest request, EndpointCall call)
+    {
+        var result = await call.Store.TransactAsync(
+            KeyRequests.Transaction(request), Reads(KeyRequests.IsSerializable(request)), call.Aborted);
+        return KeyResponses.Transaction(result, call.Header(result.Revision));
+    }
+
+    public static async Task<CompactionResponse> CompactAsync(CompactionRequest request, EndpointCall call) =>
+        new() { Header = call.Header(await call.Store.CompactAsync(request.Revision, call.Aborted)) };
+
+    private static ReadConsistency Reads(bool isSerializable) =>
+        isSerializable ? ReadConsistency.Stale : ReadConsistency.Linearizable;
+}

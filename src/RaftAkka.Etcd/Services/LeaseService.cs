@@ -1,0 +1,101 @@
+using System.Threading.Channels;
+using RaftAkka.Etcd.Calls;
+using RaftAkka.Etcd.Proto;
+using RaftAkka.KeyValue.Data;
+
+namespace RaftAkka.Etcd.Services;
+
+/// <summary>The service <c>etcdserverpb.Lease</c>.</summary>
+internal static class LeaseService
+{
+    // etcd's minimum with its default election timeout.
+    private const long SecondsMin = 2;
+
+    // A client renews all its leases on one stream. Renewals in flight together share a write to the disk.
+    private const int RenewalsInFlightMax = 256;
+
+    public static async Task<LeaseGrantResponse> GrantAsync(LeaseGrantRequest request, EndpointCall call)
+    {
+        if (request.TTL > KeyValueLimits.TimeToLiveMax.TotalSeconds) throw EtcdErrors.LeaseTooLong;
+
+        var seconds = Math.Max(SecondsMin, request.TTL);
+        var (revision, id) =
+            await call.Store.GrantAsync(new LeaseId(request.ID), TimeSpan.FromSeconds(seconds), call.Aborted);
+        return new LeaseGrantResponse { Header = call.Header(revision), ID = id.Value, TTL = seconds };
+    }
+
+    public static async Task<LeaseRevokeResponse> RevokeAsync(LeaseRevokeRequest request, EndpointCall call) =>
+        new() { Header = call.Header(await call.Store.RevokeAsync(new LeaseId(request.ID), call.Aborted)) };
+
+    public static async Task<LeaseTimeToLiveResponse> TimeToLiveAsync(
+        LeaseTimeToLiveRequest request, EndpointCall call)
+    {
+        var (revision, found) = await call.Store.GetLeaseAsync(new LeaseId(request.ID), request.Keys, call.Aborted);
+        var response = new LeaseTimeToLiveResponse { Header = call.Header(revision), ID = request.ID, TTL = -1 };
+        if (found is null) return response;
+
+        response.TTL = Math.Max(0, (long)found.Lease.Remaining.TotalSeconds);
+        response.GrantedTTL = Seconds(found.Lease.TimeToLive);
+        if (request.Keys) response.Keys.AddRange(found.Keys.Select(KeyResponses.Bytes));
+        return response;
+    }
+
+    public static async Task<LeaseLeasesResponse> ListAsync(LeaseLeasesRequest _, EndpointCall call)
+    {
+        var (revision, leases) = await call.Store.ListLeasesAsync(call.Aborted);
+        return new LeaseLeasesResponse
+        {
+            Header = call.Header(revision),
+            Leases = { leases.Select(lease => new LeaseStatus { ID = lease.Value }) },
+        };
+    }
+
+    public static async Task KeepAliveAsync(
+        CallStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse> stream, EndpointCall call, CancellationToken stop)
+    {
+        var renewals = Channel.CreateBounded<Task<LeaseKeepAliveResponse>>(RenewalsInFlightMax);
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var reading = ReadAsync(ended.Token);
+        try
+        {
+            await foreach (var renewal in renewals.Reader.ReadAllAsync(stop))
+                await stream.WriteAsync(await renewal);
+        }
+        finally
+        {
+            await ended.CancelAsync();
+            await reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        await reading;
+
+        async Task ReadAsync(CancellationToken token)
+        {
+            try
+            {
+                while (await stream.ReadAsync(token) is { } request)
+                    await renewals.Writer.WriteAsync(RenewAsync(request.ID, call, token), token);
+            }
+            finally
+            {
+                renewals.Writer.Complete();
+            }
+        }
+    }
+
+    private static async Task<LeaseKeepAliveResponse> RenewAsync(long id, EndpointCall call, CancellationToken stop)
+    {
+        using var part = call.Part();
+        part.Reserve(1024);
+        var (revision, time) = await part.Store.RenewAsync(new LeaseId(id), stop);
+        return new LeaseKeepAliveResponse
+        {
+            Header = call.Header(revision),
+            ID = id,
+            TTL = time is { } granted ? Seconds(granted) : 0,
+        };
+    }
+
+    // A native client can grant less than a second, and 0 would say that the lease has expired.
+    private static long Seconds(TimeSpan time) => Math.Max(1, (long)time.TotalSeconds);
+}

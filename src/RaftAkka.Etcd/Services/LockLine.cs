@@ -1,0 +1,103 @@
+using System.Globalization;
+using System.Text;
+using Google.Protobuf;
+using RaftAkka.Etcd.Calls;
+using RaftAkka.KeyValue.Data;
+using RaftAkka.KeyValue.Etcd;
+using RaftAkka.Protocol;
+
+namespace RaftAkka.Etcd.Services;
+
+/// <summary>
+/// The line for a lock or an election, with the keys that etcd's own clients use: <c>NAME/LEASE</c>. The key
+/// that was created first is the owner.
+/// </summary>
+internal sealed class LockLine(ByteString name, EndpointCall call)
+{
+    private static readonly TimeSpan DefaultTimeToLive = TimeSpan.FromSeconds(60);
+
+    private readonly byte[] _prefix = [.. name.Span, (byte)'/'];
+
+    public KeyRange Keys => KeyRange.Prefix(_prefix);
+
+    private RangeQuery Oldest => new(Keys) { SortBy = RangeSort.CreateRevision, Limit = 1 };
+
+    public static Condition CreatedAt(ReadOnlyMemory<byte> key, long revision) =>
+        Condition.Compare(KeyRange.Key(key), ConditionTarget.CreateRevision, Comparison.Equal, revision);
+
+    public async Task<RangeResult> OwnerAsync(CancellationToken stop)
+    {
+        using var part = call.Part();
+        return await part.Store.RangeAsync(Oldest, ReadConsistency.Linearizable, stop);
+    }
+
+    /// <summary>Joins the line, or keeps the lease's place in it, and waits until it is the first.</summary>
+    /// <param name="lease">The lease; 0 for a new one of a minute.</param>
+    /// <param name="value">The value of the key.</param>
+    /// <param name="stop">Ends the wait, and leaves the line.</param>
+    /// <returns>The own key, or null if it was deleted meanwhile; and the store's revision.</returns>
+    public async Task<(KeyValueEntry? Own, long Revision)> AcquireAsync(
+        long lease, ByteString value, CancellationToken stop)
+    {
+        if (lease == 0) lease = (await call.Store.GrantAsync(LeaseId.None, DefaultTimeToLive, stop)).Id.Value;
+        byte[] key = [.. _prefix, .. Encoding.ASCII.GetBytes(Hexadecimal(lease))];
+        var (put, get) = (Operation.Put(key, value.Memory, new LeaseId(lease)), Operation.Get(key));
+        var join = new Transaction
+        {
+            If = [Condition.HasValue(key, value.Memory)],
+            Then = [get, Operation.Range(Oldest)],
+            Else = [put, get, Operation.Range(Oldest)],
+        };
+
+        // Without the token: a key whose put is withdrawn too late would stay in the line.
+        var joined = await call.Store.TransactAsync(join, ReadConsistency.Linearizable, CancellationToken.None);
+        var own = ((RangeResult)joined.Results[^2]).Entry!;
+        if (((RangeResult)joined.Results[^1]).Entry!.CreateRevision == own.CreateRevision)
+            return (own, joined.Revision);
+
+        try
+        {
+            return await WaitAsync(own, stop);
+        }
+        catch (Exception) when (!call.Backend.Stopping.IsCancellationRequested)
+        {
+            var leave = new Transaction { If = [CreatedAt(key, own.CreateRevision)], Then = [Operation.Delete(key)] };
+            await call.Store.TransactAsync(leave, ReadConsistency.Linearizable, CancellationToken.None);
+            throw;
+        }
+    }
+
+    /// <summary>Waits for a change after a revision, or until the history no longer shows one.</summary>
+    public async Task WaitForChangeAsync(KeyRange keys, ChangeKind only, long after, CancellationToken stop)
+    {
+        using var part = call.Part();
+        try
+        {
+            await part.Store.WatchAsync(new WatchQuery(keys) { From = after + 1, Only = only }, stop)
+                .AnyAsync(revision => revision.Changes.Count > 0, stop);
+        }
+        catch (EtcdStoreException lost) when (lost.Error == EtcdError.Compacted)
+        {
+            // The caller reads the current state next.
+        }
+    }
+
+    // As Go writes it: with a sign, not as the two's complement.
+    private static string Hexadecimal(long lease) =>
+        (lease < 0 ? "-" : "") + unchecked(lease < 0 ? -lease : lease).ToString("x", CultureInfo.InvariantCulture);
+
+    private async Task<(KeyValueEntry? Own, long Revision)> WaitAsync(KeyValueEntry own, CancellationToken stop)
+    {
+        var ahead = Oldest with { Descending = true, KeysOnly = true, MaxCreateRevision = own.CreateRevision - 1 };
+        var look = new Transaction { If = [CreatedAt(own.Key, own.CreateRevision)], Then = [Operation.Range(ahead)] };
+        while (true)
+        {
+            using var part = call.Part();
+            var found = await part.Store.TransactAsync(look, ReadConsistency.Linearizable, stop);
+            if (!found.Succeeded) return (null, found.Revision);
+            if (((RangeResult)found.Results[0]).Entry is not { } previous) return (own, found.Revision);
+
+            await WaitForChangeAsync(previous.Key, ChangeKind.Delete, found.Revision, stop);
+        }
+    }
+}

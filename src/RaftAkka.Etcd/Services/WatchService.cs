@@ -1,0 +1,240 @@
+using System.Collections.Concurrent;
+using Google.Protobuf;
+using Grpc.Core;
+using RaftAkka.Access;
+using RaftAkka.Etcd.Calls;
+using RaftAkka.Etcd.Proto;
+using RaftAkka.KeyValue.Data;
+using RaftAkka.KeyValue.Etcd;
+
+namespace RaftAkka.Etcd.Services;
+
+/// <summary>One stream of the service <c>etcdserverpb.Watch</c>, with its watchers.</summary>
+internal sealed class WatchService : IDisposable
+{
+    private const long NoWatcher = -1;
+    private const int WatcherBytes = 4 * 1024;
+
+    // As in etcd, a request for progress gets no response while a watcher is far behind.
+    private static readonly TimeSpan ProgressTimeout = TimeSpan.FromSeconds(3);
+
+    private readonly EndpointCall _call;
+    private readonly WatchResponses _responses;
+    private readonly MemoryBudget _events;
+    private readonly CancellationTokenSource _ended;
+    private readonly ProgressRequests _progress = new();
+    private readonly ConcurrentDictionary<long, Running> _watchers = new();
+    private readonly TaskCompletionSource _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private long _nextId;
+
+    private WatchService(CallStream<WatchRequest, WatchResponse> stream, EndpointCall call, CancellationToken stop)
+    {
+        (_call, _responses) = (call, new WatchResponses(stream));
+
+        // A client that does not read can hold only this part, and the other streams go on.
+        _events = new MemoryBudget(call.Backend.Streams.Max / 2, call.Backend.Streams);
+        _ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
+    }
+
+    public static async Task WatchAsync(
+        CallStream<WatchRequest, WatchResponse> stream, EndpointCall call, CancellationToken stop)
+    {
+        using var service = new WatchService(stream, call, stop);
+        var reading = service.ReadAsync(stream);
+        try
+        {
+            await await Task.WhenAny(service._failed.Task, reading);
+        }
+        finally
+        {
+            await service._ended.CancelAsync();
+            await reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.WhenAll(service._watchers.Values.Select(watcher => watcher.Done));
+        }
+    }
+
+    public void Dispose()
+    {
+        _ended.Dispose();
+        _responses.Dispose();
+    }
+
+    private async Task ReadAsync(CallStream<WatchRequest, WatchResponse> stream)
+    {
+        while (await stream.ReadAsync(_ended.Token) is { } request)
+        {
+            if (request.CreateRequest is { } create) await CreateAsync(create);
+            if (request.CancelRequest is { } cancel) await CancelAsync(cancel.WatchId);
+            if (request.ProgressRequest is not null) await ReportProgressAsync();
+        }
+
+        // The watchers outlast the requests: the JSON gateway's clients send only one.
+        await Task.Delay(Timeout.Infinite, _ended.Token);
+    }
+
+    private async Task CreateAsync(WatchCreateRequest request)
+    {
+        var key = request.Key.IsEmpty ? ByteString.CopyFrom(0) : request.Key;
+        var keys = KeyRequests.Keys(key, request.RangeEnd);
+        var cost = WatcherBytes + (EndpointCall.Copies * request.CalculateSize());
+        var (revision, refusal) = (_call.Backend.Member.Revision, (string?)null);
+        try
+        {
+            using var part = _call.Part();
+            revision = await part.Store.RevisionAsync(keys, _ended.Token);
+            refusal = RefusalOf(request, keys);
+            if (refusal is null) _call.Reserve(cost);
+        }
+        catch (Exception failure) when (EtcdErrors.From(failure) is { StatusCode: not StatusCode.Unavailable } error)
+        {
+            refusal = ReasonOf(error);
+        }
+
+        var response = new WatchResponse { Header = _call.Header(revision), Created = true };
+        if (refusal is not null)
+        {
+            (response.WatchId, response.Canceled, response.CancelReason) = (NoWatcher, true, refusal);
+            await _responses.WriteAsync(response, _ended.Token);
+            return;
+        }
+
+        var id = response.WatchId = request.WatchId != 0 ? request.WatchId : NewId();
+        await _responses.WriteAsync(response, _ended.Token);
+
+        var memory = _call.Part(_events);
+        var from = request.StartRevision > 0 ? request.StartRevision : revision + 1;
+        var running = new Running(new EtcdWatcher(id, request, from, memory), memory, cost, _ended.Token);
+        _watchers[id] = running;
+        running.Done = RunAsync(id, running, keys);
+    }
+
+    private string? RefusalOf(WatchCreateRequest request, KeyRange keys) =>
+        request.StartRevision < 0 ? EtcdErrors.CompactedText
+        : !keys.EndsAfter(keys.First.Span) ? "mvcc: watcher range is empty"
+        : request.WatchId != 0 && _watchers.ContainsKey(request.WatchId)
+            ? "mvcc: duplicate watch ID provided on the WatchStream"
+        : null;
+
+    // Go's client compares the reason with its own text for the error.
+    private static string ReasonOf(RpcException error) =>
+        $"rpc error: code = {error.StatusCode} desc = {error.Status.Detail}";
+
+    private long NewId()
+    {
+        while (_watchers.ContainsKey(_nextId)) _nextId++;
+        return _nextId++;
+    }
+
+    private async Task RunAsync(long id, Running running, KeyRange keys)
+    {
+        try
+        {
+            if (await WatchAsync(running, keys) is not { } last) return;
+
+            last.WatchId = id;
+            await _responses.WriteAsync(last, _ended.Token);
+            running.HasSentEnd = true;
+        }
+        catch (Exception failure)
+        {
+            _failed.TrySetException(failure);
+        }
+        finally
+        {
+            running.Dispose();
+            _call.Release(running.Cost);
+            _watchers.TryRemove(new KeyValuePair<long, Running>(id, running));
+        }
+    }
+
+    // Returns the last response of a watcher that the store has ended.
+    private async Task<WatchResponse?> WatchAsync(Running running, KeyRange keys)
+    {
+        try
+        {
+            await running.Watcher.RunAsync(keys, _responses, _progress, running.Stopping);
+            return null;
+        }
+        catch (OperationCanceledException) when (running.Stopping.IsCancellationRequested)
+        {
+            return null;
+        }
+        catch (EtcdStoreException lost) when (lost.Error == EtcdError.Compacted)
+        {
+            return new() { Header = _call.Header(0), Canceled = true, CompactRevision = lost.CompactRevision };
+        }
+        catch (Exception failure) when (EtcdErrors.From(failure) is { StatusCode: not StatusCode.Unavailable } error)
+        {
+            return new() { Header = _call.Header(0), Canceled = true, CancelReason = ReasonOf(error) };
+        }
+    }
+
+    private async Task CancelAsync(long id)
+    {
+        if (!_watchers.TryGetValue(id, out var running)) return;
+
+        running.Dispose();
+        await running.Done;
+        if (running.HasSentEnd) return;
+
+        var header = _call.Header(_call.Backend.Member.Revision);
+        await _responses.WriteAsync(new WatchResponse { Header = header, WatchId = id, Canceled = true }, _ended.Token);
+    }
+
+    private async Task ReportProgressAsync()
+    {
+        _call.Require(Roles.Read);
+        if (_call.Backend.Member.View.Leader is null) return;
+
+        // Every response names the store's revision, so it needs no right to a key.
+        var current = await new EtcdStore(_call.Backend.Client).RevisionAsync(KeyRange.All, _ended.Token);
+        var revision = await _responses.PauseAsync(current, _ended.Token);
+        try
+        {
+            // A client would continue after this revision, which is before the start of such a watcher.
+            var watchers = _watchers.Values;
+            if (watchers.Any(running => running.Watcher.From > revision + 1)) return;
+
+            var arrived = Task.WhenAll(watchers.Select(running => running.Watcher.Cursor.ReachAsync(revision)));
+            if (!arrived.IsCompleted) _progress.Request();
+            await arrived.WaitAsync(ProgressTimeout, _ended.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (arrived.IsCompleted)
+                await _responses.WriteAsync(new() { Header = _call.Header(revision), WatchId = NoWatcher }, _ended.Token);
+        }
+        finally
+        {
+            _responses.Resume();
+        }
+    }
+
+    private sealed class Running : IDisposable
+    {
+        private readonly EndpointCall _memory;
+        private readonly CancellationTokenSource _stop = new();
+        private readonly CancellationTokenRegistration _ended;
+
+        public Running(EtcdWatcher watcher, EndpointCall memory, long cost, CancellationToken ended)
+        {
+            (Watcher, _memory, Cost) = (watcher, memory, cost);
+            _ended = ended.Register(_stop.Cancel);
+        }
+
+        public EtcdWatcher Watcher { get; }
+
+        public long Cost { get; }
+
+        public CancellationToken Stopping => _stop.Token;
+
+        public Task Done { get; set; } = Task.CompletedTask;
+
+        public bool HasSentEnd { get; set; }
+
+        // A source without a timer needs no disposal, so both the stream and the watcher can call this.
+        public void Dispose()
+        {
+            _ended.Unregister();
+            _stop.Cancel();
+            _memory.Dispose();
+        }
+    }
+}

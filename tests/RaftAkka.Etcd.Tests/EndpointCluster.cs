@@ -1,0 +1,134 @@
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using RaftAkka.Etcd.Configuration;
+using RaftAkka.Hosting;
+using RaftAkka.KeyValue;
+using RaftAkka.Testing;
+using RaftAkka.Tool.Certificates;
+using RaftAkka.Tool.Up;
+
+namespace RaftAkka.Etcd.Tests;
+
+/// <summary>Servers with etcd endpoints, each in an application of its own in this process.</summary>
+public class EndpointCluster : IAsyncLifetime
+{
+    private readonly string _directory = Directory.CreateTempSubdirectory("raftakka-etcd-").FullName;
+    private readonly List<EtcdCaller> _callers = [];
+    private readonly IHost?[] _hosts;
+    private readonly IReadOnlyList<int> _ports;
+
+    public EndpointCluster()
+        : this(servers: 1)
+    {
+    }
+
+    internal EndpointCluster(int servers) =>
+        (_hosts, _ports) = (new IHost[servers], FreePorts.Find(2 * servers));
+
+    /// <summary>The access rules, in HOCON; null for a cluster without TLS.</summary>
+    internal string? Rules { get; init; }
+
+    internal Action<EtcdOptions>? Configure { get; init; }
+
+    /// <summary>A native client.</summary>
+    internal IKeyValueClient Native => _hosts[0]!.Services.GetRequiredService<IKeyValueClient>();
+
+    private CertificateDirectory Certificates => new(_directory, TimeProvider.System);
+
+    public async Task InitializeAsync()
+    {
+        if (Rules is not null)
+        {
+            Certificates.CreateAuthority("tests", TimeSpan.FromDays(100));
+            Certificates.Issue("server", ["127.0.0.1"], TimeSpan.FromDays(100));
+        }
+
+        await File.WriteAllTextAsync(Path.Combine(_directory, "raft.conf"), Rules is null ? "raft {}" : $$"""
+            raft.tls {
+              enabled = on, certificate = "server.pem", key = "server.key", authorities = ["ca.pem"]
+              key-policy = "RaftAkka.KeyValue.KeyValuePolicy, RaftAkka.KeyValue"
+              access = [{ names = ["CN=server"], roles = [peer] }, {{Rules}}]
+            }
+            """);
+        await Task.WhenAll(Enumerable.Range(0, _hosts.Length).Select(StartAsync));
+    }
+
+    public async Task DisposeAsync()
+    {
+        foreach (var caller in _callers) caller.Dispose();
+        await Task.WhenAll(Enumerable.Range(0, _hosts.Length).Select(StopAsync));
+        Directory.Delete(_directory, recursive: true);
+    }
+
+    internal string AddressOf(int server) => $"127.0.0.1:{_ports[_hosts.Length + server]}";
+
+    /// <summary>Connects without TLS.</summary>
+    internal EtcdCaller Connect(int server = 0) => Keep(new EtcdCaller($"http://{AddressOf(server)}", new()));
+
+    /// <summary>Connects with TLS, and with the certificate of a name unless it is null.</summary>
+    internal EtcdCaller ConnectAs(string? name, int server = 0)
+    {
+        var authority = X509CertificateLoader.LoadCertificateFromFile(Certificates.CertificateOf("ca"));
+        var tls = new SslClientAuthenticationOptions
+        {
+            CertificateChainPolicy = new X509ChainPolicy
+            {
+                TrustMode = X509ChainTrustMode.CustomRootTrust,
+                CustomTrustStore = { authority },
+                RevocationMode = X509RevocationMode.NoCheck,
+            },
+        };
+        if (name is not null)
+        {
+            var (certificate, key) = (Certificates.CertificateOf(name), Certificates.KeyOf(name));
+            if (!File.Exists(certificate)) Certificates.Issue(name, [], TimeSpan.FromDays(100));
+            using var read = X509Certificate2.CreateFromPemFile(certificate, key);
+            tls.ClientCertificates = [X509CertificateLoader.LoadPkcs12(read.Export(X509ContentType.Pkcs12), null)];
+        }
+
+        return Keep(new EtcdCaller($"https://{AddressOf(server)}", tls));
+    }
+
+    /// <summary>Waits until one of some callers, one for each server, reaches the leader.</summary>
+    internal static Task<int> LeaderAsync(IEnumerable<EtcdCaller> callers) => Within.Eventually(
+        "a leader",
+        async () => Array.FindIndex(
+            await Task.WhenAll(callers.Select(one => one.Maintenance.StatusAsync(new()).ResponseAsync)),
+            status => status.Leader == status.Header.MemberId),
+        leader => leader >= 0);
+
+    /// <summary>Ends a server without a transfer of its leadership.</summary>
+    internal async Task StopAsync(int server)
+    {
+        if (Interlocked.Exchange(ref _hosts[server], null) is IAsyncDisposable host) await host.DisposeAsync();
+    }
+
+    private EtcdCaller Keep(EtcdCaller caller)
+    {
+        _callers.Add(caller);
+        return caller;
+    }
+
+    private Task StartAsync(int server)
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        builder.Services
+            .AddRaft(raft =>
+            {
+                (raft.Cluster, raft.Server) = ("tests", $"n{server}");
+                for (var at = 0; at < _hosts.Length; at++) raft.Members[$"n{at}"] = $"127.0.0.1:{_ports[at]}";
+                raft.DataDirectory = Path.Combine(_directory, $"n{server}");
+                raft.ConfigFile = Path.Combine(_directory, "raft.conf");
+                raft.StateMachine = () => new KeyValueMachine();
+            })
+            .AddTypedClient<IKeyValueClient, KeyValueClient>()
+            .AddEtcdEndpoint(etcd =>
+            {
+                (etcd.Listen, etcd.Timeout) = (AddressOf(server), Within.Deadline);
+                Configure?.Invoke(etcd);
+            });
+        return (_hosts[server] = builder.Build()).StartAsync();
+    }
+}

@@ -1,0 +1,124 @@
+using Grpc.Core;
+using RaftAkka.Settings;
+using RaftAkka.Testing;
+using static RaftAkka.Etcd.Tests.EtcdCaller;
+
+namespace RaftAkka.Etcd.Tests;
+
+public sealed class EtcdClusterTests : IAsyncLifetime
+{
+    private EndpointCluster _cluster = null!;   // Each test starts its own.
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => _cluster.DisposeAsync();
+
+    [Fact]
+    public async Task Members_agree_on_their_state_and_pass_on_leadership()
+    {
+        var callers = await StartThreeAsync();
+        Assert.Equal(1, (await callers[0].Keys.RangeAsync(Prefix("a"))).Header.Revision);
+        var revision = await callers[0].PutAsync("a");
+
+        var members = await Within.Eventually(
+            "all members answer", async () => (await callers[1].Cluster.MemberListAsync(new())).Members,
+            listed => listed.All(member => member.ClientURLs.Count > 0));
+        var hashes = await Task.WhenAll(
+            callers.Select(one => one.Maintenance.HashKVAsync(new() { Revision = revision }).ResponseAsync));
+        var leader = await EndpointCluster.LeaderAsync(callers);
+        var next = (leader + 1) % 3;
+
+        Assert.Equal($"http://{_cluster.AddressOf(2)}", members[2].ClientURLs.Single());
+        Assert.Equal(members.Select(member => member.ID), hashes.Select(hash => hash.Header.MemberId));
+        Assert.Single(hashes.DistinctBy(hash => hash.Hash));
+        Assert.Empty((await callers[0].Maintenance.AlarmAsync(new())).Alarms);
+
+        await callers[leader].Maintenance.MoveLeaderAsync(new() { TargetID = members[next].ID });
+
+        Assert.Equal(members[next].ID, (await callers[next].Maintenance.StatusAsync(new())).Leader);
+    }
+
+    [Fact]
+    public async Task Writes_and_watches_outlast_the_leader_and_each_write_is_applied_once()
+    {
+        var callers = await StartThreeAsync();
+        var leader = await EndpointCluster.LeaderAsync(callers);
+        var etcd = callers[(leader + 1) % 3];
+        using var watch = etcd.Watch();
+        using var strict = etcd.Watch(new Metadata { { "hasleader", "true" } });
+        await watch.CreateAsync("count");
+        await strict.CreateAsync("nothing");
+        var lost = new TaskCompletionSource();
+        var writers = Enumerable.Range(0, 16).Select(async _ =>
+        {
+            var puts = 0;
+            for (; puts == 0 || !lost.Task.IsCompleted; puts++) await etcd.PutAsync("count");
+            return puts;
+        }).ToList();
+        var events = await watch.EventsAsync(50);
+
+        await _cluster.StopAsync(leader);
+        await etcd.PutAsync("after");
+        lost.SetResult();
+
+        var acknowledged = (await Task.WhenAll(writers)).Sum();
+        events.AddRange(await watch.EventsAsync(acknowledged - events.Count));
+        Assert.Equal(acknowledged, (await etcd.Keys.RangeAsync(Prefix("count"))).Kvs[0].Version);
+        Assert.Equal(Enumerable.Range(1, acknowledged), events.Select(one => (int)one.Kv.Version));
+
+        await _cluster.StopAsync((leader + 2) % 3);
+
+        Assert.Equal("Unavailable: etcdserver: no leader", await ErrorOf(strict.NextAsync()));
+        Assert.Equal("""503 {"health":"false","reason":"RAFT NO LEADER"}""", await etcd.GetAsync("/health"));
+        Assert.Contains("etcdserver: no leader", (await etcd.Maintenance.StatusAsync(new())).Errors);
+    }
+
+    [Fact]
+    public async Task Answers_and_slow_watchers_stay_within_the_memory()
+    {
+        _cluster = new EndpointCluster(servers: 1) { Configure = etcd => etcd.MemoryMax = 32 << 20 };
+        await _cluster.InitializeAsync();
+        var (etcd, value) = (_cluster.Connect(), new string('v', 500_000));
+        using var slow = _cluster.Connect().Watch();
+        using var fast = etcd.Watch();
+        for (var watcher = 0; watcher < 10; watcher++) await slow.CreateAsync("large/");
+        await fast.CreateAsync("large/");
+
+        for (var key = 0; key < 20; key++)
+        {
+            await etcd.PutAsync($"large/{key}", value);
+            Assert.Single(await fast.EventsAsync(1));
+        }
+
+        Assert.Equal(200, (await slow.EventsAsync(200)).Count);
+        Assert.StartsWith("ResourceExhausted: raftakka: ", await ErrorOf(etcd.Keys.RangeAsync(Prefix("large/"))));
+        Assert.Equal(5, (await etcd.Keys.RangeAsync(new(Prefix("large/")) { Limit = 5 })).Kvs.Count);
+    }
+
+    [Fact]
+    public async Task Invalid_options_fail_the_start()
+    {
+        _cluster = new EndpointCluster(servers: 1) { Configure = etcd => (etcd.Listen, etcd.Version) = ("2379", "4") };
+
+        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(_cluster.InitializeAsync);
+
+        Assert.Contains("raft.etcd.listen is '2379', which has no port", refused.Message);
+        Assert.Contains("raft.etcd.version is '4'", refused.Message);
+    }
+
+    [Fact]
+    public async Task A_cluster_with_TLS_has_a_plain_endpoint_if_told_so()
+    {
+        _cluster = new EndpointCluster(servers: 1) { Rules = "", Configure = etcd => etcd.Insecure = true };
+        await _cluster.InitializeAsync();
+
+        Assert.Equal(2, await _cluster.Connect().PutAsync("plain"));
+    }
+
+    private async Task<EtcdCaller[]> StartThreeAsync()
+    {
+        _cluster = new EndpointCluster(servers: 3);
+        await _cluster.InitializeAsync();
+        return [.. Enumerable.Range(0, 3).Select(_cluster.Connect)];
+    }
+}

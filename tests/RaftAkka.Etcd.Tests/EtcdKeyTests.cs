@@ -1,0 +1,124 @@
+using dotnet_etcd;
+using Etcdserverpb;
+using Grpc.Core;
+using RaftAkka.KeyValue;
+using static RaftAkka.Etcd.Tests.EtcdCaller;
+
+namespace RaftAkka.Etcd.Tests;
+
+[CollectionDefinition(nameof(OneServer))]
+public sealed class OneServer : ICollectionFixture<EndpointCluster>;
+
+[Collection(nameof(OneServer))]
+public sealed class EtcdKeyTests(EndpointCluster cluster)
+{
+    private readonly EtcdCaller _etcd = cluster.Connect();
+
+    [Fact]
+    public async Task Dotnet_etcd_and_a_native_client_see_the_same_values_and_revisions()
+    {
+        using var client = new EtcdClient(
+            $"http://{cluster.AddressOf(0)}",
+            configureChannelOptions: options => options.Credentials = ChannelCredentials.Insecure);
+
+        var put = await client.PutAsync("same/a", "from etcd");
+        var native = await cluster.Native.PutAsync("same/b", "native");
+
+        Assert.Equal(put.Header.Revision, (await cluster.Native.GetAsync("same/a"))!.ModRevision);
+        Assert.Equal(native.ModRevision, (await client.GetAsync("same/b")).Kvs[0].ModRevision);
+        Assert.Equal(["from etcd", "native"], (await client.GetRangeValAsync("same/")).Values);
+        Assert.Equal(2, (await client.DeleteRangeAsync("same/")).Deleted);
+    }
+
+    [Fact]
+    public async Task A_range_beyond_a_page_of_the_store_is_whole()
+    {
+        var value = new string('v', 300_000);
+        await Task.WhenAll(Enumerable.Range(0, 8).Select(number => _etcd.PutAsync($"whole/{number}", value)));
+
+        var all = await _etcd.Keys.RangeAsync(Prefix("whole/"));
+        var some = await _etcd.Keys.RangeAsync(new RangeRequest(Prefix("whole/")) { Limit = 5 });
+
+        Assert.Equal((8, 8, false), (all.Kvs.Count(one => one.Value.Length == 300_000), all.Count, all.More));
+        Assert.Equal((5, 8, true), (some.Kvs.Count, some.Count, some.More));
+    }
+
+    [Fact]
+    public async Task A_transaction_compares_and_returns_previous_values()
+    {
+        var revision = await _etcd.PutAsync("txn/a", "old");
+        var update = new TxnRequest
+        {
+            Compare =
+            {
+                new Compare { Key = Bytes("txn/a"), Target = Compare.Types.CompareTarget.Mod, ModRevision = revision },
+            },
+            Success = { new RequestOp { RequestPut = new(Put("txn/a", "new")) { PrevKv = true } } },
+            Failure = { new RequestOp { RequestRange = Prefix("txn/") } },
+        };
+
+        var (first, second) = (await _etcd.Keys.TxnAsync(update), await _etcd.Keys.TxnAsync(update));
+
+        Assert.Equal((true, Bytes("old")), (first.Succeeded, first.Responses[0].ResponsePut.PrevKv.Value));
+        Assert.Equal((false, Bytes("new")), (second.Succeeded, second.Responses[0].ResponseRange.Kvs[0].Value));
+    }
+
+    [Fact]
+    public async Task Errors_have_the_codes_and_texts_of_etcd()
+    {
+        var (keys, put) = (_etcd.Keys, new RequestOp { RequestPut = Put("errors") });
+
+        Assert.Equal("InvalidArgument: etcdserver: key is not provided", await ErrorOf(keys.PutAsync(Put(""))));
+        Assert.Equal(
+            "NotFound: etcdserver: requested lease not found", await ErrorOf(keys.PutAsync(Put("errors", "", 7))));
+        Assert.Equal(
+            "InvalidArgument: etcdserver: key not found",
+            await ErrorOf(keys.PutAsync(new(Put("errors")) { IgnoreValue = true })));
+        Assert.Equal(
+            "InvalidArgument: etcdserver: request is too large",
+            await ErrorOf(keys.PutAsync(Put("errors", new string('v', 1_600_000)))));
+        Assert.Equal(
+            "InvalidArgument: etcdserver: duplicate key given in txn request",
+            await ErrorOf(keys.TxnAsync(new() { Success = { put, put } })));
+        Assert.Equal(
+            "InvalidArgument: etcdserver: too many operations in txn request",
+            await ErrorOf(keys.TxnAsync(new() { Success = { Enumerable.Repeat(put, 129) } })));
+        Assert.Equal(
+            "OutOfRange: etcdserver: mvcc: required revision is a future revision",
+            await ErrorOf(keys.RangeAsync(new(Prefix("errors")) { Revision = 1L << 40 })));
+        Assert.Equal(0, await _etcd.CountAsync("errors"));
+    }
+
+    [Fact]
+    public async Task Requests_beyond_the_limits_are_refused()
+    {
+        var put = new RequestOp { RequestPut = Put("deep") };
+
+        await _etcd.Keys.TxnAsync(Nested(put, depth: 32));
+
+        Assert.Contains("nested more than 32 deep", await ErrorOf(_etcd.Keys.TxnAsync(Nested(put, 33))));
+        Assert.StartsWith("InvalidArgument: raftakka: ", await ErrorOf(_etcd.Keys.TxnAsync(Nested(put, 200))));
+        Assert.StartsWith(
+            "ResourceExhausted", await ErrorOf(_etcd.Keys.PutAsync(Put("large", new string('v', 3_000_000)))));
+    }
+
+    [Fact]
+    public async Task More_calls_than_the_native_client_accepts_wait_for_their_turn()
+    {
+        await Task.WhenAll(Enumerable.Range(0, 5000).Select(number => _etcd.PutAsync($"many/{number}")));
+
+        Assert.Equal(5000, await _etcd.CountAsync("many/"));
+    }
+
+    [Fact]
+    public async Task A_method_that_is_not_served_names_what_to_use_instead()
+    {
+        using var snapshot = _etcd.Maintenance.Snapshot(new());
+
+        Assert.Matches(
+            "^Unimplemented: .*client certificates",
+            await ErrorOf(new Auth.AuthClient(_etcd.Channel).AuthenticateAsync(new())));
+        Assert.Matches("^Unimplemented: .*raftakka member", await ErrorOf(_etcd.Cluster.MemberAddAsync(new())));
+        Assert.Matches("^Unimplemented: .*raftakka backup", await ErrorOf(NextAsync(snapshot.ResponseStream)));
+    }
+}
