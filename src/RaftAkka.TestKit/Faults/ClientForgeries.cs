@@ -15,6 +15,7 @@ internal static class ClientForgeries
     private static readonly Dictionary<Type, Func<Forger, IClientRequest>> ByType = new Func<Forger, IClientRequest>[]
     {
         Connect, Alive, Goodbye, Register, Commands, Queries, Status, Members, Change, Hand, Snapshot, Backup, More, Denied,
+        Verify,
     }.ToDictionary(forge => forge.Method.ReturnType);
 
     /// <summary>The types of messages that can be forged.</summary>
@@ -59,6 +60,9 @@ internal static class ClientForgeries
     private static TransferLeadership Hand(Forger forger) => new(Another, forger.World.Group, forger.Near(1), forger.Server());
 
     private static TakeSnapshot Snapshot(Forger forger) => new(Another, forger.World.Group);
+
+    private static VerifyReplicas Verify(Forger forger) =>
+        new(Another, forger.World.Group, forger.Server(), Force: true);
 
     private static OpenBackup Backup(Forger forger) => new(Another, forger.World.Group);
 

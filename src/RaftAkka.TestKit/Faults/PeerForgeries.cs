@@ -10,7 +10,7 @@ internal static class PeerForgeries
     private static readonly Dictionary<Type, Func<Forger, IPeerMessage>> ByType = new Func<Forger, IPeerMessage>[]
     {
         Append, Accepted, Rejected, Ask, Answer, NoAnswer, Refused, Notice, Now, Vote, Voted, PreVote, PreVoted, Snapshot, Stored,
-        AskMembers, Members,
+        AskMembers, Members, AskState, State, Verdict,
     }.ToDictionary(forge => forge.Method.ReturnType);
 
     /// <summary>The types of messages that can be forged.</summary>
@@ -76,6 +76,15 @@ internal static class PeerForgeries
         forger.Header(), forger.Index(), forger.Dice.Chance(0.5)
             ? forger.World.Protocol.Members.WithRemovedAtMost(0)
             : Configuration.Of([new Member(new ServerId(ForgingHost.Name), Worlds.World.AddressAt(ForgingHost.Name))]));
+
+    private static AskDigest AskState(Forger forger) => new(forger.Header(), forger.Near(1), forger.Index());
+
+    private static DigestReply State(Forger forger) =>
+        new(forger.Header(), forger.Near(1), new Digest { Format = "forged", Hash = "forged" });
+
+    private static DigestVerdict Verdict(Forger forger) => new(
+        forger.Header(), forger.Near(1), forger.Dice.Pick(Enum.GetValues<ReplicaState>()), "forged",
+        forger.Dice.Chance(0.5));
 
     private static SnapshotChunkStored Stored(Forger forger) =>
         new(forger.Header(), forger.Entry(), forger.Near(forger.Dice.Below(2000)));
