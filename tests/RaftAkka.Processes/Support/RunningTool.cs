@@ -59,6 +59,7 @@ internal sealed class RunningTool : IDisposable
         start.Environment.Remove("NO_COLOR");
         start.Environment["TERM"] = "xterm";
         start.Environment["DOTNET_TieredPGO"] = "0";   // These processes end before it pays to compile methods twice.
+        start.Environment["DOTNET_TC_CallCountThreshold"] = "1000";   // Hexadecimal. The default is 30 calls.
         return new RunningTool(start);
     }
 
