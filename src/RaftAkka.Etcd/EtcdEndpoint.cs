@@ -38,7 +38,8 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
             var hosts = IPAddress.TryParse(host, out var literal)
                 ? [literal]
                 : await Dns.GetHostAddressesAsync(host).ConfigureAwait(false);
-            var found = hosts.Distinct().Select(one => new IPEndPoint(one, Addresses.PortOf(address))).ToList();
+            var found =
+                hosts.Distinct().Select(one => new IPEndPoint(one, Addresses.PortOf(address))).ToList();
             foreach (var one in found)
             {
                 using var listener = new TcpListener(one);
@@ -58,15 +59,19 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
     /// <param name="server">The server's settings.</param>
     /// <param name="options">Valid options, with an address.</param>
     /// <exception cref="RaftConfigurationException">It is in use, or not one of this machine.</exception>
-    public static async Task<EtcdEndpoint> StartAsync(ActorSystem system, RaftNodeSettings server, EtcdOptions options)
+    public static async Task<EtcdEndpoint> StartAsync(
+        ActorSystem system, RaftNodeSettings server, EtcdOptions options)
     {
         var addresses = await FindFreeAsync(options.Listen!).ConfigureAwait(false);
-        var log = Logging.GetLogger(system, $"akka://{system.Name}/user/{LocalGroup.ForwarderName(server.Group.Value)}");
+        var log = Logging.GetLogger(
+            system, $"akka://{system.Name}/user/{LocalGroup.ForwarderName(server.Group.Value)}");
         var ofCluster = TlsSettings.From(system.Settings.Config);
         var tls = options.Insecure ? null : ofCluster?.ForClients();
         var connections = new EtcdConnections(
             options.Connections,
-            tls is null ? null : (new(tls, SystemCertificates.Of(system).Load(tls, isForClients: true, log)), tls.Access),
+            tls is null
+                ? null
+                : (new(tls, SystemCertificates.Of(system).Load(tls, isForClients: true, log)), tls.Access),
             new RemoteWarnings(log, () => system.Scheduler.MonotonicClock));
 
         var backend = new Backend(system, server, options, log);
@@ -84,14 +89,17 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
             throw CannotListen(options.Listen!, refused);
         }
 
-        var url = $"{(tls is null ? "http" : "https")}://{options.Advertise ?? Reachable(options.Listen!, addresses, server)}";
+        var advertised = options.Advertise ?? Reachable(options.Listen!, addresses, server);
+        var url = $"{(tls is null ? "http" : "https")}://{advertised}";
         LocalGroup.Of(system, server.Group.Value).EtcdUrl = url;
         log.Info(LogId.EtcdListening, "raft {0}: serving etcd's API at {1}", server.Server, url);
-        if (tls is null && (ofCluster is not null || !addresses.All(one => IPAddress.IsLoopback(one.Address))))
+        if (tls is null
+            && (ofCluster is not null || !addresses.All(one => IPAddress.IsLoopback(one.Address))))
             log.Warning(
                 LogId.SettingDoubtful,
-                "raft {0}: the etcd endpoint at {1} has no TLS, so everyone who can connect may read and change all "
-                + "data. Let only trusted machines reach the port.", server.Server, options.Listen);
+                "raft {0}: the etcd endpoint at {1} has no TLS, so everyone who can connect may read and "
+                + "change all data. Let only trusted machines reach the port.",
+                server.Server, options.Listen);
         return endpoint;
     }
 
@@ -122,7 +130,8 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
                 options.MaxReceiveMessageSize = backend.Options.MessageBytesMax;
                 options.IgnoreUnknownServices = true;
             })
-            .AddServiceOptions<StreamedRequests>(options => options.MaxReceiveMessageSize = StreamedRequests.BytesMax);
+            .AddServiceOptions<StreamedRequests>(
+                options => options.MaxReceiveMessageSize = StreamedRequests.BytesMax);
 
         // As in etcd, there is no compression. The memory is reserved by the size of a request on the wire.
         builder.Services.PostConfigure<Grpc.AspNetCore.Server.GrpcServiceOptions>(
@@ -136,9 +145,11 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
         return web;
     }
 
-    private static string Reachable(string listen, IReadOnlyList<IPEndPoint> addresses, RaftNodeSettings server)
+    private static string Reachable(
+        string listen, IReadOnlyList<IPEndPoint> addresses, RaftNodeSettings server)
     {
-        if (!addresses[0].Address.Equals(IPAddress.Any) && !addresses[0].Address.Equals(IPAddress.IPv6Any)) return listen;
+        if (!addresses[0].Address.Equals(IPAddress.Any) && !addresses[0].Address.Equals(IPAddress.IPv6Any))
+            return listen;
 
         var own = server.Members.Single(member => member.Server == server.Server).Address;
         return $"{own[..own.LastIndexOf(':')]}:{addresses[0].Port}";
@@ -146,8 +157,8 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
 
     private static RaftConfigurationException CannotListen(string address, Exception refused) => new(
         "The etcd endpoint",
-        [$"It cannot listen on {address}: {refused.GetBaseException().Message}. Choose an address of this machine "
-            + "that no other process uses."]);
+        [$"It cannot listen on {address}: {refused.GetBaseException().Message}. Choose an address of "
+            + "this machine that no other process uses."]);
 
     // The default lifetime would take the process's signals from its application.
     private sealed class NoSignals : IHostLifetime

@@ -16,12 +16,15 @@ public static class EtcdHosting
     /// <param name="builder">The result of <c>AddRaft</c>.</param>
     /// <param name="configure">Changes the options; null if all come from the server's HOCON.</param>
     /// <returns>The same builder.</returns>
-    /// <exception cref="InvalidOperationException">The application has only a client of the group.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The application has only a client of the group.
+    /// </exception>
     public static RaftBuilder AddEtcdEndpoint(this RaftBuilder builder, Action<EtcdOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
         if (!builder.Services.Any(known =>
-                known.IsKeyedService && known.ServiceType == typeof(HostedServer) && builder.Name.Equals(known.ServiceKey)))
+                known.IsKeyedService && known.ServiceType == typeof(HostedServer)
+                && builder.Name.Equals(known.ServiceKey)))
             throw new InvalidOperationException(
                 "An etcd endpoint runs beside a server, and AddRaftClient adds none. Use AddRaft.");
 
@@ -40,12 +43,14 @@ public static class EtcdHosting
         {
             var system = server.System!;
             if (EtcdOptions.From(system.Settings.Config, configure) is { Listen: not null } options)
-                _endpoint = await EtcdEndpoint.StartAsync(system, server.Settings, options).ConfigureAwait(false);
+                _endpoint =
+                    await EtcdEndpoint.StartAsync(system, server.Settings, options).ConfigureAwait(false);
         }
 
         public Task StopAsync(CancellationToken cancellationToken) => DisposeAsync().AsTask();
 
-        public ValueTask DisposeAsync() => Interlocked.Exchange(ref _endpoint, null)?.DisposeAsync() ?? default;
+        public ValueTask DisposeAsync() =>
+            Interlocked.Exchange(ref _endpoint, null)?.DisposeAsync() ?? default;
 
         public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
     }

@@ -85,7 +85,8 @@ public class EndpointCluster : IAsyncLifetime
             var (certificate, key) = (Certificates.CertificateOf(name), Certificates.KeyOf(name));
             if (!File.Exists(certificate)) Certificates.Issue(name, [], TimeSpan.FromDays(100));
             using var read = X509Certificate2.CreateFromPemFile(certificate, key);
-            tls.ClientCertificates = [X509CertificateLoader.LoadPkcs12(read.Export(X509ContentType.Pkcs12), null)];
+            tls.ClientCertificates =
+                [X509CertificateLoader.LoadPkcs12(read.Export(X509ContentType.Pkcs12), null)];
         }
 
         return Keep(new EtcdCaller($"https://{AddressOf(server)}", tls));
@@ -102,7 +103,8 @@ public class EndpointCluster : IAsyncLifetime
     /// <summary>Ends a server without a transfer of its leadership.</summary>
     internal async Task StopAsync(int server)
     {
-        if (Interlocked.Exchange(ref _hosts[server], null) is IAsyncDisposable host) await host.DisposeAsync();
+        if (Interlocked.Exchange(ref _hosts[server], null) is IAsyncDisposable host)
+            await host.DisposeAsync();
     }
 
     private EtcdCaller Keep(EtcdCaller caller)

@@ -30,10 +30,12 @@ public sealed class EtcdAccessTests(ClusterWithTls cluster) : IClassFixture<Clus
         await keys.TxnAsync(Nested(new() { RequestPut = Put("orders/1") }, depth: 3));
 
         Assert.Equal(Denied, await ErrorOf(orders.PutAsync("secret")));
-        Assert.Equal(Denied, await ErrorOf(keys.RangeAsync(new() { Key = Bytes("orders/"), RangeEnd = Bytes("\0") })));
+        Assert.Equal(
+            Denied, await ErrorOf(keys.RangeAsync(new() { Key = Bytes("orders/"), RangeEnd = Bytes("\0") })));
         Assert.Equal(Denied, await ErrorOf(keys.DeleteRangeAsync(new() { Key = Bytes("secret") })));
         Assert.Equal(Denied, await ErrorOf(keys.TxnAsync(Nested(new() { RequestPut = Put("secret") }, 3))));
-        Assert.Equal(Denied, await ErrorOf(keys.TxnAsync(Nested(new() { RequestRange = Prefix("secret") }, 3))));
+        Assert.Equal(
+            Denied, await ErrorOf(keys.TxnAsync(Nested(new() { RequestRange = Prefix("secret") }, 3))));
         Assert.Equal(Denied, await ErrorOf(keys.TxnAsync(Nested(new() { RequestTxn = compare }, 3))));
         Assert.Equal(Denied, await ErrorOf(orders.Locks.LockAsync(new() { Name = Bytes("secret") })));
         Assert.Equal(Denied, await ErrorOf(orders.Elections.LeaderAsync(new() { Name = Bytes("secret") })));
@@ -66,7 +68,8 @@ public sealed class EtcdAccessTests(ClusterWithTls cluster) : IClassFixture<Clus
 
         Assert.StartsWith("NotFound", await ErrorOf(orders.Leases.LeaseRevokeAsync(new() { ID = foreign })));
         Assert.Empty((await orders.Leases.LeaseTimeToLiveAsync(new() { ID = foreign, Keys = true })).Keys);
-        Assert.DoesNotContain(foreign, (await orders.Leases.LeaseLeasesAsync(new())).Leases.Select(one => one.ID));
+        Assert.DoesNotContain(
+            foreign, (await orders.Leases.LeaseLeasesAsync(new())).Leases.Select(one => one.ID));
         await orders.Leases.LeaseRevokeAsync(new() { ID = own });
 
         Assert.Equal((1, 0), (await admin.CountAsync("kept"), await admin.CountAsync("orders/leased")));

@@ -42,7 +42,8 @@ internal sealed class EtcdCaller : IDisposable
     public static PutRequest Put(string key, string value = "", long lease = 0) =>
         new() { Key = Bytes(key), Value = Bytes(value), Lease = lease };
 
-    public static RangeRequest Prefix(string prefix) => new() { Key = Bytes(prefix), RangeEnd = EndOf(prefix) };
+    public static RangeRequest Prefix(string prefix) =>
+        new() { Key = Bytes(prefix), RangeEnd = EndOf(prefix) };
 
     public static TxnRequest Nested(RequestOp innermost, int depth) => new()
     {
@@ -78,7 +79,8 @@ internal sealed class EtcdCaller : IDisposable
     /// <summary>Posts text as curl does, and returns the status and the body.</summary>
     public async Task<string> PostAsync(string path, string body, string? origin = null)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Post, path) { Content = new StringContent(body) };
+        using var request =
+            new HttpRequestMessage(HttpMethod.Post, path) { Content = new StringContent(body) };
         request.Content.Headers.ContentType = new("application/x-www-form-urlencoded");
         if (origin is not null) request.Headers.Add("Origin", origin);
         return await TextOf(await Http.SendAsync(request));
@@ -106,7 +108,8 @@ internal sealed class OpenWatch(AsyncDuplexStreamingCall<WatchRequest, WatchResp
     /// <summary>Watches a prefix, and returns the next response.</summary>
     public async Task<WatchResponse> CreateAsync(string prefix, WatchCreateRequest? options = null)
     {
-        var request = new WatchCreateRequest { Key = EtcdCaller.Bytes(prefix), RangeEnd = EtcdCaller.EndOf(prefix) };
+        var request =
+            new WatchCreateRequest { Key = EtcdCaller.Bytes(prefix), RangeEnd = EtcdCaller.EndOf(prefix) };
         request.MergeFrom(options);
         await SendAsync(new WatchRequest { CreateRequest = request });
         return await NextAsync();

@@ -91,14 +91,15 @@ public sealed class EtcdClusterTests : IAsyncLifetime
         }
 
         Assert.Equal(200, (await slow.EventsAsync(200)).Count);
-        Assert.StartsWith("ResourceExhausted: raftakka: ", await ErrorOf(etcd.Keys.RangeAsync(Prefix("large/"))));
+        Assert.StartsWith(
+            "ResourceExhausted: raftakka: ", await ErrorOf(etcd.Keys.RangeAsync(Prefix("large/"))));
         Assert.Equal(5, (await etcd.Keys.RangeAsync(new(Prefix("large/")) { Limit = 5 })).Kvs.Count);
     }
 
     [Fact]
     public async Task Invalid_options_fail_the_start()
     {
-        _cluster = new EndpointCluster(servers: 1) { Configure = etcd => (etcd.Listen, etcd.Version) = ("2379", "4") };
+        _cluster = new(servers: 1) { Configure = etcd => (etcd.Listen, etcd.Version) = ("2379", "4") };
 
         var refused = await Assert.ThrowsAsync<RaftConfigurationException>(_cluster.InitializeAsync);
 

@@ -16,8 +16,8 @@ public sealed partial class EtcdGatewayTests(EndpointCluster cluster)
         var revision = await _etcd.PutAsync("gw", "v");
 
         Assert.Equal(
-            $$"""200 {H,"kvs":[{"key":"Z3c=","create_revision":"{{revision}}","mod_revision":"{{revision}}","""
-            + """ "version":"1","value":"dg=="}],"count":"1"}""".TrimStart(),
+            $$"""200 {H,"kvs":[{"key":"Z3c=","create_revision":"{{revision}}","mod_"""
+            + $$"""revision":"{{revision}}","version":"1","value":"dg=="}],"count":"1"}""",
             Header().Replace(await _etcd.PostAsync("/v3/kv/range", """{"key":"Z3c=","unknown":1}"""), "H"));
         Assert.Equal(
             """200 {"etcdserver":"3.5.13","etcdcluster":"3.5.0"}""", await _etcd.GetAsync("/version"));
@@ -25,10 +25,10 @@ public sealed partial class EtcdGatewayTests(EndpointCluster cluster)
     }
 
     [Theory]
-    [InlineData("/v3/kv/put", "", """400 {"error":"etcdserver: key is not provided","message":"etcdserver: key""")]
-    [InlineData("/v3/lease/revoke", """{"ID":404}""", """404 {"error":"etcdserver: requested lease not found""")]
+    [InlineData("/v3/kv/put", "", """400 {"error":"etcdserver: key is not provided","message":"etcd""")]
+    [InlineData("/v3/lease/revoke", """{"ID":404}""", """404 {"error":"etcdserver: requested lease""")]
     [InlineData("/v3/kv/put", "key=value", """400 {"error":"raftakka: the body is not a valid request""")]
-    [InlineData("/v3/kv/put", """{"key":"no base64"}""", """400 {"error":"raftakka: the body is not a valid""")]
+    [InlineData("/v3/kv/put", """{"key":"no base64!"}""", """400 {"error":"raftakka: the body is not""")]
     [InlineData("/v3/kv/put", """{"key":""", """400 {"error":"raftakka: the body ends before""")]
     [InlineData("/v3/kv/put", "[]", """400 {"error":"raftakka: the body is not a valid request""")]
     [InlineData("/v3/kv/txn", """{"compare":[{"key":"Z3c=","target":"MODE"}]}""", "400 ")]
@@ -47,7 +47,8 @@ public sealed partial class EtcdGatewayTests(EndpointCluster cluster)
     public async Task A_web_page_cannot_write()
     {
         // "cGFnZQ==" is "page".
-        Assert.StartsWith("403 ", await _etcd.PostAsync("/v3/kv/put", """{"key":"cGFnZQ=="}""", origin: "null"));
+        Assert.StartsWith(
+            "403 ", await _etcd.PostAsync("/v3/kv/put", """{"key":"cGFnZQ=="}""", origin: "null"));
         Assert.StartsWith("405 ", await _etcd.GetAsync("/v3/kv/put?key=cGFnZQ=="));
 
         Assert.Equal(0, await _etcd.CountAsync("page"));
@@ -72,7 +73,8 @@ public sealed partial class EtcdGatewayTests(EndpointCluster cluster)
         Assert.StartsWith("""{"result":{H,"events":[{"kv":{"key":"Z3d3",""", events);
         Assert.Contains("""{"type":"DELETE","kv":{"key":"Z3d3","mod_revision":""", events);
 
-        async Task<string> NextAsync() => Header().Replace((await lines.ReadLineAsync().WaitAsync(Within.Deadline))!, "H");
+        async Task<string> NextAsync() =>
+            Header().Replace((await lines.ReadLineAsync().WaitAsync(Within.Deadline))!, "H");
     }
 
     [Fact]
@@ -91,11 +93,13 @@ public sealed partial class EtcdGatewayTests(EndpointCluster cluster)
     public async Task The_health_service_of_gRPC_answers()
     {
         var bytes = Marshallers.Create(message => message, message => message);
-        var check = new Method<byte[], byte[]>(MethodType.Unary, "grpc.health.v1.Health", "Check", bytes, bytes);
+        var check =
+            new Method<byte[], byte[]>(MethodType.Unary, "grpc.health.v1.Health", "Check", bytes, bytes);
         await _etcd.CountAsync("wait for a leader");
 
         // Field 1 is 1: SERVING.
-        Assert.Equal([8, 1], await _etcd.Channel.CreateCallInvoker().AsyncUnaryCall(check, null, default, []));
+        Assert.Equal(
+            [8, 1], await _etcd.Channel.CreateCallInvoker().AsyncUnaryCall(check, null, default, []));
     }
 
     [GeneratedRegex("""

@@ -2,6 +2,7 @@ using dotnet_etcd;
 using Etcdserverpb;
 using Grpc.Core;
 using RaftAkka.KeyValue;
+using static Etcdserverpb.Compare.Types.CompareTarget;
 using static RaftAkka.Etcd.Tests.EtcdCaller;
 
 namespace RaftAkka.Etcd.Tests;
@@ -49,10 +50,7 @@ public sealed class EtcdKeyTests(EndpointCluster cluster)
         var revision = await _etcd.PutAsync("txn/a", "old");
         var update = new TxnRequest
         {
-            Compare =
-            {
-                new Compare { Key = Bytes("txn/a"), Target = Compare.Types.CompareTarget.Mod, ModRevision = revision },
-            },
+            Compare = { new Compare { Key = Bytes("txn/a"), Target = Mod, ModRevision = revision } },
             Success = { new RequestOp { RequestPut = new(Put("txn/a", "new")) { PrevKv = true } } },
             Failure = { new RequestOp { RequestRange = Prefix("txn/") } },
         };
@@ -60,7 +58,8 @@ public sealed class EtcdKeyTests(EndpointCluster cluster)
         var (first, second) = (await _etcd.Keys.TxnAsync(update), await _etcd.Keys.TxnAsync(update));
 
         Assert.Equal((true, Bytes("old")), (first.Succeeded, first.Responses[0].ResponsePut.PrevKv.Value));
-        Assert.Equal((false, Bytes("new")), (second.Succeeded, second.Responses[0].ResponseRange.Kvs[0].Value));
+        Assert.Equal(
+            (false, Bytes("new")), (second.Succeeded, second.Responses[0].ResponseRange.Kvs[0].Value));
     }
 
     [Fact]
@@ -68,9 +67,11 @@ public sealed class EtcdKeyTests(EndpointCluster cluster)
     {
         var (keys, put) = (_etcd.Keys, new RequestOp { RequestPut = Put("errors") });
 
-        Assert.Equal("InvalidArgument: etcdserver: key is not provided", await ErrorOf(keys.PutAsync(Put(""))));
         Assert.Equal(
-            "NotFound: etcdserver: requested lease not found", await ErrorOf(keys.PutAsync(Put("errors", "", 7))));
+            "InvalidArgument: etcdserver: key is not provided", await ErrorOf(keys.PutAsync(Put(""))));
+        Assert.Equal(
+            "NotFound: etcdserver: requested lease not found",
+            await ErrorOf(keys.PutAsync(Put("errors", "", 7))));
         Assert.Equal(
             "InvalidArgument: etcdserver: key not found",
             await ErrorOf(keys.PutAsync(new(Put("errors")) { IgnoreValue = true })));
@@ -97,9 +98,11 @@ public sealed class EtcdKeyTests(EndpointCluster cluster)
         await _etcd.Keys.TxnAsync(Nested(put, depth: 32));
 
         Assert.Contains("nested more than 32 deep", await ErrorOf(_etcd.Keys.TxnAsync(Nested(put, 33))));
-        Assert.StartsWith("InvalidArgument: raftakka: ", await ErrorOf(_etcd.Keys.TxnAsync(Nested(put, 200))));
         Assert.StartsWith(
-            "ResourceExhausted", await ErrorOf(_etcd.Keys.PutAsync(Put("large", new string('v', 3_000_000)))));
+            "InvalidArgument: raftakka: ", await ErrorOf(_etcd.Keys.TxnAsync(Nested(put, 200))));
+        Assert.StartsWith(
+            "ResourceExhausted",
+            await ErrorOf(_etcd.Keys.PutAsync(Put("large", new string('v', 3_000_000)))));
     }
 
     [Fact]
@@ -118,7 +121,9 @@ public sealed class EtcdKeyTests(EndpointCluster cluster)
         Assert.Matches(
             "^Unimplemented: .*client certificates",
             await ErrorOf(new Auth.AuthClient(_etcd.Channel).AuthenticateAsync(new())));
-        Assert.Matches("^Unimplemented: .*raftakka member", await ErrorOf(_etcd.Cluster.MemberAddAsync(new())));
-        Assert.Matches("^Unimplemented: .*raftakka backup", await ErrorOf(NextAsync(snapshot.ResponseStream)));
+        Assert.Matches(
+            "^Unimplemented: .*raftakka member", await ErrorOf(_etcd.Cluster.MemberAddAsync(new())));
+        Assert.Matches(
+            "^Unimplemented: .*raftakka backup", await ErrorOf(NextAsync(snapshot.ResponseStream)));
     }
 }

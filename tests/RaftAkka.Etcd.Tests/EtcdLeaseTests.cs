@@ -43,7 +43,8 @@ public sealed class EtcdLeaseTests(EndpointCluster cluster)
     {
         var lease = await _etcd.GrantAsync();
         var held = await _etcd.Locks.LockAsync(new() { Name = Bytes("lock"), Lease = lease });
-        using var impatient = _etcd.Locks.LockAsync(new() { Name = Bytes("lock"), Lease = await _etcd.GrantAsync() });
+        using var impatient =
+            _etcd.Locks.LockAsync(new() { Name = Bytes("lock"), Lease = await _etcd.GrantAsync() });
         await LineHasAsync("lock/", 2);
         var patient = _etcd.Locks.LockAsync(new() { Name = Bytes("lock") }).ResponseAsync;
         await LineHasAsync("lock/", 3);
@@ -60,7 +61,8 @@ public sealed class EtcdLeaseTests(EndpointCluster cluster)
     [Fact]
     public async Task A_caller_whose_lease_ends_while_it_waits_does_not_get_the_lock()
     {
-        var (held, lease) = (await _etcd.Locks.LockAsync(new() { Name = Bytes("late") }), await _etcd.GrantAsync());
+        var (held, lease) =
+            (await _etcd.Locks.LockAsync(new() { Name = Bytes("late") }), await _etcd.GrantAsync());
         var waiting = _etcd.Locks.LockAsync(new() { Name = Bytes("late"), Lease = lease });
         await LineHasAsync("late/", 2);
 
@@ -74,7 +76,8 @@ public sealed class EtcdLeaseTests(EndpointCluster cluster)
     public async Task An_observer_sees_each_leader_and_its_proclamations()
     {
         var (name, elections) = (Bytes("vote"), _etcd.Elections);
-        Assert.Equal("Unknown: election: no leader", await ErrorOf(elections.LeaderAsync(new() { Name = name })));
+        Assert.Equal(
+            "Unknown: election: no leader", await ErrorOf(elections.LeaderAsync(new() { Name = name })));
         using var observer = elections.Observe(new() { Name = name });
 
         var ann = (await elections.CampaignAsync(new() { Name = name, Value = Bytes("ann") })).Leader;
@@ -85,7 +88,8 @@ public sealed class EtcdLeaseTests(EndpointCluster cluster)
         await elections.ResignAsync(new() { Leader = ann });
 
         Assert.Equal((await bob).Leader.Key, (await NextAsync(observer.ResponseStream)).Kv.Key);
-        Assert.Equal("Unknown: election: not leader", await ErrorOf(elections.ProclaimAsync(new() { Leader = ann })));
+        Assert.Equal(
+            "Unknown: election: not leader", await ErrorOf(elections.ProclaimAsync(new() { Leader = ann })));
     }
 
     private Task<long> LineHasAsync(string prefix, long keys) =>

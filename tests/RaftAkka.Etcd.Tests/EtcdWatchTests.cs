@@ -32,14 +32,16 @@ public sealed class EtcdWatchTests(EndpointCluster cluster)
     {
         using var watch = _etcd.Watch();
         await watch.CreateAsync("w2/");
-        await watch.CreateAsync("w2/", new() { WatchId = 7, Filters = { WatchCreateRequest.Types.FilterType.Noput } });
+        await watch.CreateAsync(
+            "w2/", new() { WatchId = 7, Filters = { WatchCreateRequest.Types.FilterType.Noput } });
 
         await watch.SendAsync(new() { CancelRequest = new() { WatchId = 0 } });
         Assert.True(await watch.NextAsync() is { Canceled: true, WatchId: 0 });
         await _etcd.PutAsync("w2/a");
         await _etcd.Keys.DeleteRangeAsync(new() { Key = Bytes("w2/a") });
 
-        Assert.True(await watch.NextAsync() is { WatchId: 7, Events: [{ Type: Mvccpb.Event.Types.EventType.Delete }] });
+        var next = await watch.NextAsync();
+        Assert.Equal((7, Mvccpb.Event.Types.EventType.Delete), (next.WatchId, next.Events.Single().Type));
     }
 
     [Fact]
@@ -122,6 +124,8 @@ public sealed class EtcdWatchTests(EndpointCluster cluster)
 
         var responses = new List<WatchResponse> { await watch.NextAsync() };
         while (responses[^1].Fragment) responses.Add(await watch.NextAsync());
-        Assert.Equal(sizes, string.Join(' ', responses.Select(one => $"{one.Events.Count}{(one.Fragment ? "+" : "")}")));
+        Assert.Equal(
+            sizes,
+            string.Join(' ', responses.Select(one => $"{one.Events.Count}{(one.Fragment ? "+" : "")}")));
     }
 }

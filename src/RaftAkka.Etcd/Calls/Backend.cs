@@ -48,7 +48,9 @@ internal sealed class Backend : IAsyncDisposable
 
     public LocalMember Member { get; }
 
-    /// <summary>It has all rights, so a caller's requests go through its <see cref="EndpointCall"/>.</summary>
+    /// <summary>
+    /// It has all rights, so a caller's requests go through its <see cref="EndpointCall"/>.
+    /// </summary>
     public RaftClient Client { get; }
 
     /// <summary>Calls queue here, because the client would refuse those beyond its limit.</summary>
@@ -72,7 +74,8 @@ internal sealed class Backend : IAsyncDisposable
     {
         var now = Environment.TickCount64;
         if (now - Interlocked.Exchange(ref _lastFailure, now) > 1000)
-            Log.Error(LogId.EtcdCallFailed, failure, "etcd endpoint: {0} failed: {1}", method, failure.Message);
+            Log.Error(
+                LogId.EtcdCallFailed, failure, "etcd endpoint: {0} failed: {1}", method, failure.Message);
         return EtcdErrors.Of(
             StatusCode.Internal, $"raftakka: {method} failed, and a write may be applied: {failure.Message}");
     }

@@ -15,8 +15,9 @@ namespace RaftAkka.Etcd.Calls;
 /// <param name="grant">What the caller may do; null without TLS, when everything is permitted.</param>
 /// <param name="memory">The budget.</param>
 /// <param name="aborted">Canceled when the caller has gone.</param>
-internal sealed class EndpointCall(Backend backend, Grant? grant, MemoryBudget memory, CancellationToken aborted)
-    : IRaftClient, IDisposable
+internal sealed class EndpointCall(
+    Backend backend, Grant? grant, MemoryBudget memory, CancellationToken aborted)
+    : IRaftClient, IUrgentClient, IDisposable
 {
     /// <summary>The memory for each byte of a message: as it was sent, as objects, and translated.</summary>
     public const int Copies = 4;
@@ -96,6 +97,15 @@ internal sealed class EndpointCall(Backend backend, Grant? grant, MemoryBudget m
         {
             backend.Slots.Release();
         }
+    }
+
+    // Renewals do not queue behind other calls, or a busy endpoint would let leases expire.
+    public async Task<ReadOnlyMemory<byte>> ExecuteUrgentlyAsync(
+        ReadOnlyMemory<byte> command, TimeSpan? timeout, CancellationToken cancellationToken)
+    {
+        Check(Roles.Command, command);
+        await backend.Opened.WaitAsync(backend.Options.Timeout, cancellationToken);
+        return await backend.Client.ExecuteUrgentlyAsync(command, timeout, cancellationToken);
     }
 
     public async Task<ReadOnlyMemory<byte>> QueryAsync(

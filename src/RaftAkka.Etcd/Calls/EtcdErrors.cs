@@ -48,7 +48,7 @@ internal static class EtcdErrors
             $"raftakka: the cluster refuses the calls that this server forwards: {denied.Message} "
             + "Check that the server is a member, and that all servers run this version."),
         QueryFailedException { IsFinal: true } => Of(StatusCode.Internal, $"raftakka: {failure.Message}"),
-        RaftClientException or TimeoutException => TimedOut,
+        RaftClientException or TimeoutException or Akka.Actor.AskTimeoutException => TimedOut,
         _ => null,
     };
 

@@ -68,7 +68,8 @@ internal sealed class LocalMember : IRaftClient, IDisposable
     }
 
     public Task<ServerStatus> StatusAsync(CancellationToken cancellationToken) =>
-        _server.Ask<ServerStatus>(new AskStatus(_settings.Cluster, _settings.Group), _timeout, cancellationToken);
+        _server.Ask<ServerStatus>(
+            new AskStatus(_settings.Cluster, _settings.Group), _timeout, cancellationToken);
 
     public async Task<ReadOnlyMemory<byte>> QueryAsync(
         ReadOnlyMemory<byte> query, ReadConsistency consistency, TimeSpan? timeout = null,
@@ -101,7 +102,8 @@ internal sealed class LocalMember : IRaftClient, IDisposable
 
             _hadLeader = !_hadLeader;
             _leaderless.CancelAfter(_hadLeader ? Timeout.InfiniteTimeSpan : 3 * _settings.ElectionTimeoutMax);
-            if (_hadLeader && _leaderless.IsCancellationRequested) _leaderless = new CancellationTokenSource();
+            if (_hadLeader && _leaderless.IsCancellationRequested)
+                _leaderless = new CancellationTokenSource();
         }
     }
 }

@@ -5,7 +5,9 @@ using RaftAkka.Settings;
 
 namespace RaftAkka.Etcd.Configuration;
 
-/// <summary>The options of an etcd endpoint. They start as the server's HOCON has them in <c>raft.etcd</c>.</summary>
+/// <summary>
+/// The options of an etcd endpoint. They start as the server's HOCON has them in <c>raft.etcd</c>.
+/// </summary>
 public sealed partial class EtcdOptions
 {
     private const string Section = "raft.etcd";

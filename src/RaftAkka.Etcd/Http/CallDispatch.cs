@@ -57,7 +57,8 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
     }
 
     private async Task ServeAsync(
-        HttpContext context, EtcdRoute route, RequestDelegate toGrpc, Func<HttpContext, EndpointCall, Task>? toJson)
+        HttpContext context, EtcdRoute route, RequestDelegate toGrpc,
+        Func<HttpContext, EndpointCall, Task>? toJson)
     {
         var grant = usesTls ? context.Features.Get<Grant>() ?? throw EtcdErrors.PermissionDenied : null;
         var leader = context.Request.Headers[toJson is null ? "hasleader" : "Grpc-Metadata-hasleader"];

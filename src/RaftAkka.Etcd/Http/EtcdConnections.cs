@@ -61,7 +61,8 @@ internal sealed class EtcdConnections(
         });
         listen.Use(next => connection =>
         {
-            var certificate = connection.Features.GetRequiredFeature<ITlsConnectionFeature>().ClientCertificate;
+            var certificate =
+                connection.Features.GetRequiredFeature<ITlsConnectionFeature>().ClientCertificate;
             connection.Features.Set(rules.GrantOf(certificate!));
             return next(connection);
         });
@@ -73,7 +74,9 @@ internal sealed class EtcdConnections(
         var host = HostOf(connection);
         if (!_places.TryTake(host))
         {
-            Warn(connection, $"the limit is {connectionsMax} connections, and three quarters of them for one host "
+            Warn(
+                connection,
+                $"the limit is {connectionsMax} connections, and three quarters of them for one host "
                 + "(raft.etcd.connections-max)");
             return;
         }
@@ -89,7 +92,8 @@ internal sealed class EtcdConnections(
     }
 
     private void Warn(ConnectionContext connection, string reason) => warnings.Warn(
-        HostOf(connection), $"etcd endpoint: refused a connection from {connection.RemoteEndPoint}: {reason}.");
+        HostOf(connection),
+        $"etcd endpoint: refused a connection from {connection.RemoteEndPoint}: {reason}.");
 
     // Without TLS nothing negotiates the protocol, but HTTP/2 begins with a word that is no method.
     private static async Task DetectProtocolAsync(ConnectionContext connection, ConnectionDelegate next)

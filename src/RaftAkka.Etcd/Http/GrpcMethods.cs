@@ -8,7 +8,9 @@ using RaftAkka.Etcd.Services;
 
 namespace RaftAkka.Etcd.Http;
 
-/// <summary>The gRPC service of the methods with one request. Its options limit the size of a message.</summary>
+/// <summary>
+/// The gRPC service of the methods with one request. Its options limit the size of a message.
+/// </summary>
 internal sealed class SingleRequests;
 
 /// <summary>The gRPC service of the methods with a stream of requests, which are small.</summary>
@@ -47,7 +49,8 @@ internal sealed class GrpcMethods
         response.Headers.GrpcMessage = status.Detail;
     }
 
-    public void Unary<TRequest, TResponse>(EtcdRoute route, Func<TRequest, EndpointCall, Task<TResponse>> serve)
+    public void Unary<TRequest, TResponse>(
+        EtcdRoute route, Func<TRequest, EndpointCall, Task<TResponse>> serve)
         where TRequest : class, IMessage<TRequest>, new()
         where TResponse : class, IMessage
     {
@@ -63,7 +66,7 @@ internal sealed class GrpcMethods
     {
         // On the wire, one request is a stream with one message.
         var method = Add<TRequest, TResponse>(route, MethodType.DuplexStreaming);
-        _streamed += methods => methods.AddDuplexStreamingMethod(method, [], (_, requests, responses, context) =>
+        _streamed += all => all.AddDuplexStreamingMethod(method, [], (_, requests, responses, context) =>
         {
             var stream = new CallStream<TRequest, TResponse>(
                 async stop => await requests.MoveNext(stop) ? requests.Current : null,
@@ -86,7 +89,8 @@ internal sealed class GrpcMethods
             : 0;
     }
 
-    private static EndpointCall CallOf(ServerCallContext context) => context.GetHttpContext().Features.Get<EndpointCall>()!;
+    private static EndpointCall CallOf(ServerCallContext context) =>
+        context.GetHttpContext().Features.Get<EndpointCall>()!;
 
     private Method<TRequest, TResponse> Add<TRequest, TResponse>(EtcdRoute route, MethodType type)
         where TRequest : class, IMessage<TRequest>, new()
@@ -96,7 +100,8 @@ internal sealed class GrpcMethods
         return new Method<TRequest, TResponse>(
             type, route.Service, route.Name,
             Marshallers.Create<TRequest>(Write, Read<TRequest>),
-            Marshallers.Create<TResponse>(Write, _ => throw new NotSupportedException("Servers read no responses.")));
+            Marshallers.Create<TResponse>(
+                Write, _ => throw new NotSupportedException("Servers read no responses.")));
     }
 
     private static void Write(IMessage message, SerializationContext context)
@@ -117,7 +122,8 @@ internal sealed class GrpcMethods
         }
         catch (InvalidProtocolBufferException invalid)
         {
-            throw EtcdErrors.Invalid($"raftakka: the request is malformed, or nested too deeply: {invalid.Message}");
+            throw EtcdErrors.Invalid(
+                $"raftakka: the request is malformed, or nested too deeply: {invalid.Message}");
         }
     }
 }

@@ -18,7 +18,8 @@ namespace RaftAkka.Etcd.Http;
 internal sealed class JsonGateway : IRouteBinder
 {
     private static readonly string[] Versions = ["/v3/", "/v3beta/", "/v3alpha/"];
-    private static readonly JsonWriterOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    private static readonly JsonWriterOptions Plain =
+        new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     private readonly Dictionary<string, (EtcdRoute, Func<HttpContext, EndpointCall, Task>)> _routes =
         new(StringComparer.Ordinal);
@@ -54,13 +55,15 @@ internal sealed class JsonGateway : IRouteBinder
             json.WriteEndObject();
         });
 
-    public void Unary<TRequest, TResponse>(EtcdRoute route, Func<TRequest, EndpointCall, Task<TResponse>> serve)
+    public void Unary<TRequest, TResponse>(
+        EtcdRoute route, Func<TRequest, EndpointCall, Task<TResponse>> serve)
         where TRequest : class, IMessage<TRequest>, new()
         where TResponse : class, IMessage =>
         Add(route, async (context, call) =>
         {
             var requests = RequestsOf(context, call, call.Backend.Options.MessageBytesMax);
-            var response = await serve(await requests.ReadAsync<TRequest>(call.Aborted) ?? new TRequest(), call);
+            var response =
+                await serve(await requests.ReadAsync<TRequest>(call.Aborted) ?? new TRequest(), call);
             Answer(context.Response, StatusCodes.Status200OK, json => JsonResponses.Write(json, response));
         });
 
@@ -70,12 +73,14 @@ internal sealed class JsonGateway : IRouteBinder
         where TResponse : class, IMessage =>
         Add(route, async (context, call) =>
         {
-            if (context.Features.Get<IHttpMinRequestBodyDataRateFeature>() is { } rate) rate.MinDataRate = null;
+            if (context.Features.Get<IHttpMinRequestBodyDataRateFeature>() is { } rate)
+                rate.MinDataRate = null;
             context.Response.ContentType = "application/json";
             var requests = RequestsOf(context, call, StreamedRequests.BytesMax);
             var stream = new CallStream<TRequest, TResponse>(
                 requests.ReadAsync<TRequest>,
-                response => WriteLineAsync(context.Response, "result", json => JsonResponses.Write(json, response)),
+                response =>
+                    WriteLineAsync(context.Response, "result", json => JsonResponses.Write(json, response)),
                 context.Abort);
             try
             {
@@ -83,7 +88,8 @@ internal sealed class JsonGateway : IRouteBinder
             }
             catch (RpcException error) when (!call.Aborted.IsCancellationRequested)
             {
-                if (!context.Response.HasStarted) context.Response.StatusCode = HttpStatusOf(error.StatusCode);
+                if (!context.Response.HasStarted)
+                    context.Response.StatusCode = HttpStatusOf(error.StatusCode);
                 await WriteLineAsync(context.Response, "error", json => WriteStreamError(json, error.Status));
             }
         });

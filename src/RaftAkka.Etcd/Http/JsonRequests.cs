@@ -20,7 +20,8 @@ internal sealed class JsonRequests(PipeReader body, int bytesMax, EndpointCall c
     private const int Copies = EndpointCall.Copies + 2;
 
     private static readonly JsonParser Strict = new(new JsonParser.Settings(DepthMax));
-    private static readonly JsonParser Lenient = new(new JsonParser.Settings(DepthMax).WithIgnoreUnknownFields(true));
+    private static readonly JsonParser Lenient =
+        new(new JsonParser.Settings(DepthMax).WithIgnoreUnknownFields(true));
 
     private long _reserved;
 

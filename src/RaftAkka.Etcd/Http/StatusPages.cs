@@ -17,7 +17,8 @@ internal sealed class StatusPages(Backend backend)
         if (path == "/version")
         {
             var version = backend.Options.Version;
-            Answer(context, true, ("etcdserver", version), ("etcdcluster", $"{version[..version.LastIndexOf('.')]}.0"));
+            var ofCluster = $"{version[..version.LastIndexOf('.')]}.0";
+            Answer(context, true, ("etcdserver", version), ("etcdcluster", ofCluster));
             return;
         }
 
@@ -36,7 +37,8 @@ internal sealed class StatusPages(Backend backend)
     private static int StatusOf(bool isGood) =>
         isGood ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
 
-    private static void Answer(HttpContext context, bool isGood, params (string Name, string Value)[] fields) =>
+    private static void Answer(
+        HttpContext context, bool isGood, params (string Name, string Value)[] fields) =>
         JsonGateway.Answer(context.Response, StatusOf(isGood), json =>
         {
             json.WriteStartObject();

@@ -13,7 +13,9 @@ using ServingStatus = RaftAkka.Etcd.Proto.HealthCheckResponse.Types.ServingStatu
 
 namespace RaftAkka.Etcd.Services;
 
-/// <summary>The services <c>etcdserverpb.Cluster</c>, <c>etcdserverpb.Maintenance</c> and gRPC's health.</summary>
+/// <summary>
+/// The services <c>etcdserverpb.Cluster</c>, <c>etcdserverpb.Maintenance</c> and gRPC's health.
+/// </summary>
 /// <param name="backend">The endpoint's client and server.</param>
 /// <param name="peerScheme">The scheme for the members' own addresses.</param>
 internal sealed class ClusterService(Backend backend, string peerScheme)
@@ -36,7 +38,7 @@ internal sealed class ClusterService(Backend backend, string peerScheme)
             .Select(server => server.Status).Where(status => status is not null).ToList();
         foreach (var status in servers) _urls[status!.Server] = status.EtcdUrl;
         var view = servers.Find(status => status!.Role == ServerRole.Leader)?.View ?? Local.View;
-        return new MemberListResponse { Header = call.Header(0), Members = { view.Members.Select(ToMember) } };
+        return new() { Header = call.Header(0), Members = { view.Members.Select(ToMember) } };
     }
 
     public async Task<StatusResponse> StatusAsync(StatusRequest _, EndpointCall call)
@@ -55,7 +57,8 @@ internal sealed class ClusterService(Backend backend, string peerScheme)
             RaftIndex = (ulong)status.CommitIndex.Value,
             RaftTerm = (ulong)status.View.Term.Value,
             RaftAppliedIndex = (ulong)status.AppliedIndex.Value,
-            IsLearner = status.View.Members.Any(one => one.Server == status.Server && one.Role != MemberRole.Voter),
+            IsLearner =
+                status.View.Members.Any(one => one.Server == status.Server && one.Role != MemberRole.Voter),
             Errors = { status.Problems },
         };
         if (response.Leader == 0) response.Errors.Insert(0, EtcdErrors.NoLeader.Status.Detail);
@@ -68,7 +71,8 @@ internal sealed class ClusterService(Backend backend, string peerScheme)
         call.Require(request.Action == AlarmRequest.Types.AlarmAction.Get ? Roles.Client : Roles.Admin);
         if (request.Action == AlarmRequest.Types.AlarmAction.Activate)
             throw EtcdErrors.Of(
-                StatusCode.Unimplemented, "raftakka: there are no alarms. Limit the store with 'raftakka store set'.");
+                StatusCode.Unimplemented,
+                "raftakka: there are no alarms. Limit the store with 'raftakka store set'.");
         return new AlarmResponse { Header = call.Header((await StoreAsync(call)).Revision) };
     }
 
@@ -152,7 +156,8 @@ internal sealed class ClusterService(Backend backend, string peerScheme)
         if (Local.View.Leader is not null)
             await backend.Opened.WaitAsync(MembersTimeout, call.Aborted)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        var store = await new KeyValueClient(Local).WithReads(ReadConsistency.Stale).StatusAsync(null, call.Aborted);
+        var store =
+            await new KeyValueClient(Local).WithReads(ReadConsistency.Stale).StatusAsync(null, call.Aborted);
         return store with { Revision = Math.Max(store.Revision, Local.Revision) };
     }
 

@@ -15,7 +15,8 @@ internal static class ElectionService
     public static async Task<CampaignResponse> CampaignAsync(
         CampaignRequest request, EndpointCall call, CancellationToken stop)
     {
-        var (own, revision) = await new LockLine(request.Name, call).AcquireAsync(request.Lease, request.Value, stop);
+        var (own, revision) =
+            await new LockLine(request.Name, call).AcquireAsync(request.Lease, request.Value, stop);
         if (own is null) throw NotLeader;
 
         var leader = new LeaderKey
@@ -30,14 +31,16 @@ internal static class ElectionService
 
     public static async Task<ProclaimResponse> ProclaimAsync(ProclaimRequest request, EndpointCall call)
     {
-        var result = await AsLeaderAsync(request.Leader, call, leader =>
-            new Operation.PutOperation(leader.Key.Memory, request.Value.Memory, LeaseId.None) { KeepsLease = true });
-        return result.Succeeded ? new ProclaimResponse { Header = call.Header(result.Revision) } : throw NotLeader;
+        var result = await AsLeaderAsync(request.Leader, call, key =>
+            new Operation.PutOperation(key, request.Value.Memory, LeaseId.None) { KeepsLease = true });
+        return result.Succeeded
+            ? new ProclaimResponse { Header = call.Header(result.Revision) }
+            : throw NotLeader;
     }
 
     public static async Task<ResignResponse> ResignAsync(ResignRequest request, EndpointCall call)
     {
-        var result = await AsLeaderAsync(request.Leader, call, leader => Operation.Delete(leader.Key.Memory));
+        var result = await AsLeaderAsync(request.Leader, call, key => Operation.Delete(key));
         return new ResignResponse { Header = call.Header(result.Revision) };
     }
 
@@ -96,7 +99,7 @@ internal static class ElectionService
         new() { Header = call.Header(revision), Kv = KeyResponses.Entry(leader) };
 
     private static Task<TransactionResult> AsLeaderAsync(
-        LeaderKey? leader, EndpointCall call, Func<LeaderKey, Operation> operation)
+        LeaderKey? leader, EndpointCall call, Func<ReadOnlyMemory<byte>, Operation> operation)
     {
         if (leader is null) throw EtcdErrors.Of(StatusCode.Unknown, "\"leader\" field must be provided");
         if (leader.Key.IsEmpty) throw EtcdErrors.EmptyKey;
@@ -104,7 +107,7 @@ internal static class ElectionService
         var transaction = new Transaction
         {
             If = [Condition.Exists(leader.Key.Memory), LockLine.CreatedAt(leader.Key.Memory, leader.Rev)],
-            Then = [operation(leader)],
+            Then = [operation(leader.Key.Memory)],
         };
         return call.Store.TransactAsync(transaction, ReadConsistency.Linearizable, call.Aborted);
     }

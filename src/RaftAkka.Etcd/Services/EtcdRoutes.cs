@@ -69,7 +69,8 @@ internal sealed class EtcdRoutes(ClusterService cluster, IRouteBinder binder)
         Add<DeleteRangeRequest, DeleteRangeResponse>(
             new(Keys, "DeleteRange", "kv/deleterange"), KeyService.DeleteAsync);
         Add<TxnRequest, TxnResponse>(new(Keys, "Txn", "kv/txn"), KeyService.TransactAsync);
-        Add<CompactionRequest, CompactionResponse>(new(Keys, "Compact", "kv/compaction"), KeyService.CompactAsync);
+        Add<CompactionRequest, CompactionResponse>(
+            new(Keys, "Compact", "kv/compaction"), KeyService.CompactAsync);
         AddStream<WatchRequest, WatchResponse>(
             new("etcdserverpb.Watch", "Watch", "watch") { IsDuplex = true }, WatchService.WatchAsync);
         BindLeases();
@@ -79,7 +80,8 @@ internal sealed class EtcdRoutes(ClusterService cluster, IRouteBinder binder)
 
     private void BindLeases()
     {
-        Add<LeaseGrantRequest, LeaseGrantResponse>(new(Leases, "LeaseGrant", "lease/grant"), LeaseService.GrantAsync);
+        Add<LeaseGrantRequest, LeaseGrantResponse>(
+            new(Leases, "LeaseGrant", "lease/grant"), LeaseService.GrantAsync);
         Add<LeaseRevokeRequest, LeaseRevokeResponse>(
             new(Leases, "LeaseRevoke", "lease/revoke", "kv/lease/revoke"), LeaseService.RevokeAsync);
         Add<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse>(
@@ -88,7 +90,8 @@ internal sealed class EtcdRoutes(ClusterService cluster, IRouteBinder binder)
         Add<LeaseLeasesRequest, LeaseLeasesResponse>(
             new(Leases, "LeaseLeases", "lease/leases", "kv/lease/leases"), LeaseService.ListAsync);
         AddStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse>(
-            new(Leases, "LeaseKeepAlive", "lease/keepalive") { IsDuplex = true }, LeaseService.KeepAliveAsync);
+            new(Leases, "LeaseKeepAlive", "lease/keepalive") { IsDuplex = true },
+            LeaseService.KeepAliveAsync);
     }
 
     private void BindLocks()
@@ -99,8 +102,10 @@ internal sealed class EtcdRoutes(ClusterService cluster, IRouteBinder binder)
             new(Elections, "Campaign", "election/campaign"), ElectionService.CampaignAsync);
         Add<ProclaimRequest, ProclaimResponse>(
             new(Elections, "Proclaim", "election/proclaim"), ElectionService.ProclaimAsync);
-        Add<LeaderRequest, LeaderResponse>(new(Elections, "Leader", "election/leader"), ElectionService.LeaderAsync);
-        Add<ResignRequest, ResignResponse>(new(Elections, "Resign", "election/resign"), ElectionService.ResignAsync);
+        Add<LeaderRequest, LeaderResponse>(
+            new(Elections, "Leader", "election/leader"), ElectionService.LeaderAsync);
+        Add<ResignRequest, ResignResponse>(
+            new(Elections, "Resign", "election/resign"), ElectionService.ResignAsync);
         AddStream<LeaderRequest, LeaderResponse>(
             new(Elections, "Observe", "election/observe"), ElectionService.ObserveAsync);
     }
@@ -109,26 +114,30 @@ internal sealed class EtcdRoutes(ClusterService cluster, IRouteBinder binder)
     {
         Add<MemberListRequest, MemberListResponse>(
             new("etcdserverpb.Cluster", "MemberList", "cluster/member/list"), cluster.ListMembersAsync);
-        Add<StatusRequest, StatusResponse>(new(Maintenance, "Status", "maintenance/status"), cluster.StatusAsync);
+        Add<StatusRequest, StatusResponse>(
+            new(Maintenance, "Status", "maintenance/status"), cluster.StatusAsync);
         Add<AlarmRequest, AlarmResponse>(new(Maintenance, "Alarm", "maintenance/alarm"), cluster.AlarmAsync);
         Add<DefragmentRequest, DefragmentResponse>(
             new(Maintenance, "Defragment", "maintenance/defragment"), cluster.DefragmentAsync);
         Add<HashRequest, HashResponse>(new(Maintenance, "Hash", "maintenance/hash"), cluster.HashAsync);
-        Add<HashKVRequest, HashKVResponse>(new(Maintenance, "HashKV", "maintenance/hashkv"), cluster.HashKeysAsync);
+        Add<HashKVRequest, HashKVResponse>(
+            new(Maintenance, "HashKV", "maintenance/hashkv"), cluster.HashKeysAsync);
         Add<MoveLeaderRequest, MoveLeaderResponse>(
             new(Maintenance, "MoveLeader", "maintenance/transfer-leadership"), cluster.MoveLeaderAsync);
         Add<HealthCheckRequest, HealthCheckResponse>(new(Health, "Check"), cluster.CheckHealthAsync);
         AddStream<HealthCheckRequest, HealthCheckResponse>(new(Health, "Watch"), cluster.WatchHealthAsync);
     }
 
-    private void Add<TRequest, TResponse>(EtcdRoute route, Func<TRequest, EndpointCall, Task<TResponse>> serve)
+    private void Add<TRequest, TResponse>(
+        EtcdRoute route, Func<TRequest, EndpointCall, Task<TResponse>> serve)
         where TRequest : class, IMessage<TRequest>, new()
         where TResponse : class, IMessage =>
         binder.Unary<TRequest, TResponse>(route, async (request, call) =>
         {
             try
             {
-                if (request.CalculateSize() > call.Backend.Options.RequestBytesMax) throw EtcdErrors.RequestTooLarge;
+                if (request.CalculateSize() > call.Backend.Options.RequestBytesMax)
+                    throw EtcdErrors.RequestTooLarge;
                 if (call.LacksLeader) throw EtcdErrors.NoLeader;
                 return await serve(request, call);
             }
@@ -166,7 +175,8 @@ internal sealed class EtcdRoutes(ClusterService cluster, IRouteBinder binder)
             }
         });
 
-    private static RpcException Translate(Exception failure, EtcdRoute route, EndpointCall call, bool wasStopped = false)
+    private static RpcException Translate(
+        Exception failure, EtcdRoute route, EndpointCall call, bool wasStopped = false)
     {
         if (call.Aborted.IsCancellationRequested || failure is IOException)
             return EtcdErrors.Of(StatusCode.Cancelled, "context canceled");

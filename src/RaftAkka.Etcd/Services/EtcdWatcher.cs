@@ -46,29 +46,21 @@ internal sealed class EtcdWatcher(long id, WatchCreateRequest request, long from
 
         // It is not disposed, because a read ahead may still run. The token ends that read.
         var revisions = call.Store.WatchAsync(query, stop).GetAsyncEnumerator(stop);
-        for (var next = revisions.MoveNextAsync(); await next;)
+        for (var next = revisions.MoveNextAsync().AsTask(); await next;)
         {
+            // The revisions of one answer of the store share responses.
             var (held, through) = (call.Held, 0L);
             do
             {
                 _unsent.Enqueue(revisions.Current);
                 through = revisions.Current.Revision;
-                next = revisions.MoveNextAsync();
+                next = revisions.MoveNextAsync().AsTask();
             }
-            while (call.Held == held && TryTakeAtOnce(ref next));
+            while (call.Held == held && next.IsCompletedSuccessfully && await next);
 
             await responses.AdvanceAsync(Cursor, through, Take, stop);
             call.Release(held);
         }
-    }
-
-    private static bool TryTakeAtOnce(ref ValueTask<bool> next)
-    {
-        if (!next.IsCompletedSuccessfully) return false;
-
-        var hasNext = next.Result;
-        next = new ValueTask<bool>(hasNext);
-        return hasNext;
     }
 
     private IEnumerable<WatchResponse> Take(long until)

@@ -51,7 +51,8 @@ internal static class KeyRequests
         if (request.IgnoreLease && request.Lease != 0)
             throw EtcdErrors.Invalid("etcdserver: lease is provided");
 
-        return new Operation.PutOperation(request.Key.Memory, request.Value.Memory, new LeaseId(request.Lease))
+        return new Operation.PutOperation(
+            request.Key.Memory, request.Value.Memory, new LeaseId(request.Lease))
         {
             WithPrevious = request.PrevKv,
             KeepsValue = request.IgnoreValue,
@@ -74,10 +75,12 @@ internal static class KeyRequests
 
     private static Transaction Transaction(TxnRequest request, int operationsLeft, int depth)
     {
-        operationsLeft -= Math.Max(request.Compare.Count, Math.Max(request.Success.Count, request.Failure.Count));
+        operationsLeft -= Math.Max(
+            request.Compare.Count, Math.Max(request.Success.Count, request.Failure.Count));
         if (operationsLeft < 0) throw EtcdErrors.TooManyOperations;
         if (depth > DepthMax)
-            throw EtcdErrors.Invalid($"raftakka: transactions are nested more than {DepthMax} deep. Flatten them.");
+            throw EtcdErrors.Invalid(
+                $"raftakka: transactions are nested more than {DepthMax} deep. Flatten them.");
 
         return new Transaction
         {

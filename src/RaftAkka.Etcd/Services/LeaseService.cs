@@ -24,14 +24,17 @@ internal static class LeaseService
         return new LeaseGrantResponse { Header = call.Header(revision), ID = id.Value, TTL = seconds };
     }
 
-    public static async Task<LeaseRevokeResponse> RevokeAsync(LeaseRevokeRequest request, EndpointCall call) =>
+    public static async Task<LeaseRevokeResponse> RevokeAsync(
+        LeaseRevokeRequest request, EndpointCall call) =>
         new() { Header = call.Header(await call.Store.RevokeAsync(new LeaseId(request.ID), call.Aborted)) };
 
     public static async Task<LeaseTimeToLiveResponse> TimeToLiveAsync(
         LeaseTimeToLiveRequest request, EndpointCall call)
     {
-        var (revision, found) = await call.Store.GetLeaseAsync(new LeaseId(request.ID), request.Keys, call.Aborted);
-        var response = new LeaseTimeToLiveResponse { Header = call.Header(revision), ID = request.ID, TTL = -1 };
+        var (revision, found) =
+            await call.Store.GetLeaseAsync(new LeaseId(request.ID), request.Keys, call.Aborted);
+        var response =
+            new LeaseTimeToLiveResponse { Header = call.Header(revision), ID = request.ID, TTL = -1 };
         if (found is null) return response;
 
         response.TTL = Math.Max(0, (long)found.Lease.Remaining.TotalSeconds);
@@ -51,7 +54,8 @@ internal static class LeaseService
     }
 
     public static async Task KeepAliveAsync(
-        CallStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse> stream, EndpointCall call, CancellationToken stop)
+        CallStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse> stream, EndpointCall call,
+        CancellationToken stop)
     {
         var renewals = Channel.CreateBounded<Task<LeaseKeepAliveResponse>>(RenewalsInFlightMax);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
@@ -83,7 +87,8 @@ internal static class LeaseService
         }
     }
 
-    private static async Task<LeaseKeepAliveResponse> RenewAsync(long id, EndpointCall call, CancellationToken stop)
+    private static async Task<LeaseKeepAliveResponse> RenewAsync(
+        long id, EndpointCall call, CancellationToken stop)
     {
         using var part = call.Part();
         part.Reserve(1024);

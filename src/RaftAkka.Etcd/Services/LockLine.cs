@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using Google.Protobuf;
 using RaftAkka.Etcd.Calls;
@@ -50,7 +49,8 @@ internal sealed class LockLine(ByteString name, EndpointCall call)
         };
 
         // Without the token: a key whose put is withdrawn too late would stay in the line.
-        var joined = await call.Store.TransactAsync(join, ReadConsistency.Linearizable, CancellationToken.None);
+        var joined =
+            await call.Store.TransactAsync(join, ReadConsistency.Linearizable, CancellationToken.None);
         var own = ((RangeResult)joined.Results[^2]).Entry!;
         if (((RangeResult)joined.Results[^1]).Entry!.CreateRevision == own.CreateRevision)
             return (own, joined.Revision);
@@ -61,7 +61,8 @@ internal sealed class LockLine(ByteString name, EndpointCall call)
         }
         catch (Exception) when (!call.Backend.Stopping.IsCancellationRequested)
         {
-            var leave = new Transaction { If = [CreatedAt(key, own.CreateRevision)], Then = [Operation.Delete(key)] };
+            var leave =
+                new Transaction { If = [CreatedAt(key, own.CreateRevision)], Then = [Operation.Delete(key)] };
             await call.Store.TransactAsync(leave, ReadConsistency.Linearizable, CancellationToken.None);
             throw;
         }
@@ -84,12 +85,18 @@ internal sealed class LockLine(ByteString name, EndpointCall call)
 
     // As Go writes it: with a sign, not as the two's complement.
     private static string Hexadecimal(long lease) =>
-        (lease < 0 ? "-" : "") + unchecked(lease < 0 ? -lease : lease).ToString("x", CultureInfo.InvariantCulture);
+        lease < 0 ? $"-{unchecked(-lease):x}" : $"{lease:x}";
 
-    private async Task<(KeyValueEntry? Own, long Revision)> WaitAsync(KeyValueEntry own, CancellationToken stop)
+    private async Task<(KeyValueEntry? Own, long Revision)> WaitAsync(
+        KeyValueEntry own, CancellationToken stop)
     {
-        var ahead = Oldest with { Descending = true, KeysOnly = true, MaxCreateRevision = own.CreateRevision - 1 };
-        var look = new Transaction { If = [CreatedAt(own.Key, own.CreateRevision)], Then = [Operation.Range(ahead)] };
+        var ahead =
+            Oldest with { Descending = true, KeysOnly = true, MaxCreateRevision = own.CreateRevision - 1 };
+        var look = new Transaction
+        {
+            If = [CreatedAt(own.Key, own.CreateRevision)],
+            Then = [Operation.Range(ahead)],
+        };
         while (true)
         {
             using var part = call.Part();

@@ -27,13 +27,16 @@ internal sealed class WatchResponses(CallStream<WatchRequest, WatchResponse> str
         }
     }
 
-    /// <summary>Writes what a watcher has up to a revision, and then lets it advance to that revision.</summary>
+    /// <summary>
+    /// Writes what a watcher has up to a revision, and then lets it advance to that revision.
+    /// </summary>
     /// <param name="cursor">The watcher's cursor.</param>
     /// <param name="through">The revision.</param>
     /// <param name="take">Removes the watcher's responses up to a revision, and returns them.</param>
     /// <param name="stop">Ends the wait.</param>
     public async Task AdvanceAsync(
-        WatcherCursor cursor, long through, Func<long, IEnumerable<WatchResponse>> take, CancellationToken stop)
+        WatcherCursor cursor, long through, Func<long, IEnumerable<WatchResponse>> take,
+        CancellationToken stop)
     {
         while (true)
         {

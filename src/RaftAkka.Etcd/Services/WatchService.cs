@@ -27,7 +27,8 @@ internal sealed class WatchService : IDisposable
     private readonly TaskCompletionSource _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _nextId;
 
-    private WatchService(CallStream<WatchRequest, WatchResponse> stream, EndpointCall call, CancellationToken stop)
+    private WatchService(
+        CallStream<WatchRequest, WatchResponse> stream, EndpointCall call, CancellationToken stop)
     {
         (_call, _responses) = (call, new WatchResponses(stream));
 
@@ -85,7 +86,8 @@ internal sealed class WatchService : IDisposable
             refusal = RefusalOf(request, keys);
             if (refusal is null) _call.Reserve(cost);
         }
-        catch (Exception failure) when (EtcdErrors.From(failure) is { StatusCode: not StatusCode.Unavailable } error)
+        catch (Exception failure)
+            when (EtcdErrors.From(failure) is { StatusCode: not StatusCode.Unavailable } error)
         {
             refusal = ReasonOf(error);
         }
@@ -131,9 +133,10 @@ internal sealed class WatchService : IDisposable
         {
             if (await WatchAsync(running, keys) is not { } last) return;
 
-            last.WatchId = id;
+            (last.Header, last.WatchId, last.Canceled) = (_call.Header(0), id, true);
             await _responses.WriteAsync(last, _ended.Token);
             running.HasSentEnd = true;
+            running.Watcher.Cursor.AdvanceTo(long.MaxValue);   // A progress response need not wait for it.
         }
         catch (Exception failure)
         {
@@ -161,11 +164,12 @@ internal sealed class WatchService : IDisposable
         }
         catch (EtcdStoreException lost) when (lost.Error == EtcdError.Compacted)
         {
-            return new() { Header = _call.Header(0), Canceled = true, CompactRevision = lost.CompactRevision };
+            return new() { CompactRevision = lost.CompactRevision };
         }
-        catch (Exception failure) when (EtcdErrors.From(failure) is { StatusCode: not StatusCode.Unavailable } error)
+        catch (Exception failure)
+            when (EtcdErrors.From(failure) is { StatusCode: not StatusCode.Unavailable } error)
         {
-            return new() { Header = _call.Header(0), Canceled = true, CancelReason = ReasonOf(error) };
+            return new() { CancelReason = ReasonOf(error) };
         }
     }
 
@@ -178,7 +182,8 @@ internal sealed class WatchService : IDisposable
         if (running.HasSentEnd) return;
 
         var header = _call.Header(_call.Backend.Member.Revision);
-        await _responses.WriteAsync(new WatchResponse { Header = header, WatchId = id, Canceled = true }, _ended.Token);
+        await _responses.WriteAsync(
+            new WatchResponse { Header = header, WatchId = id, Canceled = true }, _ended.Token);
     }
 
     private async Task ReportProgressAsync()
@@ -195,11 +200,13 @@ internal sealed class WatchService : IDisposable
             var watchers = _watchers.Values;
             if (watchers.Any(running => running.Watcher.From > revision + 1)) return;
 
-            var arrived = Task.WhenAll(watchers.Select(running => running.Watcher.Cursor.ReachAsync(revision)));
+            var arrived = Task.WhenAll(watchers.Select(one => one.Watcher.Cursor.ReachAsync(revision)));
             if (!arrived.IsCompleted) _progress.Request();
-            await arrived.WaitAsync(ProgressTimeout, _ended.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await arrived.WaitAsync(ProgressTimeout, _ended.Token)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (arrived.IsCompleted)
-                await _responses.WriteAsync(new() { Header = _call.Header(revision), WatchId = NoWatcher }, _ended.Token);
+                await _responses.WriteAsync(
+                    new() { Header = _call.Header(revision), WatchId = NoWatcher }, _ended.Token);
         }
         finally
         {

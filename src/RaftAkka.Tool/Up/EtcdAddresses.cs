@@ -1,6 +1,8 @@
 namespace RaftAkka.Tool.Up;
 
-/// <summary>The addresses of the nodes' etcd endpoints. A node keeps its address while this run lasts.</summary>
+/// <summary>
+/// The addresses of the nodes' etcd endpoints. A node keeps its address while this run lasts.
+/// </summary>
 internal sealed class EtcdAddresses
 {
     private readonly Dictionary<string, string> _byNode = [];
