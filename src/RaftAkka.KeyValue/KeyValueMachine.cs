@@ -55,7 +55,7 @@ public sealed partial class KeyValueMachine : IStateMachine, IManagedStore, ITim
 
         _state.Time = command.Time.UtcTicks;
         var body = command.Body.Span;
-        if (command.IsFromFirstRelease && FirstReleaseLimits.StatusOf(body) is not ReplyStatus.Done and var refusal)
+        if (command.IsFromFirstRelease && FirstReleaseLimits.RefusalOf(body) is { } refusal)
             return Reply.Refused(refusal);
 
         // An older leader did not know this command, so the servers of its version refuse it.

@@ -10,8 +10,8 @@ internal static class FirstReleaseLimits
 {
     private const int ValueBytesMax = 1024 * 1024;
 
-    /// <returns>Why that release refused a command; Done if it was within its limits.</returns>
-    public static ReplyStatus StatusOf(ReadOnlySpan<byte> command)
+    /// <returns>Why that release refused a command; null if it was within its limits.</returns>
+    public static ReplyStatus? RefusalOf(ReadOnlySpan<byte> command)
     {
         if (Request.FeatureLevelOf(command) > 0 || !Request.TryDecode(command, out var request))
             return ReplyStatus.Malformed;
@@ -22,6 +22,6 @@ internal static class FirstReleaseLimits
         return !wasKnown ? ReplyStatus.Malformed
             : request.Key.Length is 0 or > KeyValueLimits.KeyBytesMax ? ReplyStatus.KeyOutOfLimits
             : valueBytes > ValueBytesMax ? ReplyStatus.ValueOutOfLimits
-            : ReplyStatus.Done;
+            : null;
     }
 }
