@@ -13,7 +13,7 @@ isolate "$(realpath "$old")"
 new=$RAFTAKKA
 
 # A server that was away then needs a snapshot.
-settings="snapshots { every-entries = 100, keep-entries = 10, keep = 1 }"
+settings="snapshots { every-entries = 50, keep-entries = 10, keep = 1 }"
 
 call() { client=$1 raftakka "${@:2}" --timeout 1m 2>>"$work/client.log"; }
 
@@ -46,7 +46,7 @@ restart() { stop "$1"; start "$1" "$2"; ready "$1"; }
 # On a busy machine, bench can give up on its first look at the cluster.
 loads() {
   if ! kill -0 "${load:-}"; then
-    "$old" bench --seed "$(address 2)" --rate 100 --keys 100000 --value-bytes 32 --seconds 3600 \
+    "$old" bench --seed "$(address 2)" --rate 25 --keys 100000 --value-bytes 32 --seconds 3600 \
       --timeout 1m >"$work/bench.log" 2>&1 &
     load=$!
   fi
