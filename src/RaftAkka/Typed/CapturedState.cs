@@ -11,8 +11,12 @@ internal sealed class CapturedState(Action<Stream> write) : ISnapshotSource
     public static CapturedState Of(object state, Shape shape, Action<Stream, object> write)
     {
         var kept = shape.IsImmutable ? state : shape.Catalog.IsForeign ? null : StateCopy.Of(state, shape);
-        if (kept is not null) return new(destination => write(destination, kept));
+        return kept is null ? Written(state, write) : new(destination => write(destination, kept));
+    }
 
+    /// <summary>Writes the state at once.</summary>
+    public static CapturedState Written(object state, Action<Stream, object> write)
+    {
         var buffer = new ChunkBuffer();
         write(buffer, state);
         return new(destination => ChunkBuffer.Copy(buffer.Bytes, destination));

@@ -127,10 +127,20 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
         return fields.ToArray();
     }
 
-    private object? Decode(ReadOnlySpan<byte> bytes, Type type, ValueRole role) =>
-        bytes.StartsWith(FieldFormat.Mark)
-            ? FieldReader.Read(new(bytes.ToArray()), ShapeOf(type), role)
-            : _plain.ReadMessage(bytes, type, role);
+    private object? Decode(ReadOnlySpan<byte> bytes, Type type, ValueRole role)
+    {
+        if (bytes.StartsWith(FieldFormat.Mark))
+            return FieldReader.Read(new(bytes.ToArray()), ShapeOf(type), role);
+
+        try
+        {
+            return _plain.ReadMessage(bytes, type, role);
+        }
+        catch (NotSupportedException)
+        {
+            return _plain.ForChangedConstructors.ReadMessage(bytes, type, role);
+        }
+    }
 
     private ReadOnlySequence<byte> EncodeState(object state, Shape shape)
     {
@@ -165,8 +175,16 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
     private object? DecodeState(ReadOnlySequence<byte> bytes, Type type)
     {
         if (Preamble.Starts(bytes.FirstSpan)) bytes = Preamble.FieldsOf(bytes);
-        return bytes.FirstSpan.StartsWith(FieldFormat.Mark)
-            ? FieldReader.Read(bytes, ShapeOf(type), ValueRole.State)
-            : _plain.ReadState(bytes, type);
+        if (bytes.FirstSpan.StartsWith(FieldFormat.Mark))
+            return FieldReader.Read(bytes, ShapeOf(type), ValueRole.State);
+
+        try
+        {
+            return _plain.ReadState(bytes, type);
+        }
+        catch (NotSupportedException)
+        {
+            return _plain.ForChangedConstructors.ReadState(bytes, type);
+        }
     }
 }

@@ -113,7 +113,10 @@ public abstract class StateMachine<TState, TCommand, TResult> : IStateMachine, I
 
     ISnapshotSource IStateMachine.CaptureSnapshot() => CapturedState.Of(State, _shape, WriteSnapshot);
 
-    ISnapshotSource IStateDigest.CaptureDigest() => CapturedState.Of(State, _shape, WriteDigest);
+    // Hashing a mutable object is several times faster than copying it.
+    ISnapshotSource IStateDigest.CaptureDigest() => _shape.HasManyMutableParts
+        ? CapturedState.Written(State, WriteDigest)
+        : CapturedState.Of(State, _shape, WriteDigest);
 
     void IStateMachine.Restore(Stream snapshot)
     {

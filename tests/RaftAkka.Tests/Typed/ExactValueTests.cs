@@ -88,10 +88,6 @@ public sealed class ExactValueTests
     }
 
     [Fact]
-    public void A_view_of_other_data_is_refused_as_state() => IsRefused(
-        "ToList", () => Snapshot(new Positional<IEnumerable<int>>(new Dictionary<int, int>().Keys)));
-
-    [Fact]
     public void An_object_member_is_refused_in_a_command_and_is_JSON_in_a_reply()
     {
         IsRefused(".Value is of type object", () => Sent(new Positional<object>(5)));

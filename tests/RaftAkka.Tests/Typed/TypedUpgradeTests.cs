@@ -41,6 +41,23 @@ public sealed class TypedUpgradeTests
     public void A_changed_default_does_not_change_old_entries(double price) =>
         Assert.Equal(1, Receive<Third>(Request(new Second(price))).Count);
 
+    [Theory]
+    [InlineData(1.5)]
+    [InlineData(double.NaN)]
+    public void A_new_property_may_get_its_default_from_the_old_constructor(double price)
+    {
+        var (first, later) = (new First(price), new Overloaded(price));
+
+        Assert.Equal(later, Receive<Overloaded>(Request(first)));
+        Assert.Equal(later, Restore<Overloaded>(Snapshot(first)));
+        Assert.Equal([first, first], [Receive<First>(Request(later)), Restore<First>(Snapshot(later))]);
+        Assert.Throws<JsonException>(() => Receive<First>(Request(new Overloaded(price, 0))));
+    }
+
+    [Fact]
+    public void An_unused_property_is_recognized_although_the_constructor_checks_its_arguments() =>
+        Assert.Equal(2, Receive<Positional<int>>(Request(new Positive(2))).Value);
+
     [Fact]
     public void Digests_of_states_with_other_members_are_not_compared() =>
         Assert.NotEqual(Digest(new First(1)).Format, Digest(new Later.First(1)).Format);
@@ -120,6 +137,26 @@ public sealed class TypedUpgradeTests
     }
 
     private sealed record Third(double Price, int Count = 2);
+
+    private sealed record Overloaded(double Price, int Count)
+    {
+        public Overloaded(double price) : this(price, 7)
+        {
+        }
+    }
+
+    private sealed class Positive
+    {
+        public Positive(int value)
+        {
+            ArgumentOutOfRangeException.ThrowIfNegativeOrZero(value);
+            (Value, Tags) = (value, []);
+        }
+
+        public int Value { get; }
+
+        public List<string> Tags { get; init; }
+    }
 
     private static class Later
     {

@@ -83,7 +83,6 @@ internal sealed class FieldWriter(Utf8JsonWriter json, Shape root, ValueRole rol
         }
 
         if (shape.Kind == ShapeKind.Opaque) return Loss.OfType(shape.Type);
-        if (role == ValueRole.State && shape.IsView(value)) return Loss.OfView(value.GetType());
         if (shape != declared)
         {
             if (declared.NameOf(shape) is not { } name) return Loss.OfSubtype(declared.Type, shape.Type);

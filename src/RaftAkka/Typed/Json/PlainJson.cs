@@ -22,6 +22,7 @@ internal sealed class PlainJson
     private readonly JsonSerializerOptions _requestsWritten;
     private readonly JsonSerializerOptions _repliesWritten;
     private readonly JsonSerializerOptions _statesWritten;
+    private readonly Lazy<PlainJson> _changed;
 
     public PlainJson(JsonSerializerOptions options)
     {
@@ -45,8 +46,10 @@ internal sealed class PlainJson
             TypeInfoResolver = resolver.WithAddedModifier(ReplaceInitialValues),
         });
 
-        var marking = resolver.WithAddedModifier(contract => UnusedProperties.AddTo(contract, Shapes));
-        _statesWritten = new JsonSerializerOptions(strict) { TypeInfoResolver = marking };
+        _statesWritten = new JsonSerializerOptions(strict)
+        {
+            TypeInfoResolver = resolver.WithAddedModifier(OmitComputedProperties).WithAddedModifier(Mark),
+        };
         _statesWritten.Converters.Insert(0, new SortedCollectionConverter());
         _repliesWritten = new JsonSerializerOptions(strict);
         if (options.ReferenceHandler != ReferenceHandler.Preserve)
@@ -55,12 +58,21 @@ internal sealed class PlainJson
         // Only here: the log may contain commands from before a type forbade null.
         _requestsWritten = new JsonSerializerOptions(_repliesWritten)
         {
-            TypeInfoResolver = marking,
+            TypeInfoResolver = resolver.WithAddedModifier(Mark),
             RespectNullableAnnotations = true,
         };
+        _changed = new(() => new PlainJson(new(unchanged)
+        {
+            TypeInfoResolver = own.WithAddedModifier(contract => ChangedConstructors.AddTo(contract, Shapes)),
+        }));
+
+        void Mark(JsonTypeInfo contract) => UnusedProperties.AddTo(contract, Shapes!);
     }
 
     public ShapeCatalog Shapes { get; }
+
+    /// <summary>Reads what this instance refuses with a <see cref="NotSupportedException"/>.</summary>
+    public PlainJson ForChangedConstructors => _changed.Value;
 
     public byte[] WriteMessage(object? value, Type type, ValueRole role)
     {
@@ -114,6 +126,19 @@ internal sealed class PlainJson
             && Shapes.Of(one.PropertyType) is { Container: { } items, HasIdentity: true, Type.IsArray: false }
             && one.PropertyType.IsAssignableTo(typeof(ICollection<>).MakeGenericType(items.Item))
             && MethodBodies.ReturnsStatic(property, part.Type)) == true);
+
+    // No reader uses them, and a getter such as "NextId => ++_last" would change the state.
+    private void OmitComputedProperties(JsonTypeInfo info)
+    {
+        if (info.Kind != JsonTypeInfoKind.Object) return;
+
+        foreach (var property in info.Properties.ToList())
+        {
+            if (property is { Set: null, AssociatedParameter: null, Get: not null }
+                && !Shapes.Of(property.PropertyType).HasIdentity)
+                info.Properties.Remove(property);
+        }
+    }
 
     // A new state may have initial values, such as a list with an item. The snapshot has the current ones.
     private static void ReplaceInitialValues(JsonTypeInfo info)

@@ -24,7 +24,8 @@ internal static class Comparers
         Equals(a, b) || (a?.GetType() == b?.GetType() && HasNoFields(a!.GetType()));
 
     public static string NameOf(object comparer) =>
-        Array.Find(Known, one => one.Comparer.Equals(comparer)).Name ?? comparer.GetType().FullName!;
+        Array.Find(Known, one => one.Comparer.Equals(comparer)).Name
+        ?? comparer.GetType().FullName!.Split('[')[0];
 
     /// <summary>
     /// Looks only in the assemblies of the value's types, because a client chooses the name.
@@ -36,6 +37,8 @@ internal static class Comparers
 
         var type = root.Parts.Append(root).Where(part => !part.Type.IsOfDotNet())
             .Select(part => part.Type.Assembly.GetType(name)).FirstOrDefault(one => one is not null);
+        if (type is { IsGenericTypeDefinition: true } && contract is not null)
+            type = DerivedTypes.Close(type, contract);
         return type is not null && type.IsAssignableTo(contract) && HasNoFields(type)
             ? RuntimeHelpers.GetUninitializedObject(type)
             : null;

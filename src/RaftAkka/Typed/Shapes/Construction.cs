@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
@@ -11,14 +12,13 @@ namespace RaftAkka.Typed.Shapes;
 internal sealed class Construction
 {
     private readonly Shape _shape;
-    private readonly ConstructorInfo? _constructor;
-    private readonly ParameterInfo[] _parameters;
+    private readonly ConstructorInfo[] _constructors;
     private readonly Lazy<Dictionary<Slot, object?>> _defaults;
 
     public Construction(Shape shape)
     {
         _shape = shape;
-        _constructor = shape.Type.GetConstructors(Types.Own)
+        var all = shape.Type.GetConstructors(Types.Own)
             .Where(one =>
                 one.IsPublic || one.GetParameters() is not [var copy] || copy.ParameterType != shape.Type)
             .OrderBy(one => !one.IsDefined(typeof(JsonConstructorAttribute)))
@@ -26,8 +26,10 @@ internal sealed class Construction
             .ThenBy(one => one.GetParameters().Count(parameter => MemberOf(parameter) is null))
             .ThenByDescending(one => one.GetParameters().Length)
             .ThenBy(one => one.MetadataToken)
-            .FirstOrDefault();
-        _parameters = _constructor?.GetParameters() ?? [];
+            .ToArray();
+        _constructors = all is [var marked, ..] && marked.IsDefined(typeof(JsonConstructorAttribute))
+            ? [marked]
+            : [.. all.Where(one => one == all[0] || (one.IsPublic && TakesOnly(one, _ => true)))];
         _defaults = new(FindDefaults);
     }
 
@@ -45,12 +47,13 @@ internal sealed class Construction
     {
         if (_shape is { HasIgnoredFields: true, Container: null })
         {
-            Run(target, values);
+            Run(ConstructorFor(values), target, values);
         }
         else if (_shape.HasIgnoredFields || values.Count < _shape.Members.Length)
         {
             // Without mutable arguments, the constructor cannot change the rest of the state.
-            var model = CreateModel(values.FindAll(one => one.Member.Shape.IsImmutable));
+            var model =
+                CreateModel(ConstructorFor(values), values.FindAll(one => one.Member.Shape.IsImmutable));
             foreach (var field in Immutability.FieldsOf(_shape.Type))
                 if (!field.DeclaringType!.IsOfDotNet()) field.SetValue(target, field.GetValue(model));
         }
@@ -66,29 +69,43 @@ internal sealed class Construction
     private Slot? MemberOf(ParameterInfo parameter) =>
         Array.Find(_shape.Members, member => AreAlike(member.Name, parameter.Name));
 
-    private void Run(object target, List<(Slot Member, object? Value)> values)
+    private bool TakesOnly(ConstructorInfo constructor, Func<Slot, bool> isPresent) =>
+        constructor.GetParameters()
+            .All(one => one.HasDefaultValue || (MemberOf(one) is { } member && isPresent(member)));
+
+    // An overload without a missing member knows its default.
+    private ConstructorInfo? ConstructorFor(Func<Slot, bool> isPresent) =>
+        _constructors.Length > 1 && !_shape.Members.All(isPresent)
+            ? Array.Find(_constructors, one => TakesOnly(one, isPresent)) ?? _constructors[0]
+            : _constructors.FirstOrDefault();
+
+    private ConstructorInfo? ConstructorFor(List<(Slot Member, object? Value)> values) =>
+        ConstructorFor(member => values.Exists(one => one.Member == member));
+
+    private static void Run(
+        ConstructorInfo? constructor, object target, List<(Slot Member, object? Value)> values)
     {
-        var arguments = Array.ConvertAll(_parameters, parameter =>
+        var arguments = Array.ConvertAll(constructor?.GetParameters() ?? [], parameter =>
         {
             var (member, value) = values.Find(one => AreAlike(one.Member.Name, parameter.Name));
             var fits =
                 member is not null && (value is null || parameter.ParameterType.IsInstanceOfType(value));
             return fits ? value : parameter.HasDefaultValue ? Type.Missing : null;
         });
-        _constructor?.Invoke(target, BindingFlags.DoNotWrapExceptions, null, arguments, null);
+        constructor?.Invoke(target, BindingFlags.DoNotWrapExceptions, null, arguments, null);
     }
 
-    private object CreateModel(List<(Slot, object?)> values)
+    private object CreateModel(ConstructorInfo? constructor, List<(Slot, object?)> values)
     {
         var model = RuntimeHelpers.GetUninitializedObject(_shape.Type);
         try
         {
-            Run(model, values);
+            Run(constructor, model, values);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             // The constructor rejects the missing arguments. Initializers run before its body.
-            foreach (var parameter in _parameters.Where(one => one.HasDefaultValue))
+            foreach (var parameter in constructor!.GetParameters().Where(one => one.HasDefaultValue))
             {
                 if (MemberOf(parameter) is { IsSurrogate: false } member
                     && member.Type.IsInstanceOfType(parameter.DefaultValue))
@@ -103,13 +120,30 @@ internal sealed class Construction
     {
         if (_shape.Type.IsOfDotNet() || _shape.Type.IsAbstract) return [];
 
-        // Many initializers reject a null string.
-        var texts = _parameters.Where(one => !one.HasDefaultValue && one.ParameterType == typeof(string))
-            .Select(MemberOf).OfType<Slot>().ToList();
-        var model = CreateModel([.. texts.Select(member => (member, (object?)"text"))]);
+        var defaults = new Dictionary<Slot, object?>();
         var optional = _shape.Members.Where(member => !member.IsAmbient && member.Json?.IsRequired != true);
-        return optional.ToDictionary(
-            member => member,
-            member => member.IsSurrogate || texts.Contains(member) ? member.Type.Zero() : member.Get(model));
+        foreach (var members in optional.GroupBy(member => ConstructorFor(other => other != member)))
+        {
+            var samples = (members.Key?.GetParameters() ?? [])
+                .Where(one => !one.HasDefaultValue && MemberOf(one) is not null)
+                .Select(one => (Member: MemberOf(one)!, Value: SampleOf(one.ParameterType)))
+                .Where(one => one.Value is not null).ToList();
+            var model = CreateModel(members.Key, samples);
+            foreach (var member in members)
+            {
+                var isGiven = member.IsSurrogate || samples.Exists(one => one.Member == member);
+                defaults[member] = isGiven ? member.Type.Zero() : member.Get(model);
+            }
+        }
+
+        return defaults;
     }
+
+    // Many constructors reject null, zero and the empty id.
+    private static object? SampleOf(Type type) =>
+        type == typeof(string) ? "text"
+        : type == typeof(Guid) ? Guid.AllBitsSet
+        : type == typeof(int) || type == typeof(long) || type == typeof(decimal)
+            ? Convert.ChangeType(1, type, CultureInfo.InvariantCulture)
+        : null;
 }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Collections.ObjectModel;
+using System.ComponentModel;
 using System.Reflection;
 
 namespace RaftAkka.Typed.Shapes;
@@ -76,7 +77,7 @@ internal static class Containers
         [
             Filled<List<T>, T>(), Filled<LinkedList<T>, T>(), Filled<Collection<T>, T>(),
             Filled<ObservableCollection<T>, T>(), Hashed(Filled<HashSet<T>, T>()), Filled<SortedSet<T>, T>(),
-            Filled<Queue<T>, T>((queue, item) => queue.Enqueue(item)),
+            Filled<BindingList<T>, T>(), Filled<Queue<T>, T>((queue, item) => queue.Enqueue(item)),
             Filled<ConcurrentQueue<T>, T>((queue, item) => queue.Enqueue(item)),
             Filled<ConcurrentBag<T>, T>((bag, item) => bag.Add(item)) with { IsOrdered = false },
             BottomFirst(Filled<Stack<T>, T>((stack, item) => stack.Push(item))),

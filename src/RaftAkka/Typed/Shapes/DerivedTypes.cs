@@ -37,7 +37,7 @@ internal static class DerivedTypes
         .OfType<Type>()
         .Where(one => one != type && type.IsAssignableFrom(one));
 
-    private static IEnumerable<Type> TypesOf(Assembly assembly)
+    public static IEnumerable<Type> TypesOf(Assembly assembly)
     {
         try
         {
@@ -49,8 +49,8 @@ internal static class DerivedTypes
         }
     }
 
-    // Success<T> is a subtype of Result<T>.
-    private static Type? Close(Type definition, Type type)
+    /// <summary>Success&lt;T&gt; as a subtype of Result&lt;T&gt;; null if it is none.</summary>
+    public static Type? Close(Type definition, Type type)
     {
         if (definition.GetGenericArguments().Length != type.GenericTypeArguments.Length) return null;
         if (!definition.WithBases().Concat(definition.GetInterfaces()).Any(type.HasSameMetadataDefinitionAs))

@@ -23,6 +23,10 @@ internal sealed class Loss(string reason)
         $"is a {actual.Display()}, which may compute its items from other data. Store a list (ToList), or "
         + "use a computed property.");
 
+    public static Loss OfViewSource() => new(
+        "is also used by a LINQ query or view in the state. Store a list (ToList) there, or use a computed "
+        + "property.");
+
     /// <summary>Puts a step before the path, on the way from the part back to the whole value.</summary>
     public Loss Under(string step)
     {

@@ -74,7 +74,7 @@ internal sealed class MemberFinder(Shape shape)
                 one => IsMarked(one) && (IsAutomatic(field) || one.CanWrite || IsLazy(one, field)));
         if (shape.Catalog.IsForeign)
         {
-            var isVisible = field.IsPublic || shape.IsImmutable
+            var isVisible = field.IsPublic || shape.IsImmutable || IsGivenOnce(field)
                 || shown.Exists(one => one.GetMethod!.IsPublic && !IsLazy(one, field));
             return isMarked || !isVisible;
         }
@@ -85,6 +85,12 @@ internal sealed class MemberFinder(Shape shape)
             && json.PropertyType.GetMethod("Clear", []) is not null;
         return isMarked && !isFilled && json?.AttributeProvider is not FieldInfo;
     }
+
+    // A read-only number or text from the constructor's arguments is no cache.
+    private bool IsGivenOnce(FieldInfo field) =>
+        (field.IsInitOnly || field.Name.EndsWith(">P", StringComparison.Ordinal))
+        && Scalar.Of(field.FieldType) is not null && shape.Container is null
+        && MethodBodies.SourcesOf(field, shape.Type).TrueForAll(source => source is ConstructorInfo);
 
     // Locks, observers and hash codes belong to one process.
     private bool IsPlumbing(FieldInfo field)
@@ -144,6 +150,7 @@ internal sealed class MemberFinder(Shape shape)
             Json = JsonOf(field),
             IsAmbient = MethodBodies.SourcesOf(field, shape.Type).Exists(one => MethodBodies.IsAmbient(one)),
             LazyGetter = lazy is null ? null : lazy.GetValue,
+            IsCache = lazy is not null && !MethodBodies.UsesOnly(lazy, field),
         };
     }
 

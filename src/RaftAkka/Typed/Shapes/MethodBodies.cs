@@ -29,11 +29,19 @@ internal static class MethodBodies
         "NewGuid", "CreateVersion7",
     ];
 
-    public static bool Reads(MethodBase? method, FieldInfo field) =>
-        UsesOf(method).Exists(use => !use.IsStore && use.Member.HasSameMetadataDefinitionAs(field));
+    public static bool Reads(MethodBase? method, MemberInfo member) =>
+        UsesOf(method).Exists(use => !use.IsStore && use.Member.HasSameMetadataDefinitionAs(member));
 
     public static bool Writes(MethodBase? method, FieldInfo field) =>
         UsesOf(method).Exists(use => use.IsStore && use.Member.HasSameMetadataDefinitionAs(field));
+
+    /// <summary>Whether a getter fills its field from nothing else, as <c>_items ??= []</c> does.</summary>
+    public static bool UsesOnly(PropertyInfo property, FieldInfo field) =>
+        UsesOf(property.GetMethod).TrueForAll(use => use.Member.HasSameMetadataDefinitionAs(field)
+            || use.Member.DeclaringType == typeof(StringComparer)
+            || (use.Member is ConstructorInfo made && !IsAmbient(made)
+                && made.GetParameters().All(
+                    one => one.ParameterType.IsMadeFrom(typeof(IEqualityComparer<>)))));
 
     /// <summary>Whether a getter returns the object in a static field.</summary>
     public static bool ReturnsStatic(PropertyInfo property, Type owner) =>
@@ -67,7 +75,7 @@ internal static class MethodBodies
     }
 
     /// <summary>Whether a member reads a clock, random numbers, the host or a static variable.</summary>
-    public static bool IsAmbient(MemberInfo member, int depth = 0)
+    public static bool IsAmbient(MemberInfo member, bool countsVariables = true, int depth = 0)
     {
         if (member.DeclaringType is not { } type || depth > CallDepthMax) return false;
         if (type.IsOfDotNet())
@@ -75,13 +83,15 @@ internal static class MethodBodies
 
         return member switch
         {
-            MethodBase method => UsesOf(method).Exists(use => IsAmbient(use.Member, depth + 1)),
+            MethodBase method => UsesOf(method).Exists(use => IsSo(use.Member)),
 
             // The compiler keeps delegates and constants in types whose names start with '<'.
             FieldInfo { IsStatic: true } field when type.Name[0] != '<' =>
-                !field.IsInitOnly || SourcesOf(field, type).Exists(source => IsAmbient(source, depth + 1)),
+                field.IsInitOnly ? SourcesOf(field, type).Exists(IsSo) : countsVariables,
             _ => false,
         };
+
+        bool IsSo(MemberInfo used) => IsAmbient(used, countsVariables, depth + 1);
     }
 
     private static List<(MemberInfo Member, bool IsStore)> UsesOf(MethodBase? method)

@@ -13,6 +13,8 @@ namespace RaftAkka.Typed.Shapes;
 internal sealed record Scalar(
     Type Type, Func<object, string> Format, Func<string, object> Parse, Func<object, object, bool> AreSame)
 {
+    private const char Local = 'L';
+
     private static readonly CultureInfo Culture = CultureInfo.InvariantCulture;
 
     private static readonly FrozenDictionary<Type, Scalar> All = new[]
@@ -24,14 +26,12 @@ internal sealed record Scalar(
         Float<Half>(), Float<float>(), Float<double>(),
         Parsable<decimal>(null, (a, b) => a == b && a.Scale == b.Scale),
         Parsable<DateTimeOffset>("O", (a, b) => a.EqualsExact(b)),
-        Create(
-            time => time.ToString("O", Culture),
-            text => DateTime.Parse(text, Culture, DateTimeStyles.RoundtripKind),
-            (DateTime a, DateTime b) => a == b && a.Kind == b.Kind),
+        Create<DateTime>(FormatTime, ParseTime, (a, b) => a == b && a.Kind == b.Kind),
+        Create<IPEndPoint>(endpoint => endpoint.ToString(), IPEndPoint.Parse),
         Create<string>(text => text, text => text, (a, b) => a == b),
         Create<bool>(flag => flag ? "true" : "false", bool.Parse, (a, b) => a == b),
         Create<Version>(version => version.ToString(), Version.Parse),
-        Create<Uri>(uri => uri.OriginalString, text => new Uri(text, UriKind.RelativeOrAbsolute)),
+        Create<Uri>(FormatUri, text => new Uri(text, UriKind.RelativeOrAbsolute)),
         Create<StringBuilder>(builder => builder.ToString(), text => new StringBuilder(text)),
         Bytes<byte[]>(bytes => bytes, bytes => bytes),
         Bytes<Memory<byte>>(bytes => bytes, bytes => bytes),
@@ -47,8 +47,28 @@ internal sealed record Scalar(
     }.ToFrozenDictionary(scalar => scalar.Type);
 
     public static Scalar? Of(Type type) => type.IsEnum
-        ? new Scalar(type, value => value.ToString()!, text => Enum.Parse(type, text), (a, b) => a.Equals(b))
+        ? new Scalar(type, FormatEnum, text => Enum.Parse(type, text), (a, b) => a.Equals(b))
         : All.GetValueOrDefault(type.IsAssignableTo(typeof(JsonNode)) ? typeof(JsonNode) : type);
+
+    // A negative number without a name would get the minus sign of the current culture.
+    private static string FormatEnum(object value) =>
+        value.ToString() is [.., >= '0' and <= '9'] && !Enum.IsDefined(value.GetType(), value)
+            ? Convert.ToDecimal(value, Culture).ToString(Culture)
+            : value.ToString()!;
+
+    // A local time in the hour that daylight saving skips has no offset that brings it back.
+    private static string FormatTime(DateTime time) =>
+        time.Kind == DateTimeKind.Local && time.ToUniversalTime().ToLocalTime() != time
+            ? DateTime.SpecifyKind(time, DateTimeKind.Unspecified).ToString("O", Culture) + Local
+            : time.ToString("O", Culture);
+
+    private static DateTime ParseTime(string text) => text is [.. var time, Local]
+        ? DateTime.SpecifyKind(DateTime.Parse(time, Culture), DateTimeKind.Local)
+        : DateTime.Parse(text, Culture, DateTimeStyles.RoundtripKind);
+
+    // The text of a file's path would come back as a relative URI.
+    private static string FormatUri(Uri uri) =>
+        uri is { IsAbsoluteUri: true, OriginalString: ['/', ..] } ? uri.AbsoluteUri : uri.OriginalString;
 
     private static Scalar Create<T>(
         Func<T, string> format, Func<string, T> parse, Func<T, T, bool>? areSame = null)

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 
@@ -51,10 +50,10 @@ internal sealed class Shape
         if (Kind == ShapeKind.Composite) (Members, HasIgnoredFields) = new MemberFinder(this).Find();
         if (type.IsMadeFrom(typeof(ImmutableArray<>))) _unset = type.Zero();
 
-        var equalsByReference = !type.IsOfDotNet()
+        EqualsByReference = !type.IsOfDotNet()
             && type.GetMethod(nameof(Equals), [typeof(object)])?.DeclaringType == typeof(object);
         var isFixed = Container is { Build: not null, Type: { IsNested: false, IsInterface: false } };
-        HasIdentity = !type.IsValueType && !isFixed && (!IsImmutable || equalsByReference);
+        HasIdentity = !type.IsValueType && !isFixed && (!IsImmutable || EqualsByReference);
     }
 
     public ShapeCatalog Catalog { get; }
@@ -79,11 +78,17 @@ internal sealed class Shape
 
     public bool IsImmutable { get; }
 
+    public bool EqualsByReference { get; }
+
     /// <summary>Whether a program can tell one shared instance from two equal ones.</summary>
     public bool HasIdentity { get; }
 
     /// <summary>Whether an instance can be part of a cycle.</summary>
     public bool IsRecursive => _isRecursive.Value;
+
+    /// <summary>Whether a value may consist of any number of mutable objects.</summary>
+    public bool HasManyMutableParts => Parts.Append(this).Any(part =>
+        !part.IsImmutable && (part.IsRecursive || part is { Container: not null, Item.IsImmutable: false }));
 
     public bool IsCollectionInterface => Container is not null && Type.IsInterface;
 
@@ -94,13 +99,7 @@ internal sealed class Shape
         [.. FindSubtypes().DistinctBy(one => one.Name).Select(one => (one.Name, Catalog.Of(one.Type)))];
 
     /// <summary>The instances in static fields, such as <c>Status.Open</c>, if they equal no copy.</summary>
-    public (string Name, object? Value)[] Constants => field ??= !IsImmutable || !HasIdentity ? [] :
-    [
-        .. Type.WithBases()
-            .SelectMany(one => one.GetFields(Types.Own ^ BindingFlags.Instance | BindingFlags.Static))
-            .Where(one => one.IsInitOnly && one.FieldType.IsAssignableFrom(Type))
-            .Select(one => (MemberFinder.NameOf(one), one.GetValue(null))),
-    ];
+    public (string Name, object? Value)[] Constants => field ??= StaticInstances.Of(this);
 
     /// <summary>All shapes that a value of this one may contain.</summary>
     public IReadOnlySet<Shape> Parts => field ??= FindParts();
@@ -117,6 +116,12 @@ internal sealed class Shape
         if (value.GetType() == Type || Kind is ShapeKind.Scalar or ShapeKind.Converted) return this;
 
         var actual = Catalog.Of(value.GetType());
+
+        // A Dog[] in an Animal[], or the view of a sorted set.
+        if (Container is not null && !Type.IsInterface && actual.Type.IsOfDotNet()
+            && (Type.IsArray || actual.Container is null && !actual.Type.IsVisible))
+            return this;
+
         var hasMore = actual is { Container: not null, Members.Length: > 0 };
         return IsCollectionInterface && !hasMore && NameOf(actual) is null ? this : actual;
     }
@@ -140,7 +145,8 @@ internal sealed class Shape
 
     /// <summary>Whether a sequence may compute its items from other data, as a LINQ query does.</summary>
     public bool IsView(object value) =>
-        IsCollectionInterface && value.GetType() is var type && Catalog.Of(type).Container is null
+        Container is not null && value.GetType() is var type && type != Type
+        && Catalog.Of(type).Container is null
         && !type.Name.StartsWith("<>z__", StringComparison.Ordinal)   // A collection expression.
         && !type.Name.StartsWith("RangeIterator", StringComparison.Ordinal);
 

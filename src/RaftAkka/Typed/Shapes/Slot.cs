@@ -28,10 +28,24 @@ internal sealed class Slot(ShapeCatalog catalog, Type type)
     /// <summary>The getter that fills this field at its first call; null for ordinary fields.</summary>
     public Func<object, object?>? LazyGetter { get; init; }
 
+    /// <summary>Whether that getter computes the field from other data.</summary>
+    public bool IsCache { get; init; }
+
     public Type Type => type;
 
     public Shape Shape => field ??= catalog.Of(type, Json);
 
     /// <summary>Whether plain JSON passes the value to a setter or a constructor.</summary>
     public bool IsSetByJson => Json is { Set: not null } or { AssociatedParameter: not null };
+
+    /// <summary>The value that the field has once its getter has run. The owner does not change.</summary>
+    public object? GetFilled(object owner)
+    {
+        var value = Get(owner);
+        if (LazyGetter is null || (value is not null && !type.IsValueType)) return value;
+
+        var copy = Types.ShallowCopy(owner);
+        LazyGetter(copy);
+        return Get(copy);
+    }
 }

@@ -23,15 +23,12 @@ internal sealed class StateCopy
         }
     }
 
-    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = nameof(MemberwiseClone))]
-    private static extern object Clone(object value);
-
     private object? Copy(object? value, Shape declared)
     {
         if (value is null || declared.IsImmutable || declared.Normalize(value) is null) return value;
 
         var shape = declared.Of(value);
-        if (shape.IsImmutable) return value;
+        if (shape.IsImmutable || shape.ConstantName(value) is not null) return value;
         if (shape.HasIdentity && _copies.TryGetValue(value, out var known)) return known;
 
         var copy = shape switch
@@ -58,7 +55,7 @@ internal sealed class StateCopy
             && !shape.Type.IsOfDotNet())
             throw new NotSupportedException();
 
-        var copy = isCloned ? Clone(value) : shape.CreateEmpty(comparer, lengths: null);
+        var copy = isCloned ? Types.ShallowCopy(value) : shape.CreateEmpty(comparer, lengths: null);
         if (shape.HasIdentity && copy is not null) _copies[value] = copy;
         foreach (var member in shape.Members)
             if (!isCloned || !member.Shape.IsImmutable)

@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
 
 namespace RaftAkka.Typed.Shapes;
 
@@ -22,6 +23,9 @@ internal static class Types
 
     /// <summary>The value of <c>default(T)</c>.</summary>
     public static object? Zero(this Type type) => Array.CreateInstance(type, 1).GetValue(0);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = nameof(MemberwiseClone))]
+    public static extern object ShallowCopy(object value);
 
     /// <summary>The name for messages, such as <c>List&lt;Seat&gt;</c>.</summary>
     public static string Display(this Type type) => type.IsGenericType

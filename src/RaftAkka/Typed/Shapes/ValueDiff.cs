@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace RaftAkka.Typed.Shapes;
 
@@ -30,6 +31,7 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
 
     private Dictionary<object, object>? _copies;
     private HashSet<object>? _taken;
+    private ViewSources? _viewSources;
 
     private bool IsTrial { get; init; }
 
@@ -43,6 +45,8 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
     {
         (original, copy) = (declared.Normalize(original), declared.Normalize(copy));
         if (original is null || copy is null) return original == copy ? null : Changed();
+        if (declared is { Scalar: not null, HasIdentity: false })
+            return IsSameScalar(original, copy, declared) ? null : Changed();
         if (role == ValueRole.Reply && declared.Type == typeof(object) && copy is JsonElement) return null;
 
         var (shape, other) = (declared.Of(original), declared.Of(copy));
@@ -50,7 +54,6 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
             && (shape == declared || (role != ValueRole.State && shape.Type.IsOfDotNet()));
         if (!isByItems && shape != other)
             return new Loss($"is a {shape.Type.Display()}, but comes back as {other.Type.Display()}. {Cure}");
-        if (role == ValueRole.State && shape.IsView(original)) return Loss.OfView(original.GetType());
 
         if (role == ValueRole.State ? shape.IsTracked(original) : shape.IsRecursive)
         {
@@ -61,11 +64,14 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
                 return new Loss($"is not shared with the same members when it comes back. {Cure}");
 
             _copies[original] = copy;
+            if (role == ValueRole.State && InView(original, shape) is { } loss) return loss;
         }
 
         if (isByItems) return InSequence(original, copy, declared);
         return shape.Kind switch
         {
+            ShapeKind.Scalar when role == ValueRole.State && original is JsonNode json =>
+                json.ToJsonString() == ((JsonNode)copy).ToJsonString() ? null : Changed(),
             ShapeKind.Scalar => IsSameScalar(original, copy, shape) ? null : Changed(),
             ShapeKind.Composite => InComposite(original, copy, shape),
             ShapeKind.Converted => InConverted(original, copy, shape),
@@ -79,6 +85,20 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
     private static bool IsSameScalar(object original, object copy, Shape shape) =>
         shape.Scalar!.AreSame(original, copy) || (shape.Catalog.IsForeign && (original.Equals(copy)
             || (original is DateTime time && time.ToUniversalTime() == ((DateTime)copy).ToUniversalTime())));
+
+    private Loss? InView(object original, Shape shape)
+    {
+        if (_viewSources?.Contains(original) == true) return Loss.OfViewSource();
+        if (!shape.IsView(original)) return null;
+
+        // The application's class may add and look up items in its own way.
+        var type = original.GetType();
+        var hasOnlyItems = type.IsOfDotNet() || shape.Type.IsMadeFrom(
+            typeof(IEnumerable<>), typeof(IReadOnlyCollection<>), typeof(IReadOnlyList<>));
+        return hasOnlyItems && (_viewSources ??= new()).TryAdd(original, _copies!.ContainsKey)
+            ? null
+            : Loss.OfView(type);
+    }
 
     private Loss? InConverted(object original, object copy, Shape shape) =>
         new ValueDiff(role == ValueRole.State ? ValueRole.Request : role)
@@ -97,9 +117,9 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
     {
         RuntimeHelpers.EnsureSufficientExecutionStack();
 
-        // A message with one instance, such as Stop.Instance, is recognized by its type.
+        // A command with one instance, such as Stop.Instance, is recognized by its type.
         if (original != copy && !shape.Catalog.IsForeign && shape.ConstantName(original) is not null
-            && (role == ValueRole.State || shape.Constants.Length > 1))
+            && (role != ValueRole.Request || shape.Constants.Length > 1))
             return Changed();
 
         foreach (var member in shape.Members)

@@ -43,7 +43,7 @@ internal sealed class ValueHash
         foreach (var shape in root.Parts.Append(root))
         {
             var names = shape.Members
-                .Select(one => $"{one.StoredName} {one.Type.Display()} {one.LazyGetter is null}")
+                .Select(one => $"{one.StoredName} {one.Type.Display()} {!one.IsCache}")
                 .Concat(shape.Type.IsEnum ? Enum.GetNames(shape.Type) : []);
 
             // A new build of a converter may write other JSON for the same value.
@@ -97,7 +97,7 @@ internal sealed class ValueHash
 
         var hash = 1UL;
         foreach (var member in shape.Members)
-            if (member.LazyGetter is null) hash = Mix(hash, Hash(member.Get(value), member.Shape, opens));
+            if (!member.IsCache) hash = Mix(hash, Hash(member.GetFilled(value), member.Shape, opens));
         if (shape.Container is not { IsOrdered: var isOrdered }) return hash;
 
         foreach (var item in shape.ItemsOf(value))
