@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.RegularExpressions;
 
 namespace RaftAkka.Access;
 
@@ -11,16 +10,29 @@ namespace RaftAkka.Access;
 /// </param>
 internal sealed record AccessRule(IReadOnlyList<string> Names, Roles Roles, IReadOnlyList<string> Keys)
 {
-    private readonly Regex[] _names = [.. Names.Select(ToRegex)];
-
     /// <summary>The prefixes in UTF-8.</summary>
     public IReadOnlyList<byte[]> Prefixes { get; } = [.. Keys.Select(Encoding.UTF8.GetBytes)];
 
-    public bool Matches(IEnumerable<string> names) => names.Any(name => _names.Any(pattern => pattern.IsMatch(name)));
+    public bool Matches(IEnumerable<string> names) =>
+        names.Any(name => Names.Any(pattern => Matches(pattern, name)));
 
     // Host names are the same in upper and lower case; other names are not.
-    private static Regex ToRegex(string name) => new(
-        $"^{Regex.Escape(name).Replace("\\*", ".*", StringComparison.Ordinal)}\\z",
-        RegexOptions.NonBacktracking | RegexOptions.Singleline | RegexOptions.CultureInvariant
-        | (name.StartsWith(CertificateNames.Dns, StringComparison.Ordinal) ? RegexOptions.IgnoreCase : RegexOptions.None));
+    private static bool Matches(string pattern, ReadOnlySpan<char> name)
+    {
+        var by = pattern.StartsWith(CertificateNames.Dns, StringComparison.Ordinal)
+            ? StringComparison.OrdinalIgnoreCase
+            : StringComparison.Ordinal;
+        if (pattern.Split('*') is not [var first, .. var middle, var last]) return name.Equals(pattern, by);
+        if (!name.StartsWith(first, by)) return false;
+
+        name = name[first.Length..];
+        foreach (var part in middle)
+        {
+            var at = name.IndexOf(part, by);
+            if (at < 0) return false;
+            name = name[(at + part.Length)..];
+        }
+
+        return name.EndsWith(last, by);
+    }
 }
