@@ -50,14 +50,16 @@ internal static partial class Units
         return duration is not null;
     }
 
-    /// <summary>Reads a whole number of bytes. <c>M</c> and <c>MiB</c> are 2^20, <c>MB</c> is 10^6.</summary>
+    /// <summary>Reads a size, in whole bytes. <c>M</c> and <c>MiB</c> are 2^20, <c>MB</c> is 10^6.</summary>
     public static bool TryBytes(string text, out long bytes)
     {
-        var product = Terms(text.Trim()) is [var (number, unit)]
-            ? Product(number, BytesOf(unit), long.MaxValue)
-            : null;
+        bytes = 0;
+        if (Terms(text.Trim()) is not [var (number, unit)]) return false;
+
+        // 0.1 GiB is rounded down, but 1.500 is no number of bytes.
+        var product = Product(number, BytesOf(unit), long.MaxValue);
         bytes = (long)(product ?? 0);
-        return bytes == product;
+        return bytes == product || (bytes > 0 && BytesOf(unit) > 1);
     }
 
     /// <summary>Reads a whole number, also in JSON's forms <c>5e5</c> and <c>2.0</c>.</summary>
@@ -104,7 +106,7 @@ internal static partial class Units
     private static decimal? TicksOf(string unit) => unit switch
     {
         "ns" or "nano" or "nanos" or "nanosecond" or "nanoseconds" => 0.01m,
-        "us" or "µs" or "micro" or "micros" or "microsecond" or "microseconds" => 10,
+        "us" or "µs" or "μs" or "micro" or "micros" or "microsecond" or "microseconds" => 10,
         "ms" or "msec" or "milli" or "millis" or "millisecond" or "milliseconds" => 10_000,
         "s" or "sec" or "secs" or "second" or "seconds" => TimeSpan.TicksPerSecond,
         "m" or "min" or "mins" or "minute" or "minutes" => TimeSpan.TicksPerMinute,

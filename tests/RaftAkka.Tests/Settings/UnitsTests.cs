@@ -22,8 +22,9 @@ public sealed class UnitsTests
     [Theory]
     [InlineData("1M|1m|1Mi|1 MiB|1 mebibyte|1024k|1024 Ki|1048576|1048576 bytes", 1L << 20)]
     [InlineData("1MB|1 megabyte|1000 kB|0.001 GB|1e6", 1_000_000L)]
+    [InlineData("0.1 KiB|.1k", 102L)]
     [InlineData("1E|1 EiB|1024 pebibytes", 1L << 60)]
-    [InlineData("|M|-1|0.3 B|1,000|1 000|1 Mb|1 KB|8 EiB|1e28 EB", null)]
+    [InlineData("|M|-1|0.3 B|1.500|1,000|1 000|1 Mb|1 KB|8 EiB|1e28 EB", null)]
     public void Sizes_have_powers_of_two_or_ten(string texts, long? expected) => Assert.All(
         texts.Split('|'), text => Assert.Equal(expected, Units.TryBytes(text, out var n) ? n : null));
 
