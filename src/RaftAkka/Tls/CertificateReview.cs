@@ -9,6 +9,12 @@ namespace RaftAkka.Tls;
 /// </summary>
 internal sealed class CertificateReview
 {
+    // These do not depend on the time, or on which CAs the other side trusts.
+    private const X509ChainStatusFlags Defects = X509ChainStatusFlags.InvalidBasicConstraints
+        | X509ChainStatusFlags.HasNotPermittedNameConstraint | X509ChainStatusFlags.HasExcludedNameConstraint
+        | X509ChainStatusFlags.HasNotSupportedCriticalExtension | X509ChainStatusFlags.InvalidNameConstraints
+        | X509ChainStatusFlags.InvalidExtension;
+
     private readonly TlsSettings _settings;
     private readonly X509Certificate2 _leaf;
     private readonly List<Validity> _needed;
@@ -19,14 +25,15 @@ internal sealed class CertificateReview
     private readonly bool _isRevoked;
     private readonly bool _hasIssuers;
     private readonly string? _unknownIssuer;
+    private readonly string? _defect;
 
     public CertificateReview(
         TlsSettings settings, OwnCertificate own, TrustedAuthorities trusted,
         IReadOnlyList<(string File, X509Certificate2 Certificate)> authorities, RevocationList revoked)
     {
         (_settings, _leaf, _hasIssuers) = (settings, own.Leaf, own.Issuers.Count > 0);
-        (_mayAccept, _) = BuildChain(own, trusted, usage: "1.3.6.1.5.5.7.3.1");
-        (_mayDial, var path) = BuildChain(own, trusted, usage: "1.3.6.1.5.5.7.3.2");
+        (_mayAccept, _, _) = BuildChain(own, trusted, usage: "1.3.6.1.5.5.7.3.1");
+        (_mayDial, var path, _defect) = BuildChain(own, trusted, usage: "1.3.6.1.5.5.7.3.2");
         var anchor = path.FindLastIndex(trusted.Contains);
         _unknownIssuer = anchor < 0 ? path[^1].Issuer : null;
         _isRevoked = path.Any(revoked.Contains);
@@ -56,6 +63,7 @@ internal sealed class CertificateReview
     public string? FaultAt(DateTimeOffset now, CertificateUse use)
     {
         if (!use.Dials && !use.Accepts) return null;
+        if (_defect is not null) return $"{Name} has an invalid chain: {_defect}. Ask your CA for a new one.";
         if (_needed.Find(one => one.End < now) is { } expired) return expired.WarningAt(now);
         if (_authorities.All(one => one.End < now)) return _authorities[0].WarningAt(now);
 
@@ -119,15 +127,19 @@ internal sealed class CertificateReview
             : $"{Name} does not name this server's host {host}: {CertificateHosts.Describe(_leaf)}. "
                 + "Ask your CA for one that does, or correct raft.members.";
 
-    private static (bool HasUsage, List<X509Certificate2> Path) BuildChain(
+    private static (bool HasUsage, List<X509Certificate2> Path, string? Defect) BuildChain(
         OwnCertificate own, TrustedAuthorities trusted, string usage)
     {
         using var chain = new X509Chain { ChainPolicy = trusted.Policy() };
         chain.ChainPolicy.ExtraStore.AddRange(own.Issuers);
         chain.ChainPolicy.ApplicationPolicy.Add(new Oid(usage));
         chain.Build(own.Leaf);
+        var defects = chain.ChainElements.SelectMany(element => element.ChainElementStatus
+            .Where(status => (status.Status & Defects) != 0)
+            .Select(status => $"{status.StatusInformation.Trim()} ({element.Certificate.Subject})"));
         return (
             !chain.ChainStatus.Any(status => status.Status.HasFlag(X509ChainStatusFlags.NotValidForUsage)),
-            [own.Leaf, .. chain.ChainElements.Skip(1).Select(element => element.Certificate)]);
+            [own.Leaf, .. chain.ChainElements.Skip(1).Select(element => element.Certificate)],
+            defects.FirstOrDefault());
     }
 }

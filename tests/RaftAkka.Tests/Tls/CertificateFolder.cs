@@ -40,11 +40,12 @@ internal sealed class CertificateFolder : IDisposable
     public string this[string name] => Path.Combine(_folder.Path, name);
 
     /// <summary>Creates a CA. Those of two folders differ only in their keys.</summary>
-    public X509Certificate2 Authority(string name, X509Certificate2? by, TimeSpan? lasts = null)
+    public X509Certificate2 Authority(
+        string name, X509Certificate2? by, TimeSpan? lasts = null, bool isCa = true)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, critical: true));
+        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(isCa, false, 0, critical: true));
         var (from, until) = (_now - Year, _now + (lasts ?? Year));
         return by is null
             ? request.CreateSelfSigned(from, until)

@@ -25,6 +25,7 @@ public sealed class CertificateReviewTests : StillTestKit
         { "for another host", 3, "does not name this server's host n1.example.com: it names n9.example.com" },
         { "without hosts", 3, "it has no host among its subject alternative names" },
         { "expired", 1, "n1.pem expired on " },
+        { "of no CA", 3, "has an invalid chain" },
         { "of an expired CA", Client, "The CA certificate CN=old in " },
     };
 
@@ -180,6 +181,7 @@ public sealed class CertificateReviewTests : StillTestKit
     private void Issue(string kind)
     {
         if (kind == "of an expired CA") _files.Issuing = _files.Authority("old", _files.Root, -Day);
+        if (kind == "of no CA") _files.Issuing = _files.Authority("web", _files.Root, isCa: false);
         if (kind == "of another root") _files.Issuing = _files.Authority("other", by: null);
         if (kind == "beside an expired CA") _files.Trust(_files.Authority("old", null, -Day), _files.Root);
 
