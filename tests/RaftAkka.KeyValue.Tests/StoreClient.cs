@@ -3,9 +3,11 @@ using RaftAkka.Client;
 namespace RaftAkka.KeyValue.Tests;
 
 /// <summary>Calls a store in this process, as a client calls a cluster.</summary>
-internal sealed class StoreClient(Store store) : IRaftClient
+internal sealed class StoreClient(Store store) : IRaftClient, IUrgentClient
 {
     public int Commands { get; private set; }
+
+    public int UrgentCommands { get; private set; }
 
     public int Queries { get; private set; }
 
@@ -29,6 +31,13 @@ internal sealed class StoreClient(Store store) : IRaftClient
         BeforeNextAnswer = null;
         meanwhile?.Invoke();
         return Task.FromResult(result);
+    }
+
+    public Task<ReadOnlyMemory<byte>> ExecuteUrgentlyAsync(
+        ReadOnlyMemory<byte> command, TimeSpan? timeout, CancellationToken cancellationToken)
+    {
+        UrgentCommands++;
+        return ExecuteAsync(command, timeout, cancellationToken);
     }
 
     public Task<ReadOnlyMemory<byte>> QueryAsync(

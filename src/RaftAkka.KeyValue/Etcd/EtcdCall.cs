@@ -13,6 +13,11 @@ internal readonly record struct EtcdCall(
         EtcdStoreException.ThrowIfRefused(
             await Raft.ExecuteAsync(command, Timeout, Stop).ConfigureAwait(false), name);
 
+    /// <summary>Sends a command that a busy client or leader must not delay.</summary>
+    public async ValueTask<ReadOnlyMemory<byte>> ExecuteUrgentlyAsync(byte[] command, string name) =>
+        EtcdStoreException.ThrowIfRefused(
+            await Raft.ExecuteUrgentlyAsync(command, Timeout, Stop).ConfigureAwait(false), name);
+
     public async ValueTask<ReadOnlyMemory<byte>> QueryAsync(byte[] query, string name) =>
         EtcdStoreException.ThrowIfRefused(
             await Raft.QueryAsync(query, Reads, Timeout, Stop).ConfigureAwait(false), name);

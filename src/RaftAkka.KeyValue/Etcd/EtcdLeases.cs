@@ -24,7 +24,7 @@ internal sealed class EtcdLeases(EtcdCall call, ReadOnlyMemory<byte> prefix)
 
     public async Task<(long Revision, TimeSpan? TimeToLive)> RenewAsync(LeaseId id)
     {
-        var reply = await call.ExecuteAsync(Encode(new RenewLeases([id]), Dialect.Etcd), Name)
+        var reply = await call.ExecuteUrgentlyAsync(Encode(new RenewLeases([id]), Dialect.Etcd), Name)
             .ConfigureAwait(false);
         if (LeaseCodec.ReadTimesToLive(reply) is not [var time]) throw KeyValueClient.NoAnswerTo(Name);
 
@@ -33,7 +33,7 @@ internal sealed class EtcdLeases(EtcdCall call, ReadOnlyMemory<byte> prefix)
 
     public async Task<long> RevokeAsync(LeaseId id)
     {
-        var reply = await call.ExecuteAsync(Encode(new RevokeLease(id)), Name).ConfigureAwait(false);
+        var reply = await call.ExecuteUrgentlyAsync(Encode(new RevokeLease(id)), Name).ConfigureAwait(false);
         var (existed, revision) = ReplyReader.Delete(reply) ?? throw KeyValueClient.NoAnswerTo(Name);
         return existed
             ? revision
@@ -42,10 +42,7 @@ internal sealed class EtcdLeases(EtcdCall call, ReadOnlyMemory<byte> prefix)
 
     public async Task<(long Revision, LeaseDetails? Lease)> GetAsync(LeaseId id, bool withKeys)
     {
-        var reply = await call.QueryAsync(Encode(new GetLease(id, [])), Name).ConfigureAwait(false);
-        if (!LeaseCodec.TryReadDetails(reply, out var details)) throw KeyValueClient.NoAnswerTo(Name);
-
-        var revision = ReplyReader.FirstRevision(reply);
+        var (revision, details) = await ReadPageAsync(id, afterKey: []).ConfigureAwait(false);
         if (details is null || (withKeys && !details.HasMore)) return (revision, details);
 
         var keys = withKeys ? await AllKeysAsync(details, revision).ConfigureAwait(false) : [];
@@ -66,8 +63,30 @@ internal sealed class EtcdLeases(EtcdCall call, ReadOnlyMemory<byte> prefix)
         }
     }
 
-    // A lease's list of keys has no history, but each entry names its lease at every revision.
+    private async Task<(long Revision, LeaseDetails? Page)> ReadPageAsync(LeaseId id, byte[] afterKey)
+    {
+        var reply = await call.QueryAsync(Encode(new GetLease(id, afterKey)), Name).ConfigureAwait(false);
+        return LeaseCodec.TryReadDetails(reply, out var details)
+            ? (ReplyReader.FirstRevision(reply), details)
+            : throw KeyValueClient.NoAnswerTo(Name);
+    }
+
     private async Task<List<ReadOnlyMemory<byte>>> AllKeysAsync(LeaseDetails first, long revision)
+    {
+        var keys = first.Keys.ToList();
+        for (var page = first; page is { HasMore: true };)
+        {
+            (_, page) = await ReadPageAsync(first.Lease.Id, keys[^1].ToArray()).ConfigureAwait(false);
+            keys.AddRange(page?.Keys ?? []);
+        }
+
+        return keys.Count == first.Lease.KeyCount
+            ? keys
+            : await SearchKeysAsync(first, revision).ConfigureAwait(false);
+    }
+
+    // A lease's list of keys has no history, but each entry names its lease at every revision.
+    private async Task<List<ReadOnlyMemory<byte>>> SearchKeysAsync(LeaseDetails first, long revision)
     {
         var (keys, last) = (first.Keys.ToList(), first.Keys[^1]);
         while (keys.Count < first.Lease.KeyCount)

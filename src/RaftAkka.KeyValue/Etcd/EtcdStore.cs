@@ -99,8 +99,7 @@ internal sealed class EtcdStore(IRaftClient raft)
                 return await new WholeTransaction(Ranges(reads, stop), result.Revision - (hasChanges ? 1 : 0))
                     .CompleteAsync(transaction, result).ConfigureAwait(false);
             }
-            catch (Exception failure)
-                when (hasChanges && failure is EtcdStoreException or QueryFailedException)
+            catch (Exception failure) when (hasChanges && failure is not OperationCanceledException)
             {
                 throw new EtcdStoreException(
                     EtcdError.AppliedWithoutAnswer,
@@ -175,7 +174,7 @@ internal sealed class EtcdStore(IRaftClient raft)
     /// <returns>The store's revision afterwards.</returns>
     public Task<long> RevokeAsync(LeaseId id, CancellationToken stop) => Leases(stop).RevokeAsync(id);
 
-    /// <summary>Reads a lease, and if asked, all keys that it had at that revision.</summary>
+    /// <summary>Reads a lease, and if asked, all its keys.</summary>
     public Task<(long Revision, LeaseDetails? Lease)> GetLeaseAsync(
         LeaseId id, bool withKeys, CancellationToken stop) =>
         Leases(stop).GetAsync(id, withKeys);

@@ -68,16 +68,28 @@ public sealed class EtcdLeaseTests : EtcdStory
     }
 
     [Fact]
-    public async Task The_keys_of_a_large_lease_are_those_of_one_revision()
+    public async Task Renewals_and_revocations_do_not_wait_behind_other_commands()
     {
         var id = Store.Grant(7, seconds: 10);
-        var keys = Enumerable.Range(100, 20).Select(i => $"{i}{Text(50_000)}").ToList();
+
+        await Etcd.RenewAsync(id, default);
+        await Etcd.RevokeAsync(id, default);
+
+        Assert.Equal(2, Client.UrgentCommands);
+    }
+
+    [Theory]
+    [InlineData(false), InlineData(true)]
+    public async Task A_large_lease_has_all_its_keys_even_if_it_ends_between_two_pages(bool ends)
+    {
+        var id = Store.Grant(7, seconds: 10);
+        var keys = Enumerable.Range(100, 20).Select(i => $"{i}{Text(30_000)}").ToList();
         foreach (var key in keys) await RunAsync(Put(key, lease: id), Put($"{key} without"));
-        Client.AfterQuery = () => Store.Apply(Request.Leasing(new RevokeLease(id)));
+        if (ends) Client.AfterQuery = () => Store.Apply(Request.Leasing(new RevokeLease(id)));
 
         var (_, lease) = await Etcd.GetLeaseAsync(id, withKeys: true, default);
 
-        Assert.Equal(keys.Select(Store.Bytes), lease!.Keys.Select(key => key.ToArray()));
+        Assert.Equal(keys, lease!.Keys.Select(ResultText.Key));
     }
 
     [Fact]

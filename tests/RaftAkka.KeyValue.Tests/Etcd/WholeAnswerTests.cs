@@ -79,6 +79,16 @@ public sealed class WholeAnswerTests : EtcdStory
         Assert.Equal(1, Store.Get("c")!.Version);
     }
 
+    [Fact]
+    public async Task No_failure_of_the_later_reads_makes_an_applied_write_look_refused()
+    {
+        Store.Put("k", Large + Large);
+        Client.AfterQuery = () => throw new UnauthorizedAccessException("The caller may not read.");
+
+        await FailsAsync(
+            EtcdError.AppliedWithoutAnswer, Etcd.PutAsync(Put("k") with { WithPrevious = true }, default));
+    }
+
     // Small values fit into the store's first answer, so that store shows what each operation saw.
     [Theory]
     [InlineData(1), InlineData(2)]
