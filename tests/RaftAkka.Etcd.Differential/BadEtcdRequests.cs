@@ -11,6 +11,7 @@ internal sealed class BadEtcdRequests(Random random, RandomEtcdRequests valid)
     {
         0 => new CompactionRequest { Revision = valid.Chance(2) ? -1 : long.MaxValue },
         1 => new LeaseGrantRequest { ID = valid.LeaseId(), TTL = 9_000_000_001 },
+        2 when valid.Chance(8) => new RangeRequest { Key = valid.Key(), Revision = -random.Next(1, 5) },
         2 => Unwrapped(Operation()),
         _ => Buried(valid.Chance(2) ? Transaction() : new TxnRequest { Success = { Operation() } }),
     };
@@ -36,8 +37,8 @@ internal sealed class BadEtcdRequests(Random random, RandomEtcdRequests valid)
         9 or 10 =>
             new() { RequestPut = new() { Key = valid.Key(), Value = valid.Key(), IgnoreValue = true } },
         11 or 12 => new() { RequestPut = new() { Key = valid.Key(), Lease = 1, IgnoreLease = true } },
-        13 or 14 => new() { RequestRange = new() { Key = valid.Key(), Revision = -random.Next(2, 5) } },
-        15 or 16 => new() { RequestRange = new() { Key = valid.Key(), Revision = long.MaxValue } },
+        13 or 14 or 15 or 16 =>
+            new() { RequestRange = new() { Key = valid.Key(), Revision = long.MaxValue } },
         17 =>
             new() { RequestRange = new() { Key = valid.Key(), Limit = long.MaxValue, MaxModRevision = -1 } },
         _ => new() { RequestPut = new() { Key = valid.Key(), Lease = 99 } },

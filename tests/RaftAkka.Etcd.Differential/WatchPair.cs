@@ -64,7 +64,10 @@ internal sealed class WatchPair(ServerPair pair) : IDisposable
     public async Task CancelAsync(int count)
     {
         await CompareEventsAsync();
-        if (Count > 0) await AskAsync(new WatchRequest { ProgressRequest = new() });
+
+        // From 3.5.13 on, etcd too does not answer while a watch waits for its first revision.
+        if (Count > 0 && _open.TrueForAll(watch => watch.Request.StartRevision <= pair.Revision))
+            await AskAsync(new WatchRequest { ProgressRequest = new() });
         foreach (var watch in _open[..count])
             await AskAsync(new WatchRequest { CancelRequest = new() { WatchId = watch.Id } });
         _open.RemoveRange(0, count);
