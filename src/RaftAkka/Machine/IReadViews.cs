@@ -8,11 +8,11 @@ internal enum RequestCost
     /// <summary>Microseconds.</summary>
     Short,
 
-    /// <summary>Long, but the query can run on a view while commands continue.</summary>
-    LongOnView,
-
     /// <summary>Long, and nothing else may use the machine meanwhile.</summary>
     Long,
+
+    /// <summary>Perhaps far longer, but the query can run on a view while commands continue.</summary>
+    LongOnView,
 }
 
 /// <summary>A state machine that answers long queries from a captured view of its state.</summary>

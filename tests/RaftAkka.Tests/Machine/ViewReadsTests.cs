@@ -44,6 +44,20 @@ public sealed class ViewReadsTests : StillTestKit
     }
 
     [Fact]
+    public void Entries_also_pass_a_long_read_that_shares_its_batch_with_a_query_of_leases()
+    {
+        var leases = Request.Leasing(new ListLeases(LeaseId.None), []);
+        var batch = CommandBatch.Encode(SessionId.None, default, [new(new(1), leases), new(new(2), ReadAll)]);
+        _host.Tell(new AnswerQueries(LogIndex.Zero, [new(TestActor, 1, batch)], new ReadQuota(1)), TestActor);
+
+        Execute(Request.Delete([0]));
+
+        ExpectMsg<Applied>();
+        _executor.RunNext();
+        Assert.Equal(2, ExpectMsg<QueriesAnswered>().Results.Count);
+    }
+
+    [Fact]
     public void A_poll_gets_the_changes_of_a_long_command()
     {
         Ask(Watch(KeyRange.All), isPoll: true);
