@@ -88,6 +88,23 @@ public sealed class MemoryLimits
         Assert.Equal(Small, Limit);
     }
 
+    [Fact]
+    public void A_leader_that_has_not_heard_all_voters_yet_passes_on_no_guess()
+    {
+        var small = _story.Followers[0];
+        Restarts(small, Small);
+        Grows();
+        _story.LosesAllPower("by the story");
+        Story.Starts(_story.World.Servers.Where(server => server != small));
+
+        var first = _story.Leader;
+        _story.RunFor(Story.Second / 10);
+        first.Kill("before it gives up on the small voter");
+        _story.RunFor(5 * Story.Second);
+
+        Assert.Equal(Small, Limit);
+    }
+
     private void Grows()
     {
         _story.Puts("ann", Enumerable.Range(0, 15).Select(number => $"key{number}"));

@@ -27,7 +27,8 @@ public sealed record AppendEntries(
 
     /// <summary>
     /// The smallest <see cref="AppendAccepted.Capacity"/> of the voters, which the next leader assumes for
-    /// members that are down. 0 if the release of a member does not tell. Announcements leave it out.
+    /// members that are down. 0 if the release of a member does not tell, and 1 if the leader does not know
+    /// yet. Announcements leave it out.
     /// </summary>
     internal long SmallestCapacity { get; init; }
 }

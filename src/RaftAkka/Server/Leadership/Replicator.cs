@@ -108,7 +108,7 @@ internal sealed class Replicator(
         server.Tell(follower.Peer, new AppendEntries(
             server.Header, previous, entries, server.State.CommitIndex, rounds.Latest)
         {
-            SmallestCapacity = server.Capacity.Smallest ?? server.Capacity.Own,
+            SmallestCapacity = server.Capacity.Smallest ?? StoreCapacity.Unknown,
         });
     }
 }

@@ -8,6 +8,9 @@ namespace RaftAkka.Server.State;
 /// </summary>
 internal sealed class StoreCapacity(ServerParts parts, ServerEvents events)
 {
+    /// <summary>What a leader tells until it knows the smallest capacity. No server has so little.</summary>
+    public const long Unknown = 1;
+
     private const long MiB = 1024 * 1024;
 
     // For the log's cache, the queues and the history.
@@ -36,6 +39,8 @@ internal sealed class StoreCapacity(ServerParts parts, ServerEvents events)
 
     public void Learn(long smallest)
     {
+        if (smallest == Unknown) return;
+
         Smallest = smallest;
         if (parts.Store is { } store) store.PlannedMemoryLimit = smallest;
     }
