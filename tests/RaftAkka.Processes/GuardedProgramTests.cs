@@ -43,6 +43,19 @@ public sealed class GuardedProgramTests(GuardedProgramTests.Server server)
     }
 
     [FactOn(Systems.Linux)]
+    public async Task A_stop_of_the_holder_and_its_watchdog_reaches_the_program()
+    {
+        const string script = """
+            trap 'exit 7' TERM
+            children=$(grep -sl "^PPid:.$PPID$" /proc/[0-9]*/status | cut -d/ -f3)
+            for id in $children; do [ $id = $$ ] || kill $id; done
+            kill $PPID
+            """;
+
+        Assert.Equal(7, (await RunningTool.RunAsync(Lock($"{script}; {Idles}"))).Status);
+    }
+
+    [FactOn(Systems.Linux)]
     public async Task The_child_of_a_shell_that_a_signal_ends_keeps_the_lock_until_its_own_end()
     {
         using var holder = RunningTool.Start(Lock($"(trap 'echo stopping; read go; exit' TERM; {Idles}); :"));

@@ -30,7 +30,7 @@ internal sealed class WatchdogProcess
     public const string Ready = "ready";
 
     // Two processes learn of one signal within this time of each other.
-    private static readonly TimeSpan SameSignalAfter = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan SameSignalAfter = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan SameSignalBefore = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan WaitMax = TimeSpan.FromHours(1);
 
@@ -118,7 +118,9 @@ internal sealed class WatchdogProcess
 
     private void Forward(int signal)
     {
-        var wasForGroup = SpinWait.SpinUntil(() => TryMatch(signal), SameSignalAfter);
+        // Stopping every raftakka also reaches this process, and a second TERM is better than none.
+        var wasForGroup = signal != ProgramSignals.Terminate
+            && SpinWait.SpinUntil(() => TryMatch(signal) || TimeLeft <= TimeSpan.Zero, SameSignalAfter);
         if (!wasForGroup || !ProgramSignals.SharesGroup(_program)) ProgramSignals.Send(_program, signal);
     }
 
