@@ -122,6 +122,19 @@ public sealed class DistributedLockTests : RecipeStory
     });
 
     [Fact]
+    public Task A_long_line_of_one_coordinator_needs_one_watch() => Tell(async () =>
+    {
+        var holder = await Bob.Lock("a").AcquireAsync();
+        var readers = Enumerable.Range(0, 20).Select(_ => Ann.ReadWriteLock("a").Read.AcquireAsync()).ToList();
+        Assert.Equal(1, Store.Machine.Counters.Watches);
+
+        await holder.DisposeAsync();
+
+        AssertWaiting(Bob.Lock("a").AcquireAsync());
+        Assert.All(readers, reader => Assert.True(reader.IsCompletedSuccessfully));
+    });
+
+    [Fact]
     public Task A_release_of_a_semaphore_wakes_few_of_many_waiters() => Tell(async () =>
     {
         var semaphore = Ann.Semaphore("a", permits: 2);

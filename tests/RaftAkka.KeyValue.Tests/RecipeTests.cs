@@ -86,6 +86,18 @@ public sealed class RecipeTests : RecipeStory
     });
 
     [Fact]
+    public Task An_item_wakes_few_of_many_consumers() => Tell(async () =>
+    {
+        var consumers = Enumerable.Range(0, 200).Select(_ => Ann.Queue("a").TakeAsync()).ToList();
+        var before = AnnsNetwork.Queries;
+
+        await Bob.Queue("a").EnqueueAsync("job");
+
+        Assert.Equal("job", (await consumers[0]).ValueText);
+        Assert.InRange(AnnsNetwork.Queries - before, 1, 4);
+    });
+
+    [Fact]
     public Task A_queue_that_has_filled_the_store_can_be_emptied() => Tell(async () =>
     {
         await Client.ConfigureAsync(new KeyValueSettings { StoreBytesMax = 1000 });

@@ -57,6 +57,7 @@ public sealed class DistributedQueue
 
     private async Task<QueueItem> WaitForItemAsync(KeptLease lease, CancellationToken stop)
     {
+        using var turn = _store.Turns.Join(_prefix);
         while (true)
         {
             var scanStart = long.MaxValue;
@@ -68,7 +69,8 @@ public sealed class DistributedQueue
                 (from, scanStart) = (page.Next, Math.Min(scanStart, page.Revision));
             }
 
-            await _store.WaitForChangeAsync(KeyRange.Prefix(_prefix), scanStart, only: null, stop).ConfigureAwait(false);
+            await turn.WaitAsync(() => _store.WaitForChangeAsync(KeyRange.Prefix(_prefix), scanStart, only: null, stop), stop)
+                .ConfigureAwait(false);
         }
     }
 

@@ -1,45 +1,53 @@
 namespace RaftAkka.KeyValue.Recipes;
 
 /// <summary>
-/// The callers of one coordinator that wait for semaphores. Any release may admit the first of a line, and no
-/// other before it. So only the first watches the store, and a release does not wake them all. Thread-safe.
+/// The callers of one coordinator that wait in each line. None is served before the first one, so only that
+/// one watches the store. A line of any length then needs one poll, and a change wakes one. Thread-safe.
 /// </summary>
 internal sealed class LocalTurns
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, SortedDictionary<long, TaskCompletionSource>> _lines = [];
+    private long _arrivals;
 
-    /// <summary>Runs a wait once the callers of a line with smaller tokens have ended theirs.</summary>
-    public async Task RunInTurnAsync(string line, long token, Func<Task> wait, CancellationToken stop)
+    /// <summary>Adds a caller to a line, until the result is disposed.</summary>
+    /// <param name="line">The name of the line.</param>
+    /// <param name="rank">The caller's unique place; null in a line in the order of these calls.</param>
+    public Turn Join(string line, long? rank = null)
     {
-        var turn = new TaskCompletionSource();
         lock (_lock)
         {
+            var turn = new Turn(this, line, rank ?? ++_arrivals);
             if (!_lines.TryGetValue(line, out var callers)) _lines.Add(line, callers = []);
-            callers.Add(token, turn);
-            if (callers.Keys.First() == token) turn.SetResult();
-        }
-
-        try
-        {
-            await turn.WaitInlineAsync(stop).ConfigureAwait(false);
-            await wait().ConfigureAwait(false);
-        }
-        finally
-        {
-            Remove(line, token)?.TrySetResult();
+            callers.Add(turn.Rank, turn.Signal);
+            if (callers.Keys.First() == turn.Rank) turn.Signal.SetResult();
+            return turn;
         }
     }
 
-    // Returns the turn of the caller that is first afterwards.
-    private TaskCompletionSource? Remove(string line, long token)
+    // Returns the signal of the caller that is first afterwards.
+    private TaskCompletionSource? Remove(string line, long rank)
     {
         lock (_lock)
         {
             var callers = _lines[line];
-            callers.Remove(token);
+            callers.Remove(rank);
             if (callers.Count == 0) _lines.Remove(line);
             return callers.Values.FirstOrDefault();
         }
+    }
+
+    internal sealed class Turn(LocalTurns turns, string line, long rank) : IDisposable
+    {
+        public long Rank => rank;
+
+        /// <summary>Set once the callers before this one have left.</summary>
+        public TaskCompletionSource Signal { get; } = new();
+
+        /// <summary>Waits for the turn, or in its turn for a change. The caller then reads again.</summary>
+        public Task WaitAsync(Func<Task> change, CancellationToken stop) =>
+            Signal.Task.IsCompleted ? change() : Signal.WaitInlineAsync(stop);
+
+        public void Dispose() => turns.Remove(line, rank)?.TrySetResult();
     }
 }

@@ -102,7 +102,7 @@ internal sealed class Waiter(RecipeStore store, string prefix, AfterOutage after
     {
         RaftClientException { Kind: FailureKind.Permanent } => false,
         RaftClientException call => _lease is not null || call.Kind == FailureKind.ClientBusy,
-        KeyValueRefusedException { Reason: KeyValueRefusal.LeaseNotFound } => _lease?.HasLapsed ?? true,
+        KeyValueRefusedException { Reason: KeyValueRefusal.LeaseNotFound } => _lease?.IsHeld != true,
         OperationCanceledException or HoldLostException => _lease?.HasLapsed ?? false,
         _ => false,
     };

@@ -23,10 +23,10 @@ internal sealed class WaitingLine(RecipeStore store, string prefix, string? riva
             async waiter =>
             {
                 var hold = await waiter.EnterAsync(prefix, value ?? Value).ConfigureAwait(false);
-                if (Holders == 1)
-                    await WaitAsync(waiter, hold).ConfigureAwait(false);
-                else if (await FindBlockersAsync(waiter, hold).ConfigureAwait(false) is not null)
-                    await store.Turns.RunInTurnAsync(prefix, hold.Token, () => WaitAsync(waiter, hold), waiter.Stop).ConfigureAwait(false);
+                using var turn = store.Turns.Join(prefix, hold.Token);
+                while (await FindBlockersAsync(waiter, hold).ConfigureAwait(false) is var (keys, revision))
+                    await turn.WaitAsync(() => store.WaitForChangeAsync(keys, revision, ChangeKind.Delete, waiter.Stop), waiter.Stop)
+                        .ConfigureAwait(false);
                 return hold;
             },
             cancellationToken);
@@ -39,12 +39,6 @@ internal sealed class WaitingLine(RecipeStore store, string prefix, string? riva
                 return await FindBlockersAsync(waiter, hold).ConfigureAwait(false) is null ? hold : null;
             },
             cancellationToken);
-
-    private async Task WaitAsync(Waiter waiter, Hold hold)
-    {
-        while (await FindBlockersAsync(waiter, hold).ConfigureAwait(false) is var (keys, revision))
-            await store.WaitForChangeAsync(keys, revision, ChangeKind.Delete, waiter.Stop).ConfigureAwait(false);
-    }
 
     // The keys of which one has to go before the caller's turn; null if it is the caller's turn.
     private async Task<(KeyRange Keys, long Revision)?> FindBlockersAsync(Waiter waiter, Hold hold)

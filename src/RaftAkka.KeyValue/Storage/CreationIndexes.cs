@@ -9,9 +9,9 @@ namespace RaftAkka.KeyValue.Storage;
 /// </summary>
 internal sealed class CreationIndexes(KeyValueState state)
 {
-    // A shorter line is read quickly, and sorting a longer one at once would delay the commands.
+    // A shorter line is read quickly, and sorting a longer one at once would stall the commands.
     private const int KeysMin = 64;
-    private const int SortedKeysMax = 32_768;
+    private const int SortedKeysMax = 131_072;
 
     private const int LimitMax = 1_000;
     private const int IndexesMax = 64;
