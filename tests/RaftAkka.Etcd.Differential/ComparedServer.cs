@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics;
 using Grpc.Core;
 using Grpc.Net.Client;
@@ -41,7 +42,7 @@ internal sealed class ComparedServer(Process process, string directory, GrpcChan
                 """);
             var executable = Environment.GetEnvironmentVariable("RAFTAKKA") is { Length: > 0 } given
                 ? given
-                : Path.Combine(AppContext.BaseDirectory, "raftakka");
+                : Path.Combine(AppContext.BaseDirectory, "RaftAkka.Tool");
             return new ProcessStartInfo(executable, ["node", "n1.conf", "--etcd", client]);
         },
         stop);
@@ -53,6 +54,19 @@ internal sealed class ComparedServer(Process process, string directory, GrpcChan
         await process.WaitForExitAsync();
         process.Dispose();
         Directory.Delete(directory, recursive: true);
+    }
+
+    private static Process Start(ProcessStartInfo start, string directory)
+    {
+        try
+        {
+            return Process.Start(start)!;
+        }
+        catch (Win32Exception)
+        {
+            Directory.Delete(directory, recursive: true);
+            throw;
+        }
     }
 
     private static async Task<ComparedServer> StartAsync(
@@ -71,7 +85,7 @@ internal sealed class ComparedServer(Process process, string directory, GrpcChan
             DisposeHttpClient = true,
         };
         var server = new ComparedServer(
-            Process.Start(start)!, directory, GrpcChannel.ForAddress($"http://{addresses[0]}", options));
+            Start(start, directory), directory, GrpcChannel.ForAddress($"http://{addresses[0]}", options));
         try
         {
             var ready = new CallOptions(deadline: DateTime.UtcNow + StartMax, cancellationToken: stop);

@@ -17,20 +17,24 @@ internal sealed class DifferentialRun(ServerPair pair, Random random) : IDisposa
 
     public long Events => _watches.Events;
 
-    public async Task RunAsync(int requests)
+    /// <summary>The token ends the run early, after a last comparison of the events.</summary>
+    public async Task RunAsync(int requests, CancellationToken stop)
     {
-        for (var round = 0; pair.Requests < requests; round++)
+        for (var round = 0; pair.Requests < requests && !stop.IsCancellationRequested; round++)
         {
             // These rounds have answers of several pages, and are slow.
-            var hasLargeValues = round % 10 == 1;
+            var hasLargeValues = round % 25 == 1;
             var next = new RandomEtcdRequests(random, pair, hasLargeValues) { Compacted = _compacted };
             var end = pair.Requests + (hasLargeValues ? RoundRequests / 2 : RoundRequests);
-            while (pair.Requests < end) await StepAsync(next);
+            while (pair.Requests < end && !stop.IsCancellationRequested) await StepAsync(next);
 
             if (round == 0) await ExpireAsync(next);
             await _watches.CancelAsync(_watches.Count);
             var all = ByteString.CopyFrom(0);
             await SendAsync(new DeleteRangeRequest { Key = all, RangeEnd = all, PrevKv = true });
+
+            // The next round must not sort the keys of this one, which may be too many for a stable order.
+            await CompactAsync(next, pair.Revision);
         }
     }
 
@@ -72,16 +76,16 @@ internal sealed class DifferentialRun(ServerPair pair, Random random) : IDisposa
         < 184 => SendAsync(new LeaseKeepAliveRequest { ID = next.LeaseId() }),
         < 188 => SendAsync(new LeaseTimeToLiveRequest { ID = next.LeaseId(), Keys = !next.Chance(3) }),
         < 189 => SendAsync(new LeaseLeasesRequest()),
-        < 191 => CompactAsync(next),
+        < 191 => CompactAsync(next, next.Revision()),
         _ when _watches.Count < WatchesMax => _watches.CreateAsync(next),
         _ => _watches.CancelAsync(WatchesMax / 2),
     };
 
-    private async Task CompactAsync(RandomEtcdRequests next)
+    private async Task CompactAsync(RandomEtcdRequests next, long revision)
     {
         // Otherwise it is a matter of time whether a watch has read its events before.
         await _watches.CompareEventsAsync();
-        var request = new CompactionRequest { Revision = next.Revision(), Physical = true };
+        var request = new CompactionRequest { Revision = revision, Physical = true };
         var answer = await CompareAsync(request, (server, call) => server.Keys.CompactAsync(request, call));
         if (answer is not null) next.Compacted = _compacted = request.Revision;
     }

@@ -19,7 +19,7 @@ var command = new RootCommand(
     seed,
 };
 command.SetAction((parsed, stop) => RunAsync(parsed.GetValue(requests), parsed.GetValue(seed), stop));
-return await command.Parse(args).InvokeAsync();
+return await command.Parse(args).InvokeAsync(new() { ProcessTerminationTimeout = ServerPair.WaitMax });
 
 static async Task<int> RunAsync(int requests, int seed, CancellationToken stop)
 {
@@ -27,13 +27,13 @@ static async Task<int> RunAsync(int requests, int seed, CancellationToken stop)
     {
         await using var etcd = await ComparedServer.StartEtcdAsync(stop);
         await using var ours = await ComparedServer.StartRaftAkkaAsync(stop);
-        var pair = new ServerPair(etcd, ours, stop);
+        var pair = new ServerPair(etcd, ours);
         using var run = new DifferentialRun(pair, new Random(seed));
-        await run.RunAsync(requests);
+        await run.RunAsync(requests, stop);
 
         foreach (var (outcome, count) in pair.Outcomes) Console.WriteLine($"{count,8}  {outcome}");
         Console.WriteLine($"Seed {seed}: {pair.Requests} requests and {run.Events} events, no difference.");
-        return 0;
+        return pair.Requests >= requests ? 0 : 2;
     }
     catch (DifferenceException difference)
     {

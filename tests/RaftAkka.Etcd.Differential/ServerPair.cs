@@ -5,7 +5,7 @@ namespace RaftAkka.Etcd.Differential;
 internal sealed class DifferenceException(string message) : Exception(message);
 
 /// <summary>Sends each request to both servers, and compares their answers or errors.</summary>
-internal sealed class ServerPair(ComparedServer etcd, ComparedServer ours, CancellationToken stop)
+internal sealed class ServerPair(ComparedServer etcd, ComparedServer ours)
 {
     public static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
 
@@ -47,13 +47,13 @@ internal sealed class ServerPair(ComparedServer etcd, ComparedServer ours, Cance
         {
             try
             {
-                var call = new CallOptions(deadline: DateTime.UtcNow + WaitMax, cancellationToken: stop);
+                var call = new CallOptions(deadline: DateTime.UtcNow + WaitMax);
                 var answer = await send(server, call);
                 ForgetMember(answer);
                 allow?.Invoke(answer);
                 return answer;
             }
-            catch (RpcException error) when (!stop.IsCancellationRequested)
+            catch (RpcException error)
             {
                 return $"{error.StatusCode} {error.Status.Detail}";
             }
