@@ -128,6 +128,11 @@ public sealed class EverydayValueTests
         public static readonly Currency Yen = new("JPY");
     }
 
+    private static class OnlyForClients
+    {
+        public static readonly Currency Local = new(new Uri("no address").Host);
+    }
+
     private sealed class Role
     {
         public static readonly Role Admin = new() { Name = "admin" };

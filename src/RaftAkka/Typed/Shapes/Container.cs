@@ -23,6 +23,9 @@ internal sealed record Container(Type Type, Type Item, bool IsOrdered)
     /// <summary>Makes the collection of its items and its comparer; null if items are added.</summary>
     public Func<List<object?>, object?, object>? Build { get; init; }
 
+    /// <summary>Makes a collection with the same items at once; null if they must be added.</summary>
+    public Func<object, object>? Copy { get; init; }
+
     /// <summary>Whether a hash table finds one of its own items; null for other collections.</summary>
     public Func<object, object?, bool>? Finds { get; init; }
 

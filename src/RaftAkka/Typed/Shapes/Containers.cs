@@ -75,7 +75,8 @@ internal static class Containers
     {
         return
         [
-            Filled<List<T>, T>(), Filled<LinkedList<T>, T>(), Filled<Collection<T>, T>(),
+            Filled<List<T>, T>() with { Copy = all => new List<T>((List<T>)all) },
+            Filled<LinkedList<T>, T>(), Filled<Collection<T>, T>(),
             Filled<ObservableCollection<T>, T>(), Hashed(Filled<HashSet<T>, T>()), Filled<SortedSet<T>, T>(),
             Filled<BindingList<T>, T>(), Filled<Queue<T>, T>((queue, item) => queue.Enqueue(item)),
             Filled<ConcurrentQueue<T>, T>((queue, item) => queue.Enqueue(item)),
@@ -115,7 +116,10 @@ internal static class Containers
     {
         return
         [
-            Hashed(Filled<Dictionary<TKey, TValue>, KeyValuePair<TKey, TValue>>()),
+            Hashed(Filled<Dictionary<TKey, TValue>, KeyValuePair<TKey, TValue>>()) with
+            {
+                Copy = all => CopyOf((Dictionary<TKey, TValue>)all),
+            },
             Hashed(Filled<ConcurrentDictionary<TKey, TValue>, KeyValuePair<TKey, TValue>>()),
             Filled<OrderedDictionary<TKey, TValue>, KeyValuePair<TKey, TValue>>(),
             Filled<SortedDictionary<TKey, TValue>, KeyValuePair<TKey, TValue>>(),
@@ -136,6 +140,8 @@ internal static class Containers
 
         static Container Made<TAll>(Func<IEnumerable<KeyValuePair<TKey, TValue>>, object?, TAll> build) =>
             Built(build);
+
+        static Dictionary<TKey, TValue> CopyOf(Dictionary<TKey, TValue> map) => new(map, map.Comparer);
 
         static Container Hashed(Container map) => map with
         {

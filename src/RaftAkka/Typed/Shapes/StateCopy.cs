@@ -35,6 +35,8 @@ internal sealed class StateCopy
         {
             { Scalar: { } scalar } =>
                 value is byte[] bytes ? bytes.Clone() : scalar.Parse(scalar.Format(value)),
+            { Container.Copy: { } whole, Item.IsImmutable: true } when shape.Type == shape.Container.Type =>
+                whole(value),
             { Kind: ShapeKind.Composite, HasIgnoredFields: false } when !shape.IsView(value) =>
                 CopyParts(value, shape),
             _ => throw new NotSupportedException(),

@@ -20,12 +20,24 @@ internal static class StaticInstances
             .Where(one => one is { IsAbstract: true, IsSealed: true, ContainsGenericParameters: false })
             .SelectMany(FieldsIn)
             .Select(one => ($"{one.DeclaringType!.Name}.{MemberFinder.NameOf(one)}", one));
-        return [.. own.Concat(listed).Select(one => (one.Item1, one.Item2.GetValue(null)))];
+        return [.. own.Concat(listed).Select(one => (one.Item1, ValueOf(one.Item2)))];
 
         // An ambient instance has another value on each server. A counter of instances does not.
         IEnumerable<FieldInfo> FieldsIn(Type owner) => owner.GetFields(Statics).Where(one =>
             one.IsInitOnly && !one.FieldType.IsOfDotNet() && one.FieldType.IsAssignableFrom(shape.Type)
             && !MethodBodies.IsAmbient(one, countsVariables: false));
+    }
+
+    private static object? ValueOf(FieldInfo field)
+    {
+        try
+        {
+            return field.GetValue(null);
+        }
+        catch (Exception e) when (e is TargetInvocationException or TypeInitializationException)
+        {
+            return null;   // The class only works in another process, so no value here is its instance.
+        }
     }
 
     // A private setter that no method of the instance calls only serves constructors and factories.
