@@ -34,7 +34,10 @@ internal sealed class CertificateReview
         (_settings, _leaf, _hasIssuers) = (settings, own.Leaf, own.Issuers.Count > 0);
         (_mayAccept, _, _) = BuildChain(own, trusted, usage: "1.3.6.1.5.5.7.3.1");
         (_mayDial, var path, _defect) = BuildChain(own, trusted, usage: "1.3.6.1.5.5.7.3.2");
-        var anchor = path.FindLastIndex(trusted.Contains);
+
+        // Listing the certificate itself only counts if it is its own issuer.
+        var anchor = path.FindLastIndex(
+            one => trusted.Contains(one) && (one != path[0] || one.Subject == one.Issuer));
         _unknownIssuer = anchor < 0 ? path[^1].Issuer : null;
         _isRevoked = path.Any(revoked.Contains);
 

@@ -91,6 +91,8 @@ internal sealed record OwnCertificate(X509Certificate2 Leaf, X509Certificate2Col
     private static string? UnsupportedAlgorithmOf(X509Certificate2 certificate) =>
         certificate.GetKeyAlgorithm() switch
         {
+            "1.2.840.10045.2.1" when certificate.GetKeyAlgorithmParameters() is [0x30, ..] =>
+                "ECDSA without a named curve",
             "1.2.840.113549.1.1.1" or "1.2.840.10045.2.1" => null,   // RSA and ECDSA.
             "1.3.101.112" => "Ed25519",
             "1.3.101.113" => "Ed448",

@@ -55,6 +55,8 @@ internal sealed class TlsCredentials
             try
             {
 #pragma warning disable RS0030 // IDisk is for the data directory; these files are only read.
+                if (Directory.Exists(file))
+                    throw new TlsFileException(file, "it is a directory", "Name each file in raft.tls");
                 using Stream stream = File.OpenRead(file);
 #pragma warning restore RS0030
                 files[file] = Read(stream, file, isLimited: !settings.Revoked.Contains(file));

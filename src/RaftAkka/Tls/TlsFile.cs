@@ -14,27 +14,16 @@ internal sealed class TlsFile(string name, byte[] bytes)
     /// <summary>The text of a PEM file; null for any other file.</summary>
     public string? Pem { get; } = PemOf(bytes);
 
-    /// <summary>The certificates of a PEM or DER file, at least one.</summary>
+    /// <summary>The certificates of a PEM, DER or PKCS #7 file, at least one.</summary>
     /// <exception cref="TlsFileException">The file has none, or a damaged one.</exception>
     public X509Certificate2Collection Certificates()
     {
-        if (Has("BEGIN PKCS7") && !Has("BEGIN CERTIFICATE-") || BinaryFormat() == X509ContentType.Pkcs7)
-            throw Refuse("it is a PKCS #7 bundle", "Convert it with 'openssl pkcs7 -print_certs'");
-
+        var parts = BinaryFormat() is X509ContentType.Cert or X509ContentType.Pkcs7 ? [bytes] : PemParts();
         var found = new X509Certificate2Collection();
-        try
-        {
-            if (Pem is not null) found.ImportFromPem(Pem);
-            else if (BinaryFormat() == X509ContentType.Cert)
-                found.Add(X509CertificateLoader.LoadCertificate(bytes));
-        }
-        catch (CryptographicException)
-        {
-            found.Clear();
-        }
 
-        // ImportFromPem skips a certificate that is cut off.
-        if (found.Count < Pem.AsSpan().Count("-----BEGIN CERTIFICATE-----"))
+        // A part that is cut off is not found.
+        if (parts.Count < Pem.AsSpan().Count("-----BEGIN CERTIFICATE-----")
+            || !parts.TrueForAll(part => TryAdd(part, found)))
             throw Refuse("one of its certificates is damaged", "Copy the file again");
         return found.Count > 0 ? found : throw Lacks("certificate");
     }
@@ -66,6 +55,35 @@ internal sealed class TlsFile(string name, byte[] bytes)
             : "";
         return Refuse(
             $"it contains no {wanted} in PEM or DER format{instead}", "Check the file's name in raft.tls");
+    }
+
+    private List<byte[]> PemParts()
+    {
+        var parts = new List<byte[]>();
+        for (var rest = Pem.AsSpan(); PemEncoding.TryFind(rest, out var at); rest = rest[at.Location.End..])
+        {
+            if (rest[at.Label] is "CERTIFICATE" or "PKCS7")
+                parts.Add(Convert.FromBase64String(rest[at.Base64Data].ToString()));
+        }
+
+        return parts;
+    }
+
+    // A Windows CA delivers its chain as PKCS #7, with the label of a certificate.
+    private static bool TryAdd(byte[] part, X509Certificate2Collection found)
+    {
+        try
+        {
+#pragma warning disable SYSLIB0057 // Its successor for PKCS #7 needs another package.
+            if (X509Certificate2.GetCertContentType(part) == X509ContentType.Pkcs7) found.Import(part);
+            else found.Add(X509CertificateLoader.LoadCertificate(part));
+#pragma warning restore SYSLIB0057
+            return true;
+        }
+        catch (Exception e) when (e is CryptographicException or ArgumentException)
+        {
+            return false;
+        }
     }
 
     // PEM is ASCII. Without zeros and byte order marks, all Unicode encodings read the same, also where

@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using Akka.Configuration;
 using Akka.Event;
 using RaftAkka.Settings;
@@ -38,6 +39,7 @@ public sealed class CertificateReviewTests : StillTestKit
         { "clientAuth only", Client, null },
         { "of another root", Client, null },
         { "of another root", 3, "ends at the issuer CN=other" },
+        { "listed in place of its CA", 3, "ends at the issuer CN=root" },
         { "beside an expired CA", 3, "The CA certificate CN=old in " },
     };
 
@@ -199,5 +201,7 @@ public sealed class CertificateReviewTests : StillTestKit
             "expired" => _files.Issue("n1", here, Now - 2 * Day, Day),
             _ => _files.Issue("n1", here),
         };
+        if (kind == "listed in place of its CA")
+            _files.Trust(X509Certificate2.CreateFromPem(File.ReadAllText(_files["n1.pem"])));
     }
 }

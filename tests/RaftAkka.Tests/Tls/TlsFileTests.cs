@@ -76,6 +76,20 @@ public sealed class TlsFileTests : IDisposable
     }
 
     [Theory]
+    [InlineData(null)]
+    [InlineData("PKCS7")]
+    [InlineData("CERTIFICATE")]
+    public void The_authorities_may_be_a_PKCS_7_bundle(string? label)
+    {
+        var bundle = new X509Certificate2Collection { _files.Root, _files.Issuing }
+            .Export(X509ContentType.Pkcs7)!;
+        File.WriteAllBytes(
+            _files["ca.pem"], label is null ? bundle : Ascii(PemEncoding.WriteString(label, bundle)));
+
+        Assert.True(AssertWhole(Load()).Authorities.Contains(_files.Issuing));
+    }
+
+    [Theory]
     [InlineData("PKCS #8")]
     [InlineData("SEC 1")]
     [InlineData("encrypted")]
@@ -105,7 +119,7 @@ public sealed class TlsFileTests : IDisposable
     [InlineData("n1.pem", "nothing", "", "no certificate in PEM or DER format; it is empty")]
     [InlineData("n1.pem", "another key", "", "its first part is 'PRIVATE KEY'")]
     [InlineData("n1.pem", "Ed25519", "", "Ed25519. Use a certificate with an RSA or ECDSA key")]
-    [InlineData("ca.pem", "a bundle", "", "it is a PKCS #7 bundle")]
+    [InlineData("ca.pem", "half a chain", "", "one of its certificates is damaged")]
     [InlineData("ca.pem", "too much", "", "it is larger than 16 MiB")]
     public void The_file_at_fault_is_named_with_the_cause(
         string file, string content, string password, string cause)
@@ -117,7 +131,7 @@ public sealed class TlsFileTests : IDisposable
             "another key" => Ascii(other.ExportPkcs8PrivateKeyPem()),
             "an encrypted key" => Ascii(_key.ExportEncryptedPkcs8PrivateKeyPem(Password, Encryption)),
             "Ed25519" => WithEd25519Key(),
-            "a bundle" => new X509Certificate2Collection(_files.Root).Export(X509ContentType.Pkcs7)!,
+            "half a chain" => File.ReadAllBytes(_files["n1.pem"])[..800],
             "too much" => new byte[(16 << 20) + 1],
             _ => [],
         });
