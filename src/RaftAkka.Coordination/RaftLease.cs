@@ -24,12 +24,13 @@ public sealed class RaftLease : Lease
     private readonly LeaseKey _key;
     private readonly LeaseOperations _operations;
     private volatile Acquisition? _acquisition;
+    private int _releases;
 
     /// <summary>Creates a lease that is not held yet. <see cref="LeaseProvider"/> calls it.</summary>
     /// <exception cref="ConfigurationException">A setting of the lease is invalid.</exception>
     /// <exception cref="RaftAkka.Settings.RaftConfigurationException">A setting of the Raft client is missing or invalid.</exception>
     public RaftLease(LeaseSettings settings, ExtendedActorSystem system)
-        : this(settings, RaftLeases.Get(system).Store)
+        : this(RaftLeases.Get(system).Resolver.Extend(settings), RaftLeases.Get(system).Store)
     {
     }
 
@@ -53,16 +54,23 @@ public sealed class RaftLease : Lease
     /// <param name="leaseLostCallback">
     /// Called once if the lease ends without a release, and never before the task has ended. It replaces an earlier callback.
     /// </param>
-    /// <returns>False if another owner holds the lease. An earlier process with the same owner name is another owner.</returns>
+    /// <returns>
+    /// False if another owner holds the lease, or if <see cref="Release"/> was called meanwhile. An earlier
+    /// process with the same owner name is another owner.
+    /// </returns>
     /// <exception cref="LeaseTimeoutException">There was no answer within <c>lease-operation-timeout</c>.</exception>
     /// <exception cref="LeaseException">The servers refused, for example because the store is full.</exception>
     public override Task<bool> Acquire(Action<Exception>? leaseLostCallback)
     {
-        var call = new TaskCompletionSource<Task>();
+        var (call, releases) = (new TaskCompletionSource<Task>(), Volatile.Read(ref _releases));
         var acquired = _operations.RunAsync("acquire", async deadline =>
         {
             var before = _acquisition;
             var held = before is { IsHeld: true } ? before : await TryAcquireAsync(deadline).ConfigureAwait(false);
+
+            // Akka's singleton manager can call Acquire and then Release, and would start a singleton after true.
+            if (releases != Volatile.Read(ref _releases)) return false;
+
             if (held != before || leaseLostCallback is not null)
                 held?.ReportLossTo(cause => _ = ReportLossAsync(call.Task.Unwrap(), leaseLostCallback, cause));
             return held is not null;
@@ -74,7 +82,13 @@ public sealed class RaftLease : Lease
     /// <summary>Releases the lease if this owner has it. It never affects another owner. Safe to repeat.</summary>
     /// <returns>True. A lease that is already lost is left to expire, without a wait for the servers.</returns>
     /// <exception cref="LeaseException">The outcome is unknown. The lease is not renewed, so it expires.</exception>
-    public override Task<bool> Release() => _operations.RunAsync("release", async deadline =>
+    public override Task<bool> Release()
+    {
+        Interlocked.Increment(ref _releases);
+        return _operations.RunAsync("release", ReleaseAsync);
+    }
+
+    private async Task<bool> ReleaseAsync(OperationDeadline deadline)
     {
         var isLost = _acquisition is { IsHeld: false };
         _acquisition?.Abandon();
@@ -85,7 +99,7 @@ public sealed class RaftLease : Lease
         _acquisition = null;
         await _key.DeleteAsync(deadline).ConfigureAwait(false);
         return true;
-    });
+    }
 
     private async Task<Acquisition?> TryAcquireAsync(OperationDeadline deadline)
     {

@@ -43,6 +43,13 @@ public sealed class RaftLeases : IExtension
         _ownClient = setup.HasValue ? null : new OwnClient(system, system.Settings.Config, "The Raft lease");
         Store = new LeaseStore(new KeyValueClient(_ownClient?.Client ?? setup.Value.Client), prefix, TimeProvider.System, log);
 
+        Resolver = new ResolverLease(system);
+        if (Resolver.IsUsed)
+            log.Warning(
+                "The Split Brain Resolver uses lease-majority. A node that is downed during a pause, and wakes up more "
+                + "than release-after ({0} s) later, gets the lease and continues as a second cluster. Prefer "
+                + "keep-majority, and keep the lease for singletons and shards.", Resolver.ReleaseAfter.TotalSeconds);
+
         // Not a phase of coordinated shutdown: singletons and entities of a downed node can run until the last phase.
         system.RegisterOnTermination(Stop);
 
@@ -53,6 +60,8 @@ public sealed class RaftLeases : IExtension
     }
 
     internal LeaseStore Store { get; }
+
+    internal ResolverLease Resolver { get; }
 
     /// <summary>Returns the extension of an actor system, and starts it if this is the first call.</summary>
     /// <exception cref="ConfigurationException">A setting of the lease is invalid.</exception>
@@ -93,7 +102,7 @@ public sealed class RaftLeases : IExtension
             {
                 Store.Log.Warning(
                     "The Raft lease failed its self-test, which runs again in {0} s. Until it passes, its singletons and shards "
-                    + "do not start, and lease-majority downs this side of a split. {1}", SelfTestRetryDelay.TotalSeconds, failure.Message);
+                    + "do not start. {1}", SelfTestRetryDelay.TotalSeconds, failure.Message);
             }
 
             await Task.Delay(SelfTestRetryDelay).ConfigureAwait(false);
@@ -103,8 +112,7 @@ public sealed class RaftLeases : IExtension
     private void Stop()
     {
         // The resolver's lease has to expire instead. Its holder may have downed itself, and the other side may not have asked yet.
-        var configured = _system.Settings.Config.GetString("akka.cluster.split-brain-resolver.lease-majority.lease-name")?.Trim();
-        Store.Find(string.IsNullOrEmpty(configured) ? $"{_system.Name}-akka-sbr" : configured)?.Abandon();
+        Store.Find(Resolver.Name)?.Abandon();
 
         Store.DisposeAsync().AsTask().Wait(ReleaseTimeout);
         _ownClient?.Stop();

@@ -20,6 +20,8 @@ namespace RaftAkka.Coordination.Tests;
 /// <summary>The lease in an actor system: configuration, self-test, health and shutdown.</summary>
 public sealed class HostedLeaseTests : IDisposable
 {
+    private const string Strategy = "akka.cluster.split-brain-resolver.active-strategy";
+
     private readonly TempFolder _folder = new();
     private readonly IReadOnlyList<int> _ports = FreePorts.Find(2);
 
@@ -41,11 +43,13 @@ public sealed class HostedLeaseTests : IDisposable
 
         var key = await StoreOf(host).GetAsync("akka/leases/shop-singleton-akka://shop/user/invoicer");
         Assert.Equal(($"shop@127.0.0.1:{_ports[1]}", invoice.FencingToken), (key!.ValueText, key.CreateRevision));
-        await host.Services.GetRequiredService<ActorSystem>().Terminate();
+        var system = host.Services.GetRequiredService<ActorSystem>();
+        Assert.Equal("keep-majority", system.Settings.Config.GetString(Strategy));
+        await system.Terminate();
     }
 
     [Fact]
-    public async Task With_the_sample_file_a_shutdown_releases_all_leases_but_the_resolvers()
+    public async Task With_the_sample_file_the_resolvers_lease_outlasts_a_shutdown_by_release_after()
     {
         using var server = await StartAsync(services => AddServer(services));
         var sample = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "application.conf"));
@@ -58,7 +62,9 @@ public sealed class HostedLeaseTests : IDisposable
         await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance);
 
         Assert.Null(await StoreOf(server).GetAsync("akka/leases/app-job"));
-        Assert.NotNull(await StoreOf(server).GetAsync("akka/leases/app-akka-sbr"));
+        var key = await StoreOf(server).GetAsync("akka/leases/app-akka-sbr");
+        Assert.Equal(TimeSpan.FromSeconds(40), (await StoreOf(server).GetLeaseAsync(key!.Lease))!.Lease.TimeToLive);
+        Assert.Equal("keep-majority", system.Settings.Config.GetString(Strategy));
     }
 
     [Fact]

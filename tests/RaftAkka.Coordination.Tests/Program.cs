@@ -2,6 +2,8 @@ using System.Text.Json;
 using RaftAkka.Coordination.Tests;
 using RaftAkka.Coordination.Tests.Nodes;
 
+const string DefaultTimings = "--default-timings";
+
 switch (args)
 {
     case ["node", var json]:
@@ -10,13 +12,14 @@ switch (args)
     case ["seeds", var text] when int.TryParse(text, out var seeds) && seeds > 0:
         Console.WriteLine($"{seeds} seeds passed, with {SimulatedLeaseTests.RunSeeds(seeds)} acquisitions");
         return 0;
-    case ["scenarios", .. var names] when names.All(ClusterScenarios.All.ContainsKey):
-        var status = 0;
+    case ["scenarios", .. var words] when words.Except([DefaultTimings]).All(ClusterScenarios.All.ContainsKey):
+        var (status, names) = (0, words.Where(word => word != DefaultTimings).ToArray());
         foreach (var name in names is [] ? [.. ClusterScenarios.All.Keys] : names)
         {
+            var (run, setup) = ClusterScenarios.All[name];
             try
             {
-                Console.WriteLine($"{name}: passed, {await ClusterScenarios.All[name]()}");
+                Console.WriteLine($"{name}: passed, {await run(setup with { HasDefaultTimings = words.Contains(DefaultTimings) })}");
             }
             catch (InvalidOperationException failure)
             {
@@ -27,6 +30,6 @@ switch (args)
 
         return status;
     default:
-        Console.Error.WriteLine($"Usage: seeds COUNT, or scenarios [{string.Join('|', ClusterScenarios.All.Keys)}]...");
+        Console.Error.WriteLine($"Usage: seeds COUNT, or scenarios [{DefaultTimings}] [{string.Join('|', ClusterScenarios.All.Keys)}]...");
         return 2;
 }

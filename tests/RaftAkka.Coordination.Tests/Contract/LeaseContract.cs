@@ -73,8 +73,12 @@ internal sealed class LeaseContract(ILeaseOwner ann, ILeaseOwner bob, TimeProvid
 
     public async Task A_release_undoes_an_acquire_that_is_still_in_flight()
     {
-        await Task.WhenAll(_anns.Acquire(), _anns.Release());
+        ann.IsCutOff = true;
+        var (acquired, released) = (_anns.Acquire(), _anns.Release());
+        ann.IsCutOff = false;
+        await released;
 
+        Assert.False(await acquired);   // After true, Akka would start a singleton without its lease.
         Assert.False(_anns.CheckLease());
         Assert.True(await _bobs.Acquire());
     }

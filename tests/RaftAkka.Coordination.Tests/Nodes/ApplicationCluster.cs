@@ -13,12 +13,14 @@ internal sealed class ApplicationCluster : IDisposable
     private readonly ConcurrentQueue<SideEffect> _effects = new();
     private readonly List<ChildProcess> _nodes = [];
     private readonly string[] _hosts;
+    private readonly TimeSpan _deadline;
     private ExternalServers? _servers;
 
     private ApplicationCluster(ClusterSetup setup)
     {
         _hosts = [.. Enumerable.Range(0, setup.Nodes).Select(_ => _network.AddHost())];
         Resources = [ApplicationNode.Singleton, .. setup.ShardNames()];
+        _deadline = Within.Deadline * (setup.HasDefaultTimings ? 4 : 1);
     }
 
     public string[] Resources { get; }
@@ -62,13 +64,16 @@ internal sealed class ApplicationCluster : IDisposable
     public Task WaitUntilAllRunOnAsync(int[] side)
     {
         var since = Stopwatch.GetTimestamp();
-        return Within.Eventually($"nothing is idle on nodes {string.Join(' ', side)}", () => Task.FromResult(Idle()), idle => idle == "");
+        return Within.Eventually(
+            $"nothing is idle on nodes {string.Join(' ', side)}", () => Task.FromResult(Idle()), idle => idle == "", _deadline);
 
         string Idle() => string.Join(' ', Resources.Except(_effects.Where(write => write.At > since && side.Contains(write.Node))
             .CountBy(write => write.Resource).Where(writes => writes.Value >= 5).Select(writes => writes.Key)));
     }
 
-    public Task WaitUntilEndedAsync(int[] side) => Within.Eventually($"nodes {string.Join(' ', side)} end", () => HaveEnded(side));
+    public Task WaitUntilAsync(string what, Func<bool> holds) => Within.Eventually(what, holds, _deadline);
+
+    public Task WaitUntilEndedAsync(int[] side) => WaitUntilAsync($"nodes {string.Join(' ', side)} end", () => HaveEnded(side));
 
     public bool HaveEnded(int[] side) => !side.Any(node => _nodes[node].IsRunning);
 

@@ -15,14 +15,34 @@ using MemberStatus = Akka.Cluster.MemberStatus;
 
 namespace RaftAkka.Coordination.Tests.Nodes;
 
+/// <summary>What resolves a split.</summary>
+internal enum SplitResolver
+{
+    /// <summary>The recommended strategy.</summary>
+    KeepMajority,
+
+    LeaseMajority,
+
+    /// <summary>Each side downs the other and continues.</summary>
+    None,
+}
+
 /// <summary>The setup of an <see cref="ApplicationCluster"/>.</summary>
 /// <param name="Nodes">The number of Akka nodes.</param>
 /// <param name="IsEmbedded">Whether each node runs a Raft server. Otherwise there are three external ones.</param>
-/// <param name="HasResolver">Whether lease-majority resolves splits. Otherwise each side downs the other and continues.</param>
+/// <param name="Resolver">What resolves a split.</param>
 /// <param name="HasLeases">Whether the singleton and the shards use the lease.</param>
 /// <param name="Shards">The number of shards, each with one entity.</param>
-internal sealed record ClusterSetup(int Nodes, bool IsEmbedded = false, bool HasResolver = true, bool HasLeases = true, int Shards = 6)
+internal sealed record ClusterSetup(
+    int Nodes = 3, bool IsEmbedded = true, SplitResolver Resolver = SplitResolver.KeepMajority,
+    bool HasLeases = true, int Shards = 6)
 {
+    /// <summary>Whether Akka keeps its default timings. Otherwise they are short.</summary>
+    public bool HasDefaultTimings { get; init; }
+
+    /// <summary>More settings, which override all others.</summary>
+    public string Hocon { get; init; } = "";
+
     // Akka escapes the slash in the names of actors, but not in those of leases.
     public IEnumerable<string> ShardNames() => Enumerable.Range(0, Shards).Select(number => $"shard/{number}");
 }
@@ -35,7 +55,6 @@ internal sealed record ApplicationNode(ClusterSetup Setup, int Number, ProxiedPo
 
     // Akka does not wait after a removal, so only the lease separates the old singleton from the new one.
     private const string Timing = """
-        akka.log-dead-letters = off
         akka.remote.retry-gate-closed-for = 500ms
         akka.cluster {
           seed-node-timeout = 1s
@@ -43,7 +62,7 @@ internal sealed record ApplicationNode(ClusterSetup Setup, int Number, ProxiedPo
           leader-actions-interval = 300ms
           down-removal-margin = 1ms
           sharding.shard-failure-backoff = 1s
-          split-brain-resolver { stable-after = 3s, down-all-when-unstable = off }
+          split-brain-resolver { stable-after = 3s, down-all-when-unstable = off, lease-majority.release-after = 2s }
         }
         """;
 
@@ -82,20 +101,25 @@ internal sealed record ApplicationNode(ClusterSetup Setup, int Number, ProxiedPo
 
         // Akka's coordinator places one shard at a time, so requests for all of them at once would only flood it.
         var (batches, round) = (Setup.ShardNames().Chunk(10).ToList(), Number * 10);
+        var retry = Setup.HasDefaultTimings ? (TimeSpan?)null : RetryInterval;
         akka.WithRaftLease(lease)
             .WithRemoting(new RemoteOptions { HostName = own.Host, Port = own.Private, PublicHostName = own.Host, PublicPort = own.Public })
             .WithClustering(new ClusterOptions
             {
                 SeedNodes = [$"akka.tcp://app@{AkkaPorts[0].Address}"],
-                SplitBrainResolver = new LeaseMajorityOption { LeaseImplementation = lease },
+                SplitBrainResolver = Setup.Resolver == SplitResolver.LeaseMajority
+                    ? new LeaseMajorityOption { LeaseImplementation = lease }
+                    : new KeepMajorityOption(),
             })
             .WithSingleton<Writer>(
                 Singleton, Props.Create(() => new Writer(Singleton)),
-                new ClusterSingletonOptions { LeaseImplementation = guard, LeaseRetryInterval = RetryInterval })
+                new ClusterSingletonOptions { LeaseImplementation = guard, LeaseRetryInterval = retry })
             .WithShardRegion<ShardRegion>(
                 "entities", shard => Props.Create(() => new Writer(shard)), new OneEntityPerShard(),
-                new ShardOptions { StateStoreMode = StateStoreMode.DData, LeaseImplementation = guard, LeaseRetryInterval = RetryInterval })
-            .AddHocon(Timing, HoconAddMode.Prepend)
+                new ShardOptions { StateStoreMode = StateStoreMode.DData, LeaseImplementation = guard, LeaseRetryInterval = retry })
+            .AddHocon(
+                $"akka.log-dead-letters = off\n{(Setup.HasDefaultTimings ? "" : Timing)}\n{Setup.Hocon}",
+                HoconAddMode.Prepend)
             .WithActors((system, registry) => system.Scheduler.Advanced.ScheduleRepeatedly(RetryInterval, RetryInterval, () =>
             {
                 // The shards start when all nodes can get some.
@@ -109,7 +133,7 @@ internal sealed record ApplicationNode(ClusterSetup Setup, int Number, ProxiedPo
 
                 long? ResolverToken() => RaftLeases.Get(system).TokenOf("app-akka-sbr");
             }));
-        if (!Setup.HasResolver)
+        if (Setup.Resolver == SplitResolver.None)
             akka.AddHocon("akka.cluster { downing-provider-class = \"\", auto-down-unreachable-after = 1s }", HoconAddMode.Prepend);
     }
 

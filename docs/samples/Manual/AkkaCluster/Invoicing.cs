@@ -16,7 +16,7 @@ public static class Invoicing
         services.AddAkka("shop", (akka, provider) =>
         {
             var lease = new RaftLeaseOption { Client = provider.GetRequiredService<IRaftClient>() };
-            var resolver = new LeaseMajorityOption { LeaseImplementation = lease };
+            var resolver = new KeepMajorityOption();
             akka.WithRaftLease(lease)
                 .WithRemoting(remoting)
                 .WithClustering(new ClusterOptions { SeedNodes = seeds, SplitBrainResolver = resolver })
