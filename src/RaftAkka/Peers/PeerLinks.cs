@@ -1,5 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
+using Akka.Remote;
+using Akka.Remote.Transport;
 using RaftAkka.Dispatch;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
@@ -14,7 +16,8 @@ namespace RaftAkka.Peers;
 /// server sends all others an <see cref="Identify"/> at start, when members join, and at a fixed interval. It
 /// logs one line when a peer stops answering, and one when the peer answers again.
 /// </summary>
-internal sealed class PeerLinks(RaftNodeSettings settings, Func<ActorSystem, ActorPath, IActorRef> resolve) : UntypedActor
+internal sealed class PeerLinks(
+    RaftNodeSettings settings, Func<ActorSystem, ActorPath, IActorRef> resolve, Action<ActorSystem, Address> disconnect) : UntypedActor
 {
     /// <summary>
     /// The time between two messages to a peer, and so the longest time for which a broken connection between
@@ -28,6 +31,12 @@ internal sealed class PeerLinks(RaftNodeSettings settings, Func<ActorSystem, Act
     /// </summary>
     public static readonly TimeSpan LostAfter = (Interval * 2) - TimeSpan.FromMilliseconds(500);
 
+    /// <summary>
+    /// The time without an answer after which the connections to a peer are closed. When two servers dial each other on a
+    /// starved machine, Akka.Remote can end up delivering nothing from connections that its heartbeats keep open for good.
+    /// </summary>
+    public static readonly TimeSpan DisconnectAfter = LostAfter + (Interval * 2);
+
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Dictionary<ServerId, Link> _links = [];
     private IReadOnlyList<MemberAddress> _members = settings.Members;
@@ -36,12 +45,18 @@ internal sealed class PeerLinks(RaftNodeSettings settings, Func<ActorSystem, Act
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
     public static Props Props(RaftNodeSettings settings) => Props(
-        settings, (system, path) => ((ExtendedActorSystem)system).Provider.ResolveActorRef(path.ToSerializationFormat()));
+        settings, (system, path) => ((ExtendedActorSystem)system).Provider.ResolveActorRef(path.ToSerializationFormat()), Disconnect);
+
+    /// <summary>Closes the connections with a peer that carry only Raft's messages. Akka's own transport ignores it.</summary>
+    public static void Disconnect(ActorSystem system, Address peer) =>
+        (((ExtendedActorSystem)system).Provider as IRemoteActorRefProvider)?.Transport.ManagementCommand(new ForceDisassociate(peer));
 
     /// <param name="settings">This server and the members at the start.</param>
     /// <param name="resolve">Resolves an actor path.</param>
-    public static Props Props(RaftNodeSettings settings, Func<ActorSystem, ActorPath, IActorRef> resolve) =>
-        Akka.Actor.Props.Create(() => new PeerLinks(settings, resolve));
+    /// <param name="disconnect">Closes the connections with a peer.</param>
+    public static Props Props(
+        RaftNodeSettings settings, Func<ActorSystem, ActorPath, IActorRef> resolve, Action<ActorSystem, Address> disconnect) =>
+        Akka.Actor.Props.Create(() => new PeerLinks(settings, resolve, disconnect));
 
     protected override void PreStart()
     {
@@ -114,6 +129,12 @@ internal sealed class PeerLinks(RaftNodeSettings settings, Func<ActorSystem, Act
             if (member.Server == settings.Server) continue;
 
             var link = LinkOf(member.Server);
+            if (Now - link.LastAnswer >= DisconnectAfter && Now - link.LastDisconnect >= DisconnectAfter)
+            {
+                link.LastDisconnect = Now;
+                disconnect(Context.System, MemberAddresses.ToAkka(member.Address, Context.System.Name));
+            }
+
             if (link.IsLost || Now - link.LastAnswer < LostAfter) continue;
 
             link.IsLost = true;
@@ -147,6 +168,8 @@ internal sealed class PeerLinks(RaftNodeSettings settings, Func<ActorSystem, Act
     private sealed class Link
     {
         public TimeSpan LastAnswer { get; set; }
+
+        public TimeSpan LastDisconnect { get; set; }
 
         public bool IsLost { get; set; }
 

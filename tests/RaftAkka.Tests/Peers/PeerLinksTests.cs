@@ -17,6 +17,7 @@ public sealed class PeerLinksTests : StillTestKit
 
     private readonly TestProbe _peers;
     private readonly List<string> _asked = [];
+    private readonly List<string> _disconnected = [];
 
     public PeerLinksTests() => _peers = CreateTestProbe();
 
@@ -91,6 +92,24 @@ public sealed class PeerLinksTests : StillTestKit
     }
 
     [Fact]
+    public void The_connections_with_a_silent_server_are_closed_every_twenty_seconds()
+    {
+        var links = StartLinks(ActorRefs.Nobody);
+
+        Times(3, OnlyBeaAnswers);
+        Assert.Empty(_disconnected);
+
+        Times(5, OnlyBeaAnswers);
+        Assert.Equal(["10.0.0.3", "10.0.0.3"], _disconnected);
+
+        void OnlyBeaAnswers()
+        {
+            links.Tell(new ActorIdentity(null, NodeOf(Bea)));
+            Pass(PeerLinks.Interval);
+        }
+    }
+
+    [Fact]
     public void Answers_without_the_group_or_from_a_stranger_do_not_count()
     {
         var warnings = CreateTestProbe();
@@ -152,7 +171,7 @@ public sealed class PeerLinksTests : StillTestKit
         {
             _asked.Add(path.ToString());
             return others ?? _peers;
-        }));
+        }, (_, peer) => _disconnected.Add(peer.Host!)));
     }
 }
 

@@ -40,6 +40,19 @@ public sealed class SecondConnectionTests() : Akka.TestKit.Xunit2.TestKit(Remoti
         await ReachesAsync(peer, Sys);
     }
 
+    [Fact]
+    public async Task A_server_can_close_its_connections_with_a_peer_and_start_afresh()
+    {
+        using var peer = ActorSystem.Create(Sys.Name, Remoting);
+        await ReachesAsync(peer, Sys);
+        Sys.EventStream.Subscribe(TestActor, typeof(DisassociatedEvent));
+
+        RaftAkka.Peers.PeerLinks.Disconnect(Sys, AddressOf(peer));
+
+        Assert.Equal(AddressOf(peer), (await ExpectMsgAsync<DisassociatedEvent>(WaitMax)).RemoteAddress);
+        await ReachesAsync(peer, Sys);
+    }
+
     private static Address AddressOf(ActorSystem system) => ((ExtendedActorSystem)system).Provider.DefaultAddress;
 
     // Akka drops messages while it reconnects.
