@@ -73,6 +73,7 @@ public sealed class RaftNode : UntypedActor
             _settings.Members.FirstOrDefault(member => member.Server == _settings.Server)?.Address ?? "no address",
             _settings.DataDirectory);
         Publish(ClusterView.Empty with { Members = _members });
+        HostedGroups.Of(Context.System).Add(_settings.Group.Value);
         var stateMachine = new Lazy<MachineFeatures>(() => new MachineFeatures(_parts.Machine()));
         var log = Start(_parts.Log, "log");
         var snapshots = Start(SnapshotWriter.Props(_snapshots), "snapshots");

@@ -191,6 +191,34 @@ public sealed class SharedSystemTests : HostedApplication
     }
 
     [Fact]
+    public async Task A_system_that_accepts_only_Raft_admits_all_of_its_groups()
+    {
+        string[] groups = ["orders", "stock"];
+        using var host = Host(services => services.AddAkka("raftakka", akka =>
+        {
+            akka.AddHocon("akka.remote.dot-netty.tcp.inbound-messages = raft", HoconAddMode.Prepend)
+                .AddHocon(ReferenceConfig.Default, HoconAddMode.Append);
+            foreach (var group in groups)
+                akka.WithRaftInSharedSystem(options =>
+                {
+                    Server(options);
+                    (options.Group, options.DataDirectory) = (group, PathOf(group));
+                });
+        }));
+        await host.StartAsync();
+
+        foreach (var group in groups)
+        {
+            using var remote = Host(services => services.AddRaftClient(group, Client));
+            await remote.StartAsync();
+            await new KeyValueClient(remote.Services.GetRequiredKeyedService<RaftAkka.Client.IRaftClient>(group)).PutAsync("coffee", "two");
+            await remote.StopAsync();
+        }
+
+        await host.StopAsync();
+    }
+
+    [Fact]
     public void The_applications_HOCON_applies_below_the_options()
     {
         var refused = Assert.Throws<RaftConfigurationException>(() => Built(akka => akka

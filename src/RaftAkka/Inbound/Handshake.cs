@@ -34,30 +34,6 @@ internal static class Handshake
             : null;
     }
 
-    /// <summary>Whether a frame has one of Akka's system messages, or an acknowledgement of some.</summary>
-    public static bool HasSystemMessage(ReadOnlySpan<byte> frame)
-    {
-        ReadOnlySpan<byte> container = default;
-        var fields = new ProtoFields(frame);
-        while (fields.Next())
-            if (fields.Field == 1) container = fields.ReadBytes();
-
-        fields = new ProtoFields(container);
-        while (fields.Next())
-        {
-            if (fields.Field == 1) return true;
-            if (fields.Field != 2) continue;
-
-            var sequence = 0UL;   // Of the first system message, which protobuf leaves out.
-            var envelope = new ProtoFields(fields.ReadBytes());
-            while (envelope.Next())
-                if (envelope.Field == 5) sequence = envelope.ReadFixed64();
-            return sequence != ulong.MaxValue;
-        }
-
-        return false;
-    }
-
     /// <summary>Builds a message frame that contains only the envelope.</summary>
     public static byte[] WithoutAck(ReadOnlySpan<byte> envelope)
     {

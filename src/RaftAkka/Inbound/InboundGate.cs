@@ -10,7 +10,7 @@ namespace RaftAkka.Inbound;
 /// Checks every frame of one connection before Akka.Remote reads it. Akka.Remote deserializes a message, and
 /// so creates any type that the message names, before it checks anything else. The first frame must be the
 /// handshake. With <see cref="InboundRules.OnlyRaft"/>, only Raft messages pass, and only from the address in
-/// the handshake to the group's actors: no system messages, no other serializers, no remote deployment. With
+/// the handshake to the groups' actors: no system messages, no other serializers, no remote deployment. With
 /// TLS, a Raft message also needs a role (<see cref="AccessCheck"/>).
 /// </summary>
 /// <param name="rules">The rules of the transport.</param>
@@ -20,10 +20,7 @@ namespace RaftAkka.Inbound;
 internal sealed class InboundGate(
     InboundRules rules, IPAddress? caller, AccessCheck access, X509Certificate2? certificate = null)
 {
-    // The ids of Akka's serializers and commands, which are part of its wire format.
-    private const int Miscellaneous = 16;
-    private const int Selections = 6;
-    private const int RaftMessages = 4711;
+    // The ids of Akka's commands, which are part of its wire format.
     private const int Associate = 1;
     private const int Disassociate = 2;
     private const int Heartbeat = 3;
@@ -36,7 +33,7 @@ internal sealed class InboundGate(
     private byte[]? _origin;
     private bool _isSelection;
     private bool _isForwarded;
-    private volatile bool _hasSystemMessage;
+    private volatile bool _isShared;
 
     // Why messages between servers are dropped; empty until the host name is looked up, null if they are accepted.
     private volatile string? _peerRefusal;
@@ -66,10 +63,13 @@ internal sealed class InboundGate(
     /// Whether Akka has to remember the other system after the connection has closed, because of system messages. Raft sends none,
     /// but the application may.
     /// </summary>
-    public bool HasLastingState => !rules.OnlyRaft && (Origin is not { } peer || rules.SystemMessages.Contains(peer));
+    public bool HasLastingState => !rules.OnlyRaft && (Origin is not { } peer || rules.ApplicationPeers.Contains(peer));
+
+    /// <summary>Whether the connection has carried a message of the application, in any direction.</summary>
+    public bool IsShared => _isShared;
 
     /// <summary>Call with each frame that this system sends, on any thread.</summary>
-    public void OnSending(ReadOnlySpan<byte> frame) => FindSystemMessage(frame);
+    public void OnSending(ReadOnlySpan<byte> frame) => FindApplicationMessage(frame);
 
     /// <summary>Call when the host name in the handshake is looked up, on any thread.</summary>
     /// <param name="refusal">Why the connection does not come from there; null if it does.</param>
@@ -95,16 +95,16 @@ internal sealed class InboundGate(
         if (Origin is null) return Close("sent a message before the handshake");
 
         HasMessages = true;
-        FindSystemMessage(frame);
+        FindApplicationMessage(frame);
         return OnContainer(payload);
     }
 
-    private void FindSystemMessage(ReadOnlySpan<byte> frame)
+    private void FindApplicationMessage(ReadOnlySpan<byte> frame)
     {
-        if (rules.OnlyRaft || _hasSystemMessage || Origin is not { } peer || !Handshake.HasSystemMessage(frame)) return;
+        if (rules.OnlyRaft || _isShared || Origin is not { } peer || !ApplicationPeers.HasApplicationMessage(frame)) return;
 
-        rules.SystemMessages.Add(peer);
-        _hasSystemMessage = true;
+        rules.ApplicationPeers.Add(peer);
+        _isShared = true;
     }
 
     private Verdict OnInstruction(ReadOnlySpan<byte> instruction)
@@ -216,9 +216,9 @@ internal sealed class InboundGate(
 
         // Akka delivers a selection inside a selection as well.
         var selections = 0;
-        for (; payload.Serializer == Selections; selections++)
+        for (; payload.Serializer == Payload.Selections; selections++)
             if (!Payload.TryReadSelected(payload.Message, out payload)) return Close("sent an invalid Akka.Remote message");
-        if (payload.Serializer != RaftMessages || !KnownMessages.TryFind(payload.Manifest, out var required)) return Verdict.Pass;
+        if (payload.Serializer != Payload.RaftMessages || !KnownMessages.TryFind(payload.Manifest, out var required)) return Verdict.Pass;
         if (selections > 1) return Close("sent a Raft message in a selection inside a selection");
         if (IsForged(sender))
         {
@@ -240,7 +240,7 @@ internal sealed class InboundGate(
     private Verdict ReplaceMessage(ReadOnlySpan<byte> envelope, Verdict verdict)
     {
         var (manifest, message) = access.Replacement;
-        Replacement = Handshake.WithoutAck(Handshake.WithMessage(envelope, _isSelection, RaftMessages, manifest, message));
+        Replacement = Handshake.WithoutAck(Handshake.WithMessage(envelope, _isSelection, Payload.RaftMessages, manifest, message));
         return verdict;
     }
 
@@ -273,7 +273,7 @@ internal sealed class InboundGate(
     private Verdict OnMessage(ReadOnlySpan<byte> message, ReadOnlySpan<byte> path)
     {
         if (!Payload.TryRead(message, out var payload)) return Close("sent an invalid Akka.Remote message");
-        _isSelection = payload.Serializer == Selections;
+        _isSelection = payload.Serializer == Payload.Selections;
         if (_isSelection)
             return path is [] or [(byte)'/'] ? OnSelection(payload.Message) : Drop($"a selection for {Printable(path)}");
         if (!IsAllowed(payload, out var required)) return Drop(payload);
@@ -283,10 +283,13 @@ internal sealed class InboundGate(
 
     private bool IsRecipient(ReadOnlySpan<byte> path, Roles required)
     {
-        if (path.SequenceEqual(rules.GroupPath)) return true;
+        // Akka resolves "..", which leads out of the group.
+        if (!IsBelow(path, "/user"u8) || path.IndexOf("/.."u8) >= 0) return false;
 
-        // Replies, which need no role, also go to clients in a server's system. Akka resolves "..", which leads out of the group.
-        return IsBelow(path, rules.OnlyReplies || required == Roles.None ? "/user"u8 : rules.GroupPath) && path.IndexOf("/.."u8) < 0;
+        // Replies, which need no role, also go to clients in a server's system.
+        var names = path["/user/"u8.Length..];
+        return rules.OnlyReplies || required == Roles.None
+            || rules.IsGroup(names.IndexOf((byte)'/') is >= 0 and var end ? names[..end] : names);
     }
 
     private Verdict OnSelection(ReadOnlySpan<byte> selection)
@@ -314,7 +317,7 @@ internal sealed class InboundGate(
         return verdict;
     }
 
-    // Whether a path element names a single actor, and the first two elements name the group's actor.
+    // Whether a path element names a single actor, and the first two elements name a group's actor.
     private bool IsName(ReadOnlySpan<byte> element, int place)
     {
         var kind = 0UL;
@@ -330,7 +333,7 @@ internal sealed class InboundGate(
         return place switch
         {
             0 => name.SequenceEqual("user"u8),
-            1 => name.SequenceEqual(rules.GroupName),
+            1 => rules.IsGroup(name),
             _ => true,
         };
     }
@@ -338,18 +341,10 @@ internal sealed class InboundGate(
     private bool IsAllowed(in Payload payload, out Roles required)
     {
         required = Roles.Peer;
-        return payload.Serializer switch
-        {
-            // Replies are the messages that need no role.
-            RaftMessages => KnownMessages.TryFind(payload.Manifest, out required)
-                && (!rules.OnlyReplies || required == Roles.None),
+        if (payload.Serializer != Payload.RaftMessages) return payload.IsKeepAlive;
 
-            // PeerLinks sends Identify to keep connections open. Only an empty one passes, as Akka would
-            // deserialize its content.
-            Miscellaneous => (payload.Manifest.SequenceEqual("ID"u8) && payload.Message.IsEmpty)
-                || (payload.Manifest.SequenceEqual("AID"u8) && Payload.IsIdentityOfNothing(payload.Message)),
-            _ => false,
-        };
+        // Replies are the messages that need no role.
+        return KnownMessages.TryFind(payload.Manifest, out required) && (!rules.OnlyReplies || required == Roles.None);
     }
 
     // Reads the path from an actor reference.

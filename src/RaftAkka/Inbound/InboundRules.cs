@@ -15,9 +15,11 @@ namespace RaftAkka.Inbound;
 /// Whether a server's connection must come from the host in its handshake.
 /// </param>
 /// <param name="Own">This system's own address, with the protocol prefix "akka.".</param>
-/// <param name="Group">The Raft group whose actors accept messages.</param>
+/// <param name="Group">The configured Raft group, whose actors accept messages.</param>
 internal sealed record InboundRules(bool OnlyRaft, bool ChecksOrigin, Address Own, string Group)
 {
+    private readonly byte[] _group = Encoding.UTF8.GetBytes(Group);
+
     /// <summary>Whether only clients may connect, and no servers.</summary>
     public bool IsForClients { get; init; }
 
@@ -31,17 +33,17 @@ internal sealed record InboundRules(bool OnlyRaft, bool ChecksOrigin, Address Ow
     /// </summary>
     public string ServerSystem { get; init; } = Own.System;
 
-    /// <summary>The other systems with which this one has exchanged Akka's system messages.</summary>
-    public SystemMessageHistory SystemMessages { get; } = new();
+    /// <summary>The groups whose servers have started in this system. Their actors accept messages, too.</summary>
+    public HostedGroups Hosted { get; init; } = new();
+
+    /// <summary>The other systems with which the application has exchanged messages.</summary>
+    public ApplicationPeers ApplicationPeers { get; } = new();
 
     /// <summary>The common prefix of all actor paths in this system.</summary>
     public byte[] OwnPrefix { get; } = PrefixOf(Own);
 
-    /// <summary>The path of the group's actor, without the system's address.</summary>
-    public byte[] GroupPath { get; } = Encoding.UTF8.GetBytes($"/user/{Group}");
-
-    /// <summary>The group's name.</summary>
-    public byte[] GroupName { get; } = Encoding.UTF8.GetBytes(Group);
+    /// <summary>Whether an actor below <c>/user</c> is that of a group.</summary>
+    public bool IsGroup(ReadOnlySpan<byte> name) => name.SequenceEqual(_group) || Hosted.Contains(name);
 
     /// <summary>Whether the actor system at an address runs a member of the group.</summary>
     public Predicate<Address> IsMember { get; init; } = _ => false;

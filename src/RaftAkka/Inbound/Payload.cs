@@ -3,6 +3,11 @@ namespace RaftAkka.Inbound;
 /// <summary>A serialized message in Akka's envelope, with its serializer and manifest.</summary>
 internal readonly ref struct Payload
 {
+    // The ids of serializers, which are part of Akka's wire format.
+    public const int Selections = 6;
+    public const int RaftMessages = 4711;
+    private const int Miscellaneous = 16;
+
     /// <summary>The serialized message.</summary>
     public ReadOnlySpan<byte> Message { get; private init; }
 
@@ -11,6 +16,13 @@ internal readonly ref struct Payload
 
     /// <summary>The manifest, which tells the serializer the message's type.</summary>
     public ReadOnlySpan<byte> Manifest { get; private init; }
+
+    /// <summary>
+    /// Whether it is the <c>Identify</c> with which servers keep connections open, or its answer. That one is empty, so
+    /// Akka deserializes no content.
+    /// </summary>
+    public bool IsKeepAlive => Serializer == Miscellaneous
+        && ((Manifest.SequenceEqual("ID"u8) && Message.IsEmpty) || (Manifest.SequenceEqual("AID"u8) && IsIdentityOfNothing(Message)));
 
     /// <summary>Reads the envelope's fields; false if it is malformed.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, out Payload payload)
@@ -43,7 +55,7 @@ internal readonly ref struct Payload
     }
 
     /// <summary>Whether an <c>ActorIdentity</c> answers an <c>Identify</c> without a message id.</summary>
-    public static bool IsIdentityOfNothing(ReadOnlySpan<byte> identity)
+    private static bool IsIdentityOfNothing(ReadOnlySpan<byte> identity)
     {
         ReadOnlySpan<byte> question = default;
         var fields = new ProtoFields(identity);

@@ -113,4 +113,12 @@ internal sealed class ConnectionLimits(int connectionsMax, int perHostMax, int h
         if (count == 0) counts.Remove(owner);
         else counts[owner] = count;
     }
+
+    /// <summary>The connection to close for memory: the stalest one of the owner that holds the most bytes.</summary>
+    public static TcpConnection? Worst(
+        IEnumerable<TcpConnection> connections, Func<TcpConnection, long> bytes, Func<TcpConnection, int> checks) => connections
+        .Where(one => bytes(one) > 0)
+        .GroupBy(one => one.Identity)
+        .MaxBy(owner => owner.Sum(bytes))?
+        .MaxBy(one => (checks(one), bytes(one)));
 }

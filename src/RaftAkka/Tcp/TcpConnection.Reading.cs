@@ -11,6 +11,7 @@ internal sealed partial class TcpConnection
 {
     // Akka's handshake takes about 100 bytes plus a host name of at most 255.
     private const int FirstFrameBytesMax = 4 * 1024 - sizeof(int);
+    private const string NoAnswer = "it accepted the connection, but did not answer";
     private static readonly TimeSpan HostRetryInterval = TimeSpan.FromSeconds(2);
 
     // The buffer bytes beyond an idle connection's, as last reported to the transport.
@@ -24,7 +25,7 @@ internal sealed partial class TcpConnection
     /// <summary>Why this side gave up before the handshake; null if the other side closed first.</summary>
     public string? OwnReason
     {
-        get => field ?? (_isHalfClosed ? "it accepted the connection, but did not answer" : null);
+        get => field ?? (_isHalfClosed ? NoAnswer : null);
         private set;
     }
 
@@ -107,7 +108,7 @@ internal sealed partial class TcpConnection
     {
         if (_channel.ReceiveError != SocketError.Success || _channel.ReceivedBytes == 0)
         {
-            Close(IsPeerStateObsolete ? DisassociateInfo.Shutdown : DisassociateInfo.Unknown);
+            Close(ReasonForLoss);
             return false;
         }
 
@@ -152,8 +153,9 @@ internal sealed partial class TcpConnection
     }
 
     // After a connection ends without a shutdown message, Akka expects the peer to come back and keeps its state for days.
-    private bool IsPeerStateObsolete =>
-        _inbound is { HasLastingState: false } || _channel.ReceiveError == SocketError.ConnectionReset;
+    // After Shutdown, it numbers its system messages from 0 again, and a peer that still runs discards them.
+    private DisassociateInfo ReasonForLoss =>
+        _inbound is { HasLastingState: false } ? DisassociateInfo.Shutdown : DisassociateInfo.Unknown;
 
     /// <returns>Whether to continue reading.</returns>
     private bool ProcessFrame(ReadOnlySpan<byte> frame)
@@ -241,7 +243,7 @@ internal sealed partial class TcpConnection
     {
         OwnReason = why;
         _transport.Warnings.Warn(Host, $"The connection {(IsIncoming ? "from" : "to")} {RemoteAddress} was closed: {why}.");
-        Close(DisassociateInfo.Shutdown);
+        Close(ReasonForLoss);
     }
 
     /// <returns>Whether the connection is still open.</returns>

@@ -13,12 +13,15 @@ internal sealed partial class TcpConnection
     private int _silentChecks;
     private int _stalledChecks;
 
-    /// <summary>The number of bytes that are waiting to be sent.</summary>
+    /// <summary>
+    /// The number of waiting bytes that count against the limits. Those of a connection with messages of the application
+    /// do not: as with Akka's own transport, a burst waits in memory, and only the failure detector gives up.
+    /// </summary>
     public long Unsent
     {
         get
         {
-            lock (_gate) return _isClosed ? 0 : _queued.Count + _inFlight.Count;
+            lock (_gate) return _unsent;
         }
     }
 
@@ -59,8 +62,15 @@ internal sealed partial class TcpConnection
         else if (IsOver(_stalledChecks, _settings.SendTimeout))
             CloseAsSlowReader();
         else if (IsOver(_silentChecks, _settings.SilenceTimeout) && _inbound is { HasLastingState: false })
-            // Slightly before Akka's failure detector, which would keep the peer's state.
-            Close(DisassociateInfo.Shutdown);
+            CloseAsSilent();
+    }
+
+    /// <summary>Closes the connection if it leads to this peer and has no messages of the application.</summary>
+    public void CloseIfOnlyRaftWith(Akka.Actor.Address peer)
+    {
+        if (_inbound is { IsShared: false, Origin: { } origin }
+            && string.Equals(origin.ToString(), peer.ToString(), StringComparison.OrdinalIgnoreCase))
+            Close(ReasonForLoss);
     }
 
     /// <summary>Closes the connection because the other side does not read fast enough.</summary>
@@ -76,6 +86,13 @@ internal sealed partial class TcpConnection
     public void CloseAsIncomplete() => WarnAndClose(
         $"incomplete frames on all connections take more than {_settings.IncompleteFrameBytesMax:N0} bytes "
         + "(incomplete-frame-bytes-max), and this connection has waited longest for the rest of one");
+
+    // Slightly before Akka's failure detector, which would keep the peer's state.
+    private void CloseAsSilent()
+    {
+        OwnReason = NoAnswer;
+        Close(DisassociateInfo.Shutdown);
+    }
 
     private static bool IsOver(int checks, TimeSpan time) => checks * TcpTransport.CheckInterval >= time;
 }

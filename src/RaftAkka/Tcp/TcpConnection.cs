@@ -33,6 +33,7 @@ internal sealed partial class TcpConnection : AssociationHandle, RunQueue.IBuffe
     private readonly SendQueue _queued = new();
     private SendQueue.Chunk _inFlight;
     private IHandleEventListener? _listener;
+    private long _unsent;
     private bool _hasWritten;
     private bool _isFlushDue;
     private bool _isSending;
@@ -72,7 +73,7 @@ internal sealed partial class TcpConnection : AssociationHandle, RunQueue.IBuffe
 
     /// <summary>
     /// Queues a frame. With too many unsent bytes it closes the connection instead of returning false: Akka
-    /// would then keep all messages in memory, without a limit, and retry.
+    /// would then keep all messages in memory, without a limit, and retry. See <see cref="Unsent"/>.
     /// </summary>
     public override bool Write(ByteString payload)
     {
@@ -87,10 +88,9 @@ internal sealed partial class TcpConnection : AssociationHandle, RunQueue.IBuffe
             if (_isHalfClosed || _isClosed) return isHandshake;
 
             _queued.Add(payload.Span, _settings.IsLittleEndian);
-            unsent = _queued.Count + _inFlight.Count;
+            unsent = CountUnsent();
             mustFlush = !_isFlushDue && !_isSending;
             if (mustFlush) _isFlushDue = true;
-            _transport.CountUnsent(sizeof(int) + payload.Length);
         }
 
         if (unsent > _settings.UnsentBytesMax) CloseAsSlowReader();
@@ -132,7 +132,7 @@ internal sealed partial class TcpConnection : AssociationHandle, RunQueue.IBuffe
     public void Attach(ReadHandoffs.Link link)
     {
         lock (_gate) _link = link;
-        _transport.Handoffs.Attach(link, () => Close(IsPeerStateObsolete ? DisassociateInfo.Shutdown : DisassociateInfo.Unknown));
+        _transport.Handoffs.Attach(link, () => Close(ReasonForLoss));
         if (_isClosed) Detach();   // Close may have run before there was a link.
     }
 
@@ -146,7 +146,6 @@ internal sealed partial class TcpConnection : AssociationHandle, RunQueue.IBuffe
     public void Close(DisassociateInfo why)
     {
         IHandleEventListener? listener;
-        long unsent;
         bool isReading, isSending;
         lock (_gate)
         {
@@ -154,12 +153,11 @@ internal sealed partial class TcpConnection : AssociationHandle, RunQueue.IBuffe
             (_isClosed, _closeReason) = (true, why);
             (listener, _listener) = (_listener, null);
             (isReading, isSending) = (_isReading, _isSending);
-            unsent = _queued.Count + _inFlight.Count;
+            CountUnsent();
             _queued.Clear();
             if (!isSending) _inFlight = default;
         }
 
-        _transport.CountUnsent(-unsent);
         _transport.Forget(this);
         _channel.Close();
 
@@ -185,6 +183,14 @@ internal sealed partial class TcpConnection : AssociationHandle, RunQueue.IBuffe
 
         if (listener is null) Read();
         else listener.Notify(new Disassociated(_closeReason));   // Close ran before there was a listener.
+    }
+
+    // Call with the lock.
+    private long CountUnsent()
+    {
+        var unsent = _isClosed || _inbound is { IsShared: true } ? 0 : _queued.Count + _inFlight.Count;
+        _transport.CountUnsent(unsent - _unsent);
+        return _unsent = unsent;
     }
 
     private bool TryTakeWaiting(bool sends)
@@ -251,6 +257,7 @@ internal sealed partial class TcpConnection : AssociationHandle, RunQueue.IBuffe
         {
             (sent, _inFlight, isClosed) = (_inFlight, default, _isClosed);
             if (isClosed) _isSending = false;
+            CountUnsent();
         }
 
         _channel.ReleaseSent();
@@ -258,14 +265,13 @@ internal sealed partial class TcpConnection : AssociationHandle, RunQueue.IBuffe
         if (isClosed)
         {
             _channel.EndSending();
-            return false;   // Close has already subtracted these bytes.
+            return false;
         }
 
-        _transport.CountUnsent(-sent.Count);
         if (isSent) return true;
 
         lock (_gate) _isSending = false;
-        Close(DisassociateInfo.Shutdown);
+        Close(ReasonForLoss);
         return false;
     }
 

@@ -174,7 +174,7 @@ internal sealed record TcpSettings
             UnsentBytesMax = tcp.LongBytes("unsent-bytes-max", 36 << 20),
             UnsentBytesTotalMax = tcp.LongBytes("unsent-bytes-total-max", 64 << 20),
             SendTimeout = TimeLimit(tcp, "send-timeout", seconds: 15),
-            IncompleteFrameBytesMax = tcp.LongBytes("incomplete-frame-bytes-max", 32 << 20),
+            IncompleteFrameBytesMax = tcp.LongBytes("incomplete-frame-bytes-max", Math.Max(32 << 20, 8L * frameBytesMax)),
         };
     }
 
@@ -206,6 +206,7 @@ internal sealed record TcpSettings
             OnlyReplies = Accepted == InboundMessages.Replies,
             ServerSystem = system.Settings.Config.GetString("raft.client.server-system", own.System),
             IsMember = LocalGroup.Of(system, group).IsMember,
+            Hosted = HostedGroups.Of(system),
         };
     }
 

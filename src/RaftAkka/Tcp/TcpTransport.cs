@@ -179,7 +179,13 @@ internal class TcpTransport : Transport, IDisposable
         return true;
     }
 
-    public override Task<bool> ManagementCommand(object message) => Task.FromResult(false);
+    public override Task<bool> ManagementCommand(object message)
+    {
+        if (message is not ForceDisassociate { Address: var peer }) return Task.FromResult(false);
+
+        foreach (var connection in _connections.Keys) connection.CloseIfOnlyRaftWith(peer);
+        return Task.FromResult(true);
+    }
 
     /// <summary>Stops accepting connections. <see cref="Shutdown"/> also closes the open ones.</summary>
     public void Dispose()
@@ -225,17 +231,11 @@ internal class TcpTransport : Transport, IDisposable
 
     /// <summary>Frees memory: closes one connection of the owner with the most unsent bytes.</summary>
     internal void CloseSlowestReader() =>
-        Worst(one => one.Unsent, one => one.StalledChecks)?.CloseAsSlowReader();
+        ConnectionLimits.Worst(_connections.Keys, one => one.Unsent, one => one.StalledChecks)?.CloseAsSlowReader();
 
     /// <summary>Frees memory: closes one connection of the owner with the most bytes in incomplete frames.</summary>
     internal void CloseMostIncomplete() =>
-        Worst(one => one.Input, one => one.SilentChecks)?.CloseAsIncomplete();
-
-    private TcpConnection? Worst(Func<TcpConnection, long> bytes, Func<TcpConnection, int> checks) => _connections.Keys
-        .Where(one => bytes(one) > 0)
-        .GroupBy(one => one.Identity)
-        .MaxBy(owner => owner.Sum(bytes))?
-        .MaxBy(one => (checks(one), bytes(one)));
+        ConnectionLimits.Worst(_connections.Keys, one => one.Input, one => one.SilentChecks)?.CloseAsIncomplete();
 
     /// <summary>Closes a half-closed connection after the linger timeout, unless the other side closes first.</summary>
     internal void CloseAfterLinger(TcpConnection connection)
