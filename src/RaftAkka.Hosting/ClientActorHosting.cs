@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.DependencyInjection;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Client;
@@ -36,7 +35,7 @@ public static class ClientActorHosting
         var config = system.Settings.Config;
         var configured = config.GetString("raft.group", "raft");
         var isDefault = group is null || group == configured;
-        var services = DependencyResolver.For(system).Resolver.GetService<IServiceProvider>();
+        var services = ApplicationSystem.ServicesOf(system);
         var client = SystemGroups.In(system).FindClient(group ?? configured)
             ?? services.GetKeyedService<IRaftClient>(group)
             ?? (isDefault ? services.GetService<IRaftClient>() : null);

@@ -61,10 +61,10 @@ internal sealed record ClientPlan(RaftClientSettings Settings, Config Config, Ti
     }
 
     /// <summary>The group that a client's own sources name. Their mistakes are reported when the whole plan is read.</summary>
-    public static string GroupOf(RaftClientOptions options, Config raftSection)
+    public static string GroupOf(RaftClientOptions options, Config raftSection, string usual)
     {
         var layers = SettingLayers.OverApplication(options.ToValues(), HoconFile.Load(options.ConfigFile, [], []), raftSection);
-        return layers.Read(SettingTables.Client, Defaults("raft", server: null), tune: null).Group.Value ?? "raft";
+        return layers.Read(SettingTables.Client, Defaults(usual, server: null), tune: null).Group.Value ?? usual;
     }
 
     private static ClientPlan Create(

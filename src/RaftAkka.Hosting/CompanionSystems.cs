@@ -1,12 +1,9 @@
 using System.Collections.Concurrent;
 using Akka;
 using Akka.Actor;
-using Akka.Configuration;
-using Akka.DependencyInjection;
-using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
+using RaftAkka.Hosting.Configuration;
+using RaftAkka.Hosting.Leadership;
 using RaftAkka.Hosting.Systems;
-using RaftAkka.Settings;
 
 namespace RaftAkka.Hosting;
 
@@ -17,39 +14,44 @@ internal sealed class CompanionSystems : IExtension
     public const string Phase = CoordinatedShutdown.PhaseBeforeActorSystemTerminate;
 
     private readonly ActorSystem _application;
-    private readonly IDependencyResolver _services;
-    private readonly Config _raftSection;
+    private readonly IServiceProvider _services;
+    private readonly CompanionOptions _options;
     private readonly ConcurrentQueue<HostedServer> _servers = new();
     private readonly ConcurrentQueue<HostedClient> _clients = new();
+    private readonly ConcurrentQueue<IDisposable> _leaderServices = new();
 
     private CompanionSystems(ActorSystem application)
     {
-        var config = application.Settings.Config;
-        (_application, _services) = (application, DependencyResolver.For(application).Resolver);
-        _raftSection = ConfigSections.Raft(config);
+        (_application, _services, _options) = (application, ApplicationSystem.ServicesOf(application), new CompanionOptions(application));
         CoordinatedShutdown.Get(application).AddTask(Phase, "stop-raft", StopAsync);
 
         // The application can turn the coordinated shutdown off.
         application.RegisterOnTermination(() =>
         {
-            foreach (var hosted in _clients.Concat<HostedSystem>(_servers)) hosted.Dispose();
+            foreach (var hosted in _leaderServices.Concat(_clients).Concat(_servers)) hosted.Dispose();
         });
     }
 
     public static CompanionSystems Of(ActorSystem application) => (CompanionSystems)application.RegisterExtension(new Provider());
 
+    /// <summary>The server of a group; for an empty name, that of the default group or else the only one.</summary>
+    public HostedServer? FindServer(string group) =>
+        _servers.FirstOrDefault(server => server.Settings.Group.Value == (group is "" ? "raft" : group))
+        ?? (group is "" && _servers.ToArray() is [var only] ? only : null);
+
     public void StartServer(RaftOptions options)
     {
-        var mistakes = ServerPlan.MistakesWithoutHost(options);
-        var plan = ServerPlan.ForOwnSystem(options, "raft", mistakes, _raftSection);
-        SettingRules.Require(nameof(RaftOptions), mistakes);
-        SystemGroups.In(_application).AddServer(plan!.Settings.Group);
+        var plan = _options.Server(options);
+        SystemGroups.In(_application).AddServer(plan.Settings.Group);
 
-        var server = new HostedServer(
-            () => plan, _services.GetService<ILoggerFactory>(), _services.GetService<IHostApplicationLifetime>(),
-            clientStopped: () => Task.WhenAll(_clients.Select(client => client.Stopped)))
+        var server = new HostedServer(() => plan, _services, () => Task.WhenAll(_clients.Select(client => client.Stopped)))
         {
-            OnEvent = _application.EventStream.Publish,
+            OnEvent = message =>
+            {
+                // Akka's shutdown would only log an exception, and the process would end with 0.
+                if (message is RaftNodeFailed && plan.StopsApplicationOnFailure) Environment.ExitCode = 1;
+                _application.EventStream.Publish(message);
+            },
         };
         _servers.Enqueue(server);
         server.Start();
@@ -57,19 +59,38 @@ internal sealed class CompanionSystems : IExtension
 
     public void StartClient(RaftClientOptions options)
     {
-        var group = ClientPlan.GroupOf(options, _raftSection);
-        var server = _servers.FirstOrDefault(known => known.Settings.Group.Value == group);
-        var mistakes = new List<string>();
-        var plan = ClientPlan.ForOwnSystem(options, group, server?.Plan, mistakes, _raftSection);
-        SettingRules.Require(nameof(RaftClientOptions), mistakes);
+        var plan = _options.Client(options, group => FindServer(group)?.Plan);
+        if (CoordinatedShutdown.Get(_application).Timeout(Phase) < plan.DrainTimeout)
+            SettingWarnings.Log(_application, [
+                $"DrainTimeout is {plan.DrainTimeout}, but Akka ends the shutdown phase {Phase} earlier. Set DrainTimeout in "
+                    + "WithRaftClient, which extends the phase.",
+            ]);
 
-        SystemGroups.In(_application).AddClient(plan!.Settings.Group, () =>
+        SystemGroups.In(_application).AddClient(plan.Settings.Group, () =>
         {
-            var client = new HostedClient(() => plan, _services.GetService<ILoggerFactory>());
+            var client = new HostedClient(() => plan, _services);
             _clients.Enqueue(client);
             client.Start();
             return client.Client;
         });
+    }
+
+    public Task StartLeaderServiceAsync<TService>(string group, TimeSpan stopTimeout)
+        where TService : class, ILeaderService
+    {
+        var server = FindServer(group) ?? throw new InvalidOperationException(
+            $"The leader service {typeof(TService).Name} finds no server of the Raft group \"{(group is "" ? "raft" : group)}\", so "
+            + "the application does not start. Call WithRaft before it; after services.AddRaft, use AddLeaderService.");
+        var host = new LeaderServiceHost<TService>(server, _services, stopTimeout);
+        _leaderServices.Enqueue(host);
+
+        // In the first phase, the application's actors and the client still work.
+        CoordinatedShutdown.Get(_application).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "stop-leader-service", async () =>
+        {
+            await host.StopAsync(CancellationToken.None).ConfigureAwait(false);
+            return Done.Instance;
+        });
+        return host.StartAsync(CancellationToken.None);
     }
 
     private async Task<Done> StopAsync()

@@ -21,7 +21,7 @@ internal sealed record RaftRegistration(string Name, bool HasServer)
 internal sealed class ConfiguredOptions(IEnumerable<RaftRegistration> registrations, IConfiguration? configuration = null)
     : IConfigureNamedOptions<RaftOptions>, IConfigureNamedOptions<RaftClientOptions>
 {
-    private const string Client = "Client";
+    public const string Client = "Client";
     private const string Groups = "Groups";
 
     public void Configure(RaftOptions options) => Configure(Options.DefaultName, options);
@@ -32,6 +32,29 @@ internal sealed class ConfiguredOptions(IEnumerable<RaftRegistration> registrati
     {
         if (Find(name) is not var (registration, section)) return;
 
+        Read(section, options, configuration);
+        options.Mistakes.AddRange(WithoutReader(registration));
+    }
+
+    public void Configure(string? name, RaftClientOptions options)
+    {
+        if (Find(name) is not var (registration, section)) return;
+
+        Read(section.GetSection(Client), options);
+        if (registration.HasServer) return;
+
+        // Without a server, nothing else reads the rest of the section.
+        options.Mistakes.AddRange(section.GetChildren()
+            .Where(child => !child.Key.Equals(Client, StringComparison.OrdinalIgnoreCase)
+                && !child.Key.Equals(Groups, StringComparison.OrdinalIgnoreCase))
+            .Select(child => $"{child.Path} has no effect: this application has only a client. Its settings are in "
+                + $"{section.Path}:{Client}."));
+        options.Mistakes.AddRange(WithoutReader(registration));
+    }
+
+    /// <summary>Fills the options of a server from its section.</summary>
+    public static void Read(IConfigurationSection section, RaftOptions options, IConfiguration? configuration)
+    {
         var reader = new SettingsSection(options.Configured, options.Mistakes);
         reader
             .Text(nameof(options.Cluster), text => options.Cluster = text)
@@ -47,13 +70,11 @@ internal sealed class ConfiguredOptions(IEnumerable<RaftRegistration> registrati
             .Section(Client, _ => { })   // The client reads it.
             .Section(Groups, _ => { })   // Other registrations read it.
             .Read(section, SettingTables.Node);
-        options.Mistakes.AddRange(WithoutReader(registration));
     }
 
-    public void Configure(string? name, RaftClientOptions options)
+    /// <summary>Fills the options of a client from its section.</summary>
+    public static void Read(IConfigurationSection section, RaftClientOptions options)
     {
-        if (Find(name) is not var (registration, section)) return;
-
         var reader = new SettingsSection(options.Configured, options.Mistakes);
         reader
             .Text(nameof(options.Cluster), text => options.Cluster = text)
@@ -65,16 +86,7 @@ internal sealed class ConfiguredOptions(IEnumerable<RaftRegistration> registrati
             .Section(nameof(options.Seeds), seeds => options.Configured.AddIfSet(
                 "client.seeds", nameof(options.Seeds), [.. seeds.GetChildren().Select(seed => seed.Value ?? "")]))
             .Section("Tls", reader.ReadTls)
-            .Read(section.GetSection(Client), SettingTables.Client);
-        if (registration.HasServer) return;
-
-        // Without a server, nothing else reads the rest of the section.
-        options.Mistakes.AddRange(section.GetChildren()
-            .Where(child => !child.Key.Equals(Client, StringComparison.OrdinalIgnoreCase)
-                && !child.Key.Equals(Groups, StringComparison.OrdinalIgnoreCase))
-            .Select(child => $"{child.Path} has no effect: this application has only a client. Its settings are in "
-                + $"{section.Path}:{Client}."));
-        options.Mistakes.AddRange(WithoutReader(registration));
+            .Read(section, SettingTables.Client);
     }
 
     private (RaftRegistration Registration, IConfigurationSection Section)? Find(string? name) =>

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using RaftAkka.Client;
 using RaftAkka.Hosting.Configuration;
@@ -9,7 +10,7 @@ namespace RaftAkka.Hosting;
 /// Runs a client in an actor system of its own, as long as the application runs. <see cref="Client"/> exists before that: calls
 /// made before the start wait for it.
 /// </summary>
-internal sealed class HostedClient(Func<ClientPlan> readPlan, ILoggerFactory loggers) : HostedSystem
+internal sealed class HostedClient(Func<ClientPlan> readPlan, IServiceProvider services) : HostedSystem
 {
     // Not here: the host reports mistakes first, unless another service asks for the client in its constructor.
     private readonly Lazy<(ClientPlan Plan, RaftClient Client)> _made = new(() =>
@@ -30,7 +31,7 @@ internal sealed class HostedClient(Func<ClientPlan> readPlan, ILoggerFactory log
     public override void Start()
     {
         var host = Plan.ListenOn ?? LocalAddress.Towards(Plan.Settings.Seeds);
-        System = OwnSystem.StartClient(host, Plan.Config, loggers);
+        System = OwnSystem.StartClient(host, Plan.Config, services.GetRequiredService<ILoggerFactory>());
         SettingWarnings.Log(System, Plan.Warnings);
         Client.StartIn(System, Plan.Settings, "client");
     }

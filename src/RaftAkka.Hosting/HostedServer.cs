@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using RaftAkka.Hosting.Configuration;
@@ -11,12 +12,9 @@ namespace RaftAkka.Hosting;
 
 /// <summary>Runs a server in an actor system of its own, as long as the application runs.</summary>
 /// <param name="readPlan">Reads the settings.</param>
-/// <param name="loggers">The application's loggers.</param>
-/// <param name="application">The application, which a failure can stop.</param>
+/// <param name="services">The application's services.</param>
 /// <param name="clientStopped">Waits until the client that is hosted with the server has its last results.</param>
-internal sealed class HostedServer(
-    Func<ServerPlan> readPlan, ILoggerFactory loggers, IHostApplicationLifetime application, Func<Task> clientStopped)
-    : HostedSystem
+internal sealed class HostedServer(Func<ServerPlan> readPlan, IServiceProvider services, Func<Task> clientStopped) : HostedSystem
 {
     private static readonly Action<ILogger, string, string, string, Exception?> FailedLine =
         LoggerMessage.Define<string, string, string>(
@@ -24,6 +22,7 @@ internal sealed class HostedServer(
             "Raft server {Server} has failed, and stays down until this application starts again. {Consequence}. Reason: {Reason}");
 
     private readonly Lazy<ServerPlan> _plan = new(readPlan);   // Not here: the host reports mistakes first.
+    private readonly ILoggerFactory _loggers = services.GetRequiredService<ILoggerFactory>();
     private IActorRef _node = ActorRefs.Nobody;
     private volatile Exception? _failure;
 
@@ -46,10 +45,10 @@ internal sealed class HostedServer(
     public override void Start()
     {
         TlsCheck.Run(Plan.Config, Settings, DateTimeOffset.UtcNow);
-        System = OwnSystem.StartServer(Settings, Plan.Config, loggers);
+        System = OwnSystem.StartServer(Settings, Plan.Config, _loggers);
         SettingWarnings.Log(System, Plan.Warnings);
         NodeEvents.Subscribe(System, OnNodeEvent);
-        _node = System.ActorOf(RaftNode.Props(Settings, Plan.Machine), Settings.Group.Value);
+        _node = System.ActorOf(RaftNode.Props(Settings, () => Plan.Machine(services)), Settings.Group.Value);
         Local = new LocalServer(System.ActorSelection(_node.Path / "server"));
     }
 
@@ -68,9 +67,9 @@ internal sealed class HostedServer(
 
     private void OnNodeEvent(object message)
     {
+        OnEvent?.Invoke(message);   // First, because a failure can stop the application.
         if (message is RaftNodeFailed failed) OnFailed(failed);
         if (message is RaftLeaderChanged changed) Leaders.Add(changed);
-        OnEvent?.Invoke(message);
     }
 
     private void OnFailed(RaftNodeFailed failed)
@@ -78,9 +77,9 @@ internal sealed class HostedServer(
         _failure = failed.Cause;
         Leaders.Add(Leaders.Current with { Leader = null });   // A node that has stopped publishes nothing more.
         FailedLine(
-            loggers.CreateLogger<HostedServer>(), failed.Server.Value,
+            _loggers.CreateLogger<HostedServer>(), failed.Server.Value,
             Plan.StopsApplicationOnFailure ? "The application stops" : "The application continues without it",
             failed.Cause.Message, null);
-        if (Plan.StopsApplicationOnFailure) application.StopApplication();
+        if (Plan.StopsApplicationOnFailure) services.GetService<IHostApplicationLifetime>()?.StopApplication();
     }
 }

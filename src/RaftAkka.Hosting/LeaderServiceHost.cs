@@ -6,8 +6,8 @@ using RaftAkka.Hosting.Leadership;
 namespace RaftAkka.Hosting;
 
 /// <summary>Runs a leader service beside the application's other hosted services, while this server leads.</summary>
-internal sealed class LeaderServiceHost<TService>(
-    HostedServer server, IServiceScopeFactory scopes, TimeSpan stopTimeout, ILogger<TService> log) : IHostedService, IDisposable
+internal sealed class LeaderServiceHost<TService>(HostedServer server, IServiceProvider services, TimeSpan stopTimeout)
+    : IHostedService, IDisposable
     where TService : class, ILeaderService
 {
     private readonly CancellationTokenSource _stopping = new();
@@ -19,7 +19,7 @@ internal sealed class LeaderServiceHost<TService>(
         var times = new LeaderTimes(server.Settings.ElectionTimeoutMax * 2, stopTimeout);
         var runner = new LeaderRunner(
             server.Leaders, server.Local!, times, TimeProvider.System, RunServiceAsync,
-            new LeaderServiceLog(log, typeof(TService).Name));
+            new LeaderServiceLog(services.GetRequiredService<ILogger<TService>>(), typeof(TService).Name));
         _running = runner.RunAsync(_stopping.Token);
         return Task.CompletedTask;
     }
@@ -38,11 +38,21 @@ internal sealed class LeaderServiceHost<TService>(
 
     private async Task RunServiceAsync(long fencingToken, CancellationToken stopping)
     {
-        var scope = scopes.CreateAsyncScope();
+        var scope = services.CreateAsyncScope();
         await using (scope.ConfigureAwait(false))
         {
-            var service = scope.ServiceProvider.GetRequiredService<TService>();
-            await service.RunAsync(fencingToken, stopping).ConfigureAwait(false);
+            // AddAkka runs too late to register the service, so the scope may not know it.
+            var registered = scope.ServiceProvider.GetService<TService>();
+            var service = registered ?? ActivatorUtilities.CreateInstance<TService>(scope.ServiceProvider);
+            try
+            {
+                await service.RunAsync(fencingToken, stopping).ConfigureAwait(false);
+            }
+            finally
+            {
+                if (registered is null && service is IAsyncDisposable owned) await owned.DisposeAsync().ConfigureAwait(false);
+                else if (registered is null) (service as IDisposable)?.Dispose();
+            }
         }
     }
 }

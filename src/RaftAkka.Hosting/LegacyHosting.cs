@@ -29,7 +29,7 @@ public static class LegacyHosting
         builder.WithRaftInSharedSystem(options =>
         {
             configure(options);
-            if (options.StateMachine is null)
+            if (options.Machine is null)
                 throw new ArgumentException(
                     "RaftOptions.StateMachine is not set. Set it to a function that creates your machine.",
                     nameof(configure));

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using RaftAkka.Client;
 using RaftAkka.Hosting.Leadership;
@@ -51,15 +50,13 @@ public sealed class RaftBuilder
     public RaftBuilder AddLeaderService<TService>(TimeSpan? stopTimeout = null)
         where TService : class, ILeaderService
     {
-        var timeout = stopTimeout ?? TimeSpan.FromSeconds(2);
-        ArgumentOutOfRangeException.ThrowIfLessThan(timeout, TimeSpan.Zero, nameof(stopTimeout));
+        var timeout = LeaderTimes.StopTimeoutOf(stopTimeout);
         if (!Services.Any(known => known.IsKeyedService && known.ServiceType == typeof(HostedServer) && Name.Equals(known.ServiceKey)))
             throw new InvalidOperationException("A leader service runs beside a server, and AddRaftClient adds none. Use AddRaft.");
 
         Services.TryAddScoped<TService>();
-        Services.AddSingleton<IHostedService>(provider => new LeaderServiceHost<TService>(
-            provider.GetRequiredKeyedService<HostedServer>(Name), provider.GetRequiredService<IServiceScopeFactory>(), timeout,
-            provider.GetRequiredService<ILogger<TService>>()));
+        Services.AddSingleton<IHostedService>(provider =>
+            new LeaderServiceHost<TService>(provider.GetRequiredKeyedService<HostedServer>(Name), provider, timeout));
         return this;
     }
 

@@ -10,6 +10,8 @@ namespace RaftAkka.Hosting;
 /// </summary>
 public sealed class RaftClientOptions
 {
+    private TimeSpan? _drainTimeout;
+
     /// <summary>The cluster's name: see <see cref="RaftClientSettings.Cluster"/>. Required without a server.</summary>
     public string Cluster { get; set; } = "";
 
@@ -40,7 +42,11 @@ public sealed class RaftClientOptions
     /// How long a stopping application waits for the results of calls in flight. A call without a result then ends as not
     /// applied or unknown. Default 5 s.
     /// </summary>
-    public TimeSpan DrainTimeout { get; set; } = TimeSpan.FromSeconds(5);
+    public TimeSpan DrainTimeout
+    {
+        get => _drainTimeout ?? TimeSpan.FromSeconds(5);
+        set => _drainTimeout = value;
+    }
 
     /// <summary>A HOCON file with more settings: those of Raft, TLS and Akka. Default: none.</summary>
     public string? ConfigFile { get; set; }
@@ -53,6 +59,18 @@ public sealed class RaftClientOptions
 
     /// <summary>The mistakes in the application's configuration.</summary>
     internal List<string> Mistakes { get; } = [];
+
+    /// <summary>Overrides options from the application's configuration with what is set here.</summary>
+    internal void Override(RaftClientOptions configured)
+    {
+        if (Cluster is { Length: > 0 }) configured.Cluster = Cluster;
+        if (Group is { Length: > 0 }) configured.Group = Group;
+        if (ServerSystem is { Length: > 0 }) configured.ServerSystem = ServerSystem;
+        if (ListenOn is { Length: > 0 }) configured.ListenOn = ListenOn;
+        if (ConfigFile is { Length: > 0 }) configured.ConfigFile = ConfigFile;
+        foreach (var seed in Seeds) configured.Seeds.Add(seed);
+        (configured._drainTimeout, configured.Tune) = (_drainTimeout ?? configured._drainTimeout, Tune);
+    }
 
     /// <summary>All values, by their keys in HOCON.</summary>
     internal SettingValues ToValues()

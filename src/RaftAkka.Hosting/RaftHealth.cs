@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Options;
@@ -9,15 +10,16 @@ namespace RaftAkka.Hosting;
 public static class RaftHealth
 {
     /// <summary>
-    /// Adds two checks of a server that <c>AddRaft</c> hosts. <c>raft-live</c>, with the tag <c>live</c>, is unhealthy once the
+    /// Adds two checks of a server that <c>AddRaft</c> or <c>WithRaft</c> hosts.
+    /// <c>raft-live</c>, with the tag <c>live</c>, is unhealthy once the
     /// server has failed: only a restart of the application helps then. <c>raft-ready</c>, with the tag <c>ready</c>, is healthy
     /// while the server has contact with a leader and has applied everything that the cluster has committed. It is
     /// degraded while new connections fail because of a certificate, or while its status shows a problem.
     /// </summary>
     /// <param name="checks">The application's health checks.</param>
     /// <param name="group">
-    /// The name in <c>AddRaft</c>, which then begins the names of the checks: <c>orders-live</c>. Default: the server without a
-    /// name.
+    /// The name in <c>AddRaft</c> or the group in <c>WithRaft</c>, which then begins the names of the checks:
+    /// <c>orders-live</c>. Default: the server without a name.
     /// </param>
     /// <returns>The same health checks.</returns>
     public static IHealthChecksBuilder AddRaft(this IHealthChecksBuilder checks, string group = "")
@@ -26,10 +28,25 @@ public static class RaftHealth
         ArgumentNullException.ThrowIfNull(group);
         var prefix = group == Options.DefaultName ? "raft" : group;
         return checks
-            .Add(new HealthCheckRegistration($"{prefix}-live", provider => new LiveCheck(ServerOf(provider)), null, ["live"]))
-            .Add(new HealthCheckRegistration($"{prefix}-ready", provider => new ReadyCheck(ServerOf(provider)), null, ["ready"]));
+            .Add(new HealthCheckRegistration($"{prefix}-live", provider => Of(provider, server => new LiveCheck(server)), null, ["live"]))
+            .Add(new HealthCheckRegistration($"{prefix}-ready", provider => Of(provider, server => new ReadyCheck(server)), null, ["ready"]));
 
-        HostedServer ServerOf(IServiceProvider provider) => provider.GetRequiredKeyedService<HostedServer>(group);
+        IHealthCheck Of(IServiceProvider provider, Func<HostedServer, IHealthCheck> create) =>
+            FindServer(provider, group) is { } server ? create(server) : new NoServerCheck(prefix);
+    }
+
+    private static HostedServer? FindServer(IServiceProvider provider, string group) =>
+        provider.GetKeyedService<HostedServer>(group)
+        ?? (provider.GetService<ActorSystem>() is { } system && system.TryGetExtension<CompanionSystems>(out var companions)
+            ? companions.FindServer(group)
+            : null);
+
+    private sealed class NoServerCheck(string group) : IHealthCheck
+    {
+        public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken) =>
+            Task.FromResult(new HealthCheckResult(
+                context.Registration.FailureStatus,
+                $"No server of the Raft group \"{group}\" has started. The check needs one of AddRaft or WithRaft."));
     }
 
     private sealed class LiveCheck(HostedServer server) : IHealthCheck

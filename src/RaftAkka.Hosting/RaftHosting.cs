@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Hosting;
 using RaftAkka.Client;
+using RaftAkka.Hosting.Leadership;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Settings;
 
@@ -11,9 +12,9 @@ namespace RaftAkka.Hosting;
 /// transport and dispatchers. They start with the application's actor system, and stop after it has left its Akka cluster.
 /// </summary>
 /// <remarks>
-/// The <c>raft</c> section of the application's HOCON applies, below the options. If there are mistakes, the start fails with a <see
-/// cref="RaftConfigurationException"/> that lists them. A second server or client of the same group makes it fail with an <see
-/// cref="InvalidOperationException"/>. For dependency injection and health checks, use <see cref="RaftServices"/> instead.
+/// Options have the sources of <see cref="RaftServices"/>, and below them the <c>raft</c> section of the application's HOCON. If there
+/// are mistakes, the start fails with a <see cref="RaftConfigurationException"/> that lists them. A second server or client of the same
+/// group makes it fail with an <see cref="InvalidOperationException"/>. <see cref="RaftHealth"/> adds the health checks.
 /// </remarks>
 public static class RaftHosting
 {
@@ -39,7 +40,7 @@ public static class RaftHosting
     /// Starts a client, which <see cref="GetRaftClient"/> returns. After <see cref="WithRaft"/> for the same group it needs no options.
     /// </summary>
     /// <param name="builder">The builder of the application's actor system.</param>
-    /// <param name="configure">Sets the options; null if all come from the server or from HOCON.</param>
+    /// <param name="configure">Sets the options; null if all come from the server, the configuration or HOCON.</param>
     /// <returns>The same builder.</returns>
     public static AkkaConfigurationBuilder WithRaftClient(
         this AkkaConfigurationBuilder builder, Action<RaftClientOptions>? configure = null)
@@ -52,6 +53,27 @@ public static class RaftHosting
         configure?.Invoke(options);
         ShutdownPhases.Allow(builder, CompanionSystems.Phase, options.DrainTimeout + OwnSystem.StopTimeout);
         return builder.WithActors((system, _) => CompanionSystems.Of(system).StartClient(options));
+    }
+
+    /// <summary>
+    /// Runs a service while the server of an earlier <see cref="WithRaft"/> leads, like <see
+    /// cref="RaftBuilder.AddLeaderService{TService}"/>.
+    /// </summary>
+    /// <typeparam name="TService">The type of the service. The application's services fill its constructor.</typeparam>
+    /// <param name="builder">The builder of the application's actor system.</param>
+    /// <param name="stopTimeout">
+    /// How long the service may take to stop after its token. All servers need the same value. Default 2 s.
+    /// </param>
+    /// <param name="group">The name of the server's group; null for the default group, or the only server.</param>
+    /// <returns>The same builder.</returns>
+    public static AkkaConfigurationBuilder WithRaftLeaderService<TService>(
+        this AkkaConfigurationBuilder builder, TimeSpan? stopTimeout = null, string? group = null)
+        where TService : class, ILeaderService
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        var timeout = LeaderTimes.StopTimeoutOf(stopTimeout);
+        ShutdownPhases.Allow(builder, CoordinatedShutdown.PhaseBeforeServiceUnbind, timeout + TimeSpan.FromSeconds(1));
+        return builder.WithActors((system, _) => CompanionSystems.Of(system).StartLeaderServiceAsync<TService>(group ?? "", timeout));
     }
 
     /// <summary>Returns the client of <c>WithRaftClient</c> or <c>WithRaftClientInSharedSystem</c>.</summary>

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Hosting.Configuration;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;
@@ -10,6 +11,8 @@ namespace RaftAkka.Hosting;
 /// </summary>
 public sealed class RaftOptions
 {
+    private Func<IServiceProvider, IStateMachine>? _machineFromServices;
+
     /// <summary>The cluster's name: see <see cref="RaftNodeSettings.Cluster"/>. Required.</summary>
     public string Cluster { get; set; } = "";
 
@@ -39,7 +42,7 @@ public sealed class RaftOptions
     /// </summary>
     public string DataDirectory { get; set; } = "";
 
-    /// <summary>Creates a new, empty state machine. Required.</summary>
+    /// <summary>Creates a new, empty state machine. Required, unless you call <see cref="UseStateMachine{TMachine}"/>.</summary>
     public Func<IStateMachine>? StateMachine { get; set; }
 
     /// <summary>
@@ -54,7 +57,8 @@ public sealed class RaftOptions
     /// <summary>
     /// Whether the application stops when the server fails, for example because its disk is broken or its state machine threw.
     /// A failed server only comes back with a new process. The host's <c>StopAsync</c> or <c>RunAsync</c> then throws the
-    /// reason, so that the process ends with an error. Default false. Only for <c>AddRaft</c>.
+    /// reason, so that the process ends with an error; with <c>WithRaft</c>, <see cref="Environment.ExitCode"/> becomes 1.
+    /// Default false. Not for <c>WithRaftInSharedSystem</c>.
     /// </summary>
     public bool StopApplicationOnFailure { get; set; }
 
@@ -69,6 +73,42 @@ public sealed class RaftOptions
 
     /// <summary>The mistakes in the application's configuration.</summary>
     internal List<string> Mistakes { get; } = [];
+
+    /// <summary>Creates the state machine, however it was chosen; null if it was not.</summary>
+    internal Func<IServiceProvider, IStateMachine>? Machine => StateMachine is { } create ? _ => create() : _machineFromServices;
+
+    /// <summary>
+    /// Lets the application's services fill the constructor of the state machine, for example with a logger. The server
+    /// gets an instance of its own, even if the type is registered. Nothing that differs between servers may affect
+    /// the state or a result.
+    /// </summary>
+    /// <typeparam name="TMachine">The type of the state machine.</typeparam>
+    public void UseStateMachine<TMachine>()
+        where TMachine : class, IStateMachine =>
+        UseStateMachine(services => ActivatorUtilities.CreateInstance<TMachine>(services));
+
+    /// <summary>Creates the state machine with the application's services, in place of <see cref="StateMachine"/>.</summary>
+    /// <param name="create">Creates a new, empty state machine.</param>
+    public void UseStateMachine(Func<IServiceProvider, IStateMachine> create)
+    {
+        ArgumentNullException.ThrowIfNull(create);
+        (StateMachine, _machineFromServices) = (null, create);
+    }
+
+    /// <summary>Overrides options from the application's configuration with what is set here.</summary>
+    internal void Override(RaftOptions configured)
+    {
+        if (Cluster is { Length: > 0 }) configured.Cluster = Cluster;
+        if (Group is { Length: > 0 }) configured.Group = Group;
+        if (Server is { Length: > 0 }) configured.Server = Server;
+        if (Listen is { Length: > 0 }) configured.Listen = Listen;
+        if (DataDirectory is { Length: > 0 }) configured.DataDirectory = DataDirectory;
+        if (ConfigFile is { Length: > 0 }) configured.ConfigFile = ConfigFile;
+        foreach (var member in Members) configured.Members.Add(member);
+        configured.StopApplicationOnFailure |= StopApplicationOnFailure;
+        (configured.StateMachine, configured._machineFromServices) = (StateMachine, _machineFromServices);
+        (configured.Tune, configured.ConfigureRemoting) = (Tune, ConfigureRemoting);
+    }
 
     /// <summary>All values, by their keys in HOCON.</summary>
     internal SettingValues ToValues()

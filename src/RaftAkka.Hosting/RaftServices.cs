@@ -1,7 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using RaftAkka.Client;
 using RaftAkka.Hosting.Leadership;
@@ -45,9 +44,8 @@ public static class RaftServices
         services.AddOptions<RaftOptions>(name).ValidateOnStart();
 
         // The host stops the last service first: the client ends its calls before the server leaves.
-        return AddHosted(builder, (provider, plans, loggers) => new HostedServer(
-                () => plans.Server(name), loggers, provider.GetRequiredService<IHostApplicationLifetime>(),
-                () => provider.GetRequiredKeyedService<HostedClient>(name).Stopped))
+        return AddHosted(builder, (provider, plans) => new HostedServer(
+                () => plans.Server(name), provider, () => provider.GetRequiredKeyedService<HostedClient>(name).Stopped))
             .Add<ILeadership>(provider => provider.GetRequiredKeyedService<HostedServer>(name).Leaders)
             .AddClient();
     }
@@ -108,19 +106,17 @@ public static class RaftServices
     {
         var name = builder.Name;
         builder.Services.AddOptions<RaftClientOptions>(name).ValidateOnStart();
-        return AddHosted(builder, (_, plans, loggers) => new HostedClient(() => plans.Client(name), loggers))
+        return AddHosted(builder, (provider, plans) => new HostedClient(() => plans.Client(name), provider))
             .Add(provider => provider.GetRequiredKeyedService<HostedClient>(name).Client)
             .Add<IRaftClient>(provider => provider.GetRequiredKeyedService<RaftClient>(name))
             .Add(provider => new RaftAdminClient(provider.GetRequiredKeyedService<RaftClient>(name)));
     }
 
-    private static RaftBuilder AddHosted<TService>(
-        RaftBuilder builder, Func<IServiceProvider, RaftPlans, ILoggerFactory, TService> create)
+    private static RaftBuilder AddHosted<TService>(RaftBuilder builder, Func<IServiceProvider, RaftPlans, TService> create)
         where TService : class, IHostedService
     {
         var name = builder.Name;
-        builder.Services.AddKeyedSingleton(name, (provider, _) => create(
-            provider, provider.GetRequiredService<RaftPlans>(), provider.GetRequiredService<ILoggerFactory>()));
+        builder.Services.AddKeyedSingleton(name, (provider, _) => create(provider, provider.GetRequiredService<RaftPlans>()));
         builder.Services.AddSingleton<IHostedService>(provider => provider.GetRequiredKeyedService<TService>(name));
         return builder;
     }

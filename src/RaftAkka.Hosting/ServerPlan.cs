@@ -11,7 +11,7 @@ namespace RaftAkka.Hosting;
 /// <param name="Config">The HOCON of all sources, for an actor system of its own.</param>
 /// <param name="StopsApplicationOnFailure">Whether the application stops when the server fails.</param>
 internal sealed record ServerPlan(
-    RaftNodeSettings Settings, Func<IStateMachine> Machine, Config Config, bool StopsApplicationOnFailure)
+    RaftNodeSettings Settings, Func<IServiceProvider, IStateMachine> Machine, Config Config, bool StopsApplicationOnFailure)
 {
     /// <summary>What is suspicious in the settings, but may be meant.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
@@ -39,7 +39,9 @@ internal sealed record ServerPlan(
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
     public static ServerPlan ForApplicationSystem(RaftOptions options, Config application)
     {
-        var mistakes = MistakesWithoutHost(options);
+        var mistakes = new List<string>();
+        if (options.StopApplicationOnFailure)
+            mistakes.Add("StopApplicationOnFailure needs services.AddRaft or WithRaft. Here, subscribe to RaftNodeFailed instead.");
         var warnings = new List<string>();
         var file = HoconFile.LoadForApplicationSystem(options.ConfigFile, mistakes, warnings);
         var layers = SettingLayers.OverApplication(options.ToValues(), file, application);
@@ -49,11 +51,6 @@ internal sealed record ServerPlan(
         SettingRules.Require(nameof(RaftOptions), mistakes);
         return plan.WithWarnings(warnings);
     }
-
-    /// <summary>Finds options that only a hosted service can honor.</summary>
-    public static List<string> MistakesWithoutHost(RaftOptions options) => options.StopApplicationOnFailure
-        ? ["StopApplicationOnFailure needs services.AddRaft. In AddAkka, subscribe to RaftNodeFailed on the event stream."]
-        : [];
 
     private ServerPlan WithWarnings(List<string> ofFile) =>
         this with { Warnings = [.. ofFile, .. SettingWarnings.Of(Config, Settings)] };
@@ -74,7 +71,7 @@ internal sealed record ServerPlan(
             settings = settings with { DataDirectory = Path.GetFullPath(settings.DataDirectory, home) };
 
         mistakes.AddRange([.. options.Mistakes, .. layers.Mistakes]);
-        if (options.StateMachine is null) mistakes.Add("StateMachine is missing: say what the cluster replicates.");
-        return new ServerPlan(settings, options.StateMachine!, layers.Config, options.StopApplicationOnFailure);
+        if (options.Machine is null) mistakes.Add("StateMachine is missing: say what the cluster replicates.");
+        return new ServerPlan(settings, options.Machine!, layers.Config, options.StopApplicationOnFailure);
     }
 }

@@ -67,7 +67,7 @@ public static class SharedSystemHosting
         ArgumentNullException.ThrowIfNull(machine);
 
         settings.Validate();
-        return builder.StartServer(settings, _ => settings, machine, configureRemoting);
+        return builder.StartServer(settings, _ => settings, _ => machine(), configureRemoting);
     }
 
     /// <summary>
@@ -114,7 +114,7 @@ public static class SharedSystemHosting
     // Remoting needs its addresses before the actor system exists. The other settings are read at the start, with all HOCON.
     private static AkkaConfigurationBuilder StartServer(
         this AkkaConfigurationBuilder builder, RaftNodeSettings early, Func<ActorSystem, RaftNodeSettings> atStart,
-        Func<IStateMachine> machine, bool configureRemoting)
+        Func<IServiceProvider, IStateMachine> machine, bool configureRemoting)
     {
         var own = early.Members.Single(member => member.Server == early.Server);
         if (configureRemoting) builder.ListenOn(own.Address, early.Listen);
@@ -129,7 +129,7 @@ public static class SharedSystemHosting
                 throw new RaftConfigurationException(nameof(RaftOptions),
                     ["raft.listen and raft.listen-clients have no effect in HOCON that is added after the server. Add it before."]);
 
-            var node = SystemGroups.In(system).StartServer(settings, machine);
+            var node = SystemGroups.In(system).StartServer(settings, () => machine(ApplicationSystem.ServicesOf(system)));
             registry.TryRegister<RaftNode>(node);
 
             // In this phase the clients are still served.

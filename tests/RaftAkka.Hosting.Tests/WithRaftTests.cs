@@ -101,11 +101,11 @@ public sealed class WithRaftTests : HostedApplication
             akka => akka.WithRaft(options =>
             {
                 Server(options);
-                options.StopApplicationOnFailure = true;
+                options.ConfigureRemoting = false;
             }).AddHocon("raft.heartbeat-intervall = 20 ms", HoconAddMode.Append),
             _ => Task.CompletedTask));
 
-        Assert.Contains("StopApplicationOnFailure", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("ConfigureRemoting", refused.Message, StringComparison.Ordinal);
         Assert.Contains("Did you mean raft.heartbeat-interval?", refused.Message, StringComparison.Ordinal);
     }
 

@@ -22,4 +22,12 @@ internal sealed record LeaderTimes(TimeSpan Lease, TimeSpan StopTimeout)
 
     /// <summary>The time until a service that has failed runs again.</summary>
     public static TimeSpan RestartDelay { get; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>The stop timeout that an application has chosen, or the default.</summary>
+    public static TimeSpan StopTimeoutOf(TimeSpan? stopTimeout)
+    {
+        var timeout = stopTimeout ?? TimeSpan.FromSeconds(2);
+        ArgumentOutOfRangeException.ThrowIfLessThan(timeout, TimeSpan.Zero, nameof(stopTimeout));
+        return timeout;
+    }
 }

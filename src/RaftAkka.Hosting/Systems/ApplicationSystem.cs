@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.DependencyInjection;
 using Akka.Event;
 using Akka.Remote;
 using RaftAkka.Peers;
@@ -44,6 +45,9 @@ internal static class ApplicationSystem
     /// <summary>The fallback for the application's settings.</summary>
     public static Config Additions { get; } = Dispatchers.Concat(["akka.actor.serializers.raft", "akka.actor.serialization-bindings"])
         .Select(path => ConfigSections.Part(ReferenceConfig.Default, path)).Aggregate((one, other) => one.WithFallback(other));
+
+    /// <summary>The services of the application that an actor system of Akka.Hosting belongs to.</summary>
+    public static IServiceProvider ServicesOf(ActorSystem system) => DependencyResolver.For(system).Resolver.GetService<IServiceProvider>();
 
     /// <summary>Refuses <c>raft.tls</c> together with a transport that ignores it and sends everything unencrypted.</summary>
     /// <exception cref="RaftConfigurationException">TLS is on, and the actor system has such a transport.</exception>

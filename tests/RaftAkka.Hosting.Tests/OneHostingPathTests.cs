@@ -1,0 +1,201 @@
+using Akka.Actor;
+using Akka.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using RaftAkka.Client;
+using RaftAkka.Hosting.Leadership;
+using RaftAkka.KeyValue;
+using RaftAkka.Settings;
+using RaftAkka.Typed;
+
+namespace RaftAkka.Hosting.Tests;
+
+/// <summary><c>AddRaft</c> and <c>WithRaft</c> can do the same.</summary>
+public sealed class OneHostingPathTests : HostedApplication
+{
+    private static readonly TimeSpan WaitMax = TimeSpan.FromMinutes(1);
+
+    private readonly Desk _desk = new();
+
+    public static TheoryData<string> Ways => ["AddRaft", "WithRaft"];
+
+    [Theory, MemberData(nameof(Ways))]
+    public async Task A_server_has_appsettings_services_health_checks_and_a_leader_service(string way)
+    {
+        using var host = Application(
+            way, raft => raft.UseStateMachine<Greetings>(),
+            [.. Required("Raft"), ("Raft:Group", "orders"), ("Raft:Client:Timeout", "42 s")]);
+        await host.StartAsync();
+
+        var client = ClientOf(host, "orders");
+        Assert.Equal("hello, ann", await new StateMachineClient<string, string>(client).ExecuteAsync("ann"));
+        Assert.Equal(TimeSpan.FromSeconds(42), ((IOrderingClient)client).Timeout);
+        Assert.Equal([HealthStatus.Healthy, HealthStatus.Healthy], await HealthAsync(host));
+        Assert.True(await _desk.Token.Task.WaitAsync(WaitMax) > 0);
+
+        await host.StopAsync();
+        Assert.True(_desk.IsDisposed);
+    }
+
+    [Theory, MemberData(nameof(Ways))]
+    public async Task A_failed_server_can_stop_the_application_with_an_error(string way)
+    {
+        File.WriteAllText(PathOf("n1"), "in the way");
+        using var host = Application(way, Server, ("Raft:StopApplicationOnFailure", "true"));
+        var health = host.Services.GetRequiredService<HealthCheckService>();
+        await host.StartAsync();
+
+        var thrown = await Record.ExceptionAsync(() => host.WaitForShutdownAsync().WaitAsync(WaitMax));
+
+        (var status, Environment.ExitCode) = (Environment.ExitCode, 0);
+        Assert.True(way == "AddRaft" ? thrown is InvalidOperationException : status == 1, $"{thrown}");
+        Assert.Equal(HealthStatus.Unhealthy, (await health.CheckHealthAsync()).Entries["raft-live"].Status);
+    }
+
+    [Theory, MemberData(nameof(Ways))]
+    public async Task A_mistake_in_appsettings_stops_the_start(string way)
+    {
+        using var host = Application(
+            way, raft => raft.UseStateMachine<Greetings>(), [.. Required("Raft"), ("Raft:Lisen", Address)]);
+
+        var refused = await Assert.ThrowsAnyAsync<Exception>(() => host.StartAsync());
+
+        Assert.Contains("Did you mean Raft:Listen?", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Code_comes_before_appsettings_and_a_named_group_has_its_own_section()
+    {
+        using var host = Host(
+            services => services.AddAkka("app", akka => akka
+                .WithRaft(raft =>
+                {
+                    (raft.Group, raft.DataDirectory) = ("orders", PathOf("from-code"));
+                    raft.UseStateMachine(_ => new KeyValueMachine());
+                })
+                .WithRaftClient(client => client.Group = "orders")),
+            Required("Raft:Groups:orders"));
+        await host.StartAsync();
+
+        await new KeyValueClient(ClientOf(host, "orders")).PutAsync("greeting", "hello");
+
+        Assert.Equal((true, false), (Directory.Exists(PathOf("from-code")), Directory.Exists(PathOf("n1"))));
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task An_application_of_70fefb1_may_keep_settings_of_its_own_in_the_section()
+    {
+        using var host = Application(
+            "WithRaft", Server, ("Raft:NodeId", "7"), ("Raft:Listen", "yes"), ("Raft:Client:Retries", "3"));
+        await host.StartAsync();
+
+        Assert.Null(await new KeyValueClient(ClientOf(host, "raft")).GetAsync("greeting"));
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task A_section_that_asks_for_TLS_is_never_ignored()
+    {
+        using var host = Application("WithRaft", Server, ("Raft:NodeId", "7"), ("Raft:Tls:Enabled", "true"));
+
+        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => host.StartAsync());
+
+        Assert.Contains("Raft:NodeId is not a setting", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_health_check_without_a_server_says_so()
+    {
+        using var host = Host(services => services.AddHealthChecks().AddRaft());
+
+        var report = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
+
+        Assert.Contains("No server", report.Entries["raft-live"].Description, StringComparison.Ordinal);
+    }
+
+    // A new option that Override forgot would have no effect in WithRaft.
+    [Fact]
+    public void Every_option_from_code_overrides_the_configuration()
+    {
+        var (server, client) = (new RaftOptions(), new RaftClientOptions());
+        Server(server);
+        (server.Group, server.Listen, server.ConfigFile, server.Tune) = ("g", "l", "f", same => same);
+        (server.StopApplicationOnFailure, server.ConfigureRemoting) = (true, false);
+        (client.Cluster, client.Group, client.ServerSystem, client.ListenOn) = ("c", "g", "s", "l");
+        (client.ConfigFile, client.DrainTimeout, client.Tune) = ("f", TimeSpan.Zero, same => same);
+        client.Seeds.Add(Address);
+
+        AssertOverrides(server, server.Override);
+        AssertOverrides(client, client.Override);
+
+        static void AssertOverrides<TOptions>(TOptions code, Action<TOptions> @override)
+            where TOptions : new()
+        {
+            var (usual, merged) = (new TOptions(), new TOptions());
+            @override(merged);
+            Assert.All(typeof(TOptions).GetProperties(), option =>
+            {
+                Assert.NotEqual(option.GetValue(usual), option.GetValue(code));
+                Assert.Equal(option.GetValue(code), option.GetValue(merged));
+            });
+        }
+    }
+
+    private static RaftClient ClientOf(IHost host, string group) =>
+        host.Services.GetService<RaftClient>()
+        ?? host.Services.GetRequiredService<ActorSystem>().GetRaftClient(group);
+
+    private static async Task<IEnumerable<HealthStatus>> HealthAsync(IHost host)
+    {
+        var report = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
+        return [report.Entries["raft-live"].Status, report.Entries["raft-ready"].Status];
+    }
+
+    private (string, string?)[] Required(string section) =>
+    [
+        ($"{section}:Cluster", "hosted"), ($"{section}:Server", "n1"), ($"{section}:Members:n1", Address),
+        ($"{section}:DataDirectory", PathOf("n1")),
+    ];
+
+    private IHost Application(string way, Action<RaftOptions> configure, params (string, string?)[] settings)
+    {
+        return Host(Add, settings);
+
+        void Add(IServiceCollection services)
+        {
+            services.AddSingleton(_desk).AddHealthChecks().AddRaft();
+            if (way == "AddRaft") services.AddRaft(configure).AddLeaderService<Porter>(TimeSpan.Zero);
+            else
+                services.AddAkka("app", akka =>
+                    akka.WithRaft(configure).WithRaftClient().WithRaftLeaderService<Porter>(TimeSpan.Zero));
+        }
+    }
+
+    private sealed class Desk
+    {
+        public string Greeting { get; } = "hello";
+
+        public TaskCompletionSource<long> Token { get; } =
+            new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public bool IsDisposed { get; set; }
+    }
+
+    private sealed class Greetings(Desk desk) : StateMachine<int, string, string>(0)
+    {
+        public override string Apply(string command, CommandContext context) => $"{desk.Greeting}, {command}";
+    }
+
+    private sealed class Porter(Desk desk) : ILeaderService, IDisposable
+    {
+        public Task RunAsync(long fencingToken, CancellationToken stoppingToken)
+        {
+            desk.Token.TrySetResult(fencingToken);
+            return new TaskCompletionSource().Task.WaitAsync(stoppingToken);
+        }
+
+        public void Dispose() => desk.IsDisposed = true;
+    }
+}
