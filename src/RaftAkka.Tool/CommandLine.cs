@@ -37,6 +37,7 @@ internal sealed class CommandLine
         _root.Add(MemberVerbs.Transfer(console, services));
         _root.Add(new VerifyVerbs(console, services).Verify());
         _root.Add(new VerifyVerbs(console, services).Repair());
+        _root.Add(PageVerb.Make(console, services));
         _root.Add(CheckVerb.Make(console));
         _root.Add(DataVerbs.Inspect(console));
         _root.Add(DataVerbs.Restore(console));
@@ -50,7 +51,7 @@ internal sealed class CommandLine
     /// <summary>Whether the verb of a command line handles cancellation, and then ends cleanly.</summary>
     public static bool HandlesCancellation(IReadOnlyList<string> arguments) => arguments.Count > 0 && arguments[0]
         is "node" or "put" or "get" or "del" or "cas" or "list" or "txn" or "compact" or "watch" or "status" or "snapshot" or "backup"
-            or "store" or "lease" or "member" or "transfer" or "lock" or "elect" or "verify" or "repair";
+            or "store" or "lease" or "member" or "transfer" or "lock" or "elect" or "verify" or "repair" or "page";
 
     /// <param name="arguments">The command line.</param>
     /// <param name="stop">Cancels a verb that handles cancellation.</param>

@@ -74,11 +74,11 @@ public sealed class HttpTests : IDisposable
         await client.Keys.PutAsync("key", "value");
 
         using var events = new StreamReader(await _http.GetStreamAsync(new Uri($"http://{_address}/events")));
-        await Within.Eventually("a picture", () => events.ReadLineAsync().WaitAsync(Within.Deadline), line => line == "event: picture");
 
-        Assert.Contains(
-            """{"revision":1,"keys":1,"bytes":8,"leases":0,"watches":0,"hosts":[{"host":"127.0.0.1","clients":1}]}""",
-            await events.ReadLineAsync(), StringComparison.Ordinal);
+        const string Counts = """{"revision":1,"keys":1,"bytes":8,"leases":0,"watches":0,"hosts":[{"host":"127.0.0.1","clients":1}]}""";
+        await Within.Eventually(
+            "a picture with the counts", () => events.ReadLineAsync().WaitAsync(Within.Deadline),
+            line => line!.Contains(Counts, StringComparison.Ordinal));
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using RaftAkka.Processes.Support;
 
 namespace RaftAkka.Processes;
@@ -125,6 +126,33 @@ public sealed class UpTests : IDisposable
         Assert.Equal((0, "v"), (ended.Status, ended.Out));
         up.EndInput();
         Assert.Equal(0, (await up.EndedAsync()).Status);
+    }
+
+    [FactOn(Systems.Unix)]
+    public async Task The_live_page_is_on_loopback_opens_with_earlier_events_and_outlives_a_server()
+    {
+        using var up = Start("--nodes", "1");
+        await up.ComplainsAsync("in other terminals");
+        var url = Regex.Match(up.Error, @"live page: (http://127\.0\.0\.1:\d+)\n").Groups[1].Value;
+        using var page = RunningTool.Start("page", "--config", _folder["client.conf"]);
+        await page.SaysAsync("\n");
+        await EventAsync(page.Out.Trim(), "n1 leads in term");
+        page.Signal(RunningTool.Interrupt);
+
+        up.Type("kill n1");
+        await EventAsync(url, "n1 does not answer");
+
+        Assert.Contains("n1 leads in term", await EventAsync(url, "{\"load\":["), StringComparison.Ordinal);
+        up.EndInput();
+        Assert.Equal((0, 0), ((await up.EndedAsync()).Status, (await page.EndedAsync()).Status));
+
+        static async Task<string?> EventAsync(string url, string text)
+        {
+            using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+            using var events = new StreamReader(await http.GetStreamAsync(new Uri($"{url}/events")));
+            return await Within.Eventually(
+                text, () => events.ReadLineAsync().WaitAsync(Within.Deadline), line => line!.Contains(text, StringComparison.Ordinal));
+        }
     }
 
     [Fact]

@@ -100,11 +100,11 @@ public sealed partial class FolderTests
             """,
         ["RaftAkka.Tool"] = """
             .                : Verbs Up Node Bench Guarding Cluster Output Cli
-            Verbs            : Up Shell Node Bench Certificates Guarding Cluster Output Cli
-            Up               : Shell Certificates Cluster Output Cli
+            Verbs            : Up Shell Node Http Bench Certificates Guarding Cluster Output Cli
+            Up               : Shell Http Certificates Cluster Output Cli
             Shell            : Cluster Output Cli
             Node             : Http Live Output Cli
-            Http             : Live Cli
+            Http             : Live Cluster Cli
             Live             :
             Bench            : Cluster Output Cli
             Certificates     : Cli

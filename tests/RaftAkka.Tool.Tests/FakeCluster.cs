@@ -154,6 +154,11 @@ internal sealed class FakeCluster : IClusterCommands
         return Task.FromResult(Report);
     }
 
+    ClusterId IClusterCommands.Name => ClientTarget.DefaultCluster;
+
+    public Task<ClusterStatus> ObserveAsync(TimeSpan timeout) =>
+        Task.FromResult(new ClusterStatus(Leader: null, default, HasQuorum: false, []));
+
     public Task<(long Index, bool WasThere)> SnapshotAsync(string server, CancellationToken stop)
     {
         ThrowOnDemand();

@@ -13,6 +13,9 @@ namespace RaftAkka.Tool.Cluster;
 /// </summary>
 internal interface IClusterCommands : IAsyncDisposable
 {
+    /// <summary>The cluster's name.</summary>
+    ClusterId Name { get; }
+
     /// <summary>Writes a value.</summary>
     /// <returns>The store's revision after the write.</returns>
     Task<long> PutAsync(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> value, CancellationToken stop);
@@ -61,6 +64,9 @@ internal interface IClusterCommands : IAsyncDisposable
 
     /// <summary>The state of every server.</summary>
     Task<ClusterReport> StatusAsync(CancellationToken stop);
+
+    /// <summary>The servers' own reports. It throws the client's exceptions.</summary>
+    Task<ClusterStatus> ObserveAsync(TimeSpan timeout);
 
     /// <summary>Makes a server take a snapshot.</summary>
     /// <returns>

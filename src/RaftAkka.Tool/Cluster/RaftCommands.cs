@@ -42,7 +42,7 @@ internal sealed partial class RaftCommands : IClusterCommands
 
     private RaftCommands(ClientFile file, TimeSpan? timeout, ReadConsistency consistency)
     {
-        _system = StartSystem(file);
+        (Name, _system) = (file.Settings.Cluster, StartSystem(file));
         _timeout = timeout ?? file.Settings.Timeout;
 
         // Locks use the client's default timeout, which has to exceed the wait for one server, and is at most a day.
@@ -53,6 +53,8 @@ internal sealed partial class RaftCommands : IClusterCommands
         _statusTimeout = timeout ?? DefaultStatusTimeout;
         _snapshotTimeout = timeout ?? DefaultSnapshotTimeout;
     }
+
+    public ClusterId Name { get; }
 
     public static Task<IClusterCommands> ConnectAsync(ClientTarget target) => ConnectAsync(target, _ => { });
 
@@ -103,6 +105,8 @@ internal sealed partial class RaftCommands : IClusterCommands
 
     public Task<ClusterReport> StatusAsync(CancellationToken stop) =>
         MapErrorsAsync(async () => Report(await _raft.StatusAsync(_statusTimeout, stop)));
+
+    public Task<ClusterStatus> ObserveAsync(TimeSpan timeout) => _raft.StatusAsync(timeout);
 
     public Task<(long Index, bool WasThere)> SnapshotAsync(string server, CancellationToken stop) =>
         MapErrorsAsync(async () =>

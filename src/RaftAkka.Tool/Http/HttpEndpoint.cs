@@ -4,12 +4,15 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Tcp;
 using RaftAkka.Telemetry;
 using RaftAkka.Tool.Cli;
+using RaftAkka.Tool.Cluster;
 using RaftAkka.Tool.Live;
 
 namespace RaftAkka.Tool.Http;
@@ -36,6 +39,9 @@ internal sealed class HttpEndpoint : IAsyncDisposable
 
     private HttpEndpoint(WebApplication web, LiveFeed feed) => (_web, _feed) = (web, feed);
 
+    /// <summary>The address of the live page.</summary>
+    public string Url => _web.Urls.First();
+
     /// <summary>Starts to collect metrics. Call it before the server starts, or the counters miss its first election.</summary>
     public static MeterProvider CollectMetrics() =>
         Sdk.CreateMeterProviderBuilder().AddMeter(RaftTelemetry.MeterName, RuntimeMeter).AddPrometheusExporter().Build();
@@ -46,10 +52,29 @@ internal sealed class HttpEndpoint : IAsyncDisposable
     /// <param name="health">The health of the node.</param>
     /// <param name="feed">The events of the live page. The endpoint disposes it.</param>
     /// <exception cref="ToolException">The address is in use, or not one of this machine.</exception>
-    public static async Task<HttpEndpoint> StartAsync(
-        IReadOnlyList<IPEndPoint> addresses, MeterProvider metrics, NodeHealth health, LiveFeed feed)
+    public static Task<HttpEndpoint> StartAsync(
+        IReadOnlyList<IPEndPoint> addresses, MeterProvider metrics, NodeHealth health, LiveFeed feed) =>
+        StartAsync(addresses, feed, others =>
+        {
+            others.UseOpenTelemetryPrometheusScrapingEndpoint(
+                metrics, predicate: null, path: "/metrics", configureBranchedPipeline: null, optionsName: null);
+            others.Run(context => AnswerAsync(context, health));
+        });
+
+    /// <summary>Serves only the live page, of a cluster as a client sees it.</summary>
+    /// <param name="address">The address, <c>host:port</c>; null for a free port on loopback.</param>
+    /// <param name="cluster">The client.</param>
+    /// <exception cref="ToolException">The address is in use, or not one of this machine.</exception>
+    public static async Task<HttpEndpoint> StartPageAsync(string? address, IClusterCommands cluster) => await StartAsync(
+        address is null ? [new IPEndPoint(IPAddress.Loopback, 0)] : await FindFreeAsync(address),
+        new LiveFeed(
+            new ClusterHistory(cluster.Name, observer: null), () => cluster.ObserveAsync(LiveFeed.AnswerTimeout), TimeProvider.System),
+        others: _ => { });
+
+    private static async Task<HttpEndpoint> StartAsync(IReadOnlyList<IPEndPoint> addresses, LiveFeed feed, Action<WebApplication> others)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.Services.AddSingleton<IHostLifetime, OwnLifetime>();
         var places = new HostPlaces(ConnectionsMax, ConnectionsPerHostMax);
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
         {
@@ -58,17 +83,17 @@ internal sealed class HttpEndpoint : IAsyncDisposable
                 kestrel.Listen(address, listen => listen.Use(next => connection => ServeAsync(connection, next, places)));
         });
         var web = builder.Build();
-        web.UseOpenTelemetryPrometheusScrapingEndpoint(
-            metrics, predicate: null, path: "/metrics", configureBranchedPipeline: null, optionsName: null);
         var page = new LivePage(feed);
-        web.Run(async context =>
+        web.Use(async (context, next) =>
         {
-            if (!await page.TryAnswerAsync(context)) await AnswerAsync(context, health);
+            if (!await page.TryAnswerAsync(context)) await next(context);
         });
+        others(web);
         var endpoint = new HttpEndpoint(web, feed);
         try
         {
             await web.StartAsync();
+            feed.Start();
             return endpoint;
         }
         catch (Exception refused) when (refused is IOException or SocketException)

@@ -34,7 +34,8 @@ internal static class ClusterChanges
             yield return new ClusterChange(after.At, $"Election in term {term}");
 
         if (before.HasQuorum && !after.HasQuorum)
-            yield return new ClusterChange(after.At, "This server reaches no quorum", IsProblem: true);
+            yield return new ClusterChange(
+                after.At, after.Observer is null ? "No quorum answers" : "This server reaches no quorum", IsProblem: true);
         else if (!before.HasQuorum && after.HasQuorum)
             yield return new ClusterChange(after.At, "A quorum serves clients");
     }

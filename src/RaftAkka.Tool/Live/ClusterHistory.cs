@@ -10,8 +10,8 @@ namespace RaftAkka.Tool.Live;
 /// servers, the load of the last minutes, and the last changes.
 /// </summary>
 /// <param name="name">The cluster.</param>
-/// <param name="observer">The server that asks the others.</param>
-internal sealed class ClusterHistory(ClusterId name, ServerId observer)
+/// <param name="observer">The server that asks the others; null for a client.</param>
+internal sealed class ClusterHistory(ClusterId name, ServerId? observer)
 {
     /// <summary>The number of points that the lines of the page have at most: ten minutes.</summary>
     public const int SamplesMax = 600;
@@ -21,7 +21,7 @@ internal sealed class ClusterHistory(ClusterId name, ServerId observer)
     private static readonly TimeSpan SilentAfter = TimeSpan.FromSeconds(2);
 
     private readonly Dictionary<ServerId, (ServerStatus Status, DateTimeOffset At)> _known = [];
-    private readonly Dictionary<string, DateTimeOffset> _since = [];   // When each address was first asked, since an interruption.
+    private readonly Dictionary<string, DateTimeOffset> _since = [];   // When each address was first asked.
     private readonly Queue<LoadSample> _load = [];
     private readonly Queue<ClusterChange> _changes = [];
     private ClusterPicture? _last;
@@ -31,13 +31,6 @@ internal sealed class ClusterHistory(ClusterId name, ServerId observer)
     public IReadOnlyCollection<LoadSample> Load => _load;
 
     public IReadOnlyCollection<ClusterChange> Changes => _changes;
-
-    /// <summary>Call after a pause of the observation: the next picture is not compared with the last one.</summary>
-    public void Interrupt()
-    {
-        (_last, _measured) = (null, default);
-        _since.Clear();
-    }
 
     /// <summary>Adds the servers' reports.</summary>
     /// <returns>The picture of this moment.</returns>
@@ -54,9 +47,9 @@ internal sealed class ClusterHistory(ClusterId name, ServerId observer)
         if (status.HasQuorum) _hadQuorum = now;
         var servers = status.Servers.Select(server => Picture(server, roles, leader, now)).ToList();
         var picture = new ClusterPicture(
-            name.Value, observer.Value, now, leader?.Server.Value, status.Term.Value, IsRecent(_hadQuorum, now),
+            name.Value, observer?.Value, now, leader?.Server.Value, status.Term.Value, IsRecent(_hadQuorum, now),
             servers, Measure(servers, leader, now), Changes: []);
-        if (_last is { } before) picture = picture with { Changes = [.. ClusterChanges.Between(before, picture)] };
+        picture = picture with { Changes = [.. ClusterChanges.Between(_last ?? picture with { Leader = null }, picture)] };
         foreach (var change in picture.Changes) AddTo(_changes, change, ChangesMax);
         return _last = picture;
     }
@@ -95,7 +88,7 @@ internal sealed class ClusterHistory(ClusterId name, ServerId observer)
         var answers = IsRecent(at, now);
         return picture with
         {
-            SilentSeconds = answers ? null : (long)(now - (at > _since[server.Address] ? at : _since[server.Address])).TotalSeconds,
+            SilentSeconds = answers ? null : (long)(now - at).TotalSeconds,
             Role = status.Role,
             Term = status.View.Term.Value,
             LastIndex = status.LastIndex.Value,

@@ -6,7 +6,7 @@ namespace RaftAkka.Tool.Live;
 
 /// <summary>The cluster at one moment, for the live page. The page's scripts read it as JSON.</summary>
 /// <param name="Name">The cluster.</param>
-/// <param name="Observer">The server that has asked the others.</param>
+/// <param name="Observer">The server that has asked the others; null if a client has.</param>
 /// <param name="At">The time of this moment.</param>
 /// <param name="Leader">The leader; null if no reachable server leads.</param>
 /// <param name="Term">The highest term that a reachable server knows.</param>
@@ -15,7 +15,7 @@ namespace RaftAkka.Tool.Live;
 /// <param name="Load">The load of the last second; null in the first moment, and in one that an event has caused.</param>
 /// <param name="Changes">What has changed since the moment before.</param>
 internal sealed record ClusterPicture(
-    string Name, string Observer, DateTimeOffset At, string? Leader, long Term, bool HasQuorum,
+    string Name, string? Observer, DateTimeOffset At, string? Leader, long Term, bool HasQuorum,
     IReadOnlyList<ServerPicture> Servers, LoadSample? Load, IReadOnlyList<ClusterChange> Changes)
 {
     public LocalPicture? Local { get; init; }

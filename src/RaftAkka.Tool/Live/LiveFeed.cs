@@ -4,7 +4,8 @@ using RaftAkka.Client;
 namespace RaftAkka.Tool.Live;
 
 /// <summary>
-/// Observes the cluster every second for all viewers together, and only while there are viewers.
+/// Observes the cluster every second for all viewers together. It also does so without viewers, so that a page opens
+/// with the recent events.
 /// </summary>
 /// <param name="history">What is known of the cluster.</param>
 /// <param name="ask">Asks the cluster for its status.</param>
@@ -17,18 +18,23 @@ internal sealed class LiveFeed(ClusterHistory history, Func<Task<ClusterStatus>>
     /// <summary>A viewer that is this many events behind is dropped, so that it does not keep more of them in memory.</summary>
     public const int EventsBehindMax = 10;
 
+    /// <summary>A server that does not answer within this time is shown as silent.</summary>
+    public static readonly TimeSpan AnswerTimeout = TimeSpan.FromMilliseconds(500);
+
     private readonly Lock _lock = new();
     private readonly HashSet<Viewer> _viewers = [];
     private readonly SemaphoreSlim _news = new(0);
     private LiveEvent _last = new(0, ReadOnlyMemory<byte>.Empty);
-    private bool _isObserving;
-    private bool _isDisposed;
+    private volatile bool _isDisposed;
 
     /// <summary>The time between two pictures.</summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>Asks the local server for what only it knows; null leaves that out.</summary>
     public Func<Task<LocalPicture>>? AskLocal { get; init; }
+
+    /// <summary>Observes the cluster until <see cref="Dispose"/>.</summary>
+    public void Start() => _ = Task.Run(ObserveAsync);
 
     /// <summary>Adds a viewer. Dispose it when it leaves.</summary>
     /// <returns>Null if there are too many.</returns>
@@ -39,14 +45,8 @@ internal sealed class LiveFeed(ClusterHistory history, Func<Task<ClusterStatus>>
             if (_isDisposed || _viewers.Count >= ViewersMax) return null;
 
             var before = LiveEvent.Encode("history", new EarlierObservations(history.Load, history.Changes));
-            var viewer = new Viewer(_isObserving ? _last.Bytes : default, before, _last, Leave);
+            var viewer = new Viewer(_last.Bytes, before, _last, Leave);
             _viewers.Add(viewer);
-            if (!_isObserving)
-            {
-                _isObserving = true;
-                _ = Task.Run(ObserveAsync);
-            }
-
             return viewer;
         }
     }
@@ -54,11 +54,10 @@ internal sealed class LiveFeed(ClusterHistory history, Func<Task<ClusterStatus>>
     /// <summary>Observes the cluster now, because something has happened.</summary>
     public void Refresh()
     {
-        lock (_lock)
-            if (_viewers.Count > 0) _news.Release();
+        if (_news.CurrentCount == 0) _news.Release();
     }
 
-    /// <summary>Drops all viewers.</summary>
+    /// <summary>Stops observing, and drops all viewers.</summary>
     public void Dispose()
     {
         lock (_lock)
@@ -70,28 +69,15 @@ internal sealed class LiveFeed(ClusterHistory history, Func<Task<ClusterStatus>>
 
     private void Leave(Viewer viewer)
     {
-        lock (_lock)
-            if (_viewers.Remove(viewer) && _viewers.Count == 0) _news.Release();   // Ends the pause.
+        lock (_lock) _viewers.Remove(viewer);
     }
 
     private async Task ObserveAsync()
     {
-        while (HasViewers())
+        while (!_isDisposed)
         {
             if (await TryAskAsync() is var (status, local)) Publish(status, local);
             await _news.WaitAsync(Interval);
-        }
-    }
-
-    private bool HasViewers()
-    {
-        lock (_lock)
-        {
-            if (_viewers.Count > 0) return true;
-
-            history.Interrupt();
-            _last = new LiveEvent(_last.Number, ReadOnlyMemory<byte>.Empty);   // The next viewer must not get an old picture.
-            return _isObserving = false;
         }
     }
 

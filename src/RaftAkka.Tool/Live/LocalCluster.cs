@@ -12,9 +12,6 @@ internal sealed class LocalCluster(ICanTell sessions, Func<KeyValueMachine?> sto
 {
     private const int HostsMax = 20;
 
-    // A server that does not answer within this time is shown as silent.
-    private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(500);
-
     // The local server answers after the timeout at the latest, unless it has stopped.
     private static readonly TimeSpan LocalTimeout = TimeSpan.FromSeconds(2);
 
@@ -22,7 +19,7 @@ internal sealed class LocalCluster(ICanTell sessions, Func<KeyValueMachine?> sto
     /// <exception cref="TimeoutException">The local server has stopped.</exception>
     public Task<ClusterStatus> AskAsync()
     {
-        var call = new StatusCall(Timeout);
+        var call = new StatusCall(LiveFeed.AnswerTimeout);
         sessions.Tell(call, ActorRefs.NoSender);
         return call.Outcome.WaitAsync(LocalTimeout);
     }

@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 namespace RaftAkka.Tool.Live;
 
 /// <summary>One open page.</summary>
-/// <param name="current">The latest picture, so that the page is not empty for a second; empty if there is no recent one.</param>
+/// <param name="current">The latest picture, so that the page is not empty for a second; empty if there is none yet.</param>
 /// <param name="history">The next event, with what happened before.</param>
 /// <param name="last">The latest event, which the viewer does not get.</param>
 /// <param name="leave">Called when the viewer leaves.</param>

@@ -229,12 +229,4 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
             lifetime.StopApplication();
         })
         { IsBackground = true, Name = "end of input" }.Start();
-
-    // The host's default lifetime would handle the signals, and report a signal during startup as a failure.
-    private sealed class OwnLifetime : IHostLifetime
-    {
-        public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-    }
 }

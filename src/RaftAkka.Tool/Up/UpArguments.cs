@@ -8,4 +8,7 @@ internal sealed record UpArguments(int? Nodes, string Directory, bool Tls = fals
 {
     /// <summary>Whether each node also serves etcd's API.</summary>
     public bool Etcd { get; init; }
+
+    /// <summary>The address of the live page; null for a free port on loopback.</summary>
+    public string? Http { get; init; }
 }

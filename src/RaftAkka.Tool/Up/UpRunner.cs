@@ -1,5 +1,6 @@
 using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Cluster;
+using RaftAkka.Tool.Http;
 using RaftAkka.Tool.Output;
 using RaftAkka.Tool.Shell;
 
@@ -30,6 +31,7 @@ internal sealed class UpRunner(ToolConsole console, Func<ClientTarget, Task<IClu
 
     private async Task<int> RunAsync(UpArguments arguments, CancellationToken stop)
     {
+        if (arguments.Http is { } address) await HttpEndpoint.FindFreeAsync(address);   // Before anything is changed.
         using var directory = await UpDirectory.OpenAsync(arguments, OldNodesTimeout, stop);
         console.Error.WriteLine(
             $"starting {directory.Ids.Count} server{(directory.Ids.Count == 1 ? "" : "s")}, files and data in {directory.Path}");
@@ -40,6 +42,12 @@ internal sealed class UpRunner(ToolConsole console, Func<ClientTarget, Task<IClu
             new ClientTarget([], directory.ClientFile, Cluster: null, Timeout: null));
         await ShowStatusAsync(cluster, directory, stop);
         if (nodes.Etcd is { } etcd) console.Error.WriteLine(etcd.Advice(directory));
+
+        // In this process, so that the page outlives every server that the user kills.
+        await using var page = await HttpEndpoint.StartPageAsync(arguments.Http, cluster);
+        console.Error.WriteLine($"live page: {page.Url}");
+        console.Error.WriteLine($"in other terminals, use --config {directory.ClientFile}");
+        if (console.InIsTerminal) console.Error.WriteLine("'help' lists the commands");
 
         var results = new TextResults(console, valueEndsLine: true);
         var (keys, members) = (new KeyCommands(cluster, results), new MemberCommands(cluster, results, console));
@@ -65,7 +73,5 @@ internal sealed class UpRunner(ToolConsole console, Func<ClientTarget, Task<IClu
         }
 
         StatusTable.Write(report, console.Out, console.UsesColour);
-        console.Error.WriteLine($"in other terminals, use --config {directory.ClientFile}");
-        if (console.InIsTerminal) console.Error.WriteLine("'help' lists the commands");
     }
 }

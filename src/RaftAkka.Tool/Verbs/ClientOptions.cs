@@ -52,11 +52,17 @@ internal sealed class ClientOptions
 
     public void AddTo(Verb verb)
     {
+        AddClusterTo(verb);
+        verb.Add(_timeout);
+        verb.Add(_json);
+    }
+
+    /// <summary>Adds only the options that name the cluster.</summary>
+    public void AddClusterTo(Verb verb)
+    {
         verb.Add(_seeds);
         verb.Add(_config);
         verb.Add(_cluster);
-        verb.Add(_timeout);
-        verb.Add(_json);
     }
 
     public ClientTarget Target(ParseResult result)

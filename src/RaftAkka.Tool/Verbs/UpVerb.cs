@@ -33,21 +33,24 @@ internal static class UpVerb
             Description = "Serve etcd's v3 API on each server: at 127.0.0.1, on the free ports from 2379 on.",
         };
 
+        var http = PageVerb.HttpOption();
         var verb = new Verb(
             "up",
             "Starts a cluster of server processes on this machine and opens a shell: put, get, del, cas, list, "
                 + "status, kill, start, members, add, remove, transfer, help, exit. If standard input is not a terminal, runs its "
-                + "lines, and exits with the status of the first line that failed, or 0. All servers stop at the end.",
+                + "lines, and exits with the status of the first line that failed, or 0. It also serves the cluster's live page, "
+                + "and prints its address. All servers stop at the end.",
             "raftakka up",
             "raftakka up --nodes 5 --dir five",
             "printf 'put k v\\nget k\\n' | raftakka up")
         {
-            nodes, directory, tls, etcd,
+            nodes, directory, tls, etcd, http,
         };
         verb.SetAction(result => services.RunUp(
             new UpArguments(result.GetValue(nodes), result.GetRequiredValue(directory), result.GetValue(tls))
             {
                 Etcd = result.GetValue(etcd),
+                Http = result.GetValue(http),
             }));
         return verb;
     }

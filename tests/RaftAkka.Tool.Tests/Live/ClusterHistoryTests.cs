@@ -38,16 +38,8 @@ public sealed class ClusterHistoryTests
     }
 
     [Fact]
-    public void Silence_is_not_counted_while_nobody_observes_the_cluster()
-    {
-        See(Observed.Cluster(commit: 100, term: 3, "n1", "n2"));
-        _history.Interrupt();
-        _now += TimeSpan.FromHours(1);
-
-        var picture = See(Observed.Of(leader: "n1", 3, Observed.Server("n1", "n1", ["n1", "n2"], 100), Observed.Silent("n2")));
-
-        Assert.Equal(0, picture.Servers[1].SilentSeconds);
-    }
+    public void The_first_picture_tells_who_leads() =>
+        Assert.Equal(["n1 leads in term 3"], Changes(Observed.Cluster(commit: 100, term: 3, "n1", "n2")));
 
     [Fact]
     public void Elections_and_changes_of_members_snapshots_and_disks_are_told()
@@ -106,18 +98,6 @@ public sealed class ClusterHistoryTests
 
         Assert.Equal((ClusterHistory.SamplesMax, 50), (_history.Load.Count, _history.Changes.Count));
         Assert.Equal("n1 leads in term 1000", _history.Changes.Last().Text);
-    }
-
-    [Fact]
-    public void An_unobserved_period_produces_no_events()
-    {
-        See(Observed.Cluster(commit: 100, term: 3, "n1", "n2"));
-
-        _history.Interrupt();
-        var picture = See(Observed.Cluster(commit: 9000, term: 8, "n2", "n1"));
-
-        Assert.Null(picture.Load);
-        Assert.Empty(picture.Changes);
     }
 
     private static (string, long?, ServerRole?, long?) Facts(ServerPicture server) =>

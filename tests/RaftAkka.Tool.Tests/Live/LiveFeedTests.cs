@@ -23,31 +23,32 @@ public sealed class LiveFeedTests : IDisposable
     public void Dispose() => _feed.Dispose();
 
     [Fact]
-    public async Task The_cluster_is_only_asked_while_there_are_viewers_and_once_for_all_of_them()
+    public async Task A_page_opens_with_the_last_picture_and_the_events_before_it()
     {
+        _feed.Start();
+        await AnswerAsync(leader: "n1");
         _feed.Refresh();
-        Assert.Equal(0, _questions.Reader.Count);
-
-        using var ann = _feed.TryJoin()!;
-        using var bob = _feed.TryJoin()!;
-        await AnswerAsync();
-        Assert.Equal(["history", "picture"], await ReadAsync(ann, 2));
-        Assert.Equal(["history", "picture"], await ReadAsync(bob, 2));
+        await AnswerAsync(leader: "n2");
+        _feed.Refresh();
+        await _questions.Reader.ReadAsync();   // So the second answer is published.
 
         using var late = _feed.TryJoin()!;
-        Assert.Equal(["picture", "history"], await ReadAsync(late, 2));   // It does not wait for the next picture.
-        late.Dispose();
 
-        ann.Dispose();
-        _feed.Refresh();
+        var sent = await ReadAsync(late, 2);
+        Assert.StartsWith("event: picture", sent[0], StringComparison.Ordinal);
+        Assert.Matches("^event: history\n.*n1 leads in term 1.*n2 leads in term 1", sent[1]);
+    }
+
+    [Fact]
+    public async Task The_cluster_is_asked_once_for_all_viewers()
+    {
+        using var ann = _feed.TryJoin()!;
+        using var bob = _feed.TryJoin()!;
+
+        _feed.Start();
         await AnswerAsync();
 
-        bob.Dispose();
-        _feed.Refresh();
-        Assert.Equal(0, _questions.Reader.Count);
-
-        using var eve = _feed.TryJoin()!;
-        await AnswerAsync();
+        Assert.Equal(await ReadAsync(ann, 2), await ReadAsync(bob, 2));
         Assert.Equal(0, _questions.Reader.Count);
     }
 
@@ -70,6 +71,7 @@ public sealed class LiveFeedTests : IDisposable
         using var fast = _feed.TryJoin()!;
         await using var events = fast.EventsAsync(default).GetAsyncEnumerator();
         await events.MoveNextAsync();
+        _feed.Start();
 
         for (var number = 0; number <= LiveFeed.EventsBehindMax; number++)
         {
@@ -111,14 +113,14 @@ public sealed class LiveFeedTests : IDisposable
 
     private static async Task<List<string>> ReadAsync(Viewer viewer, int count)
     {
-        var types = new List<string>();
+        var events = new List<string>();
         await foreach (var sent in viewer.EventsAsync(default))
         {
-            types.Add(Encoding.UTF8.GetString(sent.Span).Split('\n')[0]["event: ".Length..]);
-            if (types.Count == count) break;
+            events.Add(Encoding.UTF8.GetString(sent.Span));
+            if (events.Count == count) break;
         }
 
-        return types;
+        return events;
     }
 
     private Task<ClusterStatus> Ask()
@@ -146,5 +148,6 @@ public sealed class LiveFeedTests : IDisposable
         return (viewer, events, early);
     }
 
-    private async Task AnswerAsync() => (await _questions.Reader.ReadAsync()).SetResult(Observed.Cluster(commit: 1, term: 1, "n1"));
+    private async Task AnswerAsync(string leader = "n1") =>
+        (await _questions.Reader.ReadAsync()).SetResult(Observed.Cluster(commit: 1, term: 1, leader));
 }

@@ -59,6 +59,7 @@ public sealed partial class LivePageTests : IDisposable
         Assert.Equal("event: history", await events.ReadLineAsync());
         Assert.Equal("""data: {"load":[],"changes":[]}""", await events.ReadLineAsync());
         Assert.Equal("", await events.ReadLineAsync());
+        _feed.Start();
         Assert.Equal("event: picture", await events.ReadLineAsync());
         var picture = JsonDocument.Parse((await events.ReadLineAsync())!["data: ".Length..]).RootElement;
 

@@ -1,13 +1,14 @@
 const SVG = 'http://www.w3.org/2000/svg';
-const MINUTES = 10;
-const SPAN = MINUTES * 60_000;
+const MINUTE = 60_000;
+const SPANS = [MINUTE / 2, MINUTE, 2 * MINUTE, 5 * MINUTE, 10 * MINUTE];
 const GAP = 5_000; // Without a point for longer than this, nobody has observed the cluster.
 
-/** A line over the last ten minutes, with the current value as text. */
+/** A line over the last ten minutes, or less while it is new, with the current value as text. */
 export class Chart {
   #figure;
   #value = document.createElement('strong');
   #max = document.createElement('span');
+  #start = document.createElement('span');
   #line = document.createElementNS(SVG, 'path');
   #format;
 
@@ -28,7 +29,7 @@ export class Chart {
     const axis = document.createElement('p');
     axis.className = 'axis';
     axis.setAttribute('aria-hidden', 'true');
-    axis.append(text(`${MINUTES} min ago`), text('now'));
+    axis.append(this.#start, text('now'));
 
     this.#max.className = 'max';
     this.#max.setAttribute('aria-hidden', 'true');
@@ -38,6 +39,8 @@ export class Chart {
   /** @param {{at: number, value: number | null}[]} points the points, from old to new */
   draw(points) {
     const now = points.at(-1)?.at ?? 0;
+    const span = SPANS.find(one => one >= now - (points[0]?.at ?? now)) ?? SPANS.at(-1);
+    this.#start.textContent = span < MINUTE ? `${span / 1000} s ago` : `${span / MINUTE} min ago`;
     const max = niceMaximum(Math.max(0, ...points.map(point => point.value ?? 0)));
 
     let path = '';
@@ -45,7 +48,7 @@ export class Chart {
     for (const { at, value } of points) {
       if (value === null) continue;
 
-      const x = 100 - (now - at) / SPAN * 100;
+      const x = 100 - (now - at) / span * 100;
       const y = 100 - value / max * 100;
       path += `${at - before > GAP ? 'M' : 'L'}${x.toFixed(2)} ${y.toFixed(2)}`;
       before = at;
@@ -58,7 +61,7 @@ export class Chart {
 }
 
 /** Drops the points that are too old for the lines. */
-export const recent = points => points.filter(point => point.at > points.at(-1).at - SPAN);
+export const recent = points => points.filter(point => point.at > points.at(-1).at - SPANS.at(-1));
 
 const text = content => {
   const span = document.createElement('span');

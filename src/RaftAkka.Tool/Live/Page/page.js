@@ -50,7 +50,7 @@ function disconnected(why) {
   setText(find('summary'), why);
 }
 
-// Comes once after each connection: what the server has observed for other viewers.
+// Comes once after each connection: what the server has observed before.
 function showHistory({ data }) {
   const history = JSON.parse(data);
   const samples = history.load.map(dated);
@@ -66,24 +66,29 @@ function showPicture({ data }) {
   document.body.classList.remove('disconnected');
   document.title = `${cluster.hasQuorum ? '' : '⚠ '}${cluster.name} – RaftAkka`;
   setText(find('cluster'), cluster.name);
-  setText(find('observer'), `as ${cluster.observer} sees it`);
+  setText(find('observer'), cluster.observer ? `as ${cluster.observer} sees it` : '');
   showSummary(cluster);
   picture.draw(cluster);
   table.draw(cluster);
   showProblems(cluster);
+  for (const section of document.querySelectorAll('.local')) section.hidden = !cluster.local;
   if (cluster.local) showLocal(cluster.local);
   cluster.changes.forEach(addEvent);
   if (cluster.load) {
     load.push(dated(cluster.load));
     drawCharts();
   }
+
+  // Only servers that collect metrics measure it.
+  find('duration').hidden = !cluster.observer && load.every(sample => sample.commitMilliseconds === null);
 }
 
-function showSummary({ leader, term, hasQuorum, servers }) {
+function showSummary({ observer, leader, term, hasQuorum, servers }) {
   const answering = servers.filter(server => server.silentSeconds === null).length;
   const facts = `${answering} of ${servers.length} servers answer`;
   find('summary').className = hasQuorum && leader ? 'good' : 'bad';
-  if (!hasQuorum) setText(find('summary'), `This server reaches no quorum: the cluster is down, or this server is cut off. ${facts}.`);
+  const outage = observer ? 'This server reaches no quorum: the cluster is down, or this server is cut off' : 'No quorum answers';
+  if (!hasQuorum) setText(find('summary'), `${outage}. ${facts}.`);
   else setText(find('summary'), leader ? `${leader} leads in term ${term}. ${facts}.` : `The servers elect a leader. ${facts}.`);
 }
 

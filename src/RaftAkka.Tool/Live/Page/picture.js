@@ -60,6 +60,7 @@ class ServerNode {
     const isLeader = server.id === cluster.leader;
 
     this.#group.setAttribute('class', `server ${isSilent ? 'silent' : server.role} ${server.member}`);
+    this.#group.classList.toggle('leaderless', !isSilent && cluster.leader === null);
     this.#group.style.transform = `translate(${x}px, ${y}px)`;
     this.#disc.setAttribute('r', radius - 6);
     this.#track.setAttribute('r', radius);
@@ -92,7 +93,7 @@ const noteOf = (server, isLeader, usualLag) => {
   if (server.disk === 'full' || server.disk === 'slow') return [`disk ${server.disk}`, true];
   if (server.problems.length > 0) return ['see below', true];
   if (isLeader) return [`term ${server.term}`, false];
-  if (server.lag === null) return ['no leader', false];
+  if (server.lag === null) return ['no leader', true];
   return [server.lag <= usualLag ? 'up to date' : `${server.lag.toLocaleString('en')} behind`, false];
 };
 

@@ -1,0 +1,41 @@
+using System.CommandLine;
+using RaftAkka.Tool.Cli;
+using RaftAkka.Tool.Http;
+using RaftAkka.Tool.Output;
+
+namespace RaftAkka.Tool.Verbs;
+
+/// <summary><c>raftakka page</c>: the live page of any cluster, also of servers in applications.</summary>
+internal static class PageVerb
+{
+    public static Option<string?> HttpOption() => new("--http")
+    {
+        Description = "The address of the live page. Everybody who can connect can read it. "
+            + "Default: a free port of 127.0.0.1.",
+        HelpName = "HOST:PORT",
+        CustomParser = Parse.ListenAddress,
+    };
+
+    public static Verb Make(ToolConsole console, Services services)
+    {
+        var (client, http) = (new ClientOptions(), HttpOption());
+        var verb = new Verb(
+            "page",
+            "Serves the live page of a running cluster. It prints the address, and runs until it is stopped.",
+            "raftakka page --config hocon/client.conf",
+            "raftakka page --seed 127.0.0.1:4061 --cluster seats --http 127.0.0.1:9100");
+        client.AddClusterTo(verb);
+        verb.Add(http);
+        verb.SetAction(async (result, stop) =>
+        {
+            await using var cluster = await services.Connect(client.Target(result));
+            await cluster.StatusAsync(stop);   // Fails if the servers refuse this client.
+            await using var page = await HttpEndpoint.StartPageAsync(result.GetValue(http), cluster);
+            console.Out.WriteLine(page.Url);
+            console.Out.Flush();
+            await Task.Delay(Timeout.Infinite, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return ExitCode.Done;
+        });
+        return verb;
+    }
+}
