@@ -28,11 +28,11 @@ public static class RaftHealth
         ArgumentNullException.ThrowIfNull(group);
         var prefix = group == Options.DefaultName ? "raft" : group;
         return checks
-            .Add(new HealthCheckRegistration($"{prefix}-live", provider => Of(provider, server => new LiveCheck(server)), null, ["live"]))
-            .Add(new HealthCheckRegistration($"{prefix}-ready", provider => Of(provider, server => new ReadyCheck(server)), null, ["ready"]));
+            .Add(new HealthCheckRegistration($"{prefix}-live", Of(server => new LiveCheck(server)), null, ["live"]))
+            .Add(new HealthCheckRegistration($"{prefix}-ready", Of(server => new ReadyCheck(server)), null, ["ready"]));
 
-        IHealthCheck Of(IServiceProvider provider, Func<HostedServer, IHealthCheck> create) =>
-            FindServer(provider, group) is { } server ? create(server) : new NoServerCheck(prefix);
+        Func<IServiceProvider, IHealthCheck> Of(Func<HostedServer, IHealthCheck> create) =>
+            provider => FindServer(provider, group) is { } server ? create(server) : new NoServerCheck(prefix);
     }
 
     private static HostedServer? FindServer(IServiceProvider provider, string group) =>

@@ -114,7 +114,8 @@ public sealed class ClusterScenarios
     private static Task<string> PauseWithLeaseMajorityAsync(ClusterSetup setup) => ApplicationCluster.RunAsync(setup, async cluster =>
     {
         var paused = cluster[cluster.Nodes[0]];
-        await PauseFirstNodeAsync(setup, cluster, until: () => cluster.Nodes[1..].Any(node => cluster[node].HasLogged("SBR released lease")));
+        await PauseFirstNodeAsync(
+            setup, cluster, until: () => cluster.Nodes[1..].Any(node => cluster[node].HasLogged("SBR released lease")));
 
         await cluster.WaitUntilAsync("the paused node downs the others", () => paused.HasLogged("SBR acquired lease"));
         await cluster.WaitUntilAllRunOnAsync(cluster.Nodes[1..]);

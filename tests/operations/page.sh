@@ -19,8 +19,7 @@ mkdir -p "$pictures"
 for n in 1 2 3; do start "$n"; done
 ready 1 2 3
 
-# A viewer from the beginning, so that the lines have a past, and a load.
-for n in 1 2 3; do answers "$n" /events >/dev/null & done
+# A load, so that the lines have a past.
 raftakka bench --rate 100 --seconds 900 >/dev/null 2>&1 &
 raftakka watch greeting >/dev/null 2>&1 &
 sleep 15

@@ -227,18 +227,19 @@ public sealed class InboundGateTests
 
     // Akka would otherwise number its next system messages differently from the other side, and quarantine it.
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_disassociation_is_not_final_after_a_system_message(bool isSent)
+    [InlineData(false, 3UL), InlineData(true, 3UL), InlineData(false, ulong.MaxValue), InlineData(true, ulong.MaxValue)]
+    public void A_disassociation_is_not_final_after_a_message_of_the_application(bool isSent, ulong sequence)
     {
         var rules = Rules(onlyRaft: false);
-        var message = AkkaFrames.To(Own + "/user/x", AkkaFrames.Payload(99, "m"), sequence: 3);
+        var message = AkkaFrames.To(Own + "/user/x", AkkaFrames.Payload(99, "m"), sequence: sequence);
 
         InboundGate Connect()
         {
             var gate = new InboundGate(rules, CallersHost, new AccessCheck("10.0.0.9", grant: null));
             gate.Check(AkkaFrames.HandshakeOf("client", "10.0.0.9", 5000));
-            gate.Check(AkkaFrames.To(Own + "/user/x", AkkaFrames.Payload(99, "m")));
+            gate.Check(AkkaFrames.To(Own + "/user/raft", Known));
+            gate.OnSending(AkkaFrames.To(Caller, AkkaFrames.Selection(Known, "user", "client")));
+            Assert.False(gate.IsShared);   // Raft's messages stay within the limits of the transport.
             return gate;
         }
 
