@@ -63,7 +63,8 @@ internal sealed class CompanionOptions(ActorSystem application)
         {
             SettingWarnings.Log(application, [
                 $"Raft ignores the whole section {section.Path} of the configuration, because code and HOCON "
-                    + $"have all required settings and the section has mistakes: {string.Join(' ', mistakes)}",
+                    + "have all required settings and the section has mistakes: "
+                    + string.Join(' ', mistakes),
             ]);
             return without;
         }

@@ -60,7 +60,8 @@ public sealed class ApplicationTrafficTests() : Akka.TestKit.Xunit2.TestKit(
 
     // Akka's transport reports a shutdown to the side that gets a reset, so only ours promises this.
     [Fact]
-    public Task DeathWatch_survives_a_reset() => LoseConnectionAsync(Ours, () => _relay.Close(withReset: true));
+    public Task DeathWatch_survives_a_reset() =>
+        LoseConnectionAsync(Ours, () => _relay.Close(withReset: true));
 
     protected override void AfterAll()
     {
