@@ -32,6 +32,9 @@ public class EndpointCluster : IAsyncLifetime
 
     internal Action<EtcdOptions>? Configure { get; init; }
 
+    /// <summary>The number of servers that do not start.</summary>
+    internal int Absent { get; init; }
+
     /// <summary>A native client.</summary>
     internal IKeyValueClient Native => _hosts[0]!.Services.GetRequiredService<IKeyValueClient>();
 
@@ -52,7 +55,7 @@ public class EndpointCluster : IAsyncLifetime
               access = [{ names = ["CN=server"], roles = [peer] }, {{Rules}}]
             }
             """);
-        await Task.WhenAll(Enumerable.Range(0, _hosts.Length).Select(StartAsync));
+        await Task.WhenAll(Enumerable.Range(0, _hosts.Length - Absent).Select(StartAsync));
     }
 
     public async Task DisposeAsync()

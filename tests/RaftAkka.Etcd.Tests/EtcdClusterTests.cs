@@ -97,6 +97,17 @@ public sealed class EtcdClusterTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_server_that_starts_without_a_majority_answers_serializable_reads()
+    {
+        _cluster = new EndpointCluster(servers: 3) { Absent = 2 };
+        await _cluster.InitializeAsync();
+
+        var read = await _cluster.Connect().Keys.RangeAsync(new(Prefix("a")) { Serializable = true });
+
+        Assert.Empty(read.Kvs);
+    }
+
+    [Fact]
     public async Task Invalid_options_fail_the_start()
     {
         _cluster = new(servers: 1) { Configure = etcd => (etcd.Listen, etcd.Version) = ("2379", "4") };

@@ -5,7 +5,7 @@ using RaftAkka.Testing;
 namespace RaftAkka.Etcd.Tests;
 
 // In base64, "Z3c=" is the key "gw", "Z3d3" is "gww", and "dg==" is the value "v".
-[Collection(nameof(OneServer))]
+[Collection(nameof(SharedEndpoint))]
 public sealed partial class EtcdGatewayTests(EndpointCluster cluster)
 {
     private readonly EtcdCaller _etcd = cluster.Connect();

@@ -1,5 +1,7 @@
+using System.Net;
 using dotnet_etcd;
 using Etcdserverpb;
+using Google.Protobuf;
 using Grpc.Core;
 using RaftAkka.KeyValue;
 using static Etcdserverpb.Compare.Types.CompareTarget;
@@ -7,10 +9,10 @@ using static RaftAkka.Etcd.Tests.EtcdCaller;
 
 namespace RaftAkka.Etcd.Tests;
 
-[CollectionDefinition(nameof(OneServer))]
-public sealed class OneServer : ICollectionFixture<EndpointCluster>;
+[CollectionDefinition(nameof(SharedEndpoint))]
+public sealed class SharedEndpoint : ICollectionFixture<EndpointCluster>;
 
-[Collection(nameof(OneServer))]
+[Collection(nameof(SharedEndpoint))]
 public sealed class EtcdKeyTests(EndpointCluster cluster)
 {
     private readonly EtcdCaller _etcd = cluster.Connect();
@@ -105,10 +107,34 @@ public sealed class EtcdKeyTests(EndpointCluster cluster)
             await ErrorOf(_etcd.Keys.PutAsync(Put("large", new string('v', 3_000_000)))));
     }
 
+    // The clients of Go and Python take an error in the headers only if no frame follows them.
+    [Fact]
+    public async Task The_error_for_a_large_request_ends_its_stream()
+    {
+        var message = Put("", new string('v', 100_000)).ToByteArray();
+        byte[] prefix = [0, .. BitConverter.GetBytes(IPAddress.HostToNetworkOrder(message.Length))];
+        using var request = new HttpRequestMessage(HttpMethod.Post, "/etcdserverpb.KV/Put")
+        {
+            Version = HttpVersion.Version20,
+            VersionPolicy = HttpVersionPolicy.RequestVersionExact,
+            Content = new ByteArrayContent([.. prefix, .. message]),
+        };
+        request.Content.Headers.ContentType = new("application/grpc");
+
+        using var response = await _etcd.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+
+        // Kestrel only knows the length if nothing was flushed.
+        Assert.Equal(["3"], response.Headers.GetValues("grpc-status"));
+        Assert.Equal(0, response.Content.Headers.ContentLength);
+    }
+
     [Fact]
     public async Task More_calls_than_the_native_client_accepts_wait_for_their_turn()
     {
-        await Task.WhenAll(Enumerable.Range(0, 5000).Select(number => _etcd.PutAsync($"many/{number}")));
+        var callers = Enumerable.Range(0, 10).Select(_ => cluster.Connect()).ToList();
+
+        await Task.WhenAll(
+            Enumerable.Range(0, 5000).Select(number => callers[number % 10].PutAsync($"many/{number}")));
 
         Assert.Equal(5000, await _etcd.CountAsync("many/"));
     }

@@ -3,7 +3,7 @@ using static RaftAkka.Etcd.Tests.EtcdCaller;
 
 namespace RaftAkka.Etcd.Tests;
 
-[Collection(nameof(OneServer))]
+[Collection(nameof(SharedEndpoint))]
 public sealed class EtcdWatchTests(EndpointCluster cluster)
 {
     private static readonly WatchRequest Progress = new() { ProgressRequest = new() };

@@ -3,6 +3,7 @@ using Akka.Event;
 using Grpc.Core;
 using RaftAkka.Client;
 using RaftAkka.Etcd.Configuration;
+using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Etcd;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
@@ -16,7 +17,8 @@ namespace RaftAkka.Etcd.Calls;
 /// </summary>
 internal sealed class Backend : IAsyncDisposable
 {
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(1);
 
     private readonly CancellationTokenSource _stopping = new();
     private long _lastFailure;
@@ -34,6 +36,10 @@ internal sealed class Backend : IAsyncDisposable
         (Options, Log, Stopping) = (options, log, _stopping.Token);
         Memory = new MemoryBudget(options.Memory);
         Streams = new MemoryBudget(options.Memory * 3 / 4, Memory);
+        OpenStreams = new MemoryBudget(Streams.Max / 2, Streams);
+        Renewals = new MemoryBudget(options.Memory / 4);
+        var pages = options.Memory / (EndpointCall.Copies * KeyValueLimits.PageBytesMax);
+        AnswerSlots = new SemaphoreSlim(int.CreateSaturating(pages));
         Member = new LocalMember(system, server, options.Timeout);
         Client = RaftClient.Start(system, settings, LocalGroup.ForwarderName(server.Group.Value));
 
@@ -56,10 +62,19 @@ internal sealed class Backend : IAsyncDisposable
     /// <summary>Calls queue here, because the client would refuse those beyond its limit.</summary>
     public SemaphoreSlim Slots { get; }
 
+    /// <summary>Writes that also read queue here, as many as the memory has room for their results.</summary>
+    public SemaphoreSlim AnswerSlots { get; }
+
     public MemoryBudget Memory { get; }
 
     /// <summary>The part of the memory for calls without an end, so that others always find room.</summary>
     public MemoryBudget Streams { get; }
+
+    /// <summary>The part of that for the streams and watchers themselves, so that events find room.</summary>
+    public MemoryBudget OpenStreams { get; }
+
+    /// <summary>For streams of renewals. It is apart, so that no other load lets leases expire.</summary>
+    public MemoryBudget Renewals { get; }
 
     /// <summary>Completes when the store has etcd's first revision and its length of history.</summary>
     public Task Opened { get; }
@@ -89,22 +104,31 @@ internal sealed class Backend : IAsyncDisposable
 
     private async Task OpenAsync()
     {
-        for (string? logged = null; ; await Task.Delay(RetryDelay, Stopping).ConfigureAwait(false))
+        for (var logged = false; ; await Task.Delay(RetryDelay, Stopping).ConfigureAwait(false))
         {
+            string obstacle;
             try
             {
-                await new EtcdStore(Client).OpenAsync(Stopping).ConfigureAwait(false);
-                return;
+                var status = await Client.StatusAsync(StatusTimeout, Stopping).ConfigureAwait(false);
+                if (!status.HasQuorum) continue;
+
+                // An older server could not apply the command, and there is no way back.
+                if (status.Servers.FirstOrDefault(one => one.Status is { EtcdUrl: null }) is not { } older)
+                {
+                    await new EtcdStore(Client).OpenAsync(Stopping).ConfigureAwait(false);
+                    return;
+                }
+
+                obstacle = $"Server {older.Server} runs an older version. Upgrade it.";
             }
             catch (Exception failure) when (!Stopping.IsCancellationRequested)
             {
-                if (logged != failure.GetType().Name)
-                    Log.Warning(
-                        LogId.EtcdWaiting,
-                        "etcd endpoint: calls wait, because the store could not be opened: {0} It needs a "
-                        + "leader, the key-value store, and this version on all servers.", failure.Message);
-                logged = failure.GetType().Name;
+                obstacle = failure.Message;
             }
+
+            if (!logged)
+                Log.Warning(LogId.EtcdWaiting, "etcd endpoint: calls wait for the store. {0}", obstacle);
+            logged = true;
         }
     }
 }

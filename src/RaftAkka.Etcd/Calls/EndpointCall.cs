@@ -23,12 +23,15 @@ internal sealed class EndpointCall(
     public const int Copies = 4;
 
     private const int UncountedBytesMax = 256;
+    private const int SmallEventsBytesMax = Copies * 64 * 1024;
     private const long Ended = long.MinValue / 2;
 
     private static readonly TimeSpan MemoryRetryDelay = TimeSpan.FromMilliseconds(100);
 
     private long _held;
     private bool _hasWritten;
+    private bool _hasAnswerSlot;
+    private bool _isPart;
 
     public Backend Backend => backend;
 
@@ -52,7 +55,8 @@ internal sealed class EndpointCall(
     public ResponseHeader Header(long revision) => backend.Member.Header(revision);
 
     /// <summary>A part of a stream's work, with the same rights, whose memory is returned earlier.</summary>
-    public EndpointCall Part(MemoryBudget? budget = null) => new(backend, grant, budget ?? memory, aborted);
+    public EndpointCall Part(MemoryBudget? budget = null) =>
+        new(backend, grant, budget ?? backend.Streams, aborted) { _isPart = true };
 
     /// <summary>Links everything that ends a lasting call.</summary>
     public CancellationTokenSource LinkEnds() => CancellationTokenSource.CreateLinkedTokenSource(
@@ -72,6 +76,15 @@ internal sealed class EndpointCall(
         if (!TryReserve(bytes)) throw EtcdErrors.TooManyRequests;
     }
 
+    /// <summary>
+    /// Call before a write that also reads, and so may get a page of the store as its result.
+    /// </summary>
+    public async Task QueueForAnswerAsync()
+    {
+        _hasAnswerSlot = await backend.AnswerSlots.WaitAsync(backend.Options.Timeout, aborted);
+        if (!_hasAnswerSlot) throw EtcdErrors.TooManyRequests;
+    }
+
     public void Release(long bytes)
     {
         if (Interlocked.Add(ref _held, -bytes) >= 0) memory.Return(bytes);
@@ -80,18 +93,23 @@ internal sealed class EndpointCall(
     public void Dispose()
     {
         if (Interlocked.Exchange(ref _held, Ended) is > 0 and var held) memory.Return(held);
+        if (Interlocked.Exchange(ref _hasAnswerSlot, false)) backend.AnswerSlots.Release();
     }
 
     public async Task<ReadOnlyMemory<byte>> ExecuteAsync(
         ReadOnlyMemory<byte> command, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         Check(Roles.Command, command);
-        if (!IsAdmittedAtOnce()) await AdmitAsync(cancellationToken);
+        if (!IsAdmittedAtOnce()) await AdmitAsync(ReadConsistency.Linearizable, cancellationToken);
         try
         {
             var result = await backend.Client.ExecuteAsync(command, timeout, cancellationToken);
             _hasWritten = true;
-            return Count(result);
+
+            // Even beyond the budget, because a write's result cannot be read again: see QueueForAnswerAsync.
+            memory.Take((long)Copies * result.Length);
+            Hold((long)Copies * result.Length);
+            return result;
         }
         finally
         {
@@ -108,61 +126,65 @@ internal sealed class EndpointCall(
         return await backend.Client.ExecuteUrgentlyAsync(command, timeout, cancellationToken);
     }
 
-    public async Task<ReadOnlyMemory<byte>> QueryAsync(
+    public Task<ReadOnlyMemory<byte>> QueryAsync(
         ReadOnlyMemory<byte> query, ReadConsistency consistency, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default)
-    {
-        Check(Roles.Read, query);
-        if (!IsAdmittedAtOnce()) await AdmitAsync(cancellationToken);
-        try
-        {
-            return Count(await backend.Client.QueryAsync(query, consistency, timeout, cancellationToken));
-        }
-        finally
-        {
-            backend.Slots.Release();
-        }
-    }
+        CancellationToken cancellationToken = default) =>
+        ReadAsync(query, consistency, isPoll: false, cancellationToken);
 
-    public async Task<ReadOnlyMemory<byte>> LongPollAsync(
+    public Task<ReadOnlyMemory<byte>> LongPollAsync(
         ReadOnlyMemory<byte> query, ReadConsistency consistency = ReadConsistency.Linearizable,
-        CancellationToken cancellationToken = default)
+        CancellationToken cancellationToken = default) =>
+        ReadAsync(query, consistency, isPoll: true, cancellationToken);
+
+    private async Task<ReadOnlyMemory<byte>> ReadAsync(
+        ReadOnlyMemory<byte> query, ReadConsistency consistency, bool isPoll, CancellationToken stop)
     {
         Check(Roles.Read, query);
         while (true)
         {
-            // The query has the watch's cursor, so an answer without room is dropped and read again later.
-            var (answer, bytes) = await PollAsync(query, consistency, cancellationToken);
-            if (answer is { } kept) return kept;
+            ReadOnlyMemory<byte> answer;
+            if (!isPoll && !IsAdmittedAtOnce()) await AdmitAsync(consistency, stop);
+            try
+            {
+                answer = await (isPoll
+                    ? backend.Client.LongPollAsync(query, consistency, stop)
+                    : backend.Client.QueryAsync(query, consistency, timeout: null, stop));
+            }
+            finally
+            {
+                if (!isPoll) backend.Slots.Release();
+            }
 
-            await WaitForRoomAsync(bytes, cancellationToken);
+            // An idle watch gets a small answer every few seconds, and would never return its memory.
+            var bytes = (long)Copies * answer.Length;
+            if (answer.Length < UncountedBytesMax || ((!_isPart || IsFair(bytes)) && TryReserve(bytes)))
+                return answer;
+
+            // A watcher waits. So does a call that has written, which its caller must not repeat.
+            if (!_isPart && !_hasWritten) throw EtcdErrors.TooManyRequests;
+            answer = default;
+            await WaitForRoomAsync(bytes, stop);
         }
     }
 
-    private async Task<(ReadOnlyMemory<byte>? Answer, long Bytes)> PollAsync(
-        ReadOnlyMemory<byte> query, ReadConsistency consistency, CancellationToken cancellationToken)
-    {
-        var answer = await backend.Client.LongPollAsync(query, consistency, cancellationToken);
-        var bytes = (long)Copies * answer.Length;
-
-        // An idle watch gets a small answer every few seconds, and would never return its memory.
-        if (answer.Length < UncountedBytesMax || TryReserve(bytes)) return (answer, bytes);
-        return (null, bytes);
-    }
+    // Clients that do not read their large events leave room for the small events of others.
+    private bool IsFair(long bytes) =>
+        memory.Used - Held <= memory.OthersMax
+        && (bytes <= SmallEventsBytesMax || backend.Streams.Used + bytes <= backend.Streams.Max * 3 / 4);
 
     private async Task WaitForRoomAsync(long bytes, CancellationToken cancellationToken)
     {
         for (var waited = TimeSpan.Zero; ; waited += MemoryRetryDelay)
         {
             await Task.Delay(MemoryRetryDelay * (0.5 + Random.Shared.NextDouble()), cancellationToken);
-            if (memory.TryTake(bytes)) break;
+            if ((!_isPart || IsFair(bytes)) && memory.TryTake(bytes)) break;
 
             // Watchers with parts of a large revision could otherwise wait for each other for ever.
             if (Held == 0 || waited < backend.Options.Timeout) continue;
             throw Held + bytes <= memory.Max ? EtcdErrors.TimedOut : EtcdErrors.Of(
                 StatusCode.ResourceExhausted,
-                $"raftakka: the watcher's unsent changes need more than the {memory.Max >> 20} MiB that a "
-                + "stream may use. Watch fewer keys, or raise raft.etcd.memory-max.");
+                $"raftakka: the answer needs more than the {memory.Max >> 20} MiB that a call may use. "
+                + "Ask for fewer keys, or raise raft.etcd.memory-max.");
         }
 
         memory.Return(bytes);
@@ -177,21 +199,13 @@ internal sealed class EndpointCall(
 
     private bool IsAdmittedAtOnce() => backend.Opened.IsCompletedSuccessfully && backend.Slots.Wait(0);
 
-    private async Task AdmitAsync(CancellationToken cancellationToken)
+    private async Task AdmitAsync(ReadConsistency consistency, CancellationToken cancellationToken)
     {
-        await backend.Opened.WaitAsync(backend.Options.Timeout, cancellationToken);
+        // Opening needs a leader, and a serializable read is how operators reach the data without one.
+        if (consistency != ReadConsistency.Stale || backend.Member.View.Leader is not null)
+            await backend.Opened.WaitAsync(backend.Options.Timeout, cancellationToken);
         if (!await backend.Slots.WaitAsync(backend.Options.Timeout, cancellationToken))
             throw EtcdErrors.TimedOut;
-    }
-
-    // After a write, "too many requests" would make the caller repeat it.
-    private ReadOnlyMemory<byte> Count(ReadOnlyMemory<byte> answer)
-    {
-        var bytes = (long)Copies * answer.Length;
-        if (_hasWritten) memory.Take(bytes);
-        else if (!memory.TryTake(bytes)) throw EtcdErrors.TooManyRequests;
-        Hold(bytes);
-        return answer;
     }
 
     private bool TryReserve(long bytes)

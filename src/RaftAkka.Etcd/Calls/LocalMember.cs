@@ -27,6 +27,7 @@ internal sealed class LocalMember : IRaftClient, IDisposable
     private readonly TimeSpan _timeout;
     private readonly ulong _clusterId;
     private readonly Lock _gate = new();
+    private readonly Timer _grace;
     private CancellationTokenSource _leaderless = new();
     private bool _hadLeader = true;
     private long _revision;
@@ -37,6 +38,7 @@ internal sealed class LocalMember : IRaftClient, IDisposable
         (_clusterId, Id) = (Number(settings.Cluster.Value), IdOf(settings.Server));
         _server = system.ActorSelection($"/user/{settings.Group}/{MemberAddresses.ServerName}");
         _group = LocalGroup.Of(system, settings.Group.Value);
+        _grace = new Timer(_ => OnGraceEnded());
         _group.ViewChanged += OnViewChanged;
         OnViewChanged();
     }
@@ -89,10 +91,20 @@ internal sealed class LocalMember : IRaftClient, IDisposable
         ReadOnlyMemory<byte> command, TimeSpan? timeout, CancellationToken cancellationToken) =>
         throw new NotSupportedException("Commands need a session.");
 
-    public void Dispose() => _group.ViewChanged -= OnViewChanged;
+    public void Dispose()
+    {
+        _group.ViewChanged -= OnViewChanged;
+        _grace.Dispose();
+    }
 
     private static ulong Number(string name) =>
         BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(name))) | 1;
+
+    private void OnGraceEnded()
+    {
+        lock (_gate)
+            if (!_hadLeader) _ = _leaderless.CancelAsync();   // Its callbacks run outside the lock.
+    }
 
     private void OnViewChanged()
     {
@@ -101,7 +113,7 @@ internal sealed class LocalMember : IRaftClient, IDisposable
             if (_hadLeader == (View.Leader is not null)) return;
 
             _hadLeader = !_hadLeader;
-            _leaderless.CancelAfter(_hadLeader ? Timeout.InfiniteTimeSpan : 3 * _settings.ElectionTimeoutMax);
+            if (!_hadLeader) _grace.Change(3 * _settings.ElectionTimeoutMax, Timeout.InfiniteTimeSpan);
             if (_hadLeader && _leaderless.IsCancellationRequested)
                 _leaderless = new CancellationTokenSource();
         }

@@ -9,6 +9,11 @@ internal sealed class MemoryBudget(long max, MemoryBudget? whole = null)
 
     public long Max => max;
 
+    public long Used => Interlocked.Read(ref _used);
+
+    /// <summary>A watcher takes nothing while the other users of this budget hold more bytes.</summary>
+    public long OthersMax { get; init; } = long.MaxValue;
+
     /// <summary>Takes bytes; false if this budget, or the whole one, does not have them.</summary>
     public bool TryTake(long bytes)
     {

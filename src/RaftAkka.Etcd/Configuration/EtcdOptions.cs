@@ -45,7 +45,7 @@ public sealed partial class EtcdOptions
     public int RequestBytesMax { get; set; } = 3 * MiB / 2;
 
     /// <summary>
-    /// The bytes of memory for open calls and watches, at least 32 MiB. One answer can have a quarter of
+    /// The bytes of memory for open calls and watches, at least 32 MiB. One answer can have a fifth of
     /// them. Default: 0, a quarter of the heap.
     /// </summary>
     public long MemoryMax { get; set; }

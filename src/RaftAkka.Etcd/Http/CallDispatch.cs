@@ -15,7 +15,7 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
 {
     // What an HTTP stream and a call take, without their messages.
     private const int CallBytes = 8 * 1024;
-    private const int LastingCallBytes = 32 * 1024;
+    private const int LastingCallBytes = 16 * 1024;
 
     private static readonly Status FromBrowser = new(
         StatusCode.PermissionDenied,
@@ -62,8 +62,8 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
     {
         var grant = usesTls ? context.Features.Get<Grant>() ?? throw EtcdErrors.PermissionDenied : null;
         var leader = context.Request.Headers[toJson is null ? "hasleader" : "Grpc-Metadata-hasleader"];
-        using var call = new EndpointCall(
-            backend, grant, route.IsLasting ? backend.Streams : backend.Memory, context.RequestAborted)
+        var memory = route.Renews ? backend.Renewals : route.IsLasting ? backend.OpenStreams : backend.Memory;
+        using var call = new EndpointCall(backend, grant, memory, context.RequestAborted)
         {
             RequiresLeader = leader == "true",
         };
@@ -82,8 +82,10 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
                 await toGrpc(context);
             }
 
-            // A large answer counts until the client has read it.
-            if (call.Held > 2 * LastingCallBytes && !route.IsDuplex)
+            // A large answer counts until the client has read it. An error of gRPC must not be flushed: it is
+            // in the headers, and only counts if they end the stream.
+            if (call.Held > 2 * LastingCallBytes && !route.IsDuplex
+                && context.Response.Headers.GrpcStatus.Count == 0)
                 await context.Response.BodyWriter.FlushAsync().AsTask().WaitAsync(SlowReaders.Timeout);
         }
         catch (RpcException error) when (!context.Response.HasStarted)

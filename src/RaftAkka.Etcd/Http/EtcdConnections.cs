@@ -28,6 +28,7 @@ internal sealed class EtcdConnections(
     public void Configure(KestrelServerOptions kestrel, IEnumerable<IPEndPoint> addresses)
     {
         kestrel.AddServerHeader = false;
+        kestrel.RequestHeaderEncodingSelector = AuthorityEncoding.Of;
         kestrel.AllowAlternateSchemes = true;   // A plain connection looks like one with TLS: see PlainHttp2.
 
         // The methods limit each message, and the memory limits the number of calls.

@@ -36,7 +36,7 @@ internal sealed class ClusterService(Backend backend, string peerScheme)
 
         var servers = (await backend.Client.StatusAsync(MembersTimeout, call.Aborted)).Servers
             .Select(server => server.Status).Where(status => status is not null).ToList();
-        foreach (var status in servers) _urls[status!.Server] = status.EtcdUrl;
+        foreach (var status in servers) _urls[status!.Server] = status.EtcdUrl ?? "";
         var view = servers.Find(status => status!.Role == ServerRole.Leader)?.View ?? Local.View;
         return new() { Header = call.Header(0), Members = { view.Members.Select(ToMember) } };
     }

@@ -16,6 +16,9 @@ internal sealed record EtcdRoute(string Service, string Name, params string[] Pa
 
     /// <summary>Whether the client sends a stream of requests.</summary>
     public bool IsDuplex { get; init; }
+
+    /// <summary>Whether the method renews leases.</summary>
+    public bool Renews { get; init; }
 }
 
 /// <summary>A protocol that serves the methods.</summary>
@@ -90,7 +93,7 @@ internal sealed class EtcdRoutes(ClusterService cluster, IRouteBinder binder)
         Add<LeaseLeasesRequest, LeaseLeasesResponse>(
             new(Leases, "LeaseLeases", "lease/leases", "kv/lease/leases"), LeaseService.ListAsync);
         AddStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse>(
-            new(Leases, "LeaseKeepAlive", "lease/keepalive") { IsDuplex = true },
+            new(Leases, "LeaseKeepAlive", "lease/keepalive") { IsDuplex = true, Renews = true },
             LeaseService.KeepAliveAsync);
     }
 

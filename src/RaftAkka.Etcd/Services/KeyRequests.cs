@@ -71,6 +71,11 @@ internal static class KeyRequests
         request.Success.Count + request.Failure.Count > 0
         && request.Success.Concat(request.Failure).All(one => one.RequestRange is { Serializable: true });
 
+    public static bool ReturnsEntries(TxnRequest request) => request.Success.Concat(request.Failure).Any(
+        one => one.RequestRange is not null || one.RequestPut is { PrevKv: true }
+            || one.RequestDeleteRange is { PrevKv: true }
+            || (one.RequestTxn is { } nested && ReturnsEntries(nested)));
+
     private static long Maximum(long revision) => revision == 0 ? long.MaxValue : Math.Max(0, revision);
 
     private static Transaction Transaction(TxnRequest request, int operationsLeft, int depth)

@@ -16,20 +16,24 @@ internal static class KeyService
 
     public static async Task<PutResponse> PutAsync(PutRequest request, EndpointCall call)
     {
+        if (request.PrevKv) await call.QueueForAnswerAsync();
         var result = await call.Store.PutAsync(KeyRequests.Put(request), call.Aborted);
         return KeyResponses.Put(result, call.Header(result.KeyVersion.ModRevision));
     }
 
     public static async Task<DeleteRangeResponse> DeleteAsync(DeleteRangeRequest request, EndpointCall call)
     {
+        if (request.PrevKv) await call.QueueForAnswerAsync();
         var result = await call.Store.DeleteAsync(KeyRequests.Delete(request), call.Aborted);
         return KeyResponses.Delete(result, call.Header(result.Revision));
     }
 
     public static async Task<TxnResponse> TransactAsync(TxnRequest request, EndpointCall call)
     {
+        var transaction = KeyRequests.Transaction(request);
+        if (KeyRequests.ReturnsEntries(request)) await call.QueueForAnswerAsync();
         var result = await call.Store.TransactAsync(
-            KeyRequests.Transaction(request), Reads(KeyRequests.IsSerializable(request)), call.Aborted);
+            transaction, Reads(KeyRequests.IsSerializable(request)), call.Aborted);
         return KeyResponses.Transaction(result, call.Header(result.Revision));
     }
 

@@ -12,7 +12,7 @@ internal static class LeaseService
     private const long SecondsMin = 2;
 
     // A client renews all its leases on one stream. Renewals in flight together share a write to the disk.
-    private const int RenewalsInFlightMax = 256;
+    private const int RenewalsInFlightMax = 128;
 
     public static async Task<LeaseGrantResponse> GrantAsync(LeaseGrantRequest request, EndpointCall call)
     {
@@ -91,7 +91,6 @@ internal static class LeaseService
         long id, EndpointCall call, CancellationToken stop)
     {
         using var part = call.Part();
-        part.Reserve(1024);
         var (revision, time) = await part.Store.RenewAsync(new LeaseId(id), stop);
         return new LeaseKeepAliveResponse
         {

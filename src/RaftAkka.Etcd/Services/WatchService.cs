@@ -32,8 +32,9 @@ internal sealed class WatchService : IDisposable
     {
         (_call, _responses) = (call, new WatchResponses(stream));
 
-        // A client that does not read can hold only this part, and the other streams go on.
-        _events = new MemoryBudget(call.Backend.Streams.Max / 2, call.Backend.Streams);
+        // One watcher needs room for a large revision. A client that does not read must not get it for each.
+        var streams = call.Backend.Streams;
+        _events = new MemoryBudget(streams.Max / 2, streams) { OthersMax = streams.Max / 32 };
         _ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
     }
 
@@ -131,22 +132,25 @@ internal sealed class WatchService : IDisposable
     {
         try
         {
-            if (await WatchAsync(running, keys) is not { } last) return;
+            if (await WatchAsync(running, keys) is { } last)
+            {
+                (last.Header, last.WatchId, last.Canceled) = (_call.Header(0), id, true);
+                await _responses.WriteAsync(last, _ended.Token);
+                running.HasSentEnd = true;
+                running.Watcher.Cursor.AdvanceTo(long.MaxValue);   // Progress need not wait for it.
+            }
 
-            (last.Header, last.WatchId, last.Canceled) = (_call.Header(0), id, true);
-            await _responses.WriteAsync(last, _ended.Token);
-            running.HasSentEnd = true;
-            running.Watcher.Cursor.AdvanceTo(long.MaxValue);   // A progress response need not wait for it.
+            if (!_ended.IsCancellationRequested) _watchers.TryRemove(id, out _);
         }
         catch (Exception failure)
         {
+            // The watcher stays in the list, or a progress response could pass its unsent events.
             _failed.TrySetException(failure);
         }
         finally
         {
             running.Dispose();
             _call.Release(running.Cost);
-            _watchers.TryRemove(new KeyValuePair<long, Running>(id, running));
         }
     }
 
@@ -169,7 +173,9 @@ internal sealed class WatchService : IDisposable
         catch (Exception failure)
             when (EtcdErrors.From(failure) is { StatusCode: not StatusCode.Unavailable } error)
         {
-            return new() { CancelReason = ReasonOf(error) };
+            // Clients only report the end with a compacted revision. They then read the current state.
+            var next = running.Watcher.Cursor.Revision + 1;
+            return new() { CancelReason = ReasonOf(error), CompactRevision = next + 1 };
         }
     }
 
@@ -179,7 +185,7 @@ internal sealed class WatchService : IDisposable
 
         running.Dispose();
         await running.Done;
-        if (running.HasSentEnd) return;
+        if (running.HasSentEnd || _failed.Task.IsCompleted) return;
 
         var header = _call.Header(_call.Backend.Member.Revision);
         await _responses.WriteAsync(

@@ -233,6 +233,7 @@ internal sealed class InboundGate(
         }
 
         _isSelection = selections == 1;
+        _isForwarded = _peerRefusal is null && !sender.IsEmpty && rules.IsForwarder(Origin!, sender[_origin!.Length..]);
         var verdict = CheckAccess(payload, required);
         return verdict is Verdict.Replace or Verdict.Deny ? ReplaceMessage(envelope, verdict) : verdict;
     }

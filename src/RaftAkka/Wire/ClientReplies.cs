@@ -84,7 +84,14 @@ internal static class ClientReplies
         Fields.Index(manifest, "the snapshot's index", proto.Index),
         Fields.Text(manifest, "the problem", proto.Problem));
 
-    public static IMessage ToProto(ServerStatus message) => new Proto.ServerStatus
+    public static IMessage ToProto(ServerStatus message)
+    {
+        var proto = WithoutEtcdUrl(message);
+        if (message.EtcdUrl is { } url) proto.EtcdUrl = url;   // Protobuf has no null.
+        return proto;
+    }
+
+    private static Proto.ServerStatus WithoutEtcdUrl(ServerStatus message) => new()
     {
         Server = message.Server.Value,
         Role = (Proto.ServerRole)message.Role,
@@ -100,7 +107,6 @@ internal static class ClientReplies
         Problems = { message.Problems.Take(WireLimits.ProblemsMax).Select(Fields.CutText) },
         Version = message.Version,
         Clients = message.Clients,
-        EtcdUrl = message.EtcdUrl,
         CommitDuration = int.CreateSaturating(message.CommitDuration.TotalMicroseconds),
         Progress = { message.Progress.Select(MemberMessages.ToProto) },
     };
@@ -121,7 +127,7 @@ internal static class ClientReplies
         Problems = Fields.Texts(manifest, "a problem", "problems", proto.Problems, WireLimits.ProblemsMax),
         Version = Fields.Text(manifest, "the version", proto.Version),
         Clients = Fields.Count(manifest, "the number of clients", proto.Clients),
-        EtcdUrl = Fields.Text(manifest, "the URL of the etcd endpoint", proto.EtcdUrl),
+        EtcdUrl = proto.HasEtcdUrl ? Fields.Text(manifest, "the URL of the etcd endpoint", proto.EtcdUrl) : null,
         CommitDuration = TimeSpan.FromMicroseconds(Fields.Count(manifest, "the commit duration", proto.CommitDuration)),
         Progress = MemberMessages.Progress(manifest, proto.Progress),
     };

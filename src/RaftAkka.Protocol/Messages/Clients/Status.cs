@@ -20,7 +20,7 @@ public sealed record AskStatus(ClusterId Cluster, GroupName Group) : IClusterReq
     public int Clients { get; init; }
 
     /// <summary>The URL of the etcd endpoint, which the <c>sessions</c> actor also sets. Not on the wire.</summary>
-    internal string EtcdUrl { get; init; } = "";
+    internal string? EtcdUrl { get; init; }
 }
 
 /// <summary>The status of a server.</summary>
@@ -79,8 +79,8 @@ public sealed record ServerStatus(
     /// </summary>
     public IReadOnlyList<string> Problems { get; init; } = [];
 
-    /// <summary>The URL of the server's etcd endpoint; empty if it has none.</summary>
-    internal string EtcdUrl { get; init; } = "";
+    /// <summary>The URL of the server's etcd endpoint; empty if it has none, null from an older release.</summary>
+    internal string? EtcdUrl { get; init; }
 }
 
 /// <summary>The state of a server's disk. The numbers are part of the wire format.</summary>

@@ -4,8 +4,8 @@ using static RaftAkka.Etcd.Tests.EtcdCaller;
 
 namespace RaftAkka.Etcd.Tests;
 
-[Collection(nameof(OneServer))]
-public sealed class EtcdLeaseTests(EndpointCluster cluster)
+[Collection(nameof(SharedEndpoint))]
+public sealed class EtcdLeaseAndLockTests(EndpointCluster cluster)
 {
     private readonly EtcdCaller _etcd = cluster.Connect();
 
