@@ -1,0 +1,73 @@
+#!/usr/bin/env bash
+# Runs programs that were written for etcd against three RaftAkka servers on loopback.
+#
+#   tests/etcd/run.sh [PART…]     default: all
+#
+#   clients        etcdctl, python3-etcd3 and curl, with and without TLS; make-mirror from etcd
+#   differential   the same random requests for etcd and for RaftAkka; REQUESTS of them, default 100000
+#   limits         large and slow callers of a server with a heap of 256 MiB
+#   kubernetes     kube-apiserver 1.34, with and without its watch cache
+#   failover       two kube-apiservers and kube-controller-manager, with 20 kills of the Raft leader
+#   patroni        Patroni with PostgreSQL
+#   quick          clients, and 2000 requests of differential
+#
+# It installs what is missing: Debian's packages, and with micromamba Kubernetes from conda-forge (600 MB) into
+# KUBERNETES. RAFTAKKA is the executable; by default it is built. KEEP=1 keeps the logs.
+set -eu -o pipefail
+here=$(cd "$(dirname "$0")" && pwd)
+root=$here/../..
+KUBERNETES=${KUBERNETES:-${XDG_CACHE_HOME:-$HOME/.cache}/raftakka/kubernetes-1.34}
+
+debian() {
+  local missing=() sudo=""
+  for package in "$@"; do
+    [ "$(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null)" = installed ] || missing+=("$package")
+  done
+  [ ${#missing[@]} != 0 ] || return 0
+  [ "$(id -u)" = 0 ] || sudo=sudo
+  $sudo apt-get update -qq
+  $sudo env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]}" >/dev/null
+}
+
+kubernetes() {
+  debian python3 openssl
+  if [ ! -x "$KUBERNETES/bin/kube-apiserver" ]; then
+    command -v micromamba >/dev/null || { echo "Install micromamba, which installs Kubernetes." >&2; return 1; }
+    micromamba create -y -q -p "$KUBERNETES" -c conda-forge kubernetes-server=1.34 kubernetes-client=1.34
+  fi
+  export KUBERNETES
+}
+
+# Debian's modules are for Debian's Python.
+python() { /usr/bin/python3 -B -u "$here/$1"; }
+
+differential() {
+  debian etcd-server
+  dotnet run -c Release ${BUILT:+--no-build} --project "$root/tests/RaftAkka.Etcd.Differential" -- --requests "$1" --seed 1
+}
+
+run() {
+  case $1 in
+    clients) debian etcd-client etcd-server python3-etcd3 curl && python clients.py ;;
+    differential) differential "${REQUESTS:-100000}" ;;
+    limits) debian python3-etcd3 && python limits.py ;;
+    kubernetes) kubernetes && python kube_checks.py ;;
+    failover) kubernetes && python kube_failover.py ;;
+    patroni) debian patroni python3-etcd python3-psycopg2 postgresql && python patroni_checks.py ;;
+    quick) run clients && differential 2000 ;;
+    *) echo "Unknown part '$1'. The parts are listed in $0." >&2; exit 2 ;;
+  esac
+}
+
+if [ -z "${RAFTAKKA:-}" ]; then
+  [ -n "${BUILT:-}" ] || dotnet build "$root/src/RaftAkka.Tool" -c Release --nologo -v q
+  export RAFTAKKA=$root/src/RaftAkka.Tool/bin/Release/net10.0/raftakka
+fi
+
+[ $# != 0 ] || set -- clients differential limits kubernetes failover patroni
+status=0
+for part in "$@"; do
+  echo "== $part"
+  run "$part" || { echo "== $part FAILED"; status=1; }
+done
+exit $status
