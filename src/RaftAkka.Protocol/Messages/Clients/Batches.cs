@@ -44,7 +44,7 @@ public sealed record SendCommands(long Batch, ReadOnlyMemory<byte> Payload) : IC
     internal const int UrgentInFlightMax = 2;
 
     /// <summary>Whether the commands may use the room that a busy server reserves for the renewals of leases.</summary>
-    public bool IsUrgent { get; init; }
+    internal bool IsUrgent { get; init; }
 
     /// <summary>
     /// The trace to which one of the commands belongs, as a W3C <c>traceparent</c>; empty if none is traced, or if the
