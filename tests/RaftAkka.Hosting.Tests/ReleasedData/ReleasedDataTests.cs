@@ -1,7 +1,6 @@
 using RaftAkka.Compatibility;
 using RaftAkka.KeyValue;
 using RaftAkka.Operations;
-using RaftAkka.Protocol;
 
 namespace RaftAkka.Hosting.Tests.ReleasedData;
 
