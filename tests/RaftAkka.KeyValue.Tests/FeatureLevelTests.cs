@@ -41,7 +41,10 @@ public sealed class FeatureLevelTests
             {
                 Then =
                 [
-                    new Operation.PutOperation("k"u8.ToArray(), default, default) { WithPrevious = true, KeepsValue = true, KeepsLease = true },
+                    new Operation.PutOperation("k"u8.ToArray(), default, default)
+                    {
+                        WithPrevious = true, KeepsValue = true, KeepsLease = true,
+                    },
                     Operation.Range(new RangeQuery("k") { Revision = 1 }),
                 ],
             },
