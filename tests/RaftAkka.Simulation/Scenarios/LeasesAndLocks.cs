@@ -4,7 +4,6 @@ using RaftAkka.KeyValue.Recipes;
 using RaftAkka.TestKit.Engine;
 using RaftAkka.TestKit.Users;
 using RaftAkka.TestKit.Worlds;
-using RaftAkka.Testing;
 
 namespace RaftAkka.Simulation.Scenarios;
 
