@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Globalization;
 using System.Net;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
@@ -83,6 +84,20 @@ public sealed class EverydayValueTests
     }
 
     [Fact]
+    public void Getters_that_create_nodes_or_fill_caches_do_not_change_the_digest()
+    {
+        var read = new Node { Tags = ["a"] };
+        Assert.Equal(1, read.Count);
+
+        Assert.Equal(Digest(new Node { Tags = ["a"] }), Digest(read));
+        Assert.NotEqual(Digest(new Node { Tags = ["b"] }), Digest(read));
+    }
+
+    [Fact]
+    public void An_instance_with_a_value_of_this_process_is_sent_with_that_value() =>
+        Assert.Contains("CHF", Encoding.UTF8.GetString(Request(Regional.Money)), StringComparison.Ordinal);
+
+    [Fact]
     public void The_culture_does_not_change_an_enum_without_a_name()
     {
         var value = ((DayOfWeek)(-1), double.NaN);
@@ -131,6 +146,38 @@ public sealed class EverydayValueTests
     private static class OnlyForClients
     {
         public static readonly Currency Local = new(new Uri("no address").Host);
+    }
+
+    private static class Regional
+    {
+        public static string Code { get; } = Configured.Code;
+
+        public static Currency Money { get; } = new(Code);
+    }
+
+    private static class Configured
+    {
+        public static string Code { get; set; } = "CHF";
+    }
+
+    private sealed class Node
+    {
+        private int _count;
+
+        public string[] Tags { get => field ??= []; set; }
+
+        public int Count
+        {
+            get
+            {
+                if (_count == 0) Recount();
+                return _count;
+            }
+        }
+
+        internal Node Left => field ??= new Node();
+
+        private void Recount() => _count = Tags.Length;
     }
 
     private sealed class Role

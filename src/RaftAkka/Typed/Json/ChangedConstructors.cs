@@ -37,10 +37,12 @@ internal static class ChangedConstructors
 
         contract.CreateObject = () => RuntimeHelpers.GetUninitializedObject(contract.Type);
         contract.OnDeserializing = null;
+        var notify = shape.HasIgnoredFields ? null : contract.OnDeserialized;   // Or Complete does it.
         contract.OnDeserialized = owner =>
         {
             shape.Construction.Complete(owner, read.GetOrCreateValue(owner));
             read.Remove(owner);
+            notify?.Invoke(owner);
         };
 
         Slot? MemberOf(JsonPropertyInfo of) => Array.Find(shape.Members, one => one.Json?.Name == of.Name);

@@ -150,7 +150,9 @@ internal sealed class MemberFinder(Shape shape)
             Json = JsonOf(field),
             IsAmbient = MethodBodies.SourcesOf(field, shape.Type).Exists(one => MethodBodies.IsAmbient(one)),
             LazyGetter = lazy is null ? null : lazy.GetValue,
-            IsCache = lazy is not null && !MethodBodies.UsesOnly(lazy, field),
+            IsCache = lazy is null
+                ? Array.Exists(_properties, one => MethodBodies.LeadsToWrite(one.GetMethod, field))
+                : !MethodBodies.UsesOnly(lazy, field),
         };
     }
 

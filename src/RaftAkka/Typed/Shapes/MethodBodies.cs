@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Collections;
 using System.Collections.Frozen;
 using System.Reflection;
 using System.Reflection.Emit;
@@ -37,11 +38,14 @@ internal static class MethodBodies
 
     /// <summary>Whether a getter fills its field from nothing else, as <c>_items ??= []</c> does.</summary>
     public static bool UsesOnly(PropertyInfo property, FieldInfo field) =>
-        UsesOf(property.GetMethod).TrueForAll(use => use.Member.HasSameMetadataDefinitionAs(field)
-            || use.Member.DeclaringType == typeof(StringComparer)
-            || (use.Member is ConstructorInfo made && !IsAmbient(made)
-                && made.GetParameters().All(
-                    one => one.ParameterType.IsMadeFrom(typeof(IEqualityComparer<>)))));
+        UsesOf(property.GetMethod).TrueForAll(
+            use => use.Member.HasSameMetadataDefinitionAs(field) || MakesEmptyCollection(use.Member));
+
+    /// <summary>Whether a method sets a field, itself or through the methods of the field's type.</summary>
+    public static bool LeadsToWrite(MethodBase? method, FieldInfo field, int depth = 0) =>
+        Writes(method, field) || (depth < CallDepthMax && UsesOf(method).Exists(use =>
+            use.Member is MethodInfo { IsStatic: false, IsPublic: false, IsSpecialName: false } called
+            && called.DeclaringType == field.DeclaringType && LeadsToWrite(called, field, depth + 1)));
 
     /// <summary>Whether a getter returns the object in a static field.</summary>
     public static bool ReturnsStatic(PropertyInfo property, Type owner) =>
@@ -75,7 +79,10 @@ internal static class MethodBodies
     }
 
     /// <summary>Whether a member reads a clock, random numbers, the host or a static variable.</summary>
-    public static bool IsAmbient(MemberInfo member, bool countsVariables = true, int depth = 0)
+    /// <param name="member">The member.</param>
+    /// <param name="counted">A type whose own static variables only count its instances.</param>
+    /// <param name="depth">The number of calls that lead to the member.</param>
+    public static bool IsAmbient(MemberInfo member, Type? counted = null, int depth = 0)
     {
         if (member.DeclaringType is not { } type || depth > CallDepthMax) return false;
         if (type.IsOfDotNet())
@@ -87,12 +94,18 @@ internal static class MethodBodies
 
             // The compiler keeps delegates and constants in types whose names start with '<'.
             FieldInfo { IsStatic: true } field when type.Name[0] != '<' =>
-                field.IsInitOnly ? SourcesOf(field, type).Exists(IsSo) : countsVariables,
+                field.IsInitOnly ? SourcesOf(field, type).Exists(IsSo) : !type.IsAssignableFrom(counted),
             _ => false,
         };
 
-        bool IsSo(MemberInfo used) => IsAmbient(used, countsVariables, depth + 1);
+        bool IsSo(MemberInfo used) => IsAmbient(used, counted, depth + 1);
     }
+
+    private static bool MakesEmptyCollection(MemberInfo member) => member.DeclaringType is { } type
+        && type.IsOfDotNet()
+        && (type == typeof(StringComparer) || member.Name is "Empty" or "get_Empty"
+            || (member is ConstructorInfo made && type.IsAssignableTo(typeof(IEnumerable))
+                && !made.GetParameters().Any(one => one.ParameterType.IsAssignableTo(typeof(IEnumerable)))));
 
     private static List<(MemberInfo Member, bool IsStore)> UsesOf(MethodBase? method)
     {

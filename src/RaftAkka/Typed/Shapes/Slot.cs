@@ -28,7 +28,7 @@ internal sealed class Slot(ShapeCatalog catalog, Type type)
     /// <summary>The getter that fills this field at its first call; null for ordinary fields.</summary>
     public Func<object, object?>? LazyGetter { get; init; }
 
-    /// <summary>Whether that getter computes the field from other data.</summary>
+    /// <summary>Whether a getter computes the field from other data.</summary>
     public bool IsCache { get; init; }
 
     public Type Type => type;

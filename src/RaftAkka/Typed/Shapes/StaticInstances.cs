@@ -25,7 +25,7 @@ internal static class StaticInstances
         // An ambient instance has another value on each server. A counter of instances does not.
         IEnumerable<FieldInfo> FieldsIn(Type owner) => owner.GetFields(Statics).Where(one =>
             one.IsInitOnly && !one.FieldType.IsOfDotNet() && one.FieldType.IsAssignableFrom(shape.Type)
-            && !MethodBodies.IsAmbient(one, countsVariables: false));
+            && !MethodBodies.IsAmbient(one, counted: shape.Type));
     }
 
     private static object? ValueOf(FieldInfo field)

@@ -46,6 +46,10 @@ internal sealed class ValueHash
                 .Select(one => $"{one.StoredName} {one.Type.Display()} {!one.IsCache}")
                 .Concat(shape.Type.IsEnum ? Enum.GetNames(shape.Type) : []);
 
+            // Static instances are stored by name, so their values belong to the program.
+            foreach (var (_, constant) in shape.Constants)
+                if (constant?.GetType() == shape.Type) sum += Of(constant, shape);
+
             // A new build of a converter may write other JSON for the same value.
             var converter = shape.Converter?.GetConverter(shape.Type).GetType().Module.ModuleVersionId;
             sum += Text($"{shape.Type.Display()} {converter} {string.Join(',', names)}");
