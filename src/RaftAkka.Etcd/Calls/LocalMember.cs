@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text;
 using Akka.Actor;
@@ -21,6 +22,8 @@ namespace RaftAkka.Etcd.Calls;
 /// </summary>
 internal sealed class LocalMember : IRaftClient, IDisposable
 {
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(50);
+
     private readonly RaftNodeSettings _settings;
     private readonly LocalGroup _group;
     private readonly ICanTell _server;
@@ -80,11 +83,18 @@ internal sealed class LocalMember : IRaftClient, IDisposable
         var payload = CommandBatch.Encode(
             new SessionId(0), new SequenceNumber(0), [new Command(new SequenceNumber(1), query)]);
         var queries = new ValidatedQueries(new SendQueries(Batch: 1, payload) { Consistency = consistency });
-        return await _server.Ask<object>(queries, timeout ?? _timeout, cancellationToken) switch
+        var limit = timeout ?? _timeout;
+        for (var began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began) < limit;)
         {
-            QueriesAnswered { Results: [{ Status: CommandStatus.Done } answer] } => answer.Result,
-            _ => throw (View.Leader is null ? EtcdErrors.NoLeader : EtcdErrors.TimedOut),
-        };
+            if (await _server.Ask<object>(queries, limit, cancellationToken)
+                is QueriesAnswered { Results: [{ Status: CommandStatus.Done } answer] })
+                return answer.Result;
+
+            // The server refuses queries while it recovers its log, and linearizable ones during an election.
+            await Task.Delay(RetryDelay, cancellationToken);
+        }
+
+        throw View.Leader is null ? EtcdErrors.NoLeader : EtcdErrors.TimedOut;
     }
 
     Task<ReadOnlyMemory<byte>> IRaftClient.ExecuteAsync(

@@ -89,7 +89,9 @@ internal sealed class ClusterService(Backend backend, string peerScheme)
 
         // Of this server's own state, because operators compare the answers of all endpoints.
         await StoreAsync(call);
-        var reads = Local.View.Leader is null ? ReadConsistency.Stale : ReadConsistency.Linearizable;
+        var reads = Local.Leaderless.IsCancellationRequested
+            ? ReadConsistency.Stale
+            : ReadConsistency.Linearizable;
         var (revision, hash, compacted) =
             await new EtcdStore(Local).HashAsync(Math.Max(0, request.Revision), reads, call.Aborted);
         return new HashKVResponse
