@@ -77,11 +77,14 @@ def nothing_is_lost_and_no_event_is_missed() -> str:
         writers = [threads.submit(write, writer) for writer in range(WRITERS)]
         try:
             kill_leaders()
-        finally:
             done.set()
-        for writer in writers:
-            writer.result()
-        apis[0].ask("POST", MAPS, config_map("end"))
+            for writer in writers:
+                writer.result()
+            apis[0].ask("POST", MAPS, config_map("end"))
+        except BaseException:
+            for api in apis:
+                stage.kill(api.process)   # It ends the threads, for which the pool would wait.
+            raise
         first, second = (watcher.result() for watcher in watchers)
 
     stored = {item["metadata"]["name"]: int(item["metadata"]["resourceVersion"])
