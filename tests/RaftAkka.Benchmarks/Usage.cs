@@ -13,7 +13,8 @@ internal static class Usage
           handshakes [SECONDS]           TLS handshakes with one node, and their CPU time (10 s)
           reads [SECONDS]                linearizable reads, likewise
           compare [--seconds N] [--repeats N] [--plot FILE] [--only NAME,NAME]
-                                         us, etcd and dotNext in turn; a table, and a plot (10 s, 3 repeats, compare.svg)
+                                         RaftAkka, etcd, dotNext and RaftAkka-etcd (our endpoint) in turn; a table, and a plot
+                                         (10 s, 3 repeats, compare.svg)
           scale [--seconds N] [--plot FILE] [--only servers,values,clients]
                                          writes by the number of servers, the size of values and the number of client
                                          systems; tables, and a plot (10 s for each point, scale.svg)

@@ -28,15 +28,16 @@ internal sealed class CompareRun(IReadOnlyList<PeerKind> peers, IReadOnlyList<Ca
     /// <summary>A row for each system and case, as Markdown.</summary>
     public static void Write(IReadOnlyList<Measured> measured, TextWriter output)
     {
-        output.WriteLine("| operation | in flight | system | per second (least to most) | p50 ms | p99 ms | CPU µs each | failed |");
-        output.WriteLine("|---|---:|---|---:|---:|---:|---:|---:|");
+        output.WriteLine(
+            "| operation | in flight | system | per second (least to most) | p50 ms | p99 ms | CPU µs each | of servers | failed |");
+        output.WriteLine("|---|---:|---|---:|---:|---:|---:|---:|---:|");
         foreach (var one in measured)
         {
             output.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
                 $"| {one.Case.Operation} | {one.Case.InFlight} | {one.System} "
                 + $"| {one.PerSecond.Median:N0} ({one.PerSecond.Least:N0} to {one.PerSecond.Most:N0}) "
-                + $"| {one.P50Ms.Median:F2} | {one.P99Ms.Median:F2} | {one.CpuMicros.Median:F1} "
+                + $"| {one.P50Ms.Median:F2} | {one.P99Ms.Median:F2} | {one.CpuMicros.Median:F1} | {one.ServerCpuMicros.Median:F1} "
                 + $"| {one.Failed:N0}{(one.IsIntact ? "" : ", WRITES LOST")} |"));
         }
     }

@@ -25,7 +25,7 @@ internal static class CompareVerb
     public static async Task RunAsync(Arguments arguments)
     {
         var only = arguments.Option("--only")?.Split(',');
-        PeerKind[] all = [RaftAkkaPeer.Kind, EtcdPeer.Kind, DotNextPeer.Kind];
+        PeerKind[] all = [RaftAkkaPeer.Kind, EtcdPeer.Kind, DotNextPeer.Kind, EtcdPeer.KindOfEndpoint];
         var peers = all.Where(kind => only?.Contains(kind.Name, StringComparer.OrdinalIgnoreCase) ?? true).ToList();
         if (peers.Contains(EtcdPeer.Kind) && !EtcdPeer.IsInstalled)
         {

@@ -35,6 +35,9 @@ internal sealed class Measured(string system, Case @case)
     public Spread P99Ms => Spread.Of(_runs.Select(run => run.Milliseconds(99)));
 
     public Spread CpuMicros => Spread.Of(_runs.Select(run => run.MicrosecondsEach(run.CpuOfAll) ?? double.NaN));
+
+    public Spread ServerCpuMicros =>
+        Spread.Of(_runs.Select(run => run.MicrosecondsEach(run.CpuOfAll - run.Cpu.Client) ?? double.NaN));
 }
 
 /// <summary>The median and the spread of some runs.</summary>

@@ -24,6 +24,7 @@ internal sealed class NodeFleet : IDisposable
     private readonly Places _places;
 
     private Config _client = Config.Empty;
+    private Func<int, string[]>? _options;
 
     private NodeFleet(string settings, Places places) => (_settings, _places) = (settings, places);
 
@@ -31,9 +32,10 @@ internal sealed class NodeFleet : IDisposable
 
     public int Count => _nodes.Count;
 
-    public static async Task<NodeFleet> StartAsync(int count, string settings = "", Places? places = null)
+    public static async Task<NodeFleet> StartAsync(
+        int count, string settings = "", Places? places = null, Func<int, string[]>? options = null)
     {
-        var fleet = new NodeFleet(settings, places ?? Places.Here);
+        var fleet = new NodeFleet(settings, places ?? Places.Here) { _options = options };
         try
         {
             await fleet.StartAllAsync(count);
@@ -102,7 +104,7 @@ internal sealed class NodeFleet : IDisposable
     public RaftClientSettings ClientSettings => new() { Cluster = new ClusterId("bench"), Seeds = Addresses };
 
     /// <summary>Starts one node and waits until it says that it is ready.</summary>
-    public Task StartNodeAsync(int node) => StartWithOptionsAsync(node, []);
+    public Task StartNodeAsync(int node) => StartWithOptionsAsync(node, _options?.Invoke(node) ?? []);
 
     /// <summary>The same with more options for <c>raftakka node</c>.</summary>
     public async Task StartWithOptionsAsync(int node, string[] options)

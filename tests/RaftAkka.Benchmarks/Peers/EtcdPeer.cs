@@ -3,17 +3,23 @@ using dotnet_etcd;
 using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
+using RaftAkka.Benchmarks.Fleet;
 using RaftAkka.Tool.Bench;
 using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Benchmarks.Peers;
 
-/// <summary>etcd as Debian packages it: three members, and ten connections to their leader.</summary>
+/// <summary>
+/// Three members with etcd's API, and ten connections to their leader: etcd as Debian packages it, or RaftAkka's endpoints.
+/// </summary>
 internal sealed class EtcdPeer : IPeer, IBenchTarget
 {
     public static readonly PeerKind Kind = new(
         "etcd", StartAsync,
         "three members of Debian's etcd-server, default settings; dotnet-etcd with ten connections to the leader");
+
+    public static readonly PeerKind KindOfEndpoint = new(
+        "RaftAkka-etcd", StartEndpointsAsync, "three 'raftakka node --etcd' processes, default settings; the same client as for etcd");
 
     private const int Members = 3;
     private const int Connections = 10;
@@ -23,10 +29,12 @@ internal sealed class EtcdPeer : IPeer, IBenchTarget
     private readonly List<Process> _members = [];
     private EtcdClient[] _clients = [];
     private int[] _ports = [];
+    private NodeFleet? _fleet;
 
-    public string Name => Kind.Name;
+    public string Name => (_fleet is null ? Kind : KindOfEndpoint).Name;
 
-    public IEnumerable<(string Name, int Process)> Processes => _members.Select((member, at) => ($"m{at + 1}", member.Id));
+    public IEnumerable<(string Name, int Process)> Processes =>
+        _fleet?.Processes ?? _members.Select((member, at) => ($"m{at + 1}", member.Id));
 
     public IBenchTarget Target => this;
 
@@ -34,13 +42,22 @@ internal sealed class EtcdPeer : IPeer, IBenchTarget
     public static bool IsInstalled =>
         (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Any(folder => File.Exists(Path.Combine(folder, "etcd")));
 
-    public static async Task<IPeer> StartAsync()
+    public static Task<IPeer> StartAsync() => StartAsync(peer =>
+    {
+        for (var member = 0; member < Members; member++) peer.StartMember(member, peer._ports);
+        return Task.CompletedTask;
+    });
+
+    private static Task<IPeer> StartEndpointsAsync() => StartAsync(async peer =>
+        peer._fleet = await NodeFleet.StartAsync(Members, options: node => ["--etcd", $"127.0.0.1:{peer._ports[node]}"]));
+
+    private static async Task<IPeer> StartAsync(Func<EtcdPeer, Task> startMembers)
     {
         var peer = new EtcdPeer();
         try
         {
             var ports = peer._ports = FreePorts.Find(2 * Members).ToArray();
-            for (var member = 0; member < Members; member++) peer.StartMember(member, ports);
+            await startMembers(peer);
             var leader = await LeaderAsync(ports[..Members]);
             peer._clients = [.. Enumerable.Range(0, Connections).Select(_ => Connect(leader))];
             return peer;
@@ -114,6 +131,7 @@ internal sealed class EtcdPeer : IPeer, IBenchTarget
     public async ValueTask DisposeAsync()
     {
         foreach (var client in _clients) client.Dispose();
+        _fleet?.Dispose();
         foreach (var member in _members)
         {
             if (!member.HasExited) member.Kill();
