@@ -17,7 +17,10 @@ public sealed class CreationIndexTests
         Repeat.Times(1000, at => _store.Put($"line/{at * 7919 % 1000}", "", lease));
         var before = new RangeQuery(Line)
         {
-            MaxCreateRevision = 499, SortBy = RangeSort.CreateRevision, Descending = true, Limit = 1,
+            MaxCreateRevision = 499,
+            SortBy = RangeSort.CreateRevision,
+            Descending = true,
+            Limit = 1,
         };
         var read = new Transaction { If = [Condition.Exists("line/0")], Then = [Operation.Range(before)] };
 
