@@ -8,7 +8,7 @@ internal sealed class WatchPair(ServerPair pair) : IDisposable
 {
     private readonly WatchRecorder _etcd = new(pair.Etcd);
     private readonly WatchRecorder _ours = new(pair.Ours);
-    private readonly List<OpenWatch> _open = [];
+    private readonly List<LiveWatch> _open = [];
 
     public int Count => _open.Count;
 
@@ -33,7 +33,7 @@ internal sealed class WatchPair(ServerPair pair) : IDisposable
         }
 
         var atCompaction = create.StartRevision == random.Compacted ? random.Compacted : 0;
-        _open.Add(new OpenWatch(id, create, random.KeyIn(create.Key, create.RangeEnd), atCompaction));
+        _open.Add(new LiveWatch(id, create, random.KeyIn(create.Key, create.RangeEnd), atCompaction));
     }
 
     /// <summary>Compares all events so far. A put and a delete in each range mark their end.</summary>
@@ -80,7 +80,7 @@ internal sealed class WatchPair(ServerPair pair) : IDisposable
     }
 
     // Of the compacted revision itself, etcd has lost the previous entries, and may have lost the deletes.
-    private static List<Event> Allowed(OpenWatch watch, List<Event> events)
+    private static List<Event> Allowed(LiveWatch watch, List<Event> events)
     {
         events.RemoveAll(
             it => it.Kv.ModRevision == watch.AtCompaction && it.Type == Event.Types.EventType.Delete);
@@ -104,5 +104,5 @@ internal sealed class WatchPair(ServerPair pair) : IDisposable
     /// <param name="Request">The request.</param>
     /// <param name="Key">A key in its range; null if no request has one.</param>
     /// <param name="AtCompaction">Its first revision, if that was the compacted one; otherwise 0.</param>
-    private sealed record OpenWatch(long Id, WatchCreateRequest Request, ByteString? Key, long AtCompaction);
+    private sealed record LiveWatch(long Id, WatchCreateRequest Request, ByteString? Key, long AtCompaction);
 }
