@@ -109,6 +109,6 @@ internal sealed class ConfiguredOptions(IEnumerable<RaftRegistration> registrati
         foreach (var group in groups.GetChildren())
             if (!registrations.Any(known => known.Name.Equals(group.Key, StringComparison.OrdinalIgnoreCase)))
                 yield return $"{group.Path} has no effect: the application calls neither AddRaft(\"{group.Key}\") nor "
-                    + $"AddRaftClient(\"{group.Key}\").";
+                    + $"AddRaftClient(\"{group.Key}\"). Beside them, a group of WithRaft takes its options from code or HOCON.";
     }
 }

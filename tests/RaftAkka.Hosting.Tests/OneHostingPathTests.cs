@@ -96,9 +96,30 @@ public sealed class OneHostingPathTests : HostedApplication
     }
 
     [Fact]
-    public async Task A_section_that_asks_for_TLS_is_never_ignored()
+    public async Task An_application_of_70fefb1_keeps_the_data_directory_of_its_file()
     {
-        using var host = Application("WithRaft", Server, ("Raft:NodeId", "7"), ("Raft:Tls:Enabled", "true"));
+        File.WriteAllText(PathOf("n1.conf"), "raft.data-directory = from-file");
+        using var host = Application("WithRaft", FromFile, ("Raft:DataDirectory", PathOf("own")));
+        await host.StartAsync();
+
+        await new KeyValueClient(ClientOf(host, "raft")).PutAsync("greeting", "hello");
+
+        Assert.Equal((true, false), (Directory.Exists(PathOf("from-file")), Directory.Exists(PathOf("own"))));
+        await host.StopAsync();
+
+        void FromFile(RaftOptions raft)
+        {
+            Server(raft);
+            (raft.DataDirectory, raft.ConfigFile) = ("", PathOf("n1.conf"));
+        }
+    }
+
+    [Theory]
+    [InlineData("Raft:Tls:Enabled", "true")]
+    [InlineData("Raft:ConfigFile", "tls.conf")]
+    public async Task A_section_that_may_ask_for_TLS_is_never_ignored(string key, string value)
+    {
+        using var host = Application("WithRaft", Server, ("Raft:NodeId", "7"), (key, value));
 
         var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => host.StartAsync());
 

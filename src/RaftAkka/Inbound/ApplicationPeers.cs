@@ -10,7 +10,7 @@ namespace RaftAkka.Inbound;
 /// </summary>
 internal sealed class ApplicationPeers
 {
-    // Beyond this number, every system counts as a peer of the application, which only costs memory.
+    // Beyond this number, every system counts as a peer of the application, as with Akka's transport.
     private const int PeersMax = 10_000;
 
     private readonly ConcurrentDictionary<Address, bool> _peers = [];

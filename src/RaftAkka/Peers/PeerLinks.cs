@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Remote;
@@ -37,6 +39,10 @@ internal sealed class PeerLinks(
     /// </summary>
     public static readonly TimeSpan DisconnectAfter = LostAfter + (Interval * 2);
 
+    // The groups of an actor system share its connections, so an answer to any of them shows that these work.
+    private static readonly ConditionalWeakTable<ActorSystem, ConcurrentDictionary<string, TimeSpan>> AnswersBySystem = [];
+
+    private readonly ConcurrentDictionary<string, TimeSpan> _answers = AnswersBySystem.GetOrCreateValue(Context.System);
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Dictionary<ServerId, Link> _links = [];
     private IReadOnlyList<MemberAddress> _members = settings.Members;
@@ -112,6 +118,7 @@ internal sealed class PeerLinks(
                 "raft {0}: {1} ({2}) answers again after {3:0} s.",
                 settings.Server, member.Server, member.Address, (Now - link.LastAnswer).TotalSeconds);
         (link.LastAnswer, link.IsLost, link.Reason) = (Now, false, null);
+        _answers[member.Address] = Now;
     }
 
     private MemberAddress? MemberAt(Address address) => _members.FirstOrDefault(
@@ -129,7 +136,8 @@ internal sealed class PeerLinks(
             if (member.Server == settings.Server) continue;
 
             var link = LinkOf(member.Server);
-            if (Now - link.LastAnswer >= DisconnectAfter && Now - link.LastDisconnect >= DisconnectAfter)
+            if (Now - link.LastAnswer >= DisconnectAfter && Now - link.LastDisconnect >= DisconnectAfter
+                && Now - _answers.GetValueOrDefault(member.Address) >= DisconnectAfter)
             {
                 link.LastDisconnect = Now;
                 disconnect(Context.System, MemberAddresses.ToAkka(member.Address, Context.System.Name));

@@ -95,6 +95,7 @@ public sealed class PeerLinksTests : StillTestKit
     public void The_connections_with_a_silent_server_are_closed_every_twenty_seconds()
     {
         var links = StartLinks(ActorRefs.Nobody);
+        StartLinks(ActorRefs.Nobody, Bea);   // Another group, whose server is missing in bea's system.
 
         Times(3, OnlyBeaAnswers);
         Assert.Empty(_disconnected);

@@ -82,7 +82,12 @@ public sealed class ApplicationTrafficTests() : Akka.TestKit.Xunit2.TestKit(
         events.ExpectMsg<DisassociatedEvent>(WaitMax);
 
         // Akka drops messages until it has a new connection.
-        await AwaitAssertAsync(() => echo.Ask<string>("again", TimeSpan.FromMilliseconds(200)), WaitMax);
+        var answers = CreateTestProbe(here);
+        await Testing.Within.Eventually("an answer arrives", () =>
+        {
+            echo.Tell("again", answers);
+            return answers.HasMessages;
+        });
         ExpectEndOf(await WatchedAsync(here));
         ExpectEndOf(before);
     }
