@@ -78,12 +78,12 @@ public sealed class RaftHealthTests : HostedApplication
         await host.StopAsync();
     }
 
-    // No snapshot can hold a lazy sequence.
-    private sealed class Numbers() : StateMachine<IEnumerable<int>, bool, bool>([])
+    // No snapshot can hold a query over another part of the state.
+    private sealed class Numbers() : StateMachine<(List<int> All, IEnumerable<int> Odd), bool, bool>(([1, 2], []))
     {
         public override bool Apply(bool command, CommandContext context)
         {
-            State = command ? State.Append(1) : [];
+            State = (State.All, command ? State.All.Where(int.IsOddInteger) : []);
             return command;
         }
     }
