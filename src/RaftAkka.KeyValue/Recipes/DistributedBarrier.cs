@@ -24,9 +24,9 @@ public sealed class DistributedBarrier
     /// <exception cref="HoldLostException">The caller has lost its place, for example while it was cut off.</exception>
     /// <exception cref="Client.RaftClientException">The cluster refused, or did not answer the first request in time.</exception>
     public Task<Hold> ArriveAsync(CancellationToken cancellationToken = default) =>
-        new Waiter(_store, _arrivals, AfterOutage.KeepPlace).RunAsync(WaitForGroupAsync, cancellationToken);
+        new Contender(_store, _arrivals, AfterOutage.KeepPlace).RunAsync(WaitForGroupAsync, cancellationToken);
 
-    private async Task<Hold> WaitForGroupAsync(Waiter waiter)
+    private async Task<Hold> WaitForGroupAsync(Contender waiter)
     {
         var hold = await waiter.EnterAsync(_arrivals, "").ConfigureAwait(false);
         while (true)

@@ -52,7 +52,7 @@ public sealed class DistributedQueue
     /// <exception cref="Client.RaftClientException">The cluster refused, or did not answer the first request in time.</exception>
     /// <exception cref="KeyValueRefusedException">The store is full, and the room for one consumer is in use. Try again later.</exception>
     public Task<QueueItem> TakeAsync(CancellationToken cancellationToken = default) =>
-        new Waiter(_store, _prefix, AfterOutage.StartAgain)
+        new Contender(_store, _prefix, AfterOutage.StartAgain)
             .RunAsync(waiter => WaitForItemAsync(waiter.Lease, waiter.Stop), cancellationToken);
 
     private async Task<QueueItem> WaitForItemAsync(KeptLease lease, CancellationToken stop)

@@ -19,7 +19,7 @@ internal sealed class WaitingLine(RecipeStore store, string prefix, string? riva
     private string Value => Permits?.ToString(CultureInfo.InvariantCulture) ?? "";
 
     public Task<Hold> AcquireAsync(string? value, CancellationToken cancellationToken) =>
-        new Waiter(store, prefix, AfterOutage.KeepOrRejoin).RunAsync(
+        new Contender(store, prefix, AfterOutage.KeepOrRejoin).RunAsync(
             async waiter =>
             {
                 var hold = await waiter.EnterAsync(prefix, value ?? Value).ConfigureAwait(false);
@@ -32,7 +32,7 @@ internal sealed class WaitingLine(RecipeStore store, string prefix, string? riva
             cancellationToken);
 
     public Task<Hold?> TryAcquireAsync(CancellationToken cancellationToken) =>
-        new Waiter(store, prefix, AfterOutage.Fail).RunAsync(
+        new Contender(store, prefix, AfterOutage.Fail).RunAsync(
             async waiter =>
             {
                 var hold = await waiter.EnterAsync(prefix, Value).ConfigureAwait(false);
@@ -41,7 +41,7 @@ internal sealed class WaitingLine(RecipeStore store, string prefix, string? riva
             cancellationToken);
 
     // The keys of which one has to go before the caller's turn; null if it is the caller's turn.
-    private async Task<(KeyRange Keys, long Revision)?> FindBlockersAsync(Waiter waiter, Hold hold)
+    private async Task<(KeyRange Keys, long Revision)?> FindBlockersAsync(Contender waiter, Hold hold)
     {
         var query = new RangeQuery(_rivals)
         {

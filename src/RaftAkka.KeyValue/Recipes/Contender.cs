@@ -3,7 +3,7 @@ using RaftAkka.KeyValue.Data;
 
 namespace RaftAkka.KeyValue.Recipes;
 
-/// <summary>What a <see cref="Waiter"/> does when the cluster did not answer.</summary>
+/// <summary>What a <see cref="Contender"/> does when the cluster did not answer.</summary>
 internal enum AfterOutage
 {
     /// <summary>It fails, because its caller does not want to wait.</summary>
@@ -26,7 +26,7 @@ internal enum AfterOutage
 /// <param name="store">The store.</param>
 /// <param name="prefix">The keys of the recipe, for errors.</param>
 /// <param name="afterOutage">Applies once the cluster has answered, so wrong settings fail the call.</param>
-internal sealed class Waiter(RecipeStore store, string prefix, AfterOutage afterOutage)
+internal sealed class Contender(RecipeStore store, string prefix, AfterOutage afterOutage)
 {
     private KeptLease? _lease;
 
@@ -37,7 +37,7 @@ internal sealed class Waiter(RecipeStore store, string prefix, AfterOutage after
     public CancellationToken Stop { get; private set; }
 
     /// <summary>Repeats an attempt until no outage interrupts it. Call it once.</summary>
-    public async Task<T> RunAsync<T>(Func<Waiter, Task<T>> attempt, CancellationToken cancellationToken)
+    public async Task<T> RunAsync<T>(Func<Contender, Task<T>> attempt, CancellationToken cancellationToken)
         where T : class?
     {
         ObjectDisposedException.ThrowIf(store.Disposed.IsCancellationRequested, store.Keeper);
@@ -78,7 +78,7 @@ internal sealed class Waiter(RecipeStore store, string prefix, AfterOutage after
         return (RangeResult)(await CallAsync(read, Stop).ConfigureAwait(false)).Results[0];
     }
 
-    private async Task<T> RepeatAsync<T>(Func<Waiter, Task<T>> attempt, CancellationToken end)
+    private async Task<T> RepeatAsync<T>(Func<Contender, Task<T>> attempt, CancellationToken end)
     {
         while (true)
         {
