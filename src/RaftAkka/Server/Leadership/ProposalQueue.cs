@@ -35,7 +35,7 @@ internal sealed class ProposalQueue(ServerContext server, DiskMonitor disk, Awai
     /// <summary>Why further proposals are refused as busy; null if they are accepted.</summary>
     public string? BusyReason => BusyReasonWith(reserve: 0);
 
-    /// <summary>The same for renewals of leases and for ticks, which must not depend on the load.</summary>
+    /// <summary>The same for renewals of leases, which must not depend on the load.</summary>
     public string? UrgentBusyReason => BusyReasonWith(server.Settings.UrgentReserveBytes);
 
     private long UncommittedBytes => _queuedBytes + awaited.Bytes;

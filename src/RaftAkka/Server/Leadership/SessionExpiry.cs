@@ -35,8 +35,9 @@ internal sealed class SessionExpiry(ServerContext server, Applier applier, Propo
         // Ticks of earlier leaders may not be applied yet. After this leader's first entry, all ticks are its own.
         if (!ReadRule.KnowsCommitted(server.State.Log.Terms, applier.AppliedIndex, server.State.Term)) return;
 
-        // Renewals of leases are refused, too. Those of sessions are kept for the next tick.
-        if (proposals.UrgentBusyReason is not null) return;
+        // Clients that cannot mark a renewal as urgent are refused now, so their leases must not age.
+        // The renewals of sessions are kept for the next tick.
+        if (proposals.BusyReason is not null) return;
 
         if (_clock.TakeDue(applier.Sessions) is { } tick) Propose(EntryKind.Clock, tick);
     }

@@ -116,16 +116,16 @@ public sealed class ClockTests : ServerStory
     }
 
     [Fact]
-    public void A_busy_leader_still_writes_the_time()
+    public void A_busy_leader_writes_no_time()
     {
         Settings = Settings with { UncommittedBytesMax = 2 };
         LeadsWithSessions(time: 70);
         Cora.Proposes(batch: 1);
-        Disk.CatchesUp();
+        Disk.Takes();
 
-        WaitInTouch(milliseconds: 1000);
+        WaitInTouch(milliseconds: 2000);
 
-        Assert.Equal(TimeSpan.FromSeconds(71), TickIn(Disk.Takes()).Time);
+        Disk.HearsNothing();
     }
 
     // Any client can name any session. Without this check, invented ones could use up the room for real renewals.
