@@ -99,7 +99,7 @@ internal sealed class Watchdog : IDisposable
         $"The watchdog for the command did not start, so nothing was run. {why.Trim()} Check that "
         + $"'{Environment.ProcessPath}' can start another process of itself.");
 
-    // False if somebody has killed the watchdog. This process still guards the program then.
+    // False if the watchdog was killed. This process still guards the program then.
     private bool Order(WatchdogOrder order, long number)
     {
         lock (_lock)
