@@ -9,7 +9,14 @@ public sealed class TheaterTests
     [Fact]
     public async Task The_sample_keeps_its_reservations_in_order_and_exits_with_0()
     {
-        using var sample = Process.Start(new ProcessStartInfo("dotnet", [typeof(Seats).Assembly.Location])
+        // This folder lacks the libraries that ASP.NET Core has, so the sample needs this project's runtime.
+        var own = Path.Combine(AppContext.BaseDirectory, "Manual");
+        string[] arguments =
+        [
+            "exec", "--runtimeconfig", $"{own}.runtimeconfig.json", "--depsfile", $"{own}.deps.json",
+            typeof(Seats).Assembly.Location,
+        ];
+        using var sample = Process.Start(new ProcessStartInfo("dotnet", arguments)
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
