@@ -6,7 +6,8 @@ namespace RaftAkka.Settings;
 internal static class ReferenceFiles
 {
     public static Config Default { get; } =
-        Load("RaftAkka.reference.conf").WithFallback(Load("RaftAkka.tls.conf")).WithFallback(Load("RaftAkka.etcd.conf"));
+        Load("RaftAkka.reference.conf").WithFallback(Load("RaftAkka.tls.conf"))
+            .WithFallback(Load("RaftAkka.etcd.conf"));
 
     public static Config Load(string resource) =>
         ConfigurationFactory.FromResource(resource, typeof(ReferenceFiles).Assembly);
