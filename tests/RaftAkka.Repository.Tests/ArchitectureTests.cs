@@ -14,6 +14,9 @@ public sealed class ArchitectureTests
         ["RaftAkka.Coordination"] = new(["RaftAkka.Hosting", "RaftAkka.KeyValue"], ["Akka.Coordination"]),
         ["RaftAkka.Etcd"] = new(["RaftAkka.Hosting", "RaftAkka.KeyValue"], ["Grpc.AspNetCore.Server", "Grpc.Tools"]),
         ["RaftAkka.Hosting"] = new(["RaftAkka"], ["Akka.Hosting", "Akka.Remote.Hosting"]),
+        ["RaftAkka.Persistence"] = new(
+            ["RaftAkka.Hosting"],
+            ["Akka.Persistence", "Akka.Persistence.Hosting", "Akka.Persistence.Query", "Akka.Streams", "RocksDB"]),
         ["RaftAkka.TestKit"] = new(["RaftAkka"], []),
         ["RaftAkka.Tool"] = new(
             ["RaftAkka.Etcd", "RaftAkka.Hosting", "RaftAkka.KeyValue"],
