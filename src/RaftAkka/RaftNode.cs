@@ -5,6 +5,7 @@ using RaftAkka.Dispatch;
 using RaftAkka.Machine;
 using RaftAkka.Peers;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Engines;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Server;
 using RaftAkka.Server.Messages;
@@ -75,6 +76,7 @@ public sealed class RaftNode : UntypedActor
         Publish(ClusterView.Empty with { Members = _members });
         HostedGroups.Of(Context.System).Add(_settings.Group.Value);
         var stateMachine = new Lazy<MachineFeatures>(() => new MachineFeatures(_parts.Machine()));
+        _snapshots.State = new StateStorage(() => stateMachine.Value.Disk is { } disk ? _parts.Engine(disk) : null);
         var log = Start(_parts.Log, "log");
         var snapshots = Start(SnapshotWriter.Props(_snapshots), "snapshots");
         _machine = Start(
@@ -122,7 +124,7 @@ public sealed class RaftNode : UntypedActor
     /// <inheritdoc/>
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(cause =>
     {
-        Fail(cause);
+        Fail(cause is StorageException storage ? StateErrors.Fatal(_settings.Server, storage) : cause);
         return Directive.Stop;
     });
 

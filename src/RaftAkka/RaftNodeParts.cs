@@ -3,6 +3,7 @@ using RaftAkka.Log;
 using RaftAkka.Machine;
 using RaftAkka.Peers;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Engines;
 using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Server.State;
 using RaftAkka.Sessions;
@@ -25,6 +26,10 @@ internal sealed record RaftNodeParts
 
     /// <summary>Creates the state machine.</summary>
     public required Func<IStateMachine> Machine { get; init; }
+
+    /// <summary>Creates the engine for a state machine on disk.</summary>
+    public Func<IDiskStateMachine, IStorageEngine> Engine { get; init; } =
+        _ => throw new NotSupportedException("this server has no place for a state machine on disk");
 
     /// <summary>Runs the state machine's long requests.</summary>
     public IMachineExecutor Executor { get; init; } = PoolExecutor.Instance;
@@ -68,6 +73,7 @@ internal sealed record RaftNodeParts
             () => ReadOnlyDisk.NamesIn(Path.Combine(settings.DataDirectory, SnapshotFileNames.Directory)).Any(SnapshotFileNames.IsAny)),
         Snapshots = () => new SnapshotStore(() => FileDisk.Below(settings.DataDirectory, SnapshotFileNames.Directory)),
         Machine = machine,
+        Engine = disk => disk.CreateEngine(Path.GetFullPath(Path.Combine(settings.DataDirectory, StateStorage.Directory))),
         Capacity = StoreCapacity.OfHeap(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes),
         Peers = system => new RemotePeers(system, settings.Group),
         Links = PeerLinks.Props(settings),

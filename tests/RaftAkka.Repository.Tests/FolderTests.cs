@@ -17,6 +17,7 @@ public sealed partial class FolderTests
             Sessions         : Entries .
             Membership       : .
             Entries          : .
+            Engines          : .
             .                :
             """,
         ["RaftAkka"] = """

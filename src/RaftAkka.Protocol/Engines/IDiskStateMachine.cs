@@ -9,7 +9,8 @@ namespace RaftAkka.Protocol.Engines;
 /// <remarks>
 /// The rules of <see cref="IStateMachine"/> hold, and the only I/O is through the state. Fields of the
 /// machine may only cache what the state contains. A <see cref="StorageException"/> stops this server alone,
-/// even if the machine catches it.
+/// even if a command catches it. Servers compare all keys and values, unless the machine is an
+/// <see cref="IStateDigest"/>, so every version of a program must write the same ones.
 /// </remarks>
 public interface IDiskStateMachine : IStateMachine
 {
@@ -33,7 +34,8 @@ public interface IDiskStateMachine : IStateMachine
     /// <summary>
     /// Called after a run of log entries, with or without commands. Write here what the commands have only
     /// changed in memory, because views, checkpoints and digests see the state alone. Each server ends its
-    /// runs at other entries, so the state must not depend on where they end.
+    /// runs at other entries, so the state must not depend on where they end. Also called right after
+    /// <see cref="Open"/>, with the last entry in that state.
     /// </summary>
     /// <param name="last">The last applied entry.</param>
     void EndBatch(EntryId last)

@@ -132,6 +132,7 @@ internal sealed class BackupDownload(BackupCall call, RaftClientSettings setting
     private void OnRefusedOpening(ClientRefused refused)
     {
         _lastRefusal = refused.Reason;
+        if (refused.IsWorking) _lastProgress = Now;
         if (refused.IsNotPermitted)
         {
             CloseFile();

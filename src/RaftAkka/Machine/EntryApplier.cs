@@ -11,7 +11,7 @@ namespace RaftAkka.Machine;
 /// Applies committed entries in order and each command once, and answers the waiting clients. It owns the
 /// replicated state beside the machine: the sessions and the configuration. It needs no actor context.
 /// </summary>
-internal sealed class EntryApplier(MachineFeatures features, IActorRef host)
+internal sealed class EntryApplier(MachineFeatures features, IActorRef host, StateOnDisk? disk = null)
 {
     private readonly IStateMachine _machine = features.Machine;
     private readonly MachineTime _clock = new(features.Timed);
@@ -36,7 +36,8 @@ internal sealed class EntryApplier(MachineFeatures features, IActorRef host)
     /// <summary>Whether applying the entries may take a millisecond or more.</summary>
     public bool IsLong(LogSlice entries)
     {
-        if (features.LongRequests is null || IsSuspended) return false;
+        if (IsSuspended) return false;
+        if (features.LongRequests is null || disk is not null) return disk is not null;
 
         // Without an enumerator, because this runs for every write.
         for (var i = 0; i < entries.Count; i++)
@@ -51,10 +52,11 @@ internal sealed class EntryApplier(MachineFeatures features, IActorRef host)
 
     public void Apply(ApplyEntries apply, IActorRef server)
     {
-        var (before, answered) = (Last.Index, 0);
+        var (before, answered, wantsSnapshot) = (Last.Index, 0, false);
         try
         {
-            if (!IsSuspended) ApplyAndAnswer(apply, ref answered);
+            if (!IsSuspended && disk is not null) wantsSnapshot = ApplyOnDisk(disk, apply, ref answered);
+            else if (!IsSuspended) ApplyAndAnswer(apply, ref answered);
         }
         catch (UnknownCommandException e)
         {
@@ -62,7 +64,7 @@ internal sealed class EntryApplier(MachineFeatures features, IActorRef host)
             Suspend(UserFailure.Printable(e).Message, server);
         }
 
-        if (Last.Index > before) server.Tell(new Applied(Last.Index, SessionsNow), host);
+        if (Last.Index > before) server.Tell(new Applied(Last.Index, SessionsNow, wantsSnapshot), host);
         if (answered == apply.Waiters.Count) return;
 
         Invariant.Holds(IsSuspended, "every waiting client waits for an entry that was applied");
@@ -83,6 +85,25 @@ internal sealed class EntryApplier(MachineFeatures features, IActorRef host)
     public void ResumeFrom(SnapshotHead head, SessionTable sessions) =>
         (Last, _configuration, Sessions, IsSuspended) = (head.Last, head.Configuration, sessions, false);
 
+    private bool ApplyOnDisk(StateOnDisk state, ApplyEntries apply, ref int answered)
+    {
+        lock (state.InUse)
+        {
+            var copy = state.Copy;
+            try
+            {
+                ApplyAndAnswer(apply, ref answered);
+                state.EndBatch(Last);
+                return state.IsImported || copy.WantsCheckpoint;
+            }
+            catch (Exception)
+            {
+                state.ThrowIfFailed();
+                throw;
+            }
+        }
+    }
+
     private void ApplyAndAnswer(ApplyEntries apply, ref int answered)
     {
         foreach (var entry in apply.Entries)
@@ -91,6 +112,7 @@ internal sealed class EntryApplier(MachineFeatures features, IActorRef host)
 
             var isAwaited = answered < apply.Waiters.Count && apply.Waiters[answered].Index == entry.Index;
             var results = Apply(entry, isAwaited);
+            disk?.ThrowIfFailed();
             Last = new EntryId(entry.Term, entry.Index);
             if (!isAwaited) continue;
 

@@ -1,4 +1,5 @@
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Machine;
 
@@ -31,6 +32,12 @@ internal sealed class MachineFeatures(IStateMachine machine)
     public IManagedStore? Store { get; } = Find<IManagedStore>(machine);
 
     public IStateDigest? Digest { get; } = Find<IStateDigest>(machine);
+
+    public IDiskStateMachine? Disk { get; } = Find<IDiskStateMachine>(machine);
+
+    /// <summary>How long a query takes.</summary>
+    public RequestCost CostOfQuery(ReadOnlySpan<byte> query) =>
+        Disk?.NeedsView(query) == true ? RequestCost.LongOnView : CostOf(query);
 
     /// <summary>How long a command or a query takes.</summary>
     public RequestCost CostOf(ReadOnlySpan<byte> request) =>

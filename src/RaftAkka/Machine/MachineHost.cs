@@ -16,6 +16,7 @@ namespace RaftAkka.Machine;
 internal sealed class MachineHost : UntypedActor
 {
     private readonly MachineGate _gate;
+    private readonly StateOnDisk? _disk;
     private readonly EntryApplier _applier;
     private readonly QueryRunner _queries;
     private readonly ViewReads _views;
@@ -30,14 +31,15 @@ internal sealed class MachineHost : UntypedActor
         var features = Create(create);
         var answers = new QueryAnswers(Self, snapshots.Server, NewFailureLog());
         _gate = new MachineGate(Self, executor, executor.SharesThreads(Context.Dispatcher));
-        _applier = new EntryApplier(features, Self);
-        _views = new ViewReads(features, Self, executor, answers);
+        _disk = features.Disk is { } disk ? new StateOnDisk(disk, features.Digest, snapshots.Store.State) : null;
+        _applier = new EntryApplier(features, Self, _disk);
+        _views = new ViewReads(features, Self, executor, answers, _disk);
         _subscriptions = new Subscriptions(features.Polling, Context, answers);
         _queries = new QueryRunner(features, Self, _gate, answers, _subscriptions, _views);
         _sweeper = new ViewSweeper(features.Views, Context, _gate, _subscriptions);
-        _taker = new SnapshotTaker(features.Machine, _applier, snapshots, NewFailureLog());
-        _loader = new SnapshotLoader(features.Machine, _applier, snapshots.Store, _gate, Context);
-        _digests = new DigestCaptures(features.Machine, features.Digest, Context);
+        _taker = new SnapshotTaker(features.Machine, _applier, snapshots, NewFailureLog(), _gate, _disk);
+        _loader = new SnapshotLoader(features.Machine, _applier, snapshots.Store, _gate, Context, _disk);
+        _digests = new DigestCaptures(features.Machine, _disk ?? features.Digest, Context);
     }
 
     public static Props Props(Func<IStateMachine> create, MachineSnapshots? snapshots = null) =>
@@ -74,6 +76,7 @@ internal sealed class MachineHost : UntypedActor
         {
             case RestoreEnded ended: _loader.OnEnded(ended); break;
             case MachineGate.WorkEnded ended: _gate.OnWorkEnded(ended); break;
+            case CheckpointEnded: _gate.Open(); break;
             case MachineGate.Resume: _gate.OnResume(Handle); break;
             case var _ when _gate.MustWait: _gate.Hold(message, Sender); break;
             default: Handle(message, Sender); break;
@@ -82,6 +85,9 @@ internal sealed class MachineHost : UntypedActor
 
     private void Handle(object message, IActorRef from)
     {
+        // These come after the recovery, which restores a snapshot first if there is one.
+        if (message is ApplyEntries or AnswerQueries or CaptureDigest) _disk?.EnsureOpen();
+
         switch (message)
         {
             case ApplyEntries apply: OnApplyEntries(apply, from); break;
@@ -95,6 +101,7 @@ internal sealed class MachineHost : UntypedActor
             case Terminated stopped: _subscriptions.OnSessionStopped(stopped.ActorRef); break;
             case SessionEvent activity: OnSessionEvent(activity, from); break;
             case CaptureSnapshot: OnCaptureSnapshot(from); break;
+            case StateFlushed flushed: _taker.OnFlushed(flushed); break;
             case SnapshotWritten or SnapshotNotWritten: _taker.OnEnded(message); break;
             case RestoreSnapshot restore: OnRestoreSnapshot(restore, from); break;
             case CaptureDigest capture: OnCaptureDigest(capture, from); break;

@@ -21,7 +21,8 @@ internal readonly record struct Waiter(LogIndex Index, IActorRef From, long Batc
 /// <summary>The machine has applied everything up to an index.</summary>
 /// <param name="Through">The index.</param>
 /// <param name="Sessions">The state of the sessions at this index.</param>
-internal sealed record Applied(LogIndex Through, SessionsNow Sessions = default);
+/// <param name="WantsSnapshot">Whether a machine on disk would gain from a checkpoint now.</param>
+internal sealed record Applied(LogIndex Through, SessionsNow Sessions = default, bool WantsSnapshot = false);
 
 /// <summary>
 /// The machine does not know a committed command, and applies nothing more: see <see cref="UnknownCommandException"/>.

@@ -1,6 +1,8 @@
+using System.Runtime.ExceptionServices;
 using System.Text;
 using Akka.Actor;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Engines;
 using RaftAkka.Protocol.Sessions;
 using RaftAkka.Telemetry;
 using RaftAkka.UserCode;
@@ -77,6 +79,9 @@ internal sealed class QueryAnswers(IActorRef host, ServerId server, MachineFailu
     /// <summary>Logs the exception of a query, and returns the client's result.</summary>
     public CommandResult Failed(SequenceNumber query, Exception cause)
     {
+        // The fault of this server and not of the query: the node stops, and the client asks another server.
+        if (cause is StorageException) ExceptionDispatchInfo.Throw(cause);
+
         var why = UserFailure.Describe(cause);
         lock (_logging)
             failures.Warn(

@@ -77,10 +77,10 @@ internal sealed class QueryRunner(
     private RequestCost CostOf(IReadOnlyList<Command> queries)
     {
         var highest = RequestCost.Short;
-        if (features.Views is null && !gate.SharesThreads) return highest;
+        if (features.Views is null && features.Disk is null && !gate.SharesThreads) return highest;
 
         for (var i = 0; i < queries.Count; i++)
-            if (features.CostOf(queries[i].Body.Span) is var cost && cost > highest) highest = cost;
+            if (features.CostOfQuery(queries[i].Body.Span) is var cost && cost > highest) highest = cost;
         return highest;
     }
 }

@@ -1,5 +1,7 @@
+using System.Runtime.ExceptionServices;
 using Akka.Actor;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Engines;
 using RaftAkka.Snapshots;
 
 namespace RaftAkka.Machine;
@@ -9,7 +11,8 @@ namespace RaftAkka.Machine;
 /// disk, so a <see cref="SnapshotRestorer"/> does it on its own thread, behind the closed gate.
 /// </summary>
 internal sealed class SnapshotLoader(
-    IStateMachine machine, EntryApplier applier, SnapshotStore store, MachineGate gate, IActorContext host)
+    IStateMachine machine, EntryApplier applier, SnapshotStore store, MachineGate gate, IActorContext host,
+    StateOnDisk? disk)
 {
     private (StoredSnapshot Snapshot, IActorRef Server)? _restoring;
 
@@ -19,13 +22,15 @@ internal sealed class SnapshotLoader(
 
         _restoring = (snapshot, server);
         gate.Close();
-        host.ActorOf(SnapshotRestorer.Props(store, machine)).Tell(new LoadSnapshot(snapshot));
+        host.ActorOf(SnapshotRestorer.Props(store, machine, disk)).Tell(new LoadSnapshot(snapshot));
     }
 
     public void OnEnded(RestoreEnded ended)
     {
         var (snapshot, server) = _restoring!.Value;
         _restoring = null;
+        if (ended.Failure is OperationCanceledException && store.State.IsStopping) return;
+        if (ended.Failure is StorageException storage) ExceptionDispatchInfo.Throw(storage);
         if (ended.Failure is { } failure) throw new UnrestorableSnapshotException(snapshot, failure);
 
         var (head, sessions) = ended.Restored!.Value;

@@ -14,14 +14,14 @@ namespace RaftAkka.Machine;
 /// Restores one snapshot on its own thread, and reports the result to its parent. Nothing else uses the
 /// machine meanwhile.
 /// </summary>
-internal sealed class SnapshotRestorer(SnapshotStore store, IStateMachine machine) : UntypedActor
+internal sealed class SnapshotRestorer(SnapshotStore store, IStateMachine machine, StateOnDisk? disk) : UntypedActor
 {
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private ICancelable _retry = Cancelable.CreateCanceled();
     private bool _lacksResources;
 
-    public static Props Props(SnapshotStore store, IStateMachine machine) =>
-        Akka.Actor.Props.Create(() => new SnapshotRestorer(store, machine)).WithDispatcher(SnapshotWriter.Dispatcher);
+    public static Props Props(SnapshotStore store, IStateMachine machine, StateOnDisk? disk) =>
+        Akka.Actor.Props.Create(() => new SnapshotRestorer(store, machine, disk)).WithDispatcher(SnapshotWriter.Dispatcher);
 
     protected override void PostStop() => _retry.Cancel();
 
@@ -53,7 +53,10 @@ internal sealed class SnapshotRestorer(SnapshotStore store, IStateMachine machin
             using var file = store.Read(snapshot);
             var sessions = SessionTable.Restore(file.Open(SnapshotSection.Sessions));
             isChanging = true;
-            machine.Restore(file.Open(SnapshotSection.Machine));
+            var state = file.Open(SnapshotSection.Machine);
+            if (disk is not null) disk.Load(file.Head, state);
+            else if (file.Head.CheckpointBytes is null) machine.Restore(state);
+            else throw StateErrors.NoEngine();
             file.Finish();
             return new RestoreEnded((file.Head, sessions), Failure: null);
         }

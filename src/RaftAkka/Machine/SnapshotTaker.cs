@@ -8,10 +8,11 @@ namespace RaftAkka.Machine;
 
 /// <summary>
 /// Takes snapshots: the state is captured between two commands, and another actor writes it while commands
-/// continue.
+/// continue. For a machine on disk, that actor flushes the state first, and commands wait only for the checkpoint.
 /// </summary>
 internal sealed class SnapshotTaker(
-    IStateMachine machine, EntryApplier applier, MachineSnapshots snapshots, MachineFailureLog failures)
+    IStateMachine machine, EntryApplier applier, MachineSnapshots snapshots, MachineFailureLog failures,
+    MachineGate gate, StateOnDisk? disk)
 {
     private IActorRef? _waiting;
 
@@ -32,15 +33,35 @@ internal sealed class SnapshotTaker(
             return;
         }
 
+        if (disk is not null)
+        {
+            _waiting = server;
+            snapshots.Writer.Tell(new FlushState(disk.Copy));
+            return;
+        }
+
         if (Capture(server) is not { } state) return;
 
         _waiting = server;
         snapshots.Writer.Tell(new WriteSnapshot(applier.Head, applier.Sessions.Capture(), state));
     }
 
+    public void OnFlushed(StateFlushed flushed)
+    {
+        if (applier.IsSuspended || flushed.Copy != disk!.Copy)
+        {
+            OnEnded(new SnapshotNotWritten("the state was suspended or replaced meanwhile; try again", WasTried: false));
+            return;
+        }
+
+        gate.Close();
+        snapshots.Writer.Tell(new WriteCheckpoint(applier.Head, applier.Sessions.Capture(), flushed.Copy));
+    }
+
     /// <summary>Passes the writer's answer on to the server.</summary>
     public void OnEnded(object outcome)
     {
+        if (outcome is SnapshotWritten written) disk?.OnCheckpoint(written.Snapshot.Last.Index);
         _waiting?.Tell(outcome);
         _waiting = null;
     }

@@ -1,5 +1,6 @@
 using System.Runtime.ExceptionServices;
 using Akka.Actor;
+using RaftAkka.Protocol.Engines;
 using RaftAkka.Protocol.Sessions;
 
 namespace RaftAkka.Machine;
@@ -9,7 +10,7 @@ namespace RaftAkka.Machine;
 /// so waiting queries keep no old state in memory.
 /// </summary>
 internal sealed class ViewReads(
-    MachineFeatures features, IActorRef host, IMachineExecutor executor, QueryAnswers answers)
+    MachineFeatures features, IActorRef host, IMachineExecutor executor, QueryAnswers answers, StateOnDisk? disk)
 {
     private readonly Queue<(OpenRead Open, IReadOnlyList<Command> Queries)> _waiting = new();
     private int _running;
@@ -26,9 +27,10 @@ internal sealed class ViewReads(
         while (_running < executor.ReadersMax && _waiting.Count > 0 && !answers.MustPause())
         {
             var (open, queries) = _waiting.Dequeue();
-            var captured = Capture(queries);
+            var view = disk?.Copy.OpenView();
+            var captured = Capture(queries, view);
             _running++;
-            executor.Run(() => Read(open, queries, captured));
+            executor.Run(() => Read(open, queries, captured, view));
         }
     }
 
@@ -48,19 +50,20 @@ internal sealed class ViewReads(
     }
 
     // The short queries of the batch are answered here, so that the whole batch sees one state.
-    private Queue<Func<ReadOnlyMemory<byte>>> Capture(IReadOnlyList<Command> queries)
+    private Queue<Func<ReadOnlyMemory<byte>>> Capture(IReadOnlyList<Command> queries, IStateView? view)
     {
         var (captured, bytes) = (new Queue<Func<ReadOnlyMemory<byte>>>(), 0L);
         for (var i = 0; i < queries.Count && bytes <= AnswerQuota.SharedMessageBytesMax; i++)
-            captured.Enqueue(Capture(queries[i].Body, ref bytes));
+            captured.Enqueue(Capture(queries[i].Body, view, ref bytes));
         return captured;
     }
 
-    private Func<ReadOnlyMemory<byte>> Capture(ReadOnlyMemory<byte> query, ref long bytes)
+    private Func<ReadOnlyMemory<byte>> Capture(ReadOnlyMemory<byte> query, IStateView? view, ref long bytes)
     {
         try
         {
-            if (features.CostOf(query.Span) == RequestCost.LongOnView) return features.Views!.Capture(query);
+            if (features.CostOfQuery(query.Span) == RequestCost.LongOnView)
+                return view is null ? features.Views!.Capture(query) : () => disk!.Machine.Query(query, view);
 
             var answer = features.Machine.Query(query);
             bytes += answer.Length;
@@ -77,12 +80,13 @@ internal sealed class ViewReads(
     }
 
     private void Read(
-        OpenRead open, IReadOnlyList<Command> queries, Queue<Func<ReadOnlyMemory<byte>>> captured)
+        OpenRead open, IReadOnlyList<Command> queries, Queue<Func<ReadOnlyMemory<byte>>> captured,
+        IStateView? view)
     {
         ExceptionDispatchInfo? failure = null;
         try
         {
-            answers.Answer(open, [.. queries.Take(captured.Count)], _ => captured.Dequeue()());
+            using (view) answers.Answer(open, [.. queries.Take(captured.Count)], _ => captured.Dequeue()());
         }
         catch (Exception e)
         {

@@ -39,6 +39,11 @@ internal sealed class Backup
         var header = SnapshotFileHeader.Read(file, new SnapshotFileErrors(reader, place.Location, name));
         var source = reader with { Cluster = header.Cluster, Group = header.Group };
         var snapshot = IncomingSnapshot.Verify(file, source, new SnapshotFileErrors(source, place.Location, name));
+        if (snapshot.IsCheckpoint)
+            throw new UnusableLogException(
+                $"{name} in {place.Location} is not a backup: it only names a checkpoint in its server's subdirectory "
+                + $"'{StateStorage.Directory}'. Take a backup with 'raftakka backup', if need be after 'raftakka recover'.");
+
         return new Backup(place, name, source, snapshot);
     }
 

@@ -89,7 +89,7 @@ internal sealed record SegmentReport(string Name, long Bytes, EntryId? First, En
 
 /// <summary>A complete snapshot.</summary>
 /// <param name="Name">The file.</param>
-/// <param name="Bytes">The file's length.</param>
+/// <param name="Bytes">The file's length, with its checkpoint's if it has one.</param>
 /// <param name="Last">The last entry that the snapshot includes, according to its name.</param>
 /// <param name="IsValid">Whether the file is undamaged.</param>
 internal sealed record SnapshotReport(string Name, long Bytes, EntryId Last, bool IsValid);

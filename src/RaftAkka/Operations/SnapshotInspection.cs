@@ -50,14 +50,16 @@ internal sealed class SnapshotInspection(IDisk? disk, LogIdentity? identity)
     private void Verify(string name, EntryId last)
     {
         using var file = disk!.Open(name);
-        var isSound = false;
+        var (isSound, bytes) = (false, file.Length);
         try
         {
             var owner = identity ?? OwnerOf(file, name);
             var verified = IncomingSnapshot.Verify(file, owner, ErrorsOf(owner, name));
             isSound = verified.Last == last;
             if (!isSound) AddDamage($"{name}: it is the snapshot of {verified.Last}. The file was renamed.", advice: "");
-            else if (NewestValid == EntryId.Zero) (NewestValid, NewestConfiguration) = (last, verified.Head.Configuration);
+            else if (verified.IsCheckpoint) isSound = HasCheckpoint(name, verified, owner);
+            bytes = verified.TotalBytes;
+            if (isSound && NewestValid == EntryId.Zero) (NewestValid, NewestConfiguration) = (last, verified.Head.Configuration);
         }
         catch (DamagedSnapshotException e)
         {
@@ -74,7 +76,28 @@ internal sealed class SnapshotInspection(IDisk? disk, LogIdentity? identity)
                 + $"log are sufficient. {e.Advice}");
         }
 
-        _snapshots.Insert(0, new SnapshotReport(name, file.Length, last, isSound));
+        _snapshots.Insert(0, new SnapshotReport(name, bytes, last, isSound));
+    }
+
+    // Only the engine can read the files. 'raftakka verify' has it read all of them.
+    private bool HasCheckpoint(string name, StoredSnapshot snapshot, LogIdentity owner)
+    {
+        using var reader = new SnapshotFileReader(disk!.Open(name), owner, snapshot, ErrorsOf(owner, name));
+        var directory = Path.Combine(Path.GetDirectoryName(disk.Location)!, StateStorage.Directory);
+        foreach (var (path, bytes) in CheckpointManifest.Read(reader.Open(SnapshotSection.Machine)).Files)
+        {
+            var file = new FileInfo(Path.Combine(directory, path));
+            if (file.Exists && file.Length == bytes) continue;
+
+            AddDamage(
+                $"{name}: its checkpoint needs {file.FullName} with {bytes} bytes, but the file "
+                + (file.Exists ? $"has {file.Length}." : "is missing."),
+                $"\nA node does not start. Put the subdirectory '{StateStorage.Directory}' back, or remove the server from "
+                + "the cluster and add it again under a new server id.");
+            return false;
+        }
+
+        return true;
     }
 
     private void AddDamage(string facts, string advice)

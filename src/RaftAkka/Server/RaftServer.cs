@@ -172,7 +172,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
                 _role.OnLogWritten();
                 return true;
             case Applied applied:
-                snapshots.OnApplied(applier.OnApplied(applied));
+                snapshots.OnApplied(applier.OnApplied(applied), applied.WantsSnapshot);
                 applier.Dispatch();
                 return true;
             case MachineSuspended suspended: applier.OnSuspended(suspended); return true;
@@ -190,7 +190,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
                 return true;
             case LogHasSpace: disk.OnSpace(); return true;
             case SnapshotWritten written:
-                snapshots.OnWritten(written.Snapshot, _role.LogNeededAfter);
+                snapshots.OnWritten(written.Snapshot, _role.LogNeededAfter, _role.IsMeasuringSnapshot);
                 _role.OnCompacted();
                 snapshots.Prune(_role.SnapshotsInUse);
                 return true;
@@ -206,7 +206,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
                 _role.OnSnapshotNotSent(failed);
                 return true;
             // For an earlier role.
-            case RoleTimer or SelfTick or ChunkReceived or SessionEvent or SessionConfirmed: return true;
+            case RoleTimer or SelfTick or ChunkReceived or SessionEvent or SessionConfirmed or SnapshotMeasured: return true;
             default: return false;
         }
     }

@@ -26,7 +26,7 @@ internal sealed class ServerReading(RoleContext context, Func<Role> role) : IObs
             CommitIndex = state.CommitIndex.Value,
             AppliedIndex = context.Applier.AppliedIndex.Value,
             Sessions = context.Applier.Sessions.Count,
-            SnapshotBytes = context.Snapshots.Newest?.Bytes ?? 0,
+            SnapshotBytes = context.Snapshots.Newest?.TotalBytes ?? 0,
             HasDiverged = context.Replica.State is ReplicaState.Differs or ReplicaState.Outvoted,
             ComparedIndex = context.Replica.ComparedIndex.Value,
             Store = store?.Usage,

@@ -31,7 +31,7 @@ internal sealed class BackupSender : UntypedActor
     private readonly IActorRef _client;
     private readonly int _chunkBytes;
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private SnapshotFileReader? _file;
+    private IOutgoingSnapshot? _file;
     private uint _checksum;
     private long _checksummed;   // The number of bytes included in the checksum.
     private long _acknowledged;
@@ -80,46 +80,71 @@ internal sealed class BackupSender : UntypedActor
         }
     }
 
-    private void Sending(SnapshotFileReader file, object message)
+    private void Measuring(StoredSnapshot stored, object message)
     {
         switch (message)
         {
-            case ContinueBackup next when IsFromClient: OnContinue(file, next); break;
+            case MeasureMore: Measure(stored); break;
+            case AnnounceAgain:
+                _lastProgress = Now;
+                _client.Tell(new ClientRefused(_id, $"{_id} is measuring its state", false) { IsWorking = true }, Self);
+                break;
+            default: OnReceive(message); break;
+        }
+    }
+
+    private void Sending(StoredSnapshot stored, StoredSnapshot sent, object message)
+    {
+        switch (message)
+        {
+            case ContinueBackup next when IsFromClient: OnContinue(stored, sent, next); break;
             case DisconnectClient when IsFromClient: Context.Stop(Self); break;
-            case AnnounceAgain: Announce(file.Snapshot); break;   // The first announcement was lost.
+            case AnnounceAgain: Announce(sent); break;   // The first announcement was lost.
             case CheckIdle: OnCheckIdle(); break;
             default: Unhandled(message); break;
         }
     }
 
-    private void OnSnapshot(StoredSnapshot snapshot)
+    private void OnSnapshot(StoredSnapshot stored)
     {
+        Become(message => Measuring(stored, message));
+        Measure(stored);
+    }
+
+    private void Measure(StoredSnapshot stored)
+    {
+        StoredSnapshot? sent;
         try
         {
-            _file = _store.Read(snapshot);
+            sent = (_file ??= _store.Export(stored)).Measure();
         }
-        catch (DiskException e)
+        catch (Exception e) when (e is DiskException or OperationCanceledException)
         {
-            RefuseFile(snapshot, $"the {snapshot} cannot be opened: {e.Message}");
+            RefuseFile(stored, $"the {stored} cannot be opened: {e.Message}");
             return;
         }
 
-        var file = _file;
-        Become(message => Sending(file, message));
+        if (sent is null)
+        {
+            Self.Tell(MeasureMore.Instance);
+            return;
+        }
+
+        Become(message => Sending(stored, sent, message));
         _lastProgress = Now;
-        _log.Info(LogId.BackupStarted, "sending the {0} as a backup to {1}", snapshot, _client.Path);
-        Announce(snapshot);
+        _log.Info(LogId.BackupStarted, "sending the {0} as a backup to {1}", sent, _client.Path);
+        Announce(sent);
     }
 
     private void Announce(StoredSnapshot snapshot) =>
         _client.Tell(new BackupOpened(_id, snapshot.Last, snapshot.Bytes, snapshot.Checksum), Self);
 
-    private void OnContinue(SnapshotFileReader file, ContinueBackup next)
+    private void OnContinue(StoredSnapshot stored, StoredSnapshot sent, ContinueBackup next)
     {
         if (next.Offset < _acknowledged || next.Offset > _next) return;   // Late or invalid.
 
         if (next.Offset > _acknowledged) _lastProgress = Now;   // A repetition could otherwise keep the snapshot for ever.
-        if (next.Offset == file.Snapshot.Bytes)
+        if (next.Offset == sent.Bytes)
         {
             Context.Stop(Self);
             return;
@@ -128,8 +153,8 @@ internal sealed class BackupSender : UntypedActor
         if (next.Offset == _acknowledged && _next > _acknowledged && !TryRewind()) return;
 
         _acknowledged = next.Offset;
-        while (_next < file.Snapshot.Bytes && _next - _acknowledged < WindowChunks * (long)_chunkBytes)
-            if (!TrySendNext(file)) return;
+        while (_next < sent.Bytes && _next - _acknowledged < WindowChunks * (long)_chunkBytes)
+            if (!TrySendNext(stored, sent)) return;
     }
 
     private bool TryRewind()
@@ -139,23 +164,23 @@ internal sealed class BackupSender : UntypedActor
         return true;
     }
 
-    private bool TrySendNext(SnapshotFileReader file)
+    private bool TrySendNext(StoredSnapshot stored, StoredSnapshot sent)
     {
-        var chunk = new byte[(int)Math.Min(_chunkBytes, file.Snapshot.Bytes - _next)];
+        var chunk = new byte[(int)Math.Min(_chunkBytes, sent.Bytes - _next)];
         try
         {
-            file.ReadExactly(_next, chunk);
+            _file!.ReadExactly(_next, chunk);
         }
-        catch (DiskException e)
+        catch (Exception e) when (e is DiskException or OperationCanceledException)
         {
-            RefuseFile(file.Snapshot, $"the {file.Snapshot} cannot be read: {e.Message}");
+            RefuseFile(stored, $"the {stored} cannot be read: {e.Message}");
             return false;
         }
 
         // The client also verifies the file, but cannot tell on which disk it was damaged.
-        if (!IsSoundSoFar(file.Snapshot, chunk))
+        if (!IsSoundSoFar(sent, chunk))
         {
-            RefuseFile(file.Snapshot, $"the {file.Snapshot} is damaged on its disk");
+            RefuseFile(stored, $"the {stored} is damaged on its disk");
             return false;
         }
 

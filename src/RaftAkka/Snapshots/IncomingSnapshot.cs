@@ -120,6 +120,8 @@ internal sealed class IncomingSnapshot : IDisposable
     // configuration, the snapshot comes from a cluster that has only ever had the members in its settings.
     private static void Check(SnapshotHead head, Configuration? known)
     {
+        if (head.CheckpointBytes is not null)
+            throw new UnusableLogException("it does not contain the state, but names a checkpoint of its sender");
         if (head.Configuration.IsEmpty && known is null) return;
         if (!ConfigurationCodec.TryDecode(head.Configuration.Span, out var members) || members.IsEmpty)
             throw new UnusableLogException("it does not contain the members of the cluster");

@@ -12,7 +12,7 @@ internal sealed class SnapshotFileErrors(LogIdentity identity, string location, 
 
     public UnusableLogException UnknownVersion(uint version) => new(
         $"{Node}: snapshot {file} in {location} has format version {version}; "
-        + $"this program supports version {SnapshotFileHeader.Version}.\n"
+        + $"this program supports versions up to {SnapshotFileHeader.CheckpointVersion}.\n"
         + "The node does not use the snapshot, and has changed nothing. Start the program version that wrote the snapshot, "
         + "or a newer one.");
 

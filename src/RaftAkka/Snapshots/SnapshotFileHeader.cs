@@ -7,14 +7,15 @@ using RaftAkka.Protocol.Entries;
 namespace RaftAkka.Snapshots;
 
 /// <summary>
-/// A snapshot file, version 1. The first 192 bytes, and in them magic, version and checksum, have the same
+/// A snapshot file. In version 2, the section of the state machine is a <see cref="CheckpointManifest"/>; such a
+/// file never leaves its server. The first 192 bytes, and in them magic, version and checksum, have the same
 /// offsets in every version, so that an unknown version can be distinguished from damage. The file contains
 /// no server id, because it is sent to other servers.
 /// All numbers are little-endian:
 /// <code>
 /// header
 /// offset  0  8    "RaftSnap"
-///         8  u32  version of the file format, 1
+///         8  u32  version of the file format: 2 with a checkpoint, otherwise 1
 ///        12  u32  CRC-32C of everything else in the first 192 bytes: 0..11 and 16..191
 ///        16  i64  term of the last entry in the snapshot
 ///        24  i64  index of that entry
@@ -22,7 +23,8 @@ namespace RaftAkka.Snapshots;
 ///        36  u32  CRC-32C of the configuration
 ///        40  u8   length of the cluster's name, then the name (64 bytes, filled with zeros)
 ///       105  u8   the same for the group
-///       170       zeros
+///       170  i64  size of the checkpoint
+///       178       zeros
 ///       192       the configuration
 ///
 /// blocks, first those of the sessions, then those of the state machine; each
@@ -40,9 +42,11 @@ namespace RaftAkka.Snapshots;
 internal sealed record SnapshotFileHeader(ClusterId Cluster, GroupName Group, SnapshotHead Head)
 {
     public const uint Version = 1;
+    public const uint CheckpointVersion = 2;
     public const int FixedBytes = 192;
 
     private const int NameBytes = 65;
+    private const int CheckpointOffset = 170;
 
     private static ReadOnlySpan<byte> Magic => "RaftSnap"u8;
 
@@ -53,7 +57,8 @@ internal sealed record SnapshotFileHeader(ClusterId Cluster, GroupName Group, Sn
     {
         var bytes = new byte[Bytes];
         Magic.CopyTo(bytes);
-        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(8), Version);
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(8), Head.CheckpointBytes is null ? Version : CheckpointVersion);
+        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(CheckpointOffset), Head.CheckpointBytes ?? 0);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(16), Head.Last.Term.Value);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(24), Head.Last.Index.Value);
         BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(32), Head.Configuration.Length);
@@ -76,7 +81,7 @@ internal sealed record SnapshotFileHeader(ClusterId Cluster, GroupName Group, Sn
         Compare(BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(12)), Checksum(bytes), 0, "header");
 
         var version = BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(8));
-        if (version != Version) throw errors.UnknownVersion(version);
+        if (version is not (Version or CheckpointVersion)) throw errors.UnknownVersion(version);
 
         var length = BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(32));
         if (length > RecordCodec.PayloadBytesMax || length > file.Length - FixedBytes)
@@ -95,7 +100,12 @@ internal sealed record SnapshotFileHeader(ClusterId Cluster, GroupName Group, Sn
                     new EntryId(
                         new Term(BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(16))),
                         new LogIndex(BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(24)))),
-                    configuration));
+                    configuration)
+                {
+                    CheckpointBytes = version == CheckpointVersion
+                        ? BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(CheckpointOffset))
+                        : null,
+                });
         }
         catch (ArgumentException e)
         {

@@ -8,12 +8,14 @@ namespace RaftAkka.Snapshots;
 /// </summary>
 internal sealed class SnapshotFileReader(
     IDiskFile file, LogIdentity identity, StoredSnapshot snapshot, SnapshotFileErrors errors,
-    Action<SnapshotFileReader>? onClosed = null) : IDisposable
+    Action<SnapshotFileReader>? onClosed = null) : IOutgoingSnapshot
 {
     private SnapshotFileBlocks? _blocks;
 
     /// <summary>The snapshot in the file.</summary>
     public StoredSnapshot Snapshot { get; } = snapshot;
+
+    public StoredSnapshot? Measure() => Snapshot;
 
     /// <summary>Fills the buffer with raw bytes from any offset within the snapshot.</summary>
     /// <exception cref="DiskException">The disk failed, or the file is shorter than the snapshot.</exception>

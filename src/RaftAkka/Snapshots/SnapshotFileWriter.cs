@@ -1,8 +1,5 @@
-using System.Buffers.Binary;
 using System.Runtime.ExceptionServices;
 using RaftAkka.Log;
-using RaftAkka.Protocol;
-using RaftAkka.Protocol.Entries;
 
 namespace RaftAkka.Snapshots;
 
@@ -17,15 +14,9 @@ internal sealed class SnapshotFileWriter : IDisposable
 
     private readonly IDisk _disk;
     private readonly IDiskFile _file;
-    private readonly SnapshotHead _head;
     private readonly string _name;
     private readonly string _unfinishedName;
-    private readonly byte[] _block = new byte[SnapshotBlockHeader.Bytes + SnapshotBlockHeader.ContentBytesMax];
-    private readonly long[] _sectionBytes = new long[4];
-    private SnapshotSection _section = SnapshotSection.Sessions;
-    private int _filled;
-    private uint _nextNumber;
-    private uint _checksum;
+    private readonly SnapshotEncoder _encoder;
     private long _length;
     private long _synced;
     private bool _isCommitted;
@@ -33,11 +24,11 @@ internal sealed class SnapshotFileWriter : IDisposable
 
     public SnapshotFileWriter(IDisk disk, LogIdentity identity, SnapshotHead head, string name, string unfinishedName)
     {
-        (_disk, _head, _name, _unfinishedName) = (disk, head, name, unfinishedName);
+        (_disk, _name, _unfinishedName) = (disk, name, unfinishedName);
         _file = disk.Create(unfinishedName);
         try
         {
-            Append(new SnapshotFileHeader(identity.Cluster, identity.Group, head).Encode());
+            _encoder = new SnapshotEncoder(new SnapshotFileHeader(identity.Cluster, identity.Group, head), Append);
         }
         catch (DiskException)
         {
@@ -54,41 +45,20 @@ internal sealed class SnapshotFileWriter : IDisposable
         if (_error is not null) ExceptionDispatchInfo.Throw(_error);
     }
 
-    /// <summary>
-    /// Opens the stream for a section's content. Each section is written once, in order, before the next one
-    /// is opened.
-    /// </summary>
-    public Stream Begin(SnapshotSection section)
-    {
-        Invariant.Holds(section > _section || (section == _section && _nextNumber == 0 && _filled == 0),
-            "a snapshot's sections are written once and in order");
-        WriteBlock();
-        _section = section;
-        return new SectionStream(this);
-    }
+    /// <inheritdoc cref="SnapshotEncoder.Begin"/>
+    public Stream Begin(SnapshotSection section) => _encoder.Begin(section);
 
     /// <summary>Makes the snapshot durable and gives the file its final name.</summary>
     public StoredSnapshot Commit()
     {
         ThrowIfFailed();
-        WriteBlock();
-        _section = SnapshotSection.Totals;
-        BinaryPrimitives.WriteInt64LittleEndian(Free, _sectionBytes[(int)SnapshotSection.Sessions]);
-        BinaryPrimitives.WriteInt64LittleEndian(Free[8..], _sectionBytes[(int)SnapshotSection.Machine]);
-        _filled = SnapshotBlockHeader.TotalsBytes;
-        WriteBlock();
-
-        var checksum = _checksum;
-        Span<byte> last = stackalloc byte[SnapshotFileBlocks.ChecksumBytes];
-        BinaryPrimitives.WriteUInt32LittleEndian(last, checksum);
-        Append(last);
-
+        var snapshot = _encoder.Finish();
         _file.Sync();
         _file.Dispose();
         _disk.Rename(_unfinishedName, _name);
         _isCommitted = true;
         _disk.SyncDirectory();
-        return new StoredSnapshot(_head, _length, checksum);
+        return snapshot;
     }
 
     /// <summary>
@@ -111,39 +81,12 @@ internal sealed class SnapshotFileWriter : IDisposable
         }
     }
 
-    private Span<byte> Free => _block.AsSpan(SnapshotBlockHeader.Bytes + _filled);
-
-    private void Write(SnapshotSection section, ReadOnlySpan<byte> bytes)
-    {
-        Invariant.Holds(section == _section, "a snapshot's section is not written to after the next one was opened");
-        while (!bytes.IsEmpty)
-        {
-            if (Free.IsEmpty) WriteBlock();
-            var count = Math.Min(bytes.Length, Free.Length);
-            bytes[..count].CopyTo(Free);
-            _filled += count;
-            bytes = bytes[count..];
-        }
-    }
-
-    private void WriteBlock()
-    {
-        if (_filled == 0) return;
-
-        var header = new SnapshotBlockHeader(_nextNumber++, _section, _filled);
-        header.WriteTo(_block);
-        Append(_block.AsSpan(0, SnapshotBlockHeader.Bytes + _filled));
-        _sectionBytes[(int)_section] += _filled;
-        _filled = 0;
-    }
-
     private void Append(ReadOnlySpan<byte> bytes)
     {
         try
         {
             _file.Write(_length, bytes);
             _length += bytes.Length;
-            _checksum = Crc32C.Continue(_checksum, bytes);
             if (_length - _synced < SyncEveryBytes) return;
 
             _file.Sync();
@@ -154,43 +97,5 @@ internal sealed class SnapshotFileWriter : IDisposable
             _error = e;
             throw;
         }
-    }
-
-    /// <summary>The content of one section as a stream, without block headers.</summary>
-    private sealed class SectionStream(SnapshotFileWriter writer) : Stream
-    {
-        private readonly SnapshotSection _section = writer._section;
-
-        public override bool CanRead => false;
-
-        public override bool CanSeek => false;
-
-        public override bool CanWrite => true;
-
-        public override long Length => throw new NotSupportedException();
-
-        public override long Position
-        {
-            get => throw new NotSupportedException();
-            set => throw new NotSupportedException();
-        }
-
-        public override void Write(ReadOnlySpan<byte> buffer) => writer.Write(_section, buffer);
-
-        public override void Write(byte[] buffer, int offset, int count) =>
-            Write(buffer.AsSpan(offset, count));
-
-        public override void WriteByte(byte value) => Write([value]);
-
-        // No effect: the snapshot becomes durable as a whole, so a partial block need not be written.
-        public override void Flush()
-        {
-        }
-
-        public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-        public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-        public override void SetLength(long value) => throw new NotSupportedException();
     }
 }

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using RaftAkka.Log;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Snapshots;
 
@@ -23,6 +24,28 @@ internal sealed record SnapshotsOpened(StoredSnapshot? Newest) : INoSerializatio
 /// </summary>
 internal sealed record WriteSnapshot(SnapshotHead Head, ISnapshotSource Sessions, ISnapshotSource Machine)
     : INoSerializationVerificationNeeded;
+
+/// <summary>
+/// The state machine's actor has the <see cref="SnapshotWriter"/> flush a working copy, while commands continue.
+/// Answered with <see cref="StateFlushed"/> or <see cref="SnapshotNotWritten"/>.
+/// </summary>
+internal sealed record FlushState(IWorkingCopy Copy) : INoSerializationVerificationNeeded;
+
+/// <summary>A checkpoint of the working copy would be short now.</summary>
+internal sealed record StateFlushed(IWorkingCopy Copy) : INoSerializationVerificationNeeded;
+
+/// <summary>
+/// Like <see cref="WriteSnapshot"/>, for a machine on disk. Nothing else uses the working copy until the writer
+/// has sent <see cref="CheckpointEnded"/>, which precedes its answer.
+/// </summary>
+internal sealed record WriteCheckpoint(SnapshotHead Head, ISnapshotSource Sessions, IWorkingCopy Copy)
+    : INoSerializationVerificationNeeded;
+
+/// <summary>The writer no longer uses the working copy.</summary>
+internal sealed record CheckpointEnded
+{
+    public static readonly CheckpointEnded Instance = new();
+}
 
 /// <summary>A snapshot is durable and has its final name.</summary>
 internal sealed record SnapshotWritten(StoredSnapshot Snapshot) : INoSerializationVerificationNeeded;

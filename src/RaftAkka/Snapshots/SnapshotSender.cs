@@ -11,7 +11,7 @@ namespace RaftAkka.Snapshots;
 /// which saves memory and keeps heartbeats on the same connection from waiting. The sender starts with a
 /// probe of one chunk, and repeats this after a time without an answer, because the follower may already have
 /// some of the snapshot, or have lost it. If the file cannot be read, the sender reports this to the server
-/// and retries later.
+/// and retries later. A checkpoint is measured before its first chunk.
 /// </summary>
 internal sealed class SnapshotSender : UntypedActor
 {
@@ -20,7 +20,8 @@ internal sealed class SnapshotSender : UntypedActor
     private readonly IActorRef _server;
     private readonly SendingPace _pace;
     private readonly SnapshotStore _store;
-    private SnapshotFileReader? _file;
+    private IOutgoingSnapshot? _file;
+    private StoredSnapshot? _measured;
 
     private bool _isProbing = true;
     private long _acknowledged;
@@ -52,6 +53,7 @@ internal sealed class SnapshotSender : UntypedActor
         {
             case SnapshotChunkStored stored: OnStored(stored); break;
             case CheckProgress: OnCheckProgress(); break;
+            case MeasureMore: Probe(); break;
             default: Unhandled(message); break;
         }
     }
@@ -59,7 +61,7 @@ internal sealed class SnapshotSender : UntypedActor
     private void OnStored(SnapshotChunkStored stored)
     {
         var next = stored.NextOffset;
-        if (stored.Last != _job.Snapshot.Last || next >= _job.Snapshot.Bytes) return;
+        if (_measured is not { } snapshot || stored.Last != snapshot.Last || next >= snapshot.Bytes) return;
 
         // During the transfer, an answer without progress is late or repeated. The answer to a probe always
         // counts: a follower that restarted may have less than before.
@@ -67,7 +69,7 @@ internal sealed class SnapshotSender : UntypedActor
 
         _next = _isProbing ? next : Math.Max(_next, next);
         (_isProbing, _acknowledged, _lastProgress) = (false, next, Now);
-        while (_next < _job.Snapshot.Bytes && _next - _acknowledged < _pace.WindowBytes)
+        while (_next < snapshot.Bytes && _next - _acknowledged < _pace.WindowBytes)
             if (!TrySendNext()) return;
     }
 
@@ -81,17 +83,23 @@ internal sealed class SnapshotSender : UntypedActor
     private void Probe()
     {
         (_isProbing, _next, _lastProgress) = (true, _acknowledged, Now);
-        TrySendNext();
-        Wait(_pace.ResendTimeout);
+        if (TrySendNext() && _measured is null) Self.Tell(MeasureMore.Instance);
+        else Wait(_pace.ResendTimeout);
     }
 
     private bool TrySendNext()
     {
         try
         {
-            _file ??= _store.Read(_job.Snapshot);
-            SendNext(_file);
+            _file ??= _store.Export(_job.Snapshot);
+            if (_measured is null && (_measured = _file.Measure()) is not null && _job.Snapshot.IsCheckpoint)
+                _server.Tell(new SnapshotMeasured(_job.To, _measured));
+            if (_measured is not null) SendNext(_file, _measured);
             return true;
+        }
+        catch (OperationCanceledException)
+        {
+            return false;   // The node is stopping.
         }
         catch (DiskException e)
         {
@@ -102,9 +110,8 @@ internal sealed class SnapshotSender : UntypedActor
         }
     }
 
-    private void SendNext(SnapshotFileReader file)
+    private void SendNext(IOutgoingSnapshot file, StoredSnapshot snapshot)
     {
-        var snapshot = _job.Snapshot;
         var chunk = new byte[(int)Math.Min(_pace.ChunkBytes, snapshot.Bytes - _next)];
 
         // The follower verifies the whole file, and so detects wrong bytes.

@@ -1,5 +1,6 @@
 using RaftAkka.Log;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Snapshots;
 
@@ -22,6 +23,9 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk) : IDisposable
 
     /// <summary>The server to which the snapshots belong.</summary>
     public ServerId Server => Identity.Server;
+
+    /// <summary>The checkpoints of a machine on disk. The store closes them.</summary>
+    public StateStorage State { get; set; } = new(() => null);
 
     /// <summary>The problems that <see cref="Open"/> found: damaged snapshots.</summary>
     public IReadOnlyList<string> Findings => _findings;
@@ -105,6 +109,40 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk) : IDisposable
         }
     }
 
+    /// <summary>Opens a complete snapshot to send it. It is not deleted before the result is disposed.</summary>
+    public IOutgoingSnapshot Export(StoredSnapshot snapshot)
+    {
+        if (!snapshot.IsCheckpoint) return Read(snapshot);
+
+        StoredSnapshot found;
+        try
+        {
+            // A transfer that ended after the server had caught up may have replaced the file.
+            found = Verify(SnapshotFileNames.Of(snapshot.Last), snapshot.Last);
+        }
+        catch (DamagedSnapshotException e)
+        {
+            throw new DiskException(e.Message.TrimEnd('.'), DiskFailure.Broken, e);
+        }
+
+        return found.IsCheckpoint ? new CheckpointExport(Read(found), () => Read(found), Identity, State) : Read(found);
+    }
+
+    /// <summary>Takes the checkpoint for a snapshot.</summary>
+    /// <exception cref="StorageException">The engine failed.</exception>
+    public CheckpointManifest Checkpoint(IWorkingCopy copy, EntryId last)
+    {
+        if (State.Engine.ListCheckpoints().Contains(last.Index))
+        {
+            // Usually a crash has left it without its snapshot. If not, the log may already depend on it.
+            if (NamedCheckpoints().Contains(last.Index))
+                throw new DiskException($"the earlier one of {last} is still in use", DiskFailure.OutOfResources);
+            State.Engine.Delete(last.Index);
+        }
+
+        return new CheckpointManifest(copy.Checkpoint(last.Index));
+    }
+
     /// <summary>Verifies a complete snapshot. A damaged one is renamed and no longer available.</summary>
     /// <exception cref="DamagedSnapshotException">The snapshot is damaged.</exception>
     public void Verify(StoredSnapshot snapshot)
@@ -113,7 +151,8 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk) : IDisposable
         try
         {
             var found = Verify(name, snapshot.Last);
-            if (found.Checksum != snapshot.Checksum) throw ErrorsOf(name).Damaged(0, $"it is the {found}, not the {snapshot}");
+            if (found.Checksum != snapshot.Checksum && found.IsCheckpoint == snapshot.IsCheckpoint)
+                throw ErrorsOf(name).Damaged(0, $"it is the {found}, not the {snapshot}");
         }
         catch (DamagedSnapshotException)
         {
@@ -137,6 +176,11 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk) : IDisposable
         var finished = Finished(names).Where(last => !_unreadable.Contains(last)).ToList();
         if (finished.Count == 0) return 0;
 
+        // An imported snapshot is as large as the state, and a later checkpoint makes it needless.
+        var checkpoints = State.HasEngine ? State.Engine.ListCheckpoints() : [];
+        if (checkpoints.Contains(finished[0].Index))
+            keep = Math.Min(keep, finished.TakeWhile(last => checkpoints.Contains(last.Index)).Count());
+
         var old = DeleteUnread(finished.Skip(keep).Where(last => !inUse.Contains(last)));
 
         var oldest = finished[Math.Min(keep, finished.Count) - 1];
@@ -145,6 +189,10 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk) : IDisposable
         foreach (var last in _unreadable.Where(last => last.Index < oldest.Index)) Disk.Delete(SnapshotFileNames.Of(last));
         DeleteReceived(names, through: oldest.Index.Previous);
         Disk.SyncDirectory();   // The space of the deleted files is freed only after this.
+        if (checkpoints.Count == 0) return old;
+
+        // This thread also takes the checkpoints, so none of them is waiting for its snapshot.
+        foreach (var checkpoint in checkpoints.Except(NamedCheckpoints())) State.Engine.Delete(checkpoint);
         return old;
     }
 
@@ -152,7 +200,11 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk) : IDisposable
     public void MarkOutvoted(LogIndex? index) => OutvotedMarker.Set(Disk, index);
 
     /// <inheritdoc/>
-    public void Dispose() => _opened?.Disk.Dispose();
+    public void Dispose()
+    {
+        State.Dispose();
+        _opened?.Disk.Dispose();
+    }
 
     private IDisk Disk => Opened.Disk;
 
@@ -215,6 +267,13 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk) : IDisposable
             foreach (var last in unread) Disk.DeleteInBackground(SnapshotFileNames.Of(last));
             return unread.Count;
         }
+    }
+
+    private HashSet<LogIndex> NamedCheckpoints()
+    {
+        HashSet<LogIndex> named = [.. Finished(Disk.List()).Select(last => last.Index)];
+        lock (_readers) named.UnionWith(_readers.Select(reader => reader.Snapshot.Last.Index));
+        return named;
     }
 
     private void OnClosed(SnapshotFileReader reader)

@@ -3,6 +3,7 @@ using Akka.Event;
 using RaftAkka.Dispatch;
 using RaftAkka.Log;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Engines;
 using RaftAkka.Telemetry;
 using RaftAkka.UserCode;
 
@@ -30,7 +31,11 @@ internal sealed class SnapshotWriter(SnapshotStore store) : UntypedActor
     public static Props Props(SnapshotStore store) =>
         Akka.Actor.Props.Create(() => new SnapshotWriter(store)).WithDispatcher(Dispatcher);
 
-    protected override void PostStop() => _retry.Cancel();
+    protected override void PostStop()
+    {
+        _retry.Cancel();
+        store.State.Stop();
+    }
 
     protected override void OnReceive(object message)
     {
@@ -46,6 +51,8 @@ internal sealed class SnapshotWriter(SnapshotStore store) : UntypedActor
         switch (message)
         {
             case WriteSnapshot write: OnWriteSnapshot(server, write); break;
+            case FlushState flush: OnFlushState(server, flush); break;
+            case WriteCheckpoint write: OnWriteCheckpoint(server, write); break;
             case VerifySnapshot verify: OnVerifySnapshot(verify); break;
             case PruneSnapshots prune: OnPruneSnapshots(server, prune); break;
             case MarkOutvoted mark: OnMarkOutvoted(server, mark); break;
@@ -108,6 +115,12 @@ internal sealed class SnapshotWriter(SnapshotStore store) : UntypedActor
                 LogId.FileNotDeleted, "raft {0}: an old snapshot could not be deleted: {1}. Retrying after the next "
                 + "snapshot. {2}", server, e.Message, e.Advice);
         }
+        catch (StorageException e)
+        {
+            _log.Warning(
+                LogId.FileNotDeleted, "raft {0}: an old checkpoint could not be deleted: {1}. Retrying after the "
+                + "next snapshot. Check the disk.", server, e.Message);
+        }
     }
 
     private void OnMarkOutvoted(ServerId server, MarkOutvoted mark)
@@ -164,6 +177,51 @@ internal sealed class SnapshotWriter(SnapshotStore store) : UntypedActor
         }
 
         Sender.Tell(outcome);
+    }
+
+    private void OnFlushState(ServerId server, FlushState flush)
+    {
+        try
+        {
+            flush.Copy.Flush();
+            Sender.Tell(new StateFlushed(flush.Copy));
+        }
+        catch (ObjectDisposedException)
+        {
+            Sender.Tell(new StateFlushed(flush.Copy));   // A snapshot from the leader has replaced it.
+        }
+        catch (StorageException e) when (e.IsDiskFull)
+        {
+            RefuseCheckpoint(server, e);
+        }
+    }
+
+    private void OnWriteCheckpoint(ServerId server, WriteCheckpoint write)
+    {
+        CheckpointManifest manifest;
+        try
+        {
+            manifest = store.Checkpoint(write.Copy, write.Head.Last);
+        }
+        catch (IOException e) when (e is StorageException { IsDiskFull: true } or DiskException { IsTemporary: true })
+        {
+            Dispose(server, write.Sessions);
+            Sender.Tell(CheckpointEnded.Instance);
+            RefuseCheckpoint(server, e);
+            return;
+        }
+
+        Sender.Tell(CheckpointEnded.Instance);
+        OnWriteSnapshot(
+            server, new WriteSnapshot(write.Head with { CheckpointBytes = manifest.Bytes }, write.Sessions, manifest));
+    }
+
+    private void RefuseCheckpoint(ServerId server, IOException cause)
+    {
+        var facts = $"a checkpoint could not be taken: {cause.Message}. The log grows until one succeeds."
+            + (cause is StorageException ? " Free space on this server's disk." : "");
+        _log.Warning(LogId.SnapshotFailed, "raft {0}: {1}", server, facts);
+        Sender.Tell(new SnapshotNotWritten(facts));
     }
 
     // This is user code. An exception here does not affect the snapshot.

@@ -7,9 +7,17 @@ namespace RaftAkka.Snapshots;
 /// <param name="Configuration">
 /// The payload of the last configuration entry that the snapshot includes; empty if there is none.
 /// </param>
-internal sealed record SnapshotHead(EntryId Last, ReadOnlyMemory<byte> Configuration);
+internal sealed record SnapshotHead(EntryId Last, ReadOnlyMemory<byte> Configuration)
+{
+    /// <summary>
+    /// The size of the engine's checkpoint that has the machine's state; null if the snapshot has it.
+    /// </summary>
+    public long? CheckpointBytes { get; init; }
+}
 
-/// <summary>A complete snapshot on a disk. Servers send each other the unchanged file.</summary>
+/// <summary>
+/// A complete snapshot on a disk. Servers send each other the unchanged file, or a <see cref="CheckpointExport"/>.
+/// </summary>
 /// <param name="Head">The snapshot's head. In an announcement it has no configuration.</param>
 /// <param name="Bytes">The file's length.</param>
 /// <param name="Checksum">The CRC-32C of the file without its last four bytes, which contain the checksum.</param>
@@ -18,5 +26,13 @@ internal sealed record StoredSnapshot(SnapshotHead Head, long Bytes, uint Checks
     /// <summary>The last entry that the snapshot includes.</summary>
     public EntryId Last => Head.Last;
 
-    public override string ToString() => $"snapshot of {Last} ({Bytes} bytes, checksum {Checksum:x8})";
+    /// <summary>Whether the machine's state is in a checkpoint of its engine, and not in the file.</summary>
+    public bool IsCheckpoint => Head.CheckpointBytes is not null;
+
+    /// <summary>The size of the file and its checkpoint.</summary>
+    public long TotalBytes => Bytes + (Head.CheckpointBytes ?? 0);
+
+    public override string ToString() => IsCheckpoint
+        ? $"checkpoint of {Last} ({TotalBytes} bytes)"
+        : $"snapshot of {Last} ({Bytes} bytes, checksum {Checksum:x8})";
 }

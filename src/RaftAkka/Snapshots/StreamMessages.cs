@@ -53,3 +53,14 @@ internal sealed record ChunkReceived(Term Term, EntryId Last, long NextOffset);
 
 /// <summary>A snapshot is completely received, verified and durable.</summary>
 internal sealed record SnapshotReceived(StoredSnapshot Snapshot) : INoSerializationVerificationNeeded;
+
+/// <summary>A sender has measured a checkpoint, and starts to send it. Not answered.</summary>
+/// <param name="To">The follower.</param>
+/// <param name="Snapshot">The snapshot as the follower gets it.</param>
+internal sealed record SnapshotMeasured(ServerId To, StoredSnapshot Snapshot) : INoSerializationVerificationNeeded;
+
+/// <summary>A sender tells itself to continue with <see cref="IOutgoingSnapshot.Measure"/>.</summary>
+internal sealed record MeasureMore
+{
+    public static readonly MeasureMore Instance = new();
+}

@@ -23,14 +23,14 @@ internal static class ClientReplies
     public static IMessage ToProto(ClientRefused message) => new Proto.ClientRefused
     {
         Server = message.Server.Value, Reason = Fields.CutText(message.Reason), IsFinal = message.IsFinal,
-        IsNotPermitted = message.IsNotPermitted,
+        IsNotPermitted = message.IsNotPermitted, IsWorking = message.IsWorking,
     };
 
     public static ClientRefused FromProto(string manifest, Proto.ClientRefused proto) => new(
         Fields.Server(manifest, "the server", proto.Server),
         Fields.Text(manifest, "the reason", proto.Reason), proto.IsFinal)
     {
-        IsNotPermitted = proto.IsNotPermitted,
+        IsNotPermitted = proto.IsNotPermitted, IsWorking = proto.IsWorking,
     };
 
     public static IMessage ToProto(KeepAliveReply message) => new Proto.KeepAliveReply

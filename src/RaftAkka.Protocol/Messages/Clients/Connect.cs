@@ -67,6 +67,9 @@ public sealed record ClientRefused(ServerId Server, string Reason, bool IsFinal)
 {
     /// <summary>Whether the reason is that the client's certificate does not have the required role.</summary>
     public bool IsNotPermitted { get; init; }
+
+    /// <summary>Whether the server is still preparing a backup, so that the client should keep waiting.</summary>
+    internal bool IsWorking { get; init; }
 }
 
 /// <summary>

@@ -33,9 +33,12 @@ internal sealed class Followers
     public IReadOnlyCollection<EntryId> SnapshotsInUse =>
         [.. _all.Select(follower => follower.Install?.Snapshot.Last).OfType<EntryId>()];
 
-    /// <summary>The entries after which followers need the log.</summary>
-    public IEnumerable<LogIndex> LogNeededAfter(TimeSpan now, TimeSpan timeout) =>
-        _all.Select(follower => follower.NeedsLogAfter(now, timeout)).OfType<LogIndex>();
+    /// <summary>Whether the checkpoint for a follower is being measured.</summary>
+    public bool IsMeasuringSnapshot => Array.Exists(_all, follower => follower.Install?.Stage == InstallStage.Measuring);
+
+    /// <summary>The entries after which followers need the log; see <see cref="PeerProgress.NeedsLogAfter"/>.</summary>
+    public IEnumerable<LogIndex> LogNeededAfter(TimeSpan now, TimeSpan timeout, bool countsSilent = false) =>
+        _all.Select(follower => follower.NeedsLogAfter(now, timeout, countsSilent)).OfType<LogIndex>();
 
     /// <summary>The progress of each follower, for the operator.</summary>
     public IReadOnlyList<MemberProgress> ProgressAt(TimeSpan now) => [.. _all.Select(follower => new MemberProgress(

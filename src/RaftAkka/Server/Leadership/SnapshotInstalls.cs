@@ -26,11 +26,40 @@ internal sealed class SnapshotInstalls(ServerContext server, SnapshotKeeper snap
             return;
         }
 
+        if (snapshot!.IsCheckpoint && server.Now - follower.LastHeard >= server.Settings.ElectionTimeoutMax)
+        {
+            End(follower);
+            follower.StartInstalling(snapshot, server.Now);
+            return;
+        }
+
         // A follower that is down gets every new snapshot, and the log one line.
-        if (follower.Install is not { HasStored: false }) server.Events.SendsSnapshot(follower.Peer, snapshot!);
-        follower.StartInstalling(snapshot!, server.Now);
+        if (follower.Install is not { HasStored: false, Stage: not InstallStage.Postponed })
+            server.Events.SendsSnapshot(follower.Peer, snapshot);
+        follower.StartInstalling(snapshot, server.Now);
+        if (snapshot.IsCheckpoint) follower.Install!.Stage = InstallStage.Measuring;
         server.Metrics.SnapshotSent();
-        server.Parts.Streams.Tell(new SendSnapshot(follower.Peer, server.Header, snapshot!));
+        server.Parts.Streams.Tell(new SendSnapshot(follower.Peer, server.Header, snapshot));
+    }
+
+    /// <summary>
+    /// The entries after which followers need the log. A state on disk takes long to send, so the log also
+    /// remains for a follower that is restarting.
+    /// </summary>
+    public IEnumerable<LogIndex> LogNeededAfter(Followers followers) => followers.LogNeededAfter(
+        server.Now, server.Settings.ElectionTimeoutMax, countsSilent: snapshots.Newest?.IsCheckpoint == true);
+
+    /// <summary>Call when a follower has rejected an append, and so is not silent.</summary>
+    public void OnRejected(PeerProgress follower)
+    {
+        if (follower.Install?.Stage == InstallStage.Postponed) Begin(follower);
+    }
+
+    public void OnMeasured(PeerProgress follower, StoredSnapshot measured)
+    {
+        snapshots.TransferBytes = measured.Bytes;
+        if (follower.Install is { Stage: InstallStage.Measuring } install && install.Snapshot.Last == measured.Last)
+            install.OnMeasured(measured.Bytes, server.Now);
     }
 
     public void End(PeerProgress follower)
@@ -40,16 +69,17 @@ internal sealed class SnapshotInstalls(ServerContext server, SnapshotKeeper snap
 
     /// <summary>Whether a follower claims to have more bytes than the snapshot has.</summary>
     public static bool IsImpossible(PeerProgress follower, SnapshotChunkStored stored) =>
-        follower.Install?.Snapshot is { } snapshot && snapshot.Last == stored.Last && stored.NextOffset > snapshot.Bytes;
+        follower.Install is { Stage: InstallStage.Sending } install
+        && install.Snapshot.Last == stored.Last && stored.NextOffset > install.Bytes;
 
     /// <summary>Call when a follower has stored a chunk.</summary>
     /// <returns>Whether the follower has the whole snapshot.</returns>
     public bool OnStored(PeerProgress follower, SnapshotChunkStored stored)
     {
         // The installation has ended.
-        if (follower.Install is not { } install || install.Snapshot.Last != stored.Last) return false;
+        if (follower.Install is not { Stage: InstallStage.Sending } install || install.Snapshot.Last != stored.Last) return false;
 
-        if (stored.NextOffset == install.Snapshot.Bytes)
+        if (stored.NextOffset == install.Bytes)
         {
             // The entries in a snapshot are committed, so the commit index does not change.
             End(follower);

@@ -61,8 +61,9 @@ internal sealed class Leader : Role
 
     public override IReadOnlyCollection<EntryId> SnapshotsInUse => _followers.SnapshotsInUse;
 
-    public override IEnumerable<LogIndex> LogNeededAfter =>
-        _followers.LogNeededAfter(Server.Now, Server.Settings.ElectionTimeoutMax);
+    public override IEnumerable<LogIndex> LogNeededAfter => _installs.LogNeededAfter(_followers);
+
+    public override bool IsMeasuringSnapshot => _followers.IsMeasuringSnapshot;
 
     public override IReadOnlyList<MemberProgress> Progress => _followers.ProgressAt(Server.Now);
 
@@ -103,6 +104,9 @@ internal sealed class Leader : Role
             case TransferLeadership request: _transfer.OnRequest(request, Sender); break;
             case PrepareToStop: OnPrepareToStop(); break;
             case SnapshotChunkStored stored: OnChunkStored(stored); break;
+            case SnapshotMeasured measured when _followers.TryFind(measured.To, out var to):
+                _installs.OnMeasured(to, measured.Snapshot);
+                break;
             case DigestReply reply: _upkeep.Comparisons.OnReply(reply); break;
             case VerifyReplicas request: _upkeep.Verifications.OnRequest(request, Sender); break;
             case BackupSnapshotFailed(var problem): _upkeep.Verifications.OnSnapshotFailed(problem); break;
@@ -183,6 +187,7 @@ internal sealed class Leader : Role
         // It may have restarted with an older release.
         if (follower.Report is { } report) follower.Report = report with { Replica = ReplicaState.Unknown };
         _reads.OnRoundAnswered(follower.Peer, rejected.Round, rejected.LeaseMilliseconds);
+        _installs.OnRejected(follower);
 
         // The follower rejected an append from an earlier term of this leader. That says nothing about its
         // log, and must not cause the leader to send its whole log.

@@ -39,6 +39,9 @@ internal abstract class Role(RoleContext context)
     /// <summary>The entries after which followers need the log.</summary>
     public virtual IEnumerable<LogIndex> LogNeededAfter => [];
 
+    /// <summary>Whether a follower is about to get a checkpoint whose size in a transfer is still unknown.</summary>
+    public virtual bool IsMeasuringSnapshot => false;
+
     protected RoleContext Context => context;
 
     protected ServerContext Server => context.Server;

@@ -33,6 +33,9 @@ internal sealed class SnapshotKeeper(
     /// <summary>Whether the state that the snapshots have is right.</summary>
     public OwnReplica Replica => replica;
 
+    /// <summary>The length of the last transfer of a checkpoint, which an engine may store in far less.</summary>
+    public long TransferBytes { get; set; }
+
     // Why the machine has no state that a snapshot should have.
     private string? Obstacle =>
         replica.IsOutvoted ? "its state has diverged, and waits for its repair"
@@ -66,10 +69,10 @@ internal sealed class SnapshotKeeper(
     }
 
     /// <summary>Call when the machine has applied entries.</summary>
-    public void OnApplied(long bytes)
+    public void OnApplied(long bytes, bool wantsSnapshot = false)
     {
         _policy.OnApplied(bytes);
-        if (Obstacle is null && _policy.IsDue(applier.AppliedIndex, server.Now)) Take();
+        if (Obstacle is null && _policy.IsDue(applier.AppliedIndex, server.Now, wantsSnapshot)) Take();
     }
 
     public void OnRequest(IActorRef requester)
@@ -115,7 +118,8 @@ internal sealed class SnapshotKeeper(
     /// <summary>Call when a snapshot is durable. Compacts the log.</summary>
     /// <param name="snapshot">The snapshot.</param>
     /// <param name="needed">The entries after which followers need the log.</param>
-    public void OnWritten(StoredSnapshot snapshot, IEnumerable<LogIndex> needed)
+    /// <param name="isMeasuring">Whether the length of a transfer is still unknown.</param>
+    public void OnWritten(StoredSnapshot snapshot, IEnumerable<LogIndex> needed, bool isMeasuring = false)
     {
         Invariant.Holds(snapshot.Last.Index <= server.State.CommitIndex, "only committed entries are in a snapshot");
 
@@ -129,7 +133,8 @@ internal sealed class SnapshotKeeper(
         if (!isNews) return;
 
         _baseWithoutFollowers = _policy.Base;
-        CompactTo(_policy.BaseFor(server.State.Log.Base.Index, needed, snapshot.Bytes));
+        var bytes = isMeasuring ? long.MaxValue : Math.Max(snapshot.TotalBytes, TransferBytes);
+        CompactTo(_policy.BaseFor(server.State.Log.Base.Index, needed, bytes));
     }
 
     /// <summary>
@@ -220,7 +225,7 @@ internal sealed class SnapshotKeeper(
 
     private void Take()
     {
-        _policy.OnCapture();
+        _policy.OnCapture(server.Now);
         server.Parts.Machine.Tell(CaptureSnapshot.Instance);
     }
 

@@ -13,6 +13,7 @@ internal sealed class SnapshotPolicy(RaftNodeSettings settings)
     private readonly List<(LogIndex Last, long LogBytes)> _taken = [];
     private LogIndex _newest;
     private TimeSpan _notBefore;
+    private TimeSpan _wishesFrom;
     private long _logBytes;   // All that was applied since the start of this process.
     private long _bytesAtCapture;
     private long _bytesAtNewest;
@@ -72,11 +73,15 @@ internal sealed class SnapshotPolicy(RaftNodeSettings settings)
     public void OnApplied(long bytes) => _logBytes += bytes;
 
     /// <summary>Whether a snapshot of the applied state is due.</summary>
-    public bool IsDue(LogIndex applied, TimeSpan now) =>
+    /// <param name="applied">The last applied entry.</param>
+    /// <param name="now">The monotonic time.</param>
+    /// <param name="isWanted">Whether the machine asks for one. That counts once in <see cref="RetryAfter"/>.</param>
+    public bool IsDue(LogIndex applied, TimeSpan now, bool isWanted = false) =>
         !IsTaking && applied > _newest && now >= _notBefore
-        && (applied - _newest >= settings.SnapshotEveryEntries || _logBytes - _bytesAtNewest >= settings.SnapshotEveryBytes);
+        && (applied - _newest >= settings.SnapshotEveryEntries || _logBytes - _bytesAtNewest >= settings.SnapshotEveryBytes
+            || (isWanted && now >= _wishesFrom));
 
-    public void OnCapture() => (IsTaking, _bytesAtCapture) = (true, _logBytes);
+    public void OnCapture(TimeSpan now = default) => (IsTaking, _bytesAtCapture, _wishesFrom) = (true, _logBytes, now + RetryAfter);
 
     /// <returns>
     /// Whether this is the newest snapshot. A newer one may have arrived from another server meanwhile.

@@ -1,0 +1,100 @@
+using System.Runtime.ExceptionServices;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Engines;
+using RaftAkka.Snapshots;
+
+namespace RaftAkka.Machine;
+
+/// <summary>Connects a machine on disk to its state. Only the thread that has the machine uses it.</summary>
+/// <param name="machine">The state machine.</param>
+/// <param name="ownDigest">The machine's own digest, which spares a pass over the state; null if none.</param>
+/// <param name="storage">The server's engine.</param>
+internal sealed class StateOnDisk(IDiskStateMachine machine, IStateDigest? ownDigest, StateStorage storage)
+    : IStateDigest
+{
+    private GuardedState? _state;
+    private LogIndex _loaded;
+
+    public IDiskStateMachine Machine => machine;
+
+    /// <inheritdoc cref="StateStorage.InUse"/>
+    public Lock InUse => storage.InUse;
+
+    public IWorkingCopy Copy => storage.Copy ?? throw new OperationCanceledException("the server has stopped");
+
+    /// <summary>Whether the next start would import the state again, because it has no checkpoint yet.</summary>
+    public bool IsImported { get; private set; }
+
+    public string? DigestFormat => ownDigest?.DigestFormat ?? $"sorted keys {StatePairs.Version}";
+
+    /// <summary>Starts with an empty state, unless a snapshot has provided one.</summary>
+    public void EnsureOpen()
+    {
+        if (_state is not null) return;
+
+        using var none = new NoPairs();
+        Use(storage.Engine.Import(none), EntryId.Zero);
+    }
+
+    /// <summary>Continues from a snapshot: opens its checkpoint, or imports its keys.</summary>
+    public void Load(SnapshotHead head, Stream state)
+    {
+        (_loaded, IsImported) = (head.Last.Index, head.CheckpointBytes is null);
+        if (!IsImported)
+        {
+            Use(storage.Engine.Open(head.Last.Index), head.Last);
+            return;
+        }
+
+        using var pairs = new Stoppable(StatePairs.Read(state), storage);
+        Use(storage.Engine.Import(pairs), head.Last);
+    }
+
+    public void OnCheckpoint(LogIndex index) => IsImported &= index < _loaded;
+
+    public void EndBatch(EntryId last)
+    {
+        machine.EndBatch(last);
+        ThrowIfFailed();
+    }
+
+    /// <summary>Throws the disk's failure, which the machine may have caught or wrapped.</summary>
+    public void ThrowIfFailed()
+    {
+        if (_state?.Failure is { } failure) ExceptionDispatchInfo.Throw(failure);
+    }
+
+    public ISnapshotSource CaptureDigest() =>
+        ownDigest?.DigestFormat is null ? new Captured(Copy.OpenView(), storage) : ownDigest.CaptureDigest();
+
+    private void Use(IWorkingCopy copy, EntryId last)
+    {
+        storage.Replace(copy);
+        _state = new GuardedState(copy);
+        machine.Open(_state);
+        EndBatch(last);
+    }
+
+    private sealed class Captured(IStateView view, StateStorage storage) : ISnapshotSource
+    {
+        public void WriteTo(Stream destination) =>
+            StatePairs.WriteAll(view, destination, storage.ThrowIfStopping);
+
+        public void Dispose() => view.Dispose();
+    }
+
+    private sealed class Stoppable(IStateCursor pairs, StateStorage storage) : IStateCursor
+    {
+        public ReadOnlySpan<byte> Key => pairs.Key;
+
+        public ReadOnlySpan<byte> Value => pairs.Value;
+
+        public bool MoveNext()
+        {
+            storage.ThrowIfStopping();
+            return pairs.MoveNext();
+        }
+
+        public void Dispose() => pairs.Dispose();
+    }
+}

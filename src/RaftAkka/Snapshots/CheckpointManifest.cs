@@ -1,0 +1,38 @@
+using System.Text;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Snapshots;
+
+/// <summary>
+/// The files of a checkpoint. They stand in a snapshot in place of the machine's state, as
+/// <see cref="BinaryWriter"/> writes them: an i32 count, then for each file a string and an i64 length.
+/// </summary>
+internal sealed record CheckpointManifest(IReadOnlyList<CheckpointFile> Files) : ISnapshotSource
+{
+    public long Bytes => Files.Sum(file => file.Bytes);
+
+    public static CheckpointManifest Read(Stream source)
+    {
+        using var reader = new BinaryReader(source, Encoding.UTF8, leaveOpen: true);
+        var files = new List<CheckpointFile>();
+        for (var count = reader.ReadInt32(); files.Count < count;)
+            files.Add(new CheckpointFile(reader.ReadString(), reader.ReadInt64()));
+        return new CheckpointManifest(files);
+    }
+
+    public void WriteTo(Stream destination)
+    {
+        using var writer = new BinaryWriter(destination, Encoding.UTF8, leaveOpen: true);
+        writer.Write(Files.Count);
+        foreach (var (path, bytes) in Files)
+        {
+            writer.Write(path);
+            writer.Write(bytes);
+        }
+    }
+
+    public void Dispose()
+    {
+    }
+}

@@ -1,0 +1,22 @@
+using RaftAkka.Log;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Snapshots;
+
+/// <summary>The error messages for the engine of a machine on disk.</summary>
+internal static class StateErrors
+{
+    /// <summary>The error with which the node stops.</summary>
+    public static DiskException Fatal(ServerId server, StorageException cause) => new(
+        $"raft {server}: the state on disk has failed: {cause.Message}.\n"
+        + "This node stops. Its log has every acknowledged command, and the other servers continue.\n"
+        + (cause.IsDiskFull
+            ? "Free space on its disk, then start the node again."
+            : "Check the disk and the kernel's log, then start the node again. If the error remains, remove "
+                + "this server from the cluster and add it again under a new server id."),
+        cause.IsDiskFull ? DiskFailure.NoSpace : DiskFailure.Broken, cause);
+
+    public static InvalidDataException NoEngine() =>
+        new("it was written by a state machine on disk, and this server runs one in memory");
+}

@@ -1,0 +1,54 @@
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Snapshots;
+
+/// <summary>
+/// The engine of one server and its current working copy. The engine is created at its first use, when the
+/// log has locked the data directory. Several threads use this object.
+/// </summary>
+/// <param name="create">Creates the engine; returns null for a machine in memory.</param>
+internal sealed class StateStorage(Func<IStorageEngine?> create) : IDisposable
+{
+    /// <summary>The engine's subdirectory of the log's directory.</summary>
+    public const string Directory = "state";
+
+    private readonly Lazy<IStorageEngine?> _engine = new(create);
+    private volatile bool _isStopping;
+
+    /// <summary>Held while commands use the working copy, which must not be disposed meanwhile.</summary>
+    public Lock InUse { get; } = new();
+
+    public bool IsStopping => _isStopping;
+
+    public bool HasEngine => _engine.Value is not null;
+
+    /// <exception cref="InvalidDataException">The machine is in memory.</exception>
+    public IStorageEngine Engine => _engine.Value ?? throw StateErrors.NoEngine();
+
+    /// <summary>The state that commands change; null until the machine has one.</summary>
+    public IWorkingCopy? Copy { get; private set; }
+
+    public void Replace(IWorkingCopy? copy)
+    {
+        lock (InUse)
+        {
+            var old = Copy;
+            Copy = copy;
+            old?.Dispose();
+        }
+    }
+
+    /// <summary>Ends the passes over the whole state, which would delay the node's stop by minutes.</summary>
+    public void Stop() => _isStopping = true;
+
+    public void ThrowIfStopping()
+    {
+        if (_isStopping) throw new OperationCanceledException("the server is stopping");
+    }
+
+    public void Dispose()
+    {
+        Replace(null);
+        if (_engine.IsValueCreated) _engine.Value?.Dispose();
+    }
+}
