@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.TestKit.Checks;
 
@@ -10,6 +11,7 @@ internal sealed class CheckedMachine(
     private long _applied;
     private ulong _digest;
     private LogIndex _last;
+    private bool _isOpening;
 
     /// <summary>Whether the ticks of an <see cref="ITimedMachine"/> are counted and compared like commands.</summary>
     public bool CountsTicks { get; init; }
@@ -44,7 +46,28 @@ internal sealed class CheckedMachine(
         snapshot.ReadExactly(notes);
         base.Restore(snapshot);
 
-        (_applied, _digest, _last) = CheckedSnapshot.Read(notes);
+        ContinueFrom(CheckedSnapshot.Read(notes));
+    }
+
+    public override void Open(IStateWriter state)
+    {
+        base.Open(state);
+        _isOpening = true;
+    }
+
+    // A state on disk has no room for the record, so the checks keep it. A state that is not the one of its
+    // entry shows in later results, and in the comparison at the end.
+    public override void EndBatch(EntryId last)
+    {
+        base.EndBatch(last);
+        if (_isOpening) ContinueFrom(checks.Records.GetValueOrDefault(last.Index));
+        else checks.Records[last.Index] = (_applied, _digest, _last);
+        _isOpening = false;
+    }
+
+    private void ContinueFrom((long Applied, ulong Digest, LogIndex Last) record)
+    {
+        (_applied, _digest, _last) = record;
         checks.OnRestored(server, _applied, _last, _digest);
         applied(_applied);
     }
@@ -86,6 +109,9 @@ internal sealed class MachineChecks(Violations violations)
     private readonly HashSet<SessionId> _oldSessions = [];
     private readonly List<ulong> _digests = [];
     private readonly HashSet<(SessionId, SequenceNumber)> _seen = [];
+
+    /// <summary>What the machines on disk had applied at the ends of their batches.</summary>
+    public Dictionary<LogIndex, (long Applied, ulong Digest, LogIndex Last)> Records { get; } = [];
 
     public long CommandsApplied => _digests.Count;
 

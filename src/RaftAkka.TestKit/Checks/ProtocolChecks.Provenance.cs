@@ -13,6 +13,7 @@ internal sealed partial class ProtocolChecks
     private readonly HashSet<Term> _spoken = [Term.Zero];
     private readonly HashSet<(ServerId Candidate, Term Term)> _campaigns = [];
     private readonly HashSet<(EntryId Last, long Bytes, uint Checksum)> _snapshots = [];
+    private readonly Dictionary<EntryId, uint> _exports = [];
     private readonly HashSet<EntryId> _given = [];
 
     /// <summary>Call for a log that a test has written to a disk: no message contains its entries and terms.</summary>
@@ -52,6 +53,15 @@ internal sealed partial class ProtocolChecks
     {
         _snapshots.Add((snapshot.Last, snapshot.Bytes, snapshot.Checksum));
         OnSnapshot(server, snapshot);
+    }
+
+    /// <summary>A server is about to send one of its checkpoints. All of one entry must have the same bytes.</summary>
+    public void OnSnapshotMeasured(StoredSnapshot snapshot)
+    {
+        _snapshots.Add((snapshot.Last, snapshot.Bytes, snapshot.Checksum));
+        _violations.Require(
+            _exports.TryAdd(snapshot.Last, snapshot.Checksum) || _exports[snapshot.Last] == snapshot.Checksum,
+            "every server has the same state", $"two checkpoints of {snapshot.Last} differ");
     }
 
     /// <summary>A server has received a snapshot of another one.</summary>

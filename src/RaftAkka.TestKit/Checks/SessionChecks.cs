@@ -42,11 +42,11 @@ internal sealed class SessionChecks(Violations violations)
     }
 
     /// <summary>A machine was captured, and its table of sessions with it.</summary>
-    public void OnCapture(ServerId server, WriteSnapshot write)
+    public void OnCapture(ServerId server, SnapshotHead head, ISnapshotSource sessions)
     {
         var bytes = new MemoryStream();
-        write.Sessions.WriteTo(bytes);
-        var (index, digest) = (write.Head.Last.Index, Convert.ToHexString(SHA256.HashData(bytes.ToArray())));
+        sessions.WriteTo(bytes);
+        var (index, digest) = (head.Last.Index, Convert.ToHexString(SHA256.HashData(bytes.ToArray())));
         if (_tables.TryAdd(index, (server, digest))) return;
 
         var first = _tables[index];

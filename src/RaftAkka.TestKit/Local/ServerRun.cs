@@ -7,6 +7,7 @@ using RaftAkka.Server.Messages;
 using RaftAkka.Sessions;
 using RaftAkka.Settings;
 using RaftAkka.Snapshots;
+using RaftAkka.TestKit.Disks;
 
 namespace RaftAkka.TestKit.Local;
 
@@ -74,6 +75,7 @@ internal sealed class ServerRun
             () => disks.Snapshots.List().Any(SnapshotFileNames.IsAny)),
         Snapshots = () => new SnapshotStore(() => disks.Snapshots),
         Machine = machine,
+        Engine = _ => new SimulatedEngine(disks.Snapshots),
         Peers = _ => new LocalPeers(_network, _endpoint),
         Sessions = (server, snapshots, validation) => ClientSessions.Props(settings, server, snapshots, validation),
         Incarnation = Incarnations.Draw(),

@@ -1,11 +1,12 @@
 using RaftAkka.Machine;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.TestKit.Local;
 
 /// <summary>A server's state machine, which a test may read between two commands.</summary>
 internal sealed class SharedMachine<TMachine>(TMachine machine)
-    : IStateMachine, IMachineWrapper, ILongPolling, ITimedMachine, IReadViews, IStateDigest
+    : IDiskStateMachine, IMachineWrapper, ILongPolling, ITimedMachine, IReadViews, IStateDigest
     where TMachine : class, IStateMachine
 {
     private readonly Lock _lock = new();
@@ -69,6 +70,26 @@ internal sealed class SharedMachine<TMachine>(TMachine machine)
     {
         lock (_lock) return (machine as ILongPolling)?.BeginPoll(query, wake) is { } poll ? new SharedPoll(_lock, poll) : null;
     }
+
+    public IStorageEngine CreateEngine(string directory) => ((IDiskStateMachine)machine).CreateEngine(directory);
+
+    public void Open(IStateWriter state)
+    {
+        lock (_lock) ((IDiskStateMachine)machine).Open(state);
+    }
+
+    public void EndBatch(EntryId last)
+    {
+        lock (_lock) ((IDiskStateMachine)machine).EndBatch(last);
+    }
+
+    public bool NeedsView(ReadOnlySpan<byte> query)
+    {
+        lock (_lock) return ((IDiskStateMachine)machine).NeedsView(query);
+    }
+
+    public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query, IStateReader view) =>
+        ((IDiskStateMachine)machine).Query(query, view);
 
     private sealed class SharedPoll(Lock gate, ILongPoll poll) : ILongPoll
     {

@@ -1,5 +1,7 @@
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Engines;
 using RaftAkka.TestKit.Checks;
+using RaftAkka.TestKit.Worlds;
 
 namespace RaftAkka.TestKit.Users;
 
@@ -7,6 +9,11 @@ namespace RaftAkka.TestKit.Users;
 internal sealed class ObservedMachine(IStateMachine machine, ServerId server, StatePromises promises, Violations violations)
     : MachineDecorator(machine)
 {
+    /// <summary>The end of the latest batch of a machine on disk, which may store it.</summary>
+    public EntryId BatchEnd { get; private set; }
+
+    public override void EndBatch(EntryId last) => base.EndBatch(BatchEnd = last);
+
     public override ReadOnlyMemory<byte> Apply(in CommittedCommand command)
     {
         var body = command.Body;
@@ -16,7 +23,7 @@ internal sealed class ObservedMachine(IStateMachine machine, ServerId server, St
             promises.Check(Inner, violations, () => $"on {server} after {Printable.Of(body.Span)}");
             return result;
         }
-        catch (Exception e)
+        catch (Exception e) when (!SimulatedServer.IsTheDisks(e))
         {
             violations.Report("no command throws", $"{Printable.Of(body.Span)} would stop every server: {e}");
             throw;
@@ -30,7 +37,7 @@ internal sealed class ObservedMachine(IStateMachine machine, ServerId server, St
             base.Tick(elapsed, time);
             if (IsTimed) promises.Check(Inner, violations, () => $"on {server} after a tick of {elapsed}");
         }
-        catch (Exception e)
+        catch (Exception e) when (!SimulatedServer.IsTheDisks(e))
         {
             violations.Report("no tick throws", $"a tick of {elapsed} would stop every server: {e}");
             throw;
@@ -41,5 +48,11 @@ internal sealed class ObservedMachine(IStateMachine machine, ServerId server, St
     {
         base.Restore(snapshot);
         promises.Check(Inner, violations, () => $"on {server} after it restored a snapshot");
+    }
+
+    public override void Open(IStateWriter state)
+    {
+        base.Open(state);
+        promises.Check(Inner, violations, () => $"on {server} after it opened its state");
     }
 }

@@ -85,7 +85,8 @@ internal sealed class UserWorkload(Func<IStateMachine> createMachine, Action<Use
 
     public void Check()
     {
-        var reference = World.Break.Application(createMachine());
+        var machine = World.Break.Application(createMachine());
+        var reference = ReferenceMachine.Of(machine);
         if (new ReplayJudge(reference, _history.Calls).Replay(_log) is { } violation)
         {
             World.Violations.Report("linearizability", violation);
@@ -94,9 +95,10 @@ internal sealed class UserWorkload(Func<IStateMachine> createMachine, Action<Use
 
         // The servers may agree only because all of them have restored a snapshot that loses something.
         var server = World.Servers.First(server => server.IsUp && server.Applied == World.Machines.CommandsApplied);
+        (reference as ReferenceMachine)?.EndBatch(((ObservedMachine)server.Machine).BatchEnd);
         World.Violations.Require(server.Digest == Digest(reference), "every server has the same state",
             $"{server.Id} writes another snapshot than a machine that replays the log");
-        AtEnd.Check(reference, World.Violations, () => "at the end");
+        AtEnd.Check(machine, World.Violations, () => "at the end");
     }
 
     public WorkloadResult Result() => new(_history.Answered, _history.Unknown)

@@ -46,6 +46,8 @@ internal static class Describe
         SnapshotChunkStored stored => $"SnapshotChunkStored {Head(stored)} {stored.Last}, next at {stored.NextOffset}",
         SnapshotsOpened opened => $"SnapshotsOpened {opened.Newest?.ToString() ?? "none"}",
         WriteSnapshot write => $"WriteSnapshot of {write.Head.Last}",
+        WriteCheckpoint write => $"WriteCheckpoint of {write.Head.Last}",
+        SnapshotMeasured measured => $"SnapshotMeasured for {measured.To}: {measured.Snapshot}",
         SnapshotWritten written => $"SnapshotWritten {written.Snapshot}",
         SnapshotReceived received => $"SnapshotReceived {received.Snapshot}",
         RestoreSnapshot restore => $"RestoreSnapshot {restore.Snapshot}",

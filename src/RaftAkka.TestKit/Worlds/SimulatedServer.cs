@@ -242,6 +242,7 @@ internal sealed class SimulatedServer
             Snapshots = () => new SnapshotStore(() => SnapshotDisk.Mount(host)),
             SnapshotChunkBytes = _world.Settings.SnapshotChunkBytes,
             Machine = DecorateMachine,
+            Engine = _ => new SimulatedEngine(SnapshotDisk.Mount(host)),
             Executor = new SimulatedExecutor(host),
             Peers = _ => _world.Break.Peers(_world, new SimulatedPeers(_world, this, host)),
             Sessions = (server, snapshots, validation) => ClientSessions.Props(settings, server, snapshots, validation),
@@ -271,6 +272,7 @@ internal sealed class SimulatedServer
                 () => log.Mount(host),
                 new LogSettings { SegmentBytes = settings.SegmentBytes, TailBytesMax = settings.CacheBytesMax }),
             Snapshots = () => new SnapshotStore(() => snapshots.Mount(host)),
+            Engine = _ => new SimulatedEngine(snapshots.Mount(host)),
             Machine = () => new CheckedMachine(
                 new MachineChecks(new Violations(_world.Events)), Id,
                 new CorruptibleMachine(_world.Machine.Create(_world, Id)), _ => { }),
@@ -314,7 +316,9 @@ internal sealed class SimulatedServer
             case SnapshotWritten written: _world.Protocol.OnSnapshotTaken(Id, written.Snapshot); break;
             case SnapshotReceived received: _world.Protocol.OnSnapshotReceived(Id, received.Snapshot); break;
             case RestoreSnapshot restore: _world.Protocol.OnRestore(Id, restore.Snapshot); break;
-            case WriteSnapshot write: _world.Sessions.OnCapture(Id, write); break;
+            case SnapshotMeasured measured: _world.Protocol.OnSnapshotMeasured(measured.Snapshot); break;
+            case WriteSnapshot write: _world.Sessions.OnCapture(Id, write.Head, write.Sessions); break;
+            case WriteCheckpoint write: _world.Sessions.OnCapture(Id, write.Head, write.Sessions); break;
             case Applied applied: _world.Sessions.OnReport(Id, applied.Through, applied.Sessions); break;
             case SnapshotRestored restored: _world.Sessions.OnReport(Id, restored.Through, restored.Sessions); break;
         }

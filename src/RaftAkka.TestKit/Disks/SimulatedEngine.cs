@@ -1,0 +1,119 @@
+using System.Buffers.Binary;
+using System.Globalization;
+using RaftAkka.Log;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Engines;
+using RaftAkka.Protocol.Entries;
+using RaftAkka.Snapshots;
+
+namespace RaftAkka.TestKit.Disks;
+
+/// <summary>
+/// An engine whose working copies are in memory, so a crash loses every write after the last checkpoint. A
+/// checkpoint is one file. Writes touch the disk now and then, as a memtable does, and so meet its faults.
+/// </summary>
+internal sealed class SimulatedEngine(IDisk disk) : IStorageEngine
+{
+    private const string Prefix = "checkpoint-";
+    private const string Unfinished = "unfinished-checkpoint";
+    private const string Memtable = "memtable";
+    private const int WritesPerFlush = 64;
+
+    public IReadOnlyList<LogIndex> ListCheckpoints() => OnDisk<IReadOnlyList<LogIndex>>(() =>
+    [
+        .. disk.List().Where(name => name.StartsWith(Prefix, StringComparison.Ordinal))
+            .Select(name => new LogIndex(long.Parse(name.AsSpan(Prefix.Length), CultureInfo.InvariantCulture))),
+    ]);
+
+    public IWorkingCopy Open(LogIndex checkpoint) => Load(checkpoint);
+
+    public IWorkingCopy Import(IStateCursor pairs)
+    {
+        var copy = new WorkingCopy(this);
+        copy.AddAll(pairs);
+        return copy;
+    }
+
+    public IStateView Read(LogIndex checkpoint) => Load(checkpoint).OpenView();
+
+    public void Delete(LogIndex checkpoint) => OnDisk(() => disk.Delete(NameOf(checkpoint)));
+
+    public void Dispose()
+    {
+    }
+
+    private static string NameOf(LogIndex checkpoint) =>
+        string.Create(CultureInfo.InvariantCulture, $"{Prefix}{checkpoint.Value:D20}");
+
+    private static void OnDisk(Action action) => OnDisk(() =>
+    {
+        action();
+        return true;
+    });
+
+    private static T OnDisk<T>(Func<T> action)
+    {
+        try
+        {
+            return action();
+        }
+        catch (DiskException e)
+        {
+            throw new StorageException(e.Message, e) { IsDiskFull = e.Failure == DiskFailure.NoSpace };
+        }
+    }
+
+    private WorkingCopy Load(LogIndex checkpoint) => OnDisk(() =>
+    {
+        using var file = disk.Open(NameOf(checkpoint));
+        var bytes = new byte[file.Length];
+        var length = file.Read(0, bytes) - sizeof(uint);
+        if (length < 0
+            || Crc32C.Compute(bytes.AsSpan(0, length))
+            != BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(length)))
+            throw new DiskException($"{NameOf(checkpoint)} is damaged", DiskFailure.Broken);
+
+        using var pairs = StatePairs.Read(new MemoryStream(bytes, 0, length));
+        return (WorkingCopy)Import(pairs);
+    });
+
+    private CheckpointFile Store(IStateReader state, LogIndex checkpoint) => OnDisk(() =>
+    {
+        using var bytes = new MemoryStream();
+        StatePairs.WriteAll(state, bytes);
+        var checksum = new byte[sizeof(uint)];
+        BinaryPrimitives.WriteUInt32LittleEndian(checksum, Crc32C.Compute(bytes.ToArray()));
+        bytes.Write(checksum);
+        using (var file = disk.Create(Unfinished))
+        {
+            file.Write(0, bytes.ToArray());
+            file.Sync();
+        }
+
+        disk.Rename(Unfinished, NameOf(checkpoint));
+        disk.SyncDirectory();
+        return new CheckpointFile(NameOf(checkpoint), bytes.Length);
+    });
+
+    private void Flush() => OnDisk(() =>
+    {
+        using var file = disk.Create(Memtable);
+        file.Write(0, [1]);
+    });
+
+    private sealed class WorkingCopy(SimulatedEngine engine) : SimulatedState, IWorkingCopy
+    {
+        private long _writes;
+
+        public bool WantsCheckpoint => false;
+
+        public void Flush() => engine.Flush();
+
+        public IReadOnlyList<CheckpointFile> Checkpoint(LogIndex index) => [engine.Store(this, index)];
+
+        protected override void OnWrite()
+        {
+            if (++_writes % WritesPerFlush == 0) Flush();
+        }
+    }
+}

@@ -1,0 +1,151 @@
+using RaftAkka.Client;
+using RaftAkka.Log;
+using RaftAkka.Simulation.Workloads;
+using RaftAkka.Snapshots;
+using RaftAkka.TestKit.Checks;
+using RaftAkka.TestKit.Disks;
+using RaftAkka.TestKit.Users;
+using RaftAkka.TestKit.Worlds;
+
+namespace RaftAkka.Simulation.Scenarios;
+
+public sealed class MachinesOnDisk
+{
+    private const int LineBytes = 1000;
+
+    private readonly Dictionary<ServerId, DiskLedger> _ledgers = [];
+    private readonly Story _story;
+    private readonly SimulatedClient _client;
+    private long _lines;
+
+    public MachinesOnDisk()
+    {
+        var node = new WorldSettings().Node with { SnapshotEveryEntries = 20, SnapshotKeepEntries = 0 };
+        _story = new Story(3, node: node, machine: new MachineKind(Create, DigestOf));
+        _story.World.StartServers();
+        _ = _story.Leader;
+        _client = _story.World.AddClient("ann");
+    }
+
+    [Fact]
+    public void Snapshots_name_checkpoints_and_only_the_newest_ones_remain()
+    {
+        Appends(200);
+
+        Assert.All(_story.World.Servers, server =>
+        {
+            var files = server.SnapshotDisk.Files;
+            Assert.Equal(2, files.Keys.Count(name => name.StartsWith("checkpoint-", StringComparison.Ordinal)));
+            Assert.Equal(2, files.Keys.Count(SnapshotFileNames.IsAny));
+            Assert.InRange(LargestSnapshotOf(server), 1, LineBytes);
+        });
+    }
+
+    [Fact]
+    public void A_command_whose_answer_was_lost_applies_once_across_a_power_cut()
+    {
+        Appends(50);
+        long? number = null;
+        _client.Call(ClientCallKind.Command, Line(), TimeSpan.FromMinutes(1), (result, _) =>
+            number = BitConverter.ToInt64(result!.Value.Span));
+        _story.World.Network.Cut(_story.Leader.Name, "ann");
+        _story.RunUntil(() => _story.World.Machines.CommandsApplied == 51, "the leader applies it");
+        _story.CutsOff("ann");
+
+        _story.LosesAllPower("in a storm", CrashMode.LoseUnsynced);
+        _story.World.StartServers();
+        _story.World.Network.MendAll();
+        _story.RunUntil(() => number is not null, "ann hears of the line");
+
+        Assert.Equal(++_lines, number);
+        AllHaveEveryLine();
+    }
+
+    [Fact]
+    public void A_server_that_was_away_for_long_imports_the_state_and_then_has_only_checkpoints()
+    {
+        var away = _story.Followers[0];
+        away.Kill("for long");
+        for (var round = 0; round < 5; round++)
+        {
+            Appends(60);
+            Calls([DiskLedger.Clear, 1]);
+            _story.RunFor(Story.Second);
+        }
+
+        Appends(30);
+        away.Start();
+        AllHaveEveryLine();
+        Assert.Equal(1, _story.World.Protocol.Installations);
+
+        Appends(1);
+        _story.RunUntil(() => LargestSnapshotOf(away) < LineBytes, "a checkpoint replaces the imported snapshot");
+    }
+
+    [Fact]
+    public void The_log_waits_for_a_restarting_server_while_it_is_smaller_than_the_state()
+    {
+        Appends(400);
+        var away = _story.Followers[0];
+        away.Kill("for a moment");
+        _story.RunFor(2 * Story.Second);
+        Appends(150);
+
+        away.Start();
+
+        AllHaveEveryLine();
+        Assert.Equal((0, 1), (_story.World.Protocol.Installations, _ledgers[away.Id].Openings));
+    }
+
+    [Fact]
+    public void A_full_disk_stops_its_server_alone_although_the_machine_catches_the_error()
+    {
+        Appends(10);
+        var full = _story.Leader;
+        full.SnapshotDisk.Faults.IsFull = true;
+
+        Appends(100);
+
+        var failure = Assert.IsType<DiskException>(full.Failure);
+        Assert.Equal(DiskFailure.NoSpace, failure.Failure);
+        Assert.Contains("Free space on its disk", failure.Message, StringComparison.Ordinal);
+        full.SnapshotDisk.Faults.Heal();
+        full.Start();
+        AllHaveEveryLine();
+    }
+
+    private static string DigestOf(IStateMachine machine)
+    {
+        using var bytes = new MemoryStream();
+        using (var state = machine.CaptureSnapshot()) state.WriteTo(bytes);
+        return Convert.ToHexString(bytes.ToArray());
+    }
+
+    private static byte[] Line() => [DiskLedger.Append, 1, .. new byte[LineBytes]];
+
+    private static long LargestSnapshotOf(SimulatedServer server) =>
+        server.SnapshotDisk.Files.Where(file => SnapshotFileNames.IsAny(file.Key)).Max(file => file.Value.Length);
+
+    private MachineDecorator Create(World world, ServerId server) => new ObservedMachine(
+        _ledgers[server] = new DiskLedger { CatchesFailures = true }, server, new StatePromises(), world.Violations);
+
+    private void Appends(int count)
+    {
+        for (var i = 0; i < count; i++) Assert.Equal(++_lines, BitConverter.ToInt64(Calls(Line())));
+    }
+
+    private byte[] Calls(byte[] command)
+    {
+        byte[]? answer = null;
+        _client.Call(ClientCallKind.Command, command, 10 * Story.Second, (result, _) => answer = result?.ToArray());
+        _story.RunUntil(() => answer is not null, "ann gets an answer");
+        _story.RunFor(TimeSpan.FromMilliseconds(2));
+        return answer!;
+    }
+
+    private void AllHaveEveryLine()
+    {
+        _story.RunUntil(() => _ledgers.Values.All(ledger => ledger.Count == _lines), "all have every line");
+        Assert.Single(_story.World.Servers.Select(server => server.Digest).Distinct());
+    }
+}
