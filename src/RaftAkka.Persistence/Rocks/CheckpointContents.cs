@@ -1,0 +1,68 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Rocks;
+
+/// <summary>
+/// The file <c>CONTENTS</c> of a checkpoint. RocksDB notices a missing table only when it reads there, and
+/// takes a shortened manifest for an older state, so the engine checks the files against this list.
+/// </summary>
+/// <remarks>
+/// Lines of text: a SHA-256 of the other lines and of the manifest, the format and the deleted bytes, and
+/// the name and length of each file.
+/// </remarks>
+/// <param name="Files">RocksDB's files, by their names in the checkpoint.</param>
+/// <param name="DeletedBytes">An estimate of the deleted data that the tables still hold.</param>
+internal sealed record CheckpointContents(IReadOnlyList<CheckpointFile> Files, long DeletedBytes)
+{
+    public const string Name = "CONTENTS";
+
+    private const string Format = "format-1";
+
+    public static bool IsTable(CheckpointFile file) => file.Path.EndsWith(".sst", StringComparison.Ordinal);
+
+    public static bool IsManifest(CheckpointFile file) =>
+        file.Path.StartsWith("MANIFEST-", StringComparison.Ordinal);
+
+    /// <summary>Reads the list of a checkpoint, and checks the files.</summary>
+    /// <exception cref="IOException">A file is missing or damaged.</exception>
+    public static CheckpointContents ReadAndCheck(string directory)
+    {
+        var bytes = File.ReadAllBytes(Path.Combine(directory, Name));
+        var lines = Encoding.UTF8.GetString(bytes).TrimEnd('\n').Split('\n').Skip(1).Select(Parse).ToList();
+        if (lines is not [{ Path: Format } head, .. var files] || files.Count(IsManifest) != 1)
+            throw new IOException($"the file {Name} is damaged, or a later version has written it");
+
+        foreach (var (name, length) in files)
+        {
+            var file = new FileInfo(Path.Combine(directory, name));
+            if (!file.Exists) throw new IOException($"the file {name} is missing");
+            if (file.Length != length)
+                throw new IOException($"the file {name} has {file.Length} bytes instead of {length}");
+        }
+
+        var contents = new CheckpointContents(files, head.Bytes);
+        return contents.Encode(directory).AsSpan().SequenceEqual(bytes)
+            ? contents
+            : throw new IOException($"the file {files.Single(IsManifest).Path} or {Name} is damaged");
+    }
+
+    /// <summary>The bytes of the list, for a directory that has the files.</summary>
+    public byte[] Encode(string directory)
+    {
+        var lines = Encoding.UTF8.GetBytes(string.Concat(Files.Prepend(new(Format, DeletedBytes))
+            .Select(file => FormattableString.Invariant($"{file.Path} {file.Bytes}\n"))));
+        var manifest = File.ReadAllBytes(Path.Combine(directory, Files.Single(IsManifest).Path));
+        var hash = Convert.ToHexStringLower(SHA256.HashData([.. lines, .. manifest]));
+        return [.. Encoding.UTF8.GetBytes($"{hash}\n"), .. lines];
+    }
+
+    private static CheckpointFile Parse(string line) =>
+        line.Split(' ') is [var name, var number]
+        && long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var bytes)
+        && name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '.')
+            ? new CheckpointFile(name, bytes)
+            : throw new IOException($"the file {Name} is damaged");
+}

@@ -1,0 +1,160 @@
+using System.Runtime.InteropServices;
+using RaftAkka.Protocol.Engines;
+using static RaftAkka.Persistence.Rocks.RocksNative;
+
+namespace RaftAkka.Persistence.Rocks;
+
+/// <summary>
+/// A RocksDB database with one column family and no write-ahead log. It closes after its last reader.
+/// </summary>
+internal sealed unsafe class Database : IDisposable
+{
+    private const byte InMemtablesAndTables = 3;
+
+    private readonly RocksLibrary _library = RocksLibrary.Instance;
+    private readonly RocksHandle _family;
+
+    private Database(string path, nint db, IDisposable? folder)
+    {
+        Location = path;
+        Handle = new RocksHandle(db, pointer =>
+        {
+            OpenDatabases.Close(pointer);
+            folder?.Dispose();
+        });
+        _family = new RocksHandle(
+            rocksdb_get_default_column_family_handle(Handle), rocksdb_column_family_handle_destroy, Handle);
+    }
+
+    public string Location { get; }
+
+    public RocksHandle Handle { get; }
+
+    /// <summary>The number of the last write.</summary>
+    public long Sequence => rocksdb_get_latest_sequence_number(Handle);
+
+    /// <summary>The last write that the oldest view sees; null without views.</summary>
+    public long? OldestViewSequence =>
+        Property("rocksdb.num-snapshots") == 0 ? null : Property("rocksdb.oldest-snapshot-sequence");
+
+    public long TableBytes => Property("rocksdb.live-sst-files-size");
+
+    /// <summary>Opens or creates a database for writing.</summary>
+    /// <param name="path">Its directory.</param>
+    /// <param name="folder">Disposed after the database has closed.</param>
+    public static Database Open(string path, IDisposable folder) => new(path, OpenDatabases.Open(path, () =>
+    {
+        var db = rocksdb_open(RocksLibrary.Instance.Options, path, out var error);
+        StorageErrors.Check(error, "open", path);
+        return db;
+    }), folder);
+
+    /// <summary>Opens a database without a change to its directory.</summary>
+    public static Database OpenToRead(string path) => new(path, OpenDatabases.Open(path, () =>
+    {
+        var db = rocksdb_open_for_read_only(RocksLibrary.Instance.Options, path, 0, out var error);
+        StorageErrors.Check(error, "open", path);
+        return db;
+    }), null);
+
+    public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        rocksdb_put(Handle, _library.WithoutWal, key, key.Length, value, value.Length, out var error);
+        StorageErrors.Check(error, "write to", Location);
+    }
+
+    public void Delete(ReadOnlySpan<byte> key)
+    {
+        rocksdb_delete(Handle, _library.WithoutWal, key, key.Length, out var error);
+        StorageErrors.Check(error, "write to", Location);
+    }
+
+    public void DeleteRange(ReadOnlySpan<byte> from, ReadOnlySpan<byte> before)
+    {
+        rocksdb_delete_range_cf(
+            Handle, _library.WithoutWal, _family, from, from.Length, before, before.Length, out var error);
+        StorageErrors.Check(error, "write to", Location);
+    }
+
+    /// <summary>Estimates the size of a range from the indexes.</summary>
+    public long EstimateBytes(ReadOnlySpan<byte> from, ReadOnlySpan<byte> before)
+    {
+        fixed (byte* first = from, last = before)
+        {
+            byte* lower = first, upper = last;
+            nint lowerBytes = from.Length, upperBytes = before.Length;
+            rocksdb_approximate_sizes_cf_with_flags(
+                Handle, _family, 1, &lower, lowerBytes, &upper, upperBytes, InMemtablesAndTables,
+                out var bytes, out var error);
+            StorageErrors.Check(error, "read", Location);
+            return bytes;
+        }
+    }
+
+    /// <summary>Writes the memtables to durable tables.</summary>
+    public void Flush()
+    {
+        rocksdb_flush(Handle, _library.FlushAtOnce, out var error);
+        StorageErrors.Check(error, "flush", Location);
+    }
+
+    /// <summary>Merges all levels into the last, which drops deleted data.</summary>
+    /// <returns>False if a flush or compaction has failed meanwhile.</returns>
+    public bool TryCompact()
+    {
+        var errors = Property("rocksdb.background-errors");
+        rocksdb_compact_range(Handle, 0, 0, 0, 0);
+        return Property("rocksdb.background-errors") == errors;
+    }
+
+    /// <summary>Ends a running <see cref="TryCompact"/>, and all later ones.</summary>
+    public void CancelCompactions() => rocksdb_disable_manual_compaction(Handle);
+
+    /// <summary>Moves a finished table into the database.</summary>
+    public void Ingest(string table)
+    {
+        rocksdb_ingest_external_file(Handle, [table], 1, _library.MoveTables, out var error);
+        StorageErrors.Check(error, "import into", Location);
+    }
+
+    /// <summary>Runs work on the files of the flushed state, which no compaction deletes meanwhile.</summary>
+    public T WithFiles<T>(Func<IReadOnlyList<CheckpointFile>, T> work)
+    {
+        rocksdb_disable_file_deletions(Handle, out var error);
+        StorageErrors.Check(error, "list", Location);
+        try
+        {
+            return work(ListFiles());
+        }
+        finally
+        {
+            rocksdb_enable_file_deletions(Handle, out error);
+            StorageErrors.Check(error, "list", Location);
+        }
+    }
+
+    public void Dispose()
+    {
+        _family.Dispose();
+        Handle.Dispose();
+    }
+
+    private List<CheckpointFile> ListFiles()
+    {
+        var files = rocksdb_get_livefiles_storage_info(Handle, _library.ListWithoutFlush, out var error);
+        StorageErrors.Check(error, "list", Location);
+        List<CheckpointFile> list = [];
+        for (nint index = 0; index < rocksdb_livefiles_storage_info_count(files); index++)
+        {
+            var name = Marshal.PtrToStringUTF8(rocksdb_livefiles_storage_info_relative_filename(files, index));
+            list.Add(new CheckpointFile(name!, rocksdb_livefiles_storage_info_size(files, index)));
+        }
+
+        rocksdb_livefiles_storage_info_destroy(files);
+        return list;
+    }
+
+    private long Property(string name) => rocksdb_property_int(Handle, name, out var value) == 0
+        ? value
+        : throw new InvalidOperationException($"RocksDB has no property {name}");
+}

@@ -1,0 +1,86 @@
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Rocks;
+
+/// <summary>
+/// Stores the state of an <see cref="IDiskStateMachine"/> in RocksDB. Its memory does not grow with the
+/// state: a working copy has up to 96 MiB of write buffers, and the process has one cache of 64 MiB.
+/// </summary>
+/// <remarks>
+/// Checkpoints and working copies share their files by hard links. On a file system without those, each
+/// checkpoint and each start copies the whole state.
+/// </remarks>
+public sealed class RocksDbEngine : IStorageEngine
+{
+    private readonly string _root;
+    private readonly CheckpointStore _checkpoints;
+    private volatile bool _isDisposed;
+
+    /// <summary>Opens an engine, and deletes what a crash has left incomplete.</summary>
+    /// <param name="directory">A directory for the engine alone. The first working copy creates it.</param>
+    /// <exception cref="StorageException">RocksDB's native library does not load, or the disk fails.</exception>
+    public RocksDbEngine(string directory)
+        : this(directory, HardLinks.TryCreate)
+    {
+    }
+
+    internal RocksDbEngine(string directory, Func<string, string, bool> tryLink)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(directory);
+        _ = RocksLibrary.Instance;
+        _root = Path.GetFullPath(directory);
+        _checkpoints = new CheckpointStore(_root, tryLink);
+        WorkFolder.DeleteUnused(_root);
+    }
+
+    private CheckpointStore Checkpoints => _isDisposed ? throw new ObjectDisposedException(_root) : _checkpoints;
+
+    /// <inheritdoc/>
+    public IReadOnlyList<LogIndex> ListCheckpoints() => Checkpoints.List();
+
+    /// <inheritdoc/>
+    public IWorkingCopy Open(LogIndex checkpoint) =>
+        Create(folder => _checkpoints.CopyTo(checkpoint, folder.Database).DeletedBytes, pairs: null);
+
+    /// <inheritdoc/>
+    public IWorkingCopy Import(IStateCursor pairs)
+    {
+        ArgumentNullException.ThrowIfNull(pairs);
+        return Create(_ => 0, pairs);
+    }
+
+    /// <inheritdoc/>
+    public IStateView Read(LogIndex checkpoint)
+    {
+        Checkpoints.Check(checkpoint);
+        using var database = Database.OpenToRead(_checkpoints.PathOf(checkpoint));
+        return new RocksReader(database, isFrozen: false);
+    }
+
+    /// <inheritdoc/>
+    public void Delete(LogIndex checkpoint) => Checkpoints.Delete(checkpoint);
+
+    /// <summary>Refuses further calls. Working copies and views stay valid until they are disposed.</summary>
+    public void Dispose() => _isDisposed = true;
+
+    // The first argument fills the folder, and returns how many bytes of its tables are deleted data.
+    private RocksWorkingCopy Create(Func<WorkFolder, long> prepare, IStateCursor? pairs)
+    {
+        var checkpoints = Checkpoints;
+        var folder = WorkFolder.Create(_root);
+        Database? database = null;
+        try
+        {
+            var deletedBytes = prepare(folder);
+            database = Database.Open(folder.Database, folder);
+            if (pairs is not null) TableImport.Run(pairs, database, folder.NextTable);
+            return new RocksWorkingCopy(database, folder, checkpoints, deletedBytes);
+        }
+        catch
+        {
+            (database ?? (IDisposable)folder).Dispose();
+            throw;
+        }
+    }
+}

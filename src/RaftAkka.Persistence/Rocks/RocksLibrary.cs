@@ -1,0 +1,110 @@
+using System.Reflection;
+using System.Runtime.InteropServices;
+using RaftAkka.Protocol.Engines;
+using static RaftAkka.Persistence.Rocks.RocksNative;
+
+namespace RaftAkka.Persistence.Rocks;
+
+/// <summary>
+/// The native library, and the options that all databases of the process share. They are never destroyed.
+/// </summary>
+internal sealed class RocksLibrary
+{
+    /// <summary>The size at which a table ends.</summary>
+    public const int TableBytes = 64 * 1024 * 1024;
+
+    // Dirty pages go to the disk in such steps. One large sync would delay the syncs of the Raft log.
+    private const int SyncBytes = 1024 * 1024;
+
+    private static readonly string[] Settings =
+    [
+        "create_if_missing=true",
+
+        // Memory: three memtables for each working copy, and one cache that also holds indexes and filters.
+        // Those are partitioned, so a read needs only small parts of them.
+        "write_buffer_size=32M", "max_write_buffer_number=3",
+        """
+        block_based_table_factory={
+          block_cache={capacity=64M;num_shard_bits=2;high_pri_pool_ratio=0.5};block_size=8K;format_version=6;
+          cache_index_and_filter_blocks=true;pin_top_level_index_and_filter=true;
+          index_type=kTwoLevelIndexSearch;partition_filters=true;filter_policy=bloomfilter:10:false}
+        """,
+
+        // Tables are opened on demand, so a large state opens as fast as a small one.
+        "max_open_files=256", "table_cache_numshardbits=2", "skip_stats_update_on_db_open=true",
+        "max_file_opening_threads=1",
+
+        // One thread flushes and one compacts. Reads get slower for a long time before writes have to wait.
+        "max_background_jobs=2", "level0_slowdown_writes_trigger=40", "level0_stop_writes_trigger=60",
+        $"target_file_size_base={TableBytes}", "compression=kLZ4Compression", $"bytes_per_sync={SyncBytes}",
+
+        // One thread writes. The first read after a deleted range sorts all such ranges of the memtable.
+        "allow_concurrent_memtable_write=false", "memtable_max_range_deletions=1000",
+
+        // A working copy is deleted when it closes, and each checkpoint copies the manifest.
+        "avoid_flush_during_shutdown=true", "allow_fallocate=false", "max_manifest_file_size=1M",
+        "info_log_level=WARN_LEVEL", "max_log_file_size=1M", "keep_log_file_num=2",
+        "stats_dump_period_sec=0", "stats_persist_period_sec=0",
+    ];
+
+    private static readonly Lazy<RocksLibrary> Loaded = new(() => new RocksLibrary());
+
+    private RocksLibrary()
+    {
+        var library = Load([Library, $"{Library}-musl"]);
+        NativeLibrary.SetDllImportResolver(Own, (name, _, _) => name == Library ? library : 0);
+
+        Options = rocksdb_options_create();
+        rocksdb_get_options_from_string(Options, string.Join(';', Settings), Options, out var error);
+        StorageErrors.Check(error, "configure", "RocksDB");
+
+        rocksdb_writeoptions_disable_WAL(WithoutWal = rocksdb_writeoptions_create(), 1);
+        rocksdb_flushoptions_set_allow_write_stall(FlushAtOnce = rocksdb_flushoptions_create(), 1);
+        rocksdb_ingestexternalfileoptions_set_move_files(
+            MoveTables = rocksdb_ingestexternalfileoptions_create(), 1);
+        rocksdb_envoptions_set_bytes_per_sync(TableWriting = rocksdb_envoptions_create(), SyncBytes);
+        rocksdb_livefiles_storage_info_options_set_wal_size_for_flush(
+            ListWithoutFlush = rocksdb_livefiles_storage_info_options_create(), ulong.MaxValue);
+    }
+
+    /// <exception cref="StorageException">The library does not load.</exception>
+    public static RocksLibrary Instance => Loaded.Value;
+
+    public nint Options { get; }
+
+    public nint WithoutWal { get; }
+
+    public nint FlushAtOnce { get; }
+
+    public nint MoveTables { get; }
+
+    public nint TableWriting { get; }
+
+    public nint ListWithoutFlush { get; }
+
+    private static Assembly Own => typeof(RocksLibrary).Assembly;
+
+    /// <summary>Loads the first library that fits this system.</summary>
+    public static nint Load(string[] names)
+    {
+        List<Exception> failures = [];
+        foreach (var name in names)
+        {
+            try
+            {
+                return NativeLibrary.Load(name, Own, DllImportSearchPath.AssemblyDirectory);
+            }
+            catch (Exception failure) when (failure is DllNotFoundException or BadImageFormatException)
+            {
+                failures.Add(failure);
+            }
+        }
+
+        throw new StorageException(
+            $"RocksDB's native library does not load on {RuntimeInformation.RuntimeIdentifier}. A server "
+            + "needs Linux (glibc 2.34 or later, or musl) or macOS on x64 or Arm64, or Windows on x64, and "
+            + "the library among the application's files. Clients do not need it. The system says: "
+            + failures[0].Message.TrimEnd().TrimEnd('.'),
+            failures[0]);
+    }
+}

@@ -1,0 +1,93 @@
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Rocks;
+
+/// <summary>A database in a <see cref="WorkFolder"/>, which is deleted when the database closes.</summary>
+internal sealed class RocksWorkingCopy : IWorkingCopy
+{
+    // Only a read tells the size of a deleted value. After so many deletes without a checkpoint, one in
+    // SampleEvery is read. That is a prime, so it does not keep meeting the same key of each record.
+    private const int MeasuredDeletesMax = 1024;
+    private const int SampleEvery = 17;
+
+    private readonly Database _database;
+    private readonly WorkFolder _folder;
+    private readonly CheckpointStore _checkpoints;
+    private readonly RocksReader _reader;
+    private readonly SpaceReclaimer _reclaimer;
+    private long _deletes;
+    private volatile bool _isDisposed;
+
+    public RocksWorkingCopy(Database database, WorkFolder folder, CheckpointStore checkpoints, long deletedBytes)
+    {
+        (_database, _folder, _checkpoints) = (database, folder, checkpoints);
+        _reclaimer = new SpaceReclaimer(
+            database, deletedBytes, checkpoints.List().TakeLast(2).Select(checkpoints.TableBytes));
+        _reader = new RocksReader(database, isFrozen: false);
+    }
+
+    public bool WantsCheckpoint => _reclaimer.WantsCheckpoint;
+
+    // Views keep the database open for longer.
+    private Database Database => _isDisposed ? throw new ObjectDisposedException(_database.Location) : _database;
+
+    public byte[]? Find(ReadOnlySpan<byte> key) => _reader.Find(key);
+
+    public IStateCursor Scan(ReadOnlySpan<byte> from, ReadOnlySpan<byte> before, bool descending = false) =>
+        _reader.Scan(from, before, descending);
+
+    public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => Database.Put(key, value);
+
+    public void Delete(ReadOnlySpan<byte> key)
+    {
+        var weight = ++_deletes <= MeasuredDeletesMax ? 1 : _deletes % SampleEvery == 0 ? SampleEvery : 0;
+        var bytes = weight == 0 ? 0 : key.Length + _reader.FindLength(key) ?? 0;
+        Database.Delete(key);
+        _reclaimer.OnDeleted((long)weight * bytes);
+    }
+
+    public void DeleteRange(ReadOnlySpan<byte> from, ReadOnlySpan<byte> before)
+    {
+        // RocksDB refuses a range that ends before it starts.
+        if (from.SequenceCompareTo(before) >= 0) return;
+        var bytes = Database.EstimateBytes(from, before);
+        Database.DeleteRange(from, before);
+        _reclaimer.OnDeleted(bytes);
+    }
+
+    public IStateView OpenView() => new RocksReader(Database, isFrozen: true);
+
+    public void Flush()
+    {
+        try
+        {
+            Database.Flush();
+        }
+        catch (ObjectDisposedException)
+        {
+            // Another thread has disposed the working copy, so nothing needs the flush.
+        }
+    }
+
+    public IReadOnlyList<CheckpointFile> Checkpoint(LogIndex index)
+    {
+        Database.Flush();
+        var deleted = _reclaimer.DeletedBytes;
+        var files = Database.WithFiles(live => _checkpoints.Add(index, _folder, live, deleted));
+        _reclaimer.OnCheckpoint(files.Where(CheckpointContents.IsTable).Sum(file => file.Bytes));
+        _deletes = 0;
+        return files;
+    }
+
+    public void Dispose()
+    {
+        lock (_reclaimer)
+        {
+            _isDisposed = true;
+            _reclaimer.Dispose();
+            _reader.Dispose();
+            _database.Dispose();
+        }
+    }
+}

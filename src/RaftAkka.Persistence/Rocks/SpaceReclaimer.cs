@@ -1,0 +1,106 @@
+using System.Diagnostics;
+
+namespace RaftAkka.Persistence.Rocks;
+
+/// <summary>
+/// Frees the disk space of deleted data. RocksDB does so only when later writes cause a compaction. So a
+/// thread compacts a working copy when enough of it is deleted, and then new checkpoints must replace those
+/// that still link the old tables.
+/// </summary>
+internal sealed class SpaceReclaimer : IDisposable
+{
+    private const long WorthwhileBytesMin = 4 * 1024 * 1024;
+
+    // A compaction may rewrite everything, so this bounds its cost to four bytes for each deleted byte.
+    private const double DeletedShareMin = 0.2;
+    private const double FreedShareMin = 0.1;
+
+    // The thread pauses this many times as long as it has compacted.
+    private const int PauseFactor = 4;
+
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+
+    private readonly Database _database;
+    private readonly Thread _thread;
+    private readonly TaskCompletionSource _stop = new();
+
+    // The sizes of the two newest checkpoints. A server deletes the older ones by itself.
+    private (long Older, long Newer) _checkpointBytes;
+    private long _tableBytes;
+    private long _deletedBytes;
+
+    public SpaceReclaimer(Database database, long deletedBytes, IEnumerable<long> checkpointBytes)
+    {
+        (_database, _deletedBytes, _tableBytes) = (database, deletedBytes, database.TableBytes);
+        foreach (var bytes in checkpointBytes) _checkpointBytes = (_checkpointBytes.Newer, bytes);
+        _thread = new Thread(Run) { IsBackground = true, Name = "raft-reclaim" };
+        _thread.Start();
+    }
+
+    /// <summary>An estimate of the deleted data that the tables still hold.</summary>
+    public long DeletedBytes => Volatile.Read(ref _deletedBytes);
+
+    public bool WantsCheckpoint
+    {
+        get
+        {
+            var held = Math.Max(_checkpointBytes.Older, _checkpointBytes.Newer);
+            return IsWorthwhile(held - Volatile.Read(ref _tableBytes), held * FreedShareMin);
+        }
+    }
+
+    /// <summary>Counts data after its deletion is written.</summary>
+    public void OnDeleted(long bytes) => Interlocked.Add(ref _deletedBytes, bytes);
+
+    public void OnCheckpoint(long tableBytes)
+    {
+        _checkpointBytes = (_checkpointBytes.Newer, tableBytes);
+        Volatile.Write(ref _tableBytes, tableBytes);
+    }
+
+    public void Dispose()
+    {
+        if (!_stop.TrySetResult()) return;
+        _database.CancelCompactions();
+        _thread.Join();
+    }
+
+    private static bool IsWorthwhile(long bytes, double share) => bytes >= Math.Max(WorthwhileBytesMin, share);
+
+    private void Run()
+    {
+        var pause = Stopwatch.StartNew();
+        var pauseMin = TimeSpan.Zero;
+        while (!_stop.Task.Wait(Interval))
+        {
+            var (deleted, tables) = (DeletedBytes, MeasureTables());
+            if (pause.Elapsed < pauseMin || !IsWorthwhile(deleted, tables * DeletedShareMin)) continue;
+            if (!WaitForOlderViews()) return;
+
+            pause.Restart();
+            if (_database.TryCompact()) OnDeleted(-deleted);
+            MeasureTables();
+            pauseMin = pause.Elapsed * PauseFactor;
+            pause.Restart();
+        }
+    }
+
+    private long MeasureTables()
+    {
+        var bytes = _database.TableBytes;
+        Volatile.Write(ref _tableBytes, bytes);
+        return bytes;
+    }
+
+    // A compaction would keep what these views can see.
+    private bool WaitForOlderViews()
+    {
+        var sequence = _database.Sequence;
+        while (_database.OldestViewSequence < sequence)
+        {
+            if (_stop.Task.Wait(Interval)) return false;
+        }
+
+        return true;
+    }
+}
