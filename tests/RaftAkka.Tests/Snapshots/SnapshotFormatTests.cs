@@ -150,14 +150,14 @@ public sealed class SnapshotFormatTests
     {
         var snapshot = _rig.Write(7);
         var bytes = _rig.Bytes(snapshot);
-        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(8), 2);
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(8), 3);
         BinaryPrimitives.WriteUInt32LittleEndian(
             bytes.AsSpan(12), Crc32C.Compute(bytes.AsSpan(0, 12), bytes.AsSpan(16, 192 - 16)));
         _rig.Disk.Put(SnapshotRig.NameOf(7), bytes);
 
         var refusal = Assert.Throws<UnusableLogException>(() => _rig.Restart());
 
-        Assert.Contains("has format version 2; this program supports version 1", refusal.Message);
+        Assert.Contains("has format version 3; this program supports versions up to 2", refusal.Message);
         Assert.Equal([SnapshotRig.NameOf(7)], _rig.Disk.List());
     }
 

@@ -1,0 +1,158 @@
+using RaftAkka.Log;
+using RaftAkka.Operations;
+using RaftAkka.Protocol.Engines;
+using RaftAkka.Snapshots;
+using RaftAkka.TestKit.Disks;
+using RaftAkka.Tests.Operations;
+using static RaftAkka.Tests.Snapshots.SnapshotRig;
+
+namespace RaftAkka.Tests.Snapshots;
+
+public sealed class CheckpointTests : IDisposable
+{
+    private readonly SnapshotRig _rig = Opened();
+    private readonly SimulatedEngine _engine;
+    private readonly IWorkingCopy _copy;
+
+    public CheckpointTests()
+    {
+        using var none = new NoPairs();
+        _engine = new SimulatedEngine(_rig.Disk);
+        _rig.Store.State = new StateStorage(() => _engine);
+        _copy = _engine.Import(none);
+    }
+
+    [Fact]
+    public void An_export_has_the_bytes_of_a_full_snapshot_at_any_offset_and_writes_nothing()
+    {
+        for (var key = 0; key < 100; key++) _copy.Put([1, (byte)key], Pattern(key == 50 ? 3_000_000 : key * 1500, key));
+        var checkpoint = Checkpoint(7);
+        using var pairs = new MemoryStream();
+        StatePairs.WriteAll(_copy, pairs);
+        var other = Opened();
+        var full = other.Write(7, machine: pairs.ToArray(), configuration: Members());
+        var (bytes, operations) = (other.Bytes(full), _rig.Disk.Operations);
+        _copy.Put([2], [2]);
+
+        using var export = _rig.Store.Export(checkpoint);
+
+        Assert.Null(export.Measure());
+        var measured = export.Measure()!;
+        Assert.Equal((full.Bytes, full.Checksum, false), (measured.Bytes, measured.Checksum, measured.IsCheckpoint));
+        var (random, chunk) = (new Random(1), new byte[60_000]);
+        int[] offsets = [0, bytes.Length - chunk.Length, bytes.Length - 1_000_000, 1];
+        foreach (var offset in offsets.Concat(Enumerable.Range(0, 20).Select(_ => random.Next(offsets[1]))))
+        {
+            export.ReadExactly(offset, chunk);
+            Assert.True(chunk.AsSpan().SequenceEqual(bytes.AsSpan(offset, chunk.Length)), $"at {offset}");
+        }
+
+        Assert.Equal(operations, _rig.Disk.Operations);
+    }
+
+    [Fact]
+    public void A_checkpoint_goes_with_its_snapshot_but_not_while_it_is_sent()
+    {
+        var export = _rig.Store.Export(Checkpoint(1));
+        foreach (var index in (long[])[2, 4, 5]) Checkpoint(index);
+        _copy.Checkpoint(new LogIndex(3));   // A crash came before its snapshot.
+
+        _rig.Store.Prune(keep: 2, inUse: []);
+        Assert.Equal([1, 4, 5], _engine.ListCheckpoints().Select(index => index.Value));
+
+        export.Dispose();
+        _rig.Store.Prune(keep: 2, inUse: []);
+        Assert.Equal([4, 5], _engine.ListCheckpoints().Select(index => index.Value));
+    }
+
+    [Fact]
+    public void A_checkpoint_is_replaced_only_if_no_snapshot_names_it()
+    {
+        _copy.Checkpoint(new LogIndex(3));
+        _copy.Put([1], [2]);
+
+        Checkpoint(3);
+
+        using var stored = _engine.Read(new LogIndex(3));
+        Assert.Equal([2], stored.Find([1])!);
+        Assert.True(Assert.Throws<DiskException>(() => Checkpoint(3)).IsTemporary);
+    }
+
+    [Fact]
+    public void A_snapshot_that_names_a_checkpoint_is_neither_a_backup_nor_a_transfer()
+    {
+        var checkpoint = Checkpoint(7);
+        using var incoming = Opened(Bea).Store.BeginReceive(checkpoint);
+        incoming.Write(0, _rig.Bytes(checkpoint));
+
+        Assert.Throws<UnusableLogException>(() => incoming.Finish());
+        var refused = Assert.Throws<UnusableLogException>(() => Backup.Open(_rig.Disk, NameOf(7)));
+        Assert.Contains("raftakka backup", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(5, null)]
+    [InlineData(4, "but the file has 4.")]
+    [InlineData(0, "but the file is missing.")]
+    public void An_inspection_looks_for_the_files_of_a_checkpoint(int bytes, string? damage)
+    {
+        using var data = new DataFolder();
+        var folder = Directory.CreateDirectory(Path.Combine(data.Path, StateStorage.Directory, "c"));
+        if (bytes > 0) File.WriteAllBytes(Path.Combine(folder.FullName, "1.sst"), new byte[bytes]);
+        using (var store = new SnapshotStore(() => FileDisk.At(data.Snapshots)))
+        {
+            store.Open(Ann);
+            using var manifest = new CheckpointManifest([new CheckpointFile("c/1.sst", 5)]);
+            Write(store, new SnapshotHead(new EntryId(new Term(3), new LogIndex(50)), default), manifest);
+        }
+
+        var report = data.Inspect();
+
+        Assert.Equal(damage is null, report.IsUsable);
+        if (damage is not null) Assert.Contains(damage, Assert.Single(report.Damages), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("", "in memory")]
+    [InlineData("526166744B65797302000000", "version 2")]
+    [InlineData("526166744B657973010000000100000000000000" + "02" + "0100000000000000" + "01", "ascending")]
+    [InlineData("526166744B65797301000000" + "01000000FFFFFFFF", "4294967295")]
+    public void Keys_in_another_format_are_refused(string bytes, string reason)
+    {
+        using var stream = new MemoryStream(Convert.FromHexString(bytes));
+
+        var refused = Assert.Throws<InvalidDataException>(() => _engine.Import(StatePairs.Read(stream)));
+
+        Assert.Contains(reason, refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Keys_keep_their_format()
+    {
+        _copy.Put([7], [8, 9]);
+        using var bytes = new MemoryStream();
+
+        StatePairs.WriteAll(_copy, bytes);
+
+        Assert.Equal(
+            "526166744B657973" + "01000000" + "0100000002000000" + "070809" + "0000000000000000",
+            Convert.ToHexString(bytes.ToArray()));
+    }
+
+    public void Dispose()
+    {
+        _copy.Dispose();
+        _engine.Dispose();
+    }
+
+    private static StoredSnapshot Write(SnapshotStore store, SnapshotHead head, CheckpointManifest manifest)
+    {
+        using var file = store.Begin(head with { CheckpointBytes = manifest.Bytes });
+        file.Begin(SnapshotSection.Sessions).Write(SessionsOf(head.Last.Index.Value));
+        manifest.WriteTo(file.Begin(SnapshotSection.Machine));
+        return file.Commit();
+    }
+
+    private StoredSnapshot Checkpoint(long index) =>
+        Write(_rig.Store, Head(index, Members()), _rig.Store.Checkpoint(_copy, Last(index)));
+}
