@@ -72,7 +72,8 @@ internal sealed class SnapshotKeeper(
     public void OnApplied(long bytes, bool wantsSnapshot = false)
     {
         _policy.OnApplied(bytes);
-        if (Obstacle is null && _policy.IsDue(applier.AppliedIndex, server.Now, wantsSnapshot)) Take();
+        var copied = Newest is { IsCheckpoint: false } ? Newest.Bytes : 0;
+        if (Obstacle is null && _policy.IsDue(applier.AppliedIndex, server.Now, wantsSnapshot, copied)) Take();
     }
 
     public void OnRequest(IActorRef requester)

@@ -9,6 +9,10 @@ internal sealed class SnapshotPolicy(RaftNodeSettings settings)
     /// <summary>The time to wait after a failed snapshot.</summary>
     public static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(10);
 
+    // Beyond this size, the log between two snapshots grows with them. Otherwise a large state would be written
+    // many times for each byte of log (dissertation §5.1.2).
+    private const double LargeSnapshotBytes = 512 * 1024 * 1024;
+
     // The snapshots after the start of the log, at least the kept ones and the one before them, the oldest first.
     private readonly List<(LogIndex Last, long LogBytes)> _taken = [];
     private LogIndex _newest;
@@ -76,10 +80,15 @@ internal sealed class SnapshotPolicy(RaftNodeSettings settings)
     /// <param name="applied">The last applied entry.</param>
     /// <param name="now">The monotonic time.</param>
     /// <param name="isWanted">Whether the machine asks for one. That counts once in <see cref="RetryAfter"/>.</param>
-    public bool IsDue(LogIndex applied, TimeSpan now, bool isWanted = false) =>
-        !IsTaking && applied > _newest && now >= _notBefore
-        && (applied - _newest >= settings.SnapshotEveryEntries || _logBytes - _bytesAtNewest >= settings.SnapshotEveryBytes
-            || (isWanted && now >= _wishesFrom));
+    /// <param name="snapshotBytes">The bytes that were written for the newest snapshot.</param>
+    public bool IsDue(LogIndex applied, TimeSpan now, bool isWanted = false, long snapshotBytes = 0)
+    {
+        var stretch = Math.Max(1, snapshotBytes / LargeSnapshotBytes);
+        return !IsTaking && applied > _newest && now >= _notBefore
+            && (applied - _newest >= settings.SnapshotEveryEntries * stretch
+                || _logBytes - _bytesAtNewest >= settings.SnapshotEveryBytes * stretch
+                || (isWanted && now >= _wishesFrom));
+    }
 
     public void OnCapture(TimeSpan now = default) => (IsTaking, _bytesAtCapture, _wishesFrom) = (true, _logBytes, now + RetryAfter);
 

@@ -31,6 +31,19 @@ public sealed class SnapshotPolicyTests
         Assert.True(policy.IsDue(At(6), Now));
     }
 
+    [Theory]
+    [InlineData(512, 1000), InlineData(768, 1500), InlineData(4096, 8000)]
+    public void The_log_between_snapshots_beyond_512_MiB_grows_with_their_size(long mebibytes, int due)
+    {
+        var (policy, size) = (Policy(everyEntries: 1000, everyBytes: 1000), mebibytes << 20);
+        policy.OnApplied(due - 1);
+        Assert.False(policy.IsDue(At(due - 1), Now, snapshotBytes: size));
+        Assert.True(policy.IsDue(At(due), Now, snapshotBytes: size));
+
+        policy.OnApplied(1);
+        Assert.True(policy.IsDue(At(1), Now, snapshotBytes: size));
+    }
+
     [Fact]
     public void Entries_applied_during_a_snapshot_count_for_the_next_one()
     {
