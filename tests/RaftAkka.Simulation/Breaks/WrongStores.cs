@@ -99,7 +99,7 @@ internal sealed class WrongStores(Func<KeyValueMachine, IStateMachine> wrap) : B
 
         public override ReadOnlyMemory<byte> Apply(in CommittedCommand command) => base.Apply(
             Request.TryDecode(command.Body.Span, out var request) && request.Transaction is { } transaction
-                ? command with { Body = Request.Transact(transaction with { Then = Decide(transaction.Then) }) }
+                ? command with { Body = Request.Transact(transaction with { Then = Decide(transaction.Then) }, request.Dialect) }
                 : command);
 
         private Operation[] Decide(IReadOnlyList<Operation> branch) =>
@@ -117,7 +117,10 @@ internal sealed class WrongStores(Func<KeyValueMachine, IStateMachine> wrap) : B
 
             var copy = new KeyValueMachine();
             copy.Restore(snapshot);
-            copy.Apply(new CommittedCommand { Body = Request.Transact(new Transaction { Then = earlier }) });
+            copy.Apply(new CommittedCommand
+            {
+                Body = Request.Transact(new Transaction { Then = earlier }, Dialect.Etcd), FeatureLevel = 1,
+            });
             return ReplyReader.Transaction(copy.Query(Request.Transact(new Transaction { If = conditions })))!.Succeeded;
         }
     }

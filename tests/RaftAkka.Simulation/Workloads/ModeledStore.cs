@@ -20,6 +20,10 @@ internal sealed class ModeledStore(SimulatedCluster<KeyValueMachine> cluster)
     private readonly ModelCheck _check = new();
     private readonly List<long> _compactedAtStep = [0];
 
+    // In half of the seeds, clients of etcd join at some revision, and snapshots change their format.
+    private readonly long _etcdFrom = new Dice(cluster.World.Settings.Seed).Fork("etcd")
+        .Pick([0, 10, 50, long.MaxValue, long.MaxValue, long.MaxValue]);
+
     private StoreModel Model => _check.Model;
 
     public static void SetUp(UserWorkload workload)
@@ -59,7 +63,8 @@ internal sealed class ModeledStore(SimulatedCluster<KeyValueMachine> cluster)
         var requests = new RandomRequests(user.Random);
         if (user.Random.Next(5) > 0)
         {
-            await user.Client.ExecuteAsync(requests.Command(Model.Revision));
+            var isEtcd = Model.Revision >= _etcdFrom && user.Random.Next(3) == 0;
+            await user.Client.ExecuteAsync(isEtcd ? requests.EtcdCommand(Model.Revision) : requests.Command(Model.Revision));
             return;
         }
 
@@ -70,7 +75,7 @@ internal sealed class ModeledStore(SimulatedCluster<KeyValueMachine> cluster)
         }
         catch (KeyValueRefusedException refused) when (refused.Reason == KeyValueRefusal.Compacted)
         {
-            cluster.Require(MatchesModel, query.Revision > 0 && query.Revision < Model.CompactedRevision, refused.Message);
+            cluster.Require(MatchesModel, query.Revision > 0 && query.Revision < Model.EarliestRevision, refused.Message);
         }
     }
 
@@ -90,18 +95,22 @@ internal sealed class ModeledStore(SimulatedCluster<KeyValueMachine> cluster)
             }
 
             using var end = new CancellationTokenSource(TimeSpan.FromSeconds(user.Pick(0.1, 1, 3)), user.Clock);
+            var isNew = true;
             try
             {
                 await foreach (var revision in store.WatchAsync(query with { From = check.Last + 1 }, end.Token))
                 {
                     check.Received(revision);
+                    isNew = false;
                     if (check.Broken is not null) break;
                     if (user.Random.Next(10) == 0) await user.DelayAsync(TimeSpan.FromMilliseconds(user.Random.Next(300)));
                 }
             }
             catch (KeyValueRefusedException refused) when (refused.Reason == KeyValueRefusal.Compacted)
             {
-                check.Compacted(Model.CompactedRevision, _compactedAtStep[(int)cluster.World.Machines.LatestRestored]);
+                // By etcd's rules, no watch begins before a client's compaction, whatever its keys.
+                var restored = _compactedAtStep[(int)cluster.World.Machines.LatestRestored];
+                check.Compacted(Model.CompactedRevision, Math.Max(restored, isNew ? Model.CompactedAt - 1 : 0));
             }
             catch (OperationCanceledException) when (end.IsCancellationRequested)
             {

@@ -26,6 +26,14 @@ internal sealed class RandomRequests(Random random)
         _ => Request.Transact(Transaction(depth: 2)),
     };
 
+    /// <summary>The same by etcd's rules, which are feature level 1.</summary>
+    public byte[] EtcdCommand(long revision) => random.Next(16) switch
+    {
+        0 => Request.Compact(Math.Max(0, revision - random.Next(random.Next(2) == 0 ? 4 : 50)), Dialect.Etcd),
+        < 3 => Request.Leasing(new RenewLeases(Few(4, Lease)), dialect: Dialect.Etcd),
+        _ => Request.Transact(WithOptions(Transaction(depth: 2)), Dialect.Etcd),
+    };
+
     public WatchQuery Watch(long from) => new(Range())
     {
         From = from, Only = random.Next(3) == 0 ? (ChangeKind)random.Next(2) : null, WithPrevious = random.Next(2) == 0,
@@ -54,6 +62,24 @@ internal sealed class RandomRequests(Random random)
             KeyValue.Data.Operation.Put(key, "0"),
             KeyValue.Data.Operation.Run(Transaction(depth: 0) with { If = [KeyValue.Data.Condition.HasValue(key, "0")] }),
         ],
+    };
+
+    private Transaction WithOptions(Transaction transaction) => transaction with
+    {
+        Then = [.. transaction.Then.Select(WithOptions)], Else = [.. transaction.Else.Select(WithOptions)],
+    };
+
+    private Operation WithOptions(Operation operation) => operation switch
+    {
+        Operation.PutOperation put => random.Next(8) switch
+        {
+            0 => put with { KeepsValue = true, Value = default },
+            1 => put with { KeepsLease = true, Lease = default },
+            var other => put with { WithPrevious = other < 5 },
+        },
+        Operation.DeleteOperation delete => delete with { WithPrevious = random.Next(2) == 0 },
+        Operation.NestedOperation nested => nested with { Transaction = WithOptions(nested.Transaction) },
+        _ => operation,
     };
 
     private Operation Operation(int depth) => random.Next(10) switch

@@ -15,9 +15,19 @@ internal sealed class StoreModel
     // The time that is left is null from a grant or renewal until the next tick.
     private readonly SortedDictionary<long, (TimeSpan Whole, TimeSpan? Left)> _leases = [];
 
+    private string? _refusal;
+
     public long Revision => _states.Count - 1;
 
     public long CompactedRevision { get; set; }
+
+    /// <summary>The revision of the last compaction by etcd's rules.</summary>
+    public long CompactedAt { get; private set; } = -1;
+
+    /// <summary>Queries read no earlier revision. Watches may begin with its own changes.</summary>
+    public long EarliestRevision => Math.Max(CompactedRevision, CompactedAt);
+
+    public bool IsOpenForEtcd { get; private set; }
 
     public long? MemoryLimit { get; set; }
 
@@ -32,8 +42,9 @@ internal sealed class StoreModel
         if (ChangesTwice(transaction.Then) || ChangesTwice(transaction.Else)) return "DuplicateKey";
 
         var (before, state, results) = (_states[^1], _states[^1], new StringBuilder());
+        _refusal = null;
         Run(transaction, before, ref state, results);
-        if (state.Values.Any(entry => entry.Version.Lease is { IsNone: false } lease && !Has(lease))) return "LeaseNotFound";
+        if (_refusal is not null) return _refusal;
 
         // Deletes make no room for the puts of the same transaction.
         var isPermanent = state.Keys.Sum(key => PermanentOf(key, state) - PermanentOf(key, before)) > 0;
@@ -41,6 +52,21 @@ internal sealed class StoreModel
 
         if (!ReferenceEquals(state, before)) _states.Add(state);
         return $"{results} at {Revision}";
+    }
+
+    /// <summary>Call before each command by etcd's rules. For them, an empty store has revision 1.</summary>
+    public void OpenForEtcd()
+    {
+        IsOpenForEtcd = true;
+        if (Revision == 0) _states.Add(_states[0]);
+    }
+
+    public string CompactAsEtcd(long revision)
+    {
+        if (revision <= CompactedAt) return "Compacted";
+
+        (CompactedAt, CompactedRevision) = (revision, Math.Max(CompactedRevision, revision - 1));
+        return $"{Revision}";
     }
 
     public string Read(RangeQuery query, long revision) => ModelRules.Read(query, _states[(int)revision]);
@@ -53,6 +79,8 @@ internal sealed class StoreModel
     public bool Grant(LeaseId lease, TimeSpan timeToLive) => _leases.TryAdd(lease.Value, (timeToLive, null));
 
     public bool Renew(LeaseId lease) => _leases.Remove(lease.Value, out var old) && Grant(lease, old.Whole);
+
+    public TimeSpan TimeToLiveOf(LeaseId lease) => _leases.GetValueOrDefault(lease.Value).Whole;
 
     public bool Revoke(LeaseId lease)
     {
@@ -82,6 +110,9 @@ internal sealed class StoreModel
         ? 112 + key.Length + entry.Value.Length + (entry.Version.Lease.IsNone ? 0 : 80 + key.Length)
         : 0;
 
+    private static string Entries(KeyRange keys, State state) =>
+        string.Concat(In(keys, state).Select(entry => (entry.Key, entry.Value.Value, entry.Value.Version)));
+
     private List<string> KeysOf(long lease) => [.. _states[^1].Where(entry => entry.Value.Version.Lease.Value == lease).Select(e => e.Key)];
 
     private void Run(Transaction transaction, State before, ref State state, StringBuilder results)
@@ -94,15 +125,20 @@ internal sealed class StoreModel
             {
                 case Operation.PutOperation put:
                     var old = state.GetValueOrDefault(Text(put.Key));
+                    var lease = put.KeepsLease ? old?.Version.Lease ?? default : put.Lease;
+                    if (old is null && (put.KeepsValue || put.KeepsLease)) _refusal ??= "KeyNotFound";
+                    if (!lease.IsNone && !Has(lease)) _refusal ??= "LeaseNotFound";
+
                     var version = new KeyVersion(
-                        old?.Version.CreateRevision ?? _states.Count, _states.Count, (old?.Version.Version ?? 0) + 1) { Lease = put.Lease };
-                    state = state.SetItem(Text(put.Key), new ModelEntry(Text(put.Value), version));
-                    results.Append(version);
+                        old?.Version.CreateRevision ?? _states.Count, _states.Count, (old?.Version.Version ?? 0) + 1) { Lease = lease };
+                    var value = put.KeepsValue ? old?.Value ?? "" : Text(put.Value);
+                    results.Append(version).Append(put.WithPrevious ? Entries(put.Key, state) : "");
+                    state = state.SetItem(Text(put.Key), new ModelEntry(value, version));
                     break;
                 case Operation.DeleteOperation delete:
                     var deleted = In(delete.Keys, state).Select(entry => entry.Key).ToList();
+                    results.Append(deleted.Count).Append(delete.WithPrevious ? Entries(delete.Keys, state) : "");
                     state = state.RemoveRange(deleted);
-                    results.Append(deleted.Count);
                     break;
                 case Operation.RangeOperation range:
                     results.Append(ModelRules.Read(range.Query, state));
