@@ -42,6 +42,22 @@ public sealed class GuardedProgramTests(GuardedProgramTests.Server server)
         Assert.Equal(new Ended(0, "got USR1\nrunning\n", ""), await holder.EndedAsync());
     }
 
+    // Signals are passed on in order, so a second TERM would come before the HUP.
+    [FactOn(Systems.Linux)]
+    public async Task A_TERM_for_the_process_group_reaches_the_program_once_and_so_does_the_next_one()
+    {
+        var script = "trap 'echo got TERM $((n += 1))' TERM; trap 'echo got HUP' HUP; kill -TERM 0; " + Idles;
+        using var holder = RunningTool.StartProgram("setsid", [Built.Executable, .. Lock(script)]);
+        await holder.SaysAsync("running");
+
+        holder.Signal(RunningTool.HangUp);
+        await holder.SaysAsync("got HUP");
+        Assert.Equal("got TERM 1\nrunning\ngot HUP\n", holder.Out);
+
+        holder.Signal(RunningTool.Terminate);
+        await holder.SaysAsync("got TERM 2");
+    }
+
     [FactOn(Systems.Linux)]
     public async Task A_stop_of_the_holder_and_its_watchdog_reaches_the_program()
     {

@@ -24,7 +24,7 @@ internal enum WatchdogOrder
 /// still. It also passes on the holder's signals, because it can tell who else got them: a signal for the
 /// whole process group, such as Ctrl+C, reaches the watchdog and the program by itself.
 /// </summary>
-internal sealed class WatchdogProcess
+internal sealed class WatchdogProcess(GroupWitness witness)
 {
     public const string Argument = "--lock-watchdog";
     public const string Ready = "ready";
@@ -46,7 +46,8 @@ internal sealed class WatchdogProcess
     /// <param name="mark">The variable of the program's <see cref="MarkedProcesses"/>.</param>
     public static int Run(string mark)
     {
-        var watchdog = new WatchdogProcess();
+        using var witness = new GroupWitness();
+        var watchdog = new WatchdogProcess(witness);
         using var signals = new ProgramSignals(watchdog.OnSignal);
         var ignored = IgnoreTerminal();
         Rename();
@@ -118,9 +119,9 @@ internal sealed class WatchdogProcess
 
     private void Forward(int signal)
     {
-        // Stopping every raftakka also reaches this process, and a second TERM is better than none.
-        var wasForGroup = signal != ProgramSignals.Terminate
-            && SpinWait.SpinUntil(() => TryMatch(signal) || TimeLeft <= TimeSpan.Zero, SameSignalAfter);
+        var wasForGroup = signal == ProgramSignals.Terminate
+            ? witness.SawTerminate(TimeLeft)
+            : SpinWait.SpinUntil(() => TryMatch(signal) || TimeLeft <= TimeSpan.Zero, SameSignalAfter);
         if (!wasForGroup || !ProgramSignals.SharesGroup(_program)) ProgramSignals.Send(_program, signal);
     }
 
