@@ -128,6 +128,23 @@ public sealed class EtcdKeyTests(EndpointCluster cluster)
         Assert.Equal(0, response.Content.Headers.ContentLength);
     }
 
+    // etcdctl 3.4 sends the first, and clients with several endpoints the second.
+    [Theory]
+    [InlineData("http://127.0.0.1:2379"), InlineData("#initially=[a:2379;b:2379]")]
+    public async Task A_request_may_name_anything_as_its_host(string authority)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, "/version")
+        {
+            Version = HttpVersion.Version20,
+            VersionPolicy = HttpVersionPolicy.RequestVersionExact,
+        };
+        request.Headers.TryAddWithoutValidation("Host", authority);
+
+        using var response = await _etcd.Http.SendAsync(request);
+
+        Assert.Equal(HttpStatusCode.OK, response.StatusCode);
+    }
+
     [Fact]
     public async Task More_calls_than_the_native_client_accepts_wait_for_their_turn()
     {

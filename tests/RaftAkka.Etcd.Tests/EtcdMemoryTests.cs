@@ -1,0 +1,58 @@
+using Etcdserverpb;
+using static RaftAkka.Etcd.Tests.EtcdCaller;
+
+namespace RaftAkka.Etcd.Tests;
+
+/// <summary>An endpoint with the least memory that it accepts.</summary>
+public sealed class EtcdMemoryTests : IAsyncLifetime
+{
+    private readonly EndpointCluster _cluster = new(1) { Configure = etcd => etcd.MemoryMax = 32 << 20 };
+
+    public Task InitializeAsync() => _cluster.InitializeAsync();
+
+    public Task DisposeAsync() => _cluster.DisposeAsync();
+
+    // Their results together count as 50 MiB. A call may be refused, but only before it has written.
+    [Fact]
+    public async Task A_write_with_a_large_result_is_answered_or_has_no_effect()
+    {
+        var etcd = _cluster.Connect();
+        await etcd.PutAsync("large", new string('v', 200_000));
+        var write = new TxnRequest
+        {
+            Success =
+            {
+                new RequestOp { RequestPut = Put("count") }, new RequestOp { RequestRange = Prefix("large") },
+            },
+        };
+
+        var calls = Enumerable.Range(0, 64).Select(_ => etcd.Keys.TxnAsync(write).ResponseAsync).ToList();
+        await ((Task)Task.WhenAll(calls)).ConfigureAwait(
+            ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+
+        foreach (var failed in calls.Where(call => !call.IsCompletedSuccessfully))
+            Assert.Equal("ResourceExhausted: etcdserver: too many requests", await ErrorOf(failed));
+        var answers = await Task.WhenAll(calls.Where(call => call.IsCompletedSuccessfully));
+        Assert.All(answers, one => Assert.Equal(200_000, one.Responses[1].ResponseRange.Kvs[0].Value.Length));
+        Assert.Equal(answers.Length, (await etcd.Keys.RangeAsync(Prefix("count"))).Kvs[0].Version);
+    }
+
+    [Fact]
+    public async Task Watchers_up_to_their_limit_leave_room_for_events_renewals_and_other_calls()
+    {
+        var etcd = _cluster.Connect();
+        var lease = await etcd.GrantAsync();
+        using var watch = etcd.Watch();
+        await watch.CreateAsync("news");
+
+        var refusal = await watch.CreateAsync("idle");
+        while (!refusal.Canceled) refusal = await watch.CreateAsync("idle");
+
+        Assert.Contains("etcdserver: too many requests", refusal.CancelReason);
+        await etcd.PutAsync("news", new string('v', 100_000));
+        Assert.Equal(100_000, Assert.Single(await watch.EventsAsync(1)).Kv.Value.Length);
+        using var renewals = etcd.Leases.LeaseKeepAlive();
+        await renewals.RequestStream.WriteAsync(new LeaseKeepAliveRequest { ID = lease });
+        Assert.Equal(600, (await NextAsync(renewals.ResponseStream)).TTL);
+    }
+}
