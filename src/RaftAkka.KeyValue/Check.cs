@@ -74,7 +74,7 @@ internal static class Check
         if (key.Length > KeyValueLimits.KeyBytesMax)
             throw new ArgumentException(
                 $"{what} may have at most {KeyValueLimits.KeyBytesMax} bytes, but has {key.Length}. " +
-                "Nothing was sent.",
+                "Nothing was sent. If a client of etcd wrote a longer key, list a shorter prefix of it, or use that client.",
                 parameter);
     }
 }
