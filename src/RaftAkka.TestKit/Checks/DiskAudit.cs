@@ -40,7 +40,7 @@ internal sealed class DiskAudit(Violations violations, Func<ServerId, (Simulated
         foreach (var (name, file) in disk.DurableFiles)
         {
             if (!SegmentHeader.TryParseName(name, out _) || file.Durable.Length < SegmentHeader.Bytes) continue;
-            ReadOnlyMemory<byte> rest = file.Durable.ToArray().AsMemory(SegmentHeader.Bytes);
+            var rest = file.DurableMemory[SegmentHeader.Bytes..];
             while (RecordCodec.TryReadHeader(rest.Span, out var header))
             {
                 if (LogEntry.TryDecode(rest, out var entry) && entry.Index <= index)

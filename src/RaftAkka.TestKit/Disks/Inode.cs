@@ -18,6 +18,9 @@ internal sealed class Inode
 
     public ReadOnlySpan<byte> Durable => _disk.Bytes;
 
+    /// <summary>The same without a copy, until the file changes.</summary>
+    public ReadOnlyMemory<byte> DurableMemory => _disk.Memory;
+
     public bool IsSynced => _unsynced.Count == 0;
 
     /// <summary>A file whose bytes are on the disk.</summary>
@@ -158,6 +161,8 @@ internal sealed class Inode
         public int Length { get; private set; }
 
         public Span<byte> Bytes => _bytes.AsSpan(0, Length);
+
+        public ReadOnlyMemory<byte> Memory => _bytes.AsMemory(0, Length);
 
         public void Write(long offset, ReadOnlySpan<byte> bytes)
         {

@@ -126,11 +126,22 @@ internal sealed class Host
         }
     }
 
-    public void Run(Action code) => Run(() =>
+    public void Run(Action code) => Run(code, static action => action());
+
+    // Without a closure, because every step of the loop passes here.
+    private void Run<TState>(TState state, Action<TState> code)
     {
-        code();
-        return true;
-    });
+        var outer = running;
+        running = this;
+        try
+        {
+            code(state);
+        }
+        finally
+        {
+            running = outer;
+        }
+    }
 
     /// <summary>The running turn waits this long: its actor is busy, and what it sends from now on leaves later.</summary>
     public void Stall(TimeSpan time)
@@ -210,7 +221,7 @@ internal sealed class Host
         _turn = turn;
         try
         {
-            Run(turn.Run);
+            Run(turn, static mailbox => mailbox.Run());
         }
         finally
         {

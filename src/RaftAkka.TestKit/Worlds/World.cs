@@ -13,7 +13,7 @@ namespace RaftAkka.TestKit.Worlds;
 /// <summary>A cluster, its clients, network and disks, under one seed.</summary>
 internal sealed class World
 {
-    private readonly SortedDictionary<ServerId, SimulatedServer> _servers = [];
+    private readonly SortedList<ServerId, SimulatedServer> _servers = [];
     private readonly List<SimulatedClient> _clients = [];
     private readonly Dice _hints;
 
@@ -103,8 +103,12 @@ internal sealed class World
         Protocol.LatestLeader is { } leader && _servers[leader].IsUp ? _servers[leader] : null;
 
     /// <summary>The server that listens at an address; null if there is none.</summary>
-    public SimulatedServer? ServerAt(string address) =>
-        _servers.Values.FirstOrDefault(server => !server.IsGone && server.Addresses.Contains(address));
+    public SimulatedServer? ServerAt(string address)
+    {
+        foreach (var server in _servers.Values)
+            if (!server.IsGone && server.Addresses.Contains(address)) return server;
+        return null;
+    }
 
     /// <summary>The address of a machine of this name.</summary>
     public static string AddressAt(string name) => $"{name}:{HostConfig.Port}";

@@ -36,7 +36,7 @@ public sealed class JudgeCommandTests : IDisposable
             KeyOperation.Put(1, "k", "later", 13, 14), KeyOperation.Get(3, "k", "later", 15, 16),
         ]);
 
-        Assert.Equal(1, Run("--timeout", "5", "--judge", path));
+        Assert.Equal(1, Run("--timeout", "3000", "--judge", path));
         var lines = output.ToString().Split(Environment.NewLine, StringSplitOptions.RemoveEmptyEntries);
         Assert.StartsWith("NOT linearizable: 6 operations, 1 keys", lines[0], StringComparison.Ordinal);
         Assert.Contains("Key \"k\"", lines[1], StringComparison.Ordinal);
@@ -106,5 +106,6 @@ public sealed class JudgeCommandTests : IDisposable
         Assert.Contains("--timeout", output.ToString(), StringComparison.Ordinal);
     }
 
-    private int Run(params string[] arguments) => JudgeCommand.Run(arguments, output, errors);
+    // CI runs this project at idle priority, so it can stand still for longer than the default timeout.
+    private int Run(params string[] arguments) => JudgeCommand.Run(["--timeout", "3600", .. arguments], output, errors);
 }

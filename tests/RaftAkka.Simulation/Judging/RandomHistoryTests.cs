@@ -43,10 +43,10 @@ public sealed class RandomHistoryTests
 
             var verdict = Judge.Check(history, Budget.Steps(1_000_000));
 
-            var story = string.Join('\n', history.Select(Report.Of));
-            Assert.True(verdict.Answer == (expected ? Answer.Linearizable : Answer.NotLinearizable), story);
             // The window alone must be proof enough.
-            if (!expected) Assert.False(Oracle.IsLinearizable(verdict.Counterexample!.Window), story);
+            var agrees = verdict.Answer == (expected ? Answer.Linearizable : Answer.NotLinearizable)
+                && (expected || !Oracle.IsLinearizable(verdict.Counterexample!.Window));
+            if (!agrees) Assert.Fail($"{verdict.Answer}:\n{string.Join('\n', history.Select(Report.Of))}");
         }
         Assert.InRange(legal, histories / 20, histories - (histories / 20));   // Else it compares little.
     }

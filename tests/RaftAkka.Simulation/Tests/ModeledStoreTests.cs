@@ -10,22 +10,28 @@ namespace RaftAkka.Simulation.Tests;
 
 public sealed class ModeledStoreTests
 {
-    [Theory]
-    [InlineData("compaction-eats-delete", ModeledStore.WatchGuarantees)]
-    [InlineData("compare-sees-own-writes", ModeledStore.MatchesModel)]
-    [InlineData("fast-ticks", LeaseHolders.NeverEarly)]
-    [InlineData("lease-expires-early", ModeledStore.MatchesModel)]
-    [InlineData("revision-used-twice", ModeledStore.MatchesModel)]
-    [InlineData("store-ignores-limit", ModeledStore.MatchesModel)]
-    [InlineData("tokens-repeat", Disaster.TokensNeverRepeat)]
-    [InlineData("watch-skips-after-install", ModeledStore.WatchGuarantees)]
-    public void Each_known_bug_breaks_the_promise_that_it_is_meant_to_test(string bug, string promise)
+    internal static readonly Dictionary<string, string> Promises = new()
+    {
+        ["compaction-eats-delete"] = ModeledStore.WatchGuarantees,
+        ["compare-sees-own-writes"] = ModeledStore.MatchesModel,
+        ["fast-ticks"] = LeaseHolders.NeverEarly,
+        ["lease-expires-early"] = ModeledStore.MatchesModel,
+        ["revision-used-twice"] = ModeledStore.MatchesModel,
+        ["store-ignores-limit"] = ModeledStore.MatchesModel,
+        ["tokens-repeat"] = Disaster.TokensNeverRepeat,
+        ["watch-skips-after-install"] = ModeledStore.WatchGuarantees,
+    };
+
+    public static TheoryData<string> Bugs => [.. Promises.Keys];
+
+    [Theory, MemberData(nameof(Bugs))]
+    public void Each_known_bug_breaks_the_promise_that_it_is_meant_to_test(string bug)
     {
         var campaign = new Campaign(SimulatorArguments.Parse(["--break", bug]).Run, 1, 200) { Workers = 1 };
 
         campaign.Run();
 
-        Assert.Equal(promise, campaign.Broken[0].Violations[0].Promise);
+        Assert.Equal(Promises[bug], campaign.Broken[0].Violations[0].Promise);
     }
 
     [Fact]

@@ -13,7 +13,8 @@ public sealed class SeedTests
 {
     private const int SeedsToCatchIn = 200;
 
-    public static TheoryData<string> EveryBreak => [.. AllBreaks.Names];
+    // ModeledStoreTests catches the others, and also checks which promise they break.
+    public static TheoryData<string> EveryBreak => [.. AllBreaks.Names.Except(ModeledStoreTests.Promises.Keys)];
 
     public static TheoryData<string> OtherWorkloads => [.. AllWorkloads.Names.Where(name => name != AllWorkloads.Default)];
 
