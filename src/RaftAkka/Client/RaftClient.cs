@@ -148,7 +148,7 @@ public sealed class RaftClient : IRaftClient, IOrderingClient, IUrgentClient, IA
         StartActor(system, settings, new RemoteServers(system, settings.ServerSystem, settings.Group).At, name);
     }
 
-    private void StartActor(ActorSystem system, RaftClientSettings settings, Func<string, ICanTell> servers, string? name)
+    internal void StartActor(ActorSystem system, RaftClientSettings settings, Func<string, ICanTell> servers, string? name)
     {
         var channel = (OwnActorChannel)_channel;
 

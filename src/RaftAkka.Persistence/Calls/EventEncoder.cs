@@ -1,0 +1,61 @@
+using Akka.Persistence;
+using Akka.Persistence.Journal;
+using RaftAkka.Persistence.Wire;
+
+namespace RaftAkka.Persistence.Calls;
+
+/// <summary>
+/// Encodes events. Their content is its format, the timestamp, the writer, the event adapter's manifest, and
+/// what <see cref="Payloads"/> writes.
+/// </summary>
+internal sealed class EventEncoder(Payloads payloads, Func<DateTimeOffset> clock)
+{
+    public const int Format = 1;
+
+    /// <summary>Appends the events of one atomic write. After an exception, a part of them is written.</summary>
+    /// <exception cref="ArgumentException">The events are beyond a limit.</exception>
+    /// <exception cref="Exception">A serializer has thrown it.</exception>
+    public void Write(FieldWriter to, IEnumerable<IPersistentRepresentation> events)
+    {
+        using var tags = new FieldWriter();
+        using var content = new FieldWriter();
+        var (now, last, bytes) = (clock().UtcTicks, 0L, 0L);
+        foreach (var next in events)
+        {
+            if (next.SequenceNr <= last)
+                throw new ArgumentException(
+                    $"The event of \"{next.PersistenceId}\" has the sequence number {next.SequenceNr}; expected "
+                    + $"more than {last}.");
+
+            last = next.SequenceNr;
+            content.Clear().Number(Format).Number(next.Timestamp > 0 ? next.Timestamp : now);
+            content.Text(next.WriterGuid ?? "").Text(next.Manifest ?? "");
+            var payload = payloads.Write(content, Untag(next.Payload, tags.Clear()));
+            if (bytes + payload.Length > JournalLimits.WriteBytesMax) throw TooLarge(next, bytes + payload.Length);
+
+            var start = to.Length;
+            EventFields.Write(to, next.SequenceNr, tags.Written, content.Raw(payload).Written);
+            bytes += to.Length - start;
+            if (bytes > JournalLimits.WriteBytesMax) throw TooLarge(next, bytes);
+        }
+    }
+
+    private static object Untag(object payload, FieldWriter tags)
+    {
+        if (payload is not Tagged tagged) return payload;
+
+        // An actor and an adapter may both add tags.
+        var all = tagged.Tags;
+        for (payload = tagged.Payload; payload is Tagged inner; payload = inner.Payload) all = all.Union(inner.Tags);
+        if (all.Count > JournalLimits.TagsMax)
+            throw new ArgumentException($"The event has {all.Count} tags; the limit is {JournalLimits.TagsMax}.");
+
+        foreach (var tag in all) tags.Bytes(FieldWriter.Name(tag, "tag", JournalLimits.TagBytesMax));
+        return payload;
+    }
+
+    private static ArgumentException TooLarge(IPersistentRepresentation last, long bytes) => new(
+        $"The write of \"{last.PersistenceId}\" has {bytes} bytes up to event {last.SequenceNr}. The limit of one "
+        + $"Persist or PersistAll is {JournalLimits.WriteBytesMax} bytes (2 MiB), with tags and manifests. Nothing "
+        + "of it was stored. Persist fewer or smaller events.");
+}

@@ -1,0 +1,68 @@
+using Akka.Persistence;
+using RaftAkka.Persistence.Wire;
+
+namespace RaftAkka.Persistence.Calls;
+
+/// <summary>
+/// Recovers actors. Akka asks for the highest sequence number, and then for the events. The first answer
+/// brings the first page along, so a short recovery has one round trip.
+/// </summary>
+internal sealed class EventReplays(Func<JournalClient> client, Payloads payloads, EventWriter writer)
+{
+    // Akka does not ask for events if the actor wants none, so pages can remain.
+    private const int FirstPagesMax = 512;
+
+    private readonly Dictionary<string, (long After, Page Page)> _firstPages = new(StringComparer.Ordinal);
+
+    public async Task<long> ReadHighestAsync(string id, long after, CancellationToken token)
+    {
+        var name = FieldWriter.Name(id, "persistence id", JournalLimits.IdBytesMax);
+        await writer.EndedAsync(id).WaitAsync(token).ConfigureAwait(false);
+        after = Math.Max(after, 0);
+        var page = await client().ReadAsync(Source.Id, name, after, long.MaxValue, token).ConfigureAwait(false);
+        lock (_firstPages)
+        {
+            if (_firstPages.Count == FirstPagesMax) _firstPages.Clear();
+            if (page.Head > after && page.Items.Length <= 2 * Page.BytesMax) _firstPages[id] = (after, page);
+            else _firstPages.Remove(id);
+        }
+
+        return page.Head;
+    }
+
+    public async Task ReplayAsync(string id, long from, long to, long max, Action<IPersistentRepresentation> deliver)
+    {
+        var name = FieldWriter.Name(id, "persistence id", JournalLimits.IdBytesMax);
+        var (after, decoder) = (Math.Max(from, 1) - 1, new EventDecoder(payloads));
+        var page = TakeFirstPage(id, after, to) ?? await ReadAsync().ConfigureAwait(false);
+        while (true)
+        {
+            foreach (var (_, record) in page.ReadItems())
+            {
+                if (max-- <= 0 || EventDecoder.SequenceNrOf(record.Span) > to) return;
+
+                deliver(decoder.Read(record.Span));
+            }
+
+            after = page.Reached;
+            if (max <= 0 || after >= Math.Min(to, page.Head)) return;
+
+            page = await ReadAsync().ConfigureAwait(false);
+            if (page.DeletedTo > after)
+                throw new InvalidOperationException(
+                    $"The events of \"{id}\" were deleted up to {page.DeletedTo} while its recovery was at {after}. "
+                    + "The recovery fails, because it would skip events. Start the actor again.");
+        }
+
+        Task<Page> ReadAsync() => client().ReadAsync(Source.Id, name, after, to, CancellationToken.None);
+    }
+
+    // The page may be that of another recovery of the same id, so it must be as new as this one's bound.
+    private Page? TakeFirstPage(string id, long after, long to)
+    {
+        lock (_firstPages)
+            return _firstPages.Remove(id, out var first) && first.After == after && first.Page.Head >= to
+                ? first.Page
+                : null;
+    }
+}

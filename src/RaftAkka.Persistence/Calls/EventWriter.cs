@@ -1,0 +1,112 @@
+using System.Collections.Immutable;
+using Akka.Persistence;
+using RaftAkka.Persistence.Wire;
+
+namespace RaftAkka.Persistence.Calls;
+
+/// <summary>Writes and deletes events, in the order of the calls for each id.</summary>
+internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encoder)
+{
+    // Atomic writes of one call share a command up to this size.
+    private const int SharedBytesMax = 512 * 1024;
+
+    private readonly Turns _writes = new();
+    private readonly Turns _deletes = new();
+    private readonly RejectedNumbers _rejected = new();
+
+    /// <summary>Ends when the id's writes and deletes up to now have their outcomes.</summary>
+    public Task EndedAsync(string id) => Task.WhenAll(_writes.EndedAsync(id), _deletes.EndedAsync(id));
+
+    /// <summary>Serializes the events before it returns. Call it from one thread at a time.</summary>
+    /// <returns>Null, or for each write the reason for its rejection or null.</returns>
+    public async Task<IImmutableList<Exception?>?> WriteAsync(
+        IEnumerable<AtomicWrite> writes, CancellationToken token)
+    {
+        var (commands, rejections) = Encode([.. writes]);
+        if (commands.TrueForAll(command => command.Id == commands[0].Id))
+        {
+            if (commands.Count > 0) await SendAsync(commands, token).ConfigureAwait(false);
+        }
+        else
+        {
+            await Task.WhenAll(commands.GroupBy(command => command.Id).Select(ofId => SendAsync([.. ofId], token)))
+                .ConfigureAwait(false);
+        }
+
+        return rejections?.ToImmutableList();
+    }
+
+    public async Task DeleteAsync(string id, long to, CancellationToken token)
+    {
+        var name = FieldWriter.Name(id, "persistence id", JournalLimits.IdBytesMax);
+        if (to <= 0) return;
+
+        // Only the first step, which fixes the bound, makes later writes wait.
+        var step = default(Outcome);
+        var first = _writes.RunAsync(id, async () => step = await StepAsync(to, token).ConfigureAwait(false));
+        await _deletes.RunAsync(id, async () =>
+        {
+            await first.ConfigureAwait(false);
+
+            // A delete that outlasts Akka's patience is still finished.
+            while (step.Status == Status.More)
+                step = await StepAsync(step.Value, CancellationToken.None).ConfigureAwait(false);
+        }).ConfigureAwait(false);
+
+        Task<Outcome> StepAsync(long bound, CancellationToken cancel) =>
+            client().ExecuteAsync(new Request(RequestKind.DeleteEvents, name) { To = bound }.Encode(), cancel);
+    }
+
+    // One after the other, so that a failed command leaves no hole before a later one.
+    private Task SendAsync(List<WriteCommand> commands, CancellationToken token) =>
+        _writes.RunAsync(commands[0].Id, async () =>
+        {
+            foreach (var command in commands)
+                if (await client().ExecuteAsync(command.Bytes, token).ConfigureAwait(false)
+                    is { Status: Status.Conflict } conflict)
+                    throw new WriterConflictException(command.Id, command.Known, conflict.Value);
+        });
+
+    private (List<WriteCommand> Commands, Exception?[]? Rejections) Encode(List<AtomicWrite> writes)
+    {
+        var commands = new List<WriteCommand>(1);
+        Exception?[]? rejections = null;
+        using var events = new FieldWriter();
+        (string Id, byte[] Name, long Known, long Last) open = ("", [], 0, 0);
+        for (var index = 0; index < writes.Count; index++)
+        {
+            var (write, start) = (writes[index], events.Length);
+            var all = (IImmutableList<IPersistentRepresentation>)write.Payload;
+            var known = _rejected.TakeKnown(write.PersistenceId, all[0].WriterGuid, write.LowestSequenceNr);
+            try
+            {
+                var name = FieldWriter.Name(write.PersistenceId, "persistence id", JournalLimits.IdBytesMax);
+                encoder.Write(events, all);
+                var joins = write.PersistenceId == open.Id && known >= open.Last && events.Length <= SharedBytesMax;
+                if (start > 0 && !joins) Close(start);
+                if (start == 0 || !joins) open = (write.PersistenceId, name, known, 0);
+                open.Last = write.HighestSequenceNr;
+            }
+            catch (Exception e)
+            {
+                events.Length = start;
+                (rejections ??= new Exception?[writes.Count])[index] = e;
+                _rejected.Add(write.PersistenceId, all[0].WriterGuid, known);
+            }
+        }
+
+        if (events.Length > 0) Close(events.Length);
+        return (commands, rejections);
+
+        // Makes a command of the first events, and keeps the others.
+        void Close(int length)
+        {
+            var request = new Request(RequestKind.Write, open.Name) { From = open.Known, Data = events.Written[..length] };
+            commands.Add(new WriteCommand(open.Id, open.Known, request.Encode()));
+            var others = events.Written[length..];
+            events.Clear().Raw(others);
+        }
+    }
+
+    private readonly record struct WriteCommand(string Id, long Known, byte[] Bytes);
+}

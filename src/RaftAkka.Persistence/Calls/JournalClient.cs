@@ -1,0 +1,99 @@
+using System.Diagnostics.CodeAnalysis;
+using RaftAkka.Client;
+using RaftAkka.Persistence.Wire;
+using RaftAkka.Protocol;
+
+namespace RaftAkka.Persistence.Calls;
+
+/// <summary>Sends the journal's requests. Calls beyond the client's limits wait here for a place.</summary>
+/// <param name="raft">The client.</param>
+/// <param name="callsMax">The number of open calls beyond which it refuses more.</param>
+/// <param name="serverFailure">Why the only server has failed, which is the real cause of later errors.</param>
+[SuppressMessage("Design", "CA1001", Justification = "The semaphores have no handles, and calls outlast it.")]
+internal sealed class JournalClient(IRaftClient raft, int callsMax, Func<Exception?>? serverFailure = null)
+{
+    // A command's timeout begins when it has a place. Few large ones keep the wait of all others short.
+    private const int LargeBytes = 64 * 1024;
+    private const int LargeCallsMax = 8;
+
+    // A quarter is left for calls that the client counts a moment longer than their callers.
+    private readonly SemaphoreSlim _places = new(Math.Max(1, callsMax / 4 * 3));
+    private readonly SemaphoreSlim _largePlaces = new(LargeCallsMax);
+
+    /// <param name="command">The request.</param>
+    /// <param name="token">Only ends the wait for a place: the next call of an id must see the outcome.</param>
+    public async Task<Outcome> ExecuteAsync(byte[] command, CancellationToken token)
+    {
+        var isLarge = command.Length > LargeBytes;
+        if (isLarge) await _largePlaces.WaitAsync(token).ConfigureAwait(false);
+        try
+        {
+            await _places.WaitAsync(token).ConfigureAwait(false);
+            try
+            {
+                var result = await raft.ExecuteAsync(command, null, CancellationToken.None).ConfigureAwait(false);
+                return Outcome.Decode(result.Span);
+            }
+            finally
+            {
+                _places.Release();
+            }
+        }
+        catch (RaftClientException e) when (serverFailure?.Invoke() is { } cause)
+        {
+            throw Explain(e, cause);
+        }
+        finally
+        {
+            if (isLarge) _largePlaces.Release();
+        }
+    }
+
+    public async Task<ReadOnlyMemory<byte>> QueryAsync(byte[] query, CancellationToken token)
+    {
+        await _places.WaitAsync(token).ConfigureAwait(false);
+        try
+        {
+            // Not the token: the client would count a canceled call after its place is free.
+            return await raft.QueryAsync(query, null, CancellationToken.None).ConfigureAwait(false);
+        }
+        catch (RaftClientException e) when (serverFailure?.Invoke() is { } cause)
+        {
+            throw Explain(e, cause);
+        }
+        finally
+        {
+            _places.Release();
+        }
+    }
+
+    public async Task<Page> ReadAsync(Source source, byte[] name, long after, long to, CancellationToken token)
+    {
+        var query = new Request(RequestKind.Read, name) { Source = source, From = after, To = to }.Encode();
+        return Page.Decode(await QueryAsync(query, token).ConfigureAwait(false));
+    }
+
+    /// <summary>Waits for news. Polls are linearizable, so no server answers from behind the position.</summary>
+    public async Task<Page> PollAsync(Source source, byte[] name, long after, CancellationToken token)
+    {
+        var query = new Request(RequestKind.Poll, name) { Source = source, From = after }.Encode();
+        try
+        {
+            return Page.Decode(
+                await raft.LongPollAsync(query, ReadConsistency.Linearizable, token).ConfigureAwait(false));
+        }
+        catch (RaftClientException e) when (serverFailure?.Invoke() is { } cause)
+        {
+            throw Explain(e, cause);
+        }
+    }
+
+    private static Exception Explain(RaftClientException failed, Exception cause)
+    {
+        var message = $"The journal's embedded server has failed: {cause.Message.TrimEnd('.')}. It stays "
+            + "down until the application starts again.";
+        return failed is OutcomeUnknownException
+            ? new OutcomeUnknownException($"{message} The write may be stored or not.", cause)
+            : new InvalidOperationException(message, cause);
+    }
+}

@@ -1,0 +1,41 @@
+using System.Text;
+using Akka.Actor;
+using Akka.Serialization;
+using RaftAkka.Persistence.Wire;
+
+namespace RaftAkka.Persistence.Calls;
+
+/// <summary>Converts events and snapshots with the application's serializers.</summary>
+/// <param name="system">The application's actor system.</param>
+/// <param name="defaultSerializer">The name of the serializer for types without a binding.</param>
+internal sealed class Payloads(ExtendedActorSystem system, string? defaultSerializer)
+{
+    /// <summary>Writes the serializer's id and the manifest.</summary>
+    /// <returns>The payload's bytes, which belong after them.</returns>
+    public byte[] Write(FieldWriter head, object? payload)
+    {
+        var serializer = system.Serialization.FindSerializerFor(payload, defaultSerializer);
+
+        // References to actors need the system's address.
+        var (manifest, bytes) = Serialization.WithTransport(system, (serializer, payload), static state => (
+            Serialization.ManifestFor(state.serializer, state.payload), state.serializer.ToBinary(state.payload)));
+        head.Number(serializer.Identifier).Text(manifest ?? "");
+        return bytes;
+    }
+
+    public object Read(FieldReader fields, ref RepeatedText manifest)
+    {
+        var serializer = (int)fields.SignedNumber();
+        var name = manifest.Read(fields.Bytes());
+        return system.Serialization.Deserialize(fields.Rest.ToArray(), serializer, name);
+    }
+}
+
+/// <summary>Decodes a text that is usually the same as the one before, and then allocates nothing.</summary>
+internal struct RepeatedText
+{
+    private string? _last;
+
+    public string Read(ReadOnlySpan<byte> bytes) =>
+        _last is { } last && Ascii.Equals(bytes, last) ? last : _last = Encoding.UTF8.GetString(bytes);
+}

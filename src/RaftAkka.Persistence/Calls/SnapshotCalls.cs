@@ -1,0 +1,140 @@
+using System.Runtime.Serialization;
+using Akka.Persistence;
+using RaftAkka.Persistence.Wire;
+
+namespace RaftAkka.Persistence.Calls;
+
+/// <summary>
+/// Saves, loads and deletes the snapshots of actors, in the order of the calls for each id. A snapshot's
+/// bytes are their format, the kind of its timestamp, and what <see cref="Payloads"/> writes.
+/// </summary>
+internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payloads)
+{
+    private const int Format = 1;
+    private const int ChunkBytes = JournalLimits.ChunkBytesMax;
+
+    private readonly Turns _turns = new();
+
+    /// <summary>Serializes the snapshot before it returns.</summary>
+    public Task SaveAsync(SnapshotMetadata metadata, object? snapshot, CancellationToken token)
+    {
+        var name = NameOf(metadata.PersistenceId);
+        ArgumentOutOfRangeException.ThrowIfNegative(metadata.SequenceNr);
+        using var fields = new FieldWriter();
+        var payload = payloads.Write(fields.Number(Format).Number((long)metadata.Timestamp.Kind), snapshot);
+        var head = fields.ToArray();
+        if ((long)head.Length + payload.Length > JournalLimits.SnapshotBytesMax)
+            throw new ArgumentException(
+                $"The snapshot of \"{metadata.PersistenceId}\" has {payload.Length} bytes; the limit is "
+                + $"{JournalLimits.SnapshotBytesMax} (1 GiB), with its manifest. It was not stored.");
+
+        byte[] bytes = [.. head, .. payload];
+        return _turns.RunAsync(metadata.PersistenceId, async () =>
+        {
+            var (upload, chunks) = (0L, (bytes.Length - 1) / ChunkBytes);
+            for (var index = 0; index <= chunks; index++)
+            {
+                var isLast = index == chunks;
+                var command = new Request(isLast ? RequestKind.SaveSnapshot : RequestKind.Stage, name)
+                {
+                    From = index,
+                    To = metadata.SequenceNr,
+                    Latest = metadata.Timestamp.Ticks,
+                    Upload = upload,
+                    Data = isLast ? bytes.AsSpan(index * ChunkBytes) : bytes.AsSpan(index * ChunkBytes, ChunkBytes),
+                }.Encode();
+                var outcome = await client().ExecuteAsync(command, token).ConfigureAwait(false);
+                upload = outcome.Status == Status.Done ? outcome.Value : throw new TimeoutException(
+                    $"The snapshot of \"{metadata.PersistenceId}\" was not stored: by the leader's clock, more than "
+                    + $"{JournalLimits.UploadTimeout.TotalMinutes} minutes passed between two of its chunks.");
+            }
+        });
+    }
+
+    public async Task<SelectedSnapshot?> LoadAsync(
+        string id, SnapshotSelectionCriteria criteria, CancellationToken token)
+    {
+        var name = NameOf(id);
+        if (criteria.MaxSequenceNr < 0) return null;
+
+        await _turns.EndedAsync(id).WaitAsync(token).ConfigureAwait(false);
+        while (true)
+        {
+            var query = Within(RequestKind.LoadSnapshot, name, criteria, criteria.MinSequenceNr);
+            var record = await client().QueryAsync(query, token).ConfigureAwait(false);
+            if (record.IsEmpty) return null;
+
+            // If the snapshot goes while its chunks are read, another one is the newest.
+            var header = SnapshotHeader.Read(record.Span, out var lastBytes);
+            if (await ReadAsync(name, header, record[^lastBytes..], token).ConfigureAwait(false) is { } bytes)
+                return Decode(id, header, bytes.Span);
+        }
+    }
+
+    public Task DeleteAsync(string id, SnapshotSelectionCriteria criteria, CancellationToken token)
+    {
+        var name = NameOf(id);
+        return criteria.MaxSequenceNr < 0 ? Task.CompletedTask : _turns.RunAsync(id, async () =>
+        {
+            var step = new Outcome(Status.More, criteria.MinSequenceNr);
+            while (step.Status == Status.More)
+                step = await client().ExecuteAsync(Within(RequestKind.DeleteSnapshots, name, criteria, step.Value), token)
+                    .ConfigureAwait(false);
+        });
+    }
+
+    private static byte[] NameOf(string id) => FieldWriter.Name(id, "persistence id", JournalLimits.IdBytesMax);
+
+    private static byte[] Within(RequestKind kind, byte[] name, SnapshotSelectionCriteria criteria, long from) =>
+        new Request(kind, name)
+        {
+            From = Math.Max(from, 0),
+            To = criteria.MaxSequenceNr,
+            Earliest = criteria.MinTimestamp?.Ticks ?? 0,
+            Latest = criteria.MaxTimeStamp.Ticks,
+        }.Encode();
+
+    private async Task<ReadOnlyMemory<byte>?> ReadAsync(
+        byte[] name, SnapshotHeader header, ReadOnlyMemory<byte> last, CancellationToken token)
+    {
+        if (header.Chunks == 0) return last;
+
+        var bytes = new byte[(header.Chunks * ChunkBytes) + last.Length];
+        for (var index = 0; index < header.Chunks; index++)
+        {
+            var query = new Request(RequestKind.ReadChunk, name)
+            {
+                From = index,
+                To = header.SequenceNr,
+                Upload = header.Upload,
+            }.Encode();
+            var chunk = await client().QueryAsync(query, token).ConfigureAwait(false);
+            if (chunk.IsEmpty) return null;
+
+            chunk.CopyTo(bytes.AsMemory(index * ChunkBytes));
+        }
+
+        last.CopyTo(bytes.AsMemory(bytes.Length - last.Length));
+        return new ReadOnlyMemory<byte>(bytes);
+    }
+
+    private SelectedSnapshot Decode(string id, SnapshotHeader header, ReadOnlySpan<byte> bytes)
+    {
+        try
+        {
+            var manifest = default(RepeatedText);
+            var reader = new FieldReader(bytes);
+            if (reader.Number() is var format and not Format)
+                throw new InvalidDataException($"It has format {format}: upgrade RaftAkka.Persistence.");
+
+            var time = new DateTime(header.Ticks, (DateTimeKind)reader.Number());
+            return new SelectedSnapshot(
+                new SnapshotMetadata(id, header.SequenceNr, time), payloads.Read(reader, ref manifest));
+        }
+        catch (Exception e)
+        {
+            throw new SerializationException(
+                $"Snapshot {header.SequenceNr} of \"{id}\" cannot be deserialized: {e.Message}", e);
+        }
+    }
+}

@@ -1,0 +1,125 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Persistence;
+using RaftAkka.Client;
+using RaftAkka.Hosting.Configuration;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Wire;
+
+namespace RaftAkka.Persistence.Connections;
+
+/// <summary>
+/// One journal of an application. Its journal plugin, snapshot store and read journal share it. It starts
+/// with its first use, and stops with the application's actor system.
+/// </summary>
+internal sealed class JournalConnection(ExtendedActorSystem application, string plugin)
+{
+    // Long enough for an election, and short enough for the caller of a health check.
+    private static readonly TimeSpan HealthTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(30);
+
+    private readonly Lock _starting = new();
+    private volatile Started? _started;
+
+    /// <summary>The journal's calls. A start that has failed is tried again, because its cause can pass.</summary>
+    public JournalClient Client => Start().Client;
+
+    public RaftClient Raft => Start().Systems.Client;
+
+    /// <param name="system">The application's actor system.</param>
+    /// <param name="plugin">The path of the journal's section.</param>
+    public static JournalConnection Of(ActorSystem system, string plugin) =>
+        ((Connections)system.RegisterExtension(new Provider())).Of(plugin);
+
+    /// <summary>
+    /// Starts from a plugin's constructor. If that threw, actors would wait for a dead plugin instead of
+    /// getting the reason with their first call.
+    /// </summary>
+    public JournalConnection StartOrLog()
+    {
+        try
+        {
+            Start();
+        }
+        catch (Exception e)
+        {
+            Logging.GetLogger(application, typeof(JournalConnection))
+                .Error(e, "The journal {0} did not start: {1}", plugin, e.Message);
+        }
+
+        return this;
+    }
+
+    public async Task<PersistenceHealthCheckResult> CheckHealthAsync(CancellationToken token)
+    {
+        try
+        {
+            var systems = Start().Systems;
+            await systems.Client.QueryAsync(new Request(RequestKind.Ping, []).Encode(), HealthTimeout, token)
+                .ConfigureAwait(false);
+            return systems.Failure is { } cause
+                ? new(PersistenceHealthStatus.Degraded, $"The server in this process has failed: {cause.Message}", cause)
+                : new(PersistenceHealthStatus.Healthy, "A majority of the journal's servers answers.");
+        }
+        catch (Exception e)
+        {
+            var cause = _started?.Systems.Failure ?? e;
+            return new(PersistenceHealthStatus.Unhealthy, $"The journal does not answer: {cause.Message}", cause);
+        }
+    }
+
+    private Started Start()
+    {
+        if (_started is { } started) return started;
+
+        lock (_starting) return _started ??= StartSystems();
+    }
+
+    private Started StartSystems()
+    {
+        var plan = JournalPlan.Read(application.Settings.Config, plugin);
+        IJournalSystems systems = plan.IsEmbedded
+            ? new EmbeddedServer(application, plan)
+            : new ClusterSystems(application, plan);
+        if (plan.IsEmbedded) SettingWarnings.Log(application, plan.Server!.Warnings.Union(plan.Client.Warnings));
+        try
+        {
+            // Not RegisterOnTermination: Akka waits only for the last callback, which is the application's.
+            application.SystemActorOf(Props.Create(() => new Keeper(systems)).WithDeploy(Deploy.Local));
+        }
+        catch (InvalidOperationException)
+        {
+            systems.StopAsync().Wait(StopTimeout);   // The application has terminated already.
+            throw;
+        }
+
+        return new Started(systems, new JournalClient(
+            systems.Client, plan.Client.Settings.CallsInFlightMax, plan.IsEmbedded ? () => systems.Failure : null));
+    }
+
+    private sealed record Started(IJournalSystems Systems, JournalClient Client);
+
+    // Akka stops it after the application's actors, and waits for it.
+    private sealed class Keeper(IJournalSystems systems) : UntypedActor
+    {
+        protected override void OnReceive(object message) => Unhandled(message);
+
+        protected override void PostStop() => systems.StopAsync().Wait(StopTimeout);
+    }
+
+    private sealed class Connections(ExtendedActorSystem system) : IExtension
+    {
+        private readonly Dictionary<string, JournalConnection> _byPlugin = new(StringComparer.Ordinal);
+
+        public JournalConnection Of(string plugin)
+        {
+            lock (_byPlugin)
+                return _byPlugin.GetValueOrDefault(plugin) ?? (_byPlugin[plugin] = new(system, plugin));
+        }
+    }
+
+    private sealed class Provider : ExtensionIdProvider<Connections>
+    {
+        public override Connections CreateExtension(ExtendedActorSystem system) => new(system);
+    }
+}

@@ -1,0 +1,56 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Persistence;
+using Akka.Persistence.Journal;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Connections;
+
+namespace RaftAkka.Persistence;
+
+/// <summary>The journal plugin <c>akka.persistence.journal.raft</c>. Akka creates it.</summary>
+public sealed class RaftJournal : AsyncWriteJournal
+{
+    private readonly JournalConnection _connection;
+    private readonly EventWriter _writer;
+    private readonly EventReplays _replays;
+
+    /// <summary>Starts the journal's client and server, unless they run already.</summary>
+    /// <param name="config">The plugin's section.</param>
+    public RaftJournal(Config config)
+    {
+        ArgumentNullException.ThrowIfNull(config);
+        var system = (ExtendedActorSystem)Context.System;
+        var payloads = new Payloads(system, config.GetString("serializer"));
+
+        // Akka names the actor after its section.
+        var connection = _connection = JournalConnection.Of(system, Self.Path.Name).StartOrLog();
+        _writer = new EventWriter(() => connection.Client, new EventEncoder(payloads, () => DateTimeOffset.UtcNow));
+        _replays = new EventReplays(() => connection.Client, payloads, _writer);
+    }
+
+    /// <inheritdoc/>
+    public override Task ReplayMessagesAsync(
+        IActorContext context, string persistenceId, long fromSequenceNr, long toSequenceNr, long max,
+        Action<IPersistentRepresentation> recoveryCallback) =>
+        _replays.ReplayAsync(persistenceId, fromSequenceNr, toSequenceNr, max, recoveryCallback);
+
+    /// <inheritdoc/>
+    public override Task<long> ReadHighestSequenceNrAsync(
+        string persistenceId, long fromSequenceNr, CancellationToken cancellationToken) =>
+        _replays.ReadHighestAsync(persistenceId, fromSequenceNr, cancellationToken);
+
+    /// <inheritdoc/>
+    public override Task<PersistenceHealthCheckResult> CheckHealthAsync(
+        CancellationToken cancellationToken = default) => _connection.CheckHealthAsync(cancellationToken);
+
+    /// <inheritdoc/>
+    protected override Task<IImmutableList<Exception?>?> WriteMessagesAsync(
+        IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken) =>
+        _writer.WriteAsync(messages, cancellationToken);
+
+    /// <inheritdoc/>
+    protected override Task DeleteMessagesToAsync(
+        string persistenceId, long toSequenceNr, CancellationToken cancellationToken) =>
+        _writer.DeleteAsync(persistenceId, toSequenceNr, cancellationToken);
+}

@@ -1,0 +1,78 @@
+using System.Text.RegularExpressions;
+using Akka.Configuration;
+using Akka.Hosting;
+using Akka.Persistence.Hosting;
+using RaftAkka.Hocon;
+using RaftAkka.Persistence.Connections;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Persistence;
+
+/// <summary>
+/// Adds the journal, the snapshot store and the read journal in <c>AddAkka</c>. Their client and server start
+/// with the application's actor system. Mistakes make that start fail with a <see
+/// cref="RaftConfigurationException"/> that lists them.
+/// </summary>
+public static partial class RaftPersistenceHosting
+{
+    /// <summary>Stores events and snapshots in a directory, with one embedded server.</summary>
+    /// <param name="builder">The builder of the application's actor system.</param>
+    /// <param name="dataDirectory">The directory. It is created if it is missing.</param>
+    /// <returns>The same builder.</returns>
+    public static AkkaConfigurationBuilder WithRaftPersistence(
+        this AkkaConfigurationBuilder builder, string dataDirectory)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(dataDirectory);
+        return builder.WithRaftPersistence(options => options.DataDirectory = dataDirectory);
+    }
+
+    /// <summary>Stores events and snapshots in an embedded server or in a cluster.</summary>
+    /// <param name="builder">The builder of the application's actor system.</param>
+    /// <param name="configure">Sets the options; null if all come from HOCON.</param>
+    /// <returns>The same builder.</returns>
+    public static AkkaConfigurationBuilder WithRaftPersistence(
+        this AkkaConfigurationBuilder builder, Action<RaftPersistenceOptions>? configure = null)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        var options = new RaftPersistenceOptions();
+        configure?.Invoke(options);
+        if (!Word().IsMatch(options.Identifier))
+            throw new RaftConfigurationException(nameof(RaftPersistenceOptions), [
+                $"Identifier is \"{options.Identifier}\"; expected letters, digits, dashes and underscores.",
+            ]);
+
+        var journal = new Journal(options.IsDefaultPlugin) { Identifier = options.Identifier };
+        var snapshots = new Snapshots(options.IsDefaultPlugin) { Identifier = options.Identifier };
+        var queries = $"akka.persistence.query.journal.{options.Identifier}";
+        var defaults = HoconTree.FromPaths([(queries, JournalDefaults.Plugins.GetValue(JournalDefaults.ReadJournal))]);
+        return builder
+            .WithJournalAndSnapshot(journal, snapshots, options.Journal, options.SnapshotStore)
+            .AddHocon(options.ToSection(journal.PluginId), HoconAddMode.Prepend)
+            .AddHocon(
+                $"""
+                {snapshots.PluginId}.write-plugin = "{journal.PluginId}"
+                {queries}.write-plugin = "{journal.PluginId}"
+                """,
+                HoconAddMode.Prepend)
+            .AddHocon(defaults.ToConfig(), HoconAddMode.Append)
+            .WithActors((system, _) => RaftPersistence.Get(system).GetClient(journal.PluginId));
+    }
+
+    [GeneratedRegex(@"\A[A-Za-z0-9_-]+\z")]
+    private static partial Regex Word();
+
+    private sealed class Journal(bool isDefault) : JournalOptions(isDefault)
+    {
+        public override string Identifier { get; set; } = "";
+
+        protected override Config InternalDefaultConfig => JournalDefaults.Plugins.GetConfig(JournalDefaults.Journal);
+    }
+
+    private sealed class Snapshots(bool isDefault) : SnapshotOptions(isDefault)
+    {
+        public override string Identifier { get; set; } = "";
+
+        protected override Config InternalDefaultConfig =>
+            JournalDefaults.Plugins.GetConfig(JournalDefaults.SnapshotStore);
+    }
+}

@@ -1,0 +1,67 @@
+using Akka.Configuration;
+using Akka.Persistence.Hosting;
+using RaftAkka.Hocon;
+using RaftAkka.Hosting.Configuration;
+
+namespace RaftAkka.Persistence;
+
+/// <summary>
+/// The options of <c>WithRaftPersistence</c>. They take precedence over the journal's section in the
+/// application's HOCON, and that over <see cref="ConfigFile"/>.
+/// </summary>
+public sealed class RaftPersistenceOptions
+{
+    /// <summary>
+    /// The directory of the server in this process; empty for a client. Without <see cref="Members"/>, the
+    /// server is embedded: it is alone, and has no port.
+    /// </summary>
+    public string DataDirectory { get; set; } = "";
+
+    /// <summary>The cluster's name. It is stored with the data, and cannot change. Default <c>journal</c>.</summary>
+    public string Cluster { get; set; } = "";
+
+    /// <summary>This server's id, one of <see cref="Members"/>. An embedded server is <c>n1</c>.</summary>
+    public string Server { get; set; } = "";
+
+    /// <summary>The ids and addresses (<c>host:port</c>) of the servers, including this one.</summary>
+    public IDictionary<string, string> Members { get; } = new Dictionary<string, string>(StringComparer.Ordinal);
+
+    /// <summary>Whether this server joins an existing cluster, and waits until it is added. Default false.</summary>
+    public bool Join { get; set; }
+
+    /// <summary>The address to listen on, if it differs from this server's in <see cref="Members"/>.</summary>
+    public string? Listen { get; set; }
+
+    /// <summary>For a client: the addresses of the servers. Default: those in <see cref="Members"/>.</summary>
+    public IList<string> Seeds { get; } = [];
+
+    /// <summary>A HOCON file with a section <c>raft</c>, for TLS and all other settings. Default: none.</summary>
+    public string? ConfigFile { get; set; }
+
+    /// <summary>The last word in the paths of the three plugins. Default <c>raft</c>.</summary>
+    public string Identifier { get; set; } = "raft";
+
+    /// <summary>Whether actors use this journal and snapshot store unless they name others. Default true.</summary>
+    public bool IsDefaultPlugin { get; set; } = true;
+
+    /// <summary>Adds event adapters and a health check to the journal. Default: none.</summary>
+    public Action<AkkaPersistenceJournalBuilder>? Journal { get; set; }
+
+    /// <summary>Adds a health check to the snapshot store. Default: none.</summary>
+    public Action<AkkaPersistenceSnapshotBuilder>? SnapshotStore { get; set; }
+
+    /// <summary>The values that are set, as the journal's section. No text passes a parser.</summary>
+    internal Config ToSection(string path)
+    {
+        var values = new SettingValues();
+        values.AddIfSet("data-directory", nameof(DataDirectory), DataDirectory);
+        values.AddIfSet("cluster-id", nameof(Cluster), Cluster);
+        values.AddIfSet("id", nameof(Server), Server);
+        values.AddIfSet("members", nameof(Members), Members);
+        values.AddIfSet("join", nameof(Join), Join ? "on" : null);
+        values.AddIfSet("listen", nameof(Listen), Listen);
+        values.AddIfSet("client.seeds", nameof(Seeds), Seeds);
+        values.AddIfSet("config-file", nameof(ConfigFile), ConfigFile);
+        return HoconTree.FromPaths([(path, values.Config.GetValue("raft"))]).ToConfig();
+    }
+}

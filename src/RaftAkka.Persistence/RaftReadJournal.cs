@@ -1,0 +1,157 @@
+using System.Runtime.CompilerServices;
+using System.Text;
+using Akka;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Event;
+using Akka.Persistence.Journal;
+using Akka.Persistence.Query;
+using Akka.Streams.Dsl;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Connections;
+using RaftAkka.Persistence.Queries;
+using RaftAkka.Persistence.Wire;
+using Of = RaftAkka.Persistence.Wire.Source;
+
+namespace RaftAkka.Persistence;
+
+/// <summary>
+/// The queries of a journal: <c>system.ReadJournalFor&lt;RaftReadJournal&gt;(RaftReadJournal.Identifier)</c>.
+/// All events have one order. An offset is a <see cref="Sequence"/>: the event's position in that order.
+/// Servers push the events of live queries, which outlast outages and never skip or repeat an event.
+/// </summary>
+public sealed class RaftReadJournal :
+    IPersistenceIdsQuery, ICurrentPersistenceIdsQuery, IEventsByPersistenceIdQuery,
+    ICurrentEventsByPersistenceIdQuery, IEventsByTagQuery, ICurrentEventsByTagQuery, IAllEventsQuery,
+    ICurrentAllEventsQuery
+{
+    /// <summary>The path of the read journal's section.</summary>
+    public const string Identifier = JournalDefaults.ReadJournal;
+
+    private readonly JournalConnection _connection;
+    private readonly Payloads _payloads;
+    private readonly EventAdapters _adapters;
+    private readonly ILoggingAdapter _log;
+
+    internal RaftReadJournal(ExtendedActorSystem system, Config config)
+    {
+        var plugin = JournalDefaults.WritePlugin(config);
+        _adapters = Akka.Persistence.Persistence.Instance.Apply(system).AdaptersFor(plugin);
+        (_connection, _payloads) = (JournalConnection.Of(system, plugin), new Payloads(system, null));
+        _log = Logging.GetLogger(system, typeof(RaftReadJournal));
+    }
+
+    /// <inheritdoc cref="RaftPersistence.DefaultConfiguration"/>
+    public static Config DefaultConfiguration() => JournalDefaults.Plugins;
+
+    /// <summary>All ids with events or snapshots, also deleted ones, in the order of their first write.</summary>
+    public Source<string, NotUsed> PersistenceIds() => From(token => IdsAsync(isLive: true, token));
+
+    /// <summary>Like <see cref="PersistenceIds"/>, but only the ids that exist when the stream starts.</summary>
+    public Source<string, NotUsed> CurrentPersistenceIds() => From(token => IdsAsync(isLive: false, token));
+
+    /// <summary>The events of one id. The stream completes after the upper bound.</summary>
+    /// <param name="persistenceId">The id.</param>
+    /// <param name="fromSequenceNr">The lowest sequence number, inclusive.</param>
+    /// <param name="toSequenceNr">The highest sequence number, inclusive.</param>
+    public Source<EventEnvelope, NotUsed> EventsByPersistenceId(
+        string persistenceId, long fromSequenceNr, long toSequenceNr) =>
+        OfId(persistenceId, fromSequenceNr, toSequenceNr, isLive: true);
+
+    /// <summary>The events of one id that exist when the stream starts.</summary>
+    /// <inheritdoc cref="EventsByPersistenceId" path="/param"/>
+    public Source<EventEnvelope, NotUsed> CurrentEventsByPersistenceId(
+        string persistenceId, long fromSequenceNr, long toSequenceNr) =>
+        OfId(persistenceId, fromSequenceNr, toSequenceNr, isLive: false);
+
+    /// <summary>The events with a tag.</summary>
+    /// <param name="tag">The tag.</param>
+    /// <param name="offset">
+    /// The <see cref="Sequence"/> of the last event that the caller has; <see cref="NoOffset"/> or null for
+    /// all events; or <see cref="FromEnd"/>.
+    /// </param>
+    /// <exception cref="ArgumentException">The offset has another type.</exception>
+    public Source<EventEnvelope, NotUsed> EventsByTag(string tag, Offset? offset = null) =>
+        After(offset, Of.Tag, TagOf(tag), isLive: true);
+
+    /// <summary>The events with a tag that exist when the stream starts.</summary>
+    /// <inheritdoc cref="EventsByTag" path="/param|/exception"/>
+    public Source<EventEnvelope, NotUsed> CurrentEventsByTag(string tag, Offset? offset = null) =>
+        After(offset, Of.Tag, TagOf(tag), isLive: false);
+
+    /// <summary>All events.</summary>
+    /// <param name="offset">As in <see cref="EventsByTag"/>.</param>
+    public Source<EventEnvelope, NotUsed> AllEvents(Offset? offset = null) =>
+        After(offset, Of.All, [], isLive: true);
+
+    /// <summary>All events that exist when the stream starts.</summary>
+    /// <param name="offset">As in <see cref="EventsByTag"/>.</param>
+    public Source<EventEnvelope, NotUsed> CurrentAllEvents(Offset? offset = null) =>
+        After(offset, Of.All, [], isLive: false);
+
+    private static Source<T, NotUsed> From<T>(Func<CancellationToken, IAsyncEnumerable<T>> start) =>
+        Akka.Streams.Dsl.Source.FromGraph(new AsyncSource<T>(start));
+
+    private static byte[] TagOf(string tag)
+    {
+        ArgumentNullException.ThrowIfNull(tag);
+        return FieldWriter.Name(tag, "tag", JournalLimits.TagBytesMax);
+    }
+
+    private Source<EventEnvelope, NotUsed> OfId(string persistenceId, long from, long to, bool isLive)
+    {
+        ArgumentNullException.ThrowIfNull(persistenceId);
+        var name = FieldWriter.Name(persistenceId, "persistence id", JournalLimits.IdBytesMax);
+        return From(token => EventsAsync(Of.Id, name, new Sequence(Math.Max(from, 1) - 1), to, isLive, token));
+    }
+
+    private Source<EventEnvelope, NotUsed> After(Offset? offset, Of source, byte[] name, bool isLive) =>
+        offset is null or NoOffset or Sequence or FromEnd
+            ? From(token => EventsAsync(source, name, offset, long.MaxValue, isLive, token))
+            : throw new ArgumentException(
+                $"The journal has no offsets of the type {offset.GetType().Name}. Use Sequence, NoOffset or FromEnd.",
+                nameof(offset));
+
+    private async IAsyncEnumerable<string> IdsAsync(bool isLive, [EnumeratorCancellation] CancellationToken token)
+    {
+        var feed = new Feed(_connection.Client, Of.Ids, [], isLive);
+        await foreach (var (_, id) in feed.ReadAsync(0, long.MaxValue, token).ConfigureAwait(false))
+            yield return Encoding.UTF8.GetString(id.Span);
+    }
+
+    private async IAsyncEnumerable<EventEnvelope> EventsAsync(
+        Of source, byte[] name, Offset? start, long to, bool isLive, [EnumeratorCancellation] CancellationToken token)
+    {
+        var after = start is Sequence sequence ? Math.Max(sequence.Value, 0) : 0;
+        var feed = new Feed(_connection.Client, source, name, isLive)
+        {
+            OnHead = head =>
+            {
+                if (source != Of.Id && after > head)
+                    _log.Warning(
+                        "A query starts after offset {0}, but the journal ends at {1}, so it skips the events in "
+                        + "between. Is the offset from another journal, or from before a restore?", after, head);
+            },
+        };
+        if (start is FromEnd last) after = await feed.RewindAsync(last.Count, token).ConfigureAwait(false);
+
+        var decoder = new EventDecoder(_payloads);
+        await foreach (var (offset, record) in feed.ReadAsync(after, to, token).ConfigureAwait(false))
+        {
+            var (stored, tags) = (decoder.Read(record.Span), EventDecoder.TagsOf(record.Span));
+            var adapted = _adapters.Get(stored.Payload.GetType()).FromJournal(stored.Payload, stored.Manifest);
+            foreach (var payload in adapted.Events)
+                yield return new EventEnvelope(
+                    new Sequence(offset), stored.PersistenceId, stored.SequenceNr, payload, stored.Timestamp, tags);
+        }
+    }
+}
+
+/// <summary>Creates the <see cref="RaftReadJournal"/>. Akka creates it.</summary>
+/// <param name="system">The application's actor system.</param>
+/// <param name="config">The read journal's section.</param>
+public sealed class RaftReadJournalProvider(ExtendedActorSystem system, Config config) : IReadJournalProvider
+{
+    /// <inheritdoc/>
+    public IReadJournal GetReadJournal() => new RaftReadJournal(system, config);
+}

@@ -1,0 +1,86 @@
+using RaftAkka.Persistence.Wire;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Storage;
+
+/// <summary>Applies the commands that store and delete events.</summary>
+internal sealed class EventCommands(IStateWriter state, Counters counters, IdTable ids, Polls polls)
+{
+    private readonly byte[] _key = new byte[Keys.Bytes];
+
+    public Outcome Write(in Request write)
+    {
+        // Numbers may have gaps: a rejected event uses up its number. So the writer says what it knows.
+        var id = ids.FindOrAdd(write.Name);
+        if (id.Highest > write.From) return new Outcome(Status.Conflict, id.Highest);
+
+        var keys = new Keys(_key);
+        using var value = new FieldWriter();
+        for (var events = new FieldReader(write.Data); events.HasMore;)
+        {
+            var next = EventFields.Read(ref events);
+            var offset = ++counters.LastOffset;
+            id.Highest = next.SequenceNr;
+
+            // The index repeats the tags, so that a delete does not read the event.
+            value.Clear().Number(offset).Raw(next.Tags);
+            state.Put(keys.Sequence(id.Record.Number, next.SequenceNr), value.Written);
+            for (var tags = new FieldReader(next.Tags); tags.HasMore;) state.Put(keys.Tag(tags.Bytes(), offset), []);
+
+            value.Clear().Bytes(write.Name).Raw(next.Whole);
+            state.Put(keys.Offset(offset), value.Written);
+            polls.OnEvent(offset, value.Written);
+        }
+
+        return default;
+    }
+
+    /// <summary>
+    /// Deletes from the lowest number upwards, so each step leaves the state of a smaller delete.
+    /// </summary>
+    public Outcome Delete(in Request delete)
+    {
+        if (ids.Find(delete.Name) is not { } id) return default;
+
+        // Later steps get this bound, so they spare the events that are written meanwhile.
+        var to = Math.Min(delete.To, id.Highest);
+        if (to <= id.Record.DeletedTo) return default;
+
+        var (reached, deleted) = (to, 0);
+        using (var events = id.Record.ScanEvents(state, 0, to))
+            while (events.MoveNext())
+            {
+                deleted += DeleteEvent(events.Key, events.Value);
+                if (deleted < JournalLimits.DeleteKeysMax) continue;
+
+                reached = Keys.Position(events.Key);
+                break;
+            }
+
+        id.Record = id.Record with { DeletedTo = reached, HighestMin = Math.Max(id.Record.HighestMin, reached) };
+        id.Record.Write(state, delete.Name);
+        return reached < to ? new Outcome(Status.More, to) : default;
+    }
+
+    public Outcome Advance(in Request advance)
+    {
+        var id = ids.FindOrAdd(advance.Name);
+        if (advance.To <= id.Highest) return default;
+
+        (id.Highest, id.Record) = (advance.To, id.Record with { HighestMin = advance.To });
+        id.Record.Write(state, advance.Name);
+        return default;
+    }
+
+    // Returns the number of keys.
+    private int DeleteEvent(ReadOnlySpan<byte> indexKey, ReadOnlySpan<byte> indexValue)
+    {
+        var keys = new Keys(_key);
+        var fields = new FieldReader(indexValue);
+        var (offset, count) = (fields.Number(), 2);
+        for (; fields.HasMore; count++) state.Delete(keys.Tag(fields.Bytes(), offset));
+        state.Delete(keys.Offset(offset));
+        state.Delete(indexKey);
+        return count;
+    }
+}

@@ -1,0 +1,54 @@
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Storage;
+
+/// <summary>A persistence id that commands have used lately.</summary>
+internal sealed class KnownId(IdRecord record, long highest)
+{
+    public IdRecord Record { get; set; } = record;
+
+    public long Highest { get; set; } = highest;
+}
+
+/// <summary>The persistence ids, with a cache, so that the write of an active id reads nothing.</summary>
+internal sealed class IdTable(IStateWriter state, Counters counters, int generationBytes = 16 * 1024 * 1024)
+{
+    private const int EntryBytes = 112;
+
+    // An id that is not used for a whole generation is forgotten.
+    private Dictionary<byte[], KnownId>.AlternateLookup<ReadOnlySpan<byte>> _young = NameComparer.NewTable<KnownId>();
+    private Dictionary<byte[], KnownId>.AlternateLookup<ReadOnlySpan<byte>> _old = NameComparer.NewTable<KnownId>();
+    private int _youngBytes;
+
+    public KnownId? Find(ReadOnlySpan<byte> id)
+    {
+        if (_young.TryGetValue(id, out var known)) return known;
+        if (_old.TryGetValue(id, out known)) return Remember(id, known);
+
+        return IdRecord.Find(state, id) is { } record
+            ? Remember(id, new KnownId(record, record.ReadHighest(state)))
+            : null;
+    }
+
+    public KnownId FindOrAdd(ReadOnlySpan<byte> id)
+    {
+        if (Find(id) is { } known) return known;
+
+        var record = new IdRecord(++counters.LastId, 0, 0);
+        record.Write(state, id);
+        state.Put(new Keys(stackalloc byte[Keys.ShortBytes]).Number(record.Number), id);
+        return Remember(id, new KnownId(record, 0));
+    }
+
+    private KnownId Remember(ReadOnlySpan<byte> id, KnownId known)
+    {
+        if (_youngBytes > generationBytes)
+        {
+            (_young, _old, _youngBytes) = (_old, _young, 0);
+            _young.Dictionary.Clear();
+        }
+
+        _youngBytes += id.Length + EntryBytes;
+        return _young[id] = known;
+    }
+}

@@ -1,0 +1,86 @@
+using RaftAkka.Persistence.Rocks;
+using RaftAkka.Persistence.Wire;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Storage;
+
+/// <summary>
+/// The state machine of a journal's servers: events, their indexes, and snapshots, in RocksDB. It never
+/// deserializes an event or a snapshot, so a server needs none of the application's types.
+/// </summary>
+public sealed class JournalMachine : IDiskStateMachine, ILongPolling, ICommandValidator
+{
+    private readonly Polls _polls = new();
+    private JournalState? _state;
+
+    private JournalState State => _state ?? throw new InvalidOperationException("The machine has no state yet.");
+
+    /// <inheritdoc/>
+    public IStorageEngine CreateEngine(string directory) => new RocksDbEngine(directory);
+
+    /// <inheritdoc/>
+    public void Open(IStateWriter state)
+    {
+        ArgumentNullException.ThrowIfNull(state);
+        _state = new JournalState(state, _polls);
+    }
+
+    /// <inheritdoc/>
+    public string? Validate(ReadOnlySpan<byte> command)
+    {
+        try
+        {
+            Request.DecodeCommand(command);
+            return null;
+        }
+        catch (InvalidDataException e)
+        {
+            return e.Message;
+        }
+    }
+
+    /// <inheritdoc/>
+    public ReadOnlyMemory<byte> Apply(in CommittedCommand command)
+    {
+        Request request;
+        try
+        {
+            request = Request.DecodeCommand(command.Body.Span);
+        }
+        catch (InvalidDataException e)
+        {
+            // The leader has validated the command, so it runs a newer version or another machine.
+            throw new UnknownCommandException($"The journal cannot apply a command: {e.Message}.", e);
+        }
+
+        return State.Apply(request, command.Time.UtcTicks).Encode();
+    }
+
+    /// <inheritdoc/>
+    public void EndBatch(EntryId last) => State.EndBatch();
+
+    /// <inheritdoc/>
+    public bool NeedsView(ReadOnlySpan<byte> query) => !Request.IsFromMemory(query);
+
+    /// <inheritdoc/>
+    public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query, IStateReader view) =>
+        Reads.Answer(Request.Decode(query.Span), view);
+
+    /// <inheritdoc/>
+    public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query)
+    {
+        if (Request.Decode(query.Span).Kind == RequestKind.Ping) return default;
+
+        using var poll = BeginPoll(query, static () => { })
+            ?? throw new InvalidDataException("the query needs a view of the state");
+        return poll.Answer();
+    }
+
+    /// <inheritdoc/>
+    public ILongPoll? BeginPoll(ReadOnlyMemory<byte> query, Action wake)
+    {
+        var request = Request.Decode(query.Span);
+        return request.Kind == RequestKind.Poll ? _polls.Begin(request, wake) : null;
+    }
+}

@@ -1,0 +1,82 @@
+using System.Buffers.Binary;
+using RaftAkka.Persistence.Wire;
+
+namespace RaftAkka.Persistence.Storage;
+
+/// <summary>
+/// The layout of the state. A key is a letter and its parts; numbers have 8 bytes, the highest first.
+/// Events lie in the order of their offsets, so the engine hardly ever moves them again.
+/// </summary>
+/// <remarks>
+/// <code>
+/// #                   format, last offset, last id number, last upload    (Counters)
+/// C upload index      a chunk of a snapshot
+/// E number sequence   the event's offset, then its tags
+/// I id                the id's number, and what is left of deleted events (IdRecord)
+/// N number            the id
+/// O offset            the id, then the event                              (EventFields)
+/// S number sequence   a snapshot                                          (SnapshotHeader)
+/// T length tag offset nothing
+/// U upload            the time of its last chunk, their count, the id
+/// </code>
+/// A method overwrites the key that the same instance returned before.
+/// </remarks>
+internal readonly ref struct Keys(Span<byte> buffer)
+{
+    /// <summary>The size of a buffer for every key.</summary>
+    public const int Bytes = 1 + JournalLimits.IdBytesMax;
+
+    /// <summary>The size of a buffer for keys without a name.</summary>
+    public const int ShortBytes = 17;
+
+    private readonly Span<byte> _buffer = buffer;
+
+    public static ReadOnlySpan<byte> Counters => "#"u8;
+
+    /// <summary>The last number in a key.</summary>
+    public static long Position(ReadOnlySpan<byte> key) => BinaryPrimitives.ReadInt64BigEndian(key[^8..]);
+
+    /// <summary>The number after a position. The highest wraps around to bytes that sort after all.</summary>
+    public static long After(long position) => unchecked(position + 1);
+
+    public ReadOnlySpan<byte> Chunk(long upload, long index) => Of('C', upload, index);
+
+    public ReadOnlySpan<byte> Sequence(long number, long sequenceNr) => Of('E', number, sequenceNr);
+
+    public ReadOnlySpan<byte> Number(long number) => Of('N', number);
+
+    public ReadOnlySpan<byte> Offset(long offset) => Of('O', offset);
+
+    public ReadOnlySpan<byte> Snapshot(long number, long sequenceNr) => Of('S', number, sequenceNr);
+
+    public ReadOnlySpan<byte> Upload(long upload) => Of('U', upload);
+
+    public ReadOnlySpan<byte> Id(scoped ReadOnlySpan<byte> id)
+    {
+        _buffer[0] = (byte)'I';
+        id.CopyTo(_buffer[1..]);
+        return _buffer[..(1 + id.Length)];
+    }
+
+    public ReadOnlySpan<byte> Tag(scoped ReadOnlySpan<byte> tag, long offset)
+    {
+        _buffer[0] = (byte)'T';
+        BinaryPrimitives.WriteUInt16BigEndian(_buffer[1..], (ushort)tag.Length);
+        tag.CopyTo(_buffer[3..]);
+        return Ending(3 + tag.Length, offset);
+    }
+
+    private ReadOnlySpan<byte> Of(char letter, long number)
+    {
+        _buffer[0] = (byte)letter;
+        return Ending(1, number);
+    }
+
+    private ReadOnlySpan<byte> Of(char letter, long first, long second) => Ending(Of(letter, first).Length, second);
+
+    private ReadOnlySpan<byte> Ending(int at, long number)
+    {
+        BinaryPrimitives.WriteInt64BigEndian(_buffer[at..], number);
+        return _buffer[..(at + 8)];
+    }
+}

@@ -1,0 +1,122 @@
+using RaftAkka.Persistence.Wire;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Storage;
+
+/// <summary>
+/// Applies the commands that store and delete the snapshots of actors. A large snapshot arrives as an upload
+/// of chunks, which nobody sees before its last command.
+/// </summary>
+internal sealed class SnapshotCommands
+{
+    private const int ChunksMax = JournalLimits.SnapshotBytesMax / JournalLimits.ChunkBytesMax;
+
+    // A delete reads the records, which may be as large as a chunk.
+    private const int DeleteBytesMax = 16 * 1024 * 1024;
+
+    private readonly IStateWriter _state;
+    private readonly Counters _counters;
+    private readonly IdTable _ids;
+
+    // No upload expires before this time.
+    private long _nextExpiry;
+
+    public SnapshotCommands(IStateWriter state, Counters counters, IdTable ids) =>
+        (_state, _counters, _ids) = (state, counters, ids);
+
+    /// <summary>Deletes the uploads that their clients have abandoned. Call it before each command.</summary>
+    /// <param name="now">The command's time, in ticks.</param>
+    public void Expire(long now)
+    {
+        if (now < _nextExpiry) return;
+
+        _nextExpiry = long.MaxValue;
+        using var uploads = _state.Scan("U"u8, "V"u8);
+        while (uploads.MoveNext())
+        {
+            var expiry = new FieldReader(uploads.Value).Number() + JournalLimits.UploadTimeout.Ticks;
+            if (expiry > now)
+            {
+                _nextExpiry = Math.Min(_nextExpiry, expiry);
+                continue;
+            }
+
+            DeleteChunks(Keys.Position(uploads.Key));
+            _state.Delete(uploads.Key);
+        }
+    }
+
+    public Outcome Stage(in Request stage, long now)
+    {
+        var index = stage.From;
+        if (stage.Data.Length != JournalLimits.ChunkBytesMax || index >= ChunksMax
+            || (index > 0 && ChunksOf(stage) != index))
+            return new Outcome(Status.Gone);
+
+        var upload = index == 0 ? ++_counters.LastUpload : stage.Upload;
+        var keys = new Keys(stackalloc byte[Keys.ShortBytes]);
+        using var value = new FieldWriter();
+        _state.Put(keys.Upload(upload), value.Number(now).Number(index + 1).Raw(stage.Name).Written);
+        _state.Put(keys.Chunk(upload, index), stage.Data);
+        _nextExpiry = Math.Min(_nextExpiry, now + JournalLimits.UploadTimeout.Ticks);
+        return new Outcome(Status.Done, upload);
+    }
+
+    public Outcome Save(in Request save)
+    {
+        var chunks = save.Upload == 0 ? 0 : ChunksOf(save);
+        if (chunks != save.From) return new Outcome(Status.Gone);
+
+        var keys = new Keys(stackalloc byte[Keys.ShortBytes]);
+        if (save.Upload != 0) _state.Delete(keys.Upload(save.Upload));
+
+        var key = keys.Snapshot(_ids.FindOrAdd(save.Name).Record.Number, save.To);
+        if (_state.Find(key) is { } replaced) DeleteChunks(SnapshotHeader.Read(replaced, out _).Upload);
+
+        using var value = new FieldWriter();
+        new SnapshotHeader(save.To, save.Latest, save.Upload, chunks).WriteTo(value).Raw(save.Data);
+        _state.Put(key, value.Written);
+        return default;
+    }
+
+    public Outcome Delete(in Request delete)
+    {
+        if (delete.From > delete.To || _ids.Find(delete.Name) is not { } id) return default;
+
+        using var snapshots = id.Record.ScanSnapshots(_state, delete.From, delete.To, descending: false);
+        for (var (count, bytes) = (0, 0); snapshots.MoveNext(); count++)
+        {
+            var header = SnapshotHeader.Read(snapshots.Value, out var lastBytes);
+            if (count == JournalLimits.DeleteKeysMax || bytes >= DeleteBytesMax)
+                return new Outcome(Status.More, header.SequenceNr);
+
+            bytes += lastBytes;
+            if (header.Ticks < delete.Earliest || header.Ticks > delete.Latest) continue;
+
+            DeleteChunks(header.Upload);
+            _state.Delete(snapshots.Key);
+        }
+
+        return default;
+    }
+
+    // -1 if the upload has expired, or is one of another id.
+    private long ChunksOf(in Request request)
+    {
+        if (_state.Find(new Keys(stackalloc byte[Keys.ShortBytes]).Upload(request.Upload)) is not { } stored)
+            return -1;
+
+        var fields = new FieldReader(stored);
+        var (_, chunks) = (fields.Number(), fields.Number());
+        return fields.Rest.SequenceEqual(request.Name) ? chunks : -1;
+    }
+
+    private void DeleteChunks(long upload)
+    {
+        if (upload == 0) return;
+
+        _state.DeleteRange(
+            new Keys(stackalloc byte[Keys.ShortBytes]).Chunk(upload, 0),
+            new Keys(stackalloc byte[Keys.ShortBytes]).Chunk(upload, ChunksMax));
+    }
+}

@@ -1,0 +1,53 @@
+namespace RaftAkka.Persistence.Wire;
+
+/// <summary>
+/// Reads what <see cref="FieldWriter"/> wrote. Invalid bytes cause an <see cref="InvalidDataException"/>.
+/// </summary>
+internal ref struct FieldReader(ReadOnlySpan<byte> bytes)
+{
+    /// <summary>The bytes that are not read yet.</summary>
+    public ReadOnlySpan<byte> Rest { get; private set; } = bytes;
+
+    public readonly bool HasMore => !Rest.IsEmpty;
+
+    /// <summary>Reads a number that is not negative.</summary>
+    public long Number(long max = long.MaxValue)
+    {
+        var value = SignedNumber();
+        return value >= 0 && value <= max
+            ? value
+            : throw new InvalidDataException($"a number or length is {value}; expected 0 to {max}");
+    }
+
+    public long SignedNumber()
+    {
+        var (rest, value) = (0, 0UL);
+        for (var shift = 0; shift < 64 && rest < Rest.Length; shift += 7)
+        {
+            var next = Rest[rest++];
+            value |= (ulong)(next & 0x7F) << shift;
+            if (next >= 0x80) continue;
+
+            Rest = Rest[rest..];
+            return (long)value;
+        }
+
+        throw new InvalidDataException("a number is incomplete");
+    }
+
+    public ReadOnlySpan<byte> Bytes(int max = int.MaxValue)
+    {
+        var length = (int)Number(max);
+        if (length > Rest.Length)
+            throw new InvalidDataException($"a field of {length} bytes ends after {Rest.Length}");
+
+        var field = Rest[..length];
+        Rest = Rest[length..];
+        return field;
+    }
+
+    public readonly void End()
+    {
+        if (HasMore) throw new InvalidDataException($"{Rest.Length} bytes follow the last field");
+    }
+}

@@ -1,0 +1,104 @@
+namespace RaftAkka.Persistence.Wire;
+
+/// <summary>How a request ended. The numbers are part of the format.</summary>
+internal enum Status
+{
+    Done = 0,
+
+    /// <summary>The step is done, and another request must continue it.</summary>
+    More = 1,
+
+    /// <summary>Another writer has stored events, and nothing was written.</summary>
+    Conflict = 2,
+
+    /// <summary>The upload has expired, or the snapshot is deleted or replaced.</summary>
+    Gone = 3,
+}
+
+/// <summary>The result of a command, or of a step back.</summary>
+/// <param name="Status">How it ended.</param>
+/// <param name="Value">The id's highest sequence number, the upload, or the position to continue at.</param>
+/// <param name="Count">The number of events that a step back has passed.</param>
+internal readonly record struct Outcome(Status Status, long Value = 0, long Count = 0)
+{
+    /// <summary>The usual result has no bytes.</summary>
+    public byte[] Encode()
+    {
+        if (this == default) return [];
+
+        using var fields = new FieldWriter();
+        return fields.Number((long)Status).Number(Value).Number(Count).ToArray();
+    }
+
+    public static Outcome Decode(ReadOnlySpan<byte> bytes)
+    {
+        var fields = new FieldReader(bytes);
+        return fields.HasMore ? new((Status)fields.Number(), fields.Number(), fields.Number()) : default;
+    }
+}
+
+/// <summary>A run of events or persistence ids, from one state.</summary>
+/// <param name="Reached">The page has all items after the request's position, up to this one.</param>
+/// <param name="Head">The source's last position.</param>
+/// <param name="LastOffset">The offset of the journal's last event.</param>
+/// <param name="DeletedTo">For an id, the sequence number up to which its events are deleted.</param>
+/// <param name="Items">For each item, its offset or position, and its record or id after the length.</param>
+internal readonly record struct Page(
+    long Reached, long Head, long LastOffset, long DeletedTo, ReadOnlyMemory<byte> Items)
+{
+    /// <summary>The size that only a page with one item exceeds. Larger arrays would be large objects.</summary>
+    public const int BytesMax = 64 * 1024;
+
+    /// <summary>Adds an item, unless the page is full.</summary>
+    public static bool TryAdd(FieldWriter items, long position, ReadOnlySpan<byte> item)
+    {
+        if (items.Length > 0 && items.Length + item.Length > BytesMax) return false;
+
+        items.Number(position).Bytes(item);
+        return true;
+    }
+
+    public static byte[] Encode(long reached, long head, long lastOffset, long deletedTo, ReadOnlySpan<byte> items)
+    {
+        using var fields = new FieldWriter();
+        fields.Number(reached).Number(head).Number(lastOffset).Number(deletedTo);
+        return [.. fields.Written, .. items];
+    }
+
+    public static Page Decode(ReadOnlyMemory<byte> bytes)
+    {
+        var fields = new FieldReader(bytes.Span);
+        return new(fields.Number(), fields.Number(), fields.Number(), fields.Number(), bytes[^fields.Rest.Length..]);
+    }
+
+    public IEnumerable<(long Position, ReadOnlyMemory<byte> Bytes)> ReadItems()
+    {
+        for (var rest = Items; !rest.IsEmpty;)
+        {
+            var fields = new FieldReader(rest.Span);
+            var (position, length) = (fields.Number(), fields.Bytes().Length);
+            var end = rest.Length - fields.Rest.Length;
+            yield return (position, rest[(end - length)..end]);
+            rest = rest[end..];
+        }
+    }
+}
+
+/// <summary>The start of a snapshot's record, as states and answers have it. Its last bytes follow.</summary>
+/// <param name="SequenceNr">The snapshot's sequence number.</param>
+/// <param name="Ticks">The snapshot's time.</param>
+/// <param name="Upload">The upload with its first bytes; 0 if the record has all.</param>
+/// <param name="Chunks">The number of chunks in that upload, all of the maximum size.</param>
+internal readonly record struct SnapshotHeader(long SequenceNr, long Ticks, long Upload, long Chunks)
+{
+    public FieldWriter WriteTo(FieldWriter fields) =>
+        fields.Number(SequenceNr).Number(Ticks).Number(Upload).Number(Chunks);
+
+    public static SnapshotHeader Read(ReadOnlySpan<byte> record, out int lastBytes)
+    {
+        var fields = new FieldReader(record);
+        var header = new SnapshotHeader(fields.Number(), fields.Number(), fields.Number(), fields.Number());
+        lastBytes = fields.Rest.Length;
+        return header;
+    }
+}

@@ -1,0 +1,176 @@
+namespace RaftAkka.Persistence.Wire;
+
+/// <summary>The kinds of requests. The numbers are part of the format.</summary>
+internal enum RequestKind
+{
+    /// <summary>
+    /// Stores the events in the data, unless the id has a higher sequence number than <c>From</c>.
+    /// </summary>
+    Write = 1,
+
+    /// <summary>Deletes the first events up to <c>To</c>.</summary>
+    DeleteEvents = 2,
+
+    /// <summary>Raises the id's highest sequence number to <c>To</c>.</summary>
+    Advance = 3,
+
+    /// <summary>Stores the data as chunk <c>From</c> of an upload; chunk 0 begins a new upload.</summary>
+    Stage = 4,
+
+    /// <summary>Stores snapshot <c>To</c> of time <c>Latest</c>: the upload's chunks, then the data.</summary>
+    SaveSnapshot = 5,
+
+    /// <summary>Deletes the first snapshots within the bounds.</summary>
+    DeleteSnapshots = 6,
+
+    /// <summary>Reads a page of the source, after position <c>From</c> and up to <c>To</c>.</summary>
+    Read = 16,
+
+    /// <summary>Waits for the source's events after offset <c>From</c>, or ids after that position.</summary>
+    Poll = 17,
+
+    /// <summary>Steps back over <c>From</c> events of the source, beginning at offset <c>To</c>.</summary>
+    Rewind = 18,
+
+    /// <summary>Reads the newest snapshot within the bounds.</summary>
+    LoadSnapshot = 19,
+
+    /// <summary>Reads chunk <c>From</c> of snapshot <c>To</c>, if that is still the upload.</summary>
+    ReadChunk = 20,
+
+    /// <summary>Reads nothing.</summary>
+    Ping = 21,
+}
+
+/// <summary>What a request concerns. The numbers are part of the format.</summary>
+internal enum Source
+{
+    /// <summary>One persistence id. Positions are sequence numbers.</summary>
+    Id = 0,
+
+    /// <summary>The events with one tag. Positions are offsets.</summary>
+    Tag = 1,
+
+    /// <summary>All events. Positions are offsets.</summary>
+    All = 2,
+
+    /// <summary>The persistence ids. Positions count them in the order of their first write.</summary>
+    Ids = 3,
+}
+
+/// <summary>
+/// A command or query. Its bytes are <c>J</c>, the format's version, the members in their order, and the
+/// data up to the end. <see cref="RequestKind"/> says what the members mean.
+/// </summary>
+internal readonly ref struct Request(RequestKind kind, ReadOnlySpan<byte> name)
+{
+    private const byte Mark = (byte)'J';
+    private const byte Version = 1;
+
+    public RequestKind Kind { get; } = kind;
+
+    public Source Source { get; init; }
+
+    /// <summary>The persistence id or the tag.</summary>
+    public ReadOnlySpan<byte> Name { get; } = name;
+
+    public long From { get; init; }
+
+    public long To { get; init; }
+
+    /// <summary>The lower bound of a snapshot's time, in ticks.</summary>
+    public long Earliest { get; init; }
+
+    /// <summary>The upper bound of a snapshot's time, in ticks.</summary>
+    public long Latest { get; init; }
+
+    /// <summary>The number that the servers gave to the chunks of one snapshot; 0 for none.</summary>
+    public long Upload { get; init; }
+
+    public ReadOnlySpan<byte> Data { get; init; }
+
+    public bool IsCommand => Kind < RequestKind.Read;
+
+    /// <summary>Whether bytes claim to be a query that the machine answers from memory.</summary>
+    public static bool IsFromMemory(ReadOnlySpan<byte> bytes) =>
+        bytes is [Mark, Version, (byte)RequestKind.Poll or (byte)RequestKind.Ping, ..];
+
+    /// <summary>Decodes all but the events of a write.</summary>
+    /// <exception cref="InvalidDataException">The bytes are no request.</exception>
+    public static Request Decode(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes is not [Mark, var version, ..])
+            throw new InvalidDataException(
+                "this cluster stores a journal of Akka.Persistence, and the request is not for a journal");
+        if (version != Version)
+            throw new InvalidDataException(
+                $"the request has format {version}, and this server knows {Version}: upgrade the servers");
+
+        var fields = new FieldReader(bytes[2..]);
+        var kind = (RequestKind)fields.Number(sbyte.MaxValue);
+        var source = (Source)fields.Number((long)Source.Ids);
+        if (!Enum.IsDefined(kind) || !Fits(kind, source))
+            throw new InvalidDataException($"the request has the unknown kind {(int)kind}.{(int)source}");
+
+        var name = fields.Bytes(source == Source.Tag ? JournalLimits.TagBytesMax : JournalLimits.IdBytesMax);
+        return new Request(kind, name)
+        {
+            Source = source,
+            From = fields.Number(),
+            To = fields.Number(),
+            Earliest = fields.Number(),
+            Latest = fields.Number(),
+            Upload = fields.Number(),
+            Data = fields.Rest,
+        };
+    }
+
+    /// <summary>Decodes a command, and checks all of it.</summary>
+    /// <exception cref="InvalidDataException">The bytes are no valid command.</exception>
+    public static Request DecodeCommand(ReadOnlySpan<byte> bytes)
+    {
+        var request = Decode(bytes);
+        var dataMax = request.Kind switch
+        {
+            RequestKind.Write => JournalLimits.WriteBytesMax,
+            RequestKind.Stage or RequestKind.SaveSnapshot => JournalLimits.ChunkBytesMax,
+            _ when request.IsCommand => 0,
+            _ => throw new InvalidDataException($"{request.Kind} is a query, not a command"),
+        };
+        if (request.Data.Length > dataMax)
+            throw new InvalidDataException($"the data has {request.Data.Length} bytes; the limit is {dataMax}");
+        if (request.Kind == RequestKind.Write) CheckEvents(request);
+        return request;
+    }
+
+    public byte[] Encode()
+    {
+        using var head = new FieldWriter();
+        head.Raw([Mark, Version]).Number((long)Kind).Number((long)Source).Bytes(Name);
+        head.Number(From).Number(To).Number(Earliest).Number(Latest).Number(Upload);
+        return [.. head.Written, .. Data];
+    }
+
+    private static bool Fits(RequestKind kind, Source source) => kind switch
+    {
+        RequestKind.Read or RequestKind.Poll => true,
+        RequestKind.Rewind => source is Source.Tag or Source.All,
+        _ => source == Source.Id,
+    };
+
+    private static void CheckEvents(Request write)
+    {
+        var events = new FieldReader(write.Data);
+        var last = write.From;
+        do
+        {
+            var next = EventFields.Read(ref events);
+            if (next.SequenceNr <= last)
+                throw new InvalidDataException($"sequence number {next.SequenceNr} follows {last}");
+
+            next.CheckTags();
+            last = next.SequenceNr;
+        }
+        while (events.HasMore);
+    }
+}
