@@ -16,7 +16,7 @@ public sealed class RaftConfigFile
 {
     private readonly string _home;
 
-    private RaftConfigFile(string path)
+    private RaftConfigFile(string path, Config defaults)
     {
         Path = path;
         var loader = new HoconLoader(Open, Environment.GetEnvironmentVariable);
@@ -28,7 +28,7 @@ public sealed class RaftConfigFile
         AkkaValues.Adapt(root, findings);
         SettingRules.Require(path, findings.Mistakes);
         AnchorTls(root);
-        (Config, Warnings) = (root.ToConfig(), findings.Warnings);
+        (Config, Warnings) = (root.ToConfig().WithFallback(defaults), findings.Warnings);
     }
 
     /// <summary>The path with which the file was loaded.</summary>
@@ -51,8 +51,11 @@ public sealed class RaftConfigFile
     public static RaftConfigFile Load(string path)
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
-        return new RaftConfigFile(path);
+        return new RaftConfigFile(path, Config.Empty);
     }
+
+    /// <summary>Loads a file over the defaults of a state machine.</summary>
+    internal static RaftConfigFile Load(string path, Config defaults) => new(path, defaults);
 
     /// <summary>
     /// The settings of a server. A relative <c>raft.data-directory</c> starts at the file's directory, not at

@@ -14,8 +14,8 @@ public sealed class JournalPolicy : IKeyPolicy
     {
         try
         {
-            var decoded = Request.Decode(request);
-            return prefix.IsEmpty || decoded.Kind == RequestKind.Ping
+            var decoded = JournalCall.Decode(request);
+            return prefix.IsEmpty || decoded.Kind == CallKind.Ping
                 || (decoded.Source == Source.Id && decoded.Name.StartsWith(prefix));
         }
         catch (InvalidDataException)

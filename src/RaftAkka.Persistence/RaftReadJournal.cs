@@ -95,13 +95,13 @@ public sealed class RaftReadJournal :
     private static byte[] TagOf(string tag)
     {
         ArgumentNullException.ThrowIfNull(tag);
-        return FieldWriter.Name(tag, "tag", JournalLimits.TagBytesMax);
+        return Packer.Name(tag, "tag", JournalLimits.TagBytesMax);
     }
 
     private Source<EventEnvelope, NotUsed> OfId(string persistenceId, long from, long to, bool isLive)
     {
         ArgumentNullException.ThrowIfNull(persistenceId);
-        var name = FieldWriter.Name(persistenceId, "persistence id", JournalLimits.IdBytesMax);
+        var name = Packer.Name(persistenceId, "persistence id", JournalLimits.IdBytesMax);
         return From(token => EventsAsync(Of.Id, name, new Sequence(Math.Max(from, 1) - 1), to, isLive, token));
     }
 

@@ -16,18 +16,26 @@ internal sealed class CommandLine
     private readonly RootCommand _root;
     private readonly ToolConsole _console;
 
-    public CommandLine(ToolConsole console, Services services)
+    /// <summary>The command line of another program, with one verb.</summary>
+    public CommandLine(ToolConsole console, string program, string description, Verb verb, string example)
+        : this(console, program, description)
     {
-        _console = console;
-        _root = new RootCommand("Strong consistency for Akka.NET: run Raft servers, and read and write their keys.")
-        {
-            HelpName = "raftakka",
-        };
+        _root.Add(verb);
+        AddExamples(example);
+    }
+
+    private CommandLine(ToolConsole console, string program, string description)
+    {
+        (_console, _root) = (console, new RootCommand(description) { HelpName = program });
         // Otherwise, the parser would interpret a key in square brackets as a directive.
         _root.Directives.Clear();
+    }
 
+    public CommandLine(ToolConsole console, Services services)
+        : this(console, "raftakka", "Strong consistency for Akka.NET: run Raft servers, and read and write their keys.")
+    {
         _root.Add(UpVerb.Make(services));
-        _root.Add(NodeVerb.Make(services));
+        _root.Add(NodeVerb.Make(services.RunNode));
         foreach (var verb in KeyVerbs.All(console, services)) _root.Add(verb);
         _root.Add(new StoreVerbs(console, services).Make());
         _root.Add(new LeaseVerbs(console, services).Make());
@@ -45,7 +53,11 @@ internal sealed class CommandLine
         _root.Add(CertificateVerbs.Make(console));
         _root.Add(BenchVerb.Make(services));
         _root.Add(CompletionVerb.Make(console, _root));
-        AddExamples();
+        AddExamples(
+            "raftakka up                                    three servers on this machine, and a shell",
+            "raftakka node hocon/node1.conf                 one server, in the foreground",
+            "raftakka put --config hocon/client.conf k v    write a value",
+            "raftakka bench --config hocon/client.conf      measure speed, and verify the writes");
     }
 
     /// <summary>Whether the verb of a command line handles cancellation, and then ends cleanly.</summary>
@@ -121,20 +133,14 @@ internal sealed class CommandLine
         var verb = "";
         for (var result = parsed.CommandResult; result.Command != _root; result = (CommandResult)result.Parent!)
             verb = $" {result.Command.Name}{verb}";
-        _console.Error.WriteLine($"Run 'raftakka{verb} --help' for help.");
+        _console.Error.WriteLine($"Run '{_root.HelpName}{verb} --help' for help.");
         return ExitCode.Usage;
     }
 
-    private void AddExamples()
+    private void AddExamples(params string[] examples)
     {
         // The help option is recursive: verbs use that of the root command.
         var help = _root.Options.OfType<HelpOption>().Single();
-        help.Action = new HelpWithExamples((HelpAction)help.Action!,
-        [
-            "raftakka up                                    three servers on this machine, and a shell",
-            "raftakka node hocon/node1.conf                 one server, in the foreground",
-            "raftakka put --config hocon/client.conf k v    write a value",
-            "raftakka bench --config hocon/client.conf      measure speed, and verify the writes",
-        ]);
+        help.Action = new HelpWithExamples((HelpAction)help.Action!, examples);
     }
 }

@@ -12,13 +12,9 @@ using RaftAkka.Tool.Verbs;
 
 if (args is [WatchdogProcess.Argument, var mark]) return WatchdogProcess.Run(mark);
 
-// Socket completions run on the thread that notices them, instead of waking up another thread. With one write
-// in flight, this saves a third of the nodes' CPU time. .NET reads the variable when it creates the first
-// socket. A value that is already set is kept. The programs of lock and elect must not inherit it: blocking code can deadlock.
-const string InlineCompletions = "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS";
+// The programs of lock and elect must not inherit this setting: blocking code can deadlock.
 var runsProgram = args is ["lock" or "elect", ..];
-if (!runsProgram && Environment.GetEnvironmentVariable(InlineCompletions) is null)
-    Environment.SetEnvironmentVariable(InlineCompletions, "1");
+if (!runsProgram) NodeProgram.CompleteSocketsInline();
 
 // A client command ends before code that is generated at run time pays off. Without it, .NET interprets regular expressions
 // and expression trees, which saves a seventh of the command's CPU time.

@@ -19,7 +19,7 @@ internal sealed class EventDecoder(Payloads payloads)
     public static string[] TagsOf(ReadOnlySpan<byte> record)
     {
         var all = new List<string>();
-        for (var tags = new FieldReader(EventFields.OfRecord(record, out _).Tags); tags.HasMore;)
+        for (var tags = new Unpacker(EventFields.OfRecord(record, out _).Tags); tags.HasMore;)
             all.Add(Encoding.UTF8.GetString(tags.Bytes()));
         return [.. all];
     }
@@ -31,7 +31,7 @@ internal sealed class EventDecoder(Payloads payloads)
         var id = _id.Read(name);
         try
         {
-            var fields = new FieldReader(stored.Content);
+            var fields = new Unpacker(stored.Content);
             if (fields.Number() is var format and not EventEncoder.Format)
                 throw new InvalidDataException($"It has format {format}: upgrade RaftAkka.Persistence.");
 

@@ -15,10 +15,10 @@ internal sealed class EventEncoder(Payloads payloads, Func<DateTimeOffset> clock
     /// <summary>Appends the events of one atomic write. After an exception, a part of them is written.</summary>
     /// <exception cref="ArgumentException">The events are beyond a limit.</exception>
     /// <exception cref="Exception">A serializer has thrown it.</exception>
-    public void Write(FieldWriter to, IEnumerable<IPersistentRepresentation> events)
+    public void Write(Packer to, IEnumerable<IPersistentRepresentation> events)
     {
-        using var tags = new FieldWriter();
-        using var content = new FieldWriter();
+        using var tags = new Packer();
+        using var content = new Packer();
         var (now, last, bytes) = (clock().UtcTicks, 0L, 0L);
         foreach (var next in events)
         {
@@ -40,7 +40,7 @@ internal sealed class EventEncoder(Payloads payloads, Func<DateTimeOffset> clock
         }
     }
 
-    private static object Untag(object payload, FieldWriter tags)
+    private static object Untag(object payload, Packer tags)
     {
         if (payload is not Tagged tagged) return payload;
 
@@ -50,7 +50,7 @@ internal sealed class EventEncoder(Payloads payloads, Func<DateTimeOffset> clock
         if (all.Count > JournalLimits.TagsMax)
             throw new ArgumentException($"The event has {all.Count} tags; the limit is {JournalLimits.TagsMax}.");
 
-        foreach (var tag in all) tags.Bytes(FieldWriter.Name(tag, "tag", JournalLimits.TagBytesMax));
+        foreach (var tag in all) tags.Bytes(Packer.Name(tag, "tag", JournalLimits.TagBytesMax));
         return payload;
     }
 

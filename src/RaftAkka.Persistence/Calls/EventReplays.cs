@@ -16,7 +16,7 @@ internal sealed class EventReplays(Func<JournalClient> client, Payloads payloads
 
     public async Task<long> ReadHighestAsync(string id, long after, CancellationToken token)
     {
-        var name = FieldWriter.Name(id, "persistence id", JournalLimits.IdBytesMax);
+        var name = Packer.Name(id, "persistence id", JournalLimits.IdBytesMax);
         await writer.EndedAsync(id).WaitAsync(token).ConfigureAwait(false);
         after = Math.Max(after, 0);
         var page = await client().ReadAsync(Source.Id, name, after, long.MaxValue, token).ConfigureAwait(false);
@@ -32,7 +32,7 @@ internal sealed class EventReplays(Func<JournalClient> client, Payloads payloads
 
     public async Task ReplayAsync(string id, long from, long to, long max, Action<IPersistentRepresentation> deliver)
     {
-        var name = FieldWriter.Name(id, "persistence id", JournalLimits.IdBytesMax);
+        var name = Packer.Name(id, "persistence id", JournalLimits.IdBytesMax);
         var (after, decoder) = (Math.Max(from, 1) - 1, new EventDecoder(payloads));
         var page = TakeFirstPage(id, after, to) ?? await ReadAsync().ConfigureAwait(false);
         while (true)

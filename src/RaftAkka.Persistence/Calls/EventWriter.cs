@@ -38,11 +38,11 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
 
     public async Task DeleteAsync(string id, long to, CancellationToken token)
     {
-        var name = FieldWriter.Name(id, "persistence id", JournalLimits.IdBytesMax);
+        var name = Packer.Name(id, "persistence id", JournalLimits.IdBytesMax);
         if (to <= 0) return;
 
         // Only the first step, which fixes the bound, makes later writes wait.
-        var step = default(Outcome);
+        var step = default(Result);
         var first = _writes.RunAsync(id, async () => step = await StepAsync(to, token).ConfigureAwait(false));
         await _deletes.RunAsync(id, async () =>
         {
@@ -53,8 +53,8 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
                 step = await StepAsync(step.Value, CancellationToken.None).ConfigureAwait(false);
         }).ConfigureAwait(false);
 
-        Task<Outcome> StepAsync(long bound, CancellationToken cancel) =>
-            client().ExecuteAsync(new Request(RequestKind.DeleteEvents, name) { To = bound }.Encode(), cancel);
+        Task<Result> StepAsync(long bound, CancellationToken cancel) =>
+            client().ExecuteAsync(new JournalCall(CallKind.DeleteEvents, name) { To = bound }.Encode(), cancel);
     }
 
     // One after the other, so that a failed command leaves no hole before a later one.
@@ -71,7 +71,7 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
     {
         var commands = new List<WriteCommand>(1);
         Exception?[]? rejections = null;
-        using var events = new FieldWriter();
+        using var events = new Packer();
         (string Id, byte[] Name, long Known, long Last) open = ("", [], 0, 0);
         for (var index = 0; index < writes.Count; index++)
         {
@@ -80,7 +80,7 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
             var known = _rejected.TakeKnown(write.PersistenceId, all[0].WriterGuid, write.LowestSequenceNr);
             try
             {
-                var name = FieldWriter.Name(write.PersistenceId, "persistence id", JournalLimits.IdBytesMax);
+                var name = Packer.Name(write.PersistenceId, "persistence id", JournalLimits.IdBytesMax);
                 encoder.Write(events, all);
                 var joins = write.PersistenceId == open.Id && known >= open.Last && events.Length <= SharedBytesMax;
                 if (start > 0 && !joins) Close(start);
@@ -101,7 +101,7 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
         // Makes a command of the first events, and keeps the others.
         void Close(int length)
         {
-            var request = new Request(RequestKind.Write, open.Name) { From = open.Known, Data = events.Written[..length] };
+            var request = new JournalCall(CallKind.Write, open.Name) { From = open.Known, Data = events.Written[..length] };
             commands.Add(new WriteCommand(open.Id, open.Known, request.Encode()));
             var others = events.Written[length..];
             events.Clear().Raw(others);

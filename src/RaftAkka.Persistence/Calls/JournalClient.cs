@@ -22,7 +22,7 @@ internal sealed class JournalClient(IRaftClient raft, int callsMax, Func<Excepti
 
     /// <param name="command">The request.</param>
     /// <param name="token">Only ends the wait for a place: the next call of an id must see the outcome.</param>
-    public async Task<Outcome> ExecuteAsync(byte[] command, CancellationToken token)
+    public async Task<Result> ExecuteAsync(byte[] command, CancellationToken token)
     {
         var isLarge = command.Length > LargeBytes;
         if (isLarge) await _largePlaces.WaitAsync(token).ConfigureAwait(false);
@@ -32,7 +32,7 @@ internal sealed class JournalClient(IRaftClient raft, int callsMax, Func<Excepti
             try
             {
                 var result = await raft.ExecuteAsync(command, null, CancellationToken.None).ConfigureAwait(false);
-                return Outcome.Decode(result.Span);
+                return Result.Decode(result.Span);
             }
             finally
             {
@@ -69,14 +69,14 @@ internal sealed class JournalClient(IRaftClient raft, int callsMax, Func<Excepti
 
     public async Task<Page> ReadAsync(Source source, byte[] name, long after, long to, CancellationToken token)
     {
-        var query = new Request(RequestKind.Read, name) { Source = source, From = after, To = to }.Encode();
+        var query = new JournalCall(CallKind.Read, name) { Source = source, From = after, To = to }.Encode();
         return Page.Decode(await QueryAsync(query, token).ConfigureAwait(false));
     }
 
     /// <summary>Waits for news. Polls are linearizable, so no server answers from behind the position.</summary>
     public async Task<Page> PollAsync(Source source, byte[] name, long after, CancellationToken token)
     {
-        var query = new Request(RequestKind.Poll, name) { Source = source, From = after }.Encode();
+        var query = new JournalCall(CallKind.Poll, name) { Source = source, From = after }.Encode();
         try
         {
             return Page.Decode(

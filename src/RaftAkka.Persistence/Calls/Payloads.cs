@@ -12,7 +12,7 @@ internal sealed class Payloads(ExtendedActorSystem system, string? defaultSerial
 {
     /// <summary>Writes the serializer's id and the manifest.</summary>
     /// <returns>The payload's bytes, which belong after them.</returns>
-    public byte[] Write(FieldWriter head, object? payload)
+    public byte[] Write(Packer head, object? payload)
     {
         var serializer = system.Serialization.FindSerializerFor(payload, defaultSerializer);
 
@@ -23,7 +23,7 @@ internal sealed class Payloads(ExtendedActorSystem system, string? defaultSerial
         return bytes;
     }
 
-    public object Read(FieldReader fields, ref RepeatedText manifest)
+    public object Read(Unpacker fields, ref RepeatedText manifest)
     {
         var serializer = (int)fields.SignedNumber();
         var name = manifest.Read(fields.Bytes());

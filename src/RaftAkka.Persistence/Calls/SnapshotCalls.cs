@@ -20,7 +20,7 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
     {
         var name = NameOf(metadata.PersistenceId);
         ArgumentOutOfRangeException.ThrowIfNegative(metadata.SequenceNr);
-        using var fields = new FieldWriter();
+        using var fields = new Packer();
         var payload = payloads.Write(fields.Number(Format).Number((long)metadata.Timestamp.Kind), snapshot);
         var head = fields.ToArray();
         if ((long)head.Length + payload.Length > JournalLimits.SnapshotBytesMax)
@@ -35,7 +35,7 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
             for (var index = 0; index <= chunks; index++)
             {
                 var isLast = index == chunks;
-                var command = new Request(isLast ? RequestKind.SaveSnapshot : RequestKind.Stage, name)
+                var command = new JournalCall(isLast ? CallKind.SaveSnapshot : CallKind.Stage, name)
                 {
                     From = index,
                     To = metadata.SequenceNr,
@@ -60,7 +60,7 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
         await _turns.EndedAsync(id).WaitAsync(token).ConfigureAwait(false);
         while (true)
         {
-            var query = Within(RequestKind.LoadSnapshot, name, criteria, criteria.MinSequenceNr);
+            var query = Within(CallKind.LoadSnapshot, name, criteria, criteria.MinSequenceNr);
             var record = await client().QueryAsync(query, token).ConfigureAwait(false);
             if (record.IsEmpty) return null;
 
@@ -76,17 +76,17 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
         var name = NameOf(id);
         return criteria.MaxSequenceNr < 0 ? Task.CompletedTask : _turns.RunAsync(id, async () =>
         {
-            var step = new Outcome(Status.More, criteria.MinSequenceNr);
+            var step = new Result(Status.More, criteria.MinSequenceNr);
             while (step.Status == Status.More)
-                step = await client().ExecuteAsync(Within(RequestKind.DeleteSnapshots, name, criteria, step.Value), token)
+                step = await client().ExecuteAsync(Within(CallKind.DeleteSnapshots, name, criteria, step.Value), token)
                     .ConfigureAwait(false);
         });
     }
 
-    private static byte[] NameOf(string id) => FieldWriter.Name(id, "persistence id", JournalLimits.IdBytesMax);
+    private static byte[] NameOf(string id) => Packer.Name(id, "persistence id", JournalLimits.IdBytesMax);
 
-    private static byte[] Within(RequestKind kind, byte[] name, SnapshotSelectionCriteria criteria, long from) =>
-        new Request(kind, name)
+    private static byte[] Within(CallKind kind, byte[] name, SnapshotSelectionCriteria criteria, long from) =>
+        new JournalCall(kind, name)
         {
             From = Math.Max(from, 0),
             To = criteria.MaxSequenceNr,
@@ -102,7 +102,7 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
         var bytes = new byte[(header.Chunks * ChunkBytes) + last.Length];
         for (var index = 0; index < header.Chunks; index++)
         {
-            var query = new Request(RequestKind.ReadChunk, name)
+            var query = new JournalCall(CallKind.ReadChunk, name)
             {
                 From = index,
                 To = header.SequenceNr,
@@ -123,7 +123,7 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
         try
         {
             var manifest = default(RepeatedText);
-            var reader = new FieldReader(bytes);
+            var reader = new Unpacker(bytes);
             if (reader.Number() is var format and not Format)
                 throw new InvalidDataException($"It has format {format}: upgrade RaftAkka.Persistence.");
 

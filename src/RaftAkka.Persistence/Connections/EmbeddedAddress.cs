@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using RaftAkka.Client;
+using RaftAkka.Hosting.Systems;
 using RaftAkka.Settings;
 using RaftAkka.Wire;
 
@@ -20,6 +21,10 @@ internal static class EmbeddedAddress
         var sessions = system.ActorSelection($"/user/{server.Group}/{RaftNode.SessionsName}");
         return _ => sessions;
     }
+
+    /// <summary>Call before a server with an address starts in an actor system.</summary>
+    public static void Watch(ActorSystem system, RaftNodeSettings settings) =>
+        NodeEvents.Subscribe(system, message => OnNodeEvent(system, settings, message));
 
     /// <summary>Call with each event of a server that has an address.</summary>
     public static void OnNodeEvent(ActorSystem system, RaftNodeSettings settings, object message)

@@ -55,7 +55,7 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         try
         {
             var systems = Start().Systems;
-            await systems.Client.QueryAsync(new Request(RequestKind.Ping, []).Encode(), HealthTimeout, token)
+            await systems.Client.QueryAsync(new JournalCall(CallKind.Ping, []).Encode(), HealthTimeout, token)
                 .ConfigureAwait(false);
             return systems.Failure is { } cause
                 ? new(PersistenceHealthStatus.Degraded, $"The server in this process has failed: {cause.Message}", cause)

@@ -21,12 +21,12 @@ internal sealed class Feed(JournalClient client, Source source, byte[] name, boo
     /// <summary>The offset before the last events.</summary>
     public async Task<long> RewindAsync(long count, CancellationToken token)
     {
-        var step = new Outcome(Status.More, long.MaxValue);
+        var step = new Result(Status.More, long.MaxValue);
         while (step.Status == Status.More)
         {
             count -= step.Count;
-            var query = new Request(RequestKind.Rewind, name) { Source = source, From = count, To = step.Value }.Encode();
-            step = Outcome.Decode((await AskAsync(() => client.QueryAsync(query, token)).ConfigureAwait(false)).Span);
+            var query = new JournalCall(CallKind.Rewind, name) { Source = source, From = count, To = step.Value }.Encode();
+            step = Result.Decode((await AskAsync(() => client.QueryAsync(query, token)).ConfigureAwait(false)).Span);
         }
 
         return step.Value;

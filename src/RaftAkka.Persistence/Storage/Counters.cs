@@ -21,7 +21,7 @@ internal sealed class Counters
     {
         if (state.Find(Keys.Counters) is not { } stored) return new Counters();
 
-        var fields = new FieldReader(stored);
+        var fields = new Unpacker(stored);
         if (fields.Number() is var format and not Format)
             throw new InvalidDataException(
                 $"The journal's state has format {format}, and this version knows format {Format}. "
@@ -37,7 +37,7 @@ internal sealed class Counters
     {
         if (_stored == (LastOffset, LastId, LastUpload)) return;
 
-        using var fields = new FieldWriter();
+        using var fields = new Packer();
         state.Put(Keys.Counters, fields.Number(Format).Number(LastOffset).Number(LastId).Number(LastUpload).Written);
         _stored = (LastOffset, LastId, LastUpload);
     }

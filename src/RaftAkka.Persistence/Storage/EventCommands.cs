@@ -8,15 +8,15 @@ internal sealed class EventCommands(IStateWriter state, Counters counters, IdTab
 {
     private readonly byte[] _key = new byte[Keys.Bytes];
 
-    public Outcome Write(in Request write)
+    public Result Write(in JournalCall write)
     {
         // Numbers may have gaps: a rejected event uses up its number. So the writer says what it knows.
         var id = ids.FindOrAdd(write.Name);
-        if (id.Highest > write.From) return new Outcome(Status.Conflict, id.Highest);
+        if (id.Highest > write.From) return new Result(Status.Conflict, id.Highest);
 
         var keys = new Keys(_key);
-        using var value = new FieldWriter();
-        for (var events = new FieldReader(write.Data); events.HasMore;)
+        using var value = new Packer();
+        for (var events = new Unpacker(write.Data); events.HasMore;)
         {
             var next = EventFields.Read(ref events);
             var offset = ++counters.LastOffset;
@@ -25,7 +25,7 @@ internal sealed class EventCommands(IStateWriter state, Counters counters, IdTab
             // The index repeats the tags, so that a delete does not read the event.
             value.Clear().Number(offset).Raw(next.Tags);
             state.Put(keys.Sequence(id.Record.Number, next.SequenceNr), value.Written);
-            for (var tags = new FieldReader(next.Tags); tags.HasMore;) state.Put(keys.Tag(tags.Bytes(), offset), []);
+            for (var tags = new Unpacker(next.Tags); tags.HasMore;) state.Put(keys.Tag(tags.Bytes(), offset), []);
 
             value.Clear().Bytes(write.Name).Raw(next.Whole);
             state.Put(keys.Offset(offset), value.Written);
@@ -38,7 +38,7 @@ internal sealed class EventCommands(IStateWriter state, Counters counters, IdTab
     /// <summary>
     /// Deletes from the lowest number upwards, so each step leaves the state of a smaller delete.
     /// </summary>
-    public Outcome Delete(in Request delete)
+    public Result Delete(in JournalCall delete)
     {
         if (ids.Find(delete.Name) is not { } id) return default;
 
@@ -59,10 +59,10 @@ internal sealed class EventCommands(IStateWriter state, Counters counters, IdTab
 
         id.Record = id.Record with { DeletedTo = reached, HighestMin = Math.Max(id.Record.HighestMin, reached) };
         id.Record.Write(state, delete.Name);
-        return reached < to ? new Outcome(Status.More, to) : default;
+        return reached < to ? new Result(Status.More, to) : default;
     }
 
-    public Outcome Advance(in Request advance)
+    public Result Advance(in JournalCall advance)
     {
         var id = ids.FindOrAdd(advance.Name);
         if (advance.To <= id.Highest) return default;
@@ -76,7 +76,7 @@ internal sealed class EventCommands(IStateWriter state, Counters counters, IdTab
     private int DeleteEvent(ReadOnlySpan<byte> indexKey, ReadOnlySpan<byte> indexValue)
     {
         var keys = new Keys(_key);
-        var fields = new FieldReader(indexValue);
+        var fields = new Unpacker(indexValue);
         var (offset, count) = (fields.Number(), 2);
         for (; fields.HasMore; count++) state.Delete(keys.Tag(fields.Bytes(), offset));
         state.Delete(keys.Offset(offset));

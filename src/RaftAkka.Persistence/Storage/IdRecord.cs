@@ -13,13 +13,13 @@ internal readonly record struct IdRecord(long Number, long DeletedTo, long Highe
     {
         if (state.Find(new Keys(stackalloc byte[1 + id.Length]).Id(id)) is not { } stored) return null;
 
-        var fields = new FieldReader(stored);
+        var fields = new Unpacker(stored);
         return new IdRecord(fields.Number(), fields.Number(), fields.Number());
     }
 
     public void Write(IStateWriter state, ReadOnlySpan<byte> id)
     {
-        using var fields = new FieldWriter();
+        using var fields = new Packer();
         fields.Number(Number).Number(DeletedTo).Number(HighestMin);
         state.Put(new Keys(stackalloc byte[1 + id.Length]).Id(id), fields.Written);
     }

@@ -31,7 +31,7 @@ public sealed class JournalMachine : IDiskStateMachine, ILongPolling, ICommandVa
     {
         try
         {
-            Request.DecodeCommand(command);
+            JournalCall.DecodeCommand(command);
             return null;
         }
         catch (InvalidDataException e)
@@ -43,10 +43,10 @@ public sealed class JournalMachine : IDiskStateMachine, ILongPolling, ICommandVa
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> Apply(in CommittedCommand command)
     {
-        Request request;
+        JournalCall request;
         try
         {
-            request = Request.DecodeCommand(command.Body.Span);
+            request = JournalCall.DecodeCommand(command.Body.Span);
         }
         catch (InvalidDataException e)
         {
@@ -61,16 +61,16 @@ public sealed class JournalMachine : IDiskStateMachine, ILongPolling, ICommandVa
     public void EndBatch(EntryId last) => State.EndBatch();
 
     /// <inheritdoc/>
-    public bool NeedsView(ReadOnlySpan<byte> query) => !Request.IsFromMemory(query);
+    public bool NeedsView(ReadOnlySpan<byte> query) => !JournalCall.IsFromMemory(query);
 
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query, IStateReader view) =>
-        Reads.Answer(Request.Decode(query.Span), view);
+        Reads.Answer(JournalCall.Decode(query.Span), view);
 
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query)
     {
-        if (Request.Decode(query.Span).Kind == RequestKind.Ping) return default;
+        if (JournalCall.Decode(query.Span).Kind == CallKind.Ping) return default;
 
         using var poll = BeginPoll(query, static () => { })
             ?? throw new InvalidDataException("the query needs a view of the state");
@@ -80,7 +80,7 @@ public sealed class JournalMachine : IDiskStateMachine, ILongPolling, ICommandVa
     /// <inheritdoc/>
     public ILongPoll? BeginPoll(ReadOnlyMemory<byte> query, Action wake)
     {
-        var request = Request.Decode(query.Span);
-        return request.Kind == RequestKind.Poll ? _polls.Begin(request, wake) : null;
+        var request = JournalCall.Decode(query.Span);
+        return request.Kind == CallKind.Poll ? _polls.Begin(request, wake) : null;
     }
 }

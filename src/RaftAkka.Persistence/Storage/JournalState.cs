@@ -23,18 +23,18 @@ internal sealed class JournalState
 
     /// <param name="command">A valid command.</param>
     /// <param name="now">Its time in the log, in ticks.</param>
-    public Outcome Apply(in Request command, long now)
+    public Result Apply(in JournalCall command, long now)
     {
         _snapshots.Expire(now);
         var lastId = _counters.LastId;
         var outcome = command.Kind switch
         {
-            RequestKind.Write => _events.Write(command),
-            RequestKind.DeleteEvents => _events.Delete(command),
-            RequestKind.Advance => _events.Advance(command),
-            RequestKind.Stage => _snapshots.Stage(command, now),
-            RequestKind.SaveSnapshot => _snapshots.Save(command),
-            RequestKind.DeleteSnapshots => _snapshots.Delete(command),
+            CallKind.Write => _events.Write(command),
+            CallKind.DeleteEvents => _events.Delete(command),
+            CallKind.Advance => _events.Advance(command),
+            CallKind.Stage => _snapshots.Stage(command, now),
+            CallKind.SaveSnapshot => _snapshots.Save(command),
+            CallKind.DeleteSnapshots => _snapshots.Delete(command),
             _ => throw new ArgumentException($"{command.Kind} is no command.", nameof(command)),
         };
         if (_counters.LastId > lastId) _polls.OnIdAdded();

@@ -32,12 +32,12 @@ internal sealed class Polls
         var added = EventFields.OfRecord(record, out var id);
         Wake(Source.All, [], offset);
         Wake(Source.Id, id, offset);
-        for (var tags = new FieldReader(added.Tags); tags.HasMore;) Wake(Source.Tag, tags.Bytes(), offset);
+        for (var tags = new Unpacker(added.Tags); tags.HasMore;) Wake(Source.Tag, tags.Bytes(), offset);
     }
 
     public void OnIdAdded() => Wake(Source.Ids, [], 0);
 
-    public ILongPoll Begin(in Request request, Action wake)
+    public ILongPoll Begin(in JournalCall request, Action wake)
     {
         _tail ??= new EventTail(_counters.LastOffset);
         var name = request.Source is Source.Id or Source.Tag ? request.Name.ToArray() : [];
@@ -73,7 +73,7 @@ internal sealed class Polls
             answer = default;
             if (_waits) return false;
 
-            using var items = new FieldWriter();
+            using var items = new Packer();
             Collect(items);
             if (items.Length > 0 || after < Head)
             {
@@ -90,7 +90,7 @@ internal sealed class Polls
 
         public ReadOnlyMemory<byte> Answer()
         {
-            using var items = new FieldWriter();
+            using var items = new Packer();
             if (_waits) after = Math.Max(after, Head);
             else Collect(items);
             return Encode(items);
@@ -101,7 +101,7 @@ internal sealed class Polls
             if (Table.TryGetValue(name, out var polls) && polls.Remove(this) && polls.Count == 0) Table.Remove(name);
         }
 
-        private void Collect(FieldWriter items)
+        private void Collect(Packer items)
         {
             if (source == Source.Ids || owner._tail is not { } tail || after < tail.Before) return;
 
@@ -118,7 +118,7 @@ internal sealed class Polls
             return source == Source.All || (source == Source.Id ? id.SequenceEqual(name) : added.HasTag(name));
         }
 
-        private byte[] Encode(FieldWriter items) =>
+        private byte[] Encode(Packer items) =>
             Page.Encode(after, Head, owner._counters.LastOffset, 0, items.Written);
     }
 }

@@ -8,29 +8,29 @@ internal static class Reads
 {
     private const int RewindMax = 10_000;
 
-    public static byte[] Answer(in Request query, IStateReader view) => query.Kind switch
+    public static byte[] Answer(in JournalCall query, IStateReader view) => query.Kind switch
     {
-        RequestKind.Read when query.Source == Source.Id => EventsOfId(query, view),
-        RequestKind.Read => InOrder(query, view),
-        RequestKind.Rewind => Rewind(query, view),
-        RequestKind.LoadSnapshot => Snapshot(query, view),
-        RequestKind.ReadChunk => Chunk(query, view),
+        CallKind.Read when query.Source == Source.Id => EventsOfId(query, view),
+        CallKind.Read => InOrder(query, view),
+        CallKind.Rewind => Rewind(query, view),
+        CallKind.LoadSnapshot => Snapshot(query, view),
+        CallKind.ReadChunk => Chunk(query, view),
         _ => throw new InvalidDataException($"{query.Kind} is no query of the state"),
     };
 
-    private static byte[] EventsOfId(in Request query, IStateReader view)
+    private static byte[] EventsOfId(in JournalCall query, IStateReader view)
     {
         var lastOffset = Counters.Read(view).LastOffset;
         if (IdRecord.Find(view, query.Name) is not { } id) return Page.Encode(query.From, 0, lastOffset, 0, []);
 
-        using var items = new FieldWriter(Page.BytesMax);
+        using var items = new Packer(Page.BytesMax);
         var (last, isFull) = (0L, false);
         if (Math.Max(query.From, id.DeletedTo) < query.To)
         {
             using var index = id.ScanEvents(view, query.From, query.To);
             while (!isFull && index.MoveNext())
             {
-                var offset = new FieldReader(index.Value).Number();
+                var offset = new Unpacker(index.Value).Number();
                 isFull = !Page.TryAdd(items, offset, RecordAt(offset, view));
                 if (!isFull) last = Keys.Position(index.Key);
             }
@@ -43,12 +43,12 @@ internal static class Reads
         return Page.Encode(reached, highest, lastOffset, id.DeletedTo, items.Written);
     }
 
-    private static byte[] InOrder(in Request query, IStateReader view)
+    private static byte[] InOrder(in JournalCall query, IStateReader view)
     {
         var counters = Counters.Read(view);
         var head = query.Source == Source.Ids ? counters.LastId : counters.LastOffset;
         var reached = Math.Max(query.From, Math.Min(query.To, head));
-        using var items = new FieldWriter(Page.BytesMax);
+        using var items = new Packer(Page.BytesMax);
         if (reached > query.From)
         {
             using var cursor = Scan(query, view, query.From, reached, descending: false);
@@ -66,7 +66,7 @@ internal static class Reads
         return Page.Encode(reached, head, counters.LastOffset, 0, items.Written);
     }
 
-    private static byte[] Rewind(in Request query, IStateReader view)
+    private static byte[] Rewind(in JournalCall query, IStateReader view)
     {
         var (position, count) = (Math.Min(query.To, Counters.Read(view).LastOffset), 0L);
         if (position == 0) return [];
@@ -79,11 +79,11 @@ internal static class Reads
             position = Keys.Position(cursor.Key) - 1;
         }
 
-        return new Outcome(count < query.From ? Status.More : Status.Done, position, count).Encode();
+        return new Result(count < query.From ? Status.More : Status.Done, position, count).Encode();
     }
 
     // Empty if no snapshot matches.
-    private static byte[] Snapshot(in Request query, IStateReader view)
+    private static byte[] Snapshot(in JournalCall query, IStateReader view)
     {
         if (query.From > query.To || IdRecord.Find(view, query.Name) is not { } id) return [];
 
@@ -98,7 +98,7 @@ internal static class Reads
     }
 
     // Empty if the snapshot is deleted or replaced. The upload alone would let a client read any id's chunks.
-    private static byte[] Chunk(in Request query, IStateReader view)
+    private static byte[] Chunk(in JournalCall query, IStateReader view)
     {
         var keys = new Keys(stackalloc byte[Keys.ShortBytes]);
         return IdRecord.Find(view, query.Name) is { } id
@@ -108,7 +108,7 @@ internal static class Reads
                 : [];
     }
 
-    private static IStateCursor Scan(in Request query, IStateReader view, long after, long to, bool descending)
+    private static IStateCursor Scan(in JournalCall query, IStateReader view, long after, long to, bool descending)
     {
         var bytes = Keys.ShortBytes + query.Name.Length;
         return view.Scan(
@@ -117,7 +117,7 @@ internal static class Reads
             descending);
     }
 
-    private static ReadOnlySpan<byte> KeyOf(Keys keys, scoped Request query, long position) => query.Source switch
+    private static ReadOnlySpan<byte> KeyOf(Keys keys, scoped JournalCall query, long position) => query.Source switch
     {
         Source.Tag => keys.Tag(query.Name, position),
         Source.All => keys.Offset(position),

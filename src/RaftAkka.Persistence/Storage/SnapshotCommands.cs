@@ -34,7 +34,7 @@ internal sealed class SnapshotCommands
         using var uploads = _state.Scan("U"u8, "V"u8);
         while (uploads.MoveNext())
         {
-            var expiry = new FieldReader(uploads.Value).Number() + JournalLimits.UploadTimeout.Ticks;
+            var expiry = new Unpacker(uploads.Value).Number() + JournalLimits.UploadTimeout.Ticks;
             if (expiry > now)
             {
                 _nextExpiry = Math.Min(_nextExpiry, expiry);
@@ -46,26 +46,26 @@ internal sealed class SnapshotCommands
         }
     }
 
-    public Outcome Stage(in Request stage, long now)
+    public Result Stage(in JournalCall stage, long now)
     {
         var index = stage.From;
         if (stage.Data.Length != JournalLimits.ChunkBytesMax || index >= ChunksMax
             || (index > 0 && ChunksOf(stage) != index))
-            return new Outcome(Status.Gone);
+            return new Result(Status.Gone);
 
         var upload = index == 0 ? ++_counters.LastUpload : stage.Upload;
         var keys = new Keys(stackalloc byte[Keys.ShortBytes]);
-        using var value = new FieldWriter();
+        using var value = new Packer();
         _state.Put(keys.Upload(upload), value.Number(now).Number(index + 1).Raw(stage.Name).Written);
         _state.Put(keys.Chunk(upload, index), stage.Data);
         _nextExpiry = Math.Min(_nextExpiry, now + JournalLimits.UploadTimeout.Ticks);
-        return new Outcome(Status.Done, upload);
+        return new Result(Status.Done, upload);
     }
 
-    public Outcome Save(in Request save)
+    public Result Save(in JournalCall save)
     {
         var chunks = save.Upload == 0 ? 0 : ChunksOf(save);
-        if (chunks != save.From) return new Outcome(Status.Gone);
+        if (chunks != save.From) return new Result(Status.Gone);
 
         var keys = new Keys(stackalloc byte[Keys.ShortBytes]);
         if (save.Upload != 0) _state.Delete(keys.Upload(save.Upload));
@@ -73,13 +73,13 @@ internal sealed class SnapshotCommands
         var key = keys.Snapshot(_ids.FindOrAdd(save.Name).Record.Number, save.To);
         if (_state.Find(key) is { } replaced) DeleteChunks(SnapshotHeader.Read(replaced, out _).Upload);
 
-        using var value = new FieldWriter();
+        using var value = new Packer();
         new SnapshotHeader(save.To, save.Latest, save.Upload, chunks).WriteTo(value).Raw(save.Data);
         _state.Put(key, value.Written);
         return default;
     }
 
-    public Outcome Delete(in Request delete)
+    public Result Delete(in JournalCall delete)
     {
         if (delete.From > delete.To || _ids.Find(delete.Name) is not { } id) return default;
 
@@ -88,7 +88,7 @@ internal sealed class SnapshotCommands
         {
             var header = SnapshotHeader.Read(snapshots.Value, out var lastBytes);
             if (count == JournalLimits.DeleteKeysMax || bytes >= DeleteBytesMax)
-                return new Outcome(Status.More, header.SequenceNr);
+                return new Result(Status.More, header.SequenceNr);
 
             bytes += lastBytes;
             if (header.Ticks < delete.Earliest || header.Ticks > delete.Latest) continue;
@@ -101,12 +101,12 @@ internal sealed class SnapshotCommands
     }
 
     // -1 if the upload has expired, or is one of another id.
-    private long ChunksOf(in Request request)
+    private long ChunksOf(in JournalCall request)
     {
         if (_state.Find(new Keys(stackalloc byte[Keys.ShortBytes]).Upload(request.Upload)) is not { } stored)
             return -1;
 
-        var fields = new FieldReader(stored);
+        var fields = new Unpacker(stored);
         var (_, chunks) = (fields.Number(), fields.Number());
         return fields.Rest.SequenceEqual(request.Name) ? chunks : -1;
     }

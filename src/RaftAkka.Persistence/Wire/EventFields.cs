@@ -15,10 +15,10 @@ internal readonly ref struct EventFields
     /// <summary>All bytes of the event.</summary>
     public ReadOnlySpan<byte> Whole { get; private init; }
 
-    public static void Write(FieldWriter to, long sequenceNr, ReadOnlySpan<byte> tags, ReadOnlySpan<byte> content) =>
+    public static void Write(Packer to, long sequenceNr, ReadOnlySpan<byte> tags, ReadOnlySpan<byte> content) =>
         to.Number(sequenceNr).Bytes(tags).Bytes(content);
 
-    public static EventFields Read(scoped ref FieldReader fields)
+    public static EventFields Read(scoped ref Unpacker fields)
     {
         var start = fields.Rest;
         return new EventFields
@@ -33,14 +33,14 @@ internal readonly ref struct EventFields
     /// <summary>Reads a record, as states and pages have it: the persistence id, then the event.</summary>
     public static EventFields OfRecord(ReadOnlySpan<byte> record, out ReadOnlySpan<byte> id)
     {
-        var fields = new FieldReader(record);
+        var fields = new Unpacker(record);
         id = fields.Bytes();
         return Read(ref fields);
     }
 
     public bool HasTag(ReadOnlySpan<byte> tag)
     {
-        for (var tags = new FieldReader(Tags); tags.HasMore;)
+        for (var tags = new Unpacker(Tags); tags.HasMore;)
             if (tags.Bytes().SequenceEqual(tag)) return true;
         return false;
     }
@@ -49,7 +49,7 @@ internal readonly ref struct EventFields
     public void CheckTags()
     {
         var count = 0;
-        for (var tags = new FieldReader(Tags); tags.HasMore; count++) tags.Bytes(JournalLimits.TagBytesMax);
+        for (var tags = new Unpacker(Tags); tags.HasMore; count++) tags.Bytes(JournalLimits.TagBytesMax);
         if (count > JournalLimits.TagsMax)
             throw new InvalidDataException($"an event has {count} tags; the limit is {JournalLimits.TagsMax}");
     }

@@ -19,20 +19,20 @@ internal enum Status
 /// <param name="Status">How it ended.</param>
 /// <param name="Value">The id's highest sequence number, the upload, or the position to continue at.</param>
 /// <param name="Count">The number of events that a step back has passed.</param>
-internal readonly record struct Outcome(Status Status, long Value = 0, long Count = 0)
+internal readonly record struct Result(Status Status, long Value = 0, long Count = 0)
 {
     /// <summary>The usual result has no bytes.</summary>
     public byte[] Encode()
     {
         if (this == default) return [];
 
-        using var fields = new FieldWriter();
+        using var fields = new Packer();
         return fields.Number((long)Status).Number(Value).Number(Count).ToArray();
     }
 
-    public static Outcome Decode(ReadOnlySpan<byte> bytes)
+    public static Result Decode(ReadOnlySpan<byte> bytes)
     {
-        var fields = new FieldReader(bytes);
+        var fields = new Unpacker(bytes);
         return fields.HasMore ? new((Status)fields.Number(), fields.Number(), fields.Number()) : default;
     }
 }
@@ -50,7 +50,7 @@ internal readonly record struct Page(
     public const int BytesMax = 64 * 1024;
 
     /// <summary>Adds an item, unless the page is full.</summary>
-    public static bool TryAdd(FieldWriter items, long position, ReadOnlySpan<byte> item)
+    public static bool TryAdd(Packer items, long position, ReadOnlySpan<byte> item)
     {
         if (items.Length > 0 && items.Length + item.Length > BytesMax) return false;
 
@@ -60,14 +60,14 @@ internal readonly record struct Page(
 
     public static byte[] Encode(long reached, long head, long lastOffset, long deletedTo, ReadOnlySpan<byte> items)
     {
-        using var fields = new FieldWriter();
+        using var fields = new Packer();
         fields.Number(reached).Number(head).Number(lastOffset).Number(deletedTo);
         return [.. fields.Written, .. items];
     }
 
     public static Page Decode(ReadOnlyMemory<byte> bytes)
     {
-        var fields = new FieldReader(bytes.Span);
+        var fields = new Unpacker(bytes.Span);
         return new(fields.Number(), fields.Number(), fields.Number(), fields.Number(), bytes[^fields.Rest.Length..]);
     }
 
@@ -75,7 +75,7 @@ internal readonly record struct Page(
     {
         for (var rest = Items; !rest.IsEmpty;)
         {
-            var fields = new FieldReader(rest.Span);
+            var fields = new Unpacker(rest.Span);
             var (position, length) = (fields.Number(), fields.Bytes().Length);
             var end = rest.Length - fields.Rest.Length;
             yield return (position, rest[(end - length)..end]);
@@ -91,12 +91,12 @@ internal readonly record struct Page(
 /// <param name="Chunks">The number of chunks in that upload, all of the maximum size.</param>
 internal readonly record struct SnapshotHeader(long SequenceNr, long Ticks, long Upload, long Chunks)
 {
-    public FieldWriter WriteTo(FieldWriter fields) =>
+    public Packer WriteTo(Packer fields) =>
         fields.Number(SequenceNr).Number(Ticks).Number(Upload).Number(Chunks);
 
     public static SnapshotHeader Read(ReadOnlySpan<byte> record, out int lastBytes)
     {
-        var fields = new FieldReader(record);
+        var fields = new Unpacker(record);
         var header = new SnapshotHeader(fields.Number(), fields.Number(), fields.Number(), fields.Number());
         lastBytes = fields.Rest.Length;
         return header;

@@ -45,7 +45,14 @@ internal sealed record NodeFile(RaftNodeSettings Settings, Config Config, bool U
 
     /// <exception cref="RaftAkka.Settings.RaftConfigurationException">The file has mistakes.</exception>
     /// <exception cref="ToolException">Another server has the port.</exception>
-    public static NodeFile Load(NodeArguments arguments) => From(RaftConfigFile.Load(arguments.File), arguments);
+    public static NodeFile Load(NodeArguments arguments, NodeMachine? machine = null)
+    {
+        machine ??= NodeMachine.Store;
+        var file = From(RaftConfigFile.Load(arguments.File, machine.Defaults), arguments);
+        if (file.Etcd is not null && machine != NodeMachine.Store)
+            throw ToolException.Usage("etcd's API needs the key-value store. Remove --etcd and raft.etcd.listen.");
+        return file;
+    }
 
     public static NodeFile From(RaftConfigFile file, NodeArguments arguments)
     {

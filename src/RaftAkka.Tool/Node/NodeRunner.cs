@@ -30,23 +30,14 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
     // The default of the clients' setting server-system.
     private const string SystemName = "raftakka";
 
-    // The key-value store handles a request for a single key within microseconds. So it runs on the thread of the
-    // actors that send to it, after the other mailboxes in the run queue, and moves all other requests to the pool. See
-    // reference.conf.
-    private const string StoreOnSharedThreads =
-        """
-        raft.machine-dispatcher {
-          type = "RaftAkka.Dispatch.CallerRunsDispatcherConfigurator, RaftAkka"
-          deferred = on
-          throughput = 1
-        }
-        """;
-
     // Together less than the five seconds within which a node has to stop.
     private static readonly TimeSpan HostStopTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan SystemStopTimeout = TimeSpan.FromSeconds(2);
 
     private volatile KeyValueMachine? _store;
+
+    /// <summary>What the server replicates.</summary>
+    public NodeMachine Machine { get; init; } = NodeMachine.Store;
 
     /// <summary>Runs the server. A failure is logged in the log's format, or thrown if that is text.</summary>
     public async Task<int> RunAsync(NodeArguments arguments)
@@ -77,7 +68,7 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
 
     private async Task<int> RunAsync(NodeArguments arguments, LogFormat format)
     {
-        var file = NodeFile.Load(arguments);
+        var file = NodeFile.Load(arguments, Machine);
         var settings = file.Settings;
         var events = new TaskCompletionSource<(Task Ready, Task<Exception> Failed)>();
         using var host = Build(file, StandardErrorLogger.Hocon(file.LogLevel, format), events);
@@ -138,10 +129,19 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
             .AddHocon(logger, HoconAddMode.Prepend)
             .AddHocon(file.Config, HoconAddMode.Append)
             .AddHocon(OwnSystem.TrustedPaths(file.Settings.Group), HoconAddMode.Append)
-            .AddHocon(StoreOnSharedThreads, HoconAddMode.Append)
+            .AddHocon(Machine.Dispatcher, HoconAddMode.Append)
             .AddHocon(ReferenceConfig.Node, HoconAddMode.Append)
-            .WithActors((system, _) => events.SetResult(NodeWatch.Start(system)))
-            .WithRaftInSharedSystem(file.Settings, () => _store = new KeyValueMachine()));
+            .WithActors((system, _) =>
+            {
+                Machine.OnStarting?.Invoke(system, file.Settings);
+                events.SetResult(NodeWatch.Start(system));
+            })
+            .WithRaftInSharedSystem(file.Settings, () =>
+            {
+                var machine = Machine.Create();
+                _store = machine as KeyValueMachine;
+                return machine;
+            }));
         return builder.Build();
     }
 

@@ -85,9 +85,10 @@ internal sealed class NodeVerb
     {
     }
 
-    public static Verb Make(Services services) => new NodeVerb().With(services);
+    public static Verb Make(Func<NodeArguments, Task<int>> run, string program = "raftakka") =>
+        new NodeVerb().With(run, program);
 
-    private Verb With(Services services)
+    private Verb With(Func<NodeArguments, Task<int>> run, string program)
     {
         var verb = new Verb(
             "node",
@@ -95,12 +96,12 @@ internal sealed class NodeVerb
                 + "terminal) and Ctrl-C stop it cleanly, with exit status 0: a leader transfers leadership first. Under nohup, "
                 + "SIGHUP is ignored. The file is only read at the start. Exit status 1: the server failed, with the reason on "
                 + "standard error; 2: it cannot start with this configuration.",
-            "raftakka node hocon/node1.conf",
-            "raftakka node hocon/cluster.conf --id n2 --data /var/lib/raft/n2")
+            $"{program} node hocon/node1.conf",
+            $"{program} node hocon/cluster.conf --id n2 --data /var/lib/raft/n2")
         {
             _file, _id, _port, _listen, _data, _level, _format, _http, _etcd, _stopOnInputEnd, _verbose,
         };
-        verb.SetAction(result => services.RunNode(new NodeArguments(
+        verb.SetAction(result => run(new NodeArguments(
             result.GetRequiredValue(_file), result.GetValue(_id), result.GetValue(_port), result.GetValue(_data),
             result.GetValue(_stopOnInputEnd))
         {

@@ -1,9 +1,9 @@
 namespace RaftAkka.Persistence.Wire;
 
 /// <summary>
-/// Reads what <see cref="FieldWriter"/> wrote. Invalid bytes cause an <see cref="InvalidDataException"/>.
+/// Reads what <see cref="Packer"/> wrote. Invalid bytes cause an <see cref="InvalidDataException"/>.
 /// </summary>
-internal ref struct FieldReader(ReadOnlySpan<byte> bytes)
+internal ref struct Unpacker(ReadOnlySpan<byte> bytes)
 {
     /// <summary>The bytes that are not read yet.</summary>
     public ReadOnlySpan<byte> Rest { get; private set; } = bytes;

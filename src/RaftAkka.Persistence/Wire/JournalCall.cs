@@ -1,7 +1,7 @@
 namespace RaftAkka.Persistence.Wire;
 
 /// <summary>The kinds of requests. The numbers are part of the format.</summary>
-internal enum RequestKind
+internal enum CallKind
 {
     /// <summary>
     /// Stores the events in the data, unless the id has a higher sequence number than <c>From</c>.
@@ -60,14 +60,14 @@ internal enum Source
 
 /// <summary>
 /// A command or query. Its bytes are <c>J</c>, the format's version, the members in their order, and the
-/// data up to the end. <see cref="RequestKind"/> says what the members mean.
+/// data up to the end. <see cref="CallKind"/> says what the members mean.
 /// </summary>
-internal readonly ref struct Request(RequestKind kind, ReadOnlySpan<byte> name)
+internal readonly ref struct JournalCall(CallKind kind, ReadOnlySpan<byte> name)
 {
     private const byte Mark = (byte)'J';
     private const byte Version = 1;
 
-    public RequestKind Kind { get; } = kind;
+    public CallKind Kind { get; } = kind;
 
     public Source Source { get; init; }
 
@@ -89,15 +89,15 @@ internal readonly ref struct Request(RequestKind kind, ReadOnlySpan<byte> name)
 
     public ReadOnlySpan<byte> Data { get; init; }
 
-    public bool IsCommand => Kind < RequestKind.Read;
+    public bool IsCommand => Kind < CallKind.Read;
 
     /// <summary>Whether bytes claim to be a query that the machine answers from memory.</summary>
     public static bool IsFromMemory(ReadOnlySpan<byte> bytes) =>
-        bytes is [Mark, Version, (byte)RequestKind.Poll or (byte)RequestKind.Ping, ..];
+        bytes is [Mark, Version, (byte)CallKind.Poll or (byte)CallKind.Ping, ..];
 
     /// <summary>Decodes all but the events of a write.</summary>
     /// <exception cref="InvalidDataException">The bytes are no request.</exception>
-    public static Request Decode(ReadOnlySpan<byte> bytes)
+    public static JournalCall Decode(ReadOnlySpan<byte> bytes)
     {
         if (bytes is not [Mark, var version, ..])
             throw new InvalidDataException(
@@ -106,14 +106,14 @@ internal readonly ref struct Request(RequestKind kind, ReadOnlySpan<byte> name)
             throw new InvalidDataException(
                 $"the request has format {version}, and this server knows {Version}: upgrade the servers");
 
-        var fields = new FieldReader(bytes[2..]);
-        var kind = (RequestKind)fields.Number(sbyte.MaxValue);
+        var fields = new Unpacker(bytes[2..]);
+        var kind = (CallKind)fields.Number(sbyte.MaxValue);
         var source = (Source)fields.Number((long)Source.Ids);
         if (!Enum.IsDefined(kind) || !Fits(kind, source))
             throw new InvalidDataException($"the request has the unknown kind {(int)kind}.{(int)source}");
 
         var name = fields.Bytes(source == Source.Tag ? JournalLimits.TagBytesMax : JournalLimits.IdBytesMax);
-        return new Request(kind, name)
+        return new JournalCall(kind, name)
         {
             Source = source,
             From = fields.Number(),
@@ -127,40 +127,40 @@ internal readonly ref struct Request(RequestKind kind, ReadOnlySpan<byte> name)
 
     /// <summary>Decodes a command, and checks all of it.</summary>
     /// <exception cref="InvalidDataException">The bytes are no valid command.</exception>
-    public static Request DecodeCommand(ReadOnlySpan<byte> bytes)
+    public static JournalCall DecodeCommand(ReadOnlySpan<byte> bytes)
     {
         var request = Decode(bytes);
         var dataMax = request.Kind switch
         {
-            RequestKind.Write => JournalLimits.WriteBytesMax,
-            RequestKind.Stage or RequestKind.SaveSnapshot => JournalLimits.ChunkBytesMax,
+            CallKind.Write => JournalLimits.WriteBytesMax,
+            CallKind.Stage or CallKind.SaveSnapshot => JournalLimits.ChunkBytesMax,
             _ when request.IsCommand => 0,
             _ => throw new InvalidDataException($"{request.Kind} is a query, not a command"),
         };
         if (request.Data.Length > dataMax)
             throw new InvalidDataException($"the data has {request.Data.Length} bytes; the limit is {dataMax}");
-        if (request.Kind == RequestKind.Write) CheckEvents(request);
+        if (request.Kind == CallKind.Write) CheckEvents(request);
         return request;
     }
 
     public byte[] Encode()
     {
-        using var head = new FieldWriter();
+        using var head = new Packer();
         head.Raw([Mark, Version]).Number((long)Kind).Number((long)Source).Bytes(Name);
         head.Number(From).Number(To).Number(Earliest).Number(Latest).Number(Upload);
         return [.. head.Written, .. Data];
     }
 
-    private static bool Fits(RequestKind kind, Source source) => kind switch
+    private static bool Fits(CallKind kind, Source source) => kind switch
     {
-        RequestKind.Read or RequestKind.Poll => true,
-        RequestKind.Rewind => source is Source.Tag or Source.All,
+        CallKind.Read or CallKind.Poll => true,
+        CallKind.Rewind => source is Source.Tag or Source.All,
         _ => source == Source.Id,
     };
 
-    private static void CheckEvents(Request write)
+    private static void CheckEvents(JournalCall write)
     {
-        var events = new FieldReader(write.Data);
+        var events = new Unpacker(write.Data);
         var last = write.From;
         do
         {

@@ -4,7 +4,7 @@ using System.Text;
 namespace RaftAkka.Persistence.Wire;
 
 /// <summary>Writes numbers as varints, and bytes and texts after their length, into a pooled buffer.</summary>
-internal sealed class FieldWriter(int capacity = 512) : IDisposable
+internal sealed class Packer(int capacity = 512) : IDisposable
 {
     // The default encoding would store different texts with broken surrogate pairs as the same bytes.
     private static readonly UTF8Encoding Strict = new(false, throwOnInvalidBytes: true);
@@ -36,7 +36,7 @@ internal sealed class FieldWriter(int capacity = 512) : IDisposable
             + "Choose a shorter one.");
     }
 
-    public FieldWriter Number(long value)
+    public Packer Number(long value)
     {
         var room = Room(10);
         var (rest, count) = ((ulong)value, 0);
@@ -46,9 +46,9 @@ internal sealed class FieldWriter(int capacity = 512) : IDisposable
         return this;
     }
 
-    public FieldWriter Bytes(ReadOnlySpan<byte> bytes) => Number(bytes.Length).Raw(bytes);
+    public Packer Bytes(ReadOnlySpan<byte> bytes) => Number(bytes.Length).Raw(bytes);
 
-    public FieldWriter Text(string text)
+    public Packer Text(string text)
     {
         var count = Strict.GetByteCount(text);
         Number(count);
@@ -57,14 +57,14 @@ internal sealed class FieldWriter(int capacity = 512) : IDisposable
     }
 
     /// <summary>Writes bytes without their length.</summary>
-    public FieldWriter Raw(ReadOnlySpan<byte> bytes)
+    public Packer Raw(ReadOnlySpan<byte> bytes)
     {
         bytes.CopyTo(Room(bytes.Length));
         Length += bytes.Length;
         return this;
     }
 
-    public FieldWriter Clear()
+    public Packer Clear()
     {
         Length = 0;
         return this;

@@ -1,0 +1,35 @@
+using Akka.Actor;
+using Akka.Configuration;
+using RaftAkka.KeyValue;
+using RaftAkka.Protocol;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Tool.Node;
+
+/// <summary>What a server process replicates.</summary>
+/// <param name="Create">Creates the state machine.</param>
+/// <param name="Defaults">The settings below those of the server's file.</param>
+internal sealed record NodeMachine(Func<IStateMachine> Create, Config Defaults)
+{
+    /// <summary>The key-value store.</summary>
+    public static NodeMachine Store { get; } = new(() => new KeyValueMachine(), Config.Empty)
+    {
+        // The store handles a request for a single key within microseconds. So it runs on the thread of the
+        // actors that send to it, after the other mailboxes in the run queue, and moves all other requests to
+        // the pool. See reference.conf.
+        Dispatcher =
+            """
+            raft.machine-dispatcher {
+              type = "RaftAkka.Dispatch.CallerRunsDispatcherConfigurator, RaftAkka"
+              deferred = on
+              throughput = 1
+            }
+            """,
+    };
+
+    /// <summary>The machine's dispatcher, unless the file has one.</summary>
+    public string Dispatcher { get; init; } = "raft.machine-dispatcher.type = Dispatcher";
+
+    /// <summary>Runs before the server starts in its actor system.</summary>
+    public Action<ActorSystem, RaftNodeSettings>? OnStarting { get; init; }
+}
