@@ -12,7 +12,7 @@ internal sealed class EventCommands(IStateWriter state, Counters counters, IdTab
     {
         // Numbers may have gaps: a rejected event uses up its number. So the writer says what it knows.
         var id = ids.FindOrAdd(write.Name);
-        if (id.Highest > write.From) return new Result(Status.Conflict, id.Highest);
+        if (id.Highest > write.From || id.Highest < write.To) return new Result(Status.Conflict, id.Highest);
 
         var keys = new Keys(_key);
         using var value = new Packer();

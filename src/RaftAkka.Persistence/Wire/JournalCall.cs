@@ -4,7 +4,7 @@ namespace RaftAkka.Persistence.Wire;
 internal enum CallKind
 {
     /// <summary>
-    /// Stores the events in the data, unless the id has a higher sequence number than <c>From</c>.
+    /// Stores the events in the data, if the id's highest number is at most <c>From</c>, and at least <c>To</c>.
     /// </summary>
     Write = 1,
 
