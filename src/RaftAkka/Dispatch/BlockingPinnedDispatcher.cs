@@ -20,12 +20,14 @@ internal class BlockingPinnedDispatcherConfigurator(Config config, IDispatcherPr
 /// <remarks>
 /// With <c>drains-run-queue = on</c> the thread also runs the actors of a <see cref="CallerRunsDispatcher"/> to
 /// which this actor sends messages, after the actor itself. Only for an actor that sends its messages as the
-/// last step of handling one, with <c>throughput = 1</c>.
+/// last step of handling one, with <c>throughput = 1</c>. With an <c>idle-timeout</c>, the actor has a
+/// thread only while it has work.
 /// </remarks>
 internal sealed class BlockingPinnedDispatcher : MessageDispatcher
 {
     private readonly Queue<IRunnable> _mailboxes = new();
     private readonly bool _drainsRunQueue;
+    private readonly TimeSpan _idleTimeout;
     private bool _hasThread;
     private bool _isShutDown;
 
@@ -35,6 +37,7 @@ internal sealed class BlockingPinnedDispatcher : MessageDispatcher
         Id = configurator.Config.GetString("id", "raft.pinned");
         (Throughput, ThroughputDeadlineTime) = MailboxThroughput.Of(configurator.Config);
         _drainsRunQueue = configurator.Config.GetBoolean("drains-run-queue", false);
+        _idleTimeout = configurator.Config.GetTimeSpan("idle-timeout", Timeout.InfiniteTimeSpan);
         ShutdownTimeout = configurator.Config.GetTimeSpan("shutdown-timeout", TimeSpan.FromSeconds(1));
     }
 
@@ -95,15 +98,16 @@ internal sealed class BlockingPinnedDispatcher : MessageDispatcher
     {
         lock (_mailboxes)
         {
+            var isIdle = false;
             while (_mailboxes.Count == 0)
             {
-                if (_isShutDown)
+                if (_isShutDown || isIdle)
                 {
                     _hasThread = false;
                     return null;
                 }
 
-                Monitor.Wait(_mailboxes);
+                isIdle = !Monitor.Wait(_mailboxes, _idleTimeout);
             }
 
             return _mailboxes.Dequeue();

@@ -266,8 +266,8 @@ internal sealed class Journal : IDisposable
         else _active.File.Sync();   // The last record may be a mark, which is not synced yet.
 
         var first = JournalRecords.Encode(Contents.HardState).Length;
-        var length =
-            Math.Max(_settings.SegmentBytes, SegmentHeader.Bytes + first + recordBytes + BaseReserveBytes);
+        var length = Math.Max(
+            _settings.BytesOfSegment(_active.Number + 1), SegmentHeader.Bytes + first + recordBytes + BaseReserveBytes);
         var header = new SegmentHeader(
             _identity, _active.Number + 1, length, _end, Contents.Last, Contents.Base, Disk, _settings.DrawMarkKey());
         var replaces = _mayHaveSuccessor;

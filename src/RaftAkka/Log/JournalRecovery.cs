@@ -79,7 +79,7 @@ internal sealed class JournalRecovery(
     private RecoveredJournal CreateFirst()
     {
         var header = new SegmentHeader(
-            identity, 1, settings.SegmentBytes, PreviousEnd: 0, PreviousLast: EntryId.Zero, Base: EntryId.Zero,
+            identity, 1, settings.BytesOfSegment(1), PreviousEnd: 0, PreviousLast: EntryId.Zero, Base: EntryId.Zero,
             NewDisk, settings.DrawMarkKey());
         var first = Segment.Create(disk, header, default, replaces: false, errors);
         var end = SegmentHeader.Bytes + JournalRecords.Encode(default(HardState)).Length;

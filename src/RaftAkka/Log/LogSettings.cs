@@ -19,6 +19,12 @@ internal sealed record LogSettings
     } = 64 * 1024 * 1024;
 
     /// <summary>
+    /// The size of a segment. The first ones are smaller, so that a group that is nearly idle needs little space.
+    /// </summary>
+    public int BytesOfSegment(long number) =>
+        (int)Math.Min(SegmentBytes, (long)FirstSegmentBytes << (2 * (int)Math.Min(number - 1, 8)));
+
+    /// <summary>
     /// The maximum size, in bytes, of the entries in <see cref="LogOpened.Tail"/>. Default 32 MiB.
     /// </summary>
     public int TailBytesMax { get; init; } = 32 * 1024 * 1024;
@@ -34,6 +40,7 @@ internal sealed record LogSettings
     public Func<long> DrawMarkKey { get; init; } = static () =>
         BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))) | 1;   // Never 0.
 
+    private const int FirstSegmentBytes = 1024 * 1024;
     private const int SegmentBytesMin = 4 * 1024;
     private const int SegmentBytesMax = 1024 * 1024 * 1024;
 }

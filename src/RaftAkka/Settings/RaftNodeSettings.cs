@@ -119,7 +119,7 @@ public sealed record RaftNodeSettings
     /// </summary>
     public int ReadsWaitingBytesMax { get; init; } = 16 * 1024 * 1024;
 
-    /// <summary>The size of one log segment in bytes. Default 64 MiB.</summary>
+    /// <summary>The size of one log segment in bytes; the first ones are smaller. Default 64 MiB.</summary>
     public int SegmentBytes { get; init; } = 64 * 1024 * 1024;
 
     /// <summary>The number of applied entries after which a server takes a snapshot. Default 500000.</summary>

@@ -7,6 +7,8 @@ public sealed class BlockingPinnedDispatcherTests() : Akka.TestKit.Xunit2.TestKi
     """
     own.type = "RaftAkka.Dispatch.BlockingPinnedDispatcherConfigurator, RaftAkka"
     own.shutdown-timeout = 1 ms
+    brief.type = "RaftAkka.Dispatch.BlockingPinnedDispatcherConfigurator, RaftAkka"
+    brief.idle-timeout = 1 ms
     """)
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
@@ -46,6 +48,16 @@ public sealed class BlockingPinnedDispatcherTests() : Akka.TestKit.Xunit2.TestKi
 
         ExpectTerminated(worker, WaitMax);
         Assert.True(thread.Join(WaitMax));
+    }
+
+    [Fact]
+    public void An_idle_thread_ends_and_the_next_message_starts_another()
+    {
+        var worker = Sys.ActorOf(Props.Create(() => new ReportsItsThread()).WithDispatcher("brief"));
+        var first = ThreadOf(worker);
+
+        Assert.True(first.Join(WaitMax));
+        Assert.NotSame(first, ThreadOf(worker));
     }
 
     private IActorRef Worker() => Sys.ActorOf(Props.Create(() => new ReportsItsThread()).WithDispatcher("own"));

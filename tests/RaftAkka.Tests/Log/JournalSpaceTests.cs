@@ -30,6 +30,19 @@ public sealed class JournalSpaceTests
         }
     }
 
+    [Fact]
+    public void A_new_log_takes_one_mebibyte_and_its_segments_grow_to_the_setting()
+    {
+        var disk = new MemoryDisk();
+        using var journal = Journal.Open(disk, LogRig.Ann, new LogSettings { SegmentBytes = 5 << 20 });
+        journal.Append(LogRig.State(1, "ann"));
+
+        for (var index = 1; index <= 12; index++) journal.Append(LogRig.Entry(index, term: 1, payloadBytes: 500_000));
+
+        Assert.Equal([1 << 20, 4 << 20, 5 << 20], disk.List().Select(name => disk.Bytes(name).Length));
+        Assert.Equal(1 << 30, new LogSettings { SegmentBytes = 1 << 30 }.BytesOfSegment(long.MaxValue));
+    }
+
     [Theory, MemberData(nameof(Faults))]
     public void Refused_writes_and_a_base_lose_no_acknowledged_entry(string first, string second)
     {
