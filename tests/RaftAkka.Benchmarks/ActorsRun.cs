@@ -15,6 +15,9 @@ internal sealed class ActorsRun(ActorSystem system, int inFlight)
     private readonly KeyValueClient _tasks = new(RaftClient.For(system));
     private readonly IActorRef _actor = system.ActorOf(KeyValueClientActor.Props(system));
 
+    // The least that any actor costs: it keeps no order, and classifies no failure.
+    private readonly IActorRef _bare = system.ActorOf(Props.Create<PipingActor>());
+
     public static async Task ShowAsync(int rounds)
     {
         using var fleet = await NodeFleet.StartAsync(3);
@@ -24,14 +27,14 @@ internal sealed class ActorsRun(ActorSystem system, int inFlight)
             """);
         for (var warmUp = 0; warmUp < 7; warmUp++) await new ActorsRun(system, 100).RoundAsync();
 
-        Console.WriteLine("| in flight | tasks/s | Tell, 1 sender | Tell, 10 senders | Ask |");
-        Console.WriteLine("|---|---|---|---|---|");
+        Console.WriteLine("| in flight | tasks/s | Tell, 1 sender | Tell, 10 senders | Ask | Ask, bare PipeTo |");
+        Console.WriteLine("|---|---|---|---|---|---|");
         foreach (var inFlight in (int[])[100, 1000])
         {
             var (run, rates) = (new ActorsRun(system, inFlight), new List<double[]>());
             for (var round = 0; round < rounds; round++) rates.Add(await run.RoundAsync());
 
-            var ratios = Enumerable.Range(1, 3).Select(way => $"{Median(rate => rate[way] / rate[0]):0.00}");
+            var ratios = Enumerable.Range(1, 4).Select(way => $"{Median(rate => rate[way] / rate[0]):0.00}");
             Console.WriteLine($"| {inFlight} | {Median(rate => rate[0]):0} | {string.Join(" | ", ratios)} |");
 
             double Median(Func<double[], double> of) => rates.Select(of).Order().ElementAt(rounds / 2);
@@ -44,6 +47,7 @@ internal sealed class ActorsRun(ActorSystem system, int inFlight)
         await RateAsync(1, end => TellAsync(inFlight, end)),
         await RateAsync(10, end => TellAsync(inFlight / 10, end)),
         await RateAsync(inFlight, end => LoopAsync(() => _actor.Ask(new Put(Key, Value)), end)),
+        await RateAsync(inFlight, end => LoopAsync(() => _bare.Ask(new Put(Key, Value)), end)),
     ];
 
     private static async Task<double> RateAsync(int callers, Func<CancellationToken, Task<int>> caller)
@@ -66,6 +70,16 @@ internal sealed class ActorsRun(ActorSystem system, int inFlight)
         var done = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
         system.ActorOf(Props.Create<Teller>(_actor, window, done, end));
         return done.Task;
+    }
+
+    private sealed class PipingActor : UntypedActor
+    {
+        private readonly KeyValueClient _store = new(RaftClient.For(Context.System));
+
+        protected override void OnReceive(object message)
+        {
+            if (message is Put put) _ = _store.PutAsync(put.Key.Memory, put.Value.Memory).PipeTo(Sender);
+        }
     }
 
     private sealed class Teller(

@@ -18,6 +18,13 @@ const string InlineCompletions = "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS";
 if (args is not ["compare" or DotNextPeer.NodeCommand, ..] && Environment.GetEnvironmentVariable(InlineCompletions) is null)
     Environment.SetEnvironmentVariable(InlineCompletions, "1");
 
+if (args is not ["micro" or DotNextPeer.NodeCommand or GroupsRun.NodeCommand, ..]
+    && UsageCheck.MistakeIn(args, Usage.Text) is { } mistake)
+{
+    Console.Error.WriteLine(mistake);
+    return 2;
+}
+
 var arguments = new Arguments(args);
 switch (args)
 {
@@ -53,6 +60,14 @@ switch (args)
 
     case ["actors", ..]:
         await ActorsRun.ShowAsync(arguments.At(1, 9));
+        return 0;
+
+    case ["groups", ..]:
+        await GroupsRun.ShowAsync(arguments.At(1, 100));
+        return 0;
+
+    case [GroupsRun.NodeCommand, .. var rest]:
+        await GroupsRun.ServeAsync(rest);
         return 0;
 
     case ["counters", ..]:

@@ -21,6 +21,7 @@ internal static class Usage
           embedding [SECONDS]            one call to a server in the same process: a shared system, AddRaft, and a typed state machine
                                          (4 s each, after a warm-up of the same length)
           actors [ROUNDS]                writes through a client actor, relative to tasks (9 rounds of 2 s for each load)
+          groups [GROUPS]                threads, memory, disk and CPU of a process with idle groups on one port (100)
           telemetry [ROUNDS]             CPU time and allocations for each write with meters, traces and neither (15 rounds)
           counters [SECONDS]             context switches, fsyncs, packets and allocations for each write, with 1, 100 and
                                          1000 in flight (5 s each; Linux; fsyncs where strace is installed)
