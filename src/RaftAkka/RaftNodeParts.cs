@@ -71,9 +71,10 @@ internal sealed record RaftNodeParts
             () => FileDisk.At(settings.DataDirectory),
             new LogSettings { SegmentBytes = settings.SegmentBytes, TailBytesMax = settings.CacheBytesMax },
             () => ReadOnlyDisk.NamesIn(Path.Combine(settings.DataDirectory, SnapshotFileNames.Directory)).Any(SnapshotFileNames.IsAny)),
-        Snapshots = () => new SnapshotStore(() => FileDisk.Below(settings.DataDirectory, SnapshotFileNames.Directory)),
+        Snapshots = () => new SnapshotStore(
+            () => FileDisk.Below(settings.DataDirectory, SnapshotFileNames.Directory), StateStorage.DirectoryIn(settings.DataDirectory)),
         Machine = machine,
-        Engine = disk => disk.CreateEngine(Path.GetFullPath(Path.Combine(settings.DataDirectory, StateStorage.Directory))),
+        Engine = disk => disk.CreateEngine(StateStorage.DirectoryIn(settings.DataDirectory)),
         Capacity = StoreCapacity.OfHeap(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes),
         Peers = system => new RemotePeers(system, settings.Group),
         Links = PeerLinks.Props(settings),

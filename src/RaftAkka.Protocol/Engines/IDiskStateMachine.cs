@@ -9,7 +9,7 @@ namespace RaftAkka.Protocol.Engines;
 /// <remarks>
 /// The rules of <see cref="IStateMachine"/> hold, and the only I/O is through the state. Fields of the
 /// machine may only cache what the state contains. A <see cref="StorageException"/> stops this server alone,
-/// even if a command catches it. Servers compare all keys and values, unless the machine is an
+/// even if the machine catches it. Servers compare all keys and values, unless the machine is an
 /// <see cref="IStateDigest"/>, so every version of a program must write the same ones.
 /// </remarks>
 public interface IDiskStateMachine : IStateMachine

@@ -2,6 +2,7 @@ using RaftAkka.Machine;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Engines;
 using RaftAkka.Snapshots;
+using RaftAkka.TestKit.Disks;
 
 namespace RaftAkka.TestKit.Checks;
 
@@ -26,7 +27,8 @@ internal abstract class MachineDecorator(IStateMachine machine)
     public virtual ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) =>
         _state is not null && NeedsView(query.Span) ? Query(query, _state) : machine.Query(query);
 
-    public virtual ISnapshotSource CaptureSnapshot() => _state is null ? machine.CaptureSnapshot() : new AllPairs(_state);
+    public virtual ISnapshotSource CaptureSnapshot() =>
+        _inner.Disk is null ? machine.CaptureSnapshot() : new AllPairs(_state ?? new SimulatedState());
 
     public virtual void Restore(Stream snapshot) => machine.Restore(snapshot);
 

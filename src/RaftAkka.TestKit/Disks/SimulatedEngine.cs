@@ -10,7 +10,7 @@ namespace RaftAkka.TestKit.Disks;
 
 /// <summary>
 /// An engine whose working copies are in memory, so a crash loses every write after the last checkpoint. A
-/// checkpoint is one file. Writes touch the disk now and then, as a memtable does, and so meet its faults.
+/// checkpoint is one file. Views, and writes now and then, touch the disk and so meet its faults.
 /// </summary>
 internal sealed class SimulatedEngine(IDisk disk) : IStorageEngine
 {
@@ -18,6 +18,10 @@ internal sealed class SimulatedEngine(IDisk disk) : IStorageEngine
     private const string Unfinished = "unfinished-checkpoint";
     private const string Memtable = "memtable";
     private const int WritesPerFlush = 64;
+
+    private int _openViews;
+
+    public int OpenViews => _openViews;
 
     public IReadOnlyList<LogIndex> ListCheckpoints() => OnDisk<IReadOnlyList<LogIndex>>(() =>
     [
@@ -101,13 +105,57 @@ internal sealed class SimulatedEngine(IDisk disk) : IStorageEngine
         file.Write(0, [1]);
     });
 
+    private void ReadTable() => OnDisk(() =>
+    {
+        if (!disk.List().Contains(Memtable)) return;
+
+        using var file = disk.Open(Memtable);
+        file.Read(0, new byte[1]);
+    });
+
+    private sealed class View : IStateView
+    {
+        private readonly SimulatedEngine _engine;
+        private IStateReader? _state;
+
+        public View(SimulatedEngine engine, IStateReader state)
+        {
+            (_engine, _state) = (engine, state);
+            Interlocked.Increment(ref engine._openViews);
+        }
+
+        public byte[]? Find(ReadOnlySpan<byte> key) => Reach().Find(key);
+
+        public IStateCursor Scan(ReadOnlySpan<byte> from, ReadOnlySpan<byte> before, bool descending) =>
+            Reach().Scan(from, before, descending);
+
+        public void Dispose()
+        {
+            if (_state is not null) Interlocked.Decrement(ref _engine._openViews);
+            _state = null;
+        }
+
+        private IStateReader Reach()
+        {
+            ObjectDisposedException.ThrowIf(_state is null, this);
+            _engine.ReadTable();
+            return _state;
+        }
+    }
+
     private sealed class WorkingCopy(SimulatedEngine engine) : SimulatedState, IWorkingCopy
     {
         private long _writes;
 
         public bool WantsCheckpoint => false;
 
+        public IStateView OpenView() => new View(engine, Copy());
+
         public void Flush() => engine.Flush();
+
+        public void Dispose()
+        {
+        }
 
         public IReadOnlyList<CheckpointFile> Checkpoint(LogIndex index) => [engine.Store(this, index)];
 

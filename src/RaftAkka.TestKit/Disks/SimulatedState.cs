@@ -4,7 +4,7 @@ using RaftAkka.Protocol.Engines;
 namespace RaftAkka.TestKit.Disks;
 
 /// <summary>Sorted keys and values in memory. A copy costs nothing.</summary>
-internal class SimulatedState : IStateWriter, IStateView
+internal class SimulatedState : IStateWriter
 {
     private static readonly ImmutableSortedSet<Pair> None = ImmutableSortedSet.Create<Pair>(
         Comparer<Pair>.Create((one, other) => one.Key.AsSpan().SequenceCompareTo(other.Key)));
@@ -45,11 +45,7 @@ internal class SimulatedState : IStateWriter, IStateView
         while (pairs.MoveNext()) _pairs = _pairs.Add(new Pair([.. pairs.Key], [.. pairs.Value]));
     }
 
-    public IStateView OpenView() => new SimulatedState { _pairs = _pairs };
-
-    public void Dispose()
-    {
-    }
+    public SimulatedState Copy() => new() { _pairs = _pairs };
 
     /// <summary>Called before each change, which an exception prevents.</summary>
     protected virtual void OnWrite()

@@ -95,6 +95,9 @@ internal sealed class SimulatedServer
     /// <summary>The part of the latest process's state that a fault can change.</summary>
     public CorruptibleMachine? Memory { get; private set; }
 
+    /// <summary>The latest engine of a machine on disk.</summary>
+    public SimulatedEngine? Engine { get; private set; }
+
     public bool IsOutvoted => _outvoting?.IsOutvoted == true;
 
     /// <summary>How many commands the running process's machine has applied.</summary>
@@ -242,7 +245,7 @@ internal sealed class SimulatedServer
             Snapshots = () => new SnapshotStore(() => SnapshotDisk.Mount(host)),
             SnapshotChunkBytes = _world.Settings.SnapshotChunkBytes,
             Machine = DecorateMachine,
-            Engine = _ => new SimulatedEngine(SnapshotDisk.Mount(host)),
+            Engine = _ => Engine = new SimulatedEngine(SnapshotDisk.Mount(host)),
             Executor = new SimulatedExecutor(host),
             Peers = _ => _world.Break.Peers(_world, new SimulatedPeers(_world, this, host)),
             Sessions = (server, snapshots, validation) => ClientSessions.Props(settings, server, snapshots, validation),

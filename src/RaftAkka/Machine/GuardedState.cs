@@ -3,20 +3,18 @@ using RaftAkka.Protocol.Engines;
 namespace RaftAkka.Machine;
 
 /// <summary>
-/// The state as a machine gets it. It enforces the limits, so that they do not depend on the engine. And it
-/// remembers a failure of the disk: a machine that caught it would differ from the other servers.
+/// The state as a query gets it. It reports each failure of the disk: a machine that caught one would answer
+/// wrongly, or differ from the other servers.
 /// </summary>
-internal sealed class GuardedState(IStateWriter state) : IStateWriter
+internal class GuardedReader(IStateReader state, Action<StorageException> failed) : IStateReader
 {
-    public StorageException? Failure { get; private set; }
-
     public byte[]? Find(ReadOnlySpan<byte> key)
     {
         try
         {
             return state.Find(key);
         }
-        catch (StorageException e) when (Remember(e))
+        catch (StorageException e) when (Report(e))
         {
             throw;
         }
@@ -28,12 +26,51 @@ internal sealed class GuardedState(IStateWriter state) : IStateWriter
         {
             return new Cursor(this, state.Scan(from, before, descending));
         }
-        catch (StorageException e) when (Remember(e))
+        catch (StorageException e) when (Report(e))
         {
             throw;
         }
     }
 
+    protected bool Report(StorageException failure)
+    {
+        failed(failure);
+        return true;
+    }
+
+    private sealed class Cursor(GuardedReader guard, IStateCursor cursor) : IStateCursor
+    {
+        public ReadOnlySpan<byte> Key => cursor.Key;
+
+        public ReadOnlySpan<byte> Value => cursor.Value;
+
+        public bool MoveNext()
+        {
+            try
+            {
+                return cursor.MoveNext();
+            }
+            catch (StorageException e) when (guard.Report(e))
+            {
+                throw;
+            }
+        }
+
+        public void Dispose() => cursor.Dispose();
+    }
+}
+
+/// <summary>The same for a view.</summary>
+internal sealed class GuardedView(IStateView view, Action<StorageException> failed)
+    : GuardedReader(view, failed), IStateView
+{
+    public void Dispose() => view.Dispose();
+}
+
+/// <summary>The same for commands. It also enforces the limits, so that no engine has others.</summary>
+internal sealed class GuardedState(IStateWriter state, Action<StorageException> failed)
+    : GuardedReader(state, failed), IStateWriter
+{
     public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         if (key.Length is 0 or > IDiskStateMachine.KeyBytesMax)
@@ -48,7 +85,7 @@ internal sealed class GuardedState(IStateWriter state) : IStateWriter
         {
             state.Put(key, value);
         }
-        catch (StorageException e) when (Remember(e))
+        catch (StorageException e) when (Report(e))
         {
             throw;
         }
@@ -60,7 +97,7 @@ internal sealed class GuardedState(IStateWriter state) : IStateWriter
         {
             state.Delete(key);
         }
-        catch (StorageException e) when (Remember(e))
+        catch (StorageException e) when (Report(e))
         {
             throw;
         }
@@ -72,36 +109,9 @@ internal sealed class GuardedState(IStateWriter state) : IStateWriter
         {
             if (from.SequenceCompareTo(before) < 0) state.DeleteRange(from, before);
         }
-        catch (StorageException e) when (Remember(e))
+        catch (StorageException e) when (Report(e))
         {
             throw;
         }
-    }
-
-    private bool Remember(StorageException failure)
-    {
-        Failure ??= failure;
-        return true;
-    }
-
-    private sealed class Cursor(GuardedState guard, IStateCursor cursor) : IStateCursor
-    {
-        public ReadOnlySpan<byte> Key => cursor.Key;
-
-        public ReadOnlySpan<byte> Value => cursor.Value;
-
-        public bool MoveNext()
-        {
-            try
-            {
-                return cursor.MoveNext();
-            }
-            catch (StorageException e) when (guard.Remember(e))
-            {
-                throw;
-            }
-        }
-
-        public void Dispose() => cursor.Dispose();
     }
 }

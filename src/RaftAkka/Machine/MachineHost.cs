@@ -29,16 +29,16 @@ internal sealed class MachineHost : UntypedActor
     public MachineHost(Func<MachineFeatures> create, MachineSnapshots snapshots, IMachineExecutor executor)
     {
         var features = Create(create);
-        var answers = new QueryAnswers(Self, snapshots.Server, NewFailureLog());
-        _gate = new MachineGate(Self, executor, executor.SharesThreads(Context.Dispatcher));
         _disk = features.Disk is { } disk ? new StateOnDisk(disk, features.Digest, snapshots.Store.State) : null;
+        var answers = new QueryAnswers(Self, snapshots.Server, NewFailureLog(), _disk);
+        _gate = new MachineGate(Self, executor, executor.SharesThreads(Context.Dispatcher));
         _applier = new EntryApplier(features, Self, _disk);
         _views = new ViewReads(features, Self, executor, answers, _disk);
         _subscriptions = new Subscriptions(features.Polling, Context, answers);
         _queries = new QueryRunner(features, Self, _gate, answers, _subscriptions, _views);
         _sweeper = new ViewSweeper(features.Views, Context, _gate, _subscriptions);
         _taker = new SnapshotTaker(features.Machine, _applier, snapshots, NewFailureLog(), _gate, _disk);
-        _loader = new SnapshotLoader(features.Machine, _applier, snapshots.Store, _gate, Context, _disk);
+        _loader = new SnapshotLoader(features.Machine, _applier, snapshots, _gate, Context, _disk);
         _digests = new DigestCaptures(features.Machine, _disk ?? features.Digest, Context);
     }
 
@@ -105,7 +105,7 @@ internal sealed class MachineHost : UntypedActor
             case SnapshotWritten or SnapshotNotWritten: _taker.OnEnded(message); break;
             case RestoreSnapshot restore: OnRestoreSnapshot(restore, from); break;
             case CaptureDigest capture: OnCaptureDigest(capture, from); break;
-            case DigestComputed computed: _digests.OnComputed(computed); break;
+            case DigestComputed computed: OnDigestComputed(computed); break;
             case SuspendMachine: OnSuspendMachine(from); break;
             default: Unhandled(message); break;
         }
@@ -158,6 +158,12 @@ internal sealed class MachineHost : UntypedActor
 
     private void OnCaptureDigest(CaptureDigest capture, IActorRef server) =>
         _digests.Begin(capture.Ask, server, _applier.IsSuspended ? null : _applier.Last.Index, _taker.IsTaking);
+
+    private void OnDigestComputed(DigestComputed computed)
+    {
+        _disk?.ThrowIfFailed();
+        _digests.OnComputed(computed);
+    }
 
     private void OnSuspendMachine(IActorRef server)
     {

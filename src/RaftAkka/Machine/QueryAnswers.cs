@@ -1,8 +1,6 @@
-using System.Runtime.ExceptionServices;
 using System.Text;
 using Akka.Actor;
 using RaftAkka.Protocol;
-using RaftAkka.Protocol.Engines;
 using RaftAkka.Protocol.Sessions;
 using RaftAkka.Telemetry;
 using RaftAkka.UserCode;
@@ -31,7 +29,7 @@ internal readonly record struct OpenRead(QueuedRead Read, ReadQuota Quota)
 /// Turns the machine's answers and exceptions into results, and sends them. A query that throws has changed
 /// nothing, so only this query fails. Thread-safe.
 /// </summary>
-internal sealed class QueryAnswers(IActorRef host, ServerId server, MachineFailureLog failures)
+internal sealed class QueryAnswers(IActorRef host, ServerId server, MachineFailureLog failures, StateOnDisk? disk = null)
 {
     /// <summary>After answers of this size, the host's other messages run first.</summary>
     public const int BytesPerTurnMax = 1024 * 1024;
@@ -71,6 +69,7 @@ internal sealed class QueryAnswers(IActorRef host, ServerId server, MachineFailu
     /// <returns>The size of the results.</returns>
     public int Send(in OpenRead open, CommandResult[] results, int bytes)
     {
+        disk?.ThrowIfFailed();   // The node stops, and the client asks another server.
         open.ReturnQuota();
         open.Read.From.Tell(new QueriesAnswered(open.Read.Batch, results, bytes, _unsent), host);
         return bytes;
@@ -79,9 +78,7 @@ internal sealed class QueryAnswers(IActorRef host, ServerId server, MachineFailu
     /// <summary>Logs the exception of a query, and returns the client's result.</summary>
     public CommandResult Failed(SequenceNumber query, Exception cause)
     {
-        // The fault of this server and not of the query: the node stops, and the client asks another server.
-        if (cause is StorageException) ExceptionDispatchInfo.Throw(cause);
-
+        disk?.ThrowIfFailed();
         var why = UserFailure.Describe(cause);
         lock (_logging)
             failures.Warn(

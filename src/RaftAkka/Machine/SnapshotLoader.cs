@@ -11,7 +11,7 @@ namespace RaftAkka.Machine;
 /// disk, so a <see cref="SnapshotRestorer"/> does it on its own thread, behind the closed gate.
 /// </summary>
 internal sealed class SnapshotLoader(
-    IStateMachine machine, EntryApplier applier, SnapshotStore store, MachineGate gate, IActorContext host,
+    IStateMachine machine, EntryApplier applier, MachineSnapshots snapshots, MachineGate gate, IActorContext host,
     StateOnDisk? disk)
 {
     private (StoredSnapshot Snapshot, IActorRef Server)? _restoring;
@@ -22,14 +22,14 @@ internal sealed class SnapshotLoader(
 
         _restoring = (snapshot, server);
         gate.Close();
-        host.ActorOf(SnapshotRestorer.Props(store, machine, disk)).Tell(new LoadSnapshot(snapshot));
+        host.ActorOf(SnapshotRestorer.Props(snapshots, machine, disk)).Tell(new LoadSnapshot(snapshot));
     }
 
     public void OnEnded(RestoreEnded ended)
     {
         var (snapshot, server) = _restoring!.Value;
         _restoring = null;
-        if (ended.Failure is OperationCanceledException && store.State.IsStopping) return;
+        if (ended.Failure is OperationCanceledException && snapshots.Store.State.IsStopping) return;
         if (ended.Failure is StorageException storage) ExceptionDispatchInfo.Throw(storage);
         if (ended.Failure is { } failure) throw new UnrestorableSnapshotException(snapshot, failure);
 

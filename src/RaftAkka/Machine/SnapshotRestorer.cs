@@ -14,14 +14,14 @@ namespace RaftAkka.Machine;
 /// Restores one snapshot on its own thread, and reports the result to its parent. Nothing else uses the
 /// machine meanwhile.
 /// </summary>
-internal sealed class SnapshotRestorer(SnapshotStore store, IStateMachine machine, StateOnDisk? disk) : UntypedActor
+internal sealed class SnapshotRestorer(MachineSnapshots snapshots, IStateMachine machine, StateOnDisk? disk) : UntypedActor
 {
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private ICancelable _retry = Cancelable.CreateCanceled();
     private bool _lacksResources;
 
-    public static Props Props(SnapshotStore store, IStateMachine machine, StateOnDisk? disk) =>
-        Akka.Actor.Props.Create(() => new SnapshotRestorer(store, machine, disk)).WithDispatcher(SnapshotWriter.Dispatcher);
+    public static Props Props(MachineSnapshots snapshots, IStateMachine machine, StateOnDisk? disk) =>
+        Akka.Actor.Props.Create(() => new SnapshotRestorer(snapshots, machine, disk)).WithDispatcher(SnapshotWriter.Dispatcher);
 
     protected override void PostStop() => _retry.Cancel();
 
@@ -50,11 +50,11 @@ internal sealed class SnapshotRestorer(SnapshotStore store, IStateMachine machin
         var isChanging = false;
         try
         {
-            using var file = store.Read(snapshot);
+            using var file = snapshots.Store.Read(snapshot);
             var sessions = SessionTable.Restore(file.Open(SnapshotSection.Sessions));
             isChanging = true;
             var state = file.Open(SnapshotSection.Machine);
-            if (disk is not null) disk.Load(file.Head, state);
+            if (disk is not null) disk.Load(file.Head, state, () => snapshots.Writer.Tell(new DeleteOlder(snapshot.Last)));
             else if (file.Head.CheckpointBytes is null) machine.Restore(state);
             else throw StateErrors.NoEngine();
             file.Finish();
@@ -66,7 +66,7 @@ internal sealed class SnapshotRestorer(SnapshotStore store, IStateMachine machin
                 _log.Warning(
                     LogId.FileNotOpened,
                     "raft {0}: the {1} cannot be opened at the moment: {2}. No data is lost. Retrying every {3}. {4}",
-                    store.Server, snapshot, e.Message, SnapshotWriter.ResourcesRetryInterval, e.Advice);
+                    snapshots.Store.Server, snapshot, e.Message, SnapshotWriter.ResourcesRetryInterval, e.Advice);
             _lacksResources = true;
             return null;
         }

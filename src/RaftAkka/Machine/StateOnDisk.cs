@@ -5,14 +5,15 @@ using RaftAkka.Snapshots;
 
 namespace RaftAkka.Machine;
 
-/// <summary>Connects a machine on disk to its state. Only the thread that has the machine uses it.</summary>
+/// <summary>Connects a machine on disk to its state, and remembers a failure of the disk.</summary>
 /// <param name="machine">The state machine.</param>
 /// <param name="ownDigest">The machine's own digest, which spares a pass over the state; null if none.</param>
 /// <param name="storage">The server's engine.</param>
 internal sealed class StateOnDisk(IDiskStateMachine machine, IStateDigest? ownDigest, StateStorage storage)
     : IStateDigest
 {
-    private GuardedState? _state;
+    private volatile StorageException? _failure;
+    private bool _isOpen;
     private LogIndex _loaded;
 
     public IDiskStateMachine Machine => machine;
@@ -30,14 +31,17 @@ internal sealed class StateOnDisk(IDiskStateMachine machine, IStateDigest? ownDi
     /// <summary>Starts with an empty state, unless a snapshot has provided one.</summary>
     public void EnsureOpen()
     {
-        if (_state is not null) return;
+        if (_isOpen) return;
 
         using var none = new NoPairs();
         Use(storage.Engine.Import(none), EntryId.Zero);
     }
 
     /// <summary>Continues from a snapshot: opens its checkpoint, or imports its keys.</summary>
-    public void Load(SnapshotHead head, Stream state)
+    /// <param name="head">The snapshot's head.</param>
+    /// <param name="state">The machine's section of the snapshot.</param>
+    /// <param name="deleteOlder">Starts to delete the earlier snapshots, whose space an import may need.</param>
+    public void Load(SnapshotHead head, Stream state, Action deleteOlder)
     {
         (_loaded, IsImported) = (head.Last.Index, head.CheckpointBytes is null);
         if (!IsImported)
@@ -47,6 +51,8 @@ internal sealed class StateOnDisk(IDiskStateMachine machine, IStateDigest? ownDi
         }
 
         using var pairs = new Stoppable(StatePairs.Read(state), storage);
+        storage.Replace(null);
+        deleteOlder();
         Use(storage.Engine.Import(pairs), head.Last);
     }
 
@@ -58,22 +64,26 @@ internal sealed class StateOnDisk(IDiskStateMachine machine, IStateDigest? ownDi
         ThrowIfFailed();
     }
 
-    /// <summary>Throws the disk's failure, which the machine may have caught or wrapped.</summary>
+    /// <summary>Throws the disk's failure, which the machine may have caught. For any thread.</summary>
     public void ThrowIfFailed()
     {
-        if (_state?.Failure is { } failure) ExceptionDispatchInfo.Throw(failure);
+        if (_failure is { } failure) ExceptionDispatchInfo.Throw(failure);
     }
 
+    public IStateView OpenView() => new GuardedView(Copy.OpenView(), Remember);
+
     public ISnapshotSource CaptureDigest() =>
-        ownDigest?.DigestFormat is null ? new Captured(Copy.OpenView(), storage) : ownDigest.CaptureDigest();
+        ownDigest?.DigestFormat is null ? new Captured(OpenView(), storage) : ownDigest.CaptureDigest();
 
     private void Use(IWorkingCopy copy, EntryId last)
     {
         storage.Replace(copy);
-        _state = new GuardedState(copy);
-        machine.Open(_state);
+        _isOpen = true;
+        machine.Open(new GuardedState(copy, Remember));
         EndBatch(last);
     }
+
+    private void Remember(StorageException failure) => _failure ??= failure;
 
     private sealed class Captured(IStateView view, StateStorage storage) : ISnapshotSource
     {

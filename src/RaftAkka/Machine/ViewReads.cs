@@ -27,7 +27,7 @@ internal sealed class ViewReads(
         while (_running < executor.ReadersMax && _waiting.Count > 0 && !answers.MustPause())
         {
             var (open, queries) = _waiting.Dequeue();
-            var view = disk?.Copy.OpenView();
+            var view = disk?.OpenView();
             var captured = Capture(queries, view);
             _running++;
             executor.Run(() => Read(open, queries, captured, view));

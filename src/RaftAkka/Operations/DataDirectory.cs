@@ -41,7 +41,7 @@ internal static class DataDirectory
     {
         var journal = new JournalInspection(log);
         journal.Run();
-        var store = new SnapshotInspection(snapshots, journal.Identity);
+        var store = new SnapshotInspection(snapshots, journal.Identity, StateStorage.DirectoryIn(log.Location));
         store.Run();
         if (journal.IsEmpty && store.IsEmpty) return new DataReport(log.Location, DataVerdict.NotData);
 

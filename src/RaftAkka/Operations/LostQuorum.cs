@@ -41,7 +41,7 @@ internal static class LostQuorum
                 $"{identity.Server} is in term {report.HardState.Term}, which no cluster can reach through "
                 + "elections: the term was forged, or the disk is damaged. The server could not elect itself. "
                 + "Create a new cluster with 'raftakka restore' from a backup, or from the newest file in the "
-                + "subdirectory 'snapshots'. Nothing was changed.");
+                + "subdirectory 'snapshots' if the state machine is in memory. Nothing was changed.");
         if ((address ?? own?.Address) is not { } reached)
             throw new OperationRefusedException(
                 $"The log of {identity.Server} does not contain its address: specify it with --address HOST:PORT. "

@@ -7,7 +7,8 @@ namespace RaftAkka.Operations;
 /// <summary>Inspects the snapshots in a data directory. Unlike a start, it verifies all of them.</summary>
 /// <param name="disk">The snapshot directory; null if it does not exist.</param>
 /// <param name="identity">The expected owner; null if it is unknown.</param>
-internal sealed class SnapshotInspection(IDisk? disk, LogIdentity? identity)
+/// <param name="stateDirectory">Where the files of checkpoints are.</param>
+internal sealed class SnapshotInspection(IDisk? disk, LogIdentity? identity, string stateDirectory)
 {
     private readonly List<SnapshotReport> _snapshots = [];
     private readonly List<string> _leftovers = [];
@@ -79,25 +80,15 @@ internal sealed class SnapshotInspection(IDisk? disk, LogIdentity? identity)
         _snapshots.Insert(0, new SnapshotReport(name, bytes, last, isSound));
     }
 
-    // Only the engine can read the files. 'raftakka verify' has it read all of them.
+    // Only the engine can read the files.
     private bool HasCheckpoint(string name, StoredSnapshot snapshot, LogIdentity owner)
     {
         using var reader = new SnapshotFileReader(disk!.Open(name), owner, snapshot, ErrorsOf(owner, name));
-        var directory = Path.Combine(Path.GetDirectoryName(disk.Location)!, StateStorage.Directory);
-        foreach (var (path, bytes) in CheckpointManifest.Read(reader.Open(SnapshotSection.Machine)).Files)
-        {
-            var file = new FileInfo(Path.Combine(directory, path));
-            if (file.Exists && file.Length == bytes) continue;
+        if (CheckpointManifest.Read(reader.Open(SnapshotSection.Machine)).ProblemIn(stateDirectory) is not { } problem) return true;
 
-            AddDamage(
-                $"{name}: its checkpoint needs {file.FullName} with {bytes} bytes, but the file "
-                + (file.Exists ? $"has {file.Length}." : "is missing."),
-                $"\nA node does not start. Put the subdirectory '{StateStorage.Directory}' back, or remove the server from "
-                + "the cluster and add it again under a new server id.");
-            return false;
-        }
-
-        return true;
+        AddDamage($"{name}: {problem}.", "\nA start continues with the previous snapshot, if that and the log are "
+            + $"sufficient. {CheckpointManifest.Advice}");
+        return false;
     }
 
     private void AddDamage(string facts, string advice)

@@ -190,7 +190,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
                 return true;
             case LogHasSpace: disk.OnSpace(); return true;
             case SnapshotWritten written:
-                snapshots.OnWritten(written.Snapshot, _role.LogNeededAfter, _role.IsMeasuringSnapshot);
+                snapshots.OnWritten(written.Snapshot, _role.LogNeededAfter, _role.CheckpointNeeds);
                 _role.OnCompacted();
                 snapshots.Prune(_role.SnapshotsInUse);
                 return true;

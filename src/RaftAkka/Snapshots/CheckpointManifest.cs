@@ -10,6 +10,10 @@ namespace RaftAkka.Snapshots;
 /// </summary>
 internal sealed record CheckpointManifest(IReadOnlyList<CheckpointFile> Files) : ISnapshotSource
 {
+    /// <summary>What to do about a <see cref="ProblemIn"/>.</summary>
+    public const string Advice = "Put the file back. If no snapshot is usable, replace this server, or "
+        + "restore a backup if it is the only one.";
+
     public long Bytes => Files.Sum(file => file.Bytes);
 
     public static CheckpointManifest Read(Stream source)
@@ -19,6 +23,20 @@ internal sealed record CheckpointManifest(IReadOnlyList<CheckpointFile> Files) :
         for (var count = reader.ReadInt32(); files.Count < count;)
             files.Add(new CheckpointFile(reader.ReadString(), reader.ReadInt64()));
         return new CheckpointManifest(files);
+    }
+
+    /// <summary>The first file that is missing or has another length; null if there is none.</summary>
+    public string? ProblemIn(string directory)
+    {
+        foreach (var (path, bytes) in Files)
+        {
+            var file = new FileInfo(Path.Combine(directory, path));
+            if (!file.Exists || file.Length != bytes)
+                return $"its checkpoint needs {file.FullName} with {bytes} bytes, but the file "
+                    + (file.Exists ? $"has {file.Length}" : "is missing");
+        }
+
+        return null;
     }
 
     public void WriteTo(Stream destination)

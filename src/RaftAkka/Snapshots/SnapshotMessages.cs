@@ -65,6 +65,9 @@ internal sealed record SnapshotNotWritten(string Facts, bool WasTried = true);
 /// <param name="InUse">The snapshots that are being read. They are kept regardless of their age.</param>
 internal sealed record PruneSnapshots(int Keep, IReadOnlyCollection<EntryId> InUse);
 
+/// <summary>Like <see cref="PruneSnapshots"/>, for all snapshots before one that is being imported.</summary>
+internal sealed record DeleteOlder(EntryId Than);
+
 /// <summary>
 /// The server asks the <see cref="SnapshotWriter"/> to verify one of its snapshots, because another server
 /// received it damaged, or because of a request. Answered with <see cref="SnapshotVerified"/>.

@@ -10,7 +10,8 @@ namespace RaftAkka.Snapshots;
 /// number read. Every method throws a <see cref="DiskException"/> if the disk fails.
 /// </summary>
 /// <param name="openDisk">Opens the store's directory.</param>
-internal sealed class SnapshotStore(Func<IDisk> openDisk) : IDisposable
+/// <param name="stateDirectory">Where the files of checkpoints are; null if they are not in the file system.</param>
+internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory = null) : IDisposable
 {
     /// <summary>The maximum size of a snapshot, 128 TiB, which fits into a file name.</summary>
     public const long BytesMax = 1L << 47;
@@ -132,13 +133,11 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk) : IDisposable
     /// <exception cref="StorageException">The engine failed.</exception>
     public CheckpointManifest Checkpoint(IWorkingCopy copy, EntryId last)
     {
+        DeleteUnnamedCheckpoints();
+
+        // Its snapshot could not be read for a while, and the log may already depend on it.
         if (State.Engine.ListCheckpoints().Contains(last.Index))
-        {
-            // Usually a crash has left it without its snapshot. If not, the log may already depend on it.
-            if (NamedCheckpoints().Contains(last.Index))
-                throw new DiskException($"the earlier one of {last} is still in use", DiskFailure.OutOfResources);
-            State.Engine.Delete(last.Index);
-        }
+            throw new DiskException($"there is already one of {last}", DiskFailure.OutOfResources);
 
         return new CheckpointManifest(copy.Checkpoint(last.Index));
     }
@@ -189,12 +188,13 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk) : IDisposable
         foreach (var last in _unreadable.Where(last => last.Index < oldest.Index)) Disk.Delete(SnapshotFileNames.Of(last));
         DeleteReceived(names, through: oldest.Index.Previous);
         Disk.SyncDirectory();   // The space of the deleted files is freed only after this.
-        if (checkpoints.Count == 0) return old;
-
-        // This thread also takes the checkpoints, so none of them is waiting for its snapshot.
-        foreach (var checkpoint in checkpoints.Except(NamedCheckpoints())) State.Engine.Delete(checkpoint);
+        if (checkpoints.Count > 0) DeleteUnnamedCheckpoints();
         return old;
     }
+
+    /// <summary>Prunes all snapshots before one.</summary>
+    public void DeleteOlder(EntryId than) =>
+        Prune(Math.Max(1, Finished(Disk.List()).Count(last => last.Index >= than.Index)), inUse: [than]);
 
     /// <summary>Creates the <see cref="OutvotedMarker"/>, or deletes it if the index is null.</summary>
     public void MarkOutvoted(LogIndex? index) => OutvotedMarker.Set(Disk, index);
@@ -269,11 +269,12 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk) : IDisposable
         }
     }
 
-    private HashSet<LogIndex> NamedCheckpoints()
+    // One thread takes checkpoints and deletes them, so none is waiting for its snapshot.
+    private void DeleteUnnamedCheckpoints()
     {
         HashSet<LogIndex> named = [.. Finished(Disk.List()).Select(last => last.Index)];
         lock (_readers) named.UnionWith(_readers.Select(reader => reader.Snapshot.Last.Index));
-        return named;
+        foreach (var checkpoint in State.Engine.ListCheckpoints().Except(named)) State.Engine.Delete(checkpoint);
     }
 
     private void OnClosed(SnapshotFileReader reader)
@@ -291,9 +292,14 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk) : IDisposable
     {
         using var file = Disk.Open(name);
         var verified = IncomingSnapshot.Verify(file, Identity, ErrorsOf(name));
-        return verified.Last == last
-            ? verified
-            : throw ErrorsOf(name).Damaged(16, $"it is the snapshot of {verified.Last}");
+        if (verified.Last != last) throw ErrorsOf(name).Damaged(16, $"it is the snapshot of {verified.Last}");
+        if (!verified.IsCheckpoint || stateDirectory is null) return verified;
+
+        // The snapshot counts as unreadable and keeps its name, because the operator may put the file back.
+        using var reader = Read(verified);
+        return CheckpointManifest.Read(reader.Open(SnapshotSection.Machine)).ProblemIn(stateDirectory) is { } problem
+            ? throw new DiskException($"{name}: {problem}", DiskFailure.Broken) { Advice = CheckpointManifest.Advice }
+            : verified;
     }
 
     // The newest first. With the same index, the later term comes first, although only one of the two can be

@@ -54,7 +54,8 @@ internal sealed class SnapshotWriter(SnapshotStore store) : UntypedActor
             case FlushState flush: OnFlushState(server, flush); break;
             case WriteCheckpoint write: OnWriteCheckpoint(server, write); break;
             case VerifySnapshot verify: OnVerifySnapshot(verify); break;
-            case PruneSnapshots prune: OnPruneSnapshots(server, prune); break;
+            case PruneSnapshots prune: Prune(server, () => store.Prune(prune.Keep, prune.InUse)); break;
+            case DeleteOlder older: Prune(server, () => store.DeleteOlder(older.Than)); break;
             case MarkOutvoted mark: OnMarkOutvoted(server, mark); break;
             default: Unhandled(message); break;
         }
@@ -103,11 +104,11 @@ internal sealed class SnapshotWriter(SnapshotStore store) : UntypedActor
     }
 
     // An old snapshot only costs space. If it cannot be deleted now, the next attempt deletes it.
-    private void OnPruneSnapshots(ServerId server, PruneSnapshots prune)
+    private void Prune(ServerId server, Action prune)
     {
         try
         {
-            store.Prune(prune.Keep, prune.InUse);
+            prune();
         }
         catch (DiskException e)
         {

@@ -14,7 +14,8 @@ internal static class StateErrors
         + (cause.IsDiskFull
             ? "Free space on its disk, then start the node again."
             : "Check the disk and the kernel's log, then start the node again. If the error remains, remove "
-                + "this server from the cluster and add it again under a new server id."),
+                + "this server from the cluster and add it again under a new server id, or restore a backup if it "
+                + "is the only one."),
         cause.IsDiskFull ? DiskFailure.NoSpace : DiskFailure.Broken, cause);
 
     public static InvalidDataException NoEngine() =>

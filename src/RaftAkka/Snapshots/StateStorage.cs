@@ -18,6 +18,8 @@ internal sealed class StateStorage(Func<IStorageEngine?> create) : IDisposable
     /// <summary>Held while commands use the working copy, which must not be disposed meanwhile.</summary>
     public Lock InUse { get; } = new();
 
+    public static string DirectoryIn(string data) => Path.GetFullPath(Path.Combine(data, Directory));
+
     public bool IsStopping => _isStopping;
 
     public bool HasEngine => _engine.Value is not null;

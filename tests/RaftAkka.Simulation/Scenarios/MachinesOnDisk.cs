@@ -83,13 +83,13 @@ public sealed class MachinesOnDisk
     }
 
     [Fact]
-    public void The_log_waits_for_a_restarting_server_while_it_is_smaller_than_the_state()
+    public void The_log_waits_for_a_restarting_server_while_it_is_small_beside_the_state()
     {
-        Appends(400);
+        Appends(500);
         var away = _story.Followers[0];
         away.Kill("for a moment");
         _story.RunFor(2 * Story.Second);
-        Appends(150);
+        Appends(90);
 
         away.Start();
 
@@ -114,6 +114,31 @@ public sealed class MachinesOnDisk
         AllHaveEveryLine();
     }
 
+    [Fact]
+    public void A_query_that_meets_a_failing_disk_is_answered_by_another_server()
+    {
+        Appends(70);
+        var failing = _story.Leader;
+        failing.SnapshotDisk.Faults.ReadErrorRate = 1;
+
+        var lines = Calls([DiskLedger.ReadBook, 1], ClientCallKind.Query);
+
+        Assert.InRange(lines.Length, 3 * LineBytes, 4 * LineBytes);
+        Assert.Contains("the state on disk has failed", failing.Failure!.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_digest_that_meets_a_failing_disk_stops_its_server()
+    {
+        Appends(70);
+        var failing = _story.Followers[0];
+
+        failing.SnapshotDisk.Faults.ReadErrorRate = 1;
+
+        _story.RunUntil(() => !failing.IsUp, "it stops", within: 60 * Story.Second);
+        Assert.Equal(DiskFailure.Broken, Assert.IsType<DiskException>(failing.Failure).Failure);
+    }
+
     private static string DigestOf(IStateMachine machine)
     {
         using var bytes = new MemoryStream();
@@ -134,10 +159,10 @@ public sealed class MachinesOnDisk
         for (var i = 0; i < count; i++) Assert.Equal(++_lines, BitConverter.ToInt64(Calls(Line())));
     }
 
-    private byte[] Calls(byte[] command)
+    private byte[] Calls(byte[] command, ClientCallKind kind = ClientCallKind.Command)
     {
         byte[]? answer = null;
-        _client.Call(ClientCallKind.Command, command, 10 * Story.Second, (result, _) => answer = result?.ToArray());
+        _client.Call(kind, command, 10 * Story.Second, (result, _) => answer = result?.ToArray());
         _story.RunUntil(() => answer is not null, "ann gets an answer");
         _story.RunFor(TimeSpan.FromMilliseconds(2));
         return answer!;
@@ -147,5 +172,7 @@ public sealed class MachinesOnDisk
     {
         _story.RunUntil(() => _ledgers.Values.All(ledger => ledger.Count == _lines), "all have every line");
         Assert.Single(_story.World.Servers.Select(server => server.Digest).Distinct());
+        Calls([DiskLedger.ReadBook, 1], ClientCallKind.Query);
+        _story.RunUntil(() => _story.World.Servers.All(server => server.Engine!.OpenViews == 0), "no view is open");
     }
 }

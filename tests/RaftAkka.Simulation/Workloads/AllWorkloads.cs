@@ -13,7 +13,7 @@ internal static class AllWorkloads
     private static readonly SortedDictionary<string, Func<IWorkload>> ByName = new(StringComparer.Ordinal)
     {
         ["counters"] = Simulator.WorkloadOf(() => new KeyValueMachine(), SharedCounter.SetUp),
-        ["disk"] = Simulator.WorkloadOf(() => new DiskLedger(), DiskLedger.SetUp),
+        ["disk"] = Simulator.WorkloadOf(() => new DiskLedger { CatchesFailures = true }, DiskLedger.SetUp),
         [Default] = () => new RegisterWorkload(),
         ["store"] = () => new UserWorkload(() => new KeyValueMachine(), ModeledStore.SetUp)
         {

@@ -24,7 +24,7 @@ internal sealed class DiskLedger : IDiskStateMachine
     /// <summary>How often the machine got a state.</summary>
     public int Openings { get; private set; }
 
-    /// <summary>Whether a command turns a failure of the disk into a result, as careless code would.</summary>
+    /// <summary>Whether a request turns a failure of the disk into a result, as careless code would.</summary>
     public bool CatchesFailures { get; init; }
 
     private IStateWriter State => _state ?? throw new InvalidOperationException("the machine is not open");
@@ -79,10 +79,20 @@ internal sealed class DiskLedger : IDiskStateMachine
 
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => BitConverter.GetBytes(Count);
 
-    // The three last lines.
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query, IStateReader view)
     {
-        var book = query.Span[1];
+        try
+        {
+            return LastLines(query.Span[1], view);
+        }
+        catch (StorageException) when (CatchesFailures)
+        {
+            return default;
+        }
+    }
+
+    private static byte[] LastLines(byte book, IStateReader view)
+    {
         using var lines = view.Scan([book], [(byte)(book + 1)], descending: true);
         List<byte> answer = [];
         for (var count = 0; count < 3 && lines.MoveNext(); count++) answer.AddRange([.. lines.Key, .. lines.Value]);

@@ -79,6 +79,17 @@ public sealed class CheckpointTests : IDisposable
     }
 
     [Fact]
+    public void An_import_frees_the_space_of_all_older_checkpoints()
+    {
+        foreach (var index in (long[])[1, 2]) Checkpoint(index);
+        _rig.WriteEach(5, 6, 7);
+
+        _rig.Store.DeleteOlder(Last(5));
+
+        Assert.Equal([NameOf(5), NameOf(6), NameOf(7)], _rig.Disk.List());
+    }
+
+    [Fact]
     public void A_snapshot_that_names_a_checkpoint_is_neither_a_backup_nor_a_transfer()
     {
         var checkpoint = Checkpoint(7);
@@ -94,7 +105,7 @@ public sealed class CheckpointTests : IDisposable
     [InlineData(5, null)]
     [InlineData(4, "but the file has 4.")]
     [InlineData(0, "but the file is missing.")]
-    public void An_inspection_looks_for_the_files_of_a_checkpoint(int bytes, string? damage)
+    public void An_inspection_and_a_start_look_for_the_files_of_a_checkpoint(int bytes, string? damage)
     {
         using var data = new DataFolder();
         var folder = Directory.CreateDirectory(Path.Combine(data.Path, StateStorage.Directory, "c"));
@@ -107,7 +118,9 @@ public sealed class CheckpointTests : IDisposable
         }
 
         var report = data.Inspect();
+        using var started = new SnapshotStore(() => FileDisk.At(data.Snapshots), folder.Parent!.FullName);
 
+        Assert.Equal(damage is null ? 50 : 40, started.Open(Ann)!.Last.Index.Value);
         Assert.Equal(damage is null, report.IsUsable);
         if (damage is not null) Assert.Contains(damage, Assert.Single(report.Damages), StringComparison.Ordinal);
     }

@@ -1,8 +1,9 @@
-using System.Diagnostics.CodeAnalysis;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Server.Membership;
+using RaftAkka.Server.StateMachine;
+using System.Diagnostics.CodeAnalysis;
 
 namespace RaftAkka.Server.Leadership;
 
@@ -33,12 +34,13 @@ internal sealed class Followers
     public IReadOnlyCollection<EntryId> SnapshotsInUse =>
         [.. _all.Select(follower => follower.Install?.Snapshot.Last).OfType<EntryId>()];
 
-    /// <summary>Whether the checkpoint for a follower is being measured.</summary>
-    public bool IsMeasuringSnapshot => Array.Exists(_all, follower => follower.Install?.Stage == InstallStage.Measuring);
+    /// <summary>The entries after which followers need the log.</summary>
+    public IEnumerable<LogIndex> LogNeededAfter(TimeSpan now, TimeSpan timeout) =>
+        _all.Select(follower => follower.NeedsLogAfter(now, timeout)).OfType<LogIndex>();
 
-    /// <summary>The entries after which followers need the log; see <see cref="PeerProgress.NeedsLogAfter"/>.</summary>
-    public IEnumerable<LogIndex> LogNeededAfter(TimeSpan now, TimeSpan timeout, bool countsSilent = false) =>
-        _all.Select(follower => follower.NeedsLogAfter(now, timeout, countsSilent)).OfType<LogIndex>();
+    public CheckpointNeeds CheckpointNeedsAt(TimeSpan now, TimeSpan timeout) => new(
+        [.. _all.Where(follower => follower.Install is null).Select(follower => follower.Match)],
+        Array.Exists(_all, follower => follower.Install is { Snapshot.IsCheckpoint: true } install && !install.IsStuck(now, timeout)));
 
     /// <summary>The progress of each follower, for the operator.</summary>
     public IReadOnlyList<MemberProgress> ProgressAt(TimeSpan now) => [.. _all.Select(follower => new MemberProgress(

@@ -76,12 +76,12 @@ internal sealed class PeerProgress(ServerId peer, LogIndex last, TimeSpan now)
 
     /// <summary>
     /// The entry after which the follower needs the log: the last one that it has, or that its snapshot
-    /// includes. Null if the follower gets the newest snapshot, or is silent and does not count.
+    /// includes. Null if the follower is silent, or gets the newest snapshot.
     /// </summary>
-    public LogIndex? NeedsLogAfter(TimeSpan now, TimeSpan timeout, bool countsSilent = false)
+    public LogIndex? NeedsLogAfter(TimeSpan now, TimeSpan timeout)
     {
         if (Install is { } install) return install.IsStuck(now, timeout) ? null : install.Snapshot.Last.Index;
-        return countsSilent || now - LastHeard < timeout ? Match : null;
+        return now - LastHeard < timeout ? Match : null;
     }
 
     /// <summary>Whether more entries may be sent now.</summary>

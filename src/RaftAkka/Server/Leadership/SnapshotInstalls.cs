@@ -42,13 +42,6 @@ internal sealed class SnapshotInstalls(ServerContext server, SnapshotKeeper snap
         server.Parts.Streams.Tell(new SendSnapshot(follower.Peer, server.Header, snapshot));
     }
 
-    /// <summary>
-    /// The entries after which followers need the log. A state on disk takes long to send, so the log also
-    /// remains for a follower that is restarting.
-    /// </summary>
-    public IEnumerable<LogIndex> LogNeededAfter(Followers followers) => followers.LogNeededAfter(
-        server.Now, server.Settings.ElectionTimeoutMax, countsSilent: snapshots.Newest?.IsCheckpoint == true);
-
     /// <summary>Call when a follower has rejected an append, and so is not silent.</summary>
     public void OnRejected(PeerProgress follower)
     {
@@ -57,7 +50,7 @@ internal sealed class SnapshotInstalls(ServerContext server, SnapshotKeeper snap
 
     public void OnMeasured(PeerProgress follower, StoredSnapshot measured)
     {
-        snapshots.TransferBytes = measured.Bytes;
+        snapshots.Retention.OnMeasured(measured.Bytes);
         if (follower.Install is { Stage: InstallStage.Measuring } install && install.Snapshot.Last == measured.Last)
             install.OnMeasured(measured.Bytes, server.Now);
     }

@@ -10,6 +10,7 @@ using RaftAkka.Protocol.Rules;
 using RaftAkka.Server.Leadership;
 using RaftAkka.Server.Messages;
 using RaftAkka.Server.Reads;
+using RaftAkka.Server.StateMachine;
 using RaftAkka.Snapshots;
 
 namespace RaftAkka.Server.Roles;
@@ -61,9 +62,10 @@ internal sealed class Leader : Role
 
     public override IReadOnlyCollection<EntryId> SnapshotsInUse => _followers.SnapshotsInUse;
 
-    public override IEnumerable<LogIndex> LogNeededAfter => _installs.LogNeededAfter(_followers);
+    public override IEnumerable<LogIndex> LogNeededAfter =>
+        _followers.LogNeededAfter(Server.Now, Server.Settings.ElectionTimeoutMax);
 
-    public override bool IsMeasuringSnapshot => _followers.IsMeasuringSnapshot;
+    public override CheckpointNeeds CheckpointNeeds => _followers.CheckpointNeedsAt(Server.Now, Server.Settings.ElectionTimeoutMax);
 
     public override IReadOnlyList<MemberProgress> Progress => _followers.ProgressAt(Server.Now);
 

@@ -5,6 +5,7 @@ using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Server.Membership;
 using RaftAkka.Server.State;
+using RaftAkka.Server.StateMachine;
 using RaftAkka.Snapshots;
 
 namespace RaftAkka.Server.Roles;
@@ -39,8 +40,8 @@ internal abstract class Role(RoleContext context)
     /// <summary>The entries after which followers need the log.</summary>
     public virtual IEnumerable<LogIndex> LogNeededAfter => [];
 
-    /// <summary>Whether a follower is about to get a checkpoint whose size in a transfer is still unknown.</summary>
-    public virtual bool IsMeasuringSnapshot => false;
+    /// <summary>What else followers need of the log, if the state is on disk.</summary>
+    public virtual CheckpointNeeds CheckpointNeeds => default;
 
     protected RoleContext Context => context;
 

@@ -33,8 +33,7 @@ internal sealed class SnapshotKeeper(
     /// <summary>Whether the state that the snapshots have is right.</summary>
     public OwnReplica Replica => replica;
 
-    /// <summary>The length of the last transfer of a checkpoint, which an engine may store in far less.</summary>
-    public long TransferBytes { get; set; }
+    public CheckpointRetention Retention { get; } = new();
 
     // Why the machine has no state that a snapshot should have.
     private string? Obstacle =>
@@ -119,8 +118,8 @@ internal sealed class SnapshotKeeper(
     /// <summary>Call when a snapshot is durable. Compacts the log.</summary>
     /// <param name="snapshot">The snapshot.</param>
     /// <param name="needed">The entries after which followers need the log.</param>
-    /// <param name="isMeasuring">Whether the length of a transfer is still unknown.</param>
-    public void OnWritten(StoredSnapshot snapshot, IEnumerable<LogIndex> needed, bool isMeasuring = false)
+    /// <param name="onDisk">What else they need if the snapshot is a checkpoint.</param>
+    public void OnWritten(StoredSnapshot snapshot, IEnumerable<LogIndex> needed, CheckpointNeeds onDisk = default)
     {
         Invariant.Holds(snapshot.Last.Index <= server.State.CommitIndex, "only committed entries are in a snapshot");
 
@@ -134,8 +133,10 @@ internal sealed class SnapshotKeeper(
         if (!isNews) return;
 
         _baseWithoutFollowers = _policy.Base;
-        var bytes = isMeasuring ? long.MaxValue : Math.Max(snapshot.TotalBytes, TransferBytes);
-        CompactTo(_policy.BaseFor(server.State.Log.Base.Index, needed, bytes));
+        var current = server.State.Log.Base.Index;
+        CompactTo(snapshot.IsCheckpoint
+            ? Retention.BaseFor(_policy, current, [.. needed], onDisk, snapshot.TotalBytes)
+            : _policy.BaseFor(current, needed, snapshot.Bytes));
     }
 
     /// <summary>

@@ -65,6 +65,10 @@ internal sealed class SnapshotPolicy(RaftNodeSettings settings)
         return @base;
     }
 
+    /// <summary>The size of the log since the last snapshot that does not include more than an entry.</summary>
+    public long BytesAfter(LogIndex index) =>
+        _logBytes - _taken.Where(taken => taken.Last <= index).Select(taken => taken.LogBytes).LastOrDefault();
+
     /// <summary>Call when the server continues from a snapshot, after a start or from another server.</summary>
     public void StartFrom(LogIndex snapshot)
     {
