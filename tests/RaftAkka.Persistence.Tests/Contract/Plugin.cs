@@ -1,0 +1,130 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Persistence;
+using Akka.Persistence.Query;
+using Akka.Persistence.Sql;
+using Akka.Persistence.Sql.Query;
+using Akka.Streams;
+using Akka.Streams.Dsl;
+using Microsoft.Data.Sqlite;
+using RaftAkka.Testing;
+
+namespace RaftAkka.Persistence.Tests.Contract;
+
+/// <summary>
+/// An actor system with one persistence plugin. The tests of a plugin share it and run one at a time, each
+/// with ids and tags of its own.
+/// </summary>
+public abstract class Plugin : IAsyncLifetime
+{
+    private const string Types = "RaftAkka.Persistence.Tests.Contract";
+    private const string Assembly = "RaftAkka.Persistence.Tests";
+
+    private readonly DirectoryInfo _data = Directory.CreateTempSubdirectory("raftakka-test-");
+
+    public ActorSystem System { get; private set; } = null!;
+
+    public IReadJournal Queries { get; private set; } = null!;
+
+    /// <summary>What the current queries have returned before the first write.</summary>
+    public IReadOnlyList<object> FoundWhenEmpty { get; private set; } = [];
+
+    /// <summary>The last part of the plugin's paths in the configuration.</summary>
+    protected abstract string Name { get; }
+
+    public async Task InitializeAsync()
+    {
+        Config common = $$"""
+            akka.loglevel = OFF
+            akka.stdout-loglevel = OFF
+            akka.actor.serializers {
+              by-type = "{{Types}}.ByTypeSerializer, {{Assembly}}"
+              by-manifest = "{{Types}}.ByManifestSerializer, {{Assembly}}"
+            }
+            akka.actor.serialization-bindings {
+              "{{Types}}.ByType, {{Assembly}}" = by-type
+              "{{Types}}.Unserializable, {{Assembly}}" = by-type
+              "{{Types}}.ByManifest, {{Assembly}}" = by-manifest
+              "{{Types}}.WithActor, {{Assembly}}" = by-manifest
+            }
+            akka.persistence {
+              publish-plugin-commands = on
+              journal.plugin = akka.persistence.journal.{{Name}}
+              snapshot-store.plugin = akka.persistence.snapshot-store.{{Name}}
+              journal.{{Name}} {
+                event-adapters.splitting = "{{Types}}.SplittingAdapter, {{Assembly}}"
+                event-adapter-bindings { "{{Types}}.Sentence, {{Assembly}}" = splitting }
+              }
+            }
+            """;
+        System = ActorSystem.Create("contract", common.WithFallback(Configure(_data.FullName.Replace('\\', '/'))));
+
+        // The first call of a plugin creates its tables, or starts its server.
+        var calls = new PluginCalls(System);
+        await calls.ReplayAsync("nobody");
+        await calls.LoadAsync("nobody", SnapshotSelectionCriteria.Latest);
+        Queries = ReadJournalOf(System);
+        FoundWhenEmpty = await ((ICurrentAllEventsQuery)Queries).CurrentAllEvents(Offset.NoOffset())
+            .Select(object (envelope) => envelope)
+            .Concat(((ICurrentPersistenceIdsQuery)Queries).CurrentPersistenceIds().Select(object (id) => id))
+            .RunWith(Sink.Seq<object>(), System.Materializer()).WaitAsync(Within.Deadline);
+    }
+
+    public async Task DisposeAsync()
+    {
+        await System.Terminate();
+        SqliteConnection.ClearAllPools();
+        _data.Delete(recursive: true);
+    }
+
+    protected abstract Config Configure(string directory);
+
+    protected abstract IReadJournal ReadJournalOf(ActorSystem system);
+}
+
+/// <summary>This project's plugin, with an embedded server.</summary>
+public sealed class RaftPlugin : Plugin
+{
+    protected override string Name => "raft";
+
+    protected override Config Configure(string directory) => ConfigurationFactory
+        .ParseString($"akka.persistence.journal.raft.data-directory = \"{directory}\"")
+        .WithFallback(RaftPersistence.DefaultConfiguration());
+
+    protected override IReadJournal ReadJournalOf(ActorSystem system) =>
+        system.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier);
+}
+
+/// <summary>Akka.Persistence.Sql on SQLite, which shows that the tests ask for Akka's contract.</summary>
+public sealed class SqlPlugin : Plugin
+{
+    protected override string Name => "sql";
+
+    protected override Config Configure(string directory)
+    {
+        var database = $"""
+            connection-string = "Data Source={directory}/journal.db"
+            provider-name = "SQLite.MS"
+            """;
+        return ConfigurationFactory.ParseString($$"""
+            akka.persistence {
+              journal.sql {
+                {{database}}
+                parallelism = 1
+              }
+              snapshot-store.sql {
+                {{database}}
+              }
+              query.journal.sql {
+                {{database}}
+                write-plugin = akka.persistence.journal.sql
+                refresh-interval = 50ms
+                journal-sequence-retrieval.query-delay = 50ms
+              }
+            }
+            """).WithFallback(SqlPersistence.DefaultConfiguration);
+    }
+
+    protected override IReadJournal ReadJournalOf(ActorSystem system) =>
+        system.ReadJournalFor<SqlReadJournal>(SqlReadJournal.Identifier);
+}

@@ -1,0 +1,16 @@
+namespace RaftAkka.Persistence.Tests.Contract;
+
+[CollectionDefinition(nameof(RaftPlugin))]
+public sealed class RaftPluginTests : ICollectionFixture<RaftPlugin>;
+
+[Collection(nameof(RaftPlugin))]
+public sealed class RaftJournalContract(RaftPlugin plugin) : JournalContract(plugin);
+
+[Collection(nameof(RaftPlugin))]
+public sealed class RaftSnapshotContract(RaftPlugin plugin) : SnapshotContract(plugin);
+
+[Collection(nameof(RaftPlugin))]
+public sealed class RaftSerializationContract(RaftPlugin plugin) : SerializationContract(plugin);
+
+[Collection(nameof(RaftPlugin))]
+public sealed class RaftQueryContract(RaftPlugin plugin) : QueryContract(plugin);
