@@ -9,18 +9,21 @@ namespace RaftAkka.Testing;
 /// </summary>
 internal static class PublishedTool
 {
-    private static readonly Lazy<Task<string>> Published = new(PublishAsync);
+    private static readonly Lazy<Task<string>> Published =
+        new(() => PublishAsync("RaftAkka.Tool", "raftakka", "RAFTAKKA"));
 
     /// <summary>The path of the executable. The first call publishes it, unless the variable <c>RAFTAKKA</c> names one.</summary>
     /// <exception cref="InvalidOperationException"><c>dotnet publish</c> failed; the message has its output.</exception>
     public static Task<string> PathAsync() => Published.Value;
 
-    private static async Task<string> PublishAsync()
+    /// <summary>Publishes a project in <c>src</c> and returns its executable, unless a variable names one.</summary>
+    public static async Task<string> PublishAsync(string source, string executable, string variable)
     {
-        if (Environment.GetEnvironmentVariable("RAFTAKKA") is { Length: > 0 } given) return given;
+        if (Environment.GetEnvironmentVariable(variable) is { Length: > 0 } given) return given;
 
-        var project = typeof(PublishedTool).Assembly
+        var tool = typeof(PublishedTool).Assembly
             .GetCustomAttributes<AssemblyMetadataAttribute>().Single(data => data.Key == "ToolProject").Value!;
+        var project = Path.Combine(Path.GetDirectoryName(tool)!, source);
         var directory = Path.Combine(AppContext.BaseDirectory, "published");
         Console.Error.WriteLine("dotnet publish: the nodes' executable");
         var start = new ProcessStartInfo(
@@ -40,7 +43,7 @@ internal static class PublishedTool
         var said = await publish.StandardOutput.ReadToEndAsync();
         await publish.WaitForExitAsync();
         return publish.ExitCode == 0
-            ? Path.Combine(directory, OperatingSystem.IsWindows() ? "raftakka.exe" : "raftakka")
+            ? Path.Combine(directory, OperatingSystem.IsWindows() ? $"{executable}.exe" : executable)
             : throw new InvalidOperationException($"dotnet publish {project} failed:{Environment.NewLine}{said}");
     }
 

@@ -1,0 +1,69 @@
+using RaftAkka.Persistence.Benchmarks.Load;
+using RaftAkka.Persistence.Benchmarks.Servers;
+using RaftAkka.Testing.Disks;
+
+namespace RaftAkka.Persistence.Benchmarks;
+
+/// <summary>Three servers beside Akka.Persistence.Sql on one PostgreSQL. They take turns at each load.</summary>
+internal static class JournalRun
+{
+    private const int Actors = 1000;
+    private const int RecoveredEach = 100;
+    private const string Recovered = "recovered";
+
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Turn = TimeSpan.FromSeconds(3);
+
+    private static readonly (string Row, Func<Application, Task<double>> Measure)[] Loads =
+    [
+        ("tagged events a second, 1,000 actors", on => on.WriteRateAsync(Actors, "tag", Turn)),
+        ("untagged events a second, 1,000 actors", on => on.WriteRateAsync(Actors, null, Turn)),
+        ("tagged events a second, one actor", on => on.WriteRateAsync(1, "tag", Turn / 2)),
+        ("untagged events a second, one actor", on => on.WriteRateAsync(1, null, Turn / 2)),
+        ("recovered events a second", on => on.RecoveryRateAsync(Recovered, Actors, Actors * RecoveredEach)),
+    ];
+
+    public static async Task RunAsync(int rounds)
+    {
+        using var folder = new TempFolder();
+        using var cluster = new JournalCluster(folder.Path);
+        using var postgres = new Postgres();
+        await cluster.StartAsync();
+        Console.WriteLine(await postgres.StartAsync());
+        await using var raft = Application.OnRaft(cluster.Seeds);
+        await using var sql = Application.OnPostgres(postgres.ConnectionString);
+        var table = new Pairs("RaftAkka", "Akka.Persistence.Sql");
+        Application[] both = [raft, sql];
+
+        foreach (var application in both) await WarmUpAsync(application);
+        for (var round = 0; round < rounds; round++)
+        {
+            foreach (var (row, measure) in Loads)
+            {
+                foreach (var application in both) table.Add(row, application == raft, await measure(application));
+            }
+        }
+
+        // This comes last, because the SQL plugin never stops polling after its first query.
+        foreach (var application in both)
+        {
+            var delays = (await application.TagDelaysAsync(300))[100..];
+            table.Add("ms to a tag reader, median", application == raft, Pairs.Percentile(delays, 50));
+            table.Add("ms to a tag reader, p99", application == raft, Pairs.Percentile(delays, 99));
+        }
+
+        table.Print();
+    }
+
+    private static async Task WarmUpAsync(Application application)
+    {
+        // The events of one actor lie between those of the others, as in an application.
+        await using (var writers = await application.StartAsync(Recovered, Actors))
+        {
+            for (var count = 0; count < RecoveredEach; count++) await writers.AskAsync(new Write(null));
+        }
+
+        await application.WriteRateAsync(100, "tag", WarmUp);
+        await application.RecoveryRateAsync(Recovered, Actors, Actors * RecoveredEach);
+    }
+}

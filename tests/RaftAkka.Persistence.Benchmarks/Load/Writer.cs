@@ -1,0 +1,70 @@
+using System.Diagnostics;
+using Akka.Actor;
+using Akka.Persistence;
+using Akka.Persistence.Journal;
+
+namespace RaftAkka.Persistence.Benchmarks.Load;
+
+/// <summary>Asks a <see cref="Writer"/> for at least one write. The answer is its number of events.</summary>
+/// <param name="Tag">The events' tag; null for none.</param>
+internal sealed record Write(string? Tag)
+{
+    /// <summary>The writer continues until this is cancelled; null for only one write.</summary>
+    public CancellationToken? Until { get; init; }
+
+    public int EventBytes { get; init; } = 256;
+
+    public int EventsPerWrite { get; init; } = 1;
+}
+
+/// <summary>
+/// A persistent actor with one write in flight. An event is the time of its creation, and then random bytes.
+/// Any other message gets the number of events that it has recovered or stored.
+/// </summary>
+internal sealed class Writer(string id) : UntypedPersistentActor
+{
+    private long _events;
+
+    public override string PersistenceId => id;
+
+    public static TimeSpan AgeOf(object stored) => Stopwatch.GetElapsedTime(BitConverter.ToInt64((byte[])stored));
+
+    protected override void OnRecover(object message)
+    {
+        if (message is byte[]) _events++;
+    }
+
+    protected override void OnCommand(object message)
+    {
+        if (message is not Write write)
+        {
+            Sender.Tell(_events);
+            return;
+        }
+
+        var end = _events + write.EventsPerWrite;
+        if (write.EventsPerWrite == 1) Persist(NewEvent(write), OnStored);
+        else PersistAll(Enumerable.Range(0, write.EventsPerWrite).Select(_ => NewEvent(write)), OnStored);
+
+        void OnStored(object stored)
+        {
+            if (++_events < end) return;
+            if (write.Until is { IsCancellationRequested: false }) Self.Forward(write);
+            else Sender.Tell(_events);
+        }
+    }
+
+    protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) =>
+        Sender.Tell(new Status.Failure(cause));
+
+    protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) =>
+        Sender.Tell(new Status.Failure(cause));
+
+    private static object NewEvent(Write write)
+    {
+        var bytes = new byte[write.EventBytes];
+        Random.Shared.NextBytes(bytes);
+        BitConverter.TryWriteBytes(bytes, Stopwatch.GetTimestamp());
+        return write.Tag is null ? bytes : new Tagged(bytes, [write.Tag]);
+    }
+}

@@ -1,0 +1,32 @@
+namespace RaftAkka.Persistence.Benchmarks;
+
+/// <summary>Figures of two systems that take turns, as a table of medians.</summary>
+internal sealed class Pairs(string left, string right)
+{
+    private readonly OrderedDictionary<string, (List<double> Left, List<double> Right)> _rows = [];
+
+    public static double Percentile(IEnumerable<double> values, int percent)
+    {
+        var sorted = values.Order().ToList();
+        return sorted[sorted.Count * percent / 100];
+    }
+
+    public void Add(string row, bool isLeft, double value)
+    {
+        _rows.TryAdd(row, ([], []));
+        (isLeft ? _rows[row].Left : _rows[row].Right).Add(value);
+        Console.Error.WriteLine($"{row}, {(isLeft ? left : right)}: {Text(value)}");
+    }
+
+    public void Print()
+    {
+        Console.WriteLine($"| | {left} | {right} | ratio |\n|---|---:|---:|---:|");
+        foreach (var (row, values) in _rows)
+        {
+            var (one, other) = (Percentile(values.Left, 50), Percentile(values.Right, 50));
+            Console.WriteLine($"| {row} | {Text(one)} | {Text(other)} | {one / other:F2} |");
+        }
+    }
+
+    private static string Text(double value) => value < 100 ? $"{value:F2}" : $"{value:N0}";
+}

@@ -1,0 +1,74 @@
+using RaftAkka.Testing;
+using RaftAkka.Tool.Up;
+
+namespace RaftAkka.Persistence.Benchmarks.Servers;
+
+/// <summary>
+/// Three processes of the published <c>raftakka-journal</c> with default settings, and a fourth that may join.
+/// A directory that has been used before keeps its data and its ports.
+/// </summary>
+internal sealed class JournalCluster : IDisposable
+{
+    private const int Founders = 3;
+
+    private static readonly Lazy<Task<string>> Executable = new(() =>
+        PublishedTool.PublishAsync("RaftAkka.Persistence.Server", "raftakka-journal", "RAFTAKKA_JOURNAL"));
+
+    private readonly string _directory;
+    private readonly string[] _addresses;
+    private readonly Dictionary<int, Child> _servers = [];
+
+    public JournalCluster(string directory)
+    {
+        _directory = Directory.CreateDirectory(directory).FullName;
+        var file = Path.Combine(_directory, "addresses");
+        if (!File.Exists(file))
+            File.WriteAllLines(file, FreePorts.Find(Founders + 1).Select(port => $"127.0.0.1:{port}"));
+        _addresses = File.ReadAllLines(file);
+    }
+
+    public IEnumerable<string> Seeds => _addresses.Take(Founders);
+
+    /// <summary>The most resident memory that a running server has had, in millions of bytes.</summary>
+    public double PeakMegabytes => _servers.Values.Max(server => server.PeakMegabytes);
+
+    /// <summary>The address of server n1, n2, n3 or n4.</summary>
+    public string AddressOf(int server) => _addresses[server - 1];
+
+    public async Task StartAsync()
+    {
+        await Executable.Value;
+        await Task.WhenAll(Enumerable.Range(1, Founders).Select(StartAsync));
+    }
+
+    /// <summary>Starts a server, and waits until it says that it is ready.</summary>
+    public async Task StartAsync(int server)
+    {
+        var file = Path.Combine(_directory, $"n{server}.conf");
+        var members = _addresses.Take(Math.Max(server, Founders))
+            .Select((address, at) => $"{{ id = n{at + 1}, address = \"{address}\" }}");
+        File.WriteAllText(file, $$"""
+            raft {
+              id = n{{server}}
+              join = {{(server > Founders ? "on" : "off")}}
+              members = [{{string.Join(", ", members)}}]
+              data-directory = n{{server}}
+            }
+            """);
+        var (log, ready) = (Path.ChangeExtension(file, "log"), new TaskCompletionSource());
+        var child = _servers[server] = new Child(log, [await Executable.Value, "node", file], line =>
+        {
+            if (line.Contains("ready", StringComparison.Ordinal)) ready.TrySetResult();
+            return false;
+        });
+        if (await Task.WhenAny(ready.Task, child.WaitForExitAsync()).WaitAsync(Within.Deadline) != ready.Task)
+            throw new InvalidOperationException($"n{server} has ended: {File.ReadAllText(log)}");
+    }
+
+    public void Kill(int server)
+    {
+        if (_servers.Remove(server, out var child)) child.Dispose();
+    }
+
+    public void Dispose() => _servers.Keys.ToList().ForEach(Kill);
+}

@@ -1,0 +1,69 @@
+using Npgsql;
+using RaftAkka.Testing;
+using RaftAkka.Tool.Up;
+
+namespace RaftAkka.Persistence.Benchmarks.Servers;
+
+/// <summary>A new instance of Debian's PostgreSQL on loopback. It keeps the default of syncing commits.</summary>
+internal sealed class Postgres : IDisposable
+{
+    private const string Installed = "/usr/lib/postgresql";
+
+    // PostgreSQL refuses to run as root.
+    private static readonly string[] AsUser = Environment.IsPrivilegedProcess
+        ? ["setpriv", "--reuid", "postgres", "--regid", "postgres", "--clear-groups"]
+        : [];
+
+    private readonly string _directory = Directory.CreateTempSubdirectory("raftakka-postgres-").FullName;
+    private readonly int _port = FreePorts.Find(1)[0];
+    private Child? _server;
+
+    public string ConnectionString => $"Host=127.0.0.1;Port={_port};Username=postgres;Max Auto Prepare=50";
+
+    private string Log => Path.Combine(_directory, "log");
+
+    /// <returns>Its version and its settings for syncs.</returns>
+    public async Task<string> StartAsync()
+    {
+        var programs = Directory.Exists(Installed)
+            ? Path.Combine(Directory.GetDirectories(Installed).Max()!, "bin")
+            : throw new InvalidOperationException($"{Installed} is missing: install Debian's package postgresql");
+        var data = Path.Combine(_directory, "data");
+        if (Environment.IsPrivilegedProcess) await RunAsync(["chown", "postgres", _directory]);
+        await RunAsync([.. AsUser, $"{programs}/initdb", "-A", "trust", "-U", "postgres", data]);
+        _server = new Child(
+            Log,
+            [.. AsUser, $"{programs}/postgres", "-D", data, "-h", "127.0.0.1", "-p", $"{_port}", "-k", "", "-N", "200"]);
+        return (await Within.Eventually("PostgreSQL answers", DescribeAsync, text => text is not null))!;
+    }
+
+    public void Dispose()
+    {
+        _server?.Dispose();
+        Directory.Delete(_directory, recursive: true);
+    }
+
+    private async Task RunAsync(string[] command)
+    {
+        using var child = new Child(Log, command);
+        await child.WaitForExitAsync();
+        if (child.ExitCode != 0)
+            throw new InvalidOperationException($"'{string.Join(' ', command)}' failed: {File.ReadAllText(Log)}");
+    }
+
+    private async Task<string?> DescribeAsync()
+    {
+        try
+        {
+            await using var source = NpgsqlDataSource.Create(ConnectionString);
+            await using var command = source.CreateCommand(
+                "select 'PostgreSQL ' || current_setting('server_version') || ', fsync ' || current_setting('fsync')"
+                + " || ', synchronous_commit ' || current_setting('synchronous_commit')");
+            return (string?)await command.ExecuteScalarAsync();
+        }
+        catch (NpgsqlException)
+        {
+            return null;
+        }
+    }
+}
