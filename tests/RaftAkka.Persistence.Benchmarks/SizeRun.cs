@@ -106,7 +106,7 @@ internal static class SizeRun
         using var end = new CancellationTokenSource();
         var (load, clock) = (writers.AskAsync(new Write("tag") { Until = end.Token }), Stopwatch.StartNew());
         await admin.AddAsync(server, cluster.AddressOf(4));
-        await admin.CaughtUpAsync(server, timeout: TimeSpan.FromHours(1));
+        await admin.CaughtUpAsync(server);
         await end.CancelAsync();
 
         var (events, seconds) = (await load, clock.Elapsed.TotalSeconds);

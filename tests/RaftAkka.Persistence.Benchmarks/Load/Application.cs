@@ -104,8 +104,9 @@ internal sealed class Application : IAsyncDisposable
         }
 
         await reading.WaitAsync(AnswerTimeout);
-        delays.Writer.Complete();
-        return await delays.Reader.ReadAllAsync().ToArrayAsync();
+        var all = new double[count];
+        for (var number = 0; number < count; number++) all[number] = await delays.Reader.ReadAsync();
+        return all;
     }
 
     public async ValueTask DisposeAsync() => await System.Terminate();

@@ -62,7 +62,8 @@ internal sealed class History
                 yield return $"the projection of {entity} differs from its {words.Length} words";
         }
 
-        if (_projected.Zip(_projected.Skip(1)).Any(pair => pair.First.Offset.CompareTo(pair.Second.Offset) >= 0))
+        var offsets = _projected.Select(envelope => ((Sequence)envelope.Offset).Value).ToList();
+        if (!offsets.SequenceEqual(offsets.Distinct().Order()))
             yield return "the offsets of the projection do not increase";
     }
 }

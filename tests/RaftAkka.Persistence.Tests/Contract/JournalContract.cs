@@ -36,16 +36,25 @@ public abstract class JournalContract(Plugin plugin)
     }
 
     [Fact]
-    public async Task A_replayed_event_has_its_id_its_writer_and_a_time_but_no_tags()
+    public async Task A_replayed_event_has_its_id_and_a_time_but_no_tags()
     {
         await _calls.WriteAsync(_id, 1, new Tagged("a", [PluginCalls.NewName()]));
 
         var stored = Assert.Single((await _calls.ReplayAsync(_id)).Events);
 
-        Assert.Equal((_id, _calls.Writer, "a"), (stored.PersistenceId, stored.WriterGuid, stored.Payload));
+        Assert.Equal((_id, "a"), (stored.PersistenceId, stored.Payload));
         Assert.False(stored.IsDeleted);
         Assert.True(stored.Sender is null || stored.Sender.Equals(plugin.System.DeadLetters));
         Assert.InRange(stored.Timestamp, DateTime.UtcNow.AddHours(-1).Ticks, DateTime.UtcNow.AddHours(1).Ticks);
+    }
+
+    [SkippableFact]
+    public async Task A_replayed_event_names_its_writer()
+    {
+        plugin.SkipIfIt(Differs.InWriters);
+        await _calls.WriteAsync(_id, 1, "a");
+
+        Assert.Equal(_calls.Writer, Assert.Single((await _calls.ReplayAsync(_id)).Events).WriterGuid);
     }
 
     [Fact]
@@ -97,8 +106,8 @@ public abstract class JournalContract(Plugin plugin)
         Assert.Equal("of 0", $"{await _calls.ReplayAsync(_id)}");
     }
 
-    [SkippableFact]
-    public virtual async Task A_rejected_write_stores_nothing_and_uses_up_its_numbers()
+    [Fact]
+    public async Task A_rejected_write_stores_nothing_and_uses_up_its_numbers()
     {
         var answers = await _calls.TryWriteAsync(
             _calls.Atomic(_id, 1, "a"), _calls.Atomic(_id, 2, "b", new Unserializable()), _calls.Atomic(_id, 4, "d"));
@@ -119,8 +128,8 @@ public abstract class JournalContract(Plugin plugin)
         Assert.Equal("1:a 3:c of 3", $"{await _calls.ReplayAsync(_id)}");
     }
 
-    [SkippableFact]
-    public virtual async Task A_second_writer_of_a_number_fails_and_stores_nothing()
+    [Fact]
+    public async Task A_second_writer_of_a_number_fails_and_stores_nothing()
     {
         var second = new PluginCalls(plugin.System);
         await _calls.WriteAsync(_id, 1, "first");

@@ -65,5 +65,5 @@ public sealed class SplittingAdapter : IEventAdapter
     public object ToJournal(object evt) => new Tagged(evt, [((Sentence)evt).Tag]);
 
     public IEventSequence FromJournal(object evt, string manifest) =>
-        EventSequence.Create([.. ((Sentence)evt).Text.Split(' ').Select(object (word) => $"{manifest}:{word}")]);
+        EventSequence.Create([.. ((Sentence)evt).Text.Replace("MANIFEST", manifest).Split(' ').Cast<object>()]);
 }

@@ -11,6 +11,17 @@ using RaftAkka.Testing;
 
 namespace RaftAkka.Persistence.Tests.Contract;
 
+/// <summary>Where Akka.Persistence.Sql differs from the contract. This project's plugin skips no test.</summary>
+public enum Differs
+{
+    InWriters,
+    InManifestsOfAdapters,
+    InLowerBounds,
+    InIdsOfSnapshots,
+    InAdaptersForQueriesOfAnId,
+    InLongQueriesOfAnId,
+}
+
 /// <summary>
 /// An actor system with one persistence plugin. The tests of a plugin share it and run one at a time, each
 /// with ids and tags of its own.
@@ -77,6 +88,11 @@ public abstract class Plugin : IAsyncLifetime
         _data.Delete(recursive: true);
     }
 
+    /// <summary>Skips a test that this plugin is known to fail.</summary>
+    public virtual void SkipIfIt(Differs difference)
+    {
+    }
+
     protected abstract Config Configure(string directory);
 
     protected abstract IReadJournal ReadJournalOf(ActorSystem system);
@@ -100,10 +116,27 @@ public sealed class SqlPlugin : Plugin
 {
     protected override string Name => "sql";
 
+    public override void SkipIfIt(Differs difference) => Skip.If(true, "Akka.Persistence.Sql " + difference switch
+    {
+        Differs.InWriters => "stores an id of the journal in place of the writer's.",
+        Differs.InManifestsOfAdapters => "gives an event adapter an empty manifest.",
+        Differs.InLowerBounds => "ignores the lower bounds of a snapshot's criteria.",
+        Differs.InIdsOfSnapshots => "lists only the ids that have events.",
+        Differs.InAdaptersForQueriesOfAnId => "applies no event adapter in the query of an id.",
+        Differs.InLongQueriesOfAnId => "also returns later events if a current query of an id has several pages.",
+        _ => throw new ArgumentOutOfRangeException(nameof(difference)),
+    });
+
     protected override Config Configure(string directory)
     {
+        // In this mode a reader does not make a writer wait for SQLite's next attempt.
+        using var setup = new SqliteConnection($"Data Source={directory}/journal.db");
+        setup.Open();
+        using var command = new SqliteCommand("pragma journal_mode = wal", setup);
+        command.ExecuteNonQuery();
+
         var database = $"""
-            connection-string = "Data Source={directory}/journal.db"
+            connection-string = "{setup.ConnectionString}"
             provider-name = "SQLite.MS"
             """;
         return ConfigurationFactory.ParseString($$"""

@@ -46,8 +46,8 @@ public abstract class QueryContract(Plugin plugin)
             envelope.Timestamp, DateTime.UtcNow.AddHours(-1).Ticks, DateTime.UtcNow.AddHours(1).Ticks));
     }
 
-    [SkippableTheory, InlineData(By.Id), InlineData(By.Tag), InlineData(By.Offset)]
-    public virtual async Task An_envelope_has_all_tags_of_its_event(By by)
+    [Theory, InlineData(By.Id), InlineData(By.Tag), InlineData(By.Offset)]
+    public async Task An_envelope_has_all_tags_of_its_event(By by)
     {
         var start = await EndAsync();
         await _calls.WriteAsync(_id, 1, new Tagged("a", [_tag, $"{_tag} too"]));
@@ -60,8 +60,9 @@ public abstract class QueryContract(Plugin plugin)
     [SkippableTheory]
     [InlineData(By.Id, 3), InlineData(By.Tag, 3), InlineData(By.Offset, 3)]
     [InlineData(By.Id, 600), InlineData(By.Tag, 600), InlineData(By.Offset, 600)]
-    public virtual async Task A_current_query_returns_all_earlier_events_and_no_later_one(By by, int count)
+    public async Task A_current_query_returns_all_earlier_events_and_no_later_one(By by, int count)
     {
+        if ((by, count) is (By.Id, > 500)) plugin.SkipIfIt(Differs.InLongQueriesOfAnId);
         var (start, payloads) = (await EndAsync(), Enumerable.Range(1, count).Select(n => $"{n,1000}").ToArray());
         await WriteAsync(1, payloads);
         using var query = Events(by, isLive: false, start);
@@ -154,15 +155,16 @@ public abstract class QueryContract(Plugin plugin)
         Assert.Equal(expected, Text(await query.RestAsync()));
     }
 
-    [Theory, InlineData(By.Id), InlineData(By.Tag), InlineData(By.Offset)]
+    [SkippableTheory, InlineData(By.Id), InlineData(By.Tag), InlineData(By.Offset)]
     public async Task Event_adapters_tag_and_read_the_events_of_a_query(By by)
     {
+        if (by == By.Id) plugin.SkipIfIt(Differs.InAdaptersForQueriesOfAnId);
         var start = await EndAsync();
         await _calls.WriteAsync(_id, 1, new Sentence("one two", _tag));
 
         using var query = Events(by, isLive: false, start);
 
-        Assert.Equal("words:one words:two", Text(await query.RestAsync()));
+        Assert.Equal("one two", Text(await query.RestAsync()));
     }
 
     [Fact]
@@ -196,8 +198,9 @@ public abstract class QueryContract(Plugin plugin)
     }
 
     [SkippableFact]
-    public virtual async Task The_ids_include_those_that_have_only_a_snapshot()
+    public async Task The_ids_include_those_that_have_only_a_snapshot()
     {
+        plugin.SkipIfIt(Differs.InIdsOfSnapshots);
         await _calls.SaveAsync($"{_id}a", 0, "state");
 
         using var query = Run(Own(As<ICurrentPersistenceIdsQuery>().CurrentPersistenceIds()));

@@ -56,11 +56,20 @@ public abstract class SerializationContract(Plugin plugin)
     }
 
     [Fact]
-    public async Task An_event_adapter_gets_its_manifest_back()
+    public async Task An_event_adapter_reads_one_event_as_several()
     {
         await _calls.WriteAsync(_id, 1, new Sentence("one two", PluginCalls.NewName()));
 
-        Assert.Equal("1:words:one 1:words:two of 1", $"{await _calls.ReplayAsync(_id)}");
+        Assert.Equal("1:one 1:two of 1", $"{await _calls.ReplayAsync(_id)}");
+    }
+
+    [SkippableFact]
+    public async Task An_event_adapter_gets_its_manifest_back()
+    {
+        plugin.SkipIfIt(Differs.InManifestsOfAdapters);
+        await _calls.WriteAsync(_id, 1, new Sentence("MANIFEST", PluginCalls.NewName()));
+
+        Assert.Equal("1:words of 1", $"{await _calls.ReplayAsync(_id)}");
     }
 
     // What returns from the journal, and from the snapshot store.

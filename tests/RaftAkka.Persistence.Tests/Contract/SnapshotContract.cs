@@ -36,8 +36,9 @@ public abstract class SnapshotContract(Plugin plugin)
     }
 
     [SkippableFact]
-    public virtual async Task Lower_bounds_limit_loads_and_deletes()
+    public async Task Lower_bounds_limit_loads_and_deletes()
     {
+        plugin.SkipIfIt(Differs.InLowerBounds);
         await SaveFiveAsync();
 
         Assert.Null(await _calls.LoadAsync(_id, new SnapshotSelectionCriteria(All, At(59), minSequenceNr: 16)));
@@ -87,8 +88,8 @@ public abstract class SnapshotContract(Plugin plugin)
         Assert.Equal((saved, "new"), (found!.Metadata, found.Snapshot));
     }
 
-    [SkippableTheory, InlineData(0), InlineData(2)]
-    public virtual async Task The_last_of_concurrent_saves_with_one_number_wins(long number)
+    [Theory, InlineData(0), InlineData(2)]
+    public async Task The_last_of_concurrent_saves_with_one_number_wins(long number)
     {
         await Task.WhenAll(Enumerable.Range(1, 10).Select(save => _calls.SaveAsync(_id, number, $"save {save}")));
 
