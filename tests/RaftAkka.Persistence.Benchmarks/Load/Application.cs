@@ -32,11 +32,11 @@ internal sealed class Application : IAsyncDisposable
 
     public RaftClient Raft => RaftPersistence.Get(System).GetClient();
 
-    public static Application OnRaft(IEnumerable<string> seeds) => new(
+    public static Application OnRaft(IEnumerable<string> seeds, Config? more = null) => new(
         "raft",
         ConfigurationFactory
             .ParseString($"akka.persistence.journal.raft.client.seeds = [\"{string.Join("\", \"", seeds)}\"]")
-            .WithFallback(RaftPersistence.DefaultConfiguration()),
+            .WithFallback(RaftPersistence.DefaultConfiguration()).WithFallback(more ?? Config.Empty),
         system => system.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier));
 
     /// <summary>Akka.Persistence.Sql, tuned: large batches, tags in the same statement, polls every 10 ms.</summary>

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Akka.Configuration;
 using Akka.Persistence.Query;
 using Akka.Streams;
 using RaftAkka.Client;
@@ -27,6 +28,8 @@ internal sealed class ShardingCampaign(ShardingCluster cluster, History history,
         IsolateLeader,
         IsolateFollower,
         CutOneLink,
+        CutClientsFromLeader,
+        CutClientsUntilTheyGiveUp,
     }
 
     public static async Task<int> RunAsync(TimeSpan duration, int seed)
@@ -36,7 +39,10 @@ internal sealed class ShardingCampaign(ShardingCluster cluster, History history,
         using (var cluster = new ShardingCluster(directory.FullName, history))
         {
             await cluster.HealAsync();
-            await using var reader = Application.OnRaft(cluster.Seeds);
+
+            // The nodes have Akka.Remote, whose serializer then writes the words.
+            await using var reader = Application.OnRaft(cluster.Seeds, ConfigurationFactory.FromResource(
+                "Akka.Remote.Configuration.Remote.conf", typeof(Akka.Remote.RemoteSettings).Assembly));
             var projection = reader.System.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier)
                 .EventsByTag(Entity.Tag, Offset.NoOffset()).RunForeach(history.Project, reader.System.Materializer());
             var campaign = new ShardingCampaign(cluster, history, reader.Raft, seed);
@@ -102,6 +108,8 @@ internal sealed class ShardingCampaign(ShardingCluster cluster, History history,
             Fault.IsolateLeaderBriefly => cluster.CutAsync(leader, All.Except([leader]), brief),
             Fault.IsolateLeader => cluster.CutAsync(leader, All.Except([leader]), lasting),
             Fault.IsolateFollower => cluster.CutAsync(follower, All.Except([follower]), lasting),
+            Fault.CutClientsFromLeader => cluster.CutClientsAsync([leader], brief),
+            Fault.CutClientsUntilTheyGiveUp => cluster.CutClientsAsync(All, TimeSpan.FromSeconds(28)),
             _ => cluster.CutAsync(leader, [follower], brief),
         });
     }

@@ -38,13 +38,12 @@ internal sealed class ShardingCluster : IDisposable
         if (_nodes.Remove(node, out var child)) child.Dispose();
     }
 
-    public async Task CutAsync(int node, IEnumerable<int> from, TimeSpan duration)
-    {
-        string[] own = [_akkaPorts[node].Host], others = [.. from.Select(other => _akkaPorts[other].Host)];
-        _network.Cut(own, others);
-        await Task.Delay(duration);
-        _network.Cut(own, others, isCut: false);
-    }
+    /// <summary>Cuts a node's cluster member and its server from those of other nodes.</summary>
+    public Task CutAsync(int node, IEnumerable<int> from, TimeSpan duration) =>
+        CutAsync(_akkaPorts[node].Host, from, duration);
+
+    /// <summary>Cuts the journal's clients from servers. On loopback all clients have the same address.</summary>
+    public Task CutClientsAsync(IEnumerable<int> from, TimeSpan duration) => CutAsync("127.0.0.1", from, duration);
 
     /// <summary>Starts the nodes that do not run, until each sees all as members.</summary>
     public Task HealAsync()
@@ -59,6 +58,14 @@ internal sealed class ShardingCluster : IDisposable
     {
         foreach (var node in All) Kill(node);
         _network.Dispose();
+    }
+
+    private async Task CutAsync(string host, IEnumerable<int> from, TimeSpan duration)
+    {
+        string[] others = [.. from.Select(other => _akkaPorts[other].Host)];
+        _network.Cut([host], others);
+        await Task.Delay(duration);
+        _network.Cut([host], others, isCut: false);
     }
 
     private bool StartMissing()
