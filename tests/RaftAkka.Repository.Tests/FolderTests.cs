@@ -89,7 +89,7 @@ public sealed partial class FolderTests
         ["RaftAkka.TestKit"] = """
             .       : Local Users Runs Faults Worlds Engine
             Local   : Disks
-            Users   : Runs Faults Worlds Checks Chance
+            Users   : Runs Faults Worlds Checks Disks Chance
             Runs    : Faults Worlds Checks Chance
             Faults  : Worlds Checks Disks Engine Chance
             Worlds  : Checks Disks Network Engine Chance

@@ -3,7 +3,6 @@ using RaftAkka.Operations;
 using RaftAkka.Protocol.Engines;
 using RaftAkka.Snapshots;
 using RaftAkka.TestKit.Disks;
-using RaftAkka.Tests.Operations;
 using static RaftAkka.Tests.Snapshots.SnapshotRig;
 
 namespace RaftAkka.Tests.Snapshots;
@@ -102,30 +101,6 @@ public sealed class CheckpointTests : IDisposable
     }
 
     [Theory]
-    [InlineData(5, null)]
-    [InlineData(4, "but the file has 4.")]
-    [InlineData(0, "but the file is missing.")]
-    public void An_inspection_and_a_start_look_for_the_files_of_a_checkpoint(int bytes, string? damage)
-    {
-        using var data = new DataFolder();
-        var folder = Directory.CreateDirectory(Path.Combine(data.Path, StateStorage.Directory, "c"));
-        if (bytes > 0) File.WriteAllBytes(Path.Combine(folder.FullName, "1.sst"), new byte[bytes]);
-        using (var store = new SnapshotStore(() => FileDisk.At(data.Snapshots)))
-        {
-            store.Open(Ann);
-            using var manifest = new CheckpointManifest([new CheckpointFile("c/1.sst", 5)]);
-            Write(store, new SnapshotHead(new EntryId(new Term(3), new LogIndex(50)), default), manifest);
-        }
-
-        var report = data.Inspect();
-        using var started = new SnapshotStore(() => FileDisk.At(data.Snapshots), folder.Parent!.FullName);
-
-        Assert.Equal(damage is null ? 50 : 40, started.Open(Ann)!.Last.Index.Value);
-        Assert.Equal(damage is null, report.IsUsable);
-        if (damage is not null) Assert.Contains(damage, Assert.Single(report.Damages), StringComparison.Ordinal);
-    }
-
-    [Theory]
     [InlineData("", "in memory")]
     [InlineData("526166744B65797302000000", "version 2")]
     [InlineData("526166744B657973010000000100000000000000" + "02" + "0100000000000000" + "01", "ascending")]
@@ -158,7 +133,7 @@ public sealed class CheckpointTests : IDisposable
         _engine.Dispose();
     }
 
-    private static StoredSnapshot Write(SnapshotStore store, SnapshotHead head, CheckpointManifest manifest)
+    internal static StoredSnapshot Write(SnapshotStore store, SnapshotHead head, CheckpointManifest manifest)
     {
         using var file = store.Begin(head with { CheckpointBytes = manifest.Bytes });
         file.Begin(SnapshotSection.Sessions).Write(SessionsOf(head.Last.Index.Value));

@@ -33,7 +33,7 @@ internal sealed class SnapshotKeeper(
     /// <summary>Whether the state that the snapshots have is right.</summary>
     public OwnReplica Replica => replica;
 
-    public CheckpointRetention Retention { get; } = new();
+    public CheckpointRetention Retention => _policy.Retention;
 
     // Why the machine has no state that a snapshot should have.
     private string? Obstacle =>

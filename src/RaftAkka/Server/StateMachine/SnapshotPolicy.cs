@@ -25,6 +25,8 @@ internal sealed class SnapshotPolicy(RaftNodeSettings settings)
     /// <summary>Whether a snapshot is in progress. Only one at a time.</summary>
     public bool IsTaking { get; private set; }
 
+    public CheckpointRetention Retention { get; } = new();
+
     /// <summary>Why the last snapshot failed; null if it did not.</summary>
     public string? Failure { get; set; }
 
