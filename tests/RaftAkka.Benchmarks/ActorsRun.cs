@@ -27,7 +27,7 @@ internal sealed class ActorsRun(ActorSystem system, int inFlight)
             """);
         for (var warmUp = 0; warmUp < 7; warmUp++) await new ActorsRun(system, 100).RoundAsync();
 
-        Console.WriteLine("| in flight | tasks/s | Tell, 1 sender | Tell, 10 senders | Ask | Ask, bare PipeTo |");
+        Console.WriteLine("| in flight | tasks/s | Tell, 1 sender | Tell, 10 senders | Ask | bare Ask |");
         Console.WriteLine("|---|---|---|---|---|---|");
         foreach (var inFlight in (int[])[100, 1000])
         {

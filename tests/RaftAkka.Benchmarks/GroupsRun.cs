@@ -25,7 +25,7 @@ internal static class GroupsRun
     {
         using var folder = new TempFolder();
         string[] addresses = [.. FreePorts.Find(3).Select(port => $"127.0.0.1:{port}")];
-        var clock = Stopwatch.StartNew();
+        var (program, clock) = (typeof(GroupsRun).Assembly.Location, Stopwatch.StartNew());
         List<Process> nodes = [.. Enumerable.Range(1, 3).Select(Start)];
         try
         {
@@ -55,7 +55,7 @@ internal static class GroupsRun
 
         Process Start(int node) => Process.Start(new ProcessStartInfo(
             "dotnet",
-            [typeof(GroupsRun).Assembly.Location, NodeCommand, $"n{node}", folder.Path, $"{groups}", .. addresses])
+            [program, NodeCommand, $"n{node}", folder.Path, $"{groups}", .. addresses])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
@@ -73,7 +73,8 @@ internal static class GroupsRun
         {
             akka.AddHocon("akka.loglevel = ERROR", HoconAddMode.Prepend);
             akka.AddHocon(ReferenceConfig.Default, HoconAddMode.Append);
-            foreach (var group in groups) Add(akka, group, server, Path.Combine(folder, server, group), addresses);
+            foreach (var group in groups)
+                Add(akka, group, server, Path.Combine(folder, server, group), addresses);
         });
         using var host = builder.Build();
         await host.StartAsync();
@@ -86,8 +87,8 @@ internal static class GroupsRun
     }
 
     private static void Add(
-        AkkaConfigurationBuilder akka, string group, string server, string directory, string[] addresses) => akka
-        .WithRaftInSharedSystem(options =>
+        AkkaConfigurationBuilder akka, string group, string server, string directory, string[] addresses) =>
+        akka.WithRaftInSharedSystem(options =>
         {
             (options.Cluster, options.Group, options.Server) = ("groups", group, server);
             foreach (var (at, address) in addresses.Index()) options.Members[$"n{at + 1}"] = address;

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using RaftAkka.Machine;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Engines;
 
@@ -12,6 +13,7 @@ internal sealed class CheckedMachine(
     private ulong _digest;
     private LogIndex _last;
     private bool _isOpening;
+    private bool _hasDiskFailed;
 
     /// <summary>Whether the ticks of an <see cref="ITimedMachine"/> are counted and compared like commands.</summary>
     public bool CountsTicks { get; init; }
@@ -19,6 +21,8 @@ internal sealed class CheckedMachine(
     public override ReadOnlyMemory<byte> Apply(in CommittedCommand command)
     {
         var result = base.Apply(command);
+        if (_hasDiskFailed) return result;   // The server stops. No client may get this result.
+
         _digest = MachineChecks.Digest(_digest, command, result.Span);
         checks.OnApplied(server, ++_applied, _last, command, result, _digest);
         _last = command.Index;
@@ -51,7 +55,7 @@ internal sealed class CheckedMachine(
 
     public override void Open(IStateWriter state)
     {
-        base.Open(state);
+        base.Open(new GuardedState(state, _ => _hasDiskFailed = true));
         _isOpening = true;
     }
 
@@ -60,6 +64,8 @@ internal sealed class CheckedMachine(
     public override void EndBatch(EntryId last)
     {
         base.EndBatch(last);
+        if (_hasDiskFailed) return;
+
         if (_isOpening) ContinueFrom(checks.Records.GetValueOrDefault(last.Index));
         else checks.Records[last.Index] = (_applied, _digest, _last);
         _isOpening = false;

@@ -17,7 +17,7 @@ internal sealed class SimulatedEngine(IDisk disk) : IStorageEngine
     private const string Prefix = "checkpoint-";
     private const string Unfinished = "unfinished-checkpoint";
     private const string Memtable = "memtable";
-    private const int WritesPerFlush = 64;
+    private const int WritesPerFlush = 63;
 
     private int _openViews;
 
@@ -26,7 +26,7 @@ internal sealed class SimulatedEngine(IDisk disk) : IStorageEngine
     public IReadOnlyList<LogIndex> ListCheckpoints() => OnDisk<IReadOnlyList<LogIndex>>(() =>
     [
         .. disk.List().Where(name => name.StartsWith(Prefix, StringComparison.Ordinal))
-            .Select(name => new LogIndex(long.Parse(name.AsSpan(Prefix.Length), CultureInfo.InvariantCulture))),
+            .Select(name => new LogIndex(long.Parse(name[Prefix.Length..], CultureInfo.InvariantCulture))),
     ]);
 
     public IWorkingCopy Open(LogIndex checkpoint) => Load(checkpoint);

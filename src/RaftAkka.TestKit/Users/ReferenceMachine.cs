@@ -4,7 +4,7 @@ using RaftAkka.TestKit.Disks;
 
 namespace RaftAkka.TestKit.Users;
 
-/// <summary>Runs a machine on disk without a server, with the shortest batches: one for each command.</summary>
+/// <summary>Runs a machine on disk without a server, with one batch for each command.</summary>
 internal sealed class ReferenceMachine : MachineDecorator
 {
     private EntryId _last;

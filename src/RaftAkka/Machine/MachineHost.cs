@@ -17,6 +17,7 @@ internal sealed class MachineHost : UntypedActor
 {
     private readonly MachineGate _gate;
     private readonly StateOnDisk? _disk;
+    private readonly SnapshotStore _store;
     private readonly EntryApplier _applier;
     private readonly QueryRunner _queries;
     private readonly ViewReads _views;
@@ -29,7 +30,8 @@ internal sealed class MachineHost : UntypedActor
     public MachineHost(Func<MachineFeatures> create, MachineSnapshots snapshots, IMachineExecutor executor)
     {
         var features = Create(create);
-        _disk = features.Disk is { } disk ? new StateOnDisk(disk, features.Digest, snapshots.Store.State) : null;
+        _store = snapshots.Store;
+        _disk = features.Disk is { } disk ? new StateOnDisk(disk, features.Digest, _store.State) : null;
         var answers = new QueryAnswers(Self, snapshots.Server, NewFailureLog(), _disk);
         _gate = new MachineGate(Self, executor, executor.SharesThreads(Context.Dispatcher));
         _applier = new EntryApplier(features, Self, _disk);
@@ -86,7 +88,7 @@ internal sealed class MachineHost : UntypedActor
     private void Handle(object message, IActorRef from)
     {
         // These come after the recovery, which restores a snapshot first if there is one.
-        if (message is ApplyEntries or AnswerQueries or CaptureDigest) _disk?.EnsureOpen();
+        if (message is ApplyEntries or AnswerQueries or CaptureDigest) EnsureOpen();
 
         switch (message)
         {
@@ -109,6 +111,15 @@ internal sealed class MachineHost : UntypedActor
             case SuspendMachine: OnSuspendMachine(from); break;
             default: Unhandled(message); break;
         }
+    }
+
+    private void EnsureOpen()
+    {
+        if (_disk is null && _store.IsOnDisk) throw StateErrors.WrongMachine(_store.Server);
+        if (_disk is not { IsOpen: false }) return;
+
+        _store.MarkOnDisk();
+        _disk.OpenEmpty();
     }
 
     private void OnApplyEntries(ApplyEntries apply, IActorRef server)

@@ -29,7 +29,8 @@ internal readonly record struct OpenRead(QueuedRead Read, ReadQuota Quota)
 /// Turns the machine's answers and exceptions into results, and sends them. A query that throws has changed
 /// nothing, so only this query fails. Thread-safe.
 /// </summary>
-internal sealed class QueryAnswers(IActorRef host, ServerId server, MachineFailureLog failures, StateOnDisk? disk = null)
+internal sealed class QueryAnswers(
+    IActorRef host, ServerId server, MachineFailureLog failures, StateOnDisk? disk = null)
 {
     /// <summary>After answers of this size, the host's other messages run first.</summary>
     public const int BytesPerTurnMax = 1024 * 1024;

@@ -11,8 +11,8 @@ namespace RaftAkka.Machine;
 /// disk, so a <see cref="SnapshotRestorer"/> does it on its own thread, behind the closed gate.
 /// </summary>
 internal sealed class SnapshotLoader(
-    IStateMachine machine, EntryApplier applier, MachineSnapshots snapshots, MachineGate gate, IActorContext host,
-    StateOnDisk? disk)
+    IStateMachine machine, EntryApplier applier, MachineSnapshots snapshots, MachineGate gate,
+    IActorContext host, StateOnDisk? disk)
 {
     private (StoredSnapshot Snapshot, IActorRef Server)? _restoring;
 

@@ -8,7 +8,8 @@ namespace RaftAkka.Machine;
 
 /// <summary>
 /// Takes snapshots: the state is captured between two commands, and another actor writes it while commands
-/// continue. For a machine on disk, that actor flushes the state first, and commands wait only for the checkpoint.
+/// continue. For a machine on disk, that actor flushes the state first, and commands wait only for the
+/// checkpoint.
 /// </summary>
 internal sealed class SnapshotTaker(
     IStateMachine machine, EntryApplier applier, MachineSnapshots snapshots, MachineFailureLog failures,
@@ -50,7 +51,7 @@ internal sealed class SnapshotTaker(
     {
         if (applier.IsSuspended || flushed.Copy != disk!.Copy)
         {
-            OnEnded(new SnapshotNotWritten("the state was suspended or replaced meanwhile; try again", WasTried: false));
+            OnEnded(new SnapshotNotWritten("the state was suspended or replaced; try again", WasTried: false));
             return;
         }
 

@@ -7,13 +7,12 @@ namespace RaftAkka.Machine;
 
 /// <summary>Connects a machine on disk to its state, and remembers a failure of the disk.</summary>
 /// <param name="machine">The state machine.</param>
-/// <param name="ownDigest">The machine's own digest, which spares a pass over the state; null if none.</param>
+/// <param name="ownDigest">The machine's own digest, which spares a pass over the state.</param>
 /// <param name="storage">The server's engine.</param>
 internal sealed class StateOnDisk(IDiskStateMachine machine, IStateDigest? ownDigest, StateStorage storage)
     : IStateDigest
 {
     private volatile StorageException? _failure;
-    private bool _isOpen;
     private LogIndex _loaded;
 
     public IDiskStateMachine Machine => machine;
@@ -21,18 +20,19 @@ internal sealed class StateOnDisk(IDiskStateMachine machine, IStateDigest? ownDi
     /// <inheritdoc cref="StateStorage.InUse"/>
     public Lock InUse => storage.InUse;
 
-    public IWorkingCopy Copy => storage.Copy ?? throw new OperationCanceledException("the server has stopped");
+    public bool IsOpen { get; private set; }
 
-    /// <summary>Whether the next start would import the state again, because it has no checkpoint yet.</summary>
+    public IWorkingCopy Copy =>
+        storage.Copy ?? throw new OperationCanceledException("the server has stopped");
+
+    /// <summary>Whether the state has no checkpoint yet, so that a start would import it again.</summary>
     public bool IsImported { get; private set; }
 
     public string? DigestFormat => ownDigest?.DigestFormat ?? $"sorted keys {StatePairs.Version}";
 
-    /// <summary>Starts with an empty state, unless a snapshot has provided one.</summary>
-    public void EnsureOpen()
+    /// <summary>Starts without a snapshot.</summary>
+    public void OpenEmpty()
     {
-        if (_isOpen) return;
-
         using var none = new NoPairs();
         Use(storage.Engine.Import(none), EntryId.Zero);
     }
@@ -40,7 +40,7 @@ internal sealed class StateOnDisk(IDiskStateMachine machine, IStateDigest? ownDi
     /// <summary>Continues from a snapshot: opens its checkpoint, or imports its keys.</summary>
     /// <param name="head">The snapshot's head.</param>
     /// <param name="state">The machine's section of the snapshot.</param>
-    /// <param name="deleteOlder">Starts to delete the earlier snapshots, whose space an import may need.</param>
+    /// <param name="deleteOlder">Starts to delete the earlier snapshots, to make room for an import.</param>
     public void Load(SnapshotHead head, Stream state, Action deleteOlder)
     {
         (_loaded, IsImported) = (head.Last.Index, head.CheckpointBytes is null);
@@ -78,7 +78,7 @@ internal sealed class StateOnDisk(IDiskStateMachine machine, IStateDigest? ownDi
     private void Use(IWorkingCopy copy, EntryId last)
     {
         storage.Replace(copy);
-        _isOpen = true;
+        IsOpen = true;
         machine.Open(new GuardedState(copy, Remember));
         EndBatch(last);
     }

@@ -10,7 +10,8 @@ namespace RaftAkka.Machine;
 /// so waiting queries keep no old state in memory.
 /// </summary>
 internal sealed class ViewReads(
-    MachineFeatures features, IActorRef host, IMachineExecutor executor, QueryAnswers answers, StateOnDisk? disk)
+    MachineFeatures features, IActorRef host, IMachineExecutor executor, QueryAnswers answers,
+    StateOnDisk? disk)
 {
     private readonly Queue<(OpenRead Open, IReadOnlyList<Command> Queries)> _waiting = new();
     private int _running;

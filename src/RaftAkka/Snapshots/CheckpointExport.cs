@@ -59,7 +59,8 @@ internal sealed class CheckpointExport(
         {
             var from = Math.Max(at, offset);
             var to = Math.Min(at + block.Length, offset + buffer.Length);
-            if (from < to) block.AsSpan((int)(from - at), (int)(to - from)).CopyTo(buffer[(int)(from - offset)..]);
+            if (from < to)
+                block.AsSpan((int)(from - at), (int)(to - from)).CopyTo(buffer[(int)(from - offset)..]);
             at += block.Length;
         }
     }
@@ -95,7 +96,8 @@ internal sealed class CheckpointExport(
         using var file = reopen();
         using var sessions = file.Open(SnapshotSection.Sessions);
         var head = file.Head with { CheckpointBytes = null };
-        var encoder = new SnapshotEncoder(new SnapshotFileHeader(identity.Cluster, identity.Group, head), Add);
+        var header = new SnapshotFileHeader(identity.Cluster, identity.Group, head);
+        var encoder = new SnapshotEncoder(header, Add);
         using (var section = encoder.Begin(SnapshotSection.Sessions)) sessions.CopyTo(section);
 
         using var state = storage.Engine.Read(head.Last.Index);

@@ -9,7 +9,8 @@ internal sealed class SnapshotEncoder
 {
     private readonly Action<ReadOnlySpan<byte>> _append;
     private readonly SnapshotHead _head;
-    private readonly byte[] _block = new byte[SnapshotBlockHeader.Bytes + SnapshotBlockHeader.ContentBytesMax];
+    private readonly byte[] _block =
+        new byte[SnapshotBlockHeader.Bytes + SnapshotBlockHeader.ContentBytesMax];
     private readonly long[] _sectionBytes = new long[4];
     private SnapshotSection _section = SnapshotSection.Sessions;
     private int _filled;

@@ -16,6 +16,8 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     /// <summary>The maximum size of a snapshot, 128 TiB, which fits into a file name.</summary>
     public const long BytesMax = 1L << 47;
 
+    private const string OnDiskMarker = "state-on-disk";
+
     private readonly List<string> _findings = [];
     private readonly HashSet<EntryId> _unreadable = [];
     // The open snapshots. Also the lock that keeps a snapshot from being deleted while it is opened.
@@ -27,6 +29,9 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
 
     /// <summary>The checkpoints of a machine on disk. The store closes them.</summary>
     public StateStorage State { get; set; } = new(() => null);
+
+    /// <summary>Whether a machine on disk has used this directory: see <see cref="MarkOnDisk"/>.</summary>
+    public bool IsOnDisk { get; private set; }
 
     /// <summary>The problems that <see cref="Open"/> found: damaged snapshots.</summary>
     public IReadOnlyList<string> Findings => _findings;
@@ -192,6 +197,19 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
         return old;
     }
 
+    /// <summary>
+    /// Keeps machines in memory from this directory. Before the first checkpoint, one would apply the log in its own
+    /// way, and then drop it.
+    /// </summary>
+    public void MarkOnDisk()
+    {
+        if (IsOnDisk) return;
+
+        Disk.Create(OnDiskMarker).Dispose();
+        Disk.SyncDirectory();
+        IsOnDisk = true;
+    }
+
     /// <summary>Prunes all snapshots before one.</summary>
     public void DeleteOlder(EntryId than) =>
         Prune(Math.Max(1, Finished(Disk.List()).Count(last => last.Index >= than.Index)), inUse: [than]);
@@ -217,6 +235,7 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
         var names = Disk.List();
         foreach (var name in names.Where(SnapshotFileNames.IsUnfinished)) Disk.Delete(name);
         OutvotedAt = OutvotedMarker.Find(names);
+        IsOnDisk = names.Contains(OnDiskMarker);
         var newest = FindNewest(names);
         DeleteReceived(names, through: newest?.Last.Index ?? LogIndex.Zero);
 

@@ -14,9 +14,15 @@ internal static class StateErrors
         + (cause.IsDiskFull
             ? "Free space on its disk, then start the node again."
             : "Check the disk and the kernel's log, then start the node again. If the error remains, remove "
-                + "this server from the cluster and add it again under a new server id, or restore a backup if it "
-                + "is the only one."),
+                + "this server from the cluster and add it again under a new server id, or restore a backup "
+                + "if it is the only one."),
         cause.IsDiskFull ? DiskFailure.NoSpace : DiskFailure.Broken, cause);
+
+    public static UnusableLogException WrongMachine(ServerId server) => new(
+        $"raft {server}: the data directory belongs to a state machine on disk, such as a journal, and this "
+        + "program runs one in memory.\nThe node stops, and has applied nothing. Start the program that "
+        + "wrote the data, or correct the data directory.",
+        isForeign: true);
 
     public static InvalidDataException NoEngine() =>
         new("it was written by a state machine on disk, and this server runs one in memory");

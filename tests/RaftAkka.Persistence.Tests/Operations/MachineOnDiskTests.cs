@@ -111,7 +111,8 @@ public sealed class MachineOnDiskTests : IAsyncLifetime, IDisposable
         builder.Services.AddRaft(raft =>
         {
             (raft.Cluster, raft.Server, raft.DataDirectory) = (cluster, $"n{server}", _folder[directory]);
-            for (var member = 1; member <= server; member++) raft.Members[$"n{member}"] = _addresses[member - 1];
+            for (var member = 1; member <= server; member++)
+                raft.Members[$"n{member}"] = _addresses[member - 1];
             raft.StateMachine = () => new Shelf();
             raft.Tune = settings => settings with { Joins = server > 1, SnapshotKeepEntries = 0 };
         });
@@ -144,6 +145,7 @@ public sealed class MachineOnDiskTests : IAsyncLifetime, IDisposable
             return number;
         }
 
-        public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query, IStateReader view) => view.Find(query.Span);
+        public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query, IStateReader view) =>
+            view.Find(query.Span);
     }
 }

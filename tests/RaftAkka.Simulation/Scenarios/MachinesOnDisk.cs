@@ -1,8 +1,8 @@
 using RaftAkka.Client;
+using RaftAkka.KeyValue;
 using RaftAkka.Log;
 using RaftAkka.Simulation.Workloads;
 using RaftAkka.Snapshots;
-using RaftAkka.TestKit.Checks;
 using RaftAkka.TestKit.Disks;
 using RaftAkka.TestKit.Users;
 using RaftAkka.TestKit.Worlds;
@@ -17,6 +17,7 @@ public sealed class MachinesOnDisk
     private readonly Story _story;
     private readonly SimulatedClient _client;
     private long _lines;
+    private bool _runsStore;
 
     public MachinesOnDisk()
     {
@@ -35,7 +36,7 @@ public sealed class MachinesOnDisk
         Assert.All(_story.World.Servers, server =>
         {
             var files = server.SnapshotDisk.Files;
-            Assert.Equal(2, files.Keys.Count(name => name.StartsWith("checkpoint-", StringComparison.Ordinal)));
+            Assert.Equal(2, files.Keys.Count(name => name is ['c', ..]));   // The checkpoints.
             Assert.Equal(2, files.Keys.Count(SnapshotFileNames.IsAny));
             Assert.InRange(LargestSnapshotOf(server), 1, LineBytes);
         });
@@ -79,7 +80,7 @@ public sealed class MachinesOnDisk
         Assert.Equal(1, _story.World.Protocol.Installations);
 
         Appends(1);
-        _story.RunUntil(() => LargestSnapshotOf(away) < LineBytes, "a checkpoint replaces the imported snapshot");
+        _story.RunUntil(() => LargestSnapshotOf(away) < LineBytes, "a checkpoint replaces the import");
     }
 
     [Fact]
@@ -107,11 +108,27 @@ public sealed class MachinesOnDisk
         Appends(100);
 
         var failure = Assert.IsType<DiskException>(full.Failure);
+        Assert.True(_ledgers[full.Id].HasCaught);
         Assert.Equal(DiskFailure.NoSpace, failure.Failure);
         Assert.Contains("Free space on its disk", failure.Message, StringComparison.Ordinal);
         full.SnapshotDisk.Faults.Heal();
         full.Start();
         AllHaveEveryLine();
+    }
+
+    [Fact]
+    public void A_machine_in_memory_refuses_the_directory_before_its_first_checkpoint()
+    {
+        Appends(3);
+        var wrong = _story.Followers[0];
+        wrong.Kill("for another program");
+        (_runsStore, wrong.IsDamaged) = (true, true);
+
+        wrong.Start();
+
+        _story.RunUntil(() => wrong.Failure is not null, "it refuses");
+        Assert.Contains("a state machine on disk", wrong.Failure!.Message, StringComparison.Ordinal);
+        Assert.Equal(0, wrong.Applied);
     }
 
     [Fact]
@@ -149,10 +166,12 @@ public sealed class MachinesOnDisk
     private static byte[] Line() => [DiskLedger.Append, 1, .. new byte[LineBytes]];
 
     private static long LargestSnapshotOf(SimulatedServer server) =>
-        server.SnapshotDisk.Files.Where(file => SnapshotFileNames.IsAny(file.Key)).Max(file => file.Value.Length);
+        server.SnapshotDisk.Files.Where(file => SnapshotFileNames.IsAny(file.Key))
+            .Max(file => file.Value.Length);
 
-    private MachineDecorator Create(World world, ServerId server) => new ObservedMachine(
-        _ledgers[server] = new DiskLedger { CatchesFailures = true }, server, new StatePromises(), world.Violations);
+    private ObservedMachine Create(World world, ServerId server) => new(
+        _runsStore ? new KeyValueMachine() : _ledgers[server] = new DiskLedger { CatchesFailures = true },
+        server, new StatePromises(), world.Violations);
 
     private void Appends(int count)
     {
@@ -173,6 +192,7 @@ public sealed class MachinesOnDisk
         _story.RunUntil(() => _ledgers.Values.All(ledger => ledger.Count == _lines), "all have every line");
         Assert.Single(_story.World.Servers.Select(server => server.Digest).Distinct());
         Calls([DiskLedger.ReadBook, 1], ClientCallKind.Query);
-        _story.RunUntil(() => _story.World.Servers.All(server => server.Engine!.OpenViews == 0), "no view is open");
+        _story.RunUntil(
+            () => _story.World.Servers.All(server => server.Engine!.OpenViews == 0), "no view is open");
     }
 }

@@ -24,8 +24,10 @@ internal sealed class DiskLedger : IDiskStateMachine
     /// <summary>How often the machine got a state.</summary>
     public int Openings { get; private set; }
 
-    /// <summary>Whether a request turns a failure of the disk into a result, as careless code would.</summary>
+    /// <summary>Whether a failure of the disk becomes a result, as in careless code.</summary>
     public bool CatchesFailures { get; init; }
+
+    public bool HasCaught { get; private set; }
 
     private IStateWriter State => _state ?? throw new InvalidOperationException("the machine is not open");
 
@@ -66,6 +68,7 @@ internal sealed class DiskLedger : IDiskStateMachine
         }
         catch (StorageException) when (CatchesFailures)
         {
+            HasCaught = true;
             return BitConverter.GetBytes(-1L);
         }
     }
@@ -95,7 +98,8 @@ internal sealed class DiskLedger : IDiskStateMachine
     {
         using var lines = view.Scan([book], [(byte)(book + 1)], descending: true);
         List<byte> answer = [];
-        for (var count = 0; count < 3 && lines.MoveNext(); count++) answer.AddRange([.. lines.Key, .. lines.Value]);
+        for (var count = 0; count < 3 && lines.MoveNext(); count++)
+            answer.AddRange([.. lines.Key, .. lines.Value]);
         return answer.ToArray();
     }
 

@@ -29,6 +29,7 @@ public sealed class CheckpointFilesTests
 
         Assert.Equal(damage is null ? 50 : 40, started.Open(SnapshotRig.Ann)!.Last.Index.Value);
         Assert.Equal(damage is null, report.IsUsable);
-        if (damage is not null) Assert.Contains(damage, Assert.Single(report.Damages), StringComparison.Ordinal);
+        if (damage is not null)
+            Assert.Contains(damage, Assert.Single(report.Damages), StringComparison.Ordinal);
     }
 }

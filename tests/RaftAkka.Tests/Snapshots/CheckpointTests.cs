@@ -24,7 +24,8 @@ public sealed class CheckpointTests : IDisposable
     [Fact]
     public void An_export_has_the_bytes_of_a_full_snapshot_at_any_offset_and_writes_nothing()
     {
-        for (var key = 0; key < 100; key++) _copy.Put([1, (byte)key], Pattern(key == 50 ? 3_000_000 : key * 1500, key));
+        for (var key = 0; key < 100; key++)
+            _copy.Put([1, (byte)key], Pattern(key == 50 ? 3_000_000 : key * 1500, key));
         var checkpoint = Checkpoint(7);
         using var pairs = new MemoryStream();
         StatePairs.WriteAll(_copy, pairs);
@@ -37,7 +38,8 @@ public sealed class CheckpointTests : IDisposable
 
         Assert.Null(export.Measure());
         var measured = export.Measure()!;
-        Assert.Equal((full.Bytes, full.Checksum, false), (measured.Bytes, measured.Checksum, measured.IsCheckpoint));
+        Assert.Equal((full.Bytes, full.Checksum), (measured.Bytes, measured.Checksum));
+        Assert.False(measured.IsCheckpoint);
         var (random, chunk) = (new Random(1), new byte[60_000]);
         int[] offsets = [0, bytes.Length - chunk.Length, bytes.Length - 1_000_000, 1];
         foreach (var offset in offsets.Concat(Enumerable.Range(0, 20).Select(_ => random.Next(offsets[1]))))

@@ -4,8 +4,8 @@ using RaftAkka.Protocol;
 namespace RaftAkka.Tests
 {
     /// <summary>
-    /// The client asks to connect again after 20 ms, as it did in the release. <c>PlayingTheServerTests</c> ignores
-    /// the repetitions only after it has got the first question, which is too late on a busy machine.
+    /// The client asks to connect again after 20 ms, as it did in the release. One of its tests ignores the
+    /// repetitions only after it has got the first question, which is too late on a busy machine.
     /// </summary>
     public abstract class AskedOnce : TestKit
     {
@@ -17,6 +17,6 @@ namespace RaftAkka.Tests
 
 namespace RaftAkka.Tests.Examples
 {
-    /// <summary>Takes the place of Akka's class in the release's examples, whose sources stay unchanged.</summary>
+    /// <summary>Replaces Akka's class in the release's examples, whose sources stay unchanged.</summary>
     public abstract class TestKit : AskedOnce;
 }

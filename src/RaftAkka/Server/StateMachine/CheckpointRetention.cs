@@ -27,8 +27,8 @@ internal sealed class CheckpointRetention
         long checkpointBytes)
     {
         // The receiver needs the log of the whole transfer, and then time to catch up with it.
-        if (more.IsSending)
-            _transferBytes = Math.Max(_transferBytes, 2 * policy.BytesAfter(LogIndex.Max(current, needed.Min())));
+        var behind = more.IsSending ? policy.BytesAfter(LogIndex.Max(current, needed.Min())) : 0;
+        _transferBytes = Math.Max(_transferBytes, 2 * behind);
 
         var silent = (more.Matches ?? [])
             .Where(match => policy.BytesAfter(match) <= checkpointBytes / SilentShare);
