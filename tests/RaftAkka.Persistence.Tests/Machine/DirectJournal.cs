@@ -1,0 +1,176 @@
+using RaftAkka.Client;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Storage;
+using RaftAkka.Persistence.Wire;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Engines;
+using RaftAkka.TestKit.Disks;
+
+namespace RaftAkka.Persistence.Tests.Machine;
+
+/// <summary>A machine that answers a client's calls at once, without a server.</summary>
+internal sealed class DirectJournal : IRaftClient, IDisposable
+{
+    private readonly SimulatedEngine _engine = new(new MemoryDisk());
+    private readonly IWorkingCopy _state;
+    private readonly List<Func<bool>> _polls = [];
+
+    public DirectJournal()
+    {
+        _state = _engine.Import(new NoPairs());
+        Machine.Open(_state);
+        Client = new JournalClient(this, 4096);
+    }
+
+    public JournalMachine Machine { get; } = new();
+
+    public JournalClient Client { get; }
+
+    public DateTimeOffset Now { get; set; } = DateTimeOffset.UnixEpoch;
+
+    /// <summary>Runs before each query.</summary>
+    public Action? BeforeQuery { get; set; }
+
+    public int Queries { get; private set; }
+
+    public int WaitingPolls
+    {
+        get
+        {
+            lock (_polls) return _polls.Count;
+        }
+    }
+
+    public static byte[] Name(string text) => System.Text.Encoding.UTF8.GetBytes(text);
+
+    // Akka.Persistence.Sql brings a second ToListAsync.
+    public static async Task<List<T>> ListAsync<T>(IAsyncEnumerable<T> items)
+    {
+        var all = new List<T>();
+        await foreach (var item in items) all.Add(item);
+        return all;
+    }
+
+    public static byte[] WriteOf(string id, long known, params (long SequenceNr, int Bytes, string[] Tags)[] events)
+    {
+        using var data = new Packer();
+        using var tags = new Packer();
+        foreach (var next in events)
+        {
+            tags.Clear();
+            foreach (var tag in next.Tags) tags.Text(tag);
+            EventFields.Write(data, next.SequenceNr, tags.Written, new byte[next.Bytes]);
+        }
+
+        return new JournalCall(CallKind.Write, Name(id)) { From = known, Data = data.Written }.Encode();
+    }
+
+    public Result Apply(byte[] command, bool endsBatch = true)
+    {
+        lock (_polls)
+        {
+            Assert.Null(Machine.Validate(command));
+            var result = Machine.Apply(new CommittedCommand(default, default, default, command) { Time = Now });
+            if (endsBatch) EndBatch();
+            return Result.Decode(result.Span);
+        }
+    }
+
+    /// <summary>What a restart or a snapshot from the leader does to the machine.</summary>
+    public void Reopen(params byte[][] missed)
+    {
+        lock (_polls)
+        {
+            Machine.EndBatch(default);
+            var leader = new JournalMachine();
+            leader.Open(_state);
+            foreach (var command in missed)
+                leader.Apply(new CommittedCommand(default, default, default, command) { Time = Now });
+            leader.EndBatch(default);
+            Machine.Open(_state);
+            EndBatch();
+        }
+    }
+
+    public List<string> Dump()
+    {
+        Machine.EndBatch(default);
+        var pairs = new List<string>();
+        using var all = _state.Scan([], []);
+        while (all.MoveNext())
+            pairs.Add($"{(char)all.Key[0]} {Convert.ToHexString(all.Key)} {all.Value.Length} "
+                + Convert.ToHexString(all.Value[..Math.Min(all.Value.Length, 64)]));
+        return pairs;
+    }
+
+    /// <summary>The first letters of all keys.</summary>
+    public string KindsOfKeys() => string.Concat(Dump().Select(pair => pair[0]));
+
+    public Task<ReadOnlyMemory<byte>> ExecuteAsync(
+        ReadOnlyMemory<byte> command, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        Task.FromResult<ReadOnlyMemory<byte>>(Apply(command.ToArray()).Encode());
+
+    public Task<ReadOnlyMemory<byte>> QueryAsync(
+        ReadOnlyMemory<byte> query, ReadConsistency consistency, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default)
+    {
+        BeforeQuery?.Invoke();
+        lock (_polls)
+        {
+            Queries++;
+            Machine.EndBatch(default);
+            using var view = _state.OpenView();
+            return Task.FromResult(Machine.NeedsView(query.Span) ? Machine.Query(query, view) : Machine.Query(query));
+        }
+    }
+
+    public Task<ReadOnlyMemory<byte>> LongPollAsync(
+        ReadOnlyMemory<byte> query, ReadConsistency consistency = ReadConsistency.Linearizable,
+        CancellationToken cancellationToken = default)
+    {
+        lock (_polls)
+        {
+            var (answered, isWoken) = (new TaskCompletionSource<ReadOnlyMemory<byte>>(
+                TaskCreationOptions.RunContinuationsAsynchronously), true);
+            var poll = Machine.BeginPoll(query, () => isWoken = true)!;
+            if (!TryAnswer()) _polls.Add(TryAnswer);
+            return answered.Task.WaitAsync(cancellationToken);
+
+            bool TryAnswer()
+            {
+                if (!isWoken) return false;
+
+                isWoken = false;
+                if (!poll.TryAnswer(out var answer)) return false;
+
+                poll.Dispose();
+                return answered.TrySetResult(answer);
+            }
+        }
+    }
+
+    public void Dispose()
+    {
+        _state.Dispose();
+        _engine.Dispose();
+    }
+
+    private void EndBatch()
+    {
+        Machine.EndBatch(default);
+        _polls.RemoveAll(tryAnswer => tryAnswer());
+    }
+
+    private sealed class NoPairs : IStateCursor
+    {
+        public ReadOnlySpan<byte> Key => [];
+
+        public ReadOnlySpan<byte> Value => [];
+
+        public bool MoveNext() => false;
+
+        public void Dispose()
+        {
+        }
+    }
+}

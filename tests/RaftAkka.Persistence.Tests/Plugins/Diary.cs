@@ -1,0 +1,56 @@
+using Akka.Actor;
+using Akka.Persistence;
+
+namespace RaftAkka.Persistence.Tests.Plugins;
+
+/// <summary>Persists every message, and answers with its sequence number or the reason why it has none.</summary>
+internal sealed class Diary(string id) : UntypedPersistentActor
+{
+    private readonly List<object> _entries = [];
+    private IActorRef _asker = ActorRefs.Nobody;
+
+    public override string PersistenceId => id;
+
+    protected override void OnRecover(object message)
+    {
+        if (message is not RecoveryCompleted) _entries.Add(message is SnapshotOffer offer ? offer.Snapshot : message);
+    }
+
+    protected override void OnCommand(object message)
+    {
+        if (message is ISnapshotResponse or DeleteMessagesSuccess or DeleteMessagesFailure)
+        {
+            _asker.Tell(message);
+            return;
+        }
+
+        _asker = Sender;
+        switch (message)
+        {
+            case Show: Sender.Tell(_entries.ToArray()); break;
+            case Save save: SaveSnapshot(save.State); break;
+            case Forget forget: DeleteMessages(forget.To); break;
+            default: Persist(message, OnPersisted); break;
+        }
+    }
+
+    protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) =>
+        _asker.Tell(cause);
+
+    protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) => _asker.Tell(cause);
+
+    protected override void OnRecoveryFailure(Exception reason, object? message = null) =>
+        Context.System.EventStream.Publish(reason);
+
+    private void OnPersisted(object entry)
+    {
+        _entries.Add(entry);
+        _asker.Tell(LastSequenceNr);
+    }
+
+    internal sealed record Show;
+
+    internal sealed record Save(object State);
+
+    internal sealed record Forget(long To);
+}

@@ -1,0 +1,62 @@
+using Akka;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Persistence.Query;
+using Akka.Streams;
+using Akka.Streams.Dsl;
+using RaftAkka.Client;
+using RaftAkka.Testing;
+
+namespace RaftAkka.Persistence.Tests.Plugins;
+
+/// <summary>An actor system with diaries.</summary>
+internal sealed class DiaryApplication(ActorSystem system) : IAsyncDisposable
+{
+    public ActorSystem System => system;
+
+    public RaftClient Client => RaftPersistence.Get(system).GetClient();
+
+    public RaftReadJournal Queries => system.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier);
+
+    /// <summary>Starts a system with plain HOCON.</summary>
+    /// <param name="journal">The keys of the journal's section.</param>
+    /// <param name="more">Other settings.</param>
+    public static DiaryApplication Start(string journal, string more = "")
+    {
+        Config config =
+            $$"""
+            akka.loglevel = {{Environment.GetEnvironmentVariable("JOURNAL_LOG") ?? "OFF"}}
+            akka.stdout-loglevel = OFF
+            akka.persistence {
+              journal.plugin = "akka.persistence.journal.raft"
+              snapshot-store.plugin = "akka.persistence.snapshot-store.raft"
+              journal.raft {
+                {{journal}}
+              }
+            }
+            {{more}}
+            """;
+        return new(ActorSystem.Create("diaries", config.WithFallback(RaftPersistence.DefaultConfiguration())));
+    }
+
+    public static string At(string directory) => $"data-directory = {HoconPath.Quoted(directory)}\n";
+
+    public IActorRef Open(string id) => system.ActorOf(Props.Create(() => new Diary(id)));
+
+    public Task<object> WriteAsync(string id, params object[] messages) => SendAsync(Open(id), messages);
+
+    public Task<object[]> RecoverAsync(string id) => Open(id).Ask<object[]>(new Diary.Show(), Within.Deadline);
+
+    /// <summary>Sends messages one after the other, and returns the last answer.</summary>
+    public static async Task<object> SendAsync(IActorRef diary, params object[] messages)
+    {
+        var answer = new object();
+        foreach (var message in messages) answer = await diary.Ask<object>(message, Within.Deadline);
+        return answer;
+    }
+
+    public async Task<T[]> AllAsync<T>(Source<T, NotUsed> source) =>
+        [.. await source.RunWith(Sink.Seq<T>(), system.Materializer()).WaitAsync(Within.Deadline)];
+
+    public async ValueTask DisposeAsync() => await system.Terminate();
+}
