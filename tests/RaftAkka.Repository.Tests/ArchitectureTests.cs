@@ -17,6 +17,7 @@ public sealed class ArchitectureTests
         ["RaftAkka.Persistence"] = new(
             ["RaftAkka.Hosting"],
             ["Akka.Persistence", "Akka.Persistence.Hosting", "Akka.Persistence.Query", "Akka.Streams", "RocksDB"]),
+        ["RaftAkka.Persistence.Server"] = new(["RaftAkka.Persistence", "RaftAkka.Tool"], []),
         ["RaftAkka.TestKit"] = new(["RaftAkka"], []),
         ["RaftAkka.Tool"] = new(
             ["RaftAkka.Etcd", "RaftAkka.Hosting", "RaftAkka.KeyValue"],

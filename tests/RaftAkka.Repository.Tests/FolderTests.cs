@@ -80,6 +80,16 @@ public sealed partial class FolderTests
             Calls         : Configuration
             Configuration :
             """,
+        ["RaftAkka.Persistence"] = """
+            .           : Connections Copying Queries Calls Wire
+            Connections : Calls Storage Wire
+            Copying     : Calls Wire
+            Queries     : Calls Wire
+            Calls       : Wire
+            Storage     : Rocks Wire
+            Rocks       :
+            Wire        :
+            """,
         ["RaftAkka.Hosting"] = """
             .             : Systems Configuration Leadership
             Systems       : Leadership

@@ -10,7 +10,8 @@ namespace RaftAkka.Repository.Tests;
 public sealed partial class PackageTests(PackedFeed feed) : IClassFixture<PackedFeed>
 {
     public static TheoryData<string> Projects =>
-        [.. Directory.EnumerateDirectories(Repository.PathOf("src"), "RaftAkka*").Select(folder => Path.GetFileName(folder)!)];
+        [.. Directory.EnumerateDirectories(Repository.PathOf("src"), "RaftAkka*").Select(folder => Path.GetFileName(folder)!)
+            .Where(project => project != "RaftAkka.Persistence.Server")];   // It is published, not packed.
 
     [Theory, MemberData(nameof(Projects))]
     public void A_package_has_a_description_a_readme_an_icon_and_symbols(string project)

@@ -41,6 +41,10 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         {
             Start();
         }
+        catch (ObjectDisposedException)
+        {
+            // The application ends.
+        }
         catch (Exception e)
         {
             Logging.GetLogger(application, typeof(JournalConnection))
@@ -87,10 +91,10 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
             // Not RegisterOnTermination: Akka waits only for the last callback, which is the application's.
             application.SystemActorOf(Props.Create(() => new Keeper(systems)).WithDeploy(Deploy.Local));
         }
-        catch (InvalidOperationException)
+        catch (InvalidOperationException e)
         {
-            systems.StopAsync().Wait(StopTimeout);   // The application has terminated already.
-            throw;
+            systems.StopAsync().Wait(StopTimeout);
+            throw new ObjectDisposedException("The application's actor system has terminated.", e);
         }
 
         return new Started(systems, new JournalClient(

@@ -20,7 +20,7 @@ public sealed class JournalImportTests : IDisposable
     private readonly TempFolder _folder = new();
 
     [Fact]
-    public async Task A_SQL_journal_is_copied_with_its_order_tags_manifests_numbers_and_snapshots()
+    public async Task A_SQL_journal_is_copied_with_its_order_tags_numbers_and_snapshots()
     {
         EventEnvelope[] before;
         await using (var old = WithSql(Adapters))
@@ -46,12 +46,26 @@ public sealed class JournalImportTests : IDisposable
         await using var application = Start(At(_folder["raft"]) + Adapters);
         var after = await application.AllAsync(application.Queries.CurrentAllEvents());
         Assert.Equal(before.Select(Facts), after[..^1].Select(Facts));
-        Assert.Equal([7, "v1:plum"], await application.RecoverAsync("a"));
+        Assert.Equal([7, ":plum"], await application.RecoverAsync("a"));
         Assert.Equal([8], await application.RecoverAsync("emptied"));
         Assert.Equal(4L, await application.WriteAsync("emptied", "four"));
 
         static string Facts(EventEnvelope found) =>
             $"{found.PersistenceId} {found.SequenceNr} {found.Event} {found.Timestamp} {string.Join(',', found.Tags.Order())}";
+    }
+
+    // Akka.Persistence.Sql does not store them.
+    [Fact]
+    public async Task The_manifests_of_adapters_are_copied()
+    {
+        await using (var old = Start(At(_folder["old"]) + Adapters)) await old.WriteAsync("a", "plum");
+        await using (var copier = Start(At(_folder["old"]), $"new {{ {At(_folder["new"])} }}"))
+            await new JournalImport(copier.Queries, RaftPersistence.JournalPluginId, null) { TargetPluginId = "new" }
+                .RunAsync(copier.System).WaitAsync(Within.Deadline);
+
+        await using var application = Start(At(_folder["new"]) + Adapters);
+
+        Assert.Equal(["v1:plum"], await application.RecoverAsync("a"));
     }
 
     public void Dispose() => _folder.Dispose();

@@ -1,0 +1,24 @@
+using Akka.Actor;
+using Akka.Persistence.Query;
+using Akka.Streams;
+using RaftAkka.Persistence;
+
+namespace Manual;
+
+/// <summary>The query and the copy in docs/persistence.md.</summary>
+public static class JournalUse
+{
+    public static async Task ProjectAsync(ActorSystem system, long lastOffset)
+    {
+        var queries = system.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier);
+        await queries.EventsByTag("order", Offset.Sequence(lastOffset))
+            .RunForeach(stored => Console.WriteLine(stored.Event), system.Materializer());
+    }
+
+    public static async Task CopyAsync(ActorSystem system, IReadJournal sqlQueries)
+    {
+        var import = new JournalImport(
+            sqlQueries, "akka.persistence.journal.sql", "akka.persistence.snapshot-store.sql");
+        Console.WriteLine(await import.RunAsync(system));
+    }
+}
