@@ -74,7 +74,7 @@ public sealed class JournalImport(IReadJournal queries, string journalPluginId, 
             snapshotPluginId is null ? null : plugins.SnapshotStoreFor(snapshotPluginId));
         var target = JournalConnection.Of(system, TargetPluginId);
         var payloads = new Payloads((ExtendedActorSystem)system, config.GetString($"{TargetPluginId}.serializer"));
-        return new JournalCopy(source, target.Client, target.Raft, payloads);
+        return new JournalCopy(source, target.Client, target.StartAndWait(), payloads);
     }
 }
 

@@ -32,6 +32,7 @@ public sealed class RaftPersistence : IExtension
     /// is set. Otherwise a journal starts with its first use, which is too late for a server that others need.
     /// </summary>
     /// <exception cref="RaftConfigurationException">The section has mistakes; the message lists them.</exception>
+    /// <exception cref="InvalidOperationException">The embedded server has failed.</exception>
     public static RaftPersistence Get(ActorSystem system) =>
         system.WithExtension<RaftPersistence, RaftPersistenceProvider>();
 
@@ -41,10 +42,11 @@ public sealed class RaftPersistence : IExtension
     /// </summary>
     /// <param name="journalPluginId">The path of the journal's section.</param>
     /// <exception cref="RaftConfigurationException">The section has mistakes; the message lists them.</exception>
+    /// <exception cref="InvalidOperationException">The embedded server has failed.</exception>
     public RaftClient GetClient(string journalPluginId = JournalPluginId)
     {
         ArgumentException.ThrowIfNullOrEmpty(journalPluginId);
-        return JournalConnection.Of(_system, journalPluginId).Raft;
+        return JournalConnection.Of(_system, journalPluginId).StartAndWait();
     }
 }
 

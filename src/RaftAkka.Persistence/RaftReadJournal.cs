@@ -37,7 +37,8 @@ public sealed class RaftReadJournal :
     {
         var plugin = JournalDefaults.WritePlugin(config);
         _adapters = Akka.Persistence.Persistence.Instance.Apply(system).AdaptersFor(plugin);
-        (_connection, _payloads) = (JournalConnection.Of(system, plugin), new Payloads(system, null));
+        _connection = JournalConnection.Of(system, plugin).StartOrLog(waits: true);
+        _payloads = new Payloads(system, null);
         _log = Logging.GetLogger(system, typeof(RaftReadJournal));
     }
 

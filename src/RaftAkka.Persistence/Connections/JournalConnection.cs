@@ -18,13 +18,13 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     private static readonly TimeSpan HealthTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(30);
 
+    private static readonly byte[] Ping = new JournalCall(CallKind.Ping, []).Encode();
+
     private readonly Lock _starting = new();
     private volatile Started? _started;
 
     /// <summary>The journal's calls. A start that has failed is tried again, because its cause can pass.</summary>
     public JournalClient Client => Start().Client;
-
-    public RaftClient Raft => Start().Systems.Client;
 
     /// <param name="system">The application's actor system.</param>
     /// <param name="plugin">The path of the journal's section.</param>
@@ -35,11 +35,13 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     /// Starts from a plugin's constructor. If that threw, actors would wait for a dead plugin instead of
     /// getting the reason with their first call.
     /// </summary>
-    public JournalConnection StartOrLog()
+    /// <param name="waits">Whether to wait for an embedded server.</param>
+    public JournalConnection StartOrLog(bool waits = false)
     {
         try
         {
-            Start();
+            if (waits) StartAndWait();
+            else Start();
         }
         catch (ObjectDisposedException)
         {
@@ -54,13 +56,32 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         return this;
     }
 
+    /// <summary>
+    /// Waits until an embedded server serves, so that its start takes no time from the first call. A cluster
+    /// may need nodes that start later.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The embedded server has failed.</exception>
+    public RaftClient StartAndWait()
+    {
+        var (systems, client) = Start();
+        try
+        {
+            if (systems is EmbeddedServer) client.QueryAsync(Ping, default).GetAwaiter().GetResult();
+        }
+        catch (QueryFailedException)
+        {
+            // It takes long, perhaps to import a backup. Calls wait for it as for any server.
+        }
+
+        return systems.Client;
+    }
+
     public async Task<PersistenceHealthCheckResult> CheckHealthAsync(CancellationToken token)
     {
         try
         {
             var systems = Start().Systems;
-            await systems.Client.QueryAsync(new JournalCall(CallKind.Ping, []).Encode(), HealthTimeout, token)
-                .ConfigureAwait(false);
+            await systems.Client.QueryAsync(Ping, HealthTimeout, token).ConfigureAwait(false);
             return systems.Failure is { } cause
                 ? new(PersistenceHealthStatus.Degraded, $"The server in this process has failed: {cause.Message}", cause)
                 : new(PersistenceHealthStatus.Healthy, "A majority of the journal's servers answers.");

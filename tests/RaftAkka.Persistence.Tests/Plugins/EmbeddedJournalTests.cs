@@ -139,6 +139,7 @@ public sealed class EmbeddedJournalTests : IDisposable
         Assert.Contains(_folder.Path, (await RecoveryFailureAsync(second)).Message, StringComparison.Ordinal);
         var plugins = Akka.Persistence.Persistence.Instance.Apply(second.System);
         Assert.Equal(PersistenceHealthStatus.Unhealthy, (await plugins.CheckJournalHealthAsync("")).Status);
+        Assert.Throws<InvalidOperationException>(() => RaftPersistence.Get(second.System));
     }
 
     [Theory]
