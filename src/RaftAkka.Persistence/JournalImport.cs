@@ -38,12 +38,14 @@ public sealed class JournalImport(IReadJournal queries, string journalPluginId, 
     /// <exception cref="InvalidOperationException">
     /// The source does not suit, or has changed; the message says what to do.
     /// </exception>
-    public async Task<JournalImportResult> RunAsync(ActorSystem system, CancellationToken cancellationToken = default)
+    public async Task<JournalImportResult> RunAsync(
+        ActorSystem system, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(system);
         if (queries is not (ICurrentAllEventsQuery all and ICurrentPersistenceIdsQuery ids))
             throw new InvalidOperationException(
-                $"{queries?.GetType().Name} lacks CurrentAllEvents or CurrentPersistenceIds, so it cannot be copied.");
+                $"{queries?.GetType().Name} lacks CurrentAllEvents or CurrentPersistenceIds, so it "
+                + "cannot be copied.");
 
         var copy = Prepare(system);
         var materializer = system.Materializer();
@@ -65,15 +67,16 @@ public sealed class JournalImport(IReadJournal queries, string journalPluginId, 
         var config = system.Settings.Config;
         if (config.GetValue($"{journalPluginId}.event-adapter-bindings")?.GetObject() is { Items.Count: > 0 })
             throw new InvalidOperationException(
-                $"{journalPluginId} has event adapters, so the copy would store what they return instead of the "
-                + "stored events. Nothing was copied. Remove them from the program that copies.");
+                $"{journalPluginId} has event adapters, so the copy would store what they return instead "
+                + "of the stored events. Nothing was copied. Remove them from the program that copies.");
 
         var plugins = Akka.Persistence.Persistence.Instance.Apply(system);
         var source = new SourceJournal(
             system, plugins.JournalFor(journalPluginId),
             snapshotPluginId is null ? null : plugins.SnapshotStoreFor(snapshotPluginId));
         var target = JournalConnection.Of(system, TargetPluginId);
-        var payloads = new Payloads((ExtendedActorSystem)system, config.GetString($"{TargetPluginId}.serializer"));
+        var payloads =
+            new Payloads((ExtendedActorSystem)system, config.GetString($"{TargetPluginId}.serializer"));
         return new JournalCopy(source, target.Client, target.StartAndWait(), payloads);
     }
 }

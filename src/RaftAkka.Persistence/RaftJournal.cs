@@ -24,9 +24,10 @@ public sealed class RaftJournal : AsyncWriteJournal
         var payloads = new Payloads(system, config.GetString("serializer"));
 
         // Akka names the actor after its section.
-        var connection = _connection = JournalConnection.Of(system, Self.Path.Name).StartOrLog();
-        _writer = new EventWriter(() => connection.Client, new EventEncoder(payloads, () => DateTimeOffset.UtcNow));
-        _replays = new EventReplays(() => connection.Client, payloads, _writer);
+        _connection = JournalConnection.Of(system, Self.Path.Name).StartOrLog();
+        var encoder = new EventEncoder(payloads, () => DateTimeOffset.UtcNow);
+        _writer = new EventWriter(() => _connection.Client, encoder);
+        _replays = new EventReplays(() => _connection.Client, payloads, _writer);
     }
 
     /// <inheritdoc/>

@@ -28,10 +28,13 @@ public sealed class RaftPersistence : IExtension
     public static Config DefaultConfiguration() => JournalDefaults.Plugins;
 
     /// <summary>
-    /// Adds the defaults to an actor system, and starts the journal <see cref="JournalPluginId"/> if its section
-    /// is set. Otherwise a journal starts with its first use, which is too late for a server that others need.
+    /// Adds the defaults to an actor system, and starts the journal <see cref="JournalPluginId"/> if its
+    /// section is set. Otherwise a journal starts with its first use, which is too late for a server that
+    /// others need.
     /// </summary>
-    /// <exception cref="RaftConfigurationException">The section has mistakes; the message lists them.</exception>
+    /// <exception cref="RaftConfigurationException">
+    /// The section has mistakes; the message lists them.
+    /// </exception>
     /// <exception cref="InvalidOperationException">The embedded server has failed.</exception>
     public static RaftPersistence Get(ActorSystem system) =>
         system.WithExtension<RaftPersistence, RaftPersistenceProvider>();
@@ -41,7 +44,9 @@ public sealed class RaftPersistence : IExtension
     /// cref="RaftAdminClient"/>. The plugins share it, so do not dispose it.
     /// </summary>
     /// <param name="journalPluginId">The path of the journal's section.</param>
-    /// <exception cref="RaftConfigurationException">The section has mistakes; the message lists them.</exception>
+    /// <exception cref="RaftConfigurationException">
+    /// The section has mistakes; the message lists them.
+    /// </exception>
     /// <exception cref="InvalidOperationException">The embedded server has failed.</exception>
     public RaftClient GetClient(string journalPluginId = JournalPluginId)
     {
@@ -50,7 +55,9 @@ public sealed class RaftPersistence : IExtension
     }
 }
 
-/// <summary>Name it in <c>akka.extensions</c> in place of a call of <see cref="RaftPersistence.Get"/>.</summary>
+/// <summary>
+/// Name it in <c>akka.extensions</c> in place of a call of <see cref="RaftPersistence.Get"/>.
+/// </summary>
 public sealed class RaftPersistenceProvider : ExtensionIdProvider<RaftPersistence>
 {
     /// <inheritdoc/>

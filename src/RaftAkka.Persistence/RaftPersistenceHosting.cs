@@ -44,7 +44,8 @@ public static partial class RaftPersistenceHosting
         var journal = new Journal(options.IsDefaultPlugin) { Identifier = options.Identifier };
         var snapshots = new Snapshots(options.IsDefaultPlugin) { Identifier = options.Identifier };
         var queries = $"akka.persistence.query.journal.{options.Identifier}";
-        var defaults = HoconTree.FromPaths([(queries, JournalDefaults.Plugins.GetValue(JournalDefaults.ReadJournal))]);
+        var defaults =
+            HoconTree.FromPaths([(queries, JournalDefaults.Plugins.GetValue(JournalDefaults.ReadJournal))]);
         return builder
             .WithJournalAndSnapshot(journal, snapshots, options.Journal, options.SnapshotStore)
             .AddHocon(options.ToSection(journal.PluginId), HoconAddMode.Prepend)
@@ -65,7 +66,8 @@ public static partial class RaftPersistenceHosting
     {
         public override string Identifier { get; set; } = "";
 
-        protected override Config InternalDefaultConfig => JournalDefaults.Plugins.GetConfig(JournalDefaults.Journal);
+        protected override Config InternalDefaultConfig =>
+            JournalDefaults.Plugins.GetConfig(JournalDefaults.Journal);
     }
 
     private sealed class Snapshots(bool isDefault) : SnapshotOptions(isDefault)

@@ -17,31 +17,44 @@ public sealed class RaftPersistenceOptions
     /// </summary>
     public string DataDirectory { get; set; } = "";
 
-    /// <summary>The cluster's name. It is stored with the data, and cannot change. Default <c>journal</c>.</summary>
+    /// <summary>
+    /// The cluster's name. It is stored with the data, and cannot change. Default <c>journal</c>.
+    /// </summary>
     public string Cluster { get; set; } = "";
 
     /// <summary>This server's id, one of <see cref="Members"/>. An embedded server is <c>n1</c>.</summary>
     public string Server { get; set; } = "";
 
     /// <summary>The ids and addresses (<c>host:port</c>) of the servers, including this one.</summary>
-    public IDictionary<string, string> Members { get; } = new Dictionary<string, string>(StringComparer.Ordinal);
+    public IDictionary<string, string> Members { get; } =
+        new Dictionary<string, string>(StringComparer.Ordinal);
 
-    /// <summary>Whether this server joins an existing cluster, and waits until it is added. Default false.</summary>
+    /// <summary>
+    /// Whether this server joins an existing cluster, and waits until it is added. Default false.
+    /// </summary>
     public bool Join { get; set; }
 
-    /// <summary>The address to listen on, if it differs from this server's in <see cref="Members"/>.</summary>
+    /// <summary>
+    /// The address to listen on, if it differs from this server's in <see cref="Members"/>.
+    /// </summary>
     public string? Listen { get; set; }
 
-    /// <summary>For a client: the addresses of the servers. Default: those in <see cref="Members"/>.</summary>
+    /// <summary>
+    /// For a client: the addresses of the servers. Default: those in <see cref="Members"/>.
+    /// </summary>
     public IList<string> Seeds { get; } = [];
 
-    /// <summary>A HOCON file with a section <c>raft</c>, for TLS and all other settings. Default: none.</summary>
+    /// <summary>
+    /// A HOCON file with a section <c>raft</c>, for TLS and all other settings. Default: none.
+    /// </summary>
     public string? ConfigFile { get; set; }
 
     /// <summary>The last word in the paths of the three plugins. Default <c>raft</c>.</summary>
     public string Identifier { get; set; } = "raft";
 
-    /// <summary>Whether actors use this journal and snapshot store unless they name others. Default true.</summary>
+    /// <summary>
+    /// Whether actors use this journal and snapshot store unless they name others. Default true.
+    /// </summary>
     public bool IsDefaultPlugin { get; set; } = true;
 
     /// <summary>Adds event adapters and a health check to the journal. Default: none.</summary>

@@ -45,10 +45,14 @@ public sealed class RaftReadJournal :
     /// <inheritdoc cref="RaftPersistence.DefaultConfiguration"/>
     public static Config DefaultConfiguration() => JournalDefaults.Plugins;
 
-    /// <summary>All ids with events or snapshots, also deleted ones, in the order of their first write.</summary>
+    /// <summary>
+    /// All ids with events or snapshots, also deleted ones, in the order of their first write.
+    /// </summary>
     public Source<string, NotUsed> PersistenceIds() => From(token => IdsAsync(isLive: true, token));
 
-    /// <summary>Like <see cref="PersistenceIds"/>, but only the ids that exist when the stream starts.</summary>
+    /// <summary>
+    /// Like <see cref="PersistenceIds"/>, but only the ids that exist when the stream starts.
+    /// </summary>
     public Source<string, NotUsed> CurrentPersistenceIds() => From(token => IdsAsync(isLive: false, token));
 
     /// <summary>The events of one id. The stream completes after the upper bound.</summary>
@@ -103,17 +107,20 @@ public sealed class RaftReadJournal :
     {
         ArgumentNullException.ThrowIfNull(persistenceId);
         var name = Packer.Name(persistenceId, "persistence id", JournalLimits.IdBytesMax);
-        return From(token => EventsAsync(Of.Id, name, new Sequence(Math.Max(from, 1) - 1), to, isLive, token));
+        return From(
+            token => EventsAsync(Of.Id, name, new Sequence(Math.Max(from, 1) - 1), to, isLive, token));
     }
 
     private Source<EventEnvelope, NotUsed> After(Offset? offset, Of source, byte[] name, bool isLive) =>
         offset is null or NoOffset or Sequence or FromEnd
             ? From(token => EventsAsync(source, name, offset, long.MaxValue, isLive, token))
             : throw new ArgumentException(
-                $"The journal has no offsets of the type {offset.GetType().Name}. Use Sequence, NoOffset or FromEnd.",
+                $"The journal has no offsets of the type {offset.GetType().Name}. Use Sequence, NoOffset "
+                + "or FromEnd.",
                 nameof(offset));
 
-    private async IAsyncEnumerable<string> IdsAsync(bool isLive, [EnumeratorCancellation] CancellationToken token)
+    private async IAsyncEnumerable<string> IdsAsync(
+        bool isLive, [EnumeratorCancellation] CancellationToken token)
     {
         var feed = new Feed(_connection.Client, Of.Ids, [], isLive);
         await foreach (var (_, id) in feed.ReadAsync(0, long.MaxValue, token).ConfigureAwait(false))
@@ -121,7 +128,8 @@ public sealed class RaftReadJournal :
     }
 
     private async IAsyncEnumerable<EventEnvelope> EventsAsync(
-        Of source, byte[] name, Offset? start, long to, bool isLive, [EnumeratorCancellation] CancellationToken token)
+        Of source, byte[] name, Offset? start, long to, bool isLive,
+        [EnumeratorCancellation] CancellationToken token)
     {
         var after = start is Sequence sequence ? Math.Max(sequence.Value, 0) : 0;
         var feed = new Feed(_connection.Client, source, name, isLive)
@@ -130,8 +138,9 @@ public sealed class RaftReadJournal :
             {
                 if (source != Of.Id && after > head)
                     _log.Warning(
-                        "A query starts after offset {0}, but the journal ends at {1}, so it skips the events in "
-                        + "between. Is the offset from another journal, or from before a restore?", after, head);
+                        "A query starts after offset {0}, but the journal ends at {1}, so it skips the "
+                        + "events in between. Is the offset from another journal, or from before a restore?",
+                        after, head);
             },
         };
         if (start is FromEnd last) after = await feed.RewindAsync(last.Count, token).ConfigureAwait(false);
@@ -140,10 +149,12 @@ public sealed class RaftReadJournal :
         await foreach (var (offset, record) in feed.ReadAsync(after, to, token).ConfigureAwait(false))
         {
             var (stored, tags) = (decoder.Read(record.Span), EventDecoder.TagsOf(record.Span));
-            var adapted = _adapters.Get(stored.Payload.GetType()).FromJournal(stored.Payload, stored.Manifest);
+            var adapted =
+                _adapters.Get(stored.Payload.GetType()).FromJournal(stored.Payload, stored.Manifest);
             foreach (var payload in adapted.Events)
                 yield return new EventEnvelope(
-                    new Sequence(offset), stored.PersistenceId, stored.SequenceNr, payload, stored.Timestamp, tags);
+                    new Sequence(offset), stored.PersistenceId, stored.SequenceNr, payload, stored.Timestamp,
+                    tags);
         }
     }
 }

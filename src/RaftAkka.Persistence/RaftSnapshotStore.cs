@@ -19,8 +19,9 @@ public sealed class RaftSnapshotStore : SnapshotStore
     {
         ArgumentNullException.ThrowIfNull(config);
         var system = (ExtendedActorSystem)Context.System;
-        var connection = _connection = JournalConnection.Of(system, JournalDefaults.WritePlugin(config)).StartOrLog();
-        _snapshots = new SnapshotCalls(() => connection.Client, new Payloads(system, config.GetString("serializer")));
+        _connection = JournalConnection.Of(system, JournalDefaults.WritePlugin(config)).StartOrLog();
+        _snapshots =
+            new SnapshotCalls(() => _connection.Client, new Payloads(system, config.GetString("serializer")));
     }
 
     /// <inheritdoc/>

@@ -17,11 +17,13 @@ internal static class NodeProgram
     public static void CompleteSocketsInline()
     {
         const string Variable = "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS";
-        if (Environment.GetEnvironmentVariable(Variable) is null) Environment.SetEnvironmentVariable(Variable, "1");
+        if (Environment.GetEnvironmentVariable(Variable) is null)
+            Environment.SetEnvironmentVariable(Variable, "1");
     }
 
     /// <returns>The exit status.</returns>
-    public static async Task<int> RunAsync(string name, string description, NodeMachine machine, string[] args)
+    public static async Task<int> RunAsync(
+        string name, string description, NodeMachine machine, string[] args)
     {
         CompleteSocketsInline();
         UnixSignals.IgnoreFileSize();

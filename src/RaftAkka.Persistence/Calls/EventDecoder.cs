@@ -14,7 +14,8 @@ internal sealed class EventDecoder(Payloads payloads)
     private RepeatedText _adapterManifest;
     private RepeatedText _manifest;
 
-    public static long SequenceNrOf(ReadOnlySpan<byte> record) => EventFields.OfRecord(record, out _).SequenceNr;
+    public static long SequenceNrOf(ReadOnlySpan<byte> record) =>
+        EventFields.OfRecord(record, out _).SequenceNr;
 
     public static string[] TagsOf(ReadOnlySpan<byte> record)
     {

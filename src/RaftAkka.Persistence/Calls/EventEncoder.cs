@@ -12,7 +12,9 @@ internal sealed class EventEncoder(Payloads payloads, Func<DateTimeOffset> clock
 {
     public const int Format = 1;
 
-    /// <summary>Appends the events of one atomic write. After an exception, a part of them is written.</summary>
+    /// <summary>
+    /// Appends the events of one atomic write. After an exception, a part of them is written.
+    /// </summary>
     /// <exception cref="ArgumentException">The events are beyond a limit.</exception>
     /// <exception cref="Exception">A serializer has thrown it.</exception>
     public void Write(Packer to, IEnumerable<IPersistentRepresentation> events)
@@ -24,14 +26,15 @@ internal sealed class EventEncoder(Payloads payloads, Func<DateTimeOffset> clock
         {
             if (next.SequenceNr <= last)
                 throw new ArgumentException(
-                    $"The event of \"{next.PersistenceId}\" has the sequence number {next.SequenceNr}; expected "
-                    + $"more than {last}.");
+                    $"The event of \"{next.PersistenceId}\" has the sequence number {next.SequenceNr}; "
+                    + $"expected more than {last}.");
 
             last = next.SequenceNr;
             content.Clear().Number(Format).Number(next.Timestamp > 0 ? next.Timestamp : now);
             content.Text(next.WriterGuid ?? "").Text(next.Manifest ?? "");
             var payload = payloads.Write(content, Untag(next.Payload, tags.Clear()));
-            if (bytes + payload.Length > JournalLimits.WriteBytesMax) throw TooLarge(next, bytes + payload.Length);
+            if (bytes + payload.Length > JournalLimits.WriteBytesMax)
+                throw TooLarge(next, bytes + payload.Length);
 
             var start = to.Length;
             EventFields.Write(to, next.SequenceNr, tags.Written, content.Raw(payload).Written);
@@ -46,16 +49,18 @@ internal sealed class EventEncoder(Payloads payloads, Func<DateTimeOffset> clock
 
         // An actor and an adapter may both add tags.
         var all = tagged.Tags;
-        for (payload = tagged.Payload; payload is Tagged inner; payload = inner.Payload) all = all.Union(inner.Tags);
+        for (payload = tagged.Payload; payload is Tagged inner; payload = inner.Payload)
+            all = all.Union(inner.Tags);
         if (all.Count > JournalLimits.TagsMax)
-            throw new ArgumentException($"The event has {all.Count} tags; the limit is {JournalLimits.TagsMax}.");
+            throw new ArgumentException(
+                $"The event has {all.Count} tags; the limit is {JournalLimits.TagsMax}.");
 
         foreach (var tag in all) tags.Bytes(Packer.Name(tag, "tag", JournalLimits.TagBytesMax));
         return payload;
     }
 
     private static ArgumentException TooLarge(IPersistentRepresentation last, long bytes) => new(
-        $"The write of \"{last.PersistenceId}\" has {bytes} bytes up to event {last.SequenceNr}. The limit of one "
-        + $"Persist or PersistAll is {JournalLimits.WriteBytesMax} bytes (2 MiB), with tags and manifests. Nothing "
-        + "of it was stored. Persist fewer or smaller events.");
+        $"The write of \"{last.PersistenceId}\" has {bytes} bytes up to event {last.SequenceNr}. The "
+        + $"limit of one Persist or PersistAll is {JournalLimits.WriteBytesMax} bytes (2 MiB), with tags "
+        + "and manifests. Nothing of it was stored. Persist fewer or smaller events.");
 }

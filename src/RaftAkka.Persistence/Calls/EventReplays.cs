@@ -19,7 +19,8 @@ internal sealed class EventReplays(Func<JournalClient> client, Payloads payloads
         var name = Packer.Name(id, "persistence id", JournalLimits.IdBytesMax);
         await writer.EndedAsync(id).WaitAsync(token).ConfigureAwait(false);
         after = Math.Max(after, 0);
-        var page = await client().ReadAsync(Source.Id, name, after, long.MaxValue, token).ConfigureAwait(false);
+        var page = await client().ReadAsync(Source.Id, name, after, long.MaxValue, token)
+            .ConfigureAwait(false);
         lock (_firstPages)
         {
             if (_firstPages.Count == FirstPagesMax) _firstPages.Clear();
@@ -30,7 +31,8 @@ internal sealed class EventReplays(Func<JournalClient> client, Payloads payloads
         return page.Head;
     }
 
-    public async Task ReplayAsync(string id, long from, long to, long max, Action<IPersistentRepresentation> deliver)
+    public async Task ReplayAsync(
+        string id, long from, long to, long max, Action<IPersistentRepresentation> deliver)
     {
         var name = Packer.Name(id, "persistence id", JournalLimits.IdBytesMax);
         var (after, decoder) = (Math.Max(from, 1) - 1, new EventDecoder(payloads));
@@ -50,8 +52,9 @@ internal sealed class EventReplays(Func<JournalClient> client, Payloads payloads
             page = await ReadAsync().ConfigureAwait(false);
             if (page.DeletedTo > after)
                 throw new InvalidOperationException(
-                    $"The events of \"{id}\" were deleted up to {page.DeletedTo} while its recovery was at {after}. "
-                    + "The recovery fails, because it would skip events. Start the actor again.");
+                    $"The events of \"{id}\" were deleted up to {page.DeletedTo} while its recovery was "
+                    + $"at {after}. The recovery fails, because it would skip events. Start the actor "
+                    + "again.");
         }
 
         Task<Page> ReadAsync() => client().ReadAsync(Source.Id, name, after, to, CancellationToken.None);

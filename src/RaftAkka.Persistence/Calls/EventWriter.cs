@@ -29,8 +29,8 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
         }
         else
         {
-            await Task.WhenAll(commands.GroupBy(command => command.Id).Select(ofId => SendAsync([.. ofId], token)))
-                .ConfigureAwait(false);
+            var ids = commands.GroupBy(command => command.Id);
+            await Task.WhenAll(ids.Select(ofId => SendAsync([.. ofId], token))).ConfigureAwait(false);
         }
 
         return rejections?.ToImmutableList();
@@ -53,8 +53,8 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
                 step = await StepAsync(step.Value, CancellationToken.None).ConfigureAwait(false);
         }).ConfigureAwait(false);
 
-        Task<Result> StepAsync(long bound, CancellationToken cancel) =>
-            client().ExecuteAsync(new JournalCall(CallKind.DeleteEvents, name) { To = bound }.Encode(), cancel);
+        Task<Result> StepAsync(long bound, CancellationToken cancel) => client().ExecuteAsync(
+            new JournalCall(CallKind.DeleteEvents, name) { To = bound }.Encode(), cancel);
     }
 
     // One after the other, so that a failed command leaves no hole before a later one.
@@ -82,7 +82,8 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
             {
                 var name = Packer.Name(write.PersistenceId, "persistence id", JournalLimits.IdBytesMax);
                 encoder.Write(events, all);
-                var joins = write.PersistenceId == open.Id && known >= open.Last && events.Length <= SharedBytesMax;
+                var joins = write.PersistenceId == open.Id && known >= open.Last
+                    && events.Length <= SharedBytesMax;
                 if (start > 0 && !joins) Close(start);
                 if (start == 0 || !joins) open = (write.PersistenceId, name, known, 0);
                 open.Last = write.HighestSequenceNr;
@@ -101,7 +102,8 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
         // Makes a command of the first events, and keeps the others.
         void Close(int length)
         {
-            var request = new JournalCall(CallKind.Write, open.Name) { From = open.Known, Data = events.Written[..length] };
+            var data = events.Written[..length];
+            var request = new JournalCall(CallKind.Write, open.Name) { From = open.Known, Data = data };
             commands.Add(new WriteCommand(open.Id, open.Known, request.Encode()));
             var others = events.Written[length..];
             events.Clear().Raw(others);

@@ -8,7 +8,9 @@ namespace RaftAkka.Persistence.Calls;
 /// <summary>Sends the journal's requests. Calls beyond the client's limits wait here for a place.</summary>
 /// <param name="raft">The client.</param>
 /// <param name="callsMax">The number of open calls beyond which it refuses more.</param>
-/// <param name="serverFailure">Why the only server has failed, which is the real cause of later errors.</param>
+/// <param name="serverFailure">
+/// Why the only server has failed, which is the real cause of later errors.
+/// </param>
 [SuppressMessage("Design", "CA1001", Justification = "The semaphores have no handles, and calls outlast it.")]
 internal sealed class JournalClient(IRaftClient raft, int callsMax, Func<Exception?>? serverFailure = null)
 {
@@ -21,7 +23,9 @@ internal sealed class JournalClient(IRaftClient raft, int callsMax, Func<Excepti
     private readonly SemaphoreSlim _largePlaces = new(LargeCallsMax);
 
     /// <param name="command">The request.</param>
-    /// <param name="token">Only ends the wait for a place: the next call of an id must see the outcome.</param>
+    /// <param name="token">
+    /// Only ends the wait for a place: the next call of an id must see the outcome.
+    /// </param>
     public async Task<Result> ExecuteAsync(byte[] command, CancellationToken token)
     {
         var isLarge = command.Length > LargeBytes;
@@ -31,7 +35,8 @@ internal sealed class JournalClient(IRaftClient raft, int callsMax, Func<Excepti
             await _places.WaitAsync(token).ConfigureAwait(false);
             try
             {
-                var result = await raft.ExecuteAsync(command, null, CancellationToken.None).ConfigureAwait(false);
+                var result = await raft.ExecuteAsync(command, null, CancellationToken.None)
+                    .ConfigureAwait(false);
                 return Result.Decode(result.Span);
             }
             finally
@@ -67,13 +72,16 @@ internal sealed class JournalClient(IRaftClient raft, int callsMax, Func<Excepti
         }
     }
 
-    public async Task<Page> ReadAsync(Source source, byte[] name, long after, long to, CancellationToken token)
+    public async Task<Page> ReadAsync(
+        Source source, byte[] name, long after, long to, CancellationToken token)
     {
         var query = new JournalCall(CallKind.Read, name) { Source = source, From = after, To = to }.Encode();
         return Page.Decode(await QueryAsync(query, token).ConfigureAwait(false));
     }
 
-    /// <summary>Waits for news. Polls are linearizable, so no server answers from behind the position.</summary>
+    /// <summary>
+    /// Waits for news. Polls are linearizable, so no server answers from behind the position.
+    /// </summary>
     public async Task<Page> PollAsync(Source source, byte[] name, long after, CancellationToken token)
     {
         var query = new JournalCall(CallKind.Poll, name) { Source = source, From = after }.Encode();

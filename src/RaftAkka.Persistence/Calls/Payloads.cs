@@ -18,7 +18,8 @@ internal sealed class Payloads(ExtendedActorSystem system, string? defaultSerial
 
         // References to actors need the system's address.
         var (manifest, bytes) = Serialization.WithTransport(system, (serializer, payload), static state => (
-            Serialization.ManifestFor(state.serializer, state.payload), state.serializer.ToBinary(state.payload)));
+            Serialization.ManifestFor(state.serializer, state.payload),
+            state.serializer.ToBinary(state.payload)));
         head.Number(serializer.Identifier).Text(manifest ?? "");
         return bytes;
     }

@@ -21,7 +21,8 @@ internal sealed class RejectedNumbers
     public long TakeKnown(string id, string? writer, long sequenceNr)
     {
         var before = Math.Max(sequenceNr, 1) - 1;
-        if (_byId.Count == 0 || !_byId.TryGetValue(id, out var entry) || entry.Writer != writer) return before;
+        if (_byId.Count == 0 || !_byId.TryGetValue(id, out var entry) || entry.Writer != writer)
+            return before;
 
         _byId.Remove(id);
         return Math.Min(entry.Known, before);

@@ -34,19 +34,20 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
             var (upload, chunks) = (0L, (bytes.Length - 1) / ChunkBytes);
             for (var index = 0; index <= chunks; index++)
             {
-                var isLast = index == chunks;
-                var command = new JournalCall(isLast ? CallKind.SaveSnapshot : CallKind.Stage, name)
+                var start = index * ChunkBytes;
+                var command = new JournalCall(index == chunks ? CallKind.SaveSnapshot : CallKind.Stage, name)
                 {
                     From = index,
                     To = metadata.SequenceNr,
                     Latest = metadata.Timestamp.Ticks,
                     Upload = upload,
-                    Data = isLast ? bytes.AsSpan(index * ChunkBytes) : bytes.AsSpan(index * ChunkBytes, ChunkBytes),
+                    Data = bytes.AsSpan(start, Math.Min(ChunkBytes, bytes.Length - start)),
                 }.Encode();
                 var outcome = await client().ExecuteAsync(command, token).ConfigureAwait(false);
                 upload = outcome.Status == Status.Done ? outcome.Value : throw new TimeoutException(
-                    $"The snapshot of \"{metadata.PersistenceId}\" was not stored: by the leader's clock, more than "
-                    + $"{JournalLimits.UploadTimeout.TotalMinutes} minutes passed between two of its chunks.");
+                    $"The snapshot of \"{metadata.PersistenceId}\" was not stored: by the leader's "
+                    + $"clock, more than {JournalLimits.UploadTimeout.TotalMinutes} minutes passed between "
+                    + "two of its chunks.");
             }
         });
     }
@@ -78,7 +79,8 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
         {
             var step = new Result(Status.More, criteria.MinSequenceNr);
             while (step.Status == Status.More)
-                step = await client().ExecuteAsync(Within(CallKind.DeleteSnapshots, name, criteria, step.Value), token)
+                step = await client()
+                    .ExecuteAsync(Within(CallKind.DeleteSnapshots, name, criteria, step.Value), token)
                     .ConfigureAwait(false);
         });
     }

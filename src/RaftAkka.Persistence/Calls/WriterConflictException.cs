@@ -8,9 +8,9 @@ public sealed class WriterConflictException : Exception
 {
     internal WriterConflictException(string persistenceId, long known, long highest)
         : base(
-            $"Another writer has stored events of \"{persistenceId}\": the journal's highest sequence number is "
-            + $"{highest}, and this writer knows {known}. The write was not stored. Run only one actor for each "
-            + "persistence id.") =>
+            $"Another writer has stored events of \"{persistenceId}\": the journal's highest sequence "
+            + $"number is {highest}, and this writer knows {known}. The write was not stored. Run only one "
+            + "actor for each persistence id.") =>
         (PersistenceId, HighestSequenceNr) = (persistenceId, highest);
 
     /// <summary>The id that has two writers.</summary>

@@ -13,7 +13,8 @@ internal sealed class ApplicationLog(ActorSystem application) : IServiceProvider
 {
     public object? GetService(Type serviceType) => serviceType == typeof(ILoggerFactory) ? this : null;
 
-    public ILogger CreateLogger(string categoryName) => new Logger(Logging.GetLogger(application, categoryName));
+    public ILogger CreateLogger(string categoryName) =>
+        new Logger(Logging.GetLogger(application, categoryName));
 
     public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
 

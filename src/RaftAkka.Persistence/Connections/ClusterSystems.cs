@@ -19,11 +19,7 @@ internal sealed class ClusterSystems : IJournalSystems
         if (plan.Server is { } server)
             _server = new HostedServer(() => server, services, () => _client.Stopped)
             {
-                OnEvent = message =>
-                {
-                    EmbeddedAddress.OnNodeEvent(_server!.System!, server.Settings, message);
-                    application.EventStream.Publish(message);
-                },
+                OnEvent = message => EmbeddedAddress.OnNodeEvent(_server!.System!, server.Settings, message),
             };
         try
         {

@@ -38,7 +38,8 @@ internal static class EmbeddedAddress
     private static async Task ReplaceAsync(ActorSystem system, RaftNodeSettings settings)
     {
         var address = settings.Members.Single(member => member.Server == settings.Server).Address;
-        var own = new RaftClientSettings { Cluster = settings.Cluster, Group = settings.Group, Seeds = [address] };
+        var own =
+            new RaftClientSettings { Cluster = settings.Cluster, Group = settings.Group, Seeds = [address] };
         using var client = RaftClient.Start(system, own, Local(system, settings));
         try
         {
@@ -47,8 +48,9 @@ internal static class EmbeddedAddress
         catch (RaftClientException e)
         {
             Logging.GetLogger(system, typeof(EmbeddedAddress)).Warning(
-                "raft {0}: could not write its new address to the log: {1} Run 'raftakka member update {0} {2}' "
-                + "before other servers join.", settings.Server, e.Message, address);
+                "raft {0}: could not write its new address to the log: {1} Run "
+                + "'raftakka member update {0} {2}' before other servers join.",
+                settings.Server, e.Message, address);
         }
     }
 }

@@ -24,12 +24,14 @@ internal sealed class EmbeddedServer : IJournalSystems
 
     public EmbeddedServer(ActorSystem application, JournalPlan plan)
     {
-        (_plan, _settings, Client) = (plan, plan.Server!.Settings, new RaftClient(plan.Client.Settings.Timeout));
+        (_plan, _settings, Client) =
+            (plan, plan.Server!.Settings, new RaftClient(plan.Client.Settings.Timeout));
         var config = ConfigurationFactory
             .ParseString($"{SilentLogger.Beside(typeof(ForwardingLogger))}\nakka.actor.provider = local")
             .WithFallback(plan.Server.Config).WithFallback(ReferenceConfig.Node);
         _system = ActorSystem.Create("raftakka", ActorSystemSetup.Create(
-            BootstrapSetup.Create().WithConfig(config), new ForwardingLogger.Target(application.EventStream)));
+            BootstrapSetup.Create().WithConfig(config),
+            new ForwardingLogger.Target(application.EventStream)));
         NodeEvents.Subscribe(_system, OnNodeEvent);
         var parts = RaftNodeParts.OfProduction(_settings, () => new JournalMachine()) with { Links = null };
         _system.ActorOf(RaftNode.Props(_settings, parts), _settings.Group.Value);
@@ -62,7 +64,8 @@ internal sealed class EmbeddedServer : IJournalSystems
             // Calls wait for this start. An earlier one would be refused, and pause before its next try.
             case RaftLeaderChanged { IsLeader: true } when !_hasLed && _failure is null:
                 _hasLed = true;
-                Client.StartActor(_system, _plan.Client.Settings, EmbeddedAddress.Local(_system, _settings), "client");
+                Client.StartActor(
+                    _system, _plan.Client.Settings, EmbeddedAddress.Local(_system, _settings), "client");
                 break;
         }
     }

@@ -13,6 +13,8 @@ internal interface IJournalSystems
     /// <summary>Why the server in this process has failed; null if it has not, or if there is none.</summary>
     Exception? Failure { get; }
 
-    /// <summary>Ends when the open calls have their results, and the directory and the ports are free.</summary>
+    /// <summary>
+    /// Ends when the open calls have their results, and the directory and the ports are free.
+    /// </summary>
     Task StopAsync();
 }

@@ -23,7 +23,9 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     private readonly Lock _starting = new();
     private volatile Started? _started;
 
-    /// <summary>The journal's calls. A start that has failed is tried again, because its cause can pass.</summary>
+    /// <summary>
+    /// The journal's calls. A start that has failed is tried again, because its cause can pass.
+    /// </summary>
     public JournalClient Client => Start().Client;
 
     /// <param name="system">The application's actor system.</param>
@@ -83,13 +85,15 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
             var systems = Start().Systems;
             await systems.Client.QueryAsync(Ping, HealthTimeout, token).ConfigureAwait(false);
             return systems.Failure is { } cause
-                ? new(PersistenceHealthStatus.Degraded, $"The server in this process has failed: {cause.Message}", cause)
+                ? new(PersistenceHealthStatus.Degraded,
+                    $"The server in this process has failed: {cause.Message}", cause)
                 : new(PersistenceHealthStatus.Healthy, "A majority of the journal's servers answers.");
         }
         catch (Exception e)
         {
             var cause = _started?.Systems.Failure ?? e;
-            return new(PersistenceHealthStatus.Unhealthy, $"The journal does not answer: {cause.Message}", cause);
+            return new(
+                PersistenceHealthStatus.Unhealthy, $"The journal does not answer: {cause.Message}", cause);
         }
     }
 
@@ -106,7 +110,8 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         IJournalSystems systems = plan.IsEmbedded
             ? new EmbeddedServer(application, plan)
             : new ClusterSystems(application, plan);
-        if (plan.IsEmbedded) SettingWarnings.Log(application, plan.Server!.Warnings.Union(plan.Client.Warnings));
+        if (plan.IsEmbedded)
+            SettingWarnings.Log(application, plan.Server!.Warnings.Union(plan.Client.Warnings));
         try
         {
             // Not RegisterOnTermination: Akka waits only for the last callback, which is the application's.
@@ -118,8 +123,9 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
             throw new ObjectDisposedException("The application's actor system has terminated.", e);
         }
 
-        return new Started(systems, new JournalClient(
-            systems.Client, plan.Client.Settings.CallsInFlightMax, plan.IsEmbedded ? () => systems.Failure : null));
+        Func<Exception?>? failure = plan.IsEmbedded ? () => systems.Failure : null;
+        var callsMax = plan.Client.Settings.CallsInFlightMax;
+        return new Started(systems, new JournalClient(systems.Client, callsMax, failure));
     }
 
     private sealed record Started(IJournalSystems Systems, JournalClient Client);

@@ -46,7 +46,8 @@ internal sealed record JournalPlan(ServerPlan? Server, ClientPlan Client, bool I
         var members = HasValue(raft.Find("members"))
             ? raft.RequiredMembers("members", "{ id = n1, address = \"192.0.2.1:4051\" }")
             : [];
-        if (mistakes.Count == 0 && MistakeOfKind(raft, directory is not null, members.Count > 0) is { } mistake)
+        if (mistakes.Count == 0
+            && MistakeOfKind(raft, directory is not null, members.Count > 0) is { } mistake)
             mistakes.Add(mistake);
         SettingRules.Require(owner, mistakes);
 
@@ -69,7 +70,8 @@ internal sealed record JournalPlan(ServerPlan? Server, ClientPlan Client, bool I
     private static ServerPlan? ReadServer(
         Config config, string directory, string? embeddedId, List<string> mistakes)
     {
-        var options = new RaftOptions { DataDirectory = directory, StateMachine = () => new JournalMachine() };
+        var options =
+            new RaftOptions { DataDirectory = directory, StateMachine = () => new JournalMachine() };
         if (embeddedId is not null)
             (options.Server, options.Members[embeddedId]) = (embeddedId, EmbeddedAddress.Placeholder);
         return ServerPlan.ForOwnSystem(options, "raft", mistakes, config);
@@ -105,6 +107,10 @@ internal sealed record JournalPlan(ServerPlan? Server, ClientPlan Client, bool I
     }
 
     // A value of the wrong type counts, so that its reader reports it.
-    private static bool HasValue(HoconValue? value) => value is not null
-        && (value.IsObject() || (value.IsString() ? value.GetString() is { Length: > 0 } : value.GetArray().Count > 0));
+    private static bool HasValue(HoconValue? value) => value switch
+    {
+        null => false,
+        _ when value.IsString() => value.GetString() is { Length: > 0 },
+        _ => value.IsObject() || value.GetArray().Count > 0,
+    };
 }

@@ -11,7 +11,8 @@ namespace RaftAkka.Persistence.Copying;
 /// Copies another journal. Only its queries have the order of all events and their tags, and only its
 /// replays have the manifests of event adapters. So it reads both.
 /// </summary>
-internal sealed class JournalCopy(SourceJournal source, JournalClient target, IOrderingClient raft, Payloads payloads)
+internal sealed class JournalCopy(
+    SourceJournal source, JournalClient target, IOrderingClient raft, Payloads payloads)
 {
     private const int ReadersMax = 16;
 
@@ -45,21 +46,27 @@ internal sealed class JournalCopy(SourceJournal source, JournalClient target, IO
         foreach (var (id, result) in writes)
             if (Result.Decode((await result.ConfigureAwait(false)).Span).Status != Status.Done)
                 throw new InvalidOperationException(
-                    $"Another writer has stored events of \"{id}\" during the copy. Stop the application, and "
-                    + "copy into an empty journal.");
+                    $"Another writer has stored events of \"{id}\" during the copy. Stop the "
+                    + "application, and copy into an empty journal.");
         return writes.Count;
     }
 
-    /// <summary>Checks that an id has all its events, and copies its highest number and newest snapshot.</summary>
+    /// <summary>
+    /// Checks that an id has all its events, and copies its highest number and newest snapshot.
+    /// </summary>
     /// <returns>Whether there is a snapshot.</returns>
     public async Task<bool> FinishAsync(string id, CancellationToken token)
     {
         var copied = await HighestAsync(id, token).ConfigureAwait(false);
-        var (missing, highest) = await source.ReplayAsync(id, copied + 1, long.MaxValue, 1).ConfigureAwait(false);
+        var (missing, highest) = await source.ReplayAsync(id, copied + 1, long.MaxValue, 1)
+            .ConfigureAwait(false);
         if (missing.Count > 0) throw NotInQuery(missing[0]);
         if (highest > copied)
-            await target.ExecuteAsync(new JournalCall(CallKind.Advance, NameOf(id)) { To = highest }.Encode(), token)
-                .ConfigureAwait(false);
+        {
+            var advance = new JournalCall(CallKind.Advance, NameOf(id)) { To = highest }.Encode();
+            await target.ExecuteAsync(advance, token).ConfigureAwait(false);
+        }
+
         if (await source.LoadNewestAsync(id, token).ConfigureAwait(false) is not { } newest) return false;
 
         await _snapshots.SaveAsync(newest.Metadata, newest.Snapshot, token).ConfigureAwait(false);
@@ -70,8 +77,8 @@ internal sealed class JournalCopy(SourceJournal source, JournalClient target, IO
 
     private static InvalidOperationException NotInQuery(IPersistentRepresentation missing) => new(
         $"The source replays event {missing.SequenceNr} of \"{missing.PersistenceId}\", but its query of all "
-        + "events did not have it in that place. The copy is incomplete. Stop all writers of the source, and run "
-        + "the copy again: it continues where it has stopped.");
+        + "events did not have it in that place. The copy is incomplete. Stop all writers of the source, "
+        + "and run the copy again: it continues where it has stopped.");
 
     private async Task<long> HighestAsync(string id, CancellationToken token) =>
         (await target.ReadAsync(Source.Id, NameOf(id), 0, 0, token).ConfigureAwait(false)).Head;
@@ -79,11 +86,14 @@ internal sealed class JournalCopy(SourceJournal source, JournalClient target, IO
     private async ValueTask EncodeAsync(
         IGrouping<string, EventEnvelope> id, Queue<(long, byte[])> commands, CancellationToken token)
     {
-        var envelopes = id.DistinctBy(envelope => envelope.SequenceNr).ToDictionary(envelope => envelope.SequenceNr);
+        var envelopes =
+            id.DistinctBy(envelope => envelope.SequenceNr).ToDictionary(envelope => envelope.SequenceNr);
         var (last, to) = (await HighestAsync(id.Key, token).ConfigureAwait(false), envelopes.Keys.Max());
         if (last >= to) return;
 
-        var (events, _) = await source.ReplayAsync(id.Key, last + 1, to, envelopes.Count + 1).ConfigureAwait(false);
+        var (events, _) = await source.ReplayAsync(id.Key, last + 1, to, envelopes.Count + 1)
+            .ConfigureAwait(false);
+        var name = NameOf(id.Key);
         using var data = new Packer();
         foreach (var stored in events)
         {
@@ -95,7 +105,7 @@ internal sealed class JournalCopy(SourceJournal source, JournalClient target, IO
             ]);
 
             // Each write needs exactly the one before, so a lost one leaves no hole.
-            var write = new JournalCall(CallKind.Write, NameOf(id.Key)) { From = last, To = last, Data = data.Written };
+            var write = new JournalCall(CallKind.Write, name) { From = last, To = last, Data = data.Written };
             commands.Enqueue((last = stored.SequenceNr, write.Encode()));
         }
     }

@@ -14,7 +14,8 @@ internal sealed class SourceJournal(ActorSystem system, IActorRef journal, IActo
     {
         var done = new TaskCompletionSource<(List<IPersistentRepresentation>, long)>(
             TaskCreationOptions.RunContinuationsAsynchronously);
-        journal.Tell(new ReplayMessages(from, to, max, id, system.ActorOf(Props.Create(() => new Collector(done)))));
+        journal.Tell(
+            new ReplayMessages(from, to, max, id, system.ActorOf(Props.Create(() => new Collector(done)))));
         return done.Task;
     }
 
@@ -30,7 +31,8 @@ internal sealed class SourceJournal(ActorSystem system, IActorRef journal, IActo
             : ((LoadSnapshotResult)answer).Snapshot;
     }
 
-    private sealed class Collector(TaskCompletionSource<(List<IPersistentRepresentation>, long)> done) : UntypedActor
+    private sealed class Collector(TaskCompletionSource<(List<IPersistentRepresentation>, long)> done)
+        : UntypedActor
     {
         private readonly List<IPersistentRepresentation> _events = [];
 

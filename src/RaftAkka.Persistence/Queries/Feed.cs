@@ -25,8 +25,14 @@ internal sealed class Feed(JournalClient client, Source source, byte[] name, boo
         while (step.Status == Status.More)
         {
             count -= step.Count;
-            var query = new JournalCall(CallKind.Rewind, name) { Source = source, From = count, To = step.Value }.Encode();
-            step = Result.Decode((await AskAsync(() => client.QueryAsync(query, token)).ConfigureAwait(false)).Span);
+            var query = new JournalCall(CallKind.Rewind, name)
+            {
+                Source = source,
+                From = count,
+                To = step.Value,
+            }.Encode();
+            step = Result.Decode(
+                (await AskAsync(() => client.QueryAsync(query, token)).ConfigureAwait(false)).Span);
         }
 
         return step.Value;
@@ -38,7 +44,8 @@ internal sealed class Feed(JournalClient client, Source source, byte[] name, boo
     {
         for (var isFirst = true; after < to; isFirst = false)
         {
-            var page = await AskAsync(() => client.ReadAsync(source, name, after, to, token)).ConfigureAwait(false);
+            var page = await AskAsync(() => client.ReadAsync(source, name, after, to, token))
+                .ConfigureAwait(false);
             if (isFirst) OnHead?.Invoke(page.Head);
             if (!isLive) to = Math.Min(to, page.Head);
             foreach (var item in page.ReadItems()) yield return item;
@@ -52,7 +59,9 @@ internal sealed class Feed(JournalClient client, Source source, byte[] name, boo
                 page = await client.PollAsync(source, name, seen, token).ConfigureAwait(false);
                 foreach (var item in page.ReadItems())
                 {
-                    var position = source == Source.Id ? EventDecoder.SequenceNrOf(item.Bytes.Span) : item.Position;
+                    var position = source == Source.Id
+                        ? EventDecoder.SequenceNrOf(item.Bytes.Span)
+                        : item.Position;
                     if (position > after && position <= to) yield return item;
                     after = Math.Max(after, position);
                 }
@@ -72,7 +81,7 @@ internal sealed class Feed(JournalClient client, Source source, byte[] name, boo
             {
                 return await ask().ConfigureAwait(false);
             }
-            catch (QueryFailedException e) when (isLive && e is { IsFinal: false, Kind: FailureKind.Unavailable })
+            catch (QueryFailedException e) when (isLive && e.Kind == FailureKind.Unavailable)
             {
             }
         }

@@ -38,7 +38,8 @@ internal sealed class Counters
         if (_stored == (LastOffset, LastId, LastUpload)) return;
 
         using var fields = new Packer();
-        state.Put(Keys.Counters, fields.Number(Format).Number(LastOffset).Number(LastId).Number(LastUpload).Written);
+        fields.Number(Format).Number(LastOffset).Number(LastId).Number(LastUpload);
+        state.Put(Keys.Counters, fields.Written);
         _stored = (LastOffset, LastId, LastUpload);
     }
 }

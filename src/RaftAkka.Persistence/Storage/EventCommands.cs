@@ -25,7 +25,8 @@ internal sealed class EventCommands(IStateWriter state, Counters counters, IdTab
             // The index repeats the tags, so that a delete does not read the event.
             value.Clear().Number(offset).Raw(next.Tags);
             state.Put(keys.Sequence(id.Record.Number, next.SequenceNr), value.Written);
-            for (var tags = new Unpacker(next.Tags); tags.HasMore;) state.Put(keys.Tag(tags.Bytes(), offset), []);
+            for (var tags = new Unpacker(next.Tags); tags.HasMore;)
+                state.Put(keys.Tag(tags.Bytes(), offset), []);
 
             value.Clear().Bytes(write.Name).Raw(next.Whole);
             state.Put(keys.Offset(offset), value.Written);
@@ -57,7 +58,8 @@ internal sealed class EventCommands(IStateWriter state, Counters counters, IdTab
                 break;
             }
 
-        id.Record = id.Record with { DeletedTo = reached, HighestMin = Math.Max(id.Record.HighestMin, reached) };
+        id.Record =
+            id.Record with { DeletedTo = reached, HighestMin = Math.Max(id.Record.HighestMin, reached) };
         id.Record.Write(state, delete.Name);
         return reached < to ? new Result(Status.More, to) : default;
     }

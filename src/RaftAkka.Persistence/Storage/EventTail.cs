@@ -1,6 +1,8 @@
 namespace RaftAkka.Persistence.Storage;
 
-/// <summary>The records of the latest events, in two buffers that take turns. Live queries read them.</summary>
+/// <summary>
+/// The records of the latest events, in two buffers that take turns. Live queries read them.
+/// </summary>
 /// <param name="lastOffset">The offset before the first event that will be added.</param>
 /// <param name="bufferBytes">The size of each buffer.</param>
 internal sealed class EventTail(long lastOffset, int bufferBytes = 2 * 1024 * 1024)

@@ -3,7 +3,9 @@ using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Persistence.Storage;
 
-/// <summary>What the state has about a persistence id. A write does not change it, which saves a key.</summary>
+/// <summary>
+/// What the state has about a persistence id. A write does not change it, which saves a key.
+/// </summary>
 /// <param name="Number">The id's position among the ids, which stands for it in keys.</param>
 /// <param name="DeletedTo">The sequence number up to which its events are deleted.</param>
 /// <param name="HighestMin">A lower bound of its highest sequence number, which outlasts the events.</param>
@@ -30,11 +32,14 @@ internal readonly record struct IdRecord(long Number, long DeletedTo, long Highe
         return last.MoveNext() ? Keys.Position(last.Key) : HighestMin;
     }
 
-    /// <summary>The index of the id's events. It begins after the deleted ones, which the engine skips slowly.</summary>
-    public IStateCursor ScanEvents(IStateReader state, long after, long to, bool descending = false) => state.Scan(
-        new Keys(stackalloc byte[Keys.ShortBytes]).Sequence(Number, Keys.After(Math.Max(after, DeletedTo))),
-        new Keys(stackalloc byte[Keys.ShortBytes]).Sequence(Number, Keys.After(to)),
-        descending);
+    /// <summary>
+    /// The index of the id's events. It begins after the deleted ones, which the engine skips slowly.
+    /// </summary>
+    public IStateCursor ScanEvents(IStateReader state, long after, long to, bool descending = false) =>
+        state.Scan(
+            new Keys(stackalloc byte[Keys.ShortBytes]).Sequence(Number, Keys.After(Math.Max(after, DeletedTo))),
+            new Keys(stackalloc byte[Keys.ShortBytes]).Sequence(Number, Keys.After(to)),
+            descending);
 
     public IStateCursor ScanSnapshots(IStateReader state, long from, long to, bool descending) => state.Scan(
         new Keys(stackalloc byte[Keys.ShortBytes]).Snapshot(Number, from),

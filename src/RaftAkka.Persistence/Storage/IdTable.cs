@@ -16,8 +16,10 @@ internal sealed class IdTable(IStateWriter state, Counters counters, int generat
     private const int EntryBytes = 112;
 
     // An id that is not used for a whole generation is forgotten.
-    private Dictionary<byte[], KnownId>.AlternateLookup<ReadOnlySpan<byte>> _young = NameComparer.NewTable<KnownId>();
-    private Dictionary<byte[], KnownId>.AlternateLookup<ReadOnlySpan<byte>> _old = NameComparer.NewTable<KnownId>();
+    private Dictionary<byte[], KnownId>.AlternateLookup<ReadOnlySpan<byte>> _young =
+        NameComparer.NewTable<KnownId>();
+    private Dictionary<byte[], KnownId>.AlternateLookup<ReadOnlySpan<byte>> _old =
+        NameComparer.NewTable<KnownId>();
     private int _youngBytes;
 
     public KnownId? Find(ReadOnlySpan<byte> id)

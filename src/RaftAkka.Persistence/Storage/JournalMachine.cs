@@ -14,7 +14,8 @@ public sealed class JournalMachine : IDiskStateMachine, ILongPolling, ICommandVa
     private readonly Polls _polls = new();
     private JournalState? _state;
 
-    private JournalState State => _state ?? throw new InvalidOperationException("The machine has no state yet.");
+    private JournalState State =>
+        _state ?? throw new InvalidOperationException("The machine has no state yet.");
 
     /// <inheritdoc/>
     public IStorageEngine CreateEngine(string directory) => new RocksDbEngine(directory);

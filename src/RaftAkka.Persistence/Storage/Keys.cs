@@ -72,7 +72,8 @@ internal readonly ref struct Keys(Span<byte> buffer)
         return Ending(1, number);
     }
 
-    private ReadOnlySpan<byte> Of(char letter, long first, long second) => Ending(Of(letter, first).Length, second);
+    private ReadOnlySpan<byte> Of(char letter, long first, long second) =>
+        Ending(Of(letter, first).Length, second);
 
     private ReadOnlySpan<byte> Ending(int at, long number)
     {

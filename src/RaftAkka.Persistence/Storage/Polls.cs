@@ -98,7 +98,8 @@ internal sealed class Polls
 
         public void Dispose()
         {
-            if (Table.TryGetValue(name, out var polls) && polls.Remove(this) && polls.Count == 0) Table.Remove(name);
+            if (Table.TryGetValue(name, out var polls) && polls.Remove(this) && polls.Count == 0)
+                Table.Remove(name);
         }
 
         private void Collect(Packer items)
@@ -115,7 +116,8 @@ internal sealed class Polls
         private bool Concerns(ReadOnlySpan<byte> record)
         {
             var added = EventFields.OfRecord(record, out var id);
-            return source == Source.All || (source == Source.Id ? id.SequenceEqual(name) : added.HasTag(name));
+            return source == Source.All
+                || (source == Source.Id ? id.SequenceEqual(name) : added.HasTag(name));
         }
 
         private byte[] Encode(Packer items) =>

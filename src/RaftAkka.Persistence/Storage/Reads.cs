@@ -21,7 +21,8 @@ internal static class Reads
     private static byte[] EventsOfId(in JournalCall query, IStateReader view)
     {
         var lastOffset = Counters.Read(view).LastOffset;
-        if (IdRecord.Find(view, query.Name) is not { } id) return Page.Encode(query.From, 0, lastOffset, 0, []);
+        if (IdRecord.Find(view, query.Name) is not { } id)
+            return Page.Encode(query.From, 0, lastOffset, 0, []);
 
         using var items = new Packer(Page.BytesMax);
         var (last, isFull) = (0L, false);
@@ -55,8 +56,8 @@ internal static class Reads
             while (cursor.MoveNext())
             {
                 var position = Keys.Position(cursor.Key);
-                if (Page.TryAdd(items, position, query.Source == Source.Tag ? RecordAt(position, view) : cursor.Value))
-                    continue;
+                var item = query.Source == Source.Tag ? RecordAt(position, view) : cursor.Value;
+                if (Page.TryAdd(items, position, item)) continue;
 
                 reached = position - 1;
                 break;
@@ -108,7 +109,8 @@ internal static class Reads
                 : [];
     }
 
-    private static IStateCursor Scan(in JournalCall query, IStateReader view, long after, long to, bool descending)
+    private static IStateCursor Scan(
+        in JournalCall query, IStateReader view, long after, long to, bool descending)
     {
         var bytes = Keys.ShortBytes + query.Name.Length;
         return view.Scan(
@@ -117,12 +119,13 @@ internal static class Reads
             descending);
     }
 
-    private static ReadOnlySpan<byte> KeyOf(Keys keys, scoped JournalCall query, long position) => query.Source switch
-    {
-        Source.Tag => keys.Tag(query.Name, position),
-        Source.All => keys.Offset(position),
-        _ => keys.Number(position),
-    };
+    private static ReadOnlySpan<byte> KeyOf(Keys keys, scoped JournalCall query, long position) =>
+        query.Source switch
+        {
+            Source.Tag => keys.Tag(query.Name, position),
+            Source.All => keys.Offset(position),
+            _ => keys.Number(position),
+        };
 
     private static byte[] RecordAt(long offset, IStateReader view) =>
         view.Find(new Keys(stackalloc byte[Keys.ShortBytes]).Offset(offset))

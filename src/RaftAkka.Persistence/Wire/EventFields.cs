@@ -15,7 +15,8 @@ internal readonly ref struct EventFields
     /// <summary>All bytes of the event.</summary>
     public ReadOnlySpan<byte> Whole { get; private init; }
 
-    public static void Write(Packer to, long sequenceNr, ReadOnlySpan<byte> tags, ReadOnlySpan<byte> content) =>
+    public static void Write(
+        Packer to, long sequenceNr, ReadOnlySpan<byte> tags, ReadOnlySpan<byte> content) =>
         to.Number(sequenceNr).Bytes(tags).Bytes(content);
 
     public static EventFields Read(scoped ref Unpacker fields)
@@ -51,6 +52,7 @@ internal readonly ref struct EventFields
         var count = 0;
         for (var tags = new Unpacker(Tags); tags.HasMore; count++) tags.Bytes(JournalLimits.TagBytesMax);
         if (count > JournalLimits.TagsMax)
-            throw new InvalidDataException($"an event has {count} tags; the limit is {JournalLimits.TagsMax}");
+            throw new InvalidDataException(
+                $"an event has {count} tags; the limit is {JournalLimits.TagsMax}");
     }
 }

@@ -4,7 +4,8 @@ namespace RaftAkka.Persistence.Wire;
 internal enum CallKind
 {
     /// <summary>
-    /// Stores the events in the data, if the id's highest number is at most <c>From</c>, and at least <c>To</c>.
+    /// Stores the events in the data, if the id's highest number is at most <c>From</c>, and at least
+    /// <c>To</c>.
     /// </summary>
     Write = 1,
 
@@ -17,7 +18,9 @@ internal enum CallKind
     /// <summary>Stores the data as chunk <c>From</c> of an upload; chunk 0 begins a new upload.</summary>
     Stage = 4,
 
-    /// <summary>Stores snapshot <c>To</c> of time <c>Latest</c>: the upload's chunks, then the data.</summary>
+    /// <summary>
+    /// Stores snapshot <c>To</c> of time <c>Latest</c>: the upload's chunks, then the data.
+    /// </summary>
     SaveSnapshot = 5,
 
     /// <summary>Deletes the first snapshots within the bounds.</summary>
@@ -138,7 +141,8 @@ internal readonly ref struct JournalCall(CallKind kind, ReadOnlySpan<byte> name)
             _ => throw new InvalidDataException($"{request.Kind} is a query, not a command"),
         };
         if (request.Data.Length > dataMax)
-            throw new InvalidDataException($"the data has {request.Data.Length} bytes; the limit is {dataMax}");
+            throw new InvalidDataException(
+                $"the data has {request.Data.Length} bytes; the limit is {dataMax}");
         if (request.Kind == CallKind.Write) CheckEvents(request);
         return request;
     }

@@ -1,6 +1,8 @@
 namespace RaftAkka.Persistence.Wire;
 
-/// <summary>The limits of requests. They decide the effect of commands, so they belong to the format.</summary>
+/// <summary>
+/// The limits of requests. They decide the effect of commands, so they belong to the format.
+/// </summary>
 internal static class JournalLimits
 {
     /// <summary>The maximum size of a persistence id in UTF-8.</summary>
@@ -21,9 +23,13 @@ internal static class JournalLimits
     /// <summary>The maximum size of a snapshot.</summary>
     public const int SnapshotBytesMax = 1024 * 1024 * 1024;
 
-    /// <summary>The number of keys after which a delete ends its command, so that others get a turn.</summary>
+    /// <summary>
+    /// The number of keys after which a delete ends its command, so that others get a turn.
+    /// </summary>
     public const int DeleteKeysMax = 6000;
 
-    /// <summary>The time after which the chunks of a snapshot are deleted if no further one arrives.</summary>
+    /// <summary>
+    /// The time after which the chunks of a snapshot are deleted if no further one arrives.
+    /// </summary>
     public static readonly TimeSpan UploadTimeout = TimeSpan.FromMinutes(10);
 }

@@ -3,7 +3,9 @@ using System.Text;
 
 namespace RaftAkka.Persistence.Wire;
 
-/// <summary>Writes numbers as varints, and bytes and texts after their length, into a pooled buffer.</summary>
+/// <summary>
+/// Writes numbers as varints, and bytes and texts after their length, into a pooled buffer.
+/// </summary>
 internal sealed class Packer(int capacity = 512) : IDisposable
 {
     // The default encoding would store different texts with broken surrogate pairs as the same bytes.

@@ -46,7 +46,9 @@ internal readonly record struct Result(Status Status, long Value = 0, long Count
 internal readonly record struct Page(
     long Reached, long Head, long LastOffset, long DeletedTo, ReadOnlyMemory<byte> Items)
 {
-    /// <summary>The size that only a page with one item exceeds. Larger arrays would be large objects.</summary>
+    /// <summary>
+    /// The size that only a page with one item exceeds. Larger arrays would be large objects.
+    /// </summary>
     public const int BytesMax = 64 * 1024;
 
     /// <summary>Adds an item, unless the page is full.</summary>
@@ -58,7 +60,8 @@ internal readonly record struct Page(
         return true;
     }
 
-    public static byte[] Encode(long reached, long head, long lastOffset, long deletedTo, ReadOnlySpan<byte> items)
+    public static byte[] Encode(
+        long reached, long head, long lastOffset, long deletedTo, ReadOnlySpan<byte> items)
     {
         using var fields = new Packer();
         fields.Number(reached).Number(head).Number(lastOffset).Number(deletedTo);
@@ -68,7 +71,8 @@ internal readonly record struct Page(
     public static Page Decode(ReadOnlyMemory<byte> bytes)
     {
         var fields = new Unpacker(bytes.Span);
-        return new(fields.Number(), fields.Number(), fields.Number(), fields.Number(), bytes[^fields.Rest.Length..]);
+        return new(
+            fields.Number(), fields.Number(), fields.Number(), fields.Number(), bytes[^fields.Rest.Length..]);
     }
 
     public IEnumerable<(long Position, ReadOnlyMemory<byte> Bytes)> ReadItems()

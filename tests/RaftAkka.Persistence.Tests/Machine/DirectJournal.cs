@@ -51,7 +51,8 @@ internal sealed class DirectJournal : IRaftClient, IDisposable
         return all;
     }
 
-    public static byte[] WriteOf(string id, long known, params (long SequenceNr, int Bytes, string[] Tags)[] events)
+    public static byte[] WriteOf(
+        string id, long known, params (long SequenceNr, int Bytes, string[] Tags)[] events)
     {
         using var data = new Packer();
         using var tags = new Packer();
@@ -70,7 +71,8 @@ internal sealed class DirectJournal : IRaftClient, IDisposable
         lock (_polls)
         {
             Assert.Null(Machine.Validate(command));
-            var result = Machine.Apply(new CommittedCommand(default, default, default, command) { Time = Now });
+            var result =
+                Machine.Apply(new CommittedCommand(default, default, default, command) { Time = Now });
             if (endsBatch) EndBatch();
             return Result.Decode(result.Span);
         }
@@ -107,7 +109,8 @@ internal sealed class DirectJournal : IRaftClient, IDisposable
     public string KindsOfKeys() => string.Concat(Dump().Select(pair => pair[0]));
 
     public Task<ReadOnlyMemory<byte>> ExecuteAsync(
-        ReadOnlyMemory<byte> command, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        ReadOnlyMemory<byte> command, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) =>
         Task.FromResult<ReadOnlyMemory<byte>>(Apply(command.ToArray()).Encode());
 
     public Task<ReadOnlyMemory<byte>> QueryAsync(
@@ -120,7 +123,8 @@ internal sealed class DirectJournal : IRaftClient, IDisposable
             Queries++;
             Machine.EndBatch(default);
             using var view = _state.OpenView();
-            return Task.FromResult(Machine.NeedsView(query.Span) ? Machine.Query(query, view) : Machine.Query(query));
+            return Task.FromResult(
+                Machine.NeedsView(query.Span) ? Machine.Query(query, view) : Machine.Query(query));
         }
     }
 

@@ -8,7 +8,8 @@ namespace RaftAkka.Persistence.Tests.Machine;
 /// <summary>The client's side, with other calls between its steps.</summary>
 public sealed class JournalCallsTests : IDisposable
 {
-    private static readonly Payloads Payloads = new((ExtendedActorSystem)ActorSystem.Create("serializers"), null);
+    private static readonly Payloads Payloads =
+        new((ExtendedActorSystem)ActorSystem.Create("serializers"), null);
 
     private readonly DirectJournal _journal = new();
     private readonly EventWriter _writer;
@@ -39,7 +40,8 @@ public sealed class JournalCallsTests : IDisposable
         var rejections = await _writer.WriteAsync(sizes.Select((bytes, at) => Write(at + 1, bytes)), default);
         await _writer.WriteAsync([Write(8, 10)], default);
 
-        Assert.Equal(sizes.Select(bytes => bytes == 3_000_000), rejections!.Select(reason => reason is not null));
+        Assert.Equal(
+            sizes.Select(bytes => bytes == 3_000_000), rejections!.Select(reason => reason is not null));
         Assert.Equal([1, 2, 4, 5, 6, 8], await RecoverAsync());
     }
 
@@ -62,7 +64,8 @@ public sealed class JournalCallsTests : IDisposable
 
         var failure = await Assert.ThrowsAsync<InvalidOperationException>(RecoverAsync);
 
-        Assert.Contains("deleted up to 4 while its recovery was at 2", failure.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "deleted up to 4 while its recovery was at 2", failure.Message, StringComparison.Ordinal);
         Assert.Equal([5], await RecoverAsync());
     }
 
@@ -73,7 +76,8 @@ public sealed class JournalCallsTests : IDisposable
         byte[] first = new byte[1_200_000], second = new byte[1_100_000];
         new Random(1).NextBytes(second);
         await _snapshots.SaveAsync(metadata, first, default);
-        _journal.BeforeQuery = () => _ = _journal.Queries == 2 ? _snapshots.SaveAsync(metadata, second, default) : null;
+        _journal.BeforeQuery = () =>
+            _ = _journal.Queries == 2 ? _snapshots.SaveAsync(metadata, second, default) : null;
 
         var loaded = await _snapshots.LoadAsync("id", SnapshotSelectionCriteria.Latest, default);
 
@@ -110,7 +114,8 @@ public sealed class JournalCallsTests : IDisposable
             default);
 
         Assert.All(
-            rejections!.Zip(["limit is 4096", "surrogate", "limit is 1024", "limit is 256", "sequence number 0"]),
+            rejections!.Zip(
+                ["limit is 4096", "surrogate", "limit is 1024", "limit is 256", "sequence number 0"]),
             pair => Assert.Contains(pair.Item2, pair.Item1!.Message, StringComparison.Ordinal));
         Assert.Empty(_journal.Dump());
 

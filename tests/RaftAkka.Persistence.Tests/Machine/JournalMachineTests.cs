@@ -17,7 +17,8 @@ public sealed class JournalMachineTests : IDisposable
     {
         var write = WriteOf("id", 4, (5, 2, ["t"]));
         _journal.Apply(write);
-        _journal.Apply(new JournalCall(CallKind.SaveSnapshot, "id"u8) { To = 5, Latest = 9, Data = [7] }.Encode());
+        _journal.Apply(
+            new JournalCall(CallKind.SaveSnapshot, "id"u8) { To = 5, Latest = 9, Data = [7] }.Encode());
 
         Assert.Equal("4A010100026964040000000005020174020000", Convert.ToHexString(write));
         Assert.Equal(
@@ -37,7 +38,8 @@ public sealed class JournalMachineTests : IDisposable
     public async Task Damaged_requests_are_refused_or_valid_and_never_stop_the_machine()
     {
         _journal.Apply(WriteOf("id", 0, (1, 2, ["t"])));
-        var requests = Enum.GetValues<CallKind>().SelectMany(kind => new[] { 0, 1, long.MaxValue }.SelectMany(number =>
+        var requests =
+            Enum.GetValues<CallKind>().SelectMany(kind => new[] { 0, 1, long.MaxValue }.SelectMany(number =>
                 Enum.GetValues<Source>().Select(source => new JournalCall(kind, "id"u8)
                 {
                     Source = source,
@@ -51,8 +53,10 @@ public sealed class JournalMachineTests : IDisposable
             Corrupted.CutShort(valid).Concat(Corrupted.InOneByte(valid, 0x01, 0x80)).Prepend(valid)))
         {
             if (_journal.Machine.Validate(bytes) is null) _journal.Apply(bytes);
-            else Assert.Throws<UnknownCommandException>(() => _journal.Machine.Apply(new(default, default, default, bytes)));
-            var failure = await Record.ExceptionAsync(() => _journal.QueryAsync(bytes, ReadConsistency.Stale));
+            else Assert.Throws<UnknownCommandException>(
+                () => _journal.Machine.Apply(new(default, default, default, bytes)));
+            var failure =
+                await Record.ExceptionAsync(() => _journal.QueryAsync(bytes, ReadConsistency.Stale));
             Assert.True(failure is null or InvalidDataException, $"{Convert.ToHexString(bytes)}: {failure}");
         }
     }
@@ -68,14 +72,18 @@ public sealed class JournalMachineTests : IDisposable
     [Fact]
     public async Task A_large_delete_takes_steps_and_spares_the_events_that_come_meanwhile()
     {
-        _journal.Apply(WriteOf("id", 0, [.. Enumerable.Range(1, 2500).Select(at => ((long)at, 0, new[] { "t" }))]));
+        _journal.Apply(
+            WriteOf("id", 0, [.. Enumerable.Range(1, 2500).Select(at => ((long)at, 0, new[] { "t" }))]));
 
-        var step = _journal.Apply(new JournalCall(CallKind.DeleteEvents, "id"u8) { To = long.MaxValue }.Encode());
+        var step =
+            _journal.Apply(new JournalCall(CallKind.DeleteEvents, "id"u8) { To = long.MaxValue }.Encode());
         _journal.Apply(WriteOf("id", 2500, (2501, 0, ["t"])));
-        var last = _journal.Apply(new JournalCall(CallKind.DeleteEvents, "id"u8) { To = step.Value }.Encode());
+        var last =
+            _journal.Apply(new JournalCall(CallKind.DeleteEvents, "id"u8) { To = step.Value }.Encode());
 
         Assert.Equal((new Result(Status.More, 2500), default(Result)), (step, last));
-        var tagged = new Feed(_journal.Client, Source.Tag, Name("t"), false).ReadAsync(0, long.MaxValue, default);
+        var tagged =
+            new Feed(_journal.Client, Source.Tag, Name("t"), false).ReadAsync(0, long.MaxValue, default);
         Assert.Equal(2501, Assert.Single(await ListAsync(tagged)).Position);
     }
 

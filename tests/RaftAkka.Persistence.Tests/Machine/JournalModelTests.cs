@@ -12,7 +12,8 @@ namespace RaftAkka.Persistence.Tests.Machine;
 public sealed class JournalModelTests : IDisposable
 {
     // Prefixes of each other, and the bytes that a careless layout of keys would take for separators.
-    private static readonly string[] Names = ["", "a", "a\0", "a\0\0\0\0\0\0\0\u0001", "ab", "ä/€ 😀", "\uffff"];
+    private static readonly string[] Names =
+        ["", "a", "a\0", "a\0\0\0\0\0\0\0\u0001", "ab", "ä/€ 😀", "\uffff"];
 
     private readonly DirectJournal _journal = new();
     private readonly DirectJournal _twin = new();
@@ -57,12 +58,14 @@ public sealed class JournalModelTests : IDisposable
         for (var step = 0; step < 300; step++)
         {
             Step(random, deletes: false);
-            if (step % 100 == 0) await Within.Eventually("all wait", () => _journal.WaitingPolls == queries.Length);
+            if (step % 100 == 0)
+                await Within.Eventually("all wait", () => _journal.WaitingPolls == queries.Length);
         }
 
         _journal.Reopen();
         await Within.Eventually("all wait", () => _journal.WaitingPolls == queries.Length);
-        Assert.Equal(queries.Select(query => Expected(query.Source, query.Name, 0).ToArray()), seen.Select(s => s.ToArray()));
+        Assert.Equal(queries.Select(query => Expected(query.Source, query.Name, 0).ToArray()), seen.Select(
+            s => s.ToArray()));
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.WhenAll(readers));
     }
@@ -80,7 +83,8 @@ public sealed class JournalModelTests : IDisposable
         if (deletes && random.Next(8) == 0)
         {
             var to = random.Next(5) == 0 ? long.MaxValue : random.NextInt64(_highest[id] + 3);
-            Assert.Equal(default, Apply(new JournalCall(CallKind.DeleteEvents, Name(id)) { To = to }.Encode()));
+            Assert.Equal(
+                default, Apply(new JournalCall(CallKind.DeleteEvents, Name(id)) { To = to }.Encode()));
             _deletedTo[id] = Math.Max(_deletedTo[id], Math.Min(to, _highest[id]));
             return;
         }
@@ -110,7 +114,8 @@ public sealed class JournalModelTests : IDisposable
 
         if (!_ids.Contains(id)) _ids.Add(id);
         _highest[id] = last;
-        foreach (var next in events) _written.Add(new Stored(_written.Count + 1, id, next.SequenceNr, next.Tags));
+        foreach (var next in events)
+            _written.Add(new Stored(_written.Count + 1, id, next.SequenceNr, next.Tags));
 
         Result Apply(byte[] bytes)
         {
@@ -125,10 +130,12 @@ public sealed class JournalModelTests : IDisposable
         var name = Names[random.Next(Names.Length)];
         foreach (var source in Enum.GetValues<Source>())
         {
-            var end = source switch { Source.Id => _highest[name], Source.Ids => _ids.Count, _ => _written.Count };
+            var end =
+                source switch { Source.Id => _highest[name], Source.Ids => _ids.Count, _ => _written.Count };
             var after = random.Next(3) == 0 ? 0 : random.NextInt64(end + 2);
             var to = random.Next(2) == 0 ? long.MaxValue : random.NextInt64(end + 2);
-            var feed = new Feed(_journal.Client, source, source is Source.Id or Source.Tag ? Name(name) : [], false);
+            var feed =
+                new Feed(_journal.Client, source, source is Source.Id or Source.Tag ? Name(name) : [], false);
             var items = await ListAsync(feed.ReadAsync(after, to, default));
 
             Assert.Equal(Expected(source, name, after, to), items.Select(item => item.Position));
@@ -137,10 +144,12 @@ public sealed class JournalModelTests : IDisposable
 
             var count = random.Next(1, 30);
             Assert.Equal(
-                Expected(source, name, 0).TakeLast(count), Expected(source, name, await feed.RewindAsync(count, default)));
+                Expected(source, name, 0).TakeLast(count),
+                Expected(source, name, await feed.RewindAsync(count, default)));
         }
 
-        Assert.Equal(_highest[name], (await _journal.Client.ReadAsync(Source.Id, Name(name), 0, long.MaxValue, default)).Head);
+        Assert.Equal(_highest[name], (await _journal.Client.ReadAsync(
+            Source.Id, Name(name), 0, long.MaxValue, default)).Head);
     }
 
     private void Check(Source source, long position, ReadOnlySpan<byte> bytes)
@@ -151,19 +160,23 @@ public sealed class JournalModelTests : IDisposable
             return;
         }
 
-        var (stored, sequenceNr) = (_written[(int)position - 1], EventFields.OfRecord(bytes, out var id).SequenceNr);
+        var (stored, sequenceNr) =
+            (_written[(int)position - 1], EventFields.OfRecord(bytes, out var id).SequenceNr);
         Assert.Equal((stored.Id, stored.SequenceNr), (Encoding.UTF8.GetString(id), sequenceNr));
         Assert.Equal(stored.Tags, EventDecoder.TagsOf(bytes));
     }
 
-    private IEnumerable<long> Expected(Source source, string name, long after, long to = long.MaxValue) => source switch
-    {
-        Source.Ids => Enumerable.Range(1, _ids.Count).Select(at => (long)at).Where(at => at > after && at <= to),
-        Source.Id => Kept.Where(stored => stored.Id == name && stored.SequenceNr > after && stored.SequenceNr <= to)
-            .Select(stored => stored.Offset),
-        _ => Kept.Where(stored => source == Source.All || stored.Tags.Contains(name))
-            .Select(stored => stored.Offset).Where(offset => offset > after && offset <= to),
-    };
+    private IEnumerable<long> Expected(Source source, string name, long after, long to = long.MaxValue) =>
+        source switch
+        {
+            Source.Ids =>
+                Enumerable.Range(1, _ids.Count).Select(at => (long)at).Where(at => at > after && at <= to),
+            Source.Id =>
+                Kept.Where(stored => stored.Id == name && stored.SequenceNr > after && stored.SequenceNr <= to)
+                .Select(stored => stored.Offset),
+            _ => Kept.Where(stored => source == Source.All || stored.Tags.Contains(name))
+                .Select(stored => stored.Offset).Where(offset => offset > after && offset <= to),
+        };
 
     private sealed record Stored(long Offset, string Id, long SequenceNr, string[] Tags);
 }

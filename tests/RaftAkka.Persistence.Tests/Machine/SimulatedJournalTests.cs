@@ -7,13 +7,17 @@ using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
 
 namespace RaftAkka.Persistence.Tests.Machine;
 
-/// <summary>The machine on simulated servers, under all faults. JOURNAL_SEEDS sets the number of seeds.</summary>
+/// <summary>
+/// The machine on simulated servers, under all faults. JOURNAL_SEEDS sets the number of seeds.
+/// </summary>
 public sealed class SimulatedJournalTests
 {
     [Fact]
     public void Two_writers_never_share_a_number_and_a_live_reader_sees_each_event_once()
     {
-        var seeds = int.TryParse(Environment.GetEnvironmentVariable("JOURNAL_SEEDS"), out var count) ? count : 3;
+        var seeds = int.TryParse(Environment.GetEnvironmentVariable("JOURNAL_SEEDS"), out var count)
+            ? count
+            : 3;
         var pushed = 0L;
 
         var report = Simulator.Run(
@@ -36,7 +40,8 @@ public sealed class SimulatedJournalTests
         {
             var id = user.Pick("a", "ab");
             var before = acknowledged[id];
-            var read = new JournalCall(CallKind.Read, Name(id)) { From = Math.Max(0, before - 3), To = long.MaxValue };
+            var read = new JournalCall(
+                CallKind.Read, Name(id)) { From = Math.Max(0, before - 3), To = long.MaxValue };
             var highest = Page.Decode(await user.Client.QueryAsync(read.Encode())).Head;
             cluster.Require("no acknowledged event is lost", highest >= before);
 
@@ -69,7 +74,8 @@ public sealed class SimulatedJournalTests
             {
                 EventFields.OfRecord(record.Span, out var id);
                 cluster.Require("no event is skipped or repeated", position == (offset += 2));
-                cluster.Require("an id is in order", EventDecoder.SequenceNrOf(record.Span) == (last[id.Length] += 2));
+                cluster.Require(
+                    "an id is in order", EventDecoder.SequenceNrOf(record.Span) == (last[id.Length] += 2));
                 if (!isBehind) onPushed();
             }
 

@@ -3,7 +3,9 @@ using Akka.Persistence;
 
 namespace RaftAkka.Persistence.Tests.Plugins;
 
-/// <summary>Persists every message, and answers with its sequence number or the reason why it has none.</summary>
+/// <summary>
+/// Persists every message, and answers with its sequence number or the reason why it has none.
+/// </summary>
 internal sealed class Diary(string id) : UntypedPersistentActor
 {
     private readonly List<object> _entries = [];
@@ -13,7 +15,8 @@ internal sealed class Diary(string id) : UntypedPersistentActor
 
     protected override void OnRecover(object message)
     {
-        if (message is not RecoveryCompleted) _entries.Add(message is SnapshotOffer offer ? offer.Snapshot : message);
+        if (message is not RecoveryCompleted)
+            _entries.Add(message is SnapshotOffer offer ? offer.Snapshot : message);
     }
 
     protected override void OnCommand(object message)
@@ -37,7 +40,8 @@ internal sealed class Diary(string id) : UntypedPersistentActor
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) =>
         _asker.Tell(cause);
 
-    protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) => _asker.Tell(cause);
+    protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) =>
+        _asker.Tell(cause);
 
     protected override void OnRecoveryFailure(Exception reason, object? message = null) =>
         Context.System.EventStream.Publish(reason);

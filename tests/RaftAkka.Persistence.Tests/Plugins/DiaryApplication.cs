@@ -36,7 +36,8 @@ internal sealed class DiaryApplication(ActorSystem system) : IAsyncDisposable
             }
             {{more}}
             """;
-        return new(ActorSystem.Create("diaries", config.WithFallback(RaftPersistence.DefaultConfiguration())));
+        return new(
+            ActorSystem.Create("diaries", config.WithFallback(RaftPersistence.DefaultConfiguration())));
     }
 
     public static string At(string directory) => $"data-directory = {HoconPath.Quoted(directory)}\n";
@@ -45,7 +46,8 @@ internal sealed class DiaryApplication(ActorSystem system) : IAsyncDisposable
 
     public Task<object> WriteAsync(string id, params object[] messages) => SendAsync(Open(id), messages);
 
-    public Task<object[]> RecoverAsync(string id) => Open(id).Ask<object[]>(new Diary.Show(), Within.Deadline);
+    public Task<object[]> RecoverAsync(string id) =>
+        Open(id).Ask<object[]>(new Diary.Show(), Within.Deadline);
 
     /// <summary>Sends messages one after the other, and returns the last answer.</summary>
     public static async Task<object> SendAsync(IActorRef diary, params object[] messages)

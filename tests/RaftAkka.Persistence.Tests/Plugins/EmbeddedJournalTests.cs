@@ -44,12 +44,14 @@ public sealed class EmbeddedJournalTests : IDisposable
         using var host = Hosted(akka => akka.WithRaftPersistence(options =>
         {
             (options.DataDirectory, options.Identifier) = (_folder.Path, "diaries");
-            options.Journal = journal => journal.AddEventAdapter<Words>("words", [typeof(string)]).WithHealthCheck();
+            options.Journal = journal =>
+                journal.AddEventAdapter<Words>("words", [typeof(string)]).WithHealthCheck();
             options.SnapshotStore = snapshots => snapshots.WithHealthCheck();
         }));
         await host.StartAsync();
         var application = new DiaryApplication(host.Services.GetRequiredService<ActorSystem>());
-        var queries = application.System.ReadJournalFor<RaftReadJournal>("akka.persistence.query.journal.diaries");
+        var queries =
+            application.System.ReadJournalFor<RaftReadJournal>("akka.persistence.query.journal.diaries");
 
         await application.WriteAsync("id", "red apple", "green");
 
@@ -59,7 +61,8 @@ public sealed class EmbeddedJournalTests : IDisposable
             (await application.AllAsync(queries.CurrentEventsByTag("apple"))).Select(found =>
                 (((Sequence)found.Offset).Value, (string)found.Event, string.Join(' ', found.Tags.Order()))));
         var health = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
-        Assert.Equal([HealthStatus.Healthy, HealthStatus.Healthy], health.Entries.Values.Select(entry => entry.Status));
+        Assert.Equal([HealthStatus.Healthy, HealthStatus.Healthy], health.Entries.Values.Select(
+            entry => entry.Status));
         await host.StopAsync();
     }
 
@@ -107,6 +110,43 @@ public sealed class EmbeddedJournalTests : IDisposable
     }
 
     [Fact]
+    public async Task Deleted_events_and_snapshots_give_their_disk_space_back()
+    {
+        await using var application = Start(At(_folder.Path));
+        var (diary, random) = (application.Open("id"), new Random(1));
+        for (var count = 0; count < 20; count++) await SendAsync(diary, Noise(1_000_000));
+        await SendAsync(diary, new Diary.Save(Noise(10_000_000)));
+        await application.Client.TakeSnapshotAsync("embedded.invalid:1");
+        Assert.InRange(TableBytes(), 30_000_000, 40_000_000);
+
+        await SendAsync(diary, new Diary.Forget(19), new Diary.Save("small"));
+
+        await Within.Eventually("the space is free", () => TableBytes() < 3_000_000);
+        Assert.Single(await application.AllAsync(application.Queries.CurrentAllEvents()));
+
+        byte[] Noise(int length)
+        {
+            var bytes = new byte[length];
+            random.NextBytes(bytes);
+            return bytes;
+        }
+
+        // Checkpoints share their tables as hard links. The server deletes files meanwhile.
+        long TableBytes()
+        {
+            try
+            {
+                return new DirectoryInfo(_folder.Path).EnumerateFiles("*.sst", SearchOption.AllDirectories)
+                    .DistinctBy(table => table.Name).Sum(table => table.Length);
+            }
+            catch (IOException)
+            {
+                return 39_000_000;
+            }
+        }
+    }
+
+    [Fact]
     public async Task A_burst_beyond_the_clients_limit_queues_while_a_stalled_query_reads_no_further()
     {
         await using var application = Start(At(_folder.Path));
@@ -115,17 +155,20 @@ public sealed class EmbeddedJournalTests : IDisposable
             application.System.Materializer());
         var journal = Akka.Persistence.Persistence.Instance.Apply(application.System).JournalFor("");
         var answers = await Task.WhenAll(Enumerable.Range(0, 10_000).Select(at => journal.Ask<object>(
-            asker => new WriteMessages([new AtomicWrite(new Persistent(new byte[600], 1, $"id{at}"))], asker, 1),
+            asker =>
+                new WriteMessages([new AtomicWrite(new Persistent(new byte[600], 1, $"id{at}"))], asker, 1),
             Within.Deadline, default)));
         Assert.All(answers, answer => Assert.IsType<WriteMessagesSuccessful>(answer));
 
         // A query that had read ahead would still deliver this event. It has left the servers' memory.
-        var victim = Assert.Single(await application.AllAsync(application.Queries.CurrentAllEvents(new Sequence(999)).Take(1)));
+        var victim = Assert.Single(
+            await application.AllAsync(application.Queries.CurrentAllEvents(new Sequence(999)).Take(1)));
         await application.WriteAsync(victim.PersistenceId, new Diary.Forget(1));
 
         var offsets = new List<long>();
         while (offsets.Count < 9_999)
-            offsets.Add(((Sequence)(await stalled.PullAsync().WaitAsync(Within.Deadline)).Value.Offset).Value);
+            offsets.Add(
+                ((Sequence)(await stalled.PullAsync().WaitAsync(Within.Deadline)).Value.Offset).Value);
         Assert.Equal(Enumerable.Range(1, 10_000).Where(at => at != 1000).Select(at => (long)at), offsets);
     }
 
@@ -144,7 +187,8 @@ public sealed class EmbeddedJournalTests : IDisposable
 
     [Theory]
     [InlineData("", "Set data-directory for an embedded server")]
-    [InlineData("data-directory = DATA, client.seeds = [\"127.0.0.1:1\"]", "remove data-directory for a client")]
+    [InlineData(
+        "data-directory = DATA, client.seeds = [\"127.0.0.1:1\"]", "remove data-directory for a client")]
     [InlineData("data-directory = DATA, join = on", "Set id and members")]
     [InlineData("id = n1, client.seeds = [\"127.0.0.1:1\"]", "id is set, but data-directory is not")]
     [InlineData("data-directory = DATA, tsl.enabled = on", "Did you mean raft.tls?")]
@@ -198,7 +242,8 @@ public sealed class EmbeddedJournalTests : IDisposable
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddHealthChecks();
-        builder.Services.AddAkka("diaries", akka => configure(akka.AddHocon("akka.loglevel = OFF", HoconAddMode.Prepend)));
+        builder.Services.AddAkka(
+            "diaries", akka => configure(akka.AddHocon("akka.loglevel = OFF", HoconAddMode.Prepend)));
         return builder.Build();
     }
 

@@ -17,9 +17,10 @@ public sealed class JournalClusterTests : IDisposable
     private readonly IReadOnlyList<int> _ports = FreePorts.Find(3);
 
     [Fact]
-    public async Task An_embedded_server_grows_to_three_which_then_lose_it_without_stopping_an_actor_or_a_query()
+    public async Task An_embedded_server_grows_to_three_which_lose_it_without_stopping_an_actor_or_a_query()
     {
-        await using (var embedded = Start(At(_folder["n1"]))) await embedded.WriteAsync("old", Tag(0), Tag(1));
+        await using (var embedded = Start(At(_folder["n1"])))
+            await embedded.WriteAsync("old", Tag(0), Tag(1));
         await using var n1 = Server(1, Members(3));
         await using var n2 = Server(2, $"{Members(3)}, join = on");
         await using var n3 = Server(3, $"{Members(3)}, join = on");
@@ -36,7 +37,8 @@ public sealed class JournalClusterTests : IDisposable
 
         var live = client.AllAsync(client.Queries.EventsByTag("t").TakeWhile(found => found.Event is int));
         using var stop = new CancellationTokenSource();
-        var writers = Enumerable.Range(0, 20).Select(at => WriteUntilAsync(at % 2 == 0 ? client : n2, $"id{at}", stop.Token)).ToArray();
+        var writers = Enumerable.Range(0, 20)
+            .Select(at => WriteUntilAsync(at % 2 == 0 ? client : n2, $"id{at}", stop.Token)).ToArray();
         await client.AllAsync(client.Queries.AllEvents().Take(200));
         await n1.DisposeAsync();
         await client.AllAsync(client.Queries.AllEvents(Offset.FromEnd(1)).Take(200));
@@ -45,11 +47,14 @@ public sealed class JournalClusterTests : IDisposable
         await n3.WriteAsync("end", new Tagged("end", ["t"]));
 
         var seen = await live;
-        Assert.Equal(Enumerable.Range(1, counts.Sum()), seen.Select(found => (int)((Sequence)found.Offset).Value));
+        Assert.Equal(
+            Enumerable.Range(1, counts.Sum()), seen.Select(found => (int)((Sequence)found.Offset).Value));
         foreach (var (id, count) in Enumerable.Range(0, 20).Select(at => $"id{at}").Append("old").Zip(counts))
         {
             Assert.Equal(Enumerable.Range(0, count), (await n3.RecoverAsync(id)).Cast<int>());
-            Assert.Equal(Enumerable.Range(0, count), seen.Where(found => found.PersistenceId == id).Select(found => (int)found.Event));
+            Assert.Equal(
+                Enumerable.Range(0, count),
+                seen.Where(found => found.PersistenceId == id).Select(found => (int)found.Event));
         }
 
         await using var alone = Start(At(_folder["n1"]));
@@ -81,21 +86,24 @@ public sealed class JournalClusterTests : IDisposable
 
         Assert.Equal(2, (await orders.RecoverAsync("order-1")).Length);
         Assert.IsType<NotPermittedException>(await EmbeddedJournalTests.RecoveryFailureAsync(orders));
-        await Assert.ThrowsAsync<NotPermittedException>(() => orders.AllAsync(orders.Queries.EventsByTag("order-")));
-        await Assert.ThrowsAsync<NotPermittedException>(() => orders.AllAsync(orders.Queries.CurrentPersistenceIds()));
+        await Assert.ThrowsAsync<NotPermittedException>(
+            () => orders.AllAsync(orders.Queries.EventsByTag("order-")));
+        await Assert.ThrowsAsync<NotPermittedException>(
+            () => orders.AllAsync(orders.Queries.CurrentPersistenceIds()));
         Assert.Equal(2, (await reader.AllAsync(reader.Queries.CurrentEventsByTag("t"))).Length);
         Assert.IsType<NotPermittedException>(await reader.WriteAsync("order-1", Tag(3)));
 
         string Tls(string name) =>
-            $"tls {{ enabled = on, directory = {HoconPath.Quoted(certificates.Path)}, authorities = [ca.pem], "
-            + $"certificate = {name}.pem, key = {name}.key }}";
+            $"tls {{ enabled = on, directory = {HoconPath.Quoted(certificates.Path)}, authorities = "
+            + $"[ca.pem], certificate = {name}.pem, key = {name}.key }}";
     }
 
     public void Dispose() => _folder.Dispose();
 
     private static Tagged Tag(int number) => new(number, ["t"]);
 
-    private static async Task<int> WriteUntilAsync(DiaryApplication application, string id, CancellationToken stop)
+    private static async Task<int> WriteUntilAsync(
+        DiaryApplication application, string id, CancellationToken stop)
     {
         var (diary, count) = (application.Open(id), 0);
         while (!stop.IsCancellationRequested) Assert.Equal(count + 1L, await SendAsync(diary, Tag(count++)));
@@ -105,7 +113,8 @@ public sealed class JournalClusterTests : IDisposable
     private string Address(int number) => $"127.0.0.1:{_ports[number - 1]}";
 
     private string Members(int count) => "members = ["
-        + string.Join(", ", Enumerable.Range(1, count).Select(at => $"{{ id = n{at}, address = \"{Address(at)}\" }}"))
+        + string.Join(
+            ", ", Enumerable.Range(1, count).Select(at => $"{{ id = n{at}, address = \"{Address(at)}\" }}"))
         + "]";
 
     private DiaryApplication Server(int number, string settings)

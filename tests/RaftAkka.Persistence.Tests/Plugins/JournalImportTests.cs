@@ -11,9 +11,9 @@ namespace RaftAkka.Persistence.Tests.Plugins;
 
 public sealed class JournalImportTests : IDisposable
 {
-    private const string Adapters =
-        """
-        event-adapters.words = "RaftAkka.Persistence.Tests.Plugins.EmbeddedJournalTests+Words, RaftAkka.Persistence.Tests"
+    private static readonly string Adapters =
+        $$"""
+        event-adapters.words = "{{typeof(EmbeddedJournalTests.Words).AssemblyQualifiedName}}"
         event-adapter-bindings { "System.String" = words }
         """;
 
@@ -51,7 +51,8 @@ public sealed class JournalImportTests : IDisposable
         Assert.Equal(4L, await application.WriteAsync("emptied", "four"));
 
         static string Facts(EventEnvelope found) =>
-            $"{found.PersistenceId} {found.SequenceNr} {found.Event} {found.Timestamp} {string.Join(',', found.Tags.Order())}";
+            $"{found.PersistenceId} {found.SequenceNr} {found.Event} {found.Timestamp} "
+            + $"{string.Join(',', found.Tags.Order())}";
     }
 
     // Akka.Persistence.Sql does not store them.
@@ -60,7 +61,8 @@ public sealed class JournalImportTests : IDisposable
     {
         await using (var old = Start(At(_folder["old"]) + Adapters)) await old.WriteAsync("a", "plum");
         await using (var copier = Start(At(_folder["old"]), $"new {{ {At(_folder["new"])} }}"))
-            await new JournalImport(copier.Queries, RaftPersistence.JournalPluginId, null) { TargetPluginId = "new" }
+            await new JournalImport(
+                copier.Queries, RaftPersistence.JournalPluginId, null) { TargetPluginId = "new" }
                 .RunAsync(copier.System).WaitAsync(Within.Deadline);
 
         await using var application = Start(At(_folder["new"]) + Adapters);
@@ -74,7 +76,8 @@ public sealed class JournalImportTests : IDisposable
         application.System.ReadJournalFor<SqlReadJournal>(SqlReadJournal.Identifier);
 
     private static Task<JournalImportResult> ImportAsync(DiaryApplication application) =>
-        new JournalImport(SqlQueries(application), "akka.persistence.journal.sql", "akka.persistence.snapshot-store.sql")
+        new JournalImport(
+            SqlQueries(application), "akka.persistence.journal.sql", "akka.persistence.snapshot-store.sql")
         {
             MoreIds = ["emptied"],
         }.RunAsync(application.System).WaitAsync(Within.Deadline);
@@ -96,7 +99,10 @@ public sealed class JournalImportTests : IDisposable
                 {{journal}}
               }
               snapshot-store.sql { {{database}} }
-              query.journal.sql { {{database}}, refresh-interval = 20ms, journal-sequence-retrieval.query-delay = 20ms }
+              query.journal.sql {
+                {{database}}
+                journal-sequence-retrieval.query-delay = 20ms
+              }
               journal.raft { {{At(_folder["raft"])}} }
             }
             """;

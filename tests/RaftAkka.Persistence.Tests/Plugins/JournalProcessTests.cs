@@ -53,16 +53,19 @@ public sealed class JournalProcessTests : IDisposable
 
     private async Task<Process> StartServerAsync()
     {
-        var server = Run("RaftAkka.Persistence.Server", "node", "n1.conf", "--stop-on-stdin-eof", "--log-level", "error");
+        var server = Run(
+            "RaftAkka.Persistence.Server", "node", "n1.conf", "--stop-on-stdin-eof", "--log-level", "error");
         var line = await server.StandardOutput.ReadLineAsync().WaitAsync(Within.Deadline);
-        Assert.StartsWith("raft node n1 is ready", line ?? await server.StandardError.ReadToEndAsync(), StringComparison.Ordinal);
+        Assert.StartsWith("raft node n1 is ready", line ?? await server.StandardError.ReadToEndAsync(),
+            StringComparison.Ordinal);
         return server;
     }
 
     private async Task<string> ToolAsync(params string[] arguments)
     {
         var tool = Run("RaftAkka.Tool", arguments);
-        var output = await Task.WhenAll(tool.StandardOutput.ReadToEndAsync(), tool.StandardError.ReadToEndAsync())
+        var output =
+            await Task.WhenAll(tool.StandardOutput.ReadToEndAsync(), tool.StandardError.ReadToEndAsync())
             .WaitAsync(Within.Deadline);
         await tool.WaitForExitAsync();
         Assert.True(tool.ExitCode == 0, string.Concat(output));
@@ -71,7 +74,8 @@ public sealed class JournalProcessTests : IDisposable
 
     private Process Run(string program, params string[] arguments)
     {
-        var path = Path.Combine(AppContext.BaseDirectory, OperatingSystem.IsWindows() ? $"{program}.exe" : program);
+        var path =
+            Path.Combine(AppContext.BaseDirectory, OperatingSystem.IsWindows() ? $"{program}.exe" : program);
         _started.Add(Process.Start(new ProcessStartInfo(path, arguments)
         {
             WorkingDirectory = _folder.Path,
