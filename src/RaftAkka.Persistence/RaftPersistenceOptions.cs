@@ -45,6 +45,12 @@ public sealed class RaftPersistenceOptions
     public IList<string> Seeds { get; } = [];
 
     /// <summary>
+    /// The host on which the client listens for the servers' answers. Default: this machine's address on the
+    /// way to the servers.
+    /// </summary>
+    public string? ClientHost { get; set; }
+
+    /// <summary>
     /// A HOCON file with a section <c>raft</c>, for TLS and all other settings. Default: none.
     /// </summary>
     public string? ConfigFile { get; set; }
@@ -74,6 +80,7 @@ public sealed class RaftPersistenceOptions
         values.AddIfSet("join", nameof(Join), Join ? "on" : null);
         values.AddIfSet("listen", nameof(Listen), Listen);
         values.AddIfSet("client.seeds", nameof(Seeds), Seeds);
+        values.AddIfSet("client-host", nameof(ClientHost), ClientHost);
         values.AddIfSet("config-file", nameof(ConfigFile), ConfigFile);
         return HoconTree.FromPaths([(path, values.Config.GetValue("raft"))]).ToConfig();
     }

@@ -15,7 +15,7 @@ internal sealed record JournalPlan(ServerPlan? Server, ClientPlan Client, bool I
 {
     private static readonly HashSet<string> PluginKeys =
     [
-        "config-file", "event-adapters", "event-adapter-bindings", "auto-initialize",
+        "config-file", "client-host", "event-adapters", "event-adapter-bindings", "auto-initialize",
         "max-concurrent-recoveries",
         .. Akka.Persistence.Persistence.DefaultConfig().GetValue("akka.persistence.journal-plugin-fallback")
             .GetObject().Items.Keys,
@@ -39,6 +39,7 @@ internal sealed record JournalPlan(ServerPlan? Server, ClientPlan Client, bool I
         var config = RaftSection(section).WithFallback(HoconFile.Load(path, mistakes, warnings))
             .WithFallback(JournalDefaults.Raft)
             .WithFallback($"akka.loglevel = {application.GetString("akka.loglevel")}");
+        var options = new RaftClientOptions { ListenOn = own.Text("client-host") };
         var raft = new SettingReader(config.GetValue("raft"), "raft", mistakes);
         var directory = raft.Text("data-directory");
         if (directory is not null && own.Text("data-directory") is null)
@@ -57,7 +58,6 @@ internal sealed record JournalPlan(ServerPlan? Server, ClientPlan Client, bool I
             : ReadServer(config, directory, isEmbedded ? raft.Text("id") ?? "n1" : null, mistakes);
         SettingRules.Require(owner, mistakes);
 
-        var options = new RaftClientOptions();
         if (!HasValue(raft.Find("client.seeds")))
             foreach (var member in members) options.Seeds.Add(member.Address);
         var client = server is null

@@ -83,6 +83,7 @@ internal sealed class Feed(JournalClient client, Source source, byte[] name, boo
             }
             catch (QueryFailedException e) when (isLive && e.Kind == FailureKind.Unavailable)
             {
+                continue;   // The client has logged the outage.
             }
         }
     }

@@ -41,7 +41,8 @@ public sealed class SimulatedJournalTests
             var id = user.Pick("a", "ab");
             var before = acknowledged[id];
             var read = new JournalCall(
-                CallKind.Read, Name(id)) { From = Math.Max(0, before - 3), To = long.MaxValue };
+                CallKind.Read, Name(id))
+            { From = Math.Max(0, before - 3), To = long.MaxValue };
             var highest = Page.Decode(await user.Client.QueryAsync(read.Encode())).Head;
             cluster.Require("no acknowledged event is lost", highest >= before);
 

@@ -24,7 +24,7 @@ public sealed class JournalClusterTests : IDisposable
         await using var n1 = Server(1, Members(3));
         await using var n2 = Server(2, $"{Members(3)}, join = on");
         await using var n3 = Server(3, $"{Members(3)}, join = on");
-        await using var client = Start(Members(3));
+        await using var client = Start($"{Members(3)}, client-host = localhost");
         var admin = new RaftAdminClient(n1.Client);
         await Within.Eventually(
             "n1 has its address", () => admin.MembersAsync(Within.Deadline),

@@ -62,7 +62,8 @@ public sealed class JournalImportTests : IDisposable
         await using (var old = Start(At(_folder["old"]) + Adapters)) await old.WriteAsync("a", "plum");
         await using (var copier = Start(At(_folder["old"]), $"new {{ {At(_folder["new"])} }}"))
             await new JournalImport(
-                copier.Queries, RaftPersistence.JournalPluginId, null) { TargetPluginId = "new" }
+                copier.Queries, RaftPersistence.JournalPluginId, null)
+            { TargetPluginId = "new" }
                 .RunAsync(copier.System).WaitAsync(Within.Deadline);
 
         await using var application = Start(At(_folder["new"]) + Adapters);

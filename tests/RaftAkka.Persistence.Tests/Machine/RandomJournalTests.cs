@@ -9,7 +9,7 @@ using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
 namespace RaftAkka.Persistence.Tests.Machine;
 
 /// <summary>Random commands on the machine and on lists.</summary>
-public sealed class JournalModelTests : IDisposable
+public sealed class RandomJournalTests : IDisposable
 {
     // Prefixes of each other, and the bytes that a careless layout of keys would take for separators.
     private static readonly string[] Names =
