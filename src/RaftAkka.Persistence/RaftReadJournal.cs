@@ -143,7 +143,11 @@ public sealed class RaftReadJournal :
                         after, head);
             },
         };
-        if (start is FromEnd last) after = await feed.RewindAsync(last.Count, token).ConfigureAwait(false);
+        if (start is FromEnd last)
+        {
+            (after, var head) = await feed.RewindAsync(last.Count, token).ConfigureAwait(false);
+            if (!isLive) to = head;
+        }
 
         var decoder = new EventDecoder(_payloads);
         await foreach (var (offset, record) in feed.ReadAsync(after, to, token).ConfigureAwait(false))

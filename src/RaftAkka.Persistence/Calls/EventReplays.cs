@@ -17,7 +17,7 @@ internal sealed class EventReplays(Func<JournalClient> client, Payloads payloads
     public async Task<long> ReadHighestAsync(string id, long after, CancellationToken token)
     {
         var name = Packer.Name(id, "persistence id", JournalLimits.IdBytesMax);
-        await writer.EndedAsync(id).WaitAsync(token).ConfigureAwait(false);
+        await writer.EndedAsync(id, after).WaitAsync(token).ConfigureAwait(false);
         after = Math.Max(after, 0);
         var page = await client().ReadAsync(Source.Id, name, after, long.MaxValue, token)
             .ConfigureAwait(false);

@@ -11,11 +11,19 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
     private const int SharedBytesMax = 512 * 1024;
 
     private readonly Turns _writes = new();
-    private readonly Turns _deletes = new();
     private readonly RejectedNumbers _rejected = new();
+    private readonly StoredNumbers _stored = new();
+    private readonly List<(string Id, long To, Task Steps)> _longDeletes = [];
 
-    /// <summary>Ends when the id's writes and deletes up to now have their outcomes.</summary>
-    public Task EndedAsync(string id) => Task.WhenAll(_writes.EndedAsync(id), _deletes.EndedAsync(id));
+    /// <summary>Ends when the id's calls up to now no longer change its events after a number.</summary>
+    public async Task EndedAsync(string id, long after)
+    {
+        await _writes.EndedAsync(id).ConfigureAwait(false);
+        Task[] deletes;
+        lock (_longDeletes)
+            deletes = [.. from open in _longDeletes where open.Id == id && open.To > after select open.Steps];
+        await Task.WhenAll(deletes).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
 
     /// <summary>Serializes the events before it returns. Call it from one thread at a time.</summary>
     /// <returns>Null, or for each write the reason for its rejection or null.</returns>
@@ -42,16 +50,25 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
         if (to <= 0) return;
 
         // Only the first step, which fixes the bound, makes later writes wait.
-        var step = default(Result);
-        var first = _writes.RunAsync(id, async () => step = await StepAsync(to, token).ConfigureAwait(false));
-        await _deletes.RunAsync(id, async () =>
+        var others = Task.CompletedTask;
+        await _writes.RunAsync(id, async () =>
         {
-            await first.ConfigureAwait(false);
+            var first = await StepAsync(to, token).ConfigureAwait(false);
+            if (first.Status != Status.More) return;
 
-            // A delete that outlasts Akka's patience is still finished.
+            others = FinishAsync(first);
+            lock (_longDeletes) _longDeletes.Add((id, first.Value, others));
+        }).ConfigureAwait(false);
+        await others.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        lock (_longDeletes) _longDeletes.RemoveAll(open => open.Steps.IsCompleted);
+        await others.ConfigureAwait(false);
+
+        // A delete that outlasts Akka's timeout is still finished.
+        async Task FinishAsync(Result step)
+        {
             while (step.Status == Status.More)
                 step = await StepAsync(step.Value, CancellationToken.None).ConfigureAwait(false);
-        }).ConfigureAwait(false);
+        }
 
         Task<Result> StepAsync(long bound, CancellationToken cancel) => client().ExecuteAsync(
             new JournalCall(CallKind.DeleteEvents, name) { To = bound }.Encode(), cancel);
@@ -62,9 +79,13 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
         _writes.RunAsync(commands[0].Id, async () =>
         {
             foreach (var command in commands)
-                if (await client().ExecuteAsync(command.Bytes, token).ConfigureAwait(false)
-                    is { Status: Status.Conflict } conflict)
-                    throw new WriterConflictException(command.Id, command.Known, conflict.Value);
+            {
+                var result = await client().ExecuteAsync(command.Bytes, token).ConfigureAwait(false);
+                if (result.Status == Status.Conflict)
+                    throw new WriterConflictException(command.Id, command.Known, result.Value);
+
+                _stored.Set(command.Id, command.Last);
+            }
         });
 
     private (List<WriteCommand> Commands, Exception?[]? Rejections) Encode(List<AtomicWrite> writes)
@@ -102,13 +123,17 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
         // Makes a command of the first events, and keeps the others.
         void Close(int length)
         {
-            var data = events.Written[..length];
-            var request = new JournalCall(CallKind.Write, open.Name) { From = open.Known, Data = data };
-            commands.Add(new WriteCommand(open.Id, open.Known, request.Encode()));
+            var request = new JournalCall(CallKind.Write, open.Name)
+            {
+                From = open.Known,
+                To = Math.Min(_stored.Of(open.Id), open.Known),
+                Data = events.Written[..length],
+            };
+            commands.Add(new WriteCommand(open.Id, open.Known, open.Last, request.Encode()));
             var others = events.Written[length..];
             events.Clear().Raw(others);
         }
     }
 
-    private readonly record struct WriteCommand(string Id, long Known, byte[] Bytes);
+    private readonly record struct WriteCommand(string Id, long Known, long Last, byte[] Bytes);
 }

@@ -18,8 +18,10 @@ internal sealed class JournalClient(IRaftClient raft, int callsMax, Func<Excepti
     private const int LargeBytes = 64 * 1024;
     private const int LargeCallsMax = 8;
 
-    // A quarter is left for calls that the client counts a moment longer than their callers.
-    private readonly SemaphoreSlim _places = new(Math.Max(1, callsMax / 4 * 3));
+    // A quarter is left for calls that the client counts a moment longer than their callers. Queries have
+    // their own places, because Akka gives a recovery less time than a burst of writes may take.
+    private readonly SemaphoreSlim _commandPlaces = new(Math.Max(1, callsMax / 2));
+    private readonly SemaphoreSlim _queryPlaces = new(Math.Max(1, callsMax / 4));
     private readonly SemaphoreSlim _largePlaces = new(LargeCallsMax);
 
     /// <param name="command">The request.</param>
@@ -32,7 +34,7 @@ internal sealed class JournalClient(IRaftClient raft, int callsMax, Func<Excepti
         if (isLarge) await _largePlaces.WaitAsync(token).ConfigureAwait(false);
         try
         {
-            await _places.WaitAsync(token).ConfigureAwait(false);
+            await _commandPlaces.WaitAsync(token).ConfigureAwait(false);
             try
             {
                 var result = await raft.ExecuteAsync(command, null, CancellationToken.None)
@@ -41,7 +43,7 @@ internal sealed class JournalClient(IRaftClient raft, int callsMax, Func<Excepti
             }
             finally
             {
-                _places.Release();
+                _commandPlaces.Release();
             }
         }
         catch (RaftClientException e) when (serverFailure?.Invoke() is { } cause)
@@ -56,7 +58,7 @@ internal sealed class JournalClient(IRaftClient raft, int callsMax, Func<Excepti
 
     public async Task<ReadOnlyMemory<byte>> QueryAsync(byte[] query, CancellationToken token)
     {
-        await _places.WaitAsync(token).ConfigureAwait(false);
+        await _queryPlaces.WaitAsync(token).ConfigureAwait(false);
         try
         {
             // Not the token: the client would count a canceled call after its place is free.
@@ -68,7 +70,7 @@ internal sealed class JournalClient(IRaftClient raft, int callsMax, Func<Excepti
         }
         finally
         {
-            _places.Release();
+            _queryPlaces.Release();
         }
     }
 

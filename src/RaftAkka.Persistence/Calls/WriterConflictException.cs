@@ -1,19 +1,20 @@
 namespace RaftAkka.Persistence.Calls;
 
 /// <summary>
-/// Another writer has stored events of the same persistence id, so these events were not stored. Akka stops
-/// the actor; after a restart it recovers the other writer's events.
+/// The journal's events of a persistence id are not those that this writer knows, so its write was not
+/// stored. Usually there is a second writer. Akka stops the actor; a restart recovers the journal's events.
 /// </summary>
 public sealed class WriterConflictException : Exception
 {
     internal WriterConflictException(string persistenceId, long known, long highest)
         : base(
-            $"Another writer has stored events of \"{persistenceId}\": the journal's highest sequence "
-            + $"number is {highest}, and this writer knows {known}. The write was not stored. Run only one "
-            + "actor for each persistence id.") =>
+            $"The journal's highest sequence number of \"{persistenceId}\" is {highest}, and this writer "
+            + $"knows {known}, so the write was not stored. " + (highest > known
+                ? "Another writer has stored events. Run only one actor for each persistence id."
+                : "The journal was restored or replaced. Restart the application.")) =>
         (PersistenceId, HighestSequenceNr) = (persistenceId, highest);
 
-    /// <summary>The id that has two writers.</summary>
+    /// <summary>The id of the write.</summary>
     public string PersistenceId { get; }
 
     /// <summary>The id's highest sequence number in the journal.</summary>

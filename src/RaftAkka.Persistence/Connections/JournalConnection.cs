@@ -112,6 +112,11 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
             : new ClusterSystems(application, plan);
         if (plan.IsEmbedded)
             SettingWarnings.Log(application, plan.Server!.Warnings.Union(plan.Client.Warnings));
+        if (plan.IsEmbedded && application.Settings.HasCluster)
+            SettingWarnings.Log(application, [
+                $"{plugin} is embedded, so no other node of the Akka cluster sees its events. Unless this is "
+                + "the only node, set id and members, or client.seeds.",
+            ]);
         try
         {
             // Not RegisterOnTermination: Akka waits only for the last callback, which is the application's.

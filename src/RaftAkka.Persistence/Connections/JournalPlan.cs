@@ -13,6 +13,8 @@ namespace RaftAkka.Persistence.Connections;
 /// <param name="IsEmbedded">Whether the server is alone, and has no port.</param>
 internal sealed record JournalPlan(ServerPlan? Server, ClientPlan Client, bool IsEmbedded)
 {
+    private const string EmbeddedId = "n1";
+
     private static readonly HashSet<string> PluginKeys =
     [
         "config-file", "client-host", "event-adapters", "event-adapter-bindings", "auto-initialize",
@@ -55,7 +57,7 @@ internal sealed record JournalPlan(ServerPlan? Server, ClientPlan Client, bool I
         var isEmbedded = directory is not null && members.Count == 0;
         var server = directory is null
             ? null
-            : ReadServer(config, directory, isEmbedded ? raft.Text("id") ?? "n1" : null, mistakes);
+            : ReadServer(config, directory, isEmbedded, mistakes);
         SettingRules.Require(owner, mistakes);
 
         if (!HasValue(raft.Find("client.seeds")))
@@ -68,12 +70,12 @@ internal sealed record JournalPlan(ServerPlan? Server, ClientPlan Client, bool I
     }
 
     private static ServerPlan? ReadServer(
-        Config config, string directory, string? embeddedId, List<string> mistakes)
+        Config config, string directory, bool isEmbedded, List<string> mistakes)
     {
         var options =
             new RaftOptions { DataDirectory = directory, StateMachine = () => new JournalMachine() };
-        if (embeddedId is not null)
-            (options.Server, options.Members[embeddedId]) = (embeddedId, EmbeddedAddress.Placeholder);
+        if (isEmbedded)
+            (options.Server, options.Members[EmbeddedId]) = (EmbeddedId, EmbeddedAddress.Placeholder);
         return ServerPlan.ForOwnSystem(options, "raft", mistakes, config);
     }
 
@@ -89,6 +91,9 @@ internal sealed record JournalPlan(ServerPlan? Server, ClientPlan Client, bool I
             (false, false) when !hasSeeds =>
                 "The journal has no place. Set data-directory for an embedded server, or client.seeds for "
                 + "the servers of a cluster.",
+            (true, false) when raft.Text("id") is not (null or EmbeddedId) =>
+                "id is set, but members is not. Set the members of the cluster, or remove id for an "
+                + $"embedded server, which is {EmbeddedId}.",
             (true, false) when hasSeeds || listens || raft.Boolean("join", false) =>
                 "data-directory without members starts an embedded server, which has no port and no use for "
                 + "client.seeds, join or listen. Set id and members for a server of a cluster, or remove "

@@ -58,6 +58,7 @@ internal sealed class JournalCopy(
     public async Task<bool> FinishAsync(string id, CancellationToken token)
     {
         var copied = await HighestAsync(id, token).ConfigureAwait(false);
+        await RequireSameAsync(id, copied, token).ConfigureAwait(false);
         var (missing, highest) = await source.ReplayAsync(id, copied + 1, long.MaxValue, 1)
             .ConfigureAwait(false);
         if (missing.Count > 0) throw NotInQuery(missing[0]);
@@ -83,6 +84,21 @@ internal sealed class JournalCopy(
     private async Task<long> HighestAsync(string id, CancellationToken token) =>
         (await target.ReadAsync(Source.Id, NameOf(id), 0, 0, token).ConfigureAwait(false)).Head;
 
+    // The target's last event must be from an earlier run, not from an application that has started too soon.
+    private async Task RequireSameAsync(string id, long last, CancellationToken token)
+    {
+        if (last == 0) return;
+
+        var page = await target.ReadAsync(Source.Id, NameOf(id), last - 1, last, token).ConfigureAwait(false);
+        var (originals, highest) = await source.ReplayAsync(id, last, last, 1).ConfigureAwait(false);
+        var decoder = new EventDecoder(payloads);
+        var writers = page.ReadItems().Select(item => decoder.Read(item.Bytes.Span).WriterGuid);
+        if (highest < last || !writers.SequenceEqual(originals.Select(stored => stored.WriterGuid ?? "")))
+            throw new InvalidOperationException(
+                $"The target has event {last} of \"{id}\", which is not from the source. The copy is "
+                + "incomplete. Stop the application, and copy into an empty journal.");
+    }
+
     private async ValueTask EncodeAsync(
         IGrouping<string, EventEnvelope> id, Queue<(long, byte[])> commands, CancellationToken token)
     {
@@ -91,6 +107,7 @@ internal sealed class JournalCopy(
         var (last, to) = (await HighestAsync(id.Key, token).ConfigureAwait(false), envelopes.Keys.Max());
         if (last >= to) return;
 
+        await RequireSameAsync(id.Key, last, token).ConfigureAwait(false);
         var (events, _) = await source.ReplayAsync(id.Key, last + 1, to, envelopes.Count + 1)
             .ConfigureAwait(false);
         var name = NameOf(id.Key);

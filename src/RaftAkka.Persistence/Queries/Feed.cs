@@ -18,10 +18,11 @@ internal sealed class Feed(JournalClient client, Source source, byte[] name, boo
     /// <summary>Gets the head of the first page.</summary>
     public Action<long>? OnHead { get; init; }
 
-    /// <summary>The offset before the last events.</summary>
-    public async Task<long> RewindAsync(long count, CancellationToken token)
+    /// <summary>The offset before the last events, and the journal's end at that time.</summary>
+    public async Task<(long After, long Head)> RewindAsync(long count, CancellationToken token)
     {
-        var step = new Result(Status.More, long.MaxValue);
+        var end = await AskAsync(() => client.ReadAsync(source, name, 0, 0, token)).ConfigureAwait(false);
+        var step = new Result(Status.More, end.Head);
         while (step.Status == Status.More)
         {
             count -= step.Count;
@@ -35,7 +36,7 @@ internal sealed class Feed(JournalClient client, Source source, byte[] name, boo
                 (await AskAsync(() => client.QueryAsync(query, token)).ConfigureAwait(false)).Span);
         }
 
-        return step.Value;
+        return (step.Value, end.Head);
     }
 
     /// <summary>The items after one position and up to another, each with its offset or position.</summary>

@@ -165,12 +165,15 @@ internal readonly ref struct JournalCall(CallKind kind, ReadOnlySpan<byte> name)
     private static void CheckEvents(JournalCall write)
     {
         var events = new Unpacker(write.Data);
-        var last = write.From;
+        var (last, count) = (write.From, 0);
         do
         {
             var next = EventFields.Read(ref events);
             if (next.SequenceNr <= last)
                 throw new InvalidDataException($"sequence number {next.SequenceNr} follows {last}");
+
+            if (++count > JournalLimits.WriteEventsMax)
+                throw new InvalidDataException($"a write has at most {JournalLimits.WriteEventsMax} events");
 
             next.CheckTags();
             last = next.SequenceNr;

@@ -56,6 +56,32 @@ public sealed class JournalCallsTests : IDisposable
     }
 
     [Fact]
+    public async Task A_writer_that_outlives_a_restore_fails_and_its_successor_continues()
+    {
+        using var restored = new DirectJournal();
+        var journal = _journal;
+        var writer = new EventWriter(() => journal.Client, new EventEncoder(Payloads, () => journal.Now));
+        await writer.WriteAsync([Write(1, 10)], default);
+        journal = restored;
+
+        var failure = await Assert.ThrowsAsync<WriterConflictException>(
+            () => writer.WriteAsync([Write(2, 1)], default));
+
+        Assert.Contains("restored", failure.Message, StringComparison.Ordinal);
+        Assert.Null(await writer.WriteAsync([Write(1, 10, "next")], default));
+    }
+
+    [Fact]
+    public async Task A_long_delete_is_finished()
+    {
+        await _writer.WriteAsync(Enumerable.Range(1, 7000).Select(at => Write(at, 0)), default);
+
+        await _writer.DeleteAsync("id", 6999, default);
+
+        Assert.Equal([7000], await RecoverAsync());
+    }
+
+    [Fact]
     public async Task A_recovery_fails_rather_than_skip_events_that_are_deleted_between_its_pages()
     {
         await _writer.WriteAsync(Enumerable.Range(1, 5).Select(at => Write(at, 60_000)), default);

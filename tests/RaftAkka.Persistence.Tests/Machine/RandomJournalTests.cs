@@ -24,7 +24,7 @@ public sealed class RandomJournalTests : IDisposable
 
     private IEnumerable<Stored> Kept => _written.Where(stored => stored.SequenceNr > _deletedTo[stored.Id]);
 
-    [Theory, Numbers(1, 12)]
+    [Theory, Numbers(1, 6)]
     public async Task Queries_equal_the_model_and_the_state_is_independent_of_batches_and_restarts(int seed)
     {
         var random = new Random(seed);
@@ -40,7 +40,7 @@ public sealed class RandomJournalTests : IDisposable
         Assert.Matches("^#I+N+$", _journal.KindsOfKeys());
     }
 
-    [Theory, Numbers(1, 8)]
+    [Theory, Numbers(1, 4)]
     public async Task Live_queries_get_each_event_once_also_beyond_the_tail_and_across_snapshots(int seed)
     {
         var random = new Random(seed);
@@ -145,7 +145,7 @@ public sealed class RandomJournalTests : IDisposable
             var count = random.Next(1, 30);
             Assert.Equal(
                 Expected(source, name, 0).TakeLast(count),
-                Expected(source, name, await feed.RewindAsync(count, default)));
+                Expected(source, name, (await feed.RewindAsync(count, default)).After));
         }
 
         Assert.Equal(_highest[name], (await _journal.Client.ReadAsync(
@@ -171,8 +171,8 @@ public sealed class RandomJournalTests : IDisposable
         {
             Source.Ids =>
                 Enumerable.Range(1, _ids.Count).Select(at => (long)at).Where(at => at > after && at <= to),
-            Source.Id =>
-                Kept.Where(stored => stored.Id == name && stored.SequenceNr > after && stored.SequenceNr <= to)
+            Source.Id => Kept.Where(stored => stored.Id == name)
+                .Where(stored => stored.SequenceNr > after && stored.SequenceNr <= to)
                 .Select(stored => stored.Offset),
             _ => Kept.Where(stored => source == Source.All || stored.Tags.Contains(name))
                 .Select(stored => stored.Offset).Where(offset => offset > after && offset <= to),

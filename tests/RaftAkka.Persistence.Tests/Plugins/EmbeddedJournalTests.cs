@@ -114,15 +114,23 @@ public sealed class EmbeddedJournalTests : IDisposable
     {
         await using var application = Start(At(_folder.Path));
         var (diary, random) = (application.Open("id"), new Random(1));
-        for (var count = 0; count < 20; count++) await SendAsync(diary, Noise(1_000_000));
-        await SendAsync(diary, new Diary.Save(Noise(10_000_000)));
+        for (var count = 0; count < 9; count++) await SendAsync(diary, Noise(1_000_000));
+        await SendAsync(diary, new Diary.Save(Noise(5_000_000)));
         await application.Client.TakeSnapshotAsync("embedded.invalid:1");
-        Assert.InRange(TableBytes(), 30_000_000, 40_000_000);
+        Assert.InRange(TableBytes(), 14_000_000, 20_000_000);
 
-        await SendAsync(diary, new Diary.Forget(19), new Diary.Save("small"));
+        await SendAsync(diary, new Diary.Save("small"), new Diary.Forget(8));
 
-        await Within.Eventually("the space is free", () => TableBytes() < 3_000_000);
-        Assert.Single(await application.AllAsync(application.Queries.CurrentAllEvents()));
+        // The checkpoints that hold the old tables are replaced after later writes.
+        await Within.Eventually(
+            "the space is free",
+            async () =>
+            {
+                await SendAsync(diary, "small");
+                return TableBytes();
+            },
+            bytes => bytes < 3_000_000);
+        Assert.Equal(9, (await application.AllAsync(application.Queries.CurrentAllEvents()))[0].SequenceNr);
 
         byte[] Noise(int length)
         {
@@ -141,7 +149,7 @@ public sealed class EmbeddedJournalTests : IDisposable
             }
             catch (IOException)
             {
-                return 39_000_000;
+                return 19_000_000;
             }
         }
     }
@@ -193,6 +201,7 @@ public sealed class EmbeddedJournalTests : IDisposable
     [InlineData("id = n1, client.seeds = [\"127.0.0.1:1\"]", "id is set, but data-directory is not")]
     [InlineData("data-directory = DATA, tsl.enabled = on", "Did you mean raft.tls?")]
     [InlineData("data-directory = DATA, members = n1", "members")]
+    [InlineData("data-directory = DATA, id = n2", "id is set, but members is not")]
     [InlineData("members = [n1]", "members")]
     [InlineData("data-directory { a = b }", "data-directory")]
     [InlineData("config-file = DATA", "does not exist")]

@@ -71,6 +71,23 @@ public sealed class JournalImportTests : IDisposable
         Assert.Equal(["v1:plum"], await application.RecoverAsync("a"));
     }
 
+    [Fact]
+    public async Task A_target_with_events_of_its_own_is_refused()
+    {
+        await using (var early = Start(At(_folder["new"]))) await early.WriteAsync("a", "new");
+        await using var copier = Start(At(_folder["old"]), $"new {{ {At(_folder["new"])} }}");
+        await copier.WriteAsync("a", "one", "two");
+        var import = new JournalImport(copier.Queries, RaftPersistence.JournalPluginId, null)
+        {
+            TargetPluginId = "new",
+        };
+
+        var refusal =
+            await Assert.ThrowsAsync<InvalidOperationException>(() => import.RunAsync(copier.System));
+
+        Assert.Contains("not from the source", refusal.Message, StringComparison.Ordinal);
+    }
+
     public void Dispose() => _folder.Dispose();
 
     private static SqlReadJournal SqlQueries(DiaryApplication application) =>
