@@ -10,12 +10,9 @@ namespace RaftAkka.Tool.Node;
 /// </summary>
 internal sealed class HeapWatch : IDisposable
 {
-    // By itself, .NET lets a large heap double before it collects the old generation.
-    private const double GarbageShareMax = 0.1;
-    private const long GarbageBytesAllowed = 128 * 1024 * 1024;
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
-    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
-
+    private readonly CollectionSchedule _schedule = new();
     private readonly ManualResetEventSlim _wake = new();
     private readonly GCLatencyMode _modeBefore = GCSettings.LatencyMode;
     private readonly Action<string> _logFailure;
@@ -74,18 +71,21 @@ internal sealed class HeapWatch : IDisposable
         }
     }
 
-    private static void CollectIfDue()
+    private void CollectIfDue()
     {
-        var heap = GC.GetTotalMemory(forceFullCollection: false);
+        var bytes = GC.GetTotalMemory(forceFullCollection: false);
 
         // The mode stays Batch if the operator has turned background collections off.
-        if (heap < GarbageBytesAllowed || GCSettings.LatencyMode == GCLatencyMode.Batch) return;
+        if (bytes < CollectionSchedule.GarbageBytesAllowed || GCSettings.LatencyMode == GCLatencyMode.Batch)
+            return;
 
         var (background, blocking) =
             (GC.GetGCMemoryInfo(GCKind.Background), GC.GetGCMemoryInfo(GCKind.FullBlocking));
         var last = background.Index > blocking.Index ? background : blocking;
-        var live = last.PromotedBytes;
-        if (heap - live > Math.Max(GarbageBytesAllowed, live * GarbageShareMax))
+        var heap = new HeapState(bytes, last.PromotedBytes, GC.CollectionCount(0), background.Index);
+        var due = _schedule.Next(heap, TimeSpan.FromMilliseconds(Environment.TickCount64));
+        if (due.HasFlag(Collection.Young)) GC.Collect(generation: 1);
+        if (due.HasFlag(Collection.Background))
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
     }
 }
