@@ -1,4 +1,5 @@
 using RaftAkka.KeyValue.Data;
+using RaftAkka.KeyValue.Storage;
 using RaftAkka.KeyValue.Wire;
 
 namespace RaftAkka.KeyValue;
@@ -102,6 +103,14 @@ internal static class TransactionRules
     // nested transaction exclude each other, so both may change the same key.
     private static bool PutsAgain(IReadOnlyList<Operation> operations, List<(KeyRange Keys, bool Puts)> changed)
     {
+        // A bulk load has only puts, and comparing all pairs would be a large part of its time.
+        if (operations.Count > 8 && operations.All(operation => operation is Operation.PutOperation))
+        {
+            var keys = operations.Select(put => ((Operation.PutOperation)put).Key).Order(RangeReader.ByBytes).ToList();
+            changed.AddRange(keys.Select(key => ((KeyRange)key, true)));
+            return keys.Zip(keys.Skip(1)).Any(pair => pair.First.Span.SequenceEqual(pair.Second.Span));
+        }
+
         foreach (var operation in operations)
         {
             var changes = new List<(KeyRange Keys, bool Puts)>();

@@ -103,13 +103,16 @@ public sealed class TransactionTests
         Operation Nested(Operation then, Operation otherwise) =>
             Operation.Run(new Transaction { Then = [then], Else = [otherwise] });
 
+        Operation[] many = [.. "cadefghijk".Select(key => Operation.Put($"{key}", "1"))];
         Operation[][] refused =
         [
+            [put, .. many, put], [Operation.Run(new Transaction { Then = [.. many, put] }), put],
             [put, put], [put, Operation.Delete("b")], [Operation.Delete(KeyRange.Between("a", "c")), put],
             [put, Nested(Operation.Get("b"), put)],
         ];
         Operation[][] allowed =
         [
+            [.. many, put],
             [put, Operation.Put("b0", "1")], [put, Operation.Delete(KeyRange.Between("a", "b"))],
             [Operation.Delete("b"), Operation.Delete(KeyRange.All)], [Nested(put, put)],
         ];
