@@ -10,6 +10,9 @@ namespace RaftAkka.Settings;
 /// </summary>
 public sealed record RaftNodeSettings
 {
+    internal const int DefaultSnapshotEveryEntries = 500_000;
+    internal const int DefaultSnapshotEveryBytes = 256 * 1024 * 1024;
+
     /// <summary>The cluster's name. Servers refuse messages from another cluster. Required.</summary>
     public required ClusterId Cluster { get; init; }
 
@@ -123,12 +126,12 @@ public sealed record RaftNodeSettings
     public int SegmentBytes { get; init; } = 64 * 1024 * 1024;
 
     /// <summary>The number of applied entries after which a server takes a snapshot. Default 500000.</summary>
-    public int SnapshotEveryEntries { get; init; } = 500_000;
+    public int SnapshotEveryEntries { get; init; } = DefaultSnapshotEveryEntries;
 
     /// <summary>
     /// The size of applied entries, in bytes, after which a server takes a snapshot. Default 256 MiB.
     /// </summary>
-    public int SnapshotEveryBytes { get; init; } = 256 * 1024 * 1024;
+    public int SnapshotEveryBytes { get; init; } = DefaultSnapshotEveryBytes;
 
     /// <summary>
     /// The number of entries before the newest snapshot that stay in the log for slow followers. Entries

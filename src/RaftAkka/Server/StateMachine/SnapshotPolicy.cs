@@ -89,7 +89,13 @@ internal sealed class SnapshotPolicy(RaftNodeSettings settings)
     /// <param name="snapshotBytes">The bytes that were written for the newest snapshot.</param>
     public bool IsDue(LogIndex applied, TimeSpan now, bool isWanted = false, long snapshotBytes = 0)
     {
-        var stretch = Math.Max(1, snapshotBytes / LargeSnapshotBytes);
+        // An operator who has set a value relies on it, for the disk's space or the time of a start.
+        var isDefault = settings is
+        {
+            SnapshotEveryEntries: RaftNodeSettings.DefaultSnapshotEveryEntries,
+            SnapshotEveryBytes: RaftNodeSettings.DefaultSnapshotEveryBytes,
+        };
+        var stretch = isDefault ? Math.Max(1, snapshotBytes / LargeSnapshotBytes) : 1;
         return !IsTaking && applied > _newest && now >= _notBefore
             && (applied - _newest >= settings.SnapshotEveryEntries * stretch
                 || _logBytes - _bytesAtNewest >= settings.SnapshotEveryBytes * stretch

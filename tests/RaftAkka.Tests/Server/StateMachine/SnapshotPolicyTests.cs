@@ -32,17 +32,23 @@ public sealed class SnapshotPolicyTests
     }
 
     [Theory]
-    [InlineData(512, 1000), InlineData(768, 1500), InlineData(4096, 8000)]
-    public void The_log_between_snapshots_beyond_512_MiB_grows_with_their_size(long mebibytes, int due)
+    [InlineData(512, 1), InlineData(768, 1.5), InlineData(2048, 4)]
+    public void By_default_the_log_between_snapshots_beyond_512_MiB_grows_with_their_size(long mebibytes, double times)
     {
-        var (policy, size) = (Policy(everyEntries: 1000, everyBytes: 1000), mebibytes << 20);
-        policy.OnApplied(due - 1);
-        Assert.False(policy.IsDue(At(due - 1), Now, snapshotBytes: size));
-        Assert.True(policy.IsDue(At(due), Now, snapshotBytes: size));
+        var (policy, size) = (Policy(everyEntries: 500_000, everyBytes: 256 << 20), mebibytes << 20);
+        var entries = (int)(500_000 * times);
+        policy.OnApplied((long)((256 << 20) * times) - 1);
+        Assert.False(policy.IsDue(At(entries - 1), Now, snapshotBytes: size));
+        Assert.True(policy.IsDue(At(entries), Now, snapshotBytes: size));
 
         policy.OnApplied(1);
         Assert.True(policy.IsDue(At(1), Now, snapshotBytes: size));
     }
+
+    [Theory]
+    [InlineData(1000, 256 << 20), InlineData(500_000, 1000)]
+    public void An_operators_own_value_holds_for_snapshots_of_any_size(int everyEntries, int everyBytes) =>
+        Assert.True(Policy(everyEntries, everyBytes).IsDue(At(everyEntries), Now, snapshotBytes: 4L << 30));
 
     [Fact]
     public void Entries_applied_during_a_snapshot_count_for_the_next_one()
