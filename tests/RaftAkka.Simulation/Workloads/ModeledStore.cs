@@ -24,6 +24,8 @@ internal sealed class ModeledStore(SimulatedCluster<KeyValueMachine> cluster)
     private readonly long _etcdFrom = new Dice(cluster.World.Settings.Seed).Fork("etcd")
         .Pick([0, 10, 50, long.MaxValue, long.MaxValue, long.MaxValue]);
 
+    private TimeSpan _tickedAt;
+
     private StoreModel Model => _check.Model;
 
     public static void SetUp(UserWorkload workload)
@@ -46,6 +48,11 @@ internal sealed class ModeledStore(SimulatedCluster<KeyValueMachine> cluster)
     private void Compare(ServerId server, MachineStep step, ReadOnlyMemory<byte> result)
     {
         var machine = cluster.World[server].Machine;
+
+        // No server has applied the last tick before the first one did. A clock may run a fifth too fast.
+        var now = cluster.World.Loop.Now;
+        if (step.Tick is not null) _tickedAt = now;
+        _check.SinceTickMax = step.Tick is null ? ((cluster.World[server].Host?.Now ?? now) - _tickedAt) * 1.2 : default;
         Report(
             MatchesModel,
             step.Tick is { } elapsed ? _check.Ticked(elapsed, machine)
@@ -82,7 +89,8 @@ internal sealed class ModeledStore(SimulatedCluster<KeyValueMachine> cluster)
     // One watcher for the whole seed. It is slow at times, ends and resumes its watch, and has to catch up at the end.
     private async Task WatchAsync(SimulatedUser user)
     {
-        var store = new KeyValueClient(user.Client).WithReads(user.Pick(ReadConsistency.Linearizable, ReadConsistency.Stale));
+        var client = new WatchingClient(user.Client);
+        var store = new KeyValueClient(client).WithReads(user.Pick(ReadConsistency.Linearizable, ReadConsistency.Stale));
         var query = new RandomRequests(user.Random).Watch(from: 1);
         var check = new WatchCheck(Model, query);
         long? stopped = null;
@@ -95,13 +103,12 @@ internal sealed class ModeledStore(SimulatedCluster<KeyValueMachine> cluster)
             }
 
             using var end = new CancellationTokenSource(TimeSpan.FromSeconds(user.Pick(0.1, 1, 3)), user.Clock);
-            var isNew = true;
+            client.IsRunning = false;
             try
             {
                 await foreach (var revision in store.WatchAsync(query with { From = check.Last + 1 }, end.Token))
                 {
                     check.Received(revision);
-                    isNew = false;
                     if (check.Broken is not null) break;
                     if (user.Random.Next(10) == 0) await user.DelayAsync(TimeSpan.FromMilliseconds(user.Random.Next(300)));
                 }
@@ -110,7 +117,7 @@ internal sealed class ModeledStore(SimulatedCluster<KeyValueMachine> cluster)
             {
                 // By etcd's rules, no watch begins before a client's compaction, whatever its keys.
                 var restored = _compactedAtStep[(int)cluster.World.Machines.LatestRestored];
-                check.Compacted(Model.CompactedRevision, Math.Max(restored, isNew ? Model.CompactedAt - 1 : 0));
+                check.Compacted(Model.CompactedRevision, Math.Max(restored, client.IsRunning ? 0 : Model.CompactedAt - 1));
             }
             catch (OperationCanceledException) when (end.IsCancellationRequested)
             {

@@ -10,6 +10,9 @@ internal sealed class ModelCheck
 {
     public StoreModel Model { get; } = new();
 
+    /// <summary>The most time that the machine can have counted since the last tick.</summary>
+    public TimeSpan SinceTickMax { get; set; }
+
     /// <summary>Gives the model a command that the machine has applied, and compares result and state.</summary>
     public string? Applied(ReadOnlySpan<byte> command, ReadOnlyMemory<byte> reply, IStateMachine machine)
     {
@@ -50,7 +53,8 @@ internal sealed class ModelCheck
 
     // For clients of etcd, each server counts the time down by itself between two ticks.
     private LeaseInfo AtLastTick(LeaseInfo lease) =>
-        Model.IsOpenForEtcd && Model.Leases.FirstOrDefault(one => one.Id == lease.Id) is { } known && lease.Remaining < known.Remaining
+        Model.IsOpenForEtcd && Model.Leases.FirstOrDefault(one => one.Id == lease.Id) is { } known
+            && lease.Remaining >= TimeSpan.Zero && lease.Remaining < known.Remaining && known.Remaining - lease.Remaining <= SinceTickMax
             ? lease with { Remaining = known.Remaining }
             : lease;
 
