@@ -46,13 +46,16 @@ public sealed class GuardedProgramTests(GuardedProgramTests.Server server)
     [FactOn(Systems.Linux)]
     public async Task A_TERM_for_the_process_group_reaches_the_program_once_and_so_does_the_next_one()
     {
-        var script = "trap 'echo got TERM $((n += 1))' TERM; trap 'echo got HUP' HUP; kill -TERM 0; " + Idles;
+        var script = "trap 'echo got TERM $((n += 1))' TERM; trap 'echo got HUP' HUP; "
+            + $"trap 'kill -TERM 0' USR1; {Idles}";
         using var holder = RunningTool.StartProgram("setsid", [Built.Executable, .. Lock(script)]);
         await holder.SaysAsync("running");
 
+        holder.Signal(10);
+        await holder.SaysAsync("got TERM 1");
         holder.Signal(RunningTool.HangUp);
         await holder.SaysAsync("got HUP");
-        Assert.Equal("got TERM 1\nrunning\ngot HUP\n", holder.Out);
+        Assert.Equal("running\ngot TERM 1\ngot HUP\n", holder.Out);
 
         holder.Signal(RunningTool.Terminate);
         await holder.SaysAsync("got TERM 2");

@@ -108,7 +108,10 @@ internal sealed class WatchdogProcess(GroupWitness witness)
         var number = long.Parse(words[1], CultureInfo.InvariantCulture);
         switch (Enum.Parse<WatchdogOrder>(words[0]))
         {
-            case WatchdogOrder.Guard: _program = (int)number; break;
+            case WatchdogOrder.Guard:
+                // A TERM that the group has got by now may have come before the program's start.
+                if ((_program = (int)number) != 0) witness.SawTerminate(TimeLeft);
+                break;
             case WatchdogOrder.KillAt: _killAt = number; break;
             case WatchdogOrder.Forward when _program != 0: Forward((int)number); break;
         }
