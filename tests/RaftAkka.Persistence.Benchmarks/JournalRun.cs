@@ -4,7 +4,9 @@ using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Persistence.Benchmarks;
 
-/// <summary>Three servers beside Akka.Persistence.Sql on one PostgreSQL. They take turns at each load.</summary>
+/// <summary>
+/// Three servers beside Akka.Persistence.Sql on one PostgreSQL. They take turns at each load.
+/// </summary>
 internal static class JournalRun
 {
     private const int Actors = 1000;
@@ -32,7 +34,7 @@ internal static class JournalRun
         Console.WriteLine(await postgres.StartAsync());
         await using var raft = Application.OnRaft(cluster.Seeds);
         await using var sql = Application.OnPostgres(postgres.ConnectionString);
-        var table = new Pairs("RaftAkka", "Akka.Persistence.Sql");
+        var table = new PairedFigures("RaftAkka", "Akka.Persistence.Sql");
         Application[] both = [raft, sql];
 
         foreach (var application in both) await WarmUpAsync(application);
@@ -40,7 +42,8 @@ internal static class JournalRun
         {
             foreach (var (row, measure) in Loads)
             {
-                foreach (var application in both) table.Add(row, application == raft, await measure(application));
+                foreach (var application in both) table.Add(
+                    row, application == raft, await measure(application));
             }
         }
 
@@ -48,8 +51,9 @@ internal static class JournalRun
         foreach (var application in both)
         {
             var delays = (await application.TagDelaysAsync(300))[100..];
-            table.Add("ms to a tag reader, median", application == raft, Pairs.Percentile(delays, 50));
-            table.Add("ms to a tag reader, p99", application == raft, Pairs.Percentile(delays, 99));
+            table.Add(
+                "ms to a tag reader, median", application == raft, PairedFigures.Percentile(delays, 50));
+            table.Add("ms to a tag reader, p99", application == raft, PairedFigures.Percentile(delays, 99));
         }
 
         table.Print();

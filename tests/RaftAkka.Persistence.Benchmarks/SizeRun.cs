@@ -32,7 +32,7 @@ internal static class SizeRun
         await FillAsync(large);
         if (onlyFills) return 0;
 
-        var table = new Pairs(large.Name, small.Name);
+        var table = new PairedFigures(large.Name, small.Name);
         for (var round = 0; round < Rounds; round++)
         {
             await MeasureAsync(large, (row, value) => table.Add(row, isLeft: true, value));

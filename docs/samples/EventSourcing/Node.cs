@@ -53,7 +53,8 @@ internal sealed class Node(ActorSystem system)
                 _projection = system.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier)
                     .EventsByTag(Account.Tag, Offset.NoOffset())
                     .Take(int.Parse(events))
-                    .RunAggregate(0, (sum, next) => sum + ((Deposited)next.Event).Amount, system.Materializer());
+                    .RunAggregate(
+                        0, (sum, next) => sum + ((Deposited)next.Event).Amount, system.Materializer());
                 return 0;
             case ["projected"] when _projection is not null:
                 return await _projection.WaitAsync(Timeout);

@@ -11,13 +11,16 @@ internal sealed class NodeProcess(string server, string data, string[] addresses
 
     private readonly Process _process = Process.Start(
         new ProcessStartInfo(
-            "dotnet", [typeof(Node).Assembly.Location, "node", server, Path.Combine(data, server), .. addresses])
+            "dotnet",
+            [typeof(Node).Assembly.Location, "node", server, Path.Combine(data, server), .. addresses])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
         })!;
 
-    /// <summary>Addresses with free ports below those that the system gives to outgoing connections.</summary>
+    /// <summary>
+    /// Addresses with free ports below those that the system gives to outgoing connections.
+    /// </summary>
     public static string[] FindAddresses(int count) =>
     [
         .. Enumerable.Range(Random.Shared.Next(15_000, 31_000), 1000)

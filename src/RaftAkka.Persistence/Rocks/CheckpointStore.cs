@@ -25,7 +25,8 @@ internal sealed class CheckpointStore(string root, Func<string, string, bool> tr
     {
         try
         {
-            return [.. Directory.GetDirectories(root, $"{Prefix}*").Select(IndexOf).OfType<LogIndex>().Order()];
+            return [.. Directory.GetDirectories(root, $"{Prefix}*").Select(IndexOf).OfType<LogIndex>()
+                .Order()];
         }
         catch (DirectoryNotFoundException)
         {
@@ -62,7 +63,8 @@ internal sealed class CheckpointStore(string root, Func<string, string, bool> tr
         LogIndex index, WorkFolder from, IReadOnlyList<CheckpointFile> files, long deletedBytes) =>
         StorageErrors.Guard<CheckpointFile[]>("create", PathOf(index), () =>
         {
-            var needed = files.Where(file => CheckpointContents.IsTable(file) || CheckpointContents.IsManifest(file));
+            var needed =
+                files.Where(file => CheckpointContents.IsTable(file) || CheckpointContents.IsManifest(file));
             var contents = new CheckpointContents([.. needed], deletedBytes);
             try
             {
@@ -96,7 +98,8 @@ internal sealed class CheckpointStore(string root, Func<string, string, bool> tr
     private static LogIndex? IndexOf(string path)
     {
         var name = Path.GetFileName(path);
-        return long.TryParse(name[Prefix.Length..], NumberStyles.None, CultureInfo.InvariantCulture, out var index)
+        return long.TryParse(
+            name[Prefix.Length..], NumberStyles.None, CultureInfo.InvariantCulture, out var index)
             && name == NameOf(new LogIndex(index)) ? new LogIndex(index) : null;
     }
 
@@ -111,7 +114,8 @@ internal sealed class CheckpointStore(string root, Func<string, string, bool> tr
 
     private static CheckpointFile Write(DirectoryHandle directory, string name, ReadOnlySpan<byte> bytes)
     {
-        using var file = directory.OpenFile("create", name, OpenFlags.Write | OpenFlags.Create | OpenFlags.Exclusive);
+        using var file =
+            directory.OpenFile("create", name, OpenFlags.Write | OpenFlags.Create | OpenFlags.Exclusive);
         file.Write(0, bytes);
         file.Sync();
         return new CheckpointFile(name, bytes.Length);

@@ -146,7 +146,8 @@ internal sealed unsafe class Database : IDisposable
         List<CheckpointFile> list = [];
         for (nint index = 0; index < rocksdb_livefiles_storage_info_count(files); index++)
         {
-            var name = Marshal.PtrToStringUTF8(rocksdb_livefiles_storage_info_relative_filename(files, index));
+            var name =
+                Marshal.PtrToStringUTF8(rocksdb_livefiles_storage_info_relative_filename(files, index));
             list.Add(new CheckpointFile(name!, rocksdb_livefiles_storage_info_size(files, index)));
         }
 

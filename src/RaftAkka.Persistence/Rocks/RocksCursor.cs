@@ -83,7 +83,8 @@ internal sealed unsafe class RocksCursor : IStateCursor
         ObjectDisposedException.ThrowIf(_iterator.IsClosed, this);
         return _position == Position.OnKey
             ? new ReadOnlySpan<byte>(start, (int)bytes)
-            : throw new InvalidOperationException("the cursor is not at a key: MoveNext must return true first");
+            : throw new InvalidOperationException(
+                "the cursor is not at a key: MoveNext must return true first");
     }
 
     /// <summary>What a cursor reads.</summary>

@@ -34,7 +34,8 @@ public sealed class RocksDbEngine : IStorageEngine
         WorkFolder.DeleteUnused(_root);
     }
 
-    private CheckpointStore Checkpoints => _isDisposed ? throw new ObjectDisposedException(_root) : _checkpoints;
+    private CheckpointStore Checkpoints =>
+        _isDisposed ? throw new ObjectDisposedException(_root) : _checkpoints;
 
     /// <inheritdoc/>
     public IReadOnlyList<LogIndex> ListCheckpoints() => Checkpoints.List();

@@ -55,6 +55,22 @@ internal static unsafe partial class RocksNative
         nint valueBytes, out nint error);
 
     [LibraryImport(Library)]
+    public static partial nint rocksdb_writebatch_create();
+
+    [LibraryImport(Library)]
+    public static partial void rocksdb_writebatch_put(
+        RocksHandle batch, ReadOnlySpan<byte> key, nint keyBytes, ReadOnlySpan<byte> value, nint valueBytes);
+
+    [LibraryImport(Library)]
+    public static partial void rocksdb_writebatch_clear(RocksHandle batch);
+
+    [LibraryImport(Library)]
+    public static partial void rocksdb_writebatch_destroy(nint batch);
+
+    [LibraryImport(Library)]
+    public static partial void rocksdb_write(RocksHandle db, nint options, RocksHandle batch, out nint error);
+
+    [LibraryImport(Library)]
     public static partial void rocksdb_delete(
         RocksHandle db, nint options, ReadOnlySpan<byte> key, nint keyBytes, out nint error);
 

@@ -80,7 +80,8 @@ internal sealed unsafe class RocksReader : IStateView
 
         public bool Exists => _slice != 0;
 
-        public ReadOnlySpan<byte> Bytes => new(rocksdb_pinnableslice_value(_slice, out var bytes), (int)bytes);
+        public ReadOnlySpan<byte> Bytes =>
+            new(rocksdb_pinnableslice_value(_slice, out var bytes), (int)bytes);
 
         public void Dispose()
         {

@@ -15,35 +15,47 @@ internal sealed class RocksWorkingCopy : IWorkingCopy
     private readonly WorkFolder _folder;
     private readonly CheckpointStore _checkpoints;
     private readonly RocksReader _reader;
+    private readonly PutBatch _puts;
     private readonly SpaceReclaimer _reclaimer;
     private long _deletes;
     private volatile bool _isDisposed;
 
-    public RocksWorkingCopy(Database database, WorkFolder folder, CheckpointStore checkpoints, long deletedBytes)
+    public RocksWorkingCopy(
+        Database database, WorkFolder folder, CheckpointStore checkpoints, long deletedBytes)
     {
         (_database, _folder, _checkpoints) = (database, folder, checkpoints);
         _reclaimer = new SpaceReclaimer(
             database, deletedBytes, checkpoints.List().TakeLast(2).Select(checkpoints.TableBytes));
         _reader = new RocksReader(database, isFrozen: false);
+        _puts = new PutBatch(database);
     }
 
     public bool WantsCheckpoint => _reclaimer.WantsCheckpoint;
 
-    // Views keep the database open for longer.
-    private Database Database => _isDisposed ? throw new ObjectDisposedException(_database.Location) : _database;
+    public byte[]? Find(ReadOnlySpan<byte> key)
+    {
+        WritePuts();
+        return _reader.Find(key);
+    }
 
-    public byte[]? Find(ReadOnlySpan<byte> key) => _reader.Find(key);
+    public IStateCursor Scan(ReadOnlySpan<byte> from, ReadOnlySpan<byte> before, bool descending = false)
+    {
+        WritePuts();
+        return _reader.Scan(from, before, descending);
+    }
 
-    public IStateCursor Scan(ReadOnlySpan<byte> from, ReadOnlySpan<byte> before, bool descending = false) =>
-        _reader.Scan(from, before, descending);
-
-    public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => Database.Put(key, value);
+    public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
+        _puts.Put(key, value);
+    }
 
     public void Delete(ReadOnlySpan<byte> key)
     {
+        WritePuts();
         var weight = ++_deletes <= MeasuredDeletesMax ? 1 : _deletes % SampleEvery == 0 ? SampleEvery : 0;
         var bytes = weight == 0 ? 0 : key.Length + _reader.FindLength(key) ?? 0;
-        Database.Delete(key);
+        _database.Delete(key);
         _reclaimer.OnDeleted((long)weight * bytes);
     }
 
@@ -51,18 +63,24 @@ internal sealed class RocksWorkingCopy : IWorkingCopy
     {
         // RocksDB refuses a range that ends before it starts.
         if (from.SequenceCompareTo(before) >= 0) return;
-        var bytes = Database.EstimateBytes(from, before);
-        Database.DeleteRange(from, before);
+        WritePuts();
+        var bytes = _database.EstimateBytes(from, before);
+        _database.DeleteRange(from, before);
         _reclaimer.OnDeleted(bytes);
     }
 
-    public IStateView OpenView() => new RocksReader(Database, isFrozen: true);
+    public IStateView OpenView()
+    {
+        WritePuts();
+        return new RocksReader(_database, isFrozen: true);
+    }
 
     public void Flush()
     {
         try
         {
-            Database.Flush();
+            WritePuts();
+            _database.Flush();
         }
         catch (ObjectDisposedException)
         {
@@ -72,9 +90,10 @@ internal sealed class RocksWorkingCopy : IWorkingCopy
 
     public IReadOnlyList<CheckpointFile> Checkpoint(LogIndex index)
     {
-        Database.Flush();
+        WritePuts();
+        _database.Flush();
         var deleted = _reclaimer.DeletedBytes;
-        var files = Database.WithFiles(live => _checkpoints.Add(index, _folder, live, deleted));
+        var files = _database.WithFiles(live => _checkpoints.Add(index, _folder, live, deleted));
         _reclaimer.OnCheckpoint(files.Where(CheckpointContents.IsTable).Sum(file => file.Bytes));
         _deletes = 0;
         return files;
@@ -87,7 +106,15 @@ internal sealed class RocksWorkingCopy : IWorkingCopy
             _isDisposed = true;
             _reclaimer.Dispose();
             _reader.Dispose();
+            _puts.Dispose();
             _database.Dispose();
         }
+    }
+
+    // Everything but a put starts here. The database would not refuse the call while a view keeps it open.
+    private void WritePuts()
+    {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
+        _puts.Write();
     }
 }

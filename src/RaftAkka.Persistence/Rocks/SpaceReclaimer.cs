@@ -65,7 +65,8 @@ internal sealed class SpaceReclaimer : IDisposable
         _thread.Join();
     }
 
-    private static bool IsWorthwhile(long bytes, double share) => bytes >= Math.Max(WorthwhileBytesMin, share);
+    private static bool IsWorthwhile(long bytes, double share) =>
+        bytes >= Math.Max(WorthwhileBytesMin, share);
 
     private void Run()
     {

@@ -8,7 +8,8 @@ namespace RaftAkka.Persistence.Rocks;
 internal static class StorageErrors
 {
     // ENOSPC, EDQUOT of Linux and of macOS, ERROR_DISK_FULL and ERROR_HANDLE_DISK_FULL.
-    private static readonly int[] NoSpace = [28, 122, 69, unchecked((int)0x80070070), unchecked((int)0x80070027)];
+    private static readonly int[] NoSpace =
+        [28, 122, 69, unchecked((int)0x80070070), unchecked((int)0x80070027)];
 
     /// <summary>Throws and frees the error of a native function, if there is one.</summary>
     public static void Check(nint error, string operation, string path)

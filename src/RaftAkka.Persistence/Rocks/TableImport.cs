@@ -17,7 +17,8 @@ internal static class TableImport
         for (var hasPair = pairs.MoveNext(); hasPair;)
         {
             using (var writer = new RocksHandle(
-                rocksdb_sstfilewriter_create(library.TableWriting, library.Options), rocksdb_sstfilewriter_destroy))
+                rocksdb_sstfilewriter_create(library.TableWriting, library.Options),
+                rocksdb_sstfilewriter_destroy))
             {
                 hasPair = WriteTable(pairs, writer, path);
             }

@@ -11,7 +11,9 @@ using RaftAkka.Client;
 
 namespace RaftAkka.Persistence.Benchmarks.Load;
 
-/// <summary>An actor system with one plugin, and the loads that are measured on it. A failed write throws.</summary>
+/// <summary>
+/// An actor system with one plugin, and the loads that are measured on it. A failed write throws.
+/// </summary>
 internal sealed class Application : IAsyncDisposable
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromMinutes(30);
@@ -39,7 +41,9 @@ internal sealed class Application : IAsyncDisposable
             .WithFallback(RaftPersistence.DefaultConfiguration()).WithFallback(more ?? Config.Empty),
         system => system.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier));
 
-    /// <summary>Akka.Persistence.Sql, tuned: large batches, tags in the same statement, polls every 10 ms.</summary>
+    /// <summary>
+    /// Akka.Persistence.Sql, tuned: large batches, tags in the same statement, polls every 10 ms.
+    /// </summary>
     public static Application OnPostgres(string connection) => new(
         "sql",
         ConfigurationFactory.ParseString($$"""
@@ -76,23 +80,29 @@ internal sealed class Application : IAsyncDisposable
         return await writers.AskAsync(new Write(tag) { Until = end.Token }) / clock.Elapsed.TotalSeconds;
     }
 
-    /// <summary>The events a second while actors recover, which must find all that they have stored.</summary>
+    /// <summary>
+    /// The events a second while actors recover, which must find all that they have stored.
+    /// </summary>
     public async Task<double> RecoveryRateAsync(string name, int actors, long expected)
     {
         var clock = Stopwatch.StartNew();
         await using var writers = await StartAsync(name, actors);
         var rate = expected / clock.Elapsed.TotalSeconds;
         var found = await writers.AskAsync("count");
-        return found == expected ? rate : throw new InvalidOperationException($"{found} of {expected} recovered");
+        return found == expected ? rate : throw new InvalidOperationException(
+            $"{found} of {expected} recovered");
     }
 
-    /// <summary>The milliseconds from each <c>Persist</c> to a live query of its tag, at about 45 a second.</summary>
+    /// <summary>
+    /// The milliseconds from each <c>Persist</c> to a live query of its tag, at about 45 a second.
+    /// </summary>
     public async Task<double[]> TagDelaysAsync(int count)
     {
         var (tag, delays) = ($"{Guid.NewGuid():N}", Channel.CreateUnbounded<double>());
         await using var writer = await StartAsync(tag, 1);
         var reading = _queries(System).EventsByTag(tag, Offset.NoOffset()).Take(count + 1).RunForeach(
-            envelope => delays.Writer.TryWrite(Writer.AgeOf(envelope.Event).TotalMilliseconds), System.Materializer());
+            envelope => delays.Writer.TryWrite(Writer.AgeOf(envelope.Event).TotalMilliseconds),
+            System.Materializer());
 
         // The first event shows that the query has reached the end of the journal.
         await writer.AskAsync(new Write(tag));

@@ -27,7 +27,8 @@ internal sealed class Writer(string id) : UntypedPersistentActor
 
     public override string PersistenceId => id;
 
-    public static TimeSpan AgeOf(object stored) => Stopwatch.GetElapsedTime(BitConverter.ToInt64((byte[])stored));
+    public static TimeSpan AgeOf(object stored) =>
+        Stopwatch.GetElapsedTime(BitConverter.ToInt64((byte[])stored));
 
     protected override void OnRecover(object message)
     {

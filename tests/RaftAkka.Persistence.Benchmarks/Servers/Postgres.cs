@@ -4,7 +4,9 @@ using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Persistence.Benchmarks.Servers;
 
-/// <summary>A new instance of Debian's PostgreSQL on loopback. It keeps the default of syncing commits.</summary>
+/// <summary>
+/// A new instance of Debian's PostgreSQL on loopback. It keeps the default of syncing commits.
+/// </summary>
 internal sealed class Postgres : IDisposable
 {
     private const string Installed = "/usr/lib/postgresql";
@@ -27,13 +29,15 @@ internal sealed class Postgres : IDisposable
     {
         var programs = Directory.Exists(Installed)
             ? Path.Combine(Directory.GetDirectories(Installed).Max()!, "bin")
-            : throw new InvalidOperationException($"{Installed} is missing: install Debian's package postgresql");
+            : throw new InvalidOperationException(
+                $"{Installed} is missing: install Debian's package postgresql");
         var data = Path.Combine(_directory, "data");
         if (Environment.IsPrivilegedProcess) await RunAsync(["chown", "postgres", _directory]);
         await RunAsync([.. AsUser, $"{programs}/initdb", "-A", "trust", "-U", "postgres", data]);
         _server = new Child(
             Log,
-            [.. AsUser, $"{programs}/postgres", "-D", data, "-h", "127.0.0.1", "-p", $"{_port}", "-k", "", "-N", "200"]);
+            [.. AsUser, $"{programs}/postgres", "-D", data, "-h", "127.0.0.1", "-p", $"{_port}", "-k", "",
+                "-N", "200"]);
         return (await Within.Eventually("PostgreSQL answers", DescribeAsync, text => text is not null))!;
     }
 
@@ -48,7 +52,8 @@ internal sealed class Postgres : IDisposable
         using var child = new Child(Log, command);
         await child.WaitForExitAsync();
         if (child.ExitCode != 0)
-            throw new InvalidOperationException($"'{string.Join(' ', command)}' failed: {File.ReadAllText(Log)}");
+            throw new InvalidOperationException(
+                $"'{string.Join(' ', command)}' failed: {File.ReadAllText(Log)}");
     }
 
     private async Task<string?> DescribeAsync()

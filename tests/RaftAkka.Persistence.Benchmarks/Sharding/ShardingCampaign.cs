@@ -13,7 +13,8 @@ namespace RaftAkka.Persistence.Benchmarks.Sharding;
 /// Akka.Cluster.Sharding with remembered entities under kills and partitions. One live query runs throughout.
 /// At the end all nodes are killed, and the entities must return by themselves with every acknowledged event.
 /// </summary>
-internal sealed class ShardingCampaign(ShardingCluster cluster, History history, RaftClient client, int seed)
+internal sealed class ShardingCampaign(
+    ShardingCluster cluster, WordHistory history, RaftClient client, int seed)
 {
     private const int EventsBetweenFaults = 400;
 
@@ -34,7 +35,8 @@ internal sealed class ShardingCampaign(ShardingCluster cluster, History history,
 
     public static async Task<int> RunAsync(TimeSpan duration, int seed)
     {
-        var (directory, history) = (Directory.CreateTempSubdirectory("raftakka-sharding-"), new History());
+        var (directory, history) =
+            (Directory.CreateTempSubdirectory("raftakka-sharding-"), new WordHistory());
         Console.WriteLine($"Logs and data stay in {directory} if the campaign fails.");
         using (var cluster = new ShardingCluster(directory.FullName, history))
         {
@@ -44,7 +46,8 @@ internal sealed class ShardingCampaign(ShardingCluster cluster, History history,
             await using var reader = Application.OnRaft(cluster.Seeds, ConfigurationFactory.FromResource(
                 "Akka.Remote.Configuration.Remote.conf", typeof(Akka.Remote.RemoteSettings).Assembly));
             var projection = reader.System.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier)
-                .EventsByTag(Entity.Tag, Offset.NoOffset()).RunForeach(history.Project, reader.System.Materializer());
+                .EventsByTag(Entity.Tag, Offset.NoOffset())
+                .RunForeach(history.Project, reader.System.Materializer());
             var campaign = new ShardingCampaign(cluster, history, reader.Raft, seed);
 
             // The projection only ends if it fails.
@@ -127,11 +130,13 @@ internal sealed class ShardingCampaign(ShardingCluster cluster, History history,
         history.Recovered.Clear();
         await cluster.HealAsync();
         await Within.Eventually(
-            "the remembered entities start without a message", () => history.Recovered.Count == Entity.Names.Count);
+            "the remembered entities start without a message", () =>
+                history.Recovered.Count == Entity.Names.Count);
 
         cluster.AskForStates();
         await Within.Eventually("all entities answer", () => history.States.Count == Entity.Names.Count);
         await Within.Eventually(
-            "the projection has all events", () => history.Projected >= history.States.Values.Sum(words => words.Length));
+            "the projection has all events", () =>
+                history.Projected >= history.States.Values.Sum(words => words.Length));
     }
 }

@@ -16,9 +16,9 @@ internal sealed class ShardingCluster : IDisposable
     private readonly Dictionary<int, Child> _nodes = [];
     private readonly ConcurrentDictionary<int, bool> _seeAll = [];
     private readonly string _directory;
-    private readonly History _history;
+    private readonly WordHistory _history;
 
-    public ShardingCluster(string directory, History history)
+    public ShardingCluster(string directory, WordHistory history)
     {
         (_directory, _history) = (directory, history);
         _akkaPorts = [.. All.Select(_ => _network.AddPort(_network.AddHost()))];
@@ -42,8 +42,11 @@ internal sealed class ShardingCluster : IDisposable
     public Task CutAsync(int node, IEnumerable<int> from, TimeSpan duration) =>
         CutAsync(_akkaPorts[node].Host, from, duration);
 
-    /// <summary>Cuts the journal's clients from servers. On loopback all clients have the same address.</summary>
-    public Task CutClientsAsync(IEnumerable<int> from, TimeSpan duration) => CutAsync("127.0.0.1", from, duration);
+    /// <summary>
+    /// Cuts the journal's clients from servers. On loopback all clients have the same address.
+    /// </summary>
+    public Task CutClientsAsync(IEnumerable<int> from, TimeSpan duration) =>
+        CutAsync("127.0.0.1", from, duration);
 
     /// <summary>Starts the nodes that do not run, until each sees all as members.</summary>
     public Task HealAsync()
@@ -72,7 +75,8 @@ internal sealed class ShardingCluster : IDisposable
     {
         foreach (var (node, child) in _nodes.Where(pair => pair.Value.ExitCode is not null).ToList())
         {
-            if (child.ExitCode != 0) throw new InvalidOperationException($"n{node} ended with {child.ExitCode}");
+            if (child.ExitCode != 0) throw new InvalidOperationException(
+                $"n{node} ended with {child.ExitCode}");
             Downed++;
             Kill(node);
         }
@@ -86,7 +90,8 @@ internal sealed class ShardingCluster : IDisposable
     private void Start(int node, int[] seeds)
     {
         var data = Path.Combine(_directory, $"n{node}");
-        var json = JsonSerializer.Serialize(new ShardingNode(node, _akkaPorts, _raftPorts, seeds, data, Writes));
+        var json =
+            JsonSerializer.Serialize(new ShardingNode(node, _akkaPorts, _raftPorts, seeds, data, Writes));
         _seeAll.Clear();
         _nodes[node] = new Child(
             $"{data}.log",

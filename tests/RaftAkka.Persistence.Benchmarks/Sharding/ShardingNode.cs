@@ -55,7 +55,8 @@ internal sealed record ShardingNode(
     public async Task RunAsync()
     {
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
-        builder.Logging.AddSimpleConsole(log => (log.SingleLine, log.TimestampFormat) = (true, "HH:mm:ss.fff "));
+        builder.Logging.AddSimpleConsole(
+            log => (log.SingleLine, log.TimestampFormat) = (true, "HH:mm:ss.fff "));
         builder.Services.AddAkka("app", Configure);
         var host = builder.Build();
         await host.StartAsync();
@@ -65,7 +66,8 @@ internal sealed record ShardingNode(
         _ = ReportMembersAsync(Cluster.Get(system));
         for (var sender = 0; Writes && sender < Senders; sender++) _ = SendAsync(region);
         await await Task.WhenAny(
-            system.WhenTerminated, Task.Factory.StartNew(() => Serve(region), TaskCreationOptions.LongRunning));
+            system.WhenTerminated,
+            Task.Factory.StartNew(() => Serve(region), TaskCreationOptions.LongRunning));
     }
 
     // Each line asks for the states. Standard input ends with the campaign's process, even if that is killed.
@@ -74,7 +76,8 @@ internal sealed record ShardingNode(
         while (Console.ReadLine() is not null)
         {
             foreach (var name in Entity.Names)
-                Console.WriteLine($"{State} {name} {region.Ask<string>(name, TimeSpan.FromMinutes(1)).Result}");
+                Console.WriteLine(
+                    $"{State} {name} {region.Ask<string>(name, TimeSpan.FromMinutes(1)).Result}");
         }
     }
 
@@ -87,7 +90,8 @@ internal sealed record ShardingNode(
             var message = $"{Entity.Names[Random.Shared.Next(Entity.Names.Count)]} {sender}.{number}";
             try
             {
-                Console.WriteLine($"{Acknowledged} {message} {await region.Ask<int>(message, TimeSpan.FromSeconds(1))}");
+                Console.WriteLine(
+                    $"{Acknowledged} {message} {await region.Ask<int>(message, TimeSpan.FromSeconds(1))}");
             }
             catch (AskTimeoutException)
             {
@@ -104,7 +108,8 @@ internal sealed record ShardingNode(
         while (await timer.WaitForNextTickAsync())
         {
             var (members, unreachable) = (cluster.State.Members, cluster.State.Unreachable);
-            if (members.Count(node => node.Status == MemberStatus.Up) == AkkaPorts.Length && unreachable.IsEmpty)
+            if (members.Count(
+                node => node.Status == MemberStatus.Up) == AkkaPorts.Length && unreachable.IsEmpty)
                 Console.WriteLine(Whole);
         }
     }
@@ -113,7 +118,8 @@ internal sealed record ShardingNode(
         .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
         .WithRaftPersistence(journal =>
         {
-            (journal.Server, journal.Listen, journal.DataDirectory) = ($"n{Number}", RaftPorts[Number].Listen, Data);
+            (journal.Server, journal.Listen, journal.DataDirectory) =
+                ($"n{Number}", RaftPorts[Number].Listen, Data);
             foreach (var (at, port) in RaftPorts.Index()) journal.Members[$"n{at}"] = port.Address;
         })
 

@@ -45,7 +45,8 @@ public abstract class JournalContract(Plugin plugin)
         Assert.Equal((_id, "a"), (stored.PersistenceId, stored.Payload));
         Assert.False(stored.IsDeleted);
         Assert.True(stored.Sender is null || stored.Sender.Equals(plugin.System.DeadLetters));
-        Assert.InRange(stored.Timestamp, DateTime.UtcNow.AddHours(-1).Ticks, DateTime.UtcNow.AddHours(1).Ticks);
+        Assert.InRange(
+            stored.Timestamp, DateTime.UtcNow.AddHours(-1).Ticks, DateTime.UtcNow.AddHours(1).Ticks);
     }
 
     [SkippableFact]
@@ -110,7 +111,8 @@ public abstract class JournalContract(Plugin plugin)
     public async Task A_rejected_write_stores_nothing_and_uses_up_its_numbers()
     {
         var answers = await _calls.TryWriteAsync(
-            _calls.Atomic(_id, 1, "a"), _calls.Atomic(_id, 2, "b", new Unserializable()), _calls.Atomic(_id, 4, "d"));
+            _calls.Atomic(_id, 1, "a"), _calls.Atomic(_id, 2, "b", new Unserializable()),
+            _calls.Atomic(_id, 4, "d"));
 
         Assert.Equal([false, true, true, false], answers.Select(answer => answer is WriteMessageRejected));
         Assert.Equal("1:a 4:d of 4", $"{await _calls.ReplayAsync(_id)}");
@@ -167,7 +169,8 @@ public abstract class JournalContract(Plugin plugin)
         var answers = await _calls.TryWriteAsync(
             _calls.Atomic(_id, 1, "a"), _calls.Atomic(_id, 2, "b"), _calls.Atomic(_id, 3, "c", "d", "e"));
         Assert.Equal(
-            [1, 2, 3, 4, 5], answers.Select(answer => Assert.IsType<WriteMessageSuccess>(answer).Persistent.SequenceNr));
+            [1, 2, 3, 4, 5],
+            answers.Select(answer => Assert.IsType<WriteMessageSuccess>(answer).Persistent.SequenceNr));
     }
 
     private sealed class Word(string id) : UntypedPersistentActor

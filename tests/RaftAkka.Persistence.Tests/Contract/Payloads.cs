@@ -14,7 +14,9 @@ public sealed record WithActor(IActorRef Actor);
 
 public sealed record Unserializable;
 
-/// <summary>An event that <see cref="SplittingAdapter"/> tags, and reads as one event for each word.</summary>
+/// <summary>
+/// An event that <see cref="SplittingAdapter"/> tags, and reads as one event for each word.
+/// </summary>
 public sealed record Sentence(string Text, string Tag);
 
 public sealed class ByTypeSerializer(ExtendedActorSystem owner) : Serializer(owner)
@@ -41,7 +43,8 @@ public sealed class ByManifestSerializer(ExtendedActorSystem owner) : Serializer
     {
         RequireTransportInformation();
         return Encoding.UTF8.GetBytes(
-            obj is WithActor payload ? Serialization.SerializedActorPath(payload.Actor) : ((ByManifest)obj).Text);
+            obj is WithActor payload ? Serialization.SerializedActorPath(payload.Actor) : ((ByManifest)obj)
+                .Text);
     }
 
     public override object FromBinary(byte[] bytes, string manifest)
@@ -65,5 +68,6 @@ public sealed class SplittingAdapter : IEventAdapter
     public object ToJournal(object evt) => new Tagged(evt, [((Sentence)evt).Tag]);
 
     public IEventSequence FromJournal(object evt, string manifest) =>
-        EventSequence.Create([.. ((Sentence)evt).Text.Replace("MANIFEST", manifest).Split(' ').Cast<object>()]);
+        EventSequence.Create(
+            [.. ((Sentence)evt).Text.Replace("MANIFEST", manifest).Split(' ').Cast<object>()]);
 }

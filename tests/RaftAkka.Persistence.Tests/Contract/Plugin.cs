@@ -11,7 +11,9 @@ using RaftAkka.Testing;
 
 namespace RaftAkka.Persistence.Tests.Contract;
 
-/// <summary>Where Akka.Persistence.Sql differs from the contract. This project's plugin skips no test.</summary>
+/// <summary>
+/// Where Akka.Persistence.Sql differs from the contract. This project's plugin skips no test.
+/// </summary>
 public enum Differs
 {
     InWriters,
@@ -68,7 +70,8 @@ public abstract class Plugin : IAsyncLifetime
               }
             }
             """;
-        System = ActorSystem.Create("contract", common.WithFallback(Configure(_data.FullName.Replace('\\', '/'))));
+        System =
+            ActorSystem.Create("contract", common.WithFallback(Configure(_data.FullName.Replace('\\', '/'))));
 
         // The first call of a plugin creates its tables, or starts its server.
         var calls = new PluginCalls(System);
@@ -116,14 +119,16 @@ public sealed class SqlPlugin : Plugin
 {
     protected override string Name => "sql";
 
-    public override void SkipIfIt(Differs difference) => Skip.If(true, "Akka.Persistence.Sql " + difference switch
+    public override void SkipIfIt(Differs difference) =>
+        Skip.If(true, "Akka.Persistence.Sql " + difference switch
     {
         Differs.InWriters => "stores an id of the journal in place of the writer's.",
         Differs.InManifestsOfAdapters => "gives an event adapter an empty manifest.",
         Differs.InLowerBounds => "ignores the lower bounds of a snapshot's criteria.",
         Differs.InIdsOfSnapshots => "lists only the ids that have events.",
         Differs.InAdaptersForQueriesOfAnId => "applies no event adapter in the query of an id.",
-        Differs.InLongQueriesOfAnId => "also returns later events if a current query of an id has several pages.",
+        Differs.InLongQueriesOfAnId =>
+            "also returns later events if a current query of an id has several pages.",
         _ => throw new ArgumentOutOfRangeException(nameof(difference)),
     });
 

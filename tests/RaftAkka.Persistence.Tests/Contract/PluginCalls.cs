@@ -19,7 +19,8 @@ internal sealed class PluginCalls(ActorSystem system)
 
     /// <summary>Events with consecutive numbers, which are stored together or not at all.</summary>
     public AtomicWrite Atomic(string id, long first, params object[] payloads) => new(payloads
-        .Select(IPersistentRepresentation (payload, at) => new Persistent(payload, first + at, id, writerGuid: Writer))
+        .Select(IPersistentRepresentation (payload, at) => new Persistent(
+            payload, first + at, id, writerGuid: Writer))
         .ToImmutableList());
 
     /// <summary>The journal's answer for each event.</summary>
@@ -44,7 +45,8 @@ internal sealed class PluginCalls(ActorSystem system)
         Journal.Tell(new ReplayMessages(from, to, max, id, probe.Ref));
         List<IPersistentRepresentation> events = [];
         object message;
-        while ((message = await probe.NextAsync()) is ReplayedMessage replayed) events.Add(replayed.Persistent);
+        while ((message = await probe.NextAsync()) is ReplayedMessage replayed) events.Add(
+            replayed.Persistent);
         Assert.True(message is RecoverySuccess, $"{message}");
         return new Replay(events, ((RecoverySuccess)message).HighestSequenceNr);
     }
@@ -63,7 +65,8 @@ internal sealed class PluginCalls(ActorSystem system)
         return (T)answer;
     }
 
-    public async Task<SnapshotMetadata> SaveAsync(string id, long number, object snapshot, DateTime? time = null)
+    public async Task<SnapshotMetadata> SaveAsync(
+        string id, long number, object snapshot, DateTime? time = null)
     {
         var save = new SaveSnapshot(new SnapshotMetadata(id, number, time ?? DateTime.UtcNow), snapshot);
         return (await AskStoreAsync<SaveSnapshotSuccess>(save)).Metadata;
@@ -81,6 +84,7 @@ internal sealed class PluginCalls(ActorSystem system)
     {
         /// <summary>Such as <c>1:a 2:b of 5</c>.</summary>
         public override string ToString() =>
-            string.Concat(Events.Select(stored => $"{stored.SequenceNr}:{stored.Payload} ")) + $"of {Highest}";
+            string.Concat(
+                Events.Select(stored => $"{stored.SequenceNr}:{stored.Payload} ")) + $"of {Highest}";
     }
 }

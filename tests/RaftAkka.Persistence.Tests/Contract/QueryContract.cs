@@ -41,7 +41,8 @@ public abstract class QueryContract(Plugin plugin)
         using var query = Events(by, isLive: false, start);
 
         var envelopes = await query.RestAsync();
-        Assert.Equal([(_id, 1, "a"), (_id, 2, "b")], envelopes.Select(e => (e.PersistenceId, e.SequenceNr, e.Event)));
+        Assert.Equal(
+            [(_id, 1, "a"), (_id, 2, "b")], envelopes.Select(e => (e.PersistenceId, e.SequenceNr, e.Event)));
         Assert.All(envelopes, envelope => Assert.InRange(
             envelope.Timestamp, DateTime.UtcNow.AddHours(-1).Ticks, DateTime.UtcNow.AddHours(1).Ticks));
     }
@@ -63,7 +64,8 @@ public abstract class QueryContract(Plugin plugin)
     public async Task A_current_query_returns_all_earlier_events_and_no_later_one(By by, int count)
     {
         if ((by, count) is (By.Id, > 500)) plugin.SkipIfIt(Differs.InLongQueriesOfAnId);
-        var (start, payloads) = (await EndAsync(), Enumerable.Range(1, count).Select(n => $"{n,1000}").ToArray());
+        var (start, payloads) =
+            (await EndAsync(), Enumerable.Range(1, count).Select(n => $"{n,1000}").ToArray());
         await WriteAsync(1, payloads);
         using var query = Events(by, isLive: false, start);
         var first = await query.TakeAsync(1);
@@ -91,7 +93,8 @@ public abstract class QueryContract(Plugin plugin)
     }
 
     [Theory]
-    [InlineData(By.Tag, false), InlineData(By.Tag, true), InlineData(By.Offset, false), InlineData(By.Offset, true)]
+    [InlineData(By.Tag, false), InlineData(By.Tag, true), InlineData(By.Offset, false)]
+    [InlineData(By.Offset, true)]
     public async Task A_query_resumes_after_an_offset_even_inside_an_atomic_write(By by, bool isLive)
     {
         var start = await EndAsync();
@@ -124,7 +127,8 @@ public abstract class QueryContract(Plugin plugin)
     {
         await WriteAsync(1, "a", "b", "c");
 
-        using var query = Run(As<ICurrentEventsByPersistenceIdQuery>().CurrentEventsByPersistenceId(_id, from, to));
+        using var query =
+            Run(As<ICurrentEventsByPersistenceIdQuery>().CurrentEventsByPersistenceId(_id, from, to));
 
         Assert.Equal(expected, Text(await query.RestAsync()));
     }

@@ -50,7 +50,8 @@ public abstract class SerializationContract(Plugin plugin)
     {
         var path = new Probe(plugin.System).Ref.Path;
         var snapshot = new AtLeastOnceDeliverySnapshot(
-            9, [.. Enumerable.Range(1, deliveries).Select(number => new UnconfirmedDelivery(number, path, "text"))]);
+            9, [.. Enumerable.Range(1, deliveries)
+                .Select(number => new UnconfirmedDelivery(number, path, "text"))]);
 
         Assert.All(await StoreAsync(snapshot), read => Assert.Equal(snapshot, read));
     }

@@ -2,12 +2,15 @@ using Akka.Persistence;
 
 namespace RaftAkka.Persistence.Tests.Contract;
 
-/// <summary>What Akka expects of a snapshot store. Most tests have the snapshots 11 to 15, a minute apart.</summary>
+/// <summary>
+/// What Akka expects of a snapshot store. Most tests have the snapshots 11 to 15, a minute apart.
+/// </summary>
 public abstract class SnapshotContract(Plugin plugin)
 {
     private const long All = long.MaxValue;
 
-    private static readonly DateTime Noon = new DateTime(2030, 1, 1, 12, 0, 0, DateTimeKind.Utc).AddTicks(1234567);
+    private static readonly DateTime Noon =
+        new DateTime(2030, 1, 1, 12, 0, 0, DateTimeKind.Utc).AddTicks(1234567);
 
     private readonly PluginCalls _calls = new(plugin.System);
     private readonly string _id = PluginCalls.NewName();
@@ -32,7 +35,8 @@ public abstract class SnapshotContract(Plugin plugin)
         var found = await _calls.LoadAsync(_id, new SnapshotSelectionCriteria(numberMax, At(minuteMax)), to);
 
         Assert.Equal(expected is null ? null : $"state {expected}", found?.Snapshot);
-        Assert.Equal(expected is { } number ? new SnapshotMetadata(_id, number, At(number)) : null, found?.Metadata);
+        Assert.Equal(
+            expected is { } number ? new SnapshotMetadata(_id, number, At(number)) : null, found?.Metadata);
     }
 
     [SkippableFact]
@@ -41,7 +45,8 @@ public abstract class SnapshotContract(Plugin plugin)
         plugin.SkipIfIt(Differs.InLowerBounds);
         await SaveFiveAsync();
 
-        Assert.Null(await _calls.LoadAsync(_id, new SnapshotSelectionCriteria(All, At(59), minSequenceNr: 16)));
+        Assert.Null(
+            await _calls.LoadAsync(_id, new SnapshotSelectionCriteria(All, At(59), minSequenceNr: 16)));
         Assert.Null(await _calls.LoadAsync(_id, new SnapshotSelectionCriteria(All, At(59), 0, At(16))));
         await _calls.AskStoreAsync<DeleteSnapshotsSuccess>(
             new DeleteSnapshots(_id, new SnapshotSelectionCriteria(14, At(59), minSequenceNr: 13)));
@@ -55,9 +60,11 @@ public abstract class SnapshotContract(Plugin plugin)
         int? minute, string expected)
     {
         await SaveFiveAsync();
-        var time = minute is { } given ? At(given) : DateTime.SpecifyKind(DateTime.MinValue, DateTimeKind.Utc);
+        var time =
+            minute is { } given ? At(given) : DateTime.SpecifyKind(DateTime.MinValue, DateTimeKind.Utc);
 
-        await _calls.AskStoreAsync<DeleteSnapshotSuccess>(new DeleteSnapshot(new SnapshotMetadata(_id, 13, time)));
+        await _calls.AskStoreAsync<DeleteSnapshotSuccess>(
+            new DeleteSnapshot(new SnapshotMetadata(_id, 13, time)));
 
         Assert.Equal(expected, await ListAsync());
     }
@@ -91,7 +98,8 @@ public abstract class SnapshotContract(Plugin plugin)
     [Theory, InlineData(0), InlineData(2)]
     public async Task The_last_of_concurrent_saves_with_one_number_wins(long number)
     {
-        await Task.WhenAll(Enumerable.Range(1, 10).Select(save => _calls.SaveAsync(_id, number, $"save {save}")));
+        await Task.WhenAll(
+            Enumerable.Range(1, 10).Select(save => _calls.SaveAsync(_id, number, $"save {save}")));
 
         Assert.Equal("save 10", (await _calls.LoadAsync(_id, SnapshotSelectionCriteria.Latest))!.Snapshot);
     }

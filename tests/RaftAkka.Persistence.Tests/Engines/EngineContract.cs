@@ -3,7 +3,9 @@ using static RaftAkka.Persistence.Tests.Engines.Pairs;
 
 namespace RaftAkka.Persistence.Tests.Engines;
 
-/// <summary>What the server expects of every engine, so that the simulator's stands for the real one.</summary>
+/// <summary>
+/// What the server expects of every engine, so that the simulator's stands for the real one.
+/// </summary>
 public abstract class EngineContract
 {
     [Fact]
@@ -33,7 +35,8 @@ public abstract class EngineContract
     }
 
     [Theory]
-    [InlineData("", "", "a=1 ab=2 b=3 \u00ff=4"), InlineData("a", "b", "a=1 ab=2"), InlineData("", "ab", "a=1")]
+    [InlineData("", "", "a=1 ab=2 b=3 \u00ff=4"), InlineData("a", "b", "a=1 ab=2")]
+    [InlineData("", "ab", "a=1")]
     [InlineData("aa", "", "ab=2 b=3 \u00ff=4"), InlineData("b", "b", ""), InlineData("b", "a", "")]
     [InlineData("c", "d", "")]
     public void A_scan_includes_its_start_and_excludes_its_end(string from, string before, string expected)
@@ -61,7 +64,8 @@ public abstract class EngineContract
     [Theory]
     [InlineData("b", "d", "a=1 d=4"), InlineData("", "c", "c=3 d=4"), InlineData("b", "b", "a=1 b=2 c=3 d=4")]
     [InlineData("d", "a", "a=1 b=2 c=3 d=4")]
-    public void A_deleted_range_includes_its_start_and_excludes_its_end(string from, string before, string left)
+    public void A_deleted_range_includes_its_start_and_excludes_its_end(
+        string from, string before, string left)
     {
         using var engine = Start();
         using var state = engine.Import(Of("a=1 b=2 c=3 d=4"));
@@ -157,7 +161,8 @@ public abstract class EngineContract
     {
         using var engine = Start();
         var failure = new IOException("the stream has ended");
-        var pairs = Enumerable.Range(0, 3).Select(number => number < 2 ? (KeyOf(number), Bytes("v")) : throw failure);
+        var pairs =
+            Enumerable.Range(0, 3).Select(number => number < 2 ? (KeyOf(number), Bytes("v")) : throw failure);
 
         Assert.Same(failure, Record.Exception(() => engine.Import(new Pairs(pairs))));
     }
@@ -166,7 +171,8 @@ public abstract class EngineContract
     public void The_largest_key_and_value_are_stored()
     {
         using var engine = Start();
-        var (key, value) = (NoiseOf(1, IDiskStateMachine.KeyBytesMax), NoiseOf(2, IDiskStateMachine.ValueBytesMax));
+        var (key, value) =
+            (NoiseOf(1, IDiskStateMachine.KeyBytesMax), NoiseOf(2, IDiskStateMachine.ValueBytesMax));
         using var state = engine.Import(Of());
 
         state.Put(key, value);
@@ -205,7 +211,8 @@ public abstract class EngineContract
             if (kind == 15) Assert.Equal(TextOf(range), Text(state.Scan(Bytes(key), Bytes(end))));
             if (kind == 16) range.Reverse();
             if (kind == 16) Assert.Equal(TextOf(range), Text(state.Scan(Bytes(key), Bytes(end), true)));
-            Assert.Equal(model.TryGetValue(key, out var value) ? Bytes($"{value}") : null, state.Find(Bytes(key)));
+            Assert.Equal(
+                model.TryGetValue(key, out var value) ? Bytes($"{value}") : null, state.Find(Bytes(key)));
             if (step % 250 == 0) state = Reopen(state, step);
         }
 

@@ -27,12 +27,13 @@ internal static class EngineProcess
     public static int Run(string ending, string directory)
     {
         var engine = new RocksDbEngine(directory);
-        var keys = (int)engine.ListCheckpoints().LastOrDefault().Value;
+        var keys = engine.ListCheckpoints() is [.., var newest] ? (int)newest.Value : 0;
         var state = keys == 0 ? engine.Import(Of()) : engine.Open(At(keys));
         var checkpoints = new SemaphoreSlim(0);
         Forever(() =>
         {
-            for (var end = keys + KeysPerCheckpoint; keys < end; keys++) state.Put(KeyOf(keys), NoiseOf(keys, 4096));
+            for (var end = keys + KeysPerCheckpoint; keys < end; keys++) state.Put(
+                KeyOf(keys), NoiseOf(keys, 4096));
             state.Checkpoint(At(keys));
             Console.WriteLine(keys);
             checkpoints.Release();

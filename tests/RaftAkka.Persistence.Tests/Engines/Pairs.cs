@@ -62,7 +62,8 @@ internal sealed class Pairs(IEnumerable<(byte[] Key, byte[] Value)> pairs) : ISt
         for (; cursor.MoveNext(); count++)
         {
             Assert.True(cursor.Key.SequenceEqual(KeyOf(count)), $"key {count} is missing");
-            Assert.True(cursor.Value.SequenceEqual(NoiseOf(count, cursor.Value.Length)), $"value {count} differs");
+            Assert.True(
+                cursor.Value.SequenceEqual(NoiseOf(count, cursor.Value.Length)), $"value {count} differs");
         }
 
         return count;

@@ -24,7 +24,8 @@ public sealed class RocksDbEngineTests : IDisposable
             using var process = EngineProcess.Start("never", _folder.Path);
             var durable = 0;
             for (var seen = 0; seen < checkpoints; seen++)
-                durable = int.Parse((await process.StandardOutput.ReadLineAsync())!, CultureInfo.InvariantCulture);
+                durable =
+                    int.Parse((await process.StandardOutput.ReadLineAsync())!, CultureInfo.InvariantCulture);
             process.Kill();
             await process.WaitForExitAsync();
 
@@ -229,7 +230,8 @@ public sealed class RocksDbEngineTests : IDisposable
     [Fact]
     public void A_library_that_does_not_load_is_explained()
     {
-        var failure = Assert.Throws<StorageException>(() => RocksLibrary.Load(["rocksdb-for-another-system"]));
+        var failure =
+            Assert.Throws<StorageException>(() => RocksLibrary.Load(["rocksdb-for-another-system"]));
 
         Assert.Contains("A server needs Linux (glibc 2.34 or later, or musl)", failure.Message);
         Assert.Contains("rocksdb-for-another-system", failure.Message);

@@ -3,9 +3,11 @@ using RaftAkka.TestKit.Disks;
 
 namespace RaftAkka.Persistence.Tests.Engines;
 
-public sealed class SimulatedEngineContractTests : EngineContract
+public sealed class SimulatedEngineContractTests : EngineContract, IDisposable
 {
     private readonly MemoryDisk _disk = new();
+
+    public void Dispose() => _disk.Dispose();
 
     protected override IStorageEngine Start() => new SimulatedEngine(_disk);
 }

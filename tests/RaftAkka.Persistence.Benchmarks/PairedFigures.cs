@@ -1,7 +1,7 @@
 namespace RaftAkka.Persistence.Benchmarks;
 
 /// <summary>Figures of two systems that take turns, as a table of medians.</summary>
-internal sealed class Pairs(string left, string right)
+internal sealed class PairedFigures(string left, string right)
 {
     private readonly OrderedDictionary<string, (List<double> Left, List<double> Right)> _rows = [];
 

@@ -5,7 +5,7 @@ using Akka.Persistence.Query;
 namespace RaftAkka.Persistence.Benchmarks.Sharding;
 
 /// <summary>What the nodes have reported and what a projection has seen, and whether they agree.</summary>
-internal sealed class History
+internal sealed class WordHistory
 {
     private readonly ConcurrentQueue<(string Entity, string Word, int Position)> _acknowledged = [];
     private readonly ConcurrentQueue<EventEnvelope> _projected = [];
