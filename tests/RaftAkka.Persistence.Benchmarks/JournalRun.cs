@@ -11,6 +11,7 @@ internal static class JournalRun
 {
     private const int Actors = 1000;
     private const int RecoveredEach = 100;
+    private const int WarmUpRecoveries = 4;
     private const string Recovered = "recovered";
 
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(5);
@@ -42,8 +43,8 @@ internal static class JournalRun
         {
             foreach (var (row, measure) in Loads)
             {
-                foreach (var application in both) table.Add(
-                    row, application == raft, await measure(application));
+                foreach (var application in both)
+                    table.Add(row, application == raft, await measure(application));
             }
         }
 
@@ -68,6 +69,7 @@ internal static class JournalRun
         }
 
         await application.WriteRateAsync(100, "tag", WarmUp);
-        await application.RecoveryRateAsync(Recovered, Actors, Actors * RecoveredEach);
+        for (var count = 0; count < WarmUpRecoveries; count++)
+            await application.RecoveryRateAsync(Recovered, Actors, Actors * RecoveredEach);
     }
 }

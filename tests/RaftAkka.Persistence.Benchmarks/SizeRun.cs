@@ -57,7 +57,8 @@ internal static class SizeRun
                 events = await writers.AskAsync(Filling);
             File.WriteAllText(
                 report,
-                $"{size.Name}: filled with {size.EventsEach * Actors:N0} events in {clock.Elapsed.TotalSeconds:F0} s, "
+                $"{size.Name}: filled with {size.EventsEach * Actors:N0} events "
+                + $"in {clock.Elapsed.TotalSeconds:F0} s, "
                 + $"at most {cluster.PeakMegabytes:F0} MB resident");
         }
 
@@ -78,7 +79,7 @@ internal static class SizeRun
         report("seconds to restart", await RestartAsync(cluster, application.Raft));
     }
 
-    // The log since the last checkpoint has any length up to a limit, so a new checkpoint makes times comparable.
+    // The length of the log since the last checkpoint varies, so a new checkpoint makes times comparable.
     private static async Task<double> RestartAsync(JournalCluster cluster, RaftClient client)
     {
         var server = (await client.StatusAsync()).Leader == new ServerId("n1") ? 2 : 1;

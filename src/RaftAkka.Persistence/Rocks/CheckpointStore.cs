@@ -25,8 +25,8 @@ internal sealed class CheckpointStore(string root, Func<string, string, bool> tr
     {
         try
         {
-            return [.. Directory.GetDirectories(root, $"{Prefix}*").Select(IndexOf).OfType<LogIndex>()
-                .Order()];
+            var paths = Directory.GetDirectories(root, $"{Prefix}*");
+            return [.. paths.Select(IndexOf).OfType<LogIndex>().Order()];
         }
         catch (DirectoryNotFoundException)
         {
@@ -98,8 +98,7 @@ internal sealed class CheckpointStore(string root, Func<string, string, bool> tr
     private static LogIndex? IndexOf(string path)
     {
         var name = Path.GetFileName(path);
-        return long.TryParse(
-            name[Prefix.Length..], NumberStyles.None, CultureInfo.InvariantCulture, out var index)
+        return long.TryParse(name[Prefix.Length..], CultureInfo.InvariantCulture, out var index)
             && name == NameOf(new LogIndex(index)) ? new LogIndex(index) : null;
     }
 

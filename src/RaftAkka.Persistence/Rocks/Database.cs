@@ -39,6 +39,22 @@ internal sealed unsafe class Database : IDisposable
 
     public long TableBytes => Property("rocksdb.live-sst-files-size");
 
+    /// <summary>The free space of its disk; the maximum if the system does not tell.</summary>
+    public long FreeBytes
+    {
+        get
+        {
+            try
+            {
+                return new DriveInfo(Location).AvailableFreeSpace;
+            }
+            catch (Exception failure) when (StorageErrors.IsOfFile(failure) || failure is ArgumentException)
+            {
+                return long.MaxValue;
+            }
+        }
+    }
+
     /// <summary>Opens or creates a database for writing.</summary>
     /// <param name="path">Its directory.</param>
     /// <param name="folder">Disposed after the database has closed.</param>
@@ -120,6 +136,8 @@ internal sealed unsafe class Database : IDisposable
     /// <summary>Runs work on the files of the flushed state, which no compaction deletes meanwhile.</summary>
     public T WithFiles<T>(Func<IReadOnlyList<CheckpointFile>, T> work)
     {
+        // Closing deletes the directory.
+        using var usage = Handle.Use();
         rocksdb_disable_file_deletions(Handle, out var error);
         StorageErrors.Check(error, "list", Location);
         try

@@ -19,7 +19,7 @@ public sealed class RocksDbEngine : IStorageEngine
 
     /// <summary>Opens an engine, and deletes what a crash has left incomplete.</summary>
     /// <param name="directory">A directory for the engine alone. The first working copy creates it.</param>
-    /// <exception cref="StorageException">RocksDB's native library does not load, or the disk fails.</exception>
+    /// <exception cref="StorageException">The native library does not load, or the disk fails.</exception>
     public RocksDbEngine(string directory)
         : this(directory, HardLinks.TryCreate)
     {

@@ -15,6 +15,9 @@ internal sealed class SpaceReclaimer : IDisposable
     private const double DeletedShareMin = 0.2;
     private const double FreedShareMin = 0.1;
 
+    // Space that a compaction leaves to the Raft log and to flushes.
+    private const long ReservedBytes = 256 * 1024 * 1024;
+
     // The thread pauses this many times as long as it has compacted.
     private const int PauseFactor = 4;
 
@@ -49,6 +52,17 @@ internal sealed class SpaceReclaimer : IDisposable
         }
     }
 
+    /// <summary>
+    /// Whether the disk takes a second copy of the live data, while checkpoints keep the first. All servers
+    /// compact after the same deletes, so all disks would fill at once.
+    /// </summary>
+    public static bool HasRoom(long freeBytes, long tableBytes, long deletedBytes)
+    {
+        // The deleted bytes are an estimate.
+        var live = Math.Max(tableBytes - deletedBytes, 0) + (tableBytes / 10);
+        return freeBytes >= live + ReservedBytes;
+    }
+
     /// <summary>Counts data after its deletion is written.</summary>
     public void OnDeleted(long bytes) => Interlocked.Add(ref _deletedBytes, bytes);
 
@@ -76,6 +90,7 @@ internal sealed class SpaceReclaimer : IDisposable
         {
             var (deleted, tables) = (DeletedBytes, MeasureTables());
             if (pause.Elapsed < pauseMin || !IsWorthwhile(deleted, tables * DeletedShareMin)) continue;
+            if (!HasRoom(_database.FreeBytes, tables, deleted)) continue;
             if (!WaitForOlderViews()) return;
 
             pause.Restart();

@@ -89,8 +89,9 @@ internal sealed class Application : IAsyncDisposable
         await using var writers = await StartAsync(name, actors);
         var rate = expected / clock.Elapsed.TotalSeconds;
         var found = await writers.AskAsync("count");
-        return found == expected ? rate : throw new InvalidOperationException(
-            $"{found} of {expected} recovered");
+        return found == expected
+            ? rate
+            : throw new InvalidOperationException($"{found} of {expected} recovered");
     }
 
     /// <summary>

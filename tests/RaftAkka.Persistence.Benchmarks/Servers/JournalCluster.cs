@@ -4,8 +4,8 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Persistence.Benchmarks.Servers;
 
 /// <summary>
-/// Three processes of the published <c>raftakka-journal</c> with default settings, and a fourth that may join.
-/// A directory that has been used before keeps its data and its ports.
+/// Three processes of the published <c>raftakka-journal</c> with default settings, and a fourth that may
+/// join. A directory that has been used before keeps its data and its ports.
 /// </summary>
 internal sealed class JournalCluster : IDisposable
 {

@@ -62,7 +62,8 @@ internal sealed class Postgres : IDisposable
         {
             await using var source = NpgsqlDataSource.Create(ConnectionString);
             await using var command = source.CreateCommand(
-                "select 'PostgreSQL ' || current_setting('server_version') || ', fsync ' || current_setting('fsync')"
+                "select 'PostgreSQL ' || current_setting('server_version')"
+                + " || ', fsync ' || current_setting('fsync')"
                 + " || ', synchronous_commit ' || current_setting('synchronous_commit')");
             return (string?)await command.ExecuteScalarAsync();
         }

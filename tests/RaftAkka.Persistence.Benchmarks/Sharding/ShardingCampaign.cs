@@ -130,13 +130,13 @@ internal sealed class ShardingCampaign(
         history.Recovered.Clear();
         await cluster.HealAsync();
         await Within.Eventually(
-            "the remembered entities start without a message", () =>
-                history.Recovered.Count == Entity.Names.Count);
+            "the remembered entities start without a message",
+            () => history.Recovered.Count == Entity.Names.Count);
 
         cluster.AskForStates();
         await Within.Eventually("all entities answer", () => history.States.Count == Entity.Names.Count);
         await Within.Eventually(
-            "the projection has all events", () =>
-                history.Projected >= history.States.Values.Sum(words => words.Length));
+            "the projection has all events",
+            () => history.Projected >= history.States.Values.Sum(words => words.Length));
     }
 }

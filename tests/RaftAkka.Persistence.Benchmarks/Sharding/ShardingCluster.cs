@@ -75,8 +75,8 @@ internal sealed class ShardingCluster : IDisposable
     {
         foreach (var (node, child) in _nodes.Where(pair => pair.Value.ExitCode is not null).ToList())
         {
-            if (child.ExitCode != 0) throw new InvalidOperationException(
-                $"n{node} ended with {child.ExitCode}");
+            if (child.ExitCode != 0)
+                throw new InvalidOperationException($"n{node} ended with {child.ExitCode}");
             Downed++;
             Kill(node);
         }

@@ -13,8 +13,8 @@ using RaftAkka.Coordination.Tests.Nodes;
 namespace RaftAkka.Persistence.Benchmarks.Sharding;
 
 /// <summary>
-/// The program of one Akka node with a server of the journal. The coordinator, the remembered entities and the
-/// entities' events are all in that journal. It reports on standard output, and ends when it is downed.
+/// The program of one Akka node with a server of the journal. The coordinator, the remembered entities and
+/// their events are all in that journal. It reports on standard output, and ends when it is downed.
 /// </summary>
 /// <param name="Number">Its place in the lists of ports.</param>
 /// <param name="AkkaPorts">The ports of Akka's cluster.</param>
@@ -90,8 +90,8 @@ internal sealed record ShardingNode(
             var message = $"{Entity.Names[Random.Shared.Next(Entity.Names.Count)]} {sender}.{number}";
             try
             {
-                Console.WriteLine(
-                    $"{Acknowledged} {message} {await region.Ask<int>(message, TimeSpan.FromSeconds(1))}");
+                var position = await region.Ask<int>(message, TimeSpan.FromSeconds(1));
+                Console.WriteLine($"{Acknowledged} {message} {position}");
             }
             catch (AskTimeoutException)
             {
@@ -108,9 +108,8 @@ internal sealed record ShardingNode(
         while (await timer.WaitForNextTickAsync())
         {
             var (members, unreachable) = (cluster.State.Members, cluster.State.Unreachable);
-            if (members.Count(
-                node => node.Status == MemberStatus.Up) == AkkaPorts.Length && unreachable.IsEmpty)
-                Console.WriteLine(Whole);
+            var up = members.Count(node => node.Status == MemberStatus.Up);
+            if (up == AkkaPorts.Length && unreachable.IsEmpty) Console.WriteLine(Whole);
         }
     }
 
@@ -123,7 +122,7 @@ internal sealed record ShardingNode(
             foreach (var (at, port) in RaftPorts.Index()) journal.Members[$"n{at}"] = port.Address;
         })
 
-        // Frequent checkpoints and a short log, so that restarts open checkpoints and returning nodes get one.
+        // Frequent checkpoints and a short log, so that returning nodes need a transfer.
         .AddHocon(
             "akka.persistence.journal.raft.snapshots { every-entries = 500, keep-entries = 100 }",
             HoconAddMode.Prepend)

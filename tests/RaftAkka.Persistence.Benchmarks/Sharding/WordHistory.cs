@@ -46,7 +46,7 @@ internal sealed class WordHistory
         foreach (var (entity, word, position) in _acknowledged)
         {
             if (States[entity].ElementAtOrDefault(position - 1) != word)
-                yield return $"{entity} has acknowledged {word} as event {position}, but has not recovered it there";
+                yield return $"{entity} has acknowledged {word} as event {position}, but lacks it there";
         }
 
         foreach (var (word, count) in States.Values.SelectMany(words => words).CountBy(word => word))

@@ -42,9 +42,9 @@ public sealed class ByManifestSerializer(ExtendedActorSystem owner) : Serializer
     public override byte[] ToBinary(object obj)
     {
         RequireTransportInformation();
-        return Encoding.UTF8.GetBytes(
-            obj is WithActor payload ? Serialization.SerializedActorPath(payload.Actor) : ((ByManifest)obj)
-                .Text);
+        return Encoding.UTF8.GetBytes(obj is WithActor payload
+            ? Serialization.SerializedActorPath(payload.Actor)
+            : ((ByManifest)obj).Text);
     }
 
     public override object FromBinary(byte[] bytes, string manifest)

@@ -120,7 +120,9 @@ public sealed class SqlPlugin : Plugin
     protected override string Name => "sql";
 
     public override void SkipIfIt(Differs difference) =>
-        Skip.If(true, "Akka.Persistence.Sql " + difference switch
+        throw new SkipException($"Akka.Persistence.Sql {Describe(difference)}");
+
+    private static string Describe(Differs difference) => difference switch
     {
         Differs.InWriters => "stores an id of the journal in place of the writer's.",
         Differs.InManifestsOfAdapters => "gives an event adapter an empty manifest.",
@@ -130,7 +132,7 @@ public sealed class SqlPlugin : Plugin
         Differs.InLongQueriesOfAnId =>
             "also returns later events if a current query of an id has several pages.",
         _ => throw new ArgumentOutOfRangeException(nameof(difference)),
-    });
+    };
 
     protected override Config Configure(string directory)
     {

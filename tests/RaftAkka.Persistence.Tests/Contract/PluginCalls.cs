@@ -45,8 +45,8 @@ internal sealed class PluginCalls(ActorSystem system)
         Journal.Tell(new ReplayMessages(from, to, max, id, probe.Ref));
         List<IPersistentRepresentation> events = [];
         object message;
-        while ((message = await probe.NextAsync()) is ReplayedMessage replayed) events.Add(
-            replayed.Persistent);
+        while ((message = await probe.NextAsync()) is ReplayedMessage replayed)
+            events.Add(replayed.Persistent);
         Assert.True(message is RecoverySuccess, $"{message}");
         return new Replay(events, ((RecoverySuccess)message).HighestSequenceNr);
     }
@@ -84,7 +84,7 @@ internal sealed class PluginCalls(ActorSystem system)
     {
         /// <summary>Such as <c>1:a 2:b of 5</c>.</summary>
         public override string ToString() =>
-            string.Concat(
-                Events.Select(stored => $"{stored.SequenceNr}:{stored.Payload} ")) + $"of {Highest}";
+            string.Concat(Events.Select(stored => $"{stored.SequenceNr}:{stored.Payload} "))
+            + $"of {Highest}";
     }
 }

@@ -21,8 +21,8 @@ internal sealed class Pulled<T> : IDisposable
     public async Task<List<T>> TakeAsync(int count)
     {
         List<T> taken = [];
-        while (taken.Count < count && await _queue.PullAsync()
-            .WaitAsync(Within.Deadline) is { HasValue: true } next)
+        while (taken.Count < count
+            && await _queue.PullAsync().WaitAsync(Within.Deadline) is { HasValue: true } next)
             taken.Add(next.Value);
         return taken;
     }

@@ -32,8 +32,8 @@ internal static class EngineProcess
         var checkpoints = new SemaphoreSlim(0);
         Forever(() =>
         {
-            for (var end = keys + KeysPerCheckpoint; keys < end; keys++) state.Put(
-                KeyOf(keys), NoiseOf(keys, 4096));
+            for (var end = keys + KeysPerCheckpoint; keys < end; keys++)
+                state.Put(KeyOf(keys), NoiseOf(keys, 4096));
             state.Checkpoint(At(keys));
             Console.WriteLine(keys);
             checkpoints.Release();

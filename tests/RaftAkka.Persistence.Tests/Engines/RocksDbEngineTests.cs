@@ -227,6 +227,12 @@ public sealed class RocksDbEngineTests : IDisposable
                 .All(table => !table.Exists || table.Length < 2 * MiB));
     }
 
+    [Theory]
+    [InlineData(4000, 1200, false), InlineData(6000, 1200, true), InlineData(1000, 5900, true)]
+    [InlineData(200, 9000, false)]
+    public void Deletes_from_6_GB_are_compacted_only_if_the_rest_fits(long free, long deleted, bool fits) =>
+        Assert.Equal(fits, SpaceReclaimer.HasRoom(free * MiB, 6000L * MiB, deleted * MiB));
+
     [Fact]
     public void A_library_that_does_not_load_is_explained()
     {
