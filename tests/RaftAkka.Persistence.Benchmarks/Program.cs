@@ -5,8 +5,8 @@ using RaftAkka.Persistence.Benchmarks.Sharding;
 const string Usage = """
     Usage: one of
       journal [ROUNDS]          three servers beside Akka.Persistence.Sql on PostgreSQL (default: 3 rounds)
-      size [GB] [DIRECTORY]     a cluster with GB of events (default: 5) beside one with a tenth of that
-      fill GB DIRECTORY         only fills those two clusters, for a later 'size' in the same directory
+      size [MB] [DIRECTORY]     a cluster with MB of events (default: 5000) beside one with a tenth of that
+      fill MB DIRECTORY         only fills those two clusters, for a later 'size' in the same directory
       sharding [SECONDS] [SEED] Akka.Cluster.Sharding under kills and partitions (default: 600 s)
     """;
 
@@ -15,8 +15,8 @@ switch (args)
     case ["journal", ..] when args.Length <= 2 && Number(1, 3) is > 0 and var rounds:
         await JournalRun.RunAsync(rounds);
         return 0;
-    case ["size", ..] or ["fill", _, _] when args.Length <= 3 && Number(1, 5) is > 0 and var gigabytes:
-        return await SizeRun.RunAsync(gigabytes, args.ElementAtOrDefault(2), onlyFills: args[0] == "fill");
+    case ["size", ..] or ["fill", _, _] when args.Length <= 3 && Number(1, 5000) is >= 10 and var size:
+        return await SizeRun.RunAsync(size, args.ElementAtOrDefault(2), onlyFills: args[0] == "fill");
     case ["sharding", ..]
         when args.Length <= 3 && (Number(1, 600), Number(2, 1)) is ( > 0 and var seconds, > 0 and var seed):
         return await ShardingCampaign.RunAsync(TimeSpan.FromSeconds(seconds), seed);

@@ -23,11 +23,11 @@ internal static class SizeRun
     private static readonly Write Filling = new("tag") { EventBytes = 4000, EventsPerWrite = 5 };
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(5);
 
-    public static async Task<int> RunAsync(int gigabytes, string? directory, bool onlyFills)
+    public static async Task<int> RunAsync(int megabytes, string? directory, bool onlyFills)
     {
         using var folder = new TempFolder();
         directory ??= folder.Path;
-        Size large = new(directory, gigabytes * 1000), small = new(directory, gigabytes * 100);
+        Size large = new(directory, megabytes), small = new(directory, megabytes / 10);
         await FillAsync(small);
         await FillAsync(large);
         if (onlyFills) return 0;
@@ -124,6 +124,7 @@ internal static class SizeRun
 
         public string Directory => Path.Combine(Root, $"{Megabytes}");
 
-        public long EventsEach => Megabytes * 1_000_000L / Filling.EventBytes / Actors;
+        public long EventsEach => Filling.EventsPerWrite * (long)Math.Ceiling(
+            Megabytes * 1e6 / Filling.EventBytes / Filling.EventsPerWrite / Actors);
     }
 }
