@@ -31,7 +31,9 @@ public interface IStateWriter : IStateReader
     void DeleteRange(ReadOnlySpan<byte> from, ReadOnlySpan<byte> before);
 }
 
-/// <summary>A position in a range of keys, at first before the range.</summary>
+/// <summary>
+/// A position in a range of keys, at first before the range. A machine's cursor ends with its batch or query.
+/// </summary>
 public interface IStateCursor : IDisposable
 {
     /// <summary>The current key, valid until the next move.</summary>

@@ -8,6 +8,14 @@ namespace RaftAkka.Machine;
 /// </summary>
 internal class GuardedReader(IStateReader state, Action<StorageException> failed) : IStateReader
 {
+    private readonly HashSet<Cursor> _cursors = [];
+
+    /// <summary>Closes forgotten cursors, which would keep the engine's memory and old files.</summary>
+    public void CloseCursors()
+    {
+        while (_cursors.Count > 0) _cursors.First().Dispose();
+    }
+
     public byte[]? Find(ReadOnlySpan<byte> key)
     {
         try
@@ -24,7 +32,9 @@ internal class GuardedReader(IStateReader state, Action<StorageException> failed
     {
         try
         {
-            return new Cursor(this, state.Scan(from, before, descending));
+            var cursor = new Cursor(this, state.Scan(from, before, descending));
+            _cursors.Add(cursor);
+            return cursor;
         }
         catch (StorageException e) when (Report(e))
         {
@@ -56,7 +66,10 @@ internal class GuardedReader(IStateReader state, Action<StorageException> failed
             }
         }
 
-        public void Dispose() => cursor.Dispose();
+        public void Dispose()
+        {
+            if (guard._cursors.Remove(this)) cursor.Dispose();
+        }
     }
 }
 
@@ -64,7 +77,11 @@ internal class GuardedReader(IStateReader state, Action<StorageException> failed
 internal sealed class GuardedView(IStateView view, Action<StorageException> failed)
     : GuardedReader(view, failed), IStateView
 {
-    public void Dispose() => view.Dispose();
+    public void Dispose()
+    {
+        CloseCursors();
+        view.Dispose();
+    }
 }
 
 /// <summary>The same for commands. It also enforces the limits, so that no engine has others.</summary>

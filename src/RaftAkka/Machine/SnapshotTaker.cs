@@ -51,7 +51,7 @@ internal sealed class SnapshotTaker(
     {
         if (applier.IsSuspended || flushed.Copy != disk!.Copy)
         {
-            OnEnded(new SnapshotNotWritten("the state was suspended or replaced; try again", WasTried: false));
+            OnEnded(new SnapshotNotWritten("the state was suspended or replaced", WasTried: false));
             return;
         }
 

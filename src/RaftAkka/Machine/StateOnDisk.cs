@@ -13,6 +13,7 @@ internal sealed class StateOnDisk(IDiskStateMachine machine, IStateDigest? ownDi
     : IStateDigest
 {
     private volatile StorageException? _failure;
+    private GuardedState? _state;
     private LogIndex _loaded;
 
     public IDiskStateMachine Machine => machine;
@@ -20,7 +21,7 @@ internal sealed class StateOnDisk(IDiskStateMachine machine, IStateDigest? ownDi
     /// <inheritdoc cref="StateStorage.InUse"/>
     public Lock InUse => storage.InUse;
 
-    public bool IsOpen { get; private set; }
+    public bool IsOpen => _state is not null;
 
     public IWorkingCopy Copy =>
         storage.Copy ?? throw new OperationCanceledException("the server has stopped");
@@ -61,6 +62,7 @@ internal sealed class StateOnDisk(IDiskStateMachine machine, IStateDigest? ownDi
     public void EndBatch(EntryId last)
     {
         machine.EndBatch(last);
+        _state?.CloseCursors();
         ThrowIfFailed();
     }
 
@@ -70,7 +72,18 @@ internal sealed class StateOnDisk(IDiskStateMachine machine, IStateDigest? ownDi
         if (_failure is { } failure) ExceptionDispatchInfo.Throw(failure);
     }
 
-    public IStateView OpenView() => new GuardedView(Copy.OpenView(), Remember);
+    public IStateView OpenView()
+    {
+        try
+        {
+            return new GuardedView(Copy.OpenView(), Remember);
+        }
+        catch (StorageException e)
+        {
+            Remember(e);
+            throw;
+        }
+    }
 
     public ISnapshotSource CaptureDigest() =>
         ownDigest?.DigestFormat is null ? new Captured(OpenView(), storage) : ownDigest.CaptureDigest();
@@ -78,8 +91,8 @@ internal sealed class StateOnDisk(IDiskStateMachine machine, IStateDigest? ownDi
     private void Use(IWorkingCopy copy, EntryId last)
     {
         storage.Replace(copy);
-        IsOpen = true;
-        machine.Open(new GuardedState(copy, Remember));
+        _state?.CloseCursors();
+        machine.Open(_state = new GuardedState(copy, Remember));
         EndBatch(last);
     }
 

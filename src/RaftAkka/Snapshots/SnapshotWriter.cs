@@ -204,7 +204,8 @@ internal sealed class SnapshotWriter(SnapshotStore store) : UntypedActor
         {
             manifest = store.Checkpoint(write.Copy, write.Head.Last);
         }
-        catch (IOException e) when (e is StorageException { IsDiskFull: true } or DiskException { IsTemporary: true })
+        catch (IOException e) when (e is StorageException { IsDiskFull: true } or DiskException { IsTemporary: true }
+            or StorageException { InnerException: DiskException { IsTemporary: true } })
         {
             Dispose(server, write.Sessions);
             Sender.Tell(CheckpointEnded.Instance);
@@ -220,7 +221,7 @@ internal sealed class SnapshotWriter(SnapshotStore store) : UntypedActor
     private void RefuseCheckpoint(ServerId server, IOException cause)
     {
         var facts = $"a checkpoint could not be taken: {cause.Message}. The log grows until one succeeds."
-            + (cause is StorageException ? " Free space on this server's disk." : "");
+            + (cause is StorageException { IsDiskFull: true } ? " Free space on this server's disk." : "");
         _log.Warning(LogId.SnapshotFailed, "raft {0}: {1}", server, facts);
         Sender.Tell(new SnapshotNotWritten(facts));
     }
