@@ -121,12 +121,13 @@ public sealed class EmbeddedJournalTests : IDisposable
 
         await SendAsync(diary, new Diary.Save("small"), new Diary.Forget(8));
 
-        // The checkpoints that hold the old tables are replaced after later writes.
+        // The server would take 20 s to replace the checkpoints that hold the old tables.
         await Within.Eventually(
             "the space is free",
             async () =>
             {
                 await SendAsync(diary, "small");
+                await application.Client.TakeSnapshotAsync("embedded.invalid:1");
                 return TableBytes();
             },
             bytes => bytes < 3_000_000);
