@@ -37,7 +37,8 @@ internal readonly record struct IdRecord(long Number, long DeletedTo, long Highe
     /// </summary>
     public IStateCursor ScanEvents(IStateReader state, long after, long to, bool descending = false) =>
         state.Scan(
-            new Keys(stackalloc byte[Keys.ShortBytes]).Sequence(Number, Keys.After(Math.Max(after, DeletedTo))),
+            new Keys(stackalloc byte[Keys.ShortBytes])
+                .Sequence(Number, Keys.After(Math.Max(after, DeletedTo))),
             new Keys(stackalloc byte[Keys.ShortBytes]).Sequence(Number, Keys.After(to)),
             descending);
 
