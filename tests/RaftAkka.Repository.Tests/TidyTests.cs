@@ -49,7 +49,8 @@ public sealed partial class TidyTests
     public void No_test_sleeps_or_is_skipped() =>
         Nothing(LinesWhere((file, line) =>
             file.StartsWith(Repository.PathOf("tests"), StringComparison.Ordinal)
-            && !file.StartsWith(Repository.PathOf("tests", "RaftAkka.Benchmarks"), StringComparison.Ordinal)
+            && !Path.GetRelativePath(Repository.Root, file).Split(Path.DirectorySeparatorChar)[1]
+                .EndsWith(".Benchmarks", StringComparison.Ordinal)
             && file != Repository.PathOf("tests", "RaftAkka.Testing", "Systems.cs")   // It skips tests only on other systems.
             && WaitsOrSkips().IsMatch(line)));
 
