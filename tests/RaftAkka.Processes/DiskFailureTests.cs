@@ -40,7 +40,7 @@ public sealed class DiskFailureTests
 
         // .NET itself reserves a large file for its code, unless it is told not to.
         using var node = RunningTool.StartProgram(
-            "sh", "-c", "ulimit -f 2048; DOTNET_EnableWriteXorExecute=0 exec \"$0\" node \"$1\"", Built.Executable, server.NodeFile);
+            "sh", "-c", "ulimit -f 512; DOTNET_EnableWriteXorExecute=0 exec \"$0\" node \"$1\"", Built.Executable, server.NodeFile);
         var ended = await node.EndedAsync();
 
         Assert.Equal(1, ended.Status);
