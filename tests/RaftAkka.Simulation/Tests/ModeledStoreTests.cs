@@ -35,11 +35,15 @@ public sealed class ModeledStoreTests
     }
 
     [Fact]
-    public void A_seed_with_leases_and_watches_repeats()
+    public async Task A_seed_with_leases_and_watches_repeats()
     {
         var settings = new RunSettings(AllWorkloads.Named("store")) { Steps = 5000 };
 
-        Assert.Equal(new SeedRun(3, settings).Run().Fingerprint, new SeedRun(3, settings).Run().Fingerprint);
+        // As in a campaign, without xunit's synchronization context, which would move users to its own threads.
+        var (first, second) = await Task.Run(() => (new SeedRun(3, settings).Run(), new SeedRun(3, settings).Run()));
+
+        Assert.Empty(first.Violations);
+        Assert.Equal(first.Fingerprint, second.Fingerprint);
     }
 
     // etcd's new leader starts the whole time again, which would make it 18 s.
