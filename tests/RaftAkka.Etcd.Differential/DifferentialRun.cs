@@ -84,7 +84,7 @@ internal sealed class DifferentialRun(ServerPair pair, Random random) : IDisposa
     private async Task CompactAsync(RandomEtcdRequests next, long revision)
     {
         // Otherwise it is a matter of time whether a watch has read its events before.
-        await _watches.CompareEventsAsync();
+        await _watches.PrepareForCompactionAsync();
         var request = new CompactionRequest { Revision = revision, Physical = true };
         var answer = await CompareAsync(request, (server, call) => server.Keys.CompactAsync(request, call));
         if (answer is not null) next.Compacted = _compacted = request.Revision;

@@ -60,6 +60,20 @@ internal sealed class WatchPair(ServerPair pair) : IDisposable
         }
     }
 
+    /// <summary>
+    /// Compares the events, and cancels the watches of earlier revisions that no event can show to have
+    /// caught up. etcd serves them every 100 ms, and a compaction before that would end them.
+    /// </summary>
+    public async Task PrepareForCompactionAsync()
+    {
+        await CompareEventsAsync();
+        foreach (var watch in _open.FindAll(watch => watch.IsSilent && watch.Request.StartRevision > 0))
+        {
+            await AskAsync(new WatchRequest { CancelRequest = new() { WatchId = watch.Id } });
+            _open.Remove(watch);
+        }
+    }
+
     /// <summary>Compares the events, asks for progress, and cancels the oldest watches.</summary>
     public async Task CancelAsync(int count)
     {
@@ -104,5 +118,9 @@ internal sealed class WatchPair(ServerPair pair) : IDisposable
     /// <param name="Request">The request.</param>
     /// <param name="Key">A key in its range; null if no request has one.</param>
     /// <param name="AtCompaction">Its first revision, if that was the compacted one; otherwise 0.</param>
-    private sealed record LiveWatch(long Id, WatchCreateRequest Request, ByteString? Key, long AtCompaction);
+    private sealed record LiveWatch(long Id, WatchCreateRequest Request, ByteString? Key, long AtCompaction)
+    {
+        public bool IsSilent => Key is null
+            || (Request.Filters.Contains(FilterType.Noput) && Request.Filters.Contains(FilterType.Nodelete));
+    }
 }
