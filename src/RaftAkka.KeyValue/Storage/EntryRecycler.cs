@@ -15,12 +15,17 @@ internal sealed class EntryRecycler
 {
     public const int BatchArrays = 1024;
 
+    // One collection can free hundreds of thousands of arrays. None of them is in a processor's cache, so
+    // reading all their lengths at once would stall the writes.
+    private const int TakenPerExchange = 4;
+
     private const int ArrayBytesMax = 16 * 1024;
     private static readonly long BytesMax =
         Math.Min(512L << 20, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 16);
 
-    private readonly ConcurrentQueue<List<byte[]>> _unreferenced = new();
+    private readonly ConcurrentQueue<Stack<byte[]>> _unreferenced = new();
     private readonly Dictionary<int, Stack<byte[]>> _sparesByLength = [];
+    private Stack<byte[]>? _freed;
     private Batch? _batch;
     private long _retiredBytes;
     private long _spareBytes;
@@ -29,7 +34,8 @@ internal sealed class EntryRecycler
     /// <returns>The replacement, or a copy of it in a reused array.</returns>
     public byte[] Exchange(byte[] replaced, byte[] replacement)
     {
-        if (_unreferenced.TryDequeue(out var arrays)) arrays.ForEach(AddSpare);
+        for (var taken = 0; taken < TakenPerExchange; taken++)
+            if (_freed is { Count: > 0 } || _unreferenced.TryDequeue(out _freed)) AddSpare(_freed.Pop());
         if (replaced.Length <= ArrayBytesMax) Retire(replaced);
         if (!_sparesByLength.TryGetValue(replacement.Length, out var spares) || !spares.TryPop(out var spare))
             return replacement;
@@ -63,9 +69,9 @@ internal sealed class EntryRecycler
 
     // Nothing refers to a full batch. A collection clears weak handles before it revives the objects that
     // finalizers need. So a cleared handle proves that only the batch still has the array.
-    private sealed class Batch(ConcurrentQueue<List<byte[]>> unreferenced)
+    private sealed class Batch(ConcurrentQueue<Stack<byte[]>> unreferenced)
     {
-        private readonly List<byte[]> _arrays = new(BatchArrays);
+        private readonly Stack<byte[]> _arrays = new(BatchArrays);
         private readonly Stack<GCHandle> _handles = new(BatchArrays);
 
         ~Batch()
@@ -80,7 +86,7 @@ internal sealed class EntryRecycler
         public int Add(byte[] array)
         {
             _handles.Push(GCHandle.Alloc(array, GCHandleType.Weak));
-            _arrays.Add(array);
+            _arrays.Push(array);
             return _arrays.Count;
         }
     }
