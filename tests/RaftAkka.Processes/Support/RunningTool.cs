@@ -58,8 +58,8 @@ internal sealed class RunningTool : IDisposable
         // So that colours and their absence do not depend on who runs the tests.
         start.Environment.Remove("NO_COLOR");
         start.Environment["TERM"] = "xterm";
-        start.Environment["DOTNET_TieredPGO"] = "0";   // These processes end before it pays to compile methods twice.
-        start.Environment["DOTNET_TC_CallCountThreshold"] = "1000";   // Hexadecimal. The default is 30 calls.
+        // These processes end before it pays to compile methods again. Hexadecimal; the default is 30 calls.
+        start.Environment["DOTNET_TC_CallCountThreshold"] = "1000";
         return new RunningTool(start);
     }
 
