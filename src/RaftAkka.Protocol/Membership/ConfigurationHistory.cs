@@ -24,6 +24,9 @@ public sealed class ConfigurationHistory
     /// <summary>The index of its entry.</summary>
     public LogIndex LatestIndex => _known[^1].Index;
 
+    /// <summary>The number of configurations, including the base.</summary>
+    internal int Count => _known.Count;
+
     /// <summary>
     /// The current configuration, followed by those that would be in effect again if later entries were
     /// replaced.

@@ -123,8 +123,12 @@ internal sealed class Members
     {
         if (!IsCommitted) return;
 
-        _history.ForgetBefore(_server.State.CommitIndex);
-        _trusted.Follow(_history);
+        if (_history.Count > 1)
+        {
+            _history.ForgetBefore(_server.State.CommitIndex);
+            _trusted.Follow(_history);
+        }
+
         if (Index > LogIndex.Zero && !Current.IsJoint && _logged != Index)
         {
             _logged = Index;
@@ -157,6 +161,7 @@ internal sealed class Members
             ? _history.At(LogIndex.Zero)
             : (last, Decode(last, snapshot.Head.Configuration.Span));
         if (_history.Restart(last, index, configuration)) OnChanged();
+        else _trusted.Follow(_history);   // The earlier configurations are gone.
     }
 
     private void OnChanged()

@@ -77,7 +77,8 @@ internal sealed class TrustedPeers(RaftNodeSettings settings, IPeers peers)
     /// </summary>
     public bool Knows(ServerId server, IActorRef sender)
     {
-        if (_heard.TryGetValue(server, out var heard) && ReferenceEquals(heard, sender)) return true;
+        // Akka.Remote makes a new reference for each message.
+        if (_heard.TryGetValue(server, out var heard) && heard.Equals(sender)) return true;
         if (!_addresses.TryGetValue(server, out var addresses)) return false;
 
         foreach (var address in addresses)
