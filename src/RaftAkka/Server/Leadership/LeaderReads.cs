@@ -19,11 +19,15 @@ internal sealed class LeaderReads(
     ServerContext server, Members members, WaitingReads reads, LeaderLease lease, ReadIndexRounds rounds, Followers followers,
     Replicator replicator)
 {
+    private readonly FastestMajority _fastest = new(server.Id, members);
+
     /// <summary>The message that starts a round.</summary>
     public SelfTick RoundTick { get; } = new("BeginRound");
 
     /// <summary>The latest round. No follower can have answered a later one.</summary>
     public ReadRound LatestRound => rounds.Latest;
+
+    private bool AskedAll => _fastest.RaceRound == rounds.Latest;
 
     public void OnRead(SendQueries read, IActorRef from)
     {
@@ -90,10 +94,12 @@ internal sealed class LeaderReads(
         if (rounds.HasWaiting && !rounds.IsInFlight) AskWhetherItLeads();
     }
 
-    /// <summary>Call with each heartbeat: repeats a lost round, and renews the lease.</summary>
+    /// <summary>Call with each heartbeat: repeats a round that was lost or did not go to all, and renews the lease.</summary>
     public void RenewRound()
     {
-        if (rounds.IsInFlight && server.Now - rounds.LatestBegan >= server.Settings.HeartbeatInterval) AskWhetherItLeads();
+        var isOverdue = !AskedAll || server.Now - rounds.LatestBegan >= server.Settings.HeartbeatInterval;
+        _fastest.Forget();
+        if (rounds.IsInFlight && isOverdue) AskWhetherItLeads();
         else if (lease.IsUsed && !rounds.HasWaiting) NextRound();
     }
 
@@ -109,6 +115,7 @@ internal sealed class LeaderReads(
     public void OnRoundAnswered(ServerId follower, ReadRound round, long leaseMilliseconds)
     {
         rounds.OnAnswer(follower, round);
+        _fastest.OnAnswer(follower, round);
         lease.OnPromised(follower, round, leaseMilliseconds);
         AnswerConfirmed();
     }
@@ -127,7 +134,13 @@ internal sealed class LeaderReads(
     private void AskWhetherItLeads()
     {
         NextRound();
-        replicator.SendHeartbeats();
+        if (!_fastest.HasMajority) _fastest.BeginRace(rounds.Latest);
+        foreach (var follower in followers.All)
+        {
+            // A follower with reads of its own needs the commit index that the round carries.
+            if (AskedAll || _fastest.Includes(follower.Peer) || rounds.IsAwaitedBy(follower.Peer)) replicator.SendHeartbeat(follower);
+        }
+
         AnswerConfirmed();   // A single server is its own majority.
     }
 

@@ -70,8 +70,10 @@ internal sealed class Replicator(
     /// <summary>Sends a heartbeat to all followers, which they answer.</summary>
     public void SendHeartbeats()
     {
-        foreach (var follower in followers.All) Send(follower, LogSlice.Empty);
+        foreach (var follower in followers.All) SendHeartbeat(follower);
     }
+
+    public void SendHeartbeat(PeerProgress follower) => Send(follower, LogSlice.Empty);
 
     /// <summary>Sends the due heartbeats. The other followers only get a new commit index.</summary>
     public void SendDueHeartbeats()

@@ -62,6 +62,15 @@ internal sealed class ReadIndexRounds
     /// <summary>Whether a follower has answered a round or a later one.</summary>
     public bool HasAnswered(ServerId follower, ReadRound round) => Find(follower) is { } answer && answer.Round >= round;
 
+    /// <summary>Whether a follower's request waits for a round in progress.</summary>
+    public bool IsAwaitedBy(ServerId follower)
+    {
+        foreach (var round in _inFlight)
+            foreach (var read in round.Readers.Followers)
+                if (read.Follower == follower) return true;
+        return false;
+    }
+
     /// <summary>Takes the oldest round, if it is confirmed.</summary>
     public bool TryTake(Predicate<ReadRound> isConfirmed, out LogIndex index, out Readers readers)
     {
