@@ -37,6 +37,8 @@ internal sealed class Journal : IDisposable
 
     private const int BufferBytes = 256 * 1024;
 
+    private const int LargeSyncBytes = 32 * 1024;
+
     private static readonly byte[] Zeros = new byte[128 * 1024];
 
     private readonly IDisk _disk;
@@ -328,10 +330,11 @@ internal sealed class Journal : IDisposable
 
     // The first write to a reserved block costs the file system a transaction at the next sync, which takes a
     // third of the time with 16 KB per sync. Writing zeros ahead of the records does this for many blocks at
-    // once; the records then overwrite the zeros.
+    // once; the records then overwrite the zeros. Large syncs reach new blocks anyway, and with zeros they
+    // would write everything twice.
     private void WriteZerosAhead()
     {
-        if (_end <= _zeroedTo) return;
+        if (_end <= _zeroedTo || _end - _durableEnd >= LargeSyncBytes) return;
         var count = Math.Min(Zeros.Length, _active.Length - _end);
         try
         {

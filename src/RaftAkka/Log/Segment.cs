@@ -9,7 +9,7 @@ internal sealed class Segment(SegmentHeader header, IDiskFile file) : IDisposabl
 
     public IDiskFile File => file;
 
-    public string Name => header.Name;
+    public string Name { get; } = header.Name;
 
     public long Number => header.Number;
 

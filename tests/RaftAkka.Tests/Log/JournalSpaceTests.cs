@@ -76,6 +76,27 @@ public sealed class JournalSpaceTests
         rig.Reopen();
     }
 
+    [Theory]
+    [InlineData(30_000, 2)]
+    [InlineData(40_000, 1)]
+    public void Zeros_follow_only_a_small_sync(int payloadBytes, int expectedWrites)
+    {
+        var rig = new LogRig(1024 * 1024);
+        rig.Open();
+        var writes = 0;
+        rig.Disk.FaultAt = (_, operation) =>
+        {
+            if (operation == DiskOperation.Write) writes++;
+            return DiskFault.None;
+        };
+
+        rig.Submit(LogRig.State(1, "ann"), LogRig.Entry(1, 1, payloadBytes));
+
+        Assert.True(rig.Flush());
+        Assert.Equal(expectedWrites, writes);
+        rig.Reopen();
+    }
+
     [Fact]
     public void Without_space_for_a_seal_the_next_segment_is_removed_for_a_base()
     {
