@@ -3,11 +3,12 @@ using System.Security.Cryptography;
 using System.Text;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Snapshots;
 
 namespace RaftAkka.Digests;
 
 /// <summary>Hashes what a captured state writes. As with a snapshot, disposing it has no effect.</summary>
-internal sealed class DigestStream : Stream
+internal sealed class DigestStream : WriteOnlyStream
 {
     private const int HashBytes = 16;
 
@@ -18,20 +19,6 @@ internal sealed class DigestStream : Stream
 
     private DigestStream(IncrementalHash hash, long[]? byteCounts) =>
         (_hash, _byteCounts) = (hash, byteCounts);
-
-    public override bool CanRead => false;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => true;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
 
     /// <summary>Computes the digest of a captured state, and passes on the exceptions of its code.</summary>
     public static Digest Of(ISnapshotSource state, string format, bool isCanonical)
@@ -56,21 +43,11 @@ internal sealed class DigestStream : Stream
         else Append(buffer);
     }
 
-    public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
-
-    public override void WriteByte(byte value) => Write([value]);
-
     public override void Flush()
     {
         Append(_buffer.AsSpan(0, _buffered));
         _buffered = 0;
     }
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     private static string Text(byte[] hash) => Convert.ToHexStringLower(hash, 0, HashBytes);
 

@@ -91,40 +91,15 @@ internal sealed class SnapshotEncoder
     }
 
     /// <summary>The content of one section as a stream, without block headers.</summary>
-    private sealed class SectionStream(SnapshotEncoder encoder) : Stream
+    private sealed class SectionStream(SnapshotEncoder encoder) : WriteOnlyStream
     {
         private readonly SnapshotSection _section = encoder._section;
 
-        public override bool CanRead => false;
-
-        public override bool CanSeek => false;
-
-        public override bool CanWrite => true;
-
-        public override long Length => throw new NotSupportedException();
-
-        public override long Position
-        {
-            get => throw new NotSupportedException();
-            set => throw new NotSupportedException();
-        }
-
         public override void Write(ReadOnlySpan<byte> buffer) => encoder.Write(_section, buffer);
-
-        public override void Write(byte[] buffer, int offset, int count) =>
-            Write(buffer.AsSpan(offset, count));
-
-        public override void WriteByte(byte value) => Write([value]);
 
         // No effect: the snapshot becomes durable as a whole, so a partial block need not be written.
         public override void Flush()
         {
         }
-
-        public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-        public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-        public override void SetLength(long value) => throw new NotSupportedException();
     }
 }
