@@ -1,4 +1,6 @@
+using System.Diagnostics;
 using System.Globalization;
+using RaftAkka.Benchmarks.Compare;
 using RaftAkka.Benchmarks.Fleet;
 using RaftAkka.Client;
 using RaftAkka.Protocol;
@@ -19,15 +21,19 @@ internal static class FailoverRun
         var settings = new RaftClientSettings { Cluster = new ClusterId("bench"), Seeds = fleet.Addresses };
         using var system = RaftCommands.StartSystem(new ClientFile(settings, Akka.Configuration.Config.Empty));
         await using var raft = RaftClient.Start(system, settings);
-        var gaps = (await RunAsync(fleet, raft, new KeyValueClient(raft), runs)).Order().ToArray();
+        var all = await RunAsync(fleet, raft, new KeyValueClient(raft), runs);
+        var gaps = Spread.Of(all.Select(run => run.GapMs));
         Console.WriteLine(string.Create(
-            CultureInfo.InvariantCulture,
-            $"{gaps.Length} runs: median {gaps[gaps.Length / 2]:F0} ms, best {gaps[0]:F0} ms, worst {gaps[^1]:F0} ms"));
+            CultureInfo.InvariantCulture, $"{runs} runs: median {gaps.Median:F0} ms, best {gaps.Least:F0} ms, worst {gaps.Most:F0} ms"));
+        var rates = Enumerable.Range(0, all[0].Rates.Length).Select(at => Spread.Of(all.Select(run => run.Rates[at])).Median);
+        Console.WriteLine(
+            "writes in the second before the kill, and in each second after it (medians): "
+            + string.Join(", ", rates.Select(rate => rate.ToString("F0", CultureInfo.InvariantCulture))));
     }
 
-    private static async Task<List<double>> RunAsync(NodeFleet fleet, RaftClient raft, KeyValueClient client, int runs)
+    private static async Task<List<Run>> RunAsync(NodeFleet fleet, RaftClient raft, KeyValueClient client, int runs)
     {
-        var gaps = new List<double>();
+        var all = new List<Run>();
         for (var run = 0; run < runs; run++)
         {
             using var writers = new Writers(client);
@@ -35,16 +41,28 @@ internal static class FailoverRun
 
             var status = await raft.StatusAsync();
             var leader = int.Parse(status.Leader!.Value.Value[1..], CultureInfo.InvariantCulture) - 1;
+            var killed = Stopwatch.GetTimestamp();
             fleet.Kill(leader);
             await Task.Delay(Watched, CancellationToken.None);
-            gaps.Add(await writers.LongestGapAsync());
+            all.Add(Run.Of(await writers.TimesAsync(), killed));
 
             await fleet.StartNodeAsync(leader);
             Console.Error.WriteLine(
                 $"run {run + 1} of {runs}: {NodeFleet.IdOf(leader)} killed, "
-                + $"{gaps[^1]:F0} ms without an acknowledged write");
+                + $"{all[^1].GapMs:F0} ms without an acknowledged write");
         }
 
-        return gaps;
+        return all;
+    }
+
+    private sealed record Run(double GapMs, double[] Rates)
+    {
+        public static Run Of(long[] times, long killed)
+        {
+            var bySecond = times.ToLookup(time => (int)Math.Floor(Stopwatch.GetElapsedTime(killed, time).TotalSeconds));
+            return new Run(
+                Writers.LongestGapMs(times, times[0], killed + (Watched.Seconds * Stopwatch.Frequency)),
+                [.. Enumerable.Range(-1, Watched.Seconds + 1).Select(second => bySecond[second].Count())]);
+        }
     }
 }

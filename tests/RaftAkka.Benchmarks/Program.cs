@@ -45,8 +45,7 @@ switch (args)
         return 0;
 
     case ["compare", ..]:
-        await CompareVerb.RunAsync(arguments);
-        return 0;
+        return await CompareVerb.RunAsync(arguments);
 
     case ["scale", ..]:
         return await ScaleRun.ShowAsync(arguments);

@@ -12,9 +12,10 @@ internal static class Usage
                                          writes with 1000 in flight, with TLS and without in turn (10 s, 5 pairs, 3 s)
           handshakes [SECONDS]           TLS handshakes with one node, and their CPU time (10 s)
           reads [SECONDS]                linearizable reads, likewise
-          compare [--seconds N] [--repeats N] [--plot FILE] [--only NAME,NAME]
-                                         RaftAkka, etcd, dotNext and RaftAkka-etcd (our endpoint) in turn; a table, and a plot
-                                         (10 s, 3 repeats, compare.svg)
+          compare [--seconds N] [--repeats N] [--plot FILE] [--only NAME,NAME] [--cases NAME,NAME] [--builds FILE,FILE]
+                                         RaftAkka, etcd, dotNext, RaftAkka-etcd (our endpoint) and other builds of raftakka in
+                                         turn, beside the floor; a table, and a plot (10 s, 3 repeats, compare.svg). The cases are
+                                         first, writes1, writes100, writes1000, reads1, reads100 and reads1000
           scale [--seconds N] [--plot FILE] [--only servers,values,clients]
                                          writes by the number of servers, the size of values and the number of client
                                          systems; tables, and a plot (10 s for each point, scale.svg)
@@ -23,8 +24,9 @@ internal static class Usage
           actors [ROUNDS]                writes through a client actor, relative to tasks (9 rounds of 2 s for each load)
           groups [GROUPS]                threads, memory, disk and CPU of a process with idle groups on one port (100)
           telemetry [ROUNDS]             CPU time and allocations for each write with meters, traces and neither (15 rounds)
-          counters [SECONDS]             context switches, fsyncs, packets and allocations for each write, with 1, 100 and
-                                         1000 in flight (5 s each; Linux; fsyncs where strace is installed)
+          counters [SECONDS]             thread switches, packets and allocations for each write and read, with 1, 100 and
+                                         1000 in flight (5 s each; Linux); where perf may count them, also system calls,
+                                         syncs and instructions
           watchers [WATCHERS] [RATE] [SECONDS] [--any]
                                          the time until a write arrives at the watcher of its key, and CPU time; --any: all
                                          servers have watchers (10,000 watchers, 1,000 writes a second, 10 s)
@@ -34,7 +36,8 @@ internal static class Usage
           micro [--filter PATTERN]       the hot pieces alone, with their allocations
 
         Faults:
-          failover [RUNS]                the time without acknowledged writes after kill -9 of the leader (30 runs)
+          failover [RUNS]                the time without acknowledged writes after kill -9 of the leader, and the rate in
+                                         the seconds after it (30 runs)
           expiry [RUNS]                  how late a lease expires after kill -9 of the leader (30 runs)
           heal [RUNS] [--seconds N] [--only all,servers,follower]
                                          the time until service after a partition of N seconds heals (5 runs, 10 s; Linux,

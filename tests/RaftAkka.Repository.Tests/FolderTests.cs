@@ -189,7 +189,7 @@ public sealed partial class FolderTests
             """,
         ["RaftAkka.Benchmarks"] = """
             .        : Counters Growth Heal Micro Scale Stress Long Compare Peers State Fleet
-            Counters : Fleet Watch
+            Counters : Compare Fleet Watch
             Growth   : State Peers Watch Fleet
             Heal     : Long Compare Fleet
             Micro    :

@@ -34,6 +34,9 @@ internal sealed record BenchSettings
     /// <summary>The number of keys.</summary>
     public int Keys { get; init; } = 10_000;
 
+    /// <summary>Whether a run with reads writes its keys first. Turn it off if an earlier run has.</summary>
+    public bool WritesKeysFirst { get; init; } = true;
+
     /// <summary>How the keys are chosen.</summary>
     public KeyDistribution Distribution { get; init; } = KeyDistribution.Uniform;
 

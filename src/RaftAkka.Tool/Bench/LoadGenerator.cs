@@ -42,7 +42,7 @@ internal sealed class LoadGenerator
 
     private async Task<BenchResult> RunAsync()
     {
-        if (_settings.ReadsPercent > 0) await FillAsync();
+        if (_settings is { ReadsPercent: > 0, WritesKeysFirst: true }) await FillAsync();
 
         var from = _clock.Now + BenchClock.Of(_settings.WarmUp);
         var measurements = new Measurements { From = from, Until = from + BenchClock.Of(_settings.Duration) };

@@ -10,7 +10,7 @@ namespace RaftAkka.Benchmarks.Compare;
 /// </summary>
 internal sealed class CompareRun(IReadOnlyList<PeerKind> peers, IReadOnlyList<Case> cases, BenchSettings settings)
 {
-    private readonly Dictionary<(string, Case), Measured> _measured = [];
+    private readonly OrderedDictionary<(string, Case), Measured> _measured = [];
 
     public async Task<IReadOnlyList<Measured>> RunAsync(int repeats)
     {
@@ -21,8 +21,11 @@ internal sealed class CompareRun(IReadOnlyList<PeerKind> peers, IReadOnlyList<Ca
                 Console.Error.WriteLine($"{kind.Name}, {repeat} of {repeats}");
                 await TurnAsync(kind);
             }
+
+            foreach (var one in cases.Where(one => one is { InFlight: 1, IsFresh: false }))
+                Add(Floor.Name, one, await Floor.MeasureAsync(syncs: !one.Reads, settings));
         }
-        return [.. from one in cases from kind in peers select _measured[(kind.Name, one)]];
+        return [.. _measured.Values.OrderBy(one => (one.Case.Reads, one.Case.InFlight, !one.Case.IsFresh))];
     }
 
     /// <summary>A row for each system and case, as Markdown.</summary>
@@ -37,9 +40,11 @@ internal sealed class CompareRun(IReadOnlyList<PeerKind> peers, IReadOnlyList<Ca
                 CultureInfo.InvariantCulture,
                 $"| {one.Case.Operation} | {one.Case.InFlight} | {one.System} "
                 + $"| {one.PerSecond.Median:N0} ({one.PerSecond.Least:N0} to {one.PerSecond.Most:N0}) "
-                + $"| {one.P50Ms.Median:F2} | {one.P99Ms.Median:F2} | {one.CpuMicros.Median:F1} | {one.ServerCpuMicros.Median:F1} "
+                + $"| {one.P50Ms.Median:F2} | {one.P99Ms.Median:F2} | {Text(one.CpuMicros)} | {Text(one.ServerCpuMicros)} "
                 + $"| {one.Failed:N0}{(one.IsIntact ? "" : ", WRITES LOST")} |"));
         }
+
+        static string Text(Spread micros) => double.IsNaN(micros.Median) ? "" : micros.Median.ToString("F1", CultureInfo.InvariantCulture);
     }
 
     private async Task TurnAsync(PeerKind kind)
@@ -49,16 +54,23 @@ internal sealed class CompareRun(IReadOnlyList<PeerKind> peers, IReadOnlyList<Ca
         foreach (var (name, process) in peer.Processes) cpu.Add(name, process);
         foreach (var one in cases)
         {
-            var result = await LoadGenerator.RunAsync(
-                peer.Target,
-                settings with { Operation = one.Reads ? BenchOperation.Get : BenchOperation.Put, InFlight = one.InFlight },
-                MachineClock.Instance, NoProgress.Instance, cpu, CancellationToken.None);
-            Console.Error.WriteLine(string.Create(
-                CultureInfo.InvariantCulture,
-                $"  {one.Operation}, {one.InFlight} in flight: {result.OperationsPerSecond:N0}/s, p50 {result.Milliseconds(50):F2} ms"));
-            if (!_measured.TryGetValue((kind.Name, one), out var all))
-                _measured.Add((kind.Name, one), all = new Measured(kind.Name, one));
-            all.Add(result);
+            var load = settings with
+            {
+                Operation = one.Reads ? BenchOperation.Get : BenchOperation.Put,
+                InFlight = one.InFlight,
+                WarmUp = one.IsFresh ? TimeSpan.Zero : settings.WarmUp,
+            };
+            Add(kind.Name, one, await LoadGenerator.RunAsync(
+                peer.Target, load, MachineClock.Instance, NoProgress.Instance, cpu, CancellationToken.None));
         }
+    }
+
+    private void Add(string system, Case one, BenchResult result)
+    {
+        Console.Error.WriteLine(string.Create(
+            CultureInfo.InvariantCulture,
+            $"  {system}, {one.Name}: {result.OperationsPerSecond:N0}/s, p50 {result.Milliseconds(50):F2} ms"));
+        if (!_measured.TryGetValue((system, one), out var all)) _measured.Add((system, one), all = new Measured(system, one));
+        all.Add(result);
     }
 }

@@ -10,7 +10,7 @@ internal static class CompareVerb
 {
     /// <summary>Measures only RaftAkka, once.</summary>
     public static Task OursAsync(bool reads, int seconds, int valueBytes) =>
-        ShowAsync([RaftAkkaPeer.Kind], reads, seconds, repeats: 1, valueBytes);
+        ShowAsync([RaftAkkaPeer.Kind], one => one.Reads == reads, seconds, repeats: 1, valueBytes);
 
     /// <summary>Writes with TLS and without, in turn, with 1000 in flight.</summary>
     public static async Task TlsAsync(int seconds, int pairs, int warmUpSeconds)
@@ -22,10 +22,12 @@ internal static class CompareVerb
     }
 
     /// <summary>Measures the selected systems, or all installed ones.</summary>
-    public static async Task RunAsync(Arguments arguments)
+    public static async Task<int> RunAsync(Arguments arguments)
     {
-        var only = arguments.Option("--only")?.Split(',');
+        var (only, cases) = (arguments.Option("--only")?.Split(','), arguments.Option("--cases")?.Split(','));
         PeerKind[] all = [RaftAkkaPeer.Kind, EtcdPeer.Kind, DotNextPeer.Kind, EtcdPeer.KindOfEndpoint];
+        if (!AreKnown(only, [.. all.Select(kind => kind.Name), "none"]) || !AreKnown(cases, [.. Case.All.Select(one => one.Name)])) return 2;
+
         var peers = all.Where(kind => only?.Contains(kind.Name, StringComparer.OrdinalIgnoreCase) ?? true).ToList();
         if (peers.Contains(EtcdPeer.Kind) && !EtcdPeer.IsInstalled)
         {
@@ -33,28 +35,40 @@ internal static class CompareVerb
             peers.Remove(EtcdPeer.Kind);
         }
 
+        peers.AddRange(arguments.Option("--builds")?.Split(',').Select(RaftAkkaPeer.KindOf) ?? []);
         var (seconds, repeats) = (arguments.Number("--seconds", 10), arguments.Number("--repeats", 3));
-        var measured = await ShowAsync(peers, reads: null, seconds, repeats, valueBytes: 256);
+        var measured = await ShowAsync(peers, one => cases?.Contains(one.Name, StringComparer.OrdinalIgnoreCase) ?? true, seconds, repeats, valueBytes: 256);
         foreach (var kind in peers) Console.WriteLine($"{kind.Name}: {kind.How}.");
+
+        Measured[] points = [.. measured.Where(one => !one.Case.IsFresh && one.System != Floor.Name)];
+        if (points.Length == 0) return 0;
 
         var file = arguments.Option("--plot") ?? "compare.svg";
         var date = DateTimeOffset.UtcNow.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
         await File.WriteAllTextAsync(file, Plot.Draw(
-            measured,
+            points,
             $"{date}, {Environment.ProcessorCount} cores, three servers and the client on one machine, values of 256 bytes, "
             + $"medians of {repeats} runs of {seconds} s"));
         Console.WriteLine($"The plot is in {Path.GetFullPath(file)}.");
+        return 0;
+    }
+
+    private static bool AreKnown(string[]? names, string[] known)
+    {
+        if (names?.Except(known, StringComparer.OrdinalIgnoreCase).FirstOrDefault() is not { } unknown) return true;
+
+        Console.Error.WriteLine($"Unknown name '{unknown}'. Choose from {string.Join(", ", known)}.");
+        return false;
     }
 
     private static async Task<IReadOnlyList<Measured>> ShowAsync(
-        IReadOnlyList<PeerKind> peers, bool? reads, int seconds, int repeats, int valueBytes)
+        IReadOnlyList<PeerKind> peers, Func<Case, bool> cases, int seconds, int repeats, int valueBytes)
     {
         var settings = new BenchSettings
         {
             ValueBytes = valueBytes, WarmUp = TimeSpan.FromSeconds(3), Duration = TimeSpan.FromSeconds(seconds),
         };
-        var cases = Case.All.Where(one => reads is null || one.Reads == reads).ToArray();
-        var measured = await new CompareRun(peers, cases, settings).RunAsync(repeats);
+        var measured = await new CompareRun(peers, [.. Case.All.Where(cases)], settings).RunAsync(repeats);
         CompareRun.Write(measured, Console.Out);
         return measured;
     }

@@ -5,12 +5,20 @@ namespace RaftAkka.Benchmarks.Compare;
 /// <summary>One thing to measure.</summary>
 /// <param name="Reads">Linearizable reads, or writes.</param>
 /// <param name="InFlight">The number of operations in flight.</param>
-internal readonly record struct Case(bool Reads, int InFlight)
+/// <param name="IsFresh">Whether it counts from the first second of new servers, without a warm-up.</param>
+internal readonly record struct Case(bool Reads, int InFlight, bool IsFresh = false)
 {
+    /// <summary>In the order of a turn: the load of many writers warms the servers for the single one.</summary>
     public static readonly IReadOnlyList<Case> All =
-        [.. from reads in (bool[])[false, true] from inFlight in (int[])[1, 100, 1000] select new Case(reads, inFlight)];
+    [
+        new(Reads: false, 1, IsFresh: true),
+        .. from reads in (bool[])[false, true] from inFlight in (int[])[1000, 100, 1] select new Case(reads, inFlight),
+    ];
 
-    public string Operation => Reads ? "reads" : "writes";
+    public string Operation => Reads ? "reads" : IsFresh ? "first writes" : "writes";
+
+    /// <summary>Its name on the command line.</summary>
+    public string Name => IsFresh ? "first" : $"{Operation}{InFlight}";
 }
 
 /// <summary>The results of all runs of a case on one system.</summary>

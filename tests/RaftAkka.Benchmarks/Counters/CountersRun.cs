@@ -1,4 +1,5 @@
 using System.Globalization;
+using RaftAkka.Benchmarks.Compare;
 using RaftAkka.Benchmarks.Fleet;
 using RaftAkka.Benchmarks.Watch;
 using RaftAkka.Tool.Bench;
@@ -7,12 +8,12 @@ using RaftAkka.Tool.Cli;
 namespace RaftAkka.Benchmarks.Counters;
 
 /// <summary>
-/// The cost of one write, over all processes: the numbers to compare before a change and after it. They depend on the
+/// The cost of one write or read, over all processes: the numbers to compare before a change and after it. They depend on the
 /// machine's speed much less than rates and latencies do.
 /// </summary>
 internal static class CountersRun
 {
-    private static readonly int[] InFlights = [1, 100, 1000];
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(3);
 
     public static async Task<int> ShowAsync(int seconds)
     {
@@ -23,40 +24,36 @@ internal static class CountersRun
         }
 
         using var signals = new StopSignals();
-        if (!SyncCount.IsPossible)
-            Console.Error.WriteLine("strace is not installed, so fsyncs are left out: 'apt-get install strace' installs it.");
-
+        using var nodes = await NodeFleet.StartAsync(count: 3);
+        await using var target = nodes.StartClients(new BenchSettings { InFlight = 1000 });
         var columns = new List<Counted>();
-        foreach (var inFlight in InFlights)
+        foreach (var one in Case.All.Where(one => !one.IsFresh))
         {
             if (signals.Token.IsCancellationRequested) return signals.ExitStatus;
-            columns.Add(await CountAsync(inFlight, seconds, signals.Token));
+            Console.Error.WriteLine(one.Name);
+            columns.Add(await CountAsync(nodes, target, one, seconds, signals.Token));
         }
-        Write(columns, seconds);
+        Write([.. columns.OrderBy(one => (one.Case.Reads, one.Case.InFlight))], seconds);
         return 0;
     }
 
-    private static async Task<Counted> CountAsync(int inFlight, int seconds, CancellationToken stop)
+    private static async Task<Counted> CountAsync(NodeFleet nodes, RaftTarget target, Case one, int seconds, CancellationToken stop)
     {
-        Console.Error.WriteLine($"{inFlight} in flight");
-        var settings = new BenchSettings { InFlight = inFlight, WarmUp = TimeSpan.Zero, Verify = false };
-        var counted = await CountFromOutsideAsync(settings, seconds, stop);
-        if (!SyncCount.IsPossible || stop.IsCancellationRequested) return counted;
-        return counted with { Syncs = await SyncCount.ForEachWriteAsync(settings, seconds, stop) };
-    }
-
-    private static async Task<Counted> CountFromOutsideAsync(BenchSettings settings, int seconds, CancellationToken stop)
-    {
-        using var nodes = await NodeFleet.StartAsync(count: 3);
-        await using var target = nodes.StartClients(settings);
+        var settings = new BenchSettings
+        {
+            InFlight = one.InFlight, WarmUp = TimeSpan.Zero, Verify = false, Operation = one.Reads ? BenchOperation.Get : BenchOperation.Put,
+        };
         int[] processes = [.. nodes.Processes.Select(node => node.Process), Environment.ProcessId];
         using var cpu = new CpuMeter();
         foreach (var (name, process) in nodes.Processes) cpu.Add(name, process);
-        await RunAsync(TimeSpan.FromSeconds(3));
+        await RunAsync(WarmUp);
+        settings = settings with { WritesKeysFirst = false };
 
+        using var kernel = await KernelCounters.StartAsync(processes);
         var (start, loopback) = (ProcessReading.Of(processes), LoopbackReading.Now());
         var result = await RunAsync(TimeSpan.FromSeconds(seconds));
-        var counted = new Counted(result, ProcessReading.Of(processes) - start, LoopbackReading.Now() - loopback);
+        var counted = new Counted(
+            one, result, ProcessReading.Of(processes) - start, LoopbackReading.Now() - loopback, await kernel.StopAsync());
 
         // In a run of its own: a listener to the collector's events is one more busy process.
         var allocated = await AllocatedAsync(nodes, () => RunAsync(TimeSpan.FromSeconds(Math.Max(3, seconds))), stop);
@@ -94,17 +91,17 @@ internal static class CountersRun
     private static void Write(IReadOnlyList<Counted> columns, int seconds)
     {
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
-            $"for each write of 256 bytes, all of three nodes and the client together, {seconds} s"));
+            $"for each operation on 256 bytes, all of three nodes and the client together, {seconds} s"));
         Console.WriteLine();
-        Console.WriteLine($"| | {string.Join(" | ", InFlights.Select(number => $"{number} in flight"))} |");
-        Console.WriteLine($"|---|{string.Concat(InFlights.Select(_ => "---:|"))}");
-        Row("writes per second", one => one.Result.OperationsPerSecond, "N0");
+        Console.WriteLine($"| | {string.Join(" | ", columns.Select(one => $"{one.Case.Operation}, {one.Case.InFlight} in flight"))} |");
+        Console.WriteLine($"|---|{string.Concat(columns.Select(_ => "---:|"))}");
+        Row("operations per second", one => one.Result.OperationsPerSecond, "N0");
         Row("CPU µs", one => one.Result.MicrosecondsEach(one.Result.CpuOfAll));
-        Row("context switches, voluntary", one => one.Each(one.Processes.Voluntary));
-        Row("context switches, involuntary", one => one.Each(one.Processes.Involuntary));
-        Row("read calls (no sockets)", one => one.Each(one.Processes.Reads));
-        Row("write calls (no sockets)", one => one.Each(one.Processes.Writes));
-        Row("fsyncs and fdatasyncs (a run of their own)", one => one.Syncs, "0.####");
+        Row("instructions", one => one.Each(one.Kernel.Instructions), "N0");
+        Row("thread switches, voluntary", one => one.Each(one.Processes.Voluntary));
+        Row("thread switches, involuntary", one => one.Each(one.Processes.Involuntary));
+        Row("system calls", one => one.Each(one.Kernel.Calls));
+        Row("fdatasyncs", one => one.Each(one.Kernel.Syncs), "0.####");
         Row("packets over loopback", one => one.Each(one.Loopback.Packets));
         Row("bytes over loopback", one => one.Each(one.Loopback.Bytes), "N0");
         Row("bytes allocated by the nodes (a run of its own)", one => one.AllocatedBytes?.Nodes, "N0");
@@ -116,12 +113,10 @@ internal static class CountersRun
             + " |");
     }
 
-    private sealed record Counted(BenchResult Result, ProcessReading Processes, LoopbackReading Loopback)
+    private sealed record Counted(Case Case, BenchResult Result, ProcessReading Processes, LoopbackReading Loopback, KernelCounts Kernel)
     {
-        public double? Syncs { get; init; }
-
         public (double Nodes, double Client)? AllocatedBytes { get; init; }
 
-        public double? Each(long count) => Result.Operations == 0 ? null : (double)count / Result.Operations;
+        public double? Each(long? count) => Result.Operations == 0 ? null : (double?)count / Result.Operations;
     }
 }

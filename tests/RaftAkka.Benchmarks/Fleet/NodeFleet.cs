@@ -109,7 +109,8 @@ internal sealed class NodeFleet : IDisposable
     /// <summary>The same with more options for <c>raftakka node</c>.</summary>
     public async Task StartWithOptionsAsync(int node, string[] options)
     {
-        string[] command = [.. _places.PrefixOf(node), await PublishedTool.PathAsync(), "node", ConfigOf(node), "--log-level", "warning"];
+        var executable = _places.Executable ?? await PublishedTool.PathAsync();
+        string[] command = [.. _places.PrefixOf(node), executable, "node", ConfigOf(node), "--log-level", "warning"];
         var process = new Process
         {
             StartInfo = new ProcessStartInfo(command[0], [.. command[1..], .. options])
@@ -223,6 +224,9 @@ internal sealed record Places(Func<int, string> HostOf, Func<int, string[]> Pref
 {
     /// <summary>The data directory of a node that has a disk of its own; null if it has none.</summary>
     public Func<int, string?> DataOf { get; init; } = _ => null;
+
+    /// <summary>The nodes' executable; null for this build's.</summary>
+    public string? Executable { get; init; }
 
     public static readonly Places Here = new(_ => "127.0.0.1", _ => []);
 }

@@ -9,6 +9,7 @@ namespace RaftAkka.Benchmarks.Growth;
 internal sealed class GrowthLoad(StateFleet fleet, int keys, int putsPerSecond)
 {
     private const int BurstMax = 1_000;
+    private const int ReportedStallMs = 150;
     private static readonly TimeSpan BurstInterval = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan SnapshotInterval = TimeSpan.FromSeconds(20);
 
@@ -59,7 +60,10 @@ internal sealed class GrowthLoad(StateFleet fleet, int keys, int putsPerSecond)
             await Task.WhenAll(Enumerable.Range(0, due)
                 .Select(_ => fleet.Keys.PutAsync(GrowthRun.KeyOf(random.Next(keys)), value)));
             Puts += due;
-            StallMs = Math.Max(StallMs, (watch.Elapsed - start).TotalMilliseconds);
+            var waited = (watch.Elapsed - start).TotalMilliseconds;
+            StallMs = Math.Max(StallMs, waited);
+            if (waited > ReportedStallMs)
+                Console.Error.WriteLine($"  a stall of {waited:F0} ms after {start.TotalSeconds:F1} s");
         }
     }
 

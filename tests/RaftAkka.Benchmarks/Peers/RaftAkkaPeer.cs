@@ -27,6 +27,12 @@ internal sealed class RaftAkkaPeer : IPeer
 
     public IBenchTarget Target => _target;
 
+    /// <summary>Servers of another executable, such as an older release or the native build.</summary>
+    public static PeerKind KindOf(string executable) => new(
+        executable,
+        async () => new RaftAkkaPeer(await NodeFleet.StartAsync(3, places: Places.Here with { Executable = Path.GetFullPath(executable) })),
+        "three of its 'node' processes, default settings; the client of this build");
+
     public static async Task<IPeer> StartAsync() => new RaftAkkaPeer(await NodeFleet.StartAsync(count: 3));
 
     public async ValueTask DisposeAsync()

@@ -3,23 +3,15 @@ using System.Globalization;
 namespace RaftAkka.Benchmarks.Watch;
 
 /// <summary>What Linux has counted for some processes. The threads that have ended are missing.</summary>
-internal readonly record struct ProcessReading(long Voluntary, long Involuntary, long Reads, long Writes)
+internal readonly record struct ProcessReading(long Voluntary, long Involuntary)
 {
-    public static ProcessReading operator -(ProcessReading end, ProcessReading start) => new(
-        end.Voluntary - start.Voluntary, end.Involuntary - start.Involuntary,
-        end.Reads - start.Reads, end.Writes - start.Writes);
+    public static ProcessReading operator -(ProcessReading end, ProcessReading start) =>
+        new(end.Voluntary - start.Voluntary, end.Involuntary - start.Involuntary);
 
     public static ProcessReading Of(IEnumerable<int> processes)
     {
-        var sum = default(ProcessReading);
-        foreach (var process in processes)
-        {
-            var (voluntary, involuntary) = SwitchesOf(process);
-            var io = NumbersIn(File.ReadLines($"/proc/{process}/io"));
-            sum = new ProcessReading(
-                sum.Voluntary + voluntary, sum.Involuntary + involuntary, sum.Reads + io["syscr"], sum.Writes + io["syscw"]);
-        }
-        return sum;
+        var switches = processes.Select(SwitchesOf).ToList();
+        return new ProcessReading(switches.Sum(one => one.Voluntary), switches.Sum(one => one.Involuntary));
     }
 
     private static (long Voluntary, long Involuntary) SwitchesOf(int process)
