@@ -66,8 +66,8 @@ public sealed class Sessions
         story.Puts("ann", "k");
         story.RunFor(Timeout);
         var time = story.World.Sessions.Time;
-        story.LosesAllPower("for days");
-        story.RunFor(TimeSpan.FromDays(3));
+        story.LosesAllPower("for an hour");
+        story.RunFor(TimeSpan.FromHours(1));
 
         story.World.StartServers();
         story.RunFor(3 * Timeout);
