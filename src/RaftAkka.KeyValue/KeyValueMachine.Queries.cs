@@ -32,15 +32,17 @@ public sealed partial class KeyValueMachine
             if (WatchRead.AnswerWithoutReading(_state, request.Watch) is { } answer) return () => answer;
 
             var read = new WatchRead(_state, request.Watch, onView);
-            return () => read.Answer(out _);
+            return EntryClaim.EndAfter(read.Claim, () => read.Answer(out _));
         }
 
+        if (request is { Transaction: null, Kind: not RequestKind.List }) return Malformed;
+
         var state = onView ? _state.CaptureView(Revision) : _state;
-        if (request is { Transaction: { } transaction, Dialect: var dialect }) return () => ReadOnly(state, transaction, dialect);
-        if (request.Kind != RequestKind.List) return Malformed;
+        if (request is { Transaction: { } transaction, Dialect: var dialect })
+            return EntryClaim.EndAfter(state.Claim, () => ReadOnly(state, transaction, dialect));
 
         var (prefix, from, limit) = (request.Key.ToArray(), request.From.ToArray(), request.Limit);
-        return () => RangeReads.List(state, prefix, from, limit);
+        return EntryClaim.EndAfter(state.Claim, () => RangeReads.List(state, prefix, from, limit));
     }
 
     private static ReadOnlyMemory<byte> Malformed() => Reply.Refused(ReplyStatus.Malformed);

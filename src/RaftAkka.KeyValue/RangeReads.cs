@@ -42,8 +42,9 @@ internal static class RangeReads
         if (pin is null && revision < compacted) return () => Reply.Compacted(compacted);
 
         var view = pin?.View ?? (isPage || onView ? state.CaptureView(revision) : state);
+        var claim = pin?.Claim.Share() ?? view.Claim;
         if (isPage) (pin ??= state.Pins.Add(revision, view)).OnPage(isFirst: query.Revision == 0);
-        return () =>
+        return EntryClaim.EndAfter(claim, () =>
         {
             if (query is { CountOnly: false, ReadsAll: true }
                 && view.CountIn(query.Keys) > KeyValueLimits.ScannedEntriesMax)
@@ -52,7 +53,7 @@ internal static class RangeReads
             var found = RangeReader.Read(view, query);
             if (!found.HasMore) pin?.OnLastPage();
             return Reply.Range(current, found, query.KeysOnly);
-        };
+        });
     }
 
     /// <summary>Reads a page of the keys with a prefix, at the state's revision.</summary>
@@ -88,7 +89,8 @@ internal static class RangeReads
 
         var view = onView ? state.CaptureView(revision) : state;
         var compactedAt = state.Etcd?.CompactedAt ?? EtcdState.NeverCompacted;
-        return () => HashCodec.Write(current, StateDigest.OfEntries(view, revision), compactedAt);
+        return EntryClaim.EndAfter(
+            view.Claim, () => HashCodec.Write(current, StateDigest.OfEntries(view, revision), compactedAt));
     }
 
     // A capture slows down the next writes, so a range that surely fits into one answer gets none.

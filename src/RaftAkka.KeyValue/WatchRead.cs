@@ -30,6 +30,9 @@ internal sealed class WatchRead
         _readMax = onView ? int.MaxValue : ChangeReader.ReadMax;
     }
 
+    /// <summary>The claim of the view; null without one.</summary>
+    public EntryClaim? Claim => _state.Claim;
+
     /// <summary>The answer to a request that reads no changes; null for all others.</summary>
     public static byte[]? AnswerWithoutReading(KeyValueState state, in WatchRequest watch) =>
         !watch.Query.Keys.Fits(EtcdLimits.KeyBytesMax) ? Reply.Refused(ReplyStatus.KeyOutOfLimits)

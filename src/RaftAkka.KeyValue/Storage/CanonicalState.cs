@@ -33,11 +33,11 @@ internal sealed class CanonicalState(KeyValueState state, CapturedLease[] leases
             destination.Write(entry.Key);
             destination.Write(entry.Value);
         }
+
+        state.Claim!.ThrowIfEnded();
     }
 
-    public void Dispose()
-    {
-    }
+    public void Dispose() => state.Claim!.Dispose();
 
     private static void Write(Stream destination, params ReadOnlySpan<long> numbers)
     {

@@ -11,14 +11,10 @@ internal sealed partial class EntryTree
     private const int EntriesMax = 63;
     private const int EntriesMin = EntriesMax / 2;
 
-    // A smaller tree is soon replaced as a whole, which leaves no holes in the heap.
-    private const int RecyclesFrom = 100_000;
-
     // Nodes with this owner may be changed in place. A capture replaces the owner, so that all nodes are
     // copied before their next change.
     private object _owner = new();
     private Node _root;
-    private EntryRecycler? _recycler;
 
     public EntryTree() => _root = new Node(_owner, isLeaf: true);
 
@@ -61,12 +57,10 @@ internal sealed partial class EntryTree
 
     /// <summary>
     /// Replaces an entry that was just found by another one with the same key, without a second search.
-    /// The tree may store a copy. Do not call this on a capture.
+    /// Do not call this on a capture.
     /// </summary>
     public void Replace(Place place, StoredEntry entry)
     {
-        if (Count >= RecyclesFrom) entry = entry.Replacing(place.Node.Entries[place.At], _recycler ??= new());
-
         // Ownership starts at the root, so no shared node refers to an owned one.
         if (ReferenceEquals(place.Node.Owner, _owner)) place.Node.Entries[place.At] = entry;
         else Put(entry);

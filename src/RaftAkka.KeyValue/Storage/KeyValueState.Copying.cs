@@ -27,6 +27,9 @@ internal sealed partial class KeyValueState
     /// <summary>The changes in the history, oldest first.</summary>
     public History History => _history;
 
+    /// <summary>A capture can be read until its claim ends; null for the store itself.</summary>
+    public EntryClaim? Claim { get; private init; }
+
     /// <summary>Returns the current state for reading, which later commands do not change.</summary>
     public KeyValueState Capture() => Capture(_history.Capture(), new EntryTree());
 
@@ -41,7 +44,7 @@ internal sealed partial class KeyValueState
         return new KeyValueState(_entries.Capture(), history, deleted, CompactedRevision)
         {
             Revision = Revision, Settings = Settings, _size = _size,
-            MemoryLimit = MemoryLimit, Etcd = Etcd,
+            MemoryLimit = MemoryLimit, Etcd = Etcd, Claim = (_recycler ??= new()).Claim(),
         };
     }
 
@@ -49,7 +52,7 @@ internal sealed partial class KeyValueState
     public KeyValueState SkipTo(long revision) => new(_entries, _history.Successor(), new EntryTree(), revision)
     {
         Revision = revision, Settings = Settings, _size = _size,
-        MemoryLimit = MemoryLimit, Etcd = Etcd, Leases = Leases, _sharedThrough = _sharedThrough,
+        MemoryLimit = MemoryLimit, Etcd = Etcd, Leases = Leases, _sharedThrough = _sharedThrough, _recycler = _recycler,
     };
 
     /// <summary>Adds a change to the history of a restored state, oldest first.</summary>

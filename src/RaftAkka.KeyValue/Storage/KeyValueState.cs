@@ -22,6 +22,7 @@ internal sealed partial class KeyValueState
 
     // Entries last changed at this revision or earlier may be shared with a capture.
     private long _sharedThrough;
+    private EntryRecycler? _recycler;
     private bool _hasChanged;
     private Footprint _size;
 
@@ -102,7 +103,7 @@ internal sealed partial class KeyValueState
         var change = Record(current, deletes: false);
         _size += Footprint.Of(key.Length, value.Length, lease) - Footprint.Of(current);
         if (!isShared && value.Length == current.Value.Length) current.Overwrite(value, changed, change);
-        else _entries.Replace(place, new StoredEntry(key, value, changed, change));
+        else _entries.Replace(place, new StoredEntry(key, value, changed, change).Replacing(current, _recycler ??= new()));
         return changed;
     }
 
@@ -142,6 +143,7 @@ internal sealed partial class KeyValueState
 
         _hasChanged = false;
         Revision++;
+        _recycler?.OnCommitted(Memory);
         Watches?.OnCommitted(this);
         if (CompactedRevision == Revision) Compact(Revision);   // The rest of a revision that was dropped in part.
         DropOldHistory();

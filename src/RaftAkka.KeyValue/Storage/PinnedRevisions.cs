@@ -92,6 +92,7 @@ internal sealed class PinnedRevisions
     {
         var pin = _pins[index];
         _pins.RemoveAt(index);
+        pin.Claim.Dispose();
         _bytes -= pin.OwnBytes + pin.ChargedBytes;
         if (index == _pins.Count) return;
 
@@ -114,6 +115,9 @@ internal sealed class PinnedRevisions
 
         /// <summary>The state at that revision, or a later one with the history back to it.</summary>
         public KeyValueState View => view;
+
+        /// <summary>The pin's own claim. That of the view ends with the first page.</summary>
+        public EntryClaim Claim { get; } = view.Claim!.Share();
 
         public TimeSpan Age { get; set; }
 

@@ -95,12 +95,12 @@ internal sealed class StateSnapshot(KeyValueState state, CapturedLease[] leases)
             destination.Write(head[..ChangeHeadBytes]);
             Write(destination, change.Key, change.ValueBefore, change.VersionBefore);
         }
+
+        state.Claim!.ThrowIfEnded();
     }
 
     /// <inheritdoc/>
-    public void Dispose()
-    {
-    }
+    public void Dispose() => state.Claim!.Dispose();
 
     private bool HistoryHasLeases()
     {

@@ -5,66 +5,110 @@ namespace RaftAkka.KeyValue.Tests.Storage;
 
 public sealed class EntryRecyclerTests
 {
+    private const long StoreMemory = 1_000_000;
+
     private readonly EntryRecycler _recycler = new();
 
-    [Fact]
-    public void An_array_is_reused_only_after_its_last_reader_has_gone()
-    {
-        ReadsWhileReplaced();
+    public EntryRecyclerTests() => _recycler.OnCommitted(StoreMemory);
 
-        Assert.Equal(EntryRecycler.BatchArrays, ReusedAfterCollections());
+    [Fact]
+    public void An_array_is_reused_only_after_its_command()
+    {
+        _recycler.Exchange(new byte[2], []);
+        Assert.False(Reuses(length: 2));
+
+        _recycler.OnCommitted(StoreMemory);
+
+        Assert.True(Reuses(length: 2));
+        Assert.False(Reuses(length: 2));
+    }
+
+    [Fact]
+    public void A_claim_keeps_only_the_arrays_that_are_replaced_after_it()
+    {
+        Replace(length: 2);
+        var claim = _recycler.Claim();
+        Replace(length: 3);
+
+        Assert.Equal((true, false), (Reuses(length: 2), Reuses(length: 3)));
+        claim.Dispose();
+        Assert.True(Reuses(length: 3));
+    }
+
+    [Fact]
+    public void A_shared_claim_outlasts_the_first_one_and_later_ones()
+    {
+        var first = _recycler.Claim();
+        Replace(length: 2);
+        using var later = _recycler.Claim();
+        var shared = first.Share();
+
+        first.Dispose();
+        first.Dispose();
+        Assert.False(Reuses(length: 2));
+        shared.Dispose();
+        Assert.True(Reuses(length: 2));
+    }
+
+    [Fact]
+    public void A_dropped_claim_ends_when_it_is_collected()
+    {
+        ClaimAndReplace();
+
+        GC.Collect();
+
+        Assert.True(Reuses(length: 2));
     }
 
     [Fact]
     public void One_put_looks_at_only_a_few_of_the_freed_arrays()
     {
-        ReplacesBatch(lengthOf: at => at == EntryRecycler.BatchArrays / 2 ? 3 : 2);
-        Collect();
+        using (_recycler.Claim())
+            for (var at = 0; at < 1_000; at++) Replace(length: at == 500 ? 3 : 2);
 
-        byte[] fresh = [3, 3, 3];
-        var puts = Enumerable.Range(1, EntryRecycler.BatchArrays)
-            .First(_ => _recycler.Exchange(new byte[1], fresh) != fresh);
+        Assert.InRange(Enumerable.Range(1, 1_000).First(_ => Reuses(length: 3)), 100, 200);
+    }
 
-        Assert.InRange(puts, 100, 200);
+    [Fact]
+    public void It_keeps_at_most_half_the_size_of_the_store()
+    {
+        using (_recycler.Claim())
+            for (var at = 0; at < 200; at++) Replace(length: 10_000);
+
+        Assert.InRange(Enumerable.Range(0, 200).Count(_ => Reuses(length: 10_000)), 50, 51);
+    }
+
+    [Fact]
+    public void It_lets_go_when_the_store_shrinks()
+    {
+        using (_recycler.Claim())
+            for (var at = 0; at < 10; at++) Replace(length: 10_000);
+
+        _recycler.OnCommitted(storeMemory: 10_000);
+
+        Assert.False(Reuses(length: 10_000));
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private void ReplacesBatch(Func<int, int> lengthOf)
+    private void ClaimAndReplace()
     {
-        for (var at = 0; at < EntryRecycler.BatchArrays; at++) _recycler.Exchange(new byte[lengthOf(at)], []);
+        var claim = _recycler.Claim();
+        Replace(length: 2);
+        Assert.False(Reuses(length: 2));
+        GC.KeepAlive(claim);
     }
 
-    [MethodImpl(MethodImplOptions.NoInlining)]
-    private void ReadsWhileReplaced()
+    private void Replace(int length)
     {
-        var value = ReplacesBatch();
-
-        Assert.Equal(0, ReusedAfterCollections());
-        Assert.Equal(1, value[0]);
+        _recycler.Exchange(new byte[length], []);
+        _recycler.OnCommitted(StoreMemory);
     }
 
-    [MethodImpl(MethodImplOptions.NoInlining)]
-    private ReadOnlySpan<byte> ReplacesBatch()
+    private bool Reuses(int length)
     {
-        var arrays = Enumerable.Range(0, EntryRecycler.BatchArrays).Select(_ => new byte[] { 1, 1 }).ToList();
-        arrays.ForEach(array => _recycler.Exchange(array, []));
-        return arrays[7].AsSpan(1);
-    }
-
-    // Two, because another test's collection may have queued the finalizer, which keeps the arrays.
-    private static void Collect() => Testing.Repeat.Times(2, _ =>
-    {
-        GC.Collect();
-        GC.WaitForPendingFinalizers();
-    });
-
-    private int ReusedAfterCollections()
-    {
-        Collect();
-        byte[] fresh = [2, 2];
-        var stored = Enumerable.Range(0, EntryRecycler.BatchArrays * 2)
-            .Select(_ => _recycler.Exchange(new byte[1], fresh)).ToList();
-        Assert.All(stored, array => Assert.Equal(fresh, array));
-        return stored.Count(array => array != fresh);
+        byte[] fresh = [.. Enumerable.Repeat((byte)7, length)];
+        var stored = _recycler.Exchange(new byte[20_000], fresh);   // Too large to be kept.
+        Assert.Equal(fresh, stored);
+        return stored != fresh;
     }
 }
