@@ -105,6 +105,22 @@ public sealed class MemoryLimits
         Assert.Equal(Small, Limit);
     }
 
+    // Seed 9405276.
+    [Fact]
+    public void A_dead_member_of_an_older_release_does_not_freeze_a_limit_that_has_begun()
+    {
+        var older = _story.Followers[0];
+        Grows();
+        Restarts(older, OlderRelease);
+        Story.Kills([older, _story.Leader], "by the story");
+        _story.RunFor(3 * Story.Second);
+
+        Restarts(_story.Followers.First(follower => follower.IsUp), Small);
+        _story.RunFor(3 * Story.Second);
+
+        Assert.Equal(Small, Limit);
+    }
+
     private void Grows()
     {
         _story.Puts("ann", Enumerable.Range(0, 15).Select(number => $"key{number}"));

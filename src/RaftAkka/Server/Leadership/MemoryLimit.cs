@@ -45,13 +45,15 @@ internal sealed class MemoryLimit(
     // 0 if a member has an older release; null while a member may be about to tell.
     private long? Smallest(long logged)
     {
+        // No older release gets past a limit in the log, so a silent one must not keep that limit too high.
+        var inherited = _inherited == 0 && logged > 0 ? null : _inherited;
         var smallest = server.Capacity.Own;
         foreach (var follower in followers.All)
         {
             var isSilent = server.Now - follower.LastHeard >= server.Settings.ElectionTimeoutMax;
             if (follower.Capacity is null && !isSilent) return null;
 
-            var capacity = follower.Capacity ?? _inherited ?? (logged > 0 ? logged : smallest);
+            var capacity = follower.Capacity ?? inherited ?? (logged > 0 ? logged : smallest);
             if (capacity == 0 || members.Current.IsVoter(follower.Peer))
                 smallest = Math.Min(smallest, capacity);
         }
