@@ -215,10 +215,12 @@ internal sealed partial class ProtocolChecks
     }
 
     // A refused server passes on the view of the server that refused it. That view comes from the other server's log, or
-    // from its snapshot, which names its last entry instead of the configuration's.
+    // from its snapshot, which names its last entry instead of the configuration's. At the same index, that entry has replaced
+    // the refused server's own.
     private IEnumerable<Configuration> HeardElsewhere(LogIndex index, EntryId latest) =>
         from other in _servers.Values
-        where index > latest.Index && other.Submitted.LastIndex >= index
+        where other.Submitted.LastIndex >= index
+            && (index > latest.Index || (index == latest.Index && other.Submitted.IdAt(index).Term > latest.Term))
         select _configurations.At(other.Submitted, index).Configuration;
 
     private static bool Says(Configuration configuration, IEnumerable<MemberAddress> told) => told.SequenceEqual(
