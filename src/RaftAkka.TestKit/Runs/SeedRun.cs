@@ -75,6 +75,7 @@ internal sealed class SeedRun
 
         // A slow disk still has to finish its operation, which is the last fault.
         WaitForDisks();
+        _world.HasHealed = true;
 
         // Wait until a torn-down cluster is recreated and has a leader, whose disk may keep failing.
         if (_world.IsTornDown || _plan.LeavesOneDiskSick)

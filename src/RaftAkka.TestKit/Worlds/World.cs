@@ -58,6 +58,9 @@ internal sealed class World
     /// <summary>Whether the cluster was torn down and not recreated yet.</summary>
     public bool IsTornDown { get; private set; }
 
+    /// <summary>Whether the faults have ended, and also the writes that hung then.</summary>
+    public bool HasHealed { get; set; }
+
     /// <summary>How often a query threw.</summary>
     public long QueriesThatThrew { get; set; }
 

@@ -58,8 +58,9 @@ internal sealed class LeaseHolders(SimulatedCluster<KeyValueMachine> cluster, St
 
     private async Task ExpectExpiryAsync(SimulatedUser user)
     {
-        var start = user.Clock.GetTimestamp();
-        while (model.Leases.Any() && user.Clock.GetElapsedTime(start) < ExpiryAfterFaultsMax)
+        long? healed = null;
+        while (model.Leases.Any()
+            && (!cluster.World.HasHealed || user.Clock.GetElapsedTime(healed ??= user.Clock.GetTimestamp()) < ExpiryAfterFaultsMax))
             await user.DelayAsync(TimeSpan.FromMilliseconds(100));
         cluster.Require("every abandoned lease expires", !model.Leases.Any(), string.Join(' ', model.Leases));
     }

@@ -93,10 +93,10 @@ internal sealed class ModeledStore(SimulatedCluster<KeyValueMachine> cluster)
         var store = new KeyValueClient(client).WithReads(user.Pick(ReadConsistency.Linearizable, ReadConsistency.Stale));
         var query = new RandomRequests(user.Random).Watch(from: 1);
         var check = new WatchCheck(Model, query);
-        long? stopped = null;
+        long? healed = null;
         while (check.Broken is null && (!user.Stopping.IsCancellationRequested || check.IsBehind()))
         {
-            if (user.Stopping.IsCancellationRequested && user.Clock.GetElapsedTime(stopped ??= user.Clock.GetTimestamp()) > CatchUpTimeout)
+            if (cluster.World.HasHealed && user.Clock.GetElapsedTime(healed ??= user.Clock.GetTimestamp()) > CatchUpTimeout)
             {
                 Report(WatchGuarantees, $"the watch of {user.Name} never gets the changes after revision {check.Last}");
                 return;
