@@ -26,7 +26,8 @@ internal static class CompareVerb
     {
         var (only, cases) = (arguments.Option("--only")?.Split(','), arguments.Option("--cases")?.Split(','));
         PeerKind[] all = [RaftAkkaPeer.Kind, EtcdPeer.Kind, DotNextPeer.Kind, EtcdPeer.KindOfEndpoint];
-        if (!AreKnown(only, [.. all.Select(kind => kind.Name), "none"]) || !AreKnown(cases, [.. Case.All.Select(one => one.Name)])) return 2;
+        if (!AreKnown(only, [.. all.Select(kind => kind.Name), "none"]) || !AreKnown(cases, [.. Case.All.Select(one => one.Name)]))
+            return 2;
 
         var peers = all.Where(kind => only?.Contains(kind.Name, StringComparer.OrdinalIgnoreCase) ?? true).ToList();
         if (peers.Contains(EtcdPeer.Kind) && !EtcdPeer.IsInstalled)
@@ -37,7 +38,8 @@ internal static class CompareVerb
 
         peers.AddRange(arguments.Option("--builds")?.Split(',').Select(RaftAkkaPeer.KindOf) ?? []);
         var (seconds, repeats) = (arguments.Number("--seconds", 10), arguments.Number("--repeats", 3));
-        var measured = await ShowAsync(peers, one => cases?.Contains(one.Name, StringComparer.OrdinalIgnoreCase) ?? true, seconds, repeats, valueBytes: 256);
+        var measured = await ShowAsync(
+            peers, one => cases?.Contains(one.Name, StringComparer.OrdinalIgnoreCase) ?? true, seconds, repeats, valueBytes: 256);
         foreach (var kind in peers) Console.WriteLine($"{kind.Name}: {kind.How}.");
 
         Measured[] points = [.. measured.Where(one => !one.Case.IsFresh && one.System != Floor.Name)];

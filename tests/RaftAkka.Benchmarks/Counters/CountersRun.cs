@@ -41,7 +41,8 @@ internal static class CountersRun
     {
         var settings = new BenchSettings
         {
-            InFlight = one.InFlight, WarmUp = TimeSpan.Zero, Verify = false, Operation = one.Reads ? BenchOperation.Get : BenchOperation.Put,
+            InFlight = one.InFlight, WarmUp = TimeSpan.Zero, Verify = false,
+            Operation = one.Reads ? BenchOperation.Get : BenchOperation.Put,
         };
         int[] processes = [.. nodes.Processes.Select(node => node.Process), Environment.ProcessId];
         using var cpu = new CpuMeter();

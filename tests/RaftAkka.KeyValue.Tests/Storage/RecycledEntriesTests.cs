@@ -1,5 +1,4 @@
 using RaftAkka.Machine;
-using RaftAkka.Protocol;
 using RaftAkka.Testing;
 
 namespace RaftAkka.KeyValue.Tests.Storage;
