@@ -27,8 +27,6 @@ internal sealed class LeaderReads(
     /// <summary>The latest round. No follower can have answered a later one.</summary>
     public ReadRound LatestRound => rounds.Latest;
 
-    private bool AskedAll => _fastest.RaceRound == rounds.Latest;
-
     public void OnRead(SendQueries read, IActorRef from)
     {
         if (read.Consistency == ReadConsistency.Stale)
@@ -97,7 +95,7 @@ internal sealed class LeaderReads(
     /// <summary>Call with each heartbeat: repeats a round that was lost or did not go to all, and renews the lease.</summary>
     public void RenewRound()
     {
-        var isOverdue = !AskedAll || server.Now - rounds.LatestBegan >= server.Settings.HeartbeatInterval;
+        var isOverdue = !_fastest.IsRace(rounds.Latest) || server.Now - rounds.LatestBegan >= server.Settings.HeartbeatInterval;
         _fastest.Forget();
         if (rounds.IsInFlight && isOverdue) AskWhetherItLeads();
         else if (lease.IsUsed && !rounds.HasWaiting) NextRound();
@@ -134,11 +132,11 @@ internal sealed class LeaderReads(
     private void AskWhetherItLeads()
     {
         NextRound();
-        if (!_fastest.HasMajority) _fastest.BeginRace(rounds.Latest);
+        _fastest.OnRoundBegan(rounds.Latest);
         foreach (var follower in followers.All)
         {
             // A follower with reads of its own needs the commit index that the round carries.
-            if (AskedAll || _fastest.Includes(follower.Peer) || rounds.IsAwaitedBy(follower.Peer)) replicator.SendHeartbeat(follower);
+            if (_fastest.Asks(follower.Peer, rounds.Latest) || rounds.IsAwaitedBy(follower.Peer)) replicator.SendHeartbeat(follower);
         }
 
         AnswerConfirmed();   // A single server is its own majority.

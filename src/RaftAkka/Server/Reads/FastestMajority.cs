@@ -13,29 +13,35 @@ internal sealed class FastestMajority(ServerId leader, Members members)
 {
     private readonly List<ServerId> _winners = [];
 
-    /// <summary>The round that went to all followers; null if there was none since the heartbeat.</summary>
-    public ReadRound? RaceRound { get; private set; }
+    // The round that went to all followers; null if there was none since the heartbeat.
+    private ReadRound? _race;
 
-    /// <summary>Whether the winners and the leader are a majority of the current voters.</summary>
-    public bool HasMajority => members.Current.HasMajority(voter => voter == leader || Includes(voter));
+    private bool HasMajority =>
+        members.Current.HasMajority(voter => voter == leader || _winners.Contains(voter));
 
-    public bool Includes(ServerId follower) => _winners.Contains(follower);
+    public bool IsRace(ReadRound round) => round == _race;
 
-    public void BeginRace(ReadRound round)
+    /// <summary>Whether a follower gets a round.</summary>
+    public bool Asks(ServerId follower, ReadRound round) => IsRace(round) || _winners.Contains(follower);
+
+    /// <summary>The round is a race, unless the winners and the leader are a majority.</summary>
+    public void OnRoundBegan(ReadRound round)
     {
-        RaceRound = round;
+        if (HasMajority) return;
+
+        _race = round;
         _winners.Clear();
     }
 
     public void OnAnswer(ServerId follower, ReadRound round)
     {
-        if (round >= RaceRound && !Includes(follower) && !HasMajority) _winners.Add(follower);
+        if (round >= _race && !_winners.Contains(follower) && !HasMajority) _winners.Add(follower);
     }
 
     /// <summary>Call with each heartbeat.</summary>
     public void Forget()
     {
-        RaceRound = null;
+        _race = null;
         _winners.Clear();
     }
 }
