@@ -20,7 +20,10 @@ internal sealed class EntryClaim(EntryRecycler recycler, long position) : IDispo
         return recycler.Claim(position);
     }
 
-    /// <summary>Call after the last read, which also keeps the claim from being collected before.</summary>
+    /// <summary>
+    /// Call after reading. It throws if the entries may have been reused meanwhile. Until the call, the
+    /// garbage collector cannot end the claim.
+    /// </summary>
     public void ThrowIfEnded()
     {
         Interlocked.MemoryBarrier();

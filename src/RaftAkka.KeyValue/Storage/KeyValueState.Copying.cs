@@ -44,7 +44,7 @@ internal sealed partial class KeyValueState
         return new KeyValueState(_entries.Capture(), history, deleted, CompactedRevision)
         {
             Revision = Revision, Settings = Settings, _size = _size,
-            MemoryLimit = MemoryLimit, Etcd = Etcd, Claim = (_recycler ??= new()).Claim(),
+            MemoryLimit = MemoryLimit, Etcd = Etcd, Claim = Recycler.Claim(),
         };
     }
 

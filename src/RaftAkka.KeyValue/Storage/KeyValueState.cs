@@ -73,6 +73,8 @@ internal sealed partial class KeyValueState
 
     private long NextRevision => Revision + 1;
 
+    private EntryRecycler Recycler => _recycler ??= new();   // A capture needs none.
+
     public StoredEntry? Find(ReadOnlySpan<byte> key) => _entries.Find(key);
 
     public StoredEntry? Find(ReadOnlySpan<byte> key, out EntryTree.Place place) => _entries.Find(key, out place);
@@ -103,7 +105,7 @@ internal sealed partial class KeyValueState
         var change = Record(current, deletes: false);
         _size += Footprint.Of(key.Length, value.Length, lease) - Footprint.Of(current);
         if (!isShared && value.Length == current.Value.Length) current.Overwrite(value, changed, change);
-        else _entries.Replace(place, new StoredEntry(key, value, changed, change).Replacing(current, _recycler ??= new()));
+        else _entries.Replace(place, new StoredEntry(key, value, changed, change).Replacing(current, Recycler));
         return changed;
     }
 
