@@ -18,10 +18,11 @@ internal static class GroupsRun
 
     private const string Ready = "ready";
 
-    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(20);
-    private static readonly TimeSpan Measuring = TimeSpan.FromSeconds(10);
+    // In the first of these, .NET still compiles.
+    private static readonly TimeSpan FirstMinute = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Later = TimeSpan.FromSeconds(15);
 
-    public static async Task ShowAsync(int groups)
+    public static async Task ShowAsync(int groups, int slower)
     {
         using var folder = new TempFolder();
         string[] addresses = [.. FreePorts.Find(3).Select(port => $"127.0.0.1:{port}")];
@@ -33,19 +34,14 @@ internal static class GroupsRun
                 while (await node.StandardOutput.ReadLineAsync() is var line and not Ready)
                     Console.Error.WriteLine(line ?? throw new InvalidOperationException("A node has ended."));
             var start = clock.Elapsed;
-            await Task.Delay(Settling);
-            var before = nodes.Sum(node => node.TotalProcessorTime.TotalSeconds);
-            await Task.Delay(Measuring);
-            nodes.ForEach(node => node.Refresh());
-
-            var cpu = (nodes.Sum(node => node.TotalProcessorTime.TotalSeconds) - before) / nodes.Count;
+            var (first, later) = (await CpuAsync(nodes, FirstMinute), await CpuAsync(nodes, Later));
             var files = new DirectoryInfo(folder["n1"]).GetFiles("*", SearchOption.AllDirectories);
-            Console.WriteLine("| groups | threads | resident MiB | disk MiB | CPU of a core | start |");
-            Console.WriteLine("|---:|---:|---:|---:|---:|---:|");
+            Console.WriteLine("| groups | threads | resident MiB | disk MiB | CPU, first minute | later | start |");
+            Console.WriteLine("|---:|---:|---:|---:|---:|---:|---:|");
             Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
                 $"| {groups} | {nodes.Max(node => node.Threads.Count)} "
                 + $"| {nodes.Max(node => node.WorkingSet64) >> 20} | {files.Sum(file => file.Length) >> 20} "
-                + $"| {cpu / Measuring.TotalSeconds:P1} | {start.TotalSeconds:0} s |"));
+                + $"| {first:P1} | {later:P1} | {start.TotalSeconds:0} s |"));
         }
         finally
         {
@@ -55,7 +51,7 @@ internal static class GroupsRun
 
         Process Start(int node) => Process.Start(new ProcessStartInfo(
             "dotnet",
-            [program, NodeCommand, $"n{node}", folder.Path, $"{groups}", .. addresses])
+            [program, NodeCommand, $"n{node}", folder.Path, $"{groups}", $"{slower}", .. addresses])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
@@ -65,8 +61,9 @@ internal static class GroupsRun
     /// <summary>Runs one of the processes, until its input ends.</summary>
     public static async Task ServeAsync(string[] words)
     {
-        var (server, folder, addresses) = (words[0], words[1], words[3..]);
+        var (server, folder, addresses) = (words[0], words[1], words[4..]);
         var count = int.Parse(words[2], CultureInfo.InvariantCulture);
+        var slower = int.Parse(words[3], CultureInfo.InvariantCulture);
         string[] groups = [.. Enumerable.Range(1, count).Select(number => $"g{number}")];
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
         builder.Services.AddAkka("groups", akka =>
@@ -74,7 +71,7 @@ internal static class GroupsRun
             akka.AddHocon("akka.loglevel = ERROR", HoconAddMode.Prepend);
             akka.AddHocon(ReferenceConfig.Default, HoconAddMode.Append);
             foreach (var group in groups)
-                Add(akka, group, server, Path.Combine(folder, server, group), addresses);
+                Add(akka, group, server, Path.Combine(folder, server, group), addresses, slower);
         });
         using var host = builder.Build();
         await host.StartAsync();
@@ -86,14 +83,30 @@ internal static class GroupsRun
         await Console.In.ReadToEndAsync();
     }
 
+    // The share of a core that one process takes.
+    private static async Task<double> CpuAsync(List<Process> nodes, TimeSpan time)
+    {
+        var before = nodes.Average(node => node.TotalProcessorTime / time);
+        await Task.Delay(time);
+        nodes.ForEach(node => node.Refresh());
+        return nodes.Average(node => node.TotalProcessorTime / time) - before;
+    }
+
     private static void Add(
-        AkkaConfigurationBuilder akka, string group, string server, string directory, string[] addresses) =>
+        AkkaConfigurationBuilder akka, string group, string server, string directory, string[] addresses,
+        int slower) =>
         akka.WithRaftInSharedSystem(options =>
         {
             (options.Cluster, options.Group, options.Server) = ("groups", group, server);
             foreach (var (at, address) in addresses.Index()) options.Members[$"n{at + 1}"] = address;
             options.DataDirectory = directory;
             options.StateMachine = () => new KeyValueMachine();
+            options.Tune = settings => settings with
+            {
+                HeartbeatInterval = settings.HeartbeatInterval * slower,
+                ElectionTimeoutMin = settings.ElectionTimeoutMin * slower,
+                ElectionTimeoutMax = settings.ElectionTimeoutMax * slower,
+            };
         })
         .WithRaftClientInSharedSystem(options =>
         {

@@ -15,7 +15,7 @@ using RaftAkka.Settings;
 
 // The same setting as in raftakka, except when this process compares our client with others.
 const string InlineCompletions = "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS";
-if (args is not ["compare" or DotNextPeer.NodeCommand, ..] && Environment.GetEnvironmentVariable(InlineCompletions) is null)
+if (args is not ["compare" or "pairs" or DotNextPeer.NodeCommand, ..] && Environment.GetEnvironmentVariable(InlineCompletions) is null)
     Environment.SetEnvironmentVariable(InlineCompletions, "1");
 
 if (args is not ["micro" or DotNextPeer.NodeCommand or GroupsRun.NodeCommand, ..]
@@ -28,9 +28,8 @@ if (args is not ["micro" or DotNextPeer.NodeCommand or GroupsRun.NodeCommand, ..
 var arguments = new Arguments(args);
 switch (args)
 {
-    case ["load", ..] when arguments.Has("--tls"):
-        await CompareVerb.TlsAsync(arguments.At(1, 10), arguments.Number("--pairs", 5), arguments.Number("--warm-up", 3));
-        return 0;
+    case ["pairs", ..]:
+        return await CompareVerb.PairsAsync(arguments);
 
     case ["handshakes", ..]:
         Console.WriteLine(await HandshakeRun.MeasureAsync(TimeSpan.FromSeconds(arguments.At(1, 10))));
@@ -62,7 +61,7 @@ switch (args)
         return 0;
 
     case ["groups", ..]:
-        await GroupsRun.ShowAsync(arguments.At(1, 100));
+        await GroupsRun.ShowAsync(arguments.At(1, 100), arguments.Number("--slower", 1));
         return 0;
 
     case [GroupsRun.NodeCommand, .. var rest]:

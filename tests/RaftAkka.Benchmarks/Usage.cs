@@ -8,21 +8,23 @@ internal static class Usage
 
         Rates and latencies:
           load [SECONDS] [VALUE_BYTES]   writes with 1, 100 and 1000 in flight (10 s each, values of 256 bytes)
-          load [SECONDS] --tls [--pairs N] [--warm-up SECONDS]
-                                         writes with 1000 in flight, with TLS and without in turn (10 s, 5 pairs, 3 s)
           handshakes [SECONDS]           TLS handshakes with one node, and their CPU time (10 s)
           reads [SECONDS]                linearizable reads, likewise
           compare [--seconds N] [--repeats N] [--plot FILE] [--only NAME,NAME] [--cases NAME,NAME] [--builds FILE,FILE]
                                          RaftAkka, etcd, dotNext, RaftAkka-etcd (our endpoint) and other builds of raftakka in
                                          turn, beside the floor; a table, and a plot (10 s, 3 repeats, compare.svg). The cases are
                                          first, writes1, writes100, writes1000, reads1, reads100 and reads1000
+          pairs [PAIRS] [--of NAME,NAME] [--cases NAME,NAME]
+                                         the ratios of two warm clusters that take turns of half a second. A name is a system
+                                         of compare, RaftAkka-TLS, or a file of raftakka (15 pairs, RaftAkka,dotNext)
           scale [--seconds N] [--plot FILE] [--only servers,values,clients]
                                          writes by the number of servers, the size of values and the number of client
                                          systems; tables, and a plot (10 s for each point, scale.svg)
           embedding [SECONDS]            one call to a server in the same process: a shared system, AddRaft, and a typed state machine
                                          (4 s each, after a warm-up of the same length)
           actors [ROUNDS]                writes through a client actor, relative to tasks (9 rounds of 2 s for each load)
-          groups [GROUPS]                threads, memory, disk and CPU of a process with idle groups on one port (100)
+          groups [GROUPS] [--slower N]   threads, memory, disk and CPU of a process with idle groups on one port, with N times the
+                                         default heartbeat interval and election timeouts (100, 1)
           telemetry [ROUNDS]             CPU time and allocations for each write with meters, traces and neither (15 rounds)
           counters [SECONDS]             thread switches, packets and allocations for each write and read, with 1, 100 and
                                          1000 in flight (5 s each; Linux); where perf may count them, also system calls,

@@ -8,28 +8,39 @@ namespace RaftAkka.Benchmarks.Compare;
 /// <summary>Runs the comparison that the command line selects, and prints the report.</summary>
 internal static class CompareVerb
 {
+    private static readonly PeerKind[] Systems = [RaftAkkaPeer.Kind, EtcdPeer.Kind, DotNextPeer.Kind, EtcdPeer.KindOfEndpoint];
+
     /// <summary>Measures only RaftAkka, once.</summary>
     public static Task OursAsync(bool reads, int seconds, int valueBytes) =>
         ShowAsync([RaftAkkaPeer.Kind], one => one.Reads == reads, seconds, repeats: 1, valueBytes);
 
-    /// <summary>Writes with TLS and without, in turn, with 1000 in flight.</summary>
-    public static async Task TlsAsync(int seconds, int pairs, int warmUpSeconds)
+    /// <summary>Compares two systems, or executables, in short turns.</summary>
+    public static async Task<int> PairsAsync(Arguments arguments)
     {
-        var settings = new BenchSettings { WarmUp = TimeSpan.FromSeconds(warmUpSeconds), Duration = TimeSpan.FromSeconds(seconds) };
-        Case[] cases = [new(Reads: false, InFlight: 1000)];
-        CompareRun.Write(
-            await new CompareRun([RaftAkkaPeer.Kind, RaftAkkaPeer.KindWithTls], cases, settings).RunAsync(pairs), Console.Out);
+        PeerKind[] all = [.. Systems, RaftAkkaPeer.KindWithTls];
+        Case[] warm = [.. Case.All.Where(one => !one.IsFresh)];
+        var (names, cases) = ((arguments.Option("--of") ?? "RaftAkka,dotNext").Split(','), arguments.Option("--cases")?.Split(','));
+        if (names.Length != 2) Console.Error.WriteLine("--of needs two names, such as RaftAkka,etcd.");
+        if (names.Length != 2
+            || !AreKnown([.. names.Where(name => !File.Exists(name))], [.. all.Select(kind => kind.Name)])
+            || !AreKnown(cases, [.. warm.Select(one => one.Name)]))
+            return 2;
+
+        var selected = warm.Where(one => cases?.Contains(one.Name, StringComparer.OrdinalIgnoreCase) ?? true);
+        return await PairsRun.ShowAsync(KindOf(names[0]), KindOf(names[1]), selected, Math.Max(1, arguments.At(1, 15))) ? 0 : 1;
+
+        PeerKind KindOf(string name) =>
+            all.FirstOrDefault(kind => kind.Name.Equals(name, StringComparison.OrdinalIgnoreCase)) ?? RaftAkkaPeer.KindOf(name);
     }
 
     /// <summary>Measures the selected systems, or all installed ones.</summary>
     public static async Task<int> RunAsync(Arguments arguments)
     {
         var (only, cases) = (arguments.Option("--only")?.Split(','), arguments.Option("--cases")?.Split(','));
-        PeerKind[] all = [RaftAkkaPeer.Kind, EtcdPeer.Kind, DotNextPeer.Kind, EtcdPeer.KindOfEndpoint];
-        if (!AreKnown(only, [.. all.Select(kind => kind.Name), "none"]) || !AreKnown(cases, [.. Case.All.Select(one => one.Name)]))
+        if (!AreKnown(only, [.. Systems.Select(kind => kind.Name), "none"]) || !AreKnown(cases, [.. Case.All.Select(one => one.Name)]))
             return 2;
 
-        var peers = all.Where(kind => only?.Contains(kind.Name, StringComparer.OrdinalIgnoreCase) ?? true).ToList();
+        var peers = Systems.Where(kind => only?.Contains(kind.Name, StringComparer.OrdinalIgnoreCase) ?? true).ToList();
         if (peers.Contains(EtcdPeer.Kind) && !EtcdPeer.IsInstalled)
         {
             Console.Error.WriteLine("etcd is not installed, so it is left out: 'apt-get install etcd-server' installs it.");

@@ -10,7 +10,7 @@ internal sealed class RaftAkkaPeer : IPeer
         "RaftAkka", StartAsync, "three 'raftakka node' processes, default settings; one RaftClient in an actor system");
 
     public static readonly PeerKind KindWithTls = new(
-        "RaftAkka with TLS", async () => new RaftAkkaPeer(await NodeFleet.StartWithTlsAsync()), $"{Kind.How}; mutual TLS");
+        "RaftAkka-TLS", async () => new RaftAkkaPeer(await NodeFleet.StartWithTlsAsync()), $"{Kind.How}; mutual TLS");
 
     private readonly NodeFleet _fleet;
     private readonly RaftTarget _target;
