@@ -61,7 +61,7 @@ switch (args)
         return 0;
 
     case ["groups", ..]:
-        await GroupsRun.ShowAsync(arguments.At(1, 100), arguments.Number("--slower", 1));
+        await GroupsRun.ShowAsync(arguments.At(1, 100), Math.Max(1, arguments.Number("--slower", 1)));
         return 0;
 
     case [GroupsRun.NodeCommand, .. var rest]:

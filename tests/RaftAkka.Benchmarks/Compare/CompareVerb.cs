@@ -26,11 +26,17 @@ internal static class CompareVerb
             || !AreKnown(cases, [.. warm.Select(one => one.Name)]))
             return 2;
 
-        var selected = warm.Where(one => cases?.Contains(one.Name, StringComparer.OrdinalIgnoreCase) ?? true);
-        return await PairsRun.ShowAsync(KindOf(names[0]), KindOf(names[1]), selected, Math.Max(1, arguments.At(1, 15))) ? 0 : 1;
+        PeerKind[] kinds = [.. names.Select(name => File.Exists(name)
+            ? RaftAkkaPeer.KindOf(name)
+            : all.First(kind => kind.Name.Equals(name, StringComparison.OrdinalIgnoreCase)))];
+        if (kinds.Contains(EtcdPeer.Kind) && !EtcdPeer.IsInstalled)
+        {
+            Console.Error.WriteLine("etcd is not installed: 'apt-get install etcd-server' installs it.");
+            return 2;
+        }
 
-        PeerKind KindOf(string name) =>
-            all.FirstOrDefault(kind => kind.Name.Equals(name, StringComparison.OrdinalIgnoreCase)) ?? RaftAkkaPeer.KindOf(name);
+        var selected = warm.Where(one => cases?.Contains(one.Name, StringComparer.OrdinalIgnoreCase) ?? true);
+        return await PairsRun.ShowAsync(kinds[0], kinds[1], selected, Math.Max(1, arguments.At(1, 15))) ? 0 : 1;
     }
 
     /// <summary>Measures the selected systems, or all installed ones.</summary>
