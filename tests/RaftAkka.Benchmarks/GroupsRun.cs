@@ -36,7 +36,8 @@ internal static class GroupsRun
             var start = clock.Elapsed;
             var (first, later) = (await CpuAsync(nodes, FirstMinute), await CpuAsync(nodes, Later));
             var files = new DirectoryInfo(folder["n1"]).GetFiles("*", SearchOption.AllDirectories);
-            Console.WriteLine("| groups | threads | resident MiB | disk MiB | CPU, first minute | later | start |");
+            Console.WriteLine(
+                "| groups | threads | resident MiB | disk MiB | CPU, first minute | later | start |");
             Console.WriteLine("|---:|---:|---:|---:|---:|---:|---:|");
             Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
                 $"| {groups} | {nodes.Max(node => node.Threads.Count)} "
