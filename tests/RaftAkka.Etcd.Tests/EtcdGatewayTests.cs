@@ -24,6 +24,19 @@ public sealed partial class EtcdGatewayTests(EndpointCluster cluster)
         Assert.Equal("""200 {"health":"true"}""", await _etcd.GetAsync("/health"));
     }
 
+    // A route of the gateway refuses GET with 405, and an unknown path gets 404 or 501.
+    [Fact]
+    public async Task Every_released_route_still_answers()
+    {
+        const string Route = "route etcd ";
+        var routes = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "names.txt"))
+            .Where(line => line.StartsWith(Route, StringComparison.Ordinal)).ToList();
+
+        Assert.NotEmpty(routes);
+        await Assert.AllAsync(routes, async route =>
+            Assert.Matches("^(200|405|503) ", await _etcd.GetAsync(route[Route.Length..])));
+    }
+
     [Theory]
     [InlineData("/v3/kv/put", "", """400 {"error":"etcdserver: key is not provided","message":"etcd""")]
     [InlineData("/v3/lease/revoke", """{"ID":404}""", """404 {"error":"etcdserver: requested lease""")]

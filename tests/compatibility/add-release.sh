@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
 # Makes the API, the names and the data of this checkout those that later builds must keep. Needs zip.
 # First append each new HTTP route to names.txt, because the tests cannot list routes.
-#   tests/compatibility/add-release.sh NAME
+#   tests/compatibility/add-release.sh COMMIT     its src must equal that of this checkout
 set -eu -o pipefail
-release=${1:?give the name of the release}
+release=${1:?give the commit of the release}
 cd "$(dirname "$0")/../.."
 command -v zip >/dev/null || { echo "zip is missing: install it"; exit 1; }
+git diff --quiet "$release" -- src || { echo "src differs from that of commit $release"; exit 1; }
 
 # This build keeps the last release's API, so it can replace that as the baseline.
 dotnet test tests/RaftAkka.Repository.Tests -c Release --filter ApiTests
@@ -19,4 +20,4 @@ names=tests/compatibility/names.txt
 cat tests/RaftAkka.Tool.Tests/bin/Release/*/new-names.txt >>"$names"
 checksum=$(sha256sum <"$names" | cut -d' ' -f1)
 echo "# end of $release: $checksum" >>"$names"
-sed -i "s/^old=.*/old=\${1:-$(git rev-parse --short HEAD)}/" tests/operations/upgrade.sh
+sed -i "s/^old=.*/old=\${1:-$release}/" tests/operations/upgrade.sh

@@ -10,30 +10,30 @@ namespace RaftAkka.Hosting.Tests.ReleasedData;
 /// </summary>
 public sealed class ReleasedDataTests
 {
-    public static TheoryData<string, string> Fixtures
-    {
-        get
-        {
-            var fixtures = new TheoryData<string, string>();
-            foreach (var release in Fixture.Releases)
-            {
-                foreach (var name in Fixture.Of(release)) fixtures.Add(release, name);
-            }
+    public static TheoryData<string, string> Fixtures => FixturesWhere(_ => true);
 
-            return fixtures;
-        }
-    }
+    // Only a server opens the state of a machine on disk.
+    public static TheoryData<string, string> FixturesInMemory => FixturesWhere(name => name != "journal");
 
     [Fact]
     public void Each_release_has_its_fixtures()
     {
-        Assert.Superset(new HashSet<string> { "aed9852", "70fefb1" }, Fixture.Releases.ToHashSet());
+        Assert.Superset(
+            new HashSet<string> { "aed9852", "70fefb1", "0fb5db39" }, Fixture.Releases.ToHashSet());
         Assert.All(Fixture.Releases, release => Assert.Superset(
             Scenario.OfEveryRelease.Select(scenario => scenario.Name).ToHashSet(),
             Fixture.Of(release).ToHashSet()));
     }
 
-    [Theory, MemberData(nameof(Fixtures))]
+    [Theory, InlineData("leader-commands", 4), InlineData("etcd", 5)]
+    public void The_fixtures_have_each_format_of_the_store(string name, byte format)
+    {
+        using var fixture = new Fixture("0fb5db39", name);
+
+        Assert.Equal(format, ReplicatedState.OfBackup(fixture.Backup, new KeyValueMachine()).Snapshot[0]);
+    }
+
+    [Theory, MemberData(nameof(FixturesInMemory))]
     public void A_data_directory_replays_to_the_state_in_the_releases_own_backup(string release, string name)
     {
         using var fixture = new Fixture(release, name);
@@ -67,7 +67,7 @@ public sealed class ReleasedDataTests
         };
         cluster.Start(fixture.Servers);
 
-        var view = await fixture.Scenario.Read(cluster.Client);
+        var view = await fixture.Scenario.Read(cluster);
         await view.AddMembersAsync(cluster.Client);
 
         Assert.All(fixture.Told, section => Assert.Equal(section.Value, view[section.Key]));
@@ -75,18 +75,33 @@ public sealed class ReleasedDataTests
 
     [Theory]
     [InlineData("aed9852", "sessions"), InlineData("70fefb1", "leases"), InlineData("70fefb1", "typed")]
+    [InlineData("0fb5db39", "journal"), InlineData("0fb5db39", "etcd")]
     public async Task An_old_backup_restores_into_a_new_cluster(string release, string name)
     {
         using var fixture = new Fixture(release, name);
         Restoration.Run(fixture.Backup, Path.Combine(fixture.Root, "r1"), new("restored"), new("r1"));
-        await using var cluster = new LoopbackCluster(fixture.Root, fixture.Scenario.Machine, "restored");
+        await using var cluster = new LoopbackCluster(fixture.Root, fixture.Scenario.Machine, "restored")
+        {
+            Tune = settings => settings with { PrefersMembersAddresses = true },
+        };
         cluster.Start("r1");
 
-        var view = await fixture.Scenario.Read(cluster.Client);
+        var view = await fixture.Scenario.Read(cluster);
 
         // The store skips revisions, because clients may have seen later ones than the backup has.
         Assert.All(
             fixture.Told.Where(section => section.Key is not ("members" or "revision" or "history")),
             section => Assert.Equal(section.Value, view[section.Key]));
+    }
+
+    private static TheoryData<string, string> FixturesWhere(Func<string, bool> includes)
+    {
+        var fixtures = new TheoryData<string, string>();
+        foreach (var release in Fixture.Releases)
+        {
+            foreach (var name in Fixture.Of(release).Where(includes)) fixtures.Add(release, name);
+        }
+
+        return fixtures;
     }
 }

@@ -29,6 +29,7 @@ internal static class JsonFields
         .. OfKeys(Binary),
         .. OfCoordination(),
         .. OfCluster(),
+        .. OfStore(),
         .. OfInspection(),
         .. OfBench(),
         .. OfLivePage(),
@@ -75,6 +76,7 @@ internal static class JsonFields
     {
         var state = new ServerState("leader", 1, "n1", 1, 1, 1) { Disk = "", Version = "", Problems = [""] };
         var member = new ClusterMember(N1, "n1:1", MemberRole.Voter, 0) { SnapshotPercent = 1 };
+        var replica = new ComparedReplica(N1, ReplicaState.Equal, "", "");
         return
         [
             .. Result("status", json => json.Status(new("n1", 1, true, [new("n1", "n1:1", state)]))),
@@ -82,7 +84,14 @@ internal static class JsonFields
             .. Result("transfer", json => json.Transferred(N1, wasLeader: false)),
             .. Result("snapshot", json => json.Snapshot("n1", 1, wasThere: false)),
             .. Result("backup", json => json.Backup("file", new BackupTaken(N1, Last, 1))),
+            .. Result("verify", json => json.Compared(new(Last.Index, [replica]))),
         ];
+    }
+
+    private static IEnumerable<string> OfStore()
+    {
+        var report = new StoreReport(new KeyValueStatus(1, 1, 1, 1, 1, new()), quota: (1, 1));
+        return Printed("store", console => JsonResults.Write(console, report.Write));
     }
 
     private static IEnumerable<string> OfInspection()

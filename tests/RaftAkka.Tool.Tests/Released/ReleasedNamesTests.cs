@@ -47,7 +47,9 @@ public sealed class ReleasedNamesTests
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
 
         Assert.False(await ExistsAsync("/other"));
-        foreach (var route in Lines.Where(IsRoute))
+
+        // RaftAkka.Etcd.Tests asks for the routes of the etcd endpoint.
+        foreach (var route in Lines.Where(line => line.StartsWith($"{Route}/", StringComparison.Ordinal)))
             Assert.True(await ExistsAsync(route[Route.Length..]), $"This build lacks the released {route}.");
 
         async Task<bool> ExistsAsync(string path)

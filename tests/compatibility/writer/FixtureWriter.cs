@@ -24,7 +24,7 @@ internal static class FixtureWriter
         await using (var cluster = new LoopbackCluster(live, scenario.Machine))
         {
             await scenario.Play(cluster);
-            var view = await scenario.Read(cluster.Client);
+            var view = await scenario.Read(cluster);
             await view.AddMembersAsync(cluster.Client);
             await File.WriteAllTextAsync(
                 Path.Combine(folder, $"{scenario.Name}.json"), JsonSerializer.Serialize(view, Json) + "\n");

@@ -31,6 +31,8 @@ internal sealed class LoopbackCluster(string root, Func<IStateMachine> machine, 
     /// <summary>Changes the settings of the servers that start from now on.</summary>
     public Func<RaftNodeSettings, RaftNodeSettings> Tune { get; set; } = settings => settings;
 
+    public string Name => name;
+
     /// <summary>The ids of the running servers.</summary>
     public IReadOnlyList<string> Servers => [.. _nodes.Keys];
 
@@ -39,6 +41,8 @@ internal sealed class LoopbackCluster(string root, Func<IStateMachine> machine, 
     public ActorSystem SystemOf(string server) => _systems.TryGetValue(server, out var system)
         ? system
         : _systems[server] = ActorSystem.Create("raftakka", Config);
+
+    public string DirectoryOf(string server) => Path.Combine(root, server);
 
     public string AddressOf(string server) =>
         $"127.0.0.1:{((ExtendedActorSystem)SystemOf(server)).Provider.DefaultAddress.Port}";
@@ -98,7 +102,7 @@ internal sealed class LoopbackCluster(string root, Func<IStateMachine> machine, 
             Server = new ServerId(server),
             Members = [.. members.Select(id => new MemberAddress(new ServerId(id), AddressOf(id)))],
             Joins = joins,
-            DataDirectory = Path.Combine(root, server),
+            DataDirectory = DirectoryOf(server),
             SegmentBytes = 64 * 1024,
         };
         _nodes[server] = SystemOf(server).ActorOf(RaftNode.Props(Tune(settings), machine), "raft");

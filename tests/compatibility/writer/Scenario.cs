@@ -17,7 +17,8 @@ internal sealed record Scenario(string Name, Func<LoopbackCluster, Task> Play)
 
     public Func<IStateMachine> Machine { get; init; } = () => new KeyValueMachine();
 
-    public Func<RaftClient, Task<ClientView>> Read { get; init; } = Release.ReadStoreAsync;
+    public Func<LoopbackCluster, Task<ClientView>> Read { get; init; } =
+        cluster => Release.ReadStoreAsync(cluster.Client);
 
     /// <summary>Sends each kind of command that the first release has, with each outcome.</summary>
     public static async Task WriteKeysAsync(RaftClient client, string round)

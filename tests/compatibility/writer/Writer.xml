@@ -6,10 +6,21 @@
     <Nullable>enable</Nullable>
     <ImplicitUsings>enable</ImplicitUsings>
     <InvariantGlobalization>true</InvariantGlobalization>
+    <!-- The name of the tests that also compile this folder, because only they may restore a backup. -->
+    <AssemblyName Condition="'$(ReleaseName)' != 'aed9852'">RaftAkka.Hosting.Tests</AssemblyName>
+    <DefineConstants Condition="'$(ReleaseName)' == '70fefb1'">RELEASE_70FEFB1</DefineConstants>
+    <IsEarly Condition="'$(ReleaseName)' == 'aed9852' Or '$(ReleaseName)' == '70fefb1'">true</IsEarly>
   </PropertyGroup>
   <ItemGroup>
     <ProjectReference Include="$(ReleaseSources)/src/RaftAkka.KeyValue/RaftAkka.KeyValue.csproj" />
     <Compile Remove="Since70fefb1/**" Condition="'$(ReleaseName)' == 'aed9852'" />
     <Compile Remove="Aed9852/**" Condition="'$(ReleaseName)' != 'aed9852'" />
+    <Compile Remove="Since0fb5db39/**" Condition="'$(IsEarly)' == 'true'" />
+  </ItemGroup>
+  <ItemGroup Condition="'$(IsEarly)' != 'true'">
+    <ProjectReference Include="$(ReleaseSources)/src/RaftAkka.Etcd/RaftAkka.Etcd.csproj" />
+    <ProjectReference Include="$(ReleaseSources)/src/RaftAkka.Persistence/RaftAkka.Persistence.csproj" />
+    <!-- 192 MiB, so that a small store gets a memory limit. -->
+    <RuntimeHostConfigurationOption Include="System.GC.HeapHardLimit" Value="201326592" />
   </ItemGroup>
 </Project>

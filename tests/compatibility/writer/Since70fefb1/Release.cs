@@ -5,7 +5,7 @@ using RaftAkka.Protocol;
 
 namespace RaftAkka.Compatibility;
 
-/// <summary>What releases do from 70fefb1 on. Give each new kind of stored state a scenario here.</summary>
+/// <summary>What releases do from 70fefb1 on.</summary>
 internal static class Release
 {
     private static readonly KeyValueSettings SmallStore = new()
@@ -21,6 +21,9 @@ internal static class Release
         new("leases", LeasesAsync),
         new("history", HistoryAsync),
         new("typed", Warehouse.PlayAsync) { Machine = () => new Warehouse(), Read = Warehouse.ReadAsync },
+#if !RELEASE_70FEFB1
+        .. LaterScenarios.All,
+#endif
     ];
 
     public static IReadOnlyList<ServerId> RemovedOf(ClusterMembers members) => members.Removed;

@@ -44,8 +44,10 @@ internal sealed class Warehouse()
         await TradeAsync(cluster.Client, "café <crème>");
     }
 
-    public static async Task<ClientView> ReadAsync(RaftClient client) =>
-        new() { ["stock"] = await new StateMachineClient<Order, bool>(client).QueryAsync(new Inventory()) };
+    public static async Task<ClientView> ReadAsync(LoopbackCluster cluster) => new()
+    {
+        ["stock"] = await new StateMachineClient<Order, bool>(cluster.Client).QueryAsync(new Inventory()),
+    };
 
     public override bool Apply(Order command, CommandContext context)
     {

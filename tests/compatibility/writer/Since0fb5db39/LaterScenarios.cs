@@ -1,0 +1,44 @@
+using RaftAkka.Client;
+using RaftAkka.KeyValue;
+using RaftAkka.KeyValue.Data;
+using RaftAkka.Operations;
+using RaftAkka.Persistence.Storage;
+
+namespace RaftAkka.Compatibility;
+
+/// <summary>What releases do from 0fb5db39 on. Give each new kind of stored state a scenario here.</summary>
+internal static class LaterScenarios
+{
+    public static IReadOnlyList<Scenario> All { get; } =
+    [
+        new("journal", Diaries.PlayAsync) { Machine = () => new JournalMachine(), Read = Diaries.ReadAsync },
+        new("etcd", EtcdServer.PlayAsync) { Read = EtcdServer.ReadAsync },
+        new("leader-commands", LeaderCommandsAsync),
+        new("typed-fields", Ledger.PlayAsync) { Machine = () => new Ledger(), Read = Ledger.ReadAsync },
+    ];
+
+    // The log has a skip of revisions and a memory limit, and the final backup has that limit in its state.
+    private static async Task LeaderCommandsAsync(LoopbackCluster cluster)
+    {
+        var work = Directory.CreateTempSubdirectory("raftakka-fixture-");
+        var backup = Path.Combine(work.FullName, FixtureWriter.BackupName);
+        await using (var lost = new LoopbackCluster(work.FullName, () => new KeyValueMachine(), "lost"))
+        {
+            lost.Start("n1");
+            await Scenario.WriteKeysAsync(lost.Client, "a");
+            await lost.Client.BackupAsync(lost.AddressOf("n1"), backup);
+        }
+
+        Restoration.Run(backup, cluster.DirectoryOf("n1"), new(cluster.Name), new("n1"));
+        work.Delete(recursive: true);
+        cluster.Start("n1");
+
+        // With the writer's heap, the leader logs a limit at the first heartbeat beyond 6 MiB.
+        var store = new KeyValueClient(cluster.Client);
+        for (var n = 0; n < 7; n++) await store.PutAsync($"large/{n}", new string('v', 1_000_000));
+        await Task.Delay(TimeSpan.FromSeconds(1));
+        await store.TransactAsync(new Transaction { Then = [Operation.Delete(KeyRange.Prefix("large/"))] });
+        await store.CompactAsync((await store.PutAsync("large", "deleted")).ModRevision);
+        await Scenario.WriteKeysAsync(cluster.Client, "b");
+    }
+}
