@@ -36,7 +36,7 @@ public sealed partial class FolderTests
             Operations          : Snapshots Log
             Client.Connections  : UserCode Settings Dispatch Telemetry Wire
             Tls                 : Access Settings Telemetry Hocon
-            Inbound             : Access Wire Telemetry
+            Inbound             : Access Settings Wire Telemetry
             Access              : Hocon
             Server.Roles        : Server.Leadership Server.StateMachine Server.Reads Server.Membership Server.State
                                   Server.Messages Machine Snapshots Peers Log Dispatch

@@ -302,7 +302,8 @@ internal sealed class InboundGate(
         {
             if (fields.Field == 1) message = fields.ReadBytes();
             else if (fields.Field != 2) continue;
-            else if (!IsName(fields.ReadBytes(), names++)) return Drop("a selection of other actors");
+            else if (!IsName(fields.ReadBytes(), names++))
+                return Drop(names == 2 ? "a message for a group that this server does not have" : "a selection of other actors");
         }
 
         if (fields.IsMalformed || !Payload.TryRead(message, out var payload)) return Close("sent an invalid "

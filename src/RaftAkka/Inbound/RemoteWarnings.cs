@@ -1,5 +1,6 @@
 using System.Net;
 using Akka.Event;
+using RaftAkka.Settings;
 using RaftAkka.Telemetry;
 
 namespace RaftAkka.Inbound;
@@ -26,13 +27,14 @@ internal sealed class RemoteWarnings(ILoggingAdapter log, Func<TimeSpan> now)
     private bool _hasWindow;
 
     /// <summary>
-    /// Logs a warning, unless the host has caused one in this window. The text ends with a full stop.
+    /// Logs a warning, unless the host has caused one in this window. The text ends with a full stop. It may
+    /// quote the host, such as the names in its certificate, so it is escaped and shortened here.
     /// </summary>
     public void Warn(IPAddress host, string text)
     {
         string? line;
         lock (_gate) line = TryFormat(host, text);
-        if (line is not null) log.Warning(LogId.TrafficRefused, "{0}", line);
+        if (line is not null) log.Warning(LogId.TrafficRefused, "{0}", MessageText.Line(line));
     }
 
     private string? TryFormat(IPAddress host, string text)

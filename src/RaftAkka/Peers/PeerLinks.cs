@@ -151,7 +151,8 @@ internal sealed class PeerLinks(
                 "raft {0}: {1} ({2}) has not answered for {3:0} s: {4}. Retrying every {5:0} s; the next log "
                 + "line follows when it answers.",
                 settings.Server, member.Server, member.Address, (Now - link.LastAnswer).TotalSeconds,
-                link.Reason ?? "unknown reason", Interval.TotalSeconds);
+                link.Reason ?? "no attempt to connect has failed, so check whether it hangs or packets are lost",
+                Interval.TotalSeconds);
         }
     }
 

@@ -1,6 +1,9 @@
+using System.Globalization;
+using System.Text;
+
 namespace RaftAkka.Settings;
 
-/// <summary>Makes messages that repeat a user's input safe for a terminal or a log.</summary>
+/// <summary>Makes messages that repeat a user's or a stranger's input safe for a terminal or a log.</summary>
 internal static class MessageText
 {
     public const int LinesMax = 20;
@@ -12,14 +15,15 @@ internal static class MessageText
     {
         if (message.Length > LengthMax)
             message = $"{message[..(LengthMax / 2)]}…{message[^(LengthMax / 4)..]}";
-        return string.Concat(message.Select(c => c switch
+        return string.Concat(message.EnumerateRunes().Select(rune => rune.Value switch
         {
             '\n' => @"\n",
             '\r' => @"\r",
             '\t' => @"\t",
-            _ when char.IsControl(c) || c is (>= '\u200B' and <= '\u200F') or (>= '\u2028' and <= '\u202E') =>
-                $"\\u{(int)c:x4}",
-            _ => $"{c}",
+            _ when Rune.GetUnicodeCategory(rune) is UnicodeCategory.Control or UnicodeCategory.Format
+                or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator =>
+                $"\\u{rune.Value:x4}",
+            _ => $"{rune}",
         }));
     }
 

@@ -6,6 +6,7 @@ using System.Security.Authentication;
 using Akka.Actor;
 using Akka.Remote.Transport;
 using RaftAkka.Inbound;
+using RaftAkka.Settings;
 using RaftAkka.Tls;
 using RaftAkka.Wire;
 
@@ -68,7 +69,7 @@ internal sealed class Dialer(
         // In TLS 1.3, the handshake ends for this side before the other one has checked the certificate.
         var reason = ownReason ?? "it closed the connection without an answer, and its log says why. "
             + (handshakes?.DescribeRefusal() ?? "It may need TLS, which is off here (raft.tls)");
-        Record(remote, new DialFailure(reason, IsOfTls: ownReason is null && handshakes is not null));
+        Record(remote, new DialFailure(MessageText.Line(reason), IsOfTls: ownReason is null && handshakes is not null));
     }
 
     /// <summary>Call when a dial has failed.</summary>
@@ -79,8 +80,8 @@ internal sealed class Dialer(
         {
             OperationCanceledException => $"no answer within {settings.ConnectTimeout.TotalSeconds:0.###} s",
             ObjectDisposedException => "this transport is closed",
-            _ when HostNames.IsUnresolved(failure) => $"the name '{remote.Host}' does not resolve",
-            _ => failure.Message,
+            SocketException error => DialFailure.ReasonOf(error, remote.Host),
+            _ => MessageText.Line(failure.Message),   // It may quote the other side's certificate.
         };
         Record(remote, new DialFailure(what.TrimEnd('.'), failure is AuthenticationException));
 

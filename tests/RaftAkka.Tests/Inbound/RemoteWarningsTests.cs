@@ -40,6 +40,27 @@ public sealed class RemoteWarningsTests : Akka.TestKit.Xunit2.TestKit
         Assert.Contains("980 similar warnings", Line(), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("CN=a\r\nerror forged", @"CN=a\r\nerror forged")]
+    [InlineData("CN=\e[2J\u009b", @"CN=\u001b[2J\u009b")]
+    [InlineData("CN=\u0085\u2028\u2029", @"CN=\u0085\u2028\u2029")]
+    [InlineData("CN=\u202e\u2066\u061c", @"CN=\u202e\u2066\u061c")]
+    [InlineData("CN=Müller 東京", "CN=Müller 東京")]
+    public void The_text_of_a_stranger_stays_one_line_without_controls(string text, string logged)
+    {
+        _warnings.Warn(Host(1), text);
+
+        Assert.Equal(logged, Line());
+    }
+
+    [Fact]
+    public void A_long_name_loses_its_middle_and_the_reason_after_it_remains()
+    {
+        _warnings.Warn(Host(1), $"Its certificate ({new string('x', 60_000)}) is not trusted.");
+
+        Assert.Matches(@"^Its certificate \(x{1,1000}…x{1,500}\) is not trusted\.$", Line());
+    }
+
     private string Line() => ExpectMsg<Warning>().Message.ToString()!;
 
     private static IPAddress Host(int n) => new([10, 0, (byte)(n >> 8), (byte)n]);

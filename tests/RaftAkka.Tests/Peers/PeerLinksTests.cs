@@ -72,8 +72,8 @@ public sealed class PeerLinksTests : StillTestKit
         });
 
         Assert.Equal(
-            "raft ann: cora (10.0.0.3:7000) has not answered for 10 s: unknown reason. Retrying every 5 s; the next log "
-                + "line follows when it answers.",
+            "raft ann: cora (10.0.0.3:7000) has not answered for 10 s: no attempt to connect has failed, so check "
+                + "whether it hangs or packets are lost. Retrying every 5 s; the next log line follows when it answers.",
             warnings.ExpectMsg<Warning>().Message.ToString());
 
         links.Tell(new PeerUnreachable(Bea.Server, "Connection refused"));

@@ -94,6 +94,30 @@ public sealed class DialerTests : IDisposable
         Assert.Null(_failures.Describe(addresses));
     }
 
+    [Theory]
+    [InlineData(SocketError.ConnectionRefused, "nothing listens there")]
+    [InlineData(SocketError.HostUnreachable, "no route to it from here")]
+    [InlineData(SocketError.NetworkUnreachable, "no route to it from here")]
+    [InlineData(SocketError.InvalidArgument, "this machine does not send to it")]
+    [InlineData(SocketError.TryAgain, "no answer from a name server")]
+    public void A_failure_tells_a_server_that_is_down_from_one_out_of_reach(SocketError error, string reason)
+    {
+        DialerOf([]).OnFailure(new SocketException((int)error), _remote);
+
+        Assert.Contains(reason, _failures.NoteOn($"raft.test:{_remote.Port}"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_name_in_a_refused_certificate_is_escaped_for_all_who_report_it()
+    {
+        var refusal = new System.Security.Authentication.AuthenticationException("CN=a\nb");
+
+        var forAkka = DialerOf([]).OnFailure(refusal, _remote);
+
+        Assert.EndsWith(@"CN=a\nb", forAkka.Message, StringComparison.Ordinal);
+        Assert.Equal(@" Cannot connect: CN=a\nb.", _failures.NoteOn($"raft.test:{_remote.Port}"));
+    }
+
     private static Socket NewSocket() => new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
 
     private void BindFirst()
