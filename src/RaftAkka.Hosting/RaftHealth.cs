@@ -73,13 +73,17 @@ public static class RaftHealth
                 _ => await server.Local.CatchUpAsync(Timeout, cancellationToken).ConfigureAwait(false),
             };
             var (name, leader) = (server.Settings.Server, server.Leaders.Current.Leader?.Value ?? "no server");
+            var problems = server is { Failure: null, Local: { } local }
+                ? await local.ProblemsAsync(Timeout, cancellationToken).ConfigureAwait(false)
+                : [];
             if (problem is not null)
-                return new HealthCheckResult(context.Registration.FailureStatus, $"Server {name} is not ready: {problem.TrimEnd('.')}.");
+                return new HealthCheckResult(
+                    context.Registration.FailureStatus,
+                    string.Join(' ', problems.Prepend($"Server {name} is not ready: {problem.TrimEnd('.')}.")));
 
             // Only degraded, because the application is served as long as the open connections last.
             var certificates = SystemCertificates.Of(server.System!);
             var ready = $"Server {name} has applied everything that is committed. {leader} leads.";
-            var problems = await server.Local!.ProblemsAsync(Timeout, cancellationToken).ConfigureAwait(false);
             if (certificates.Fault is { } fault) problems = [fault, .. problems];
             return problems.Length > 0
                 ? HealthCheckResult.Degraded(string.Join(' ', problems.Prepend(ready)))

@@ -91,7 +91,8 @@ public sealed class HttpTests : IDisposable
         using var node = await _server.StartAsync("--http", _address);
 
         Assert.Equal((HttpStatusCode.OK, "ok\n"), await GetAsync("/health/live"));
-        Assert.Equal((HttpStatusCode.ServiceUnavailable, "it knows no leader\n"), await GetAsync("/health/ready"));
+        var (status, text) = await GetAsync("/health/ready");
+        Assert.Equal((HttpStatusCode.ServiceUnavailable, "it knows no leader"), (status, text.Split('\n')[0]));
     }
 
     [Fact]

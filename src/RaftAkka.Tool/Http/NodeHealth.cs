@@ -23,7 +23,9 @@ internal sealed class NodeHealth(ICanTell server, Task<Exception> failure, Syste
         certificates.ExpiryWarnings.Concat(await _local.ProblemsAsync(Timeout, stop));
 
     /// <summary>Waits until the server has applied everything that the cluster had committed before the call.</summary>
-    /// <returns>Why the server is not ready; null if it is.</returns>
+    /// <returns>Why the server is not ready, with a line for each of its problems; null if it is.</returns>
     public async Task<string?> FindObstacleAsync(CancellationToken stop) =>
-        Failure ?? certificates.Fault ?? await _local.CatchUpAsync(Timeout, stop);
+        Failure ?? certificates.Fault ?? (await _local.CatchUpAsync(Timeout, stop) is { } obstacle
+            ? string.Join('\n', (await _local.ProblemsAsync(Timeout, stop)).Prepend(obstacle))
+            : null);
 }

@@ -20,6 +20,8 @@ internal enum LogId
     TransferStarted = 205,
     TransferFailed = 206,
     TermImpossible = 207,
+    FollowerLags = 210,
+    FollowerCaughtUp = 211,
 
     AwaitingBootstrap = 300,
     BootstrapRefused = 301,

@@ -73,6 +73,13 @@ internal sealed class ServerEvents(
             + "leader automatically.",
             Prefix, silence.TotalMilliseconds);
 
+    /// <summary>Logs that a follower lags; or, without a problem, that it has caught up.</summary>
+    public void LagChanged(ServerId follower, string? problem)
+    {
+        if (problem is null) log.Info(LogId.FollowerCaughtUp, "{0}: {1} has caught up", Prefix, follower);
+        else log.Warning(LogId.FollowerLags, "{0}: {1}", Prefix, problem);
+    }
+
     public void ChangesMembers(Configuration next) => log.Info(
         LogId.MembersChanging, "{0}: changing the members to {1}", Prefix, next);
 

@@ -12,6 +12,17 @@ internal static class ServerProblems
         $"Its disk is slow or hangs: {pendingBytes} bytes are waiting for it. It does not campaign until the disk recovers. "
         + "Check the disk, and what else writes to it.";
 
+    public static string FollowerIsSilent(ServerId follower, TimeSpan silence) =>
+        $"{follower} has not answered the leader for {silence.TotalSeconds:0} s. Check that it runs, and the network between them.";
+
+    public static string FollowerIsStuck(ServerId follower, long lacks, TimeSpan time) =>
+        $"{follower} is stuck: it answers, but has stored nothing for {time.TotalSeconds:0} s or more, and lacks {lacks} entries. "
+        + "Check its disk, and whether large packets reach it (MTU). On a slow link, one large entry can take this long.";
+
+    public static string FollowerIsBehind(ServerId follower, long lacks, int? snapshotPercent) =>
+        $"{follower} is catching up: it {(snapshotPercent is { } part ? $"has {part} % of a snapshot" : $"lacks {lacks} entries")}. "
+        + "If this lasts, check the speed of its link and its disk.";
+
     public static string MachineHangs(TimeSpan timeout) =>
         $"Its state machine hangs or is slow: it has applied nothing for {timeout.TotalSeconds} s, although entries are waiting. "
         + "If it leads, a server whose state machine works takes over. Check what the commands and queries do.";

@@ -52,6 +52,7 @@ public sealed class MachineTroubleTests : ServerStory
         AppliesJustInTime(from: 2, through: 5);
 
         ForBeats(200, () => Ann.Accepts(5, 5, applied: 5));
+        Bea.Accepts(5, 5, applied: 5);   // Her silence would be a problem of its own.
 
         Assert.DoesNotContain(Ann.HearsAll(), message => message is TimeoutNow);
         Assert.Empty(Status().Problems);
