@@ -156,7 +156,7 @@ internal sealed class FakeCluster : IClusterCommands
 
     ClusterId IClusterCommands.Name => ClientTarget.DefaultCluster;
 
-    public Task<ClusterStatus> ObserveAsync(TimeSpan timeout) =>
+    public Task<ClusterStatus> ObserveAsync(StatusCall call, CancellationToken stop) =>
         Task.FromResult(new ClusterStatus(Leader: null, default, HasQuorum: false, []));
 
     public Task<(long Index, bool WasThere)> SnapshotAsync(string server, CancellationToken stop)

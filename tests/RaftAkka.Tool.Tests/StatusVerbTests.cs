@@ -36,10 +36,46 @@ public sealed class StatusVerbTests
     [Fact]
     public void Without_a_majority_there_is_no_quorum_and_the_status_is_3()
     {
-        var called = Status(new ClusterReport(null, 3, false, [Follower, Gone, Gone]));
+        var called = Status(new ClusterReport(null, 3, false, [Follower, Gone, Gone with { IsRefused = true }]));
 
         Assert.StartsWith("NO QUORUM: 1 of 3 servers answer, 2 are needed.", called.Out, StringComparison.Ordinal);
         Assert.Equal(3, called.Status);
+    }
+
+    [Fact]
+    public void A_silent_majority_may_serve_so_nothing_is_concluded()
+    {
+        var report = new ClusterReport(null, 3, false, [Follower, Gone, Gone]);
+
+        var called = Status(report);
+
+        Assert.StartsWith("UNKNOWN: 1 of 3 servers answer. The others may be down, or", called.Out, StringComparison.Ordinal);
+        Assert.Equal(3, called.Status);
+        Assert.True(report.IsUnknown);
+    }
+
+    [Fact]
+    public void Replicas_do_not_count_for_the_majority()
+    {
+        var (replica, down) = (Follower with { IsVoter = false }, Gone with { IsRefused = true });
+
+        var called = Status(new ClusterReport(null, 3, false, [Follower, replica, replica, down, down]));
+
+        Assert.StartsWith("NO QUORUM: 3 of 5 servers answer, 2 voters are needed.", called.Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_unreachable_leader_is_no_lost_quorum()
+    {
+        var hidden = Gone with { Id = "n1", Note = "n2 hears it." };
+
+        var called = Status(new ClusterReport("n1", 3, true, [hidden, Follower, Follower with { Id = "n3" }]));
+
+        Assert.StartsWith(
+            "leader n1, term 3, 2 of 3 servers answer: n2 and n3 follow n1, which cannot be reached from here\n",
+            called.Out, StringComparison.Ordinal);
+        Assert.EndsWith("n1: n2 hears it.\n", called.Out, StringComparison.Ordinal);
+        Assert.Equal(0, called.Status);
     }
 
     [Fact]
@@ -52,11 +88,11 @@ public sealed class StatusVerbTests
     }
 
     [Fact]
-    public void Without_any_answer_the_number_of_servers_is_unknown()
+    public void Without_any_answer_nothing_is_known()
     {
         var called = Status(new ClusterReport(null, 0, false, [new ServerReport(null, "h:1", null, "Silence.")]));
 
-        Assert.StartsWith("NO QUORUM: no server answers", called.Out, StringComparison.Ordinal);
+        Assert.StartsWith("UNKNOWN: no server answers.", called.Out, StringComparison.Ordinal);
         Assert.EndsWith("h:1: Silence.\n", called.Out, StringComparison.Ordinal);
     }
 
@@ -66,10 +102,12 @@ public sealed class StatusVerbTests
         var called = Status(new ClusterReport("n1", 3, true, [Leader]), "--json");
 
         Assert.Equal(
-            "{\"leader\":\"n1\",\"term\":3,\"quorum\":true,\"servers\":[{\"id\":\"n1\",\"address\":\"127.0.0.1:4051\","
+            "{\"leader\":\"n1\",\"term\":3,\"quorum\":true,\"quorumKnown\":true,"
+            + "\"servers\":[{\"id\":\"n1\",\"address\":\"127.0.0.1:4051\","
             + "\"role\":\"leader\",\"term\":3,\"lastIndex\":9,\"commitIndex\":9,\"appliedIndex\":9,"
             + "\"snapshotIndex\":0,\"firstIndex\":1,\"reachable\":true,"
-            + "\"lag\":0,\"disk\":\"healthy\",\"version\":\"0.1.0\",\"problems\":[]}]}\n",
+            + "\"lag\":0,\"disk\":\"healthy\",\"version\":\"0.1.0\",\"problems\":[],"
+            + "\"leader\":\"n1\",\"refused\":false,\"error\":null}]}\n",
             called.Out);
     }
 

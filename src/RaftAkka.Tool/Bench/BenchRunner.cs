@@ -20,9 +20,10 @@ internal sealed class BenchRunner(ToolConsole console)
 
         var status = await target.StatusAsync();
         if (!status.HasQuorum)
-            throw ToolException.Unknown(
-                $"There is no quorum to measure: {status.Servers.Count(server => server.IsReachable)} of "
-                + $"{status.Servers.Count} servers answer. 'raftakka status' shows details.");
+        {
+            StatusTable.Write(ClusterReport.Of(status), console.Error, colours: false);
+            throw ToolException.Unknown("No leader with a quorum answers, so nothing was measured.");
+        }
 
         if (arguments.Settings.Operation == BenchOperation.Watch) await target.StartWatchersAsync(arguments.Settings.Keys);
 

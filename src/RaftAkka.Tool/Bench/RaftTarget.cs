@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Akka.Actor;
 using RaftAkka.Client;
 using RaftAkka.KeyValue;
@@ -11,8 +10,6 @@ namespace RaftAkka.Tool.Bench;
 /// <summary>A Raft cluster as a target, with several clients, each in its own actor system.</summary>
 internal sealed class RaftTarget : IBenchTarget, IAsyncDisposable
 {
-    private static readonly TimeSpan ElectionPause = TimeSpan.FromMilliseconds(100);
-
     private readonly List<ActorSystem> _systems = [];
     private readonly List<RaftClient> _clients = [];
     private readonly KeyValueClient[] _stores;
@@ -43,21 +40,9 @@ internal sealed class RaftTarget : IBenchTarget, IAsyncDisposable
     public static RaftTarget Start(ClientFile file, BenchSettings settings, TimeSpan? timeout = null) =>
         new(file, settings, timeout);
 
-    /// <summary>
-    /// The status of the cluster. If a majority answers without a leader, as after a start, this waits for
-    /// the election.
-    /// </summary>
-    public async Task<ClusterStatus> StatusAsync()
-    {
-        var waited = Stopwatch.StartNew();
-        while (true)
-        {
-            var status = await _clients[0].StatusAsync();
-            var mayElect = 2 * status.Servers.Count(server => server.IsReachable) > status.Servers.Count;
-            if (status.HasQuorum || !mayElect || waited.Elapsed >= _timeout) return status;
-            await Task.Delay(ElectionPause);
-        }
-    }
+    /// <summary>The status of the cluster, as soon as it has a quorum, or after the timeout.</summary>
+    public Task<ClusterStatus> StatusAsync() =>
+        _clients[0].AskStatusAsync(new StatusCall(_timeout) { Until = status => status.HasQuorum }, CancellationToken.None);
 
     /// <summary>Gives each key a watcher, and waits until all watch. They end with the clients.</summary>
     public async Task StartWatchersAsync(int keys)

@@ -66,7 +66,7 @@ internal interface IClusterCommands : IAsyncDisposable
     Task<ClusterReport> StatusAsync(CancellationToken stop);
 
     /// <summary>The servers' own reports. It throws the client's exceptions.</summary>
-    Task<ClusterStatus> ObserveAsync(TimeSpan timeout);
+    Task<ClusterStatus> ObserveAsync(StatusCall call, CancellationToken stop);
 
     /// <summary>Makes a server take a snapshot.</summary>
     /// <returns>

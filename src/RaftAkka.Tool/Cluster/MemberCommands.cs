@@ -102,7 +102,14 @@ internal sealed class MemberCommands(IClusterCommands cluster, Results results, 
                             + "raft.join = on. 'raftakka member list' shows its progress.");
                 show($"{server}: {MemberTable.Progress(member)}", member.SnapshotPercent / 100.0);
                 await timer.WaitForNextTickAsync(stop);
-                members = await cluster.MembersAsync(stop);
+                try
+                {
+                    members = await cluster.MembersAsync(stop);
+                }
+                catch (ToolException silence) when (silence.ExitCode == ExitCode.Unknown)
+                {
+                    console.Warn([silence.Message]);   // The wait lasts longer than one request.
+                }
             }
         }
         catch (Exception exception) when (IsCancellation(exception, stop))

@@ -5,7 +5,6 @@ using RaftAkka.Client;
 using RaftAkka.KeyValue;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
-using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Output;
 
@@ -104,14 +103,14 @@ internal sealed partial class RaftCommands : IClusterCommands
     public Task<T> WithStoreAsync<T>(Func<IKeyValueClient, Task<T>> use) => MapErrorsAsync(() => use(_store));
 
     public Task<ClusterReport> StatusAsync(CancellationToken stop) =>
-        MapErrorsAsync(async () => Report(await _raft.StatusAsync(_statusTimeout, stop)));
+        MapErrorsAsync(async () => ClusterReport.Of(await Finder(stop).AllAsync(_statusTimeout)));
 
-    public Task<ClusterStatus> ObserveAsync(TimeSpan timeout) => _raft.StatusAsync(timeout);
+    public Task<ClusterStatus> ObserveAsync(StatusCall call, CancellationToken stop) => _raft.AskStatusAsync(call, stop);
 
     public Task<(long Index, bool WasThere)> SnapshotAsync(string server, CancellationToken stop) =>
         MapErrorsAsync(async () =>
         {
-            var found = Named(server, await _raft.StatusAsync(_statusTimeout, stop));
+            var found = await Finder(stop).NamedAsync(server, _snapshotTimeout);
             var index = await _raft.TakeSnapshotAsync(found.Address, _snapshotTimeout, stop);
             return (index.Value, WasThere: found.Status?.SnapshotIndex == index);
         });
@@ -119,8 +118,9 @@ internal sealed partial class RaftCommands : IClusterCommands
     public Task<BackupTaken> BackupAsync(string file, string? server, bool overwrite, CancellationToken stop) =>
         MapErrorsAsync(async () =>
         {
-            var status = await _raft.StatusAsync(_statusTimeout, stop);
-            var found = server is null ? BackupSource(status) : Named(server, status);
+            var found = await (server is null
+                ? Finder(stop).BackupSourceAsync(_snapshotTimeout)
+                : Finder(stop).NamedAsync(server, _snapshotTimeout));
             return await _raft.BackupAsync(found.Address, file, overwrite, _snapshotTimeout, stop);
         });
 
@@ -128,7 +128,7 @@ internal sealed partial class RaftCommands : IClusterCommands
         MapErrorsAsync(() => _admin.MembersAsync(_timeout, stop));
 
     public Task<ClusterMembers> ChangeMembersAsync(IReadOnlyList<MemberChange> changes, CancellationToken stop) =>
-        MapErrorsAsync(() => _admin.ChangeAsync(changes, _timeout, stop));
+        MapErrorsAsync(() => _admin.ChangeAsync(changes, changes is [MemberChange.Add] ? _snapshotTimeout : _timeout, stop));
 
     public Task<ClusterMembers> TransferAsync(ServerId? target, CancellationToken stop) =>
         MapErrorsAsync(() => _admin.TransferAsync(target, _timeout, stop));
@@ -145,52 +145,7 @@ internal sealed partial class RaftCommands : IClusterCommands
         await _system.Terminate();
     }
 
-    private static MemberStatus Named(string server, ClusterStatus status) =>
-        status.Servers.FirstOrDefault(member => member.Server?.Value == server)
-            ?? throw ToolException.Usage(
-                $"Unknown server '{server}'. The cluster has these servers: "
-                + string.Join(", ", status.Servers.Select(member => member.Server?.Value ?? member.Address)) + ".");
-
-    // Prefers a follower, to keep the load off the leader.
-    private static MemberStatus BackupSource(ClusterStatus status) =>
-        status.Servers.Where(member => member.Status is not null)
-            .OrderBy(member => member.Status!.Role switch { ServerRole.Follower => 0, ServerRole.Leader => 1, _ => 2 })
-            .FirstOrDefault()
-            ?? throw ToolException.Unknown("No server answers, so there is no source for the backup. Nothing was written.");
-
-    private static ClusterReport Report(ClusterStatus status) => new(
-        status.Leader?.Value, status.Term.Value, status.HasQuorum,
-        [.. status.Servers.Select(server => new ServerReport(
-            server.Server?.Value, server.Address, server.Status is { } state ? State(state) : null,
-            server.Problem))]);
-
-    private static ServerState State(ServerStatus status) => new(
-        Role(status.Role), status.View.Term.Value, status.View.Leader?.Value,
-        status.LastIndex.Value, status.CommitIndex.Value, status.AppliedIndex.Value,
-        status.SnapshotIndex.Value, status.FirstIndex.Value)
-    {
-        Disk = Disk(status.Disk),
-        Version = status.Version is { Length: > 0 } version ? version : null,
-        Problems = status.Problems,
-    };
-
-    private static string? Disk(DiskState disk) => disk switch
-    {
-        DiskState.Healthy => "healthy",
-        DiskState.Full => "full",
-        DiskState.Slow => "slow",
-        _ => null,
-    };
-
-    private static string Role(ServerRole role) => role switch
-    {
-        ServerRole.Recovering => "recovering",
-        ServerRole.Follower => "follower",
-        ServerRole.PreCandidate => "pre-candidate",
-        ServerRole.Candidate => "candidate",
-        ServerRole.Leader => "leader",
-        _ => "unknown",
-    };
+    private ServerFinder Finder(CancellationToken stop) => new(call => _raft.AskStatusAsync(call, stop));
 
     // A client that finds no leader within its timeout reports that the command was not applied. For the user
     // of this tool, the cluster then has no quorum, which has its own exit status.
@@ -202,7 +157,8 @@ internal sealed partial class RaftCommands : IClusterCommands
             return await call();
         }
         catch (RaftClientException failed) when (
-            failed is not (OutcomeUnknownException or BackupFailedException)
+            failed is not (OutcomeUnknownException or BackupFailedException or NotPermittedException
+                    or MembersNotChangedException { Reason: not null })
                 && TimeProvider.System.GetElapsedTime(started) >= _timeout)
         {
             throw new ToolException(ExitCode.Unknown, failed.Message, failed);

@@ -68,7 +68,8 @@ internal sealed class HttpEndpoint : IAsyncDisposable
     public static async Task<HttpEndpoint> StartPageAsync(string? address, IClusterCommands cluster) => await StartAsync(
         address is null ? [new IPEndPoint(IPAddress.Loopback, 0)] : await FindFreeAsync(address),
         new LiveFeed(
-            new ClusterHistory(cluster.Name, observer: null), () => cluster.ObserveAsync(LiveFeed.AnswerTimeout), TimeProvider.System),
+            new ClusterHistory(cluster.Name, observer: null),
+            () => cluster.ObserveAsync(new(LiveFeed.AnswerTimeout), CancellationToken.None), TimeProvider.System),
         others: _ => { });
 
     private static async Task<HttpEndpoint> StartAsync(IReadOnlyList<IPEndPoint> addresses, LiveFeed feed, Action<WebApplication> others)

@@ -29,7 +29,7 @@ internal static class ClusterChanges
         if (after.Leader is { } leader && (leader != before.Leader || after.Term != before.Term))
             yield return new ClusterChange(after.At, $"{leader} leads in term {term}");
         else if (after.Leader is null && before.Leader is { } lost)
-            yield return new ClusterChange(after.At, $"The leader {lost} is lost", IsProblem: true);
+            yield return new ClusterChange(after.At, $"No server that answers knows a leader; it was {lost}", IsProblem: true);
         else if (after.Leader is null && after.Term > before.Term)
             yield return new ClusterChange(after.At, $"Election in term {term}");
 

@@ -44,11 +44,11 @@ internal sealed class ClusterHistory(ClusterId name, ServerId? observer)
 
         var roles = RolesIn(status);
         var leader = FindLeader(status, now);
-        if (status.HasQuorum) _hadQuorum = now;
+        if (status.IsServing) _hadQuorum = now;
         var servers = status.Servers.Select(server => Picture(server, roles, leader, now)).ToList();
         var picture = new ClusterPicture(
-            name.Value, observer?.Value, now, leader?.Server.Value, status.Term.Value, IsRecent(_hadQuorum, now),
-            servers, Measure(servers, leader, now), Changes: []);
+            name.Value, observer?.Value, now, (leader?.Server ?? status.UnreachableLeader)?.Value, status.Term.Value,
+            IsRecent(_hadQuorum, now), servers, Measure(servers, leader, now), Changes: []);
         picture = picture with { Changes = [.. ClusterChanges.Between(_last ?? picture with { Leader = null }, picture)] };
         foreach (var change in picture.Changes) AddTo(_changes, change, ChangesMax);
         return _last = picture;
@@ -81,8 +81,9 @@ internal sealed class ClusterHistory(ClusterId name, ServerId? observer)
         var id = server.Server ?? default;
         var picture = new ServerPicture(
             server.Server?.Value ?? server.Address, server.Address, roles.GetValueOrDefault(id, MemberRole.Voter));
+        string[] ofSilent = [server.Problem ?? "", .. server.Problems];
         if (!_known.TryGetValue(id, out var known))
-            return picture with { SilentSeconds = (long)(now - _since[server.Address]).TotalSeconds, Problems = [server.Problem ?? ""] };
+            return picture with { SilentSeconds = (long)(now - _since[server.Address]).TotalSeconds, Problems = ofSilent };
 
         var (status, at) = known;
         var answers = IsRecent(at, now);
@@ -100,7 +101,7 @@ internal sealed class ClusterHistory(ClusterId name, ServerId? observer)
             Disk = status.Disk,
             Clients = answers ? status.Clients : 0,
             Version = status.Version,
-            Problems = status.Problems,
+            Problems = server.IsReachable ? server.Problems : answers ? status.Problems : ofSilent,
         };
     }
 

@@ -8,7 +8,7 @@ namespace RaftAkka.Tool.Live;
 /// <param name="Name">The cluster.</param>
 /// <param name="Observer">The server that has asked the others; null if a client has.</param>
 /// <param name="At">The time of this moment.</param>
-/// <param name="Leader">The leader; null if no reachable server leads.</param>
+/// <param name="Leader">The leader; null if no reachable server knows one.</param>
 /// <param name="Term">The highest term that a reachable server knows.</param>
 /// <param name="HasQuorum">Whether the cluster serves clients.</param>
 /// <param name="Servers">All members.</param>

@@ -1,20 +1,74 @@
+using RaftAkka.Client;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Messages.Clients;
+using RaftAkka.Settings;
+using RaftAkka.Wire;
+
 namespace RaftAkka.Tool.Output;
 
 /// <summary>The state of a cluster, combined from the reports of its servers.</summary>
-/// <param name="Leader">The leader, or null if none is known.</param>
+/// <param name="Leader">The leader, even if only its followers answer; null if none is known.</param>
 /// <param name="Term">The highest term in the reports.</param>
-/// <param name="Quorum">Whether a majority answers and has a leader, so that the cluster serves clients.</param>
+/// <param name="Quorum">Whether a majority is known to follow a leader, so that the cluster serves clients.</param>
 /// <param name="Servers">All known servers, reachable or not.</param>
 internal sealed record ClusterReport(
     string? Leader, long Term, bool Quorum, IReadOnlyList<ServerReport> Servers)
 {
     public int Reachable => Servers.Count(server => server.State is not null);
 
+    public int Majority => (Servers.Count(server => server.IsVoter) / 2) + 1;
+
+    public bool MajorityAnswers => Servers.Count(server => server is { IsVoter: true, State: not null }) >= Majority;
+
+    /// <summary>Whether there may be a quorum that cannot be seen from here.</summary>
+    public bool IsUnknown => !Quorum && (Reachable == 0
+        || Servers.Any(server => server is { State: null, IsRefused: false } && server.Id == Leader)
+        || Servers.Count(server => server is { IsVoter: true, State: null, IsRefused: false }) >= Majority);
+
+    public static ClusterReport Of(ClusterStatus status) => new(
+        (status.UnreachableLeader ?? status.Leader)?.Value, status.Term.Value, status.IsServing,
+        [.. status.Servers.Select(server => new ServerReport(
+            server.Server?.Value, server.Address, server.Status is { } state ? State(state) : null,
+            server.Problem is { } problem ? MessageText.Line(problem) : null)
+        {
+            IsVoter = server.IsVoter,
+            IsRefused = server.DialFailure == DialFailure.Refused,
+            Note = server.Note,
+        })]);
+
     /// <summary>How many entries of the leader's log a server does not have; null if there is no leader.</summary>
     public long? LagOf(ServerReport server) =>
         server.State is { } state && Servers.FirstOrDefault(other => other.Id == Leader && Leader is not null)?.State is { } leader
             ? long.Max(0, leader.LastIndex - state.LastIndex)
             : null;
+
+    private static ServerState State(ServerStatus status) => new(
+        Role(status.Role), status.View.Term.Value, status.View.Leader?.Value,
+        status.LastIndex.Value, status.CommitIndex.Value, status.AppliedIndex.Value,
+        status.SnapshotIndex.Value, status.FirstIndex.Value)
+    {
+        Disk = Disk(status.Disk),
+        Version = status.Version is { Length: > 0 } version ? MessageText.Line(version) : null,
+        Problems = [.. status.Problems.Select(MessageText.Line)],
+    };
+
+    private static string? Disk(DiskState disk) => disk switch
+    {
+        DiskState.Healthy => "healthy",
+        DiskState.Full => "full",
+        DiskState.Slow => "slow",
+        _ => null,
+    };
+
+    private static string Role(ServerRole role) => role switch
+    {
+        ServerRole.Recovering => "recovering",
+        ServerRole.Follower => "follower",
+        ServerRole.PreCandidate => "pre-candidate",
+        ServerRole.Candidate => "candidate",
+        ServerRole.Leader => "leader",
+        _ => "unknown",
+    };
 }
 
 /// <summary>One server.</summary>
@@ -22,7 +76,18 @@ internal sealed record ClusterReport(
 /// <param name="Address">Its address.</param>
 /// <param name="State">Its own report; null if it did not answer.</param>
 /// <param name="Problem">Why there is no report; null if there is one.</param>
-internal sealed record ServerReport(string? Id, string Address, ServerState? State, string? Problem = null);
+internal sealed record ServerReport(string? Id, string Address, ServerState? State, string? Problem = null)
+{
+    public bool IsVoter { get; init; } = true;
+
+    /// <summary>Whether its host refuses connections, as it does if the server is down.</summary>
+    public bool IsRefused { get; init; }
+
+    /// <summary>A problem that only a comparison with the other servers' reports shows.</summary>
+    public string? Note { get; init; }
+
+    public IEnumerable<string> Problems => (State?.Problems ?? []).Append(Note).OfType<string>();
+}
 
 /// <summary>A server's report about itself.</summary>
 internal sealed record ServerState(

@@ -10,6 +10,7 @@ internal static class StatusJson
         json.WriteString("leader", report.Leader);
         json.WriteNumber("term", report.Term);
         json.WriteBoolean("quorum", report.Quorum);
+        json.WriteBoolean("quorumKnown", !report.IsUnknown);
         json.WriteStartArray("servers");
         foreach (var server in report.Servers) WriteServer(server, report.LagOf(server), json);
         json.WriteEndArray();
@@ -32,8 +33,11 @@ internal static class StatusJson
         json.WriteString("disk", server.State?.Disk);
         json.WriteString("version", server.State?.Version);
         json.WriteStartArray("problems");
-        foreach (var problem in server.State?.Problems ?? []) json.WriteStringValue(problem);
+        foreach (var problem in server.Problems) json.WriteStringValue(problem);
         json.WriteEndArray();
+        json.WriteString("leader", server.State?.Leader);
+        json.WriteBoolean("refused", server.IsRefused);
+        json.WriteString("error", server.Problem);
         json.WriteEndObject();
     }
 

@@ -18,21 +18,26 @@ internal static class StatusTable
         foreach (var server in report.Servers.Where(server => server.Problem is not null))
             output.WriteLine($"{server.Id ?? server.Address}: {server.Problem}");
         foreach (var server in report.Servers)
-            foreach (var problem in server.State?.Problems ?? []) output.WriteLine($"{server.Id}: {problem}");
+            foreach (var problem in server.Problems) output.WriteLine($"{server.Id}: {problem}");
     }
 
-    private static string Summary(ClusterReport report)
+    /// <summary>What the answers prove about the cluster, and no more.</summary>
+    public static string Summary(ClusterReport report)
     {
         var answering = $"{report.Reachable} of {report.Servers.Count} servers answer";
-        if (report.Quorum) return $"leader {report.Leader}, term {report.Term}, {answering}";
+        if (report.Reachable == 0) return "UNKNOWN: no server answers. The cluster is down, or cannot be reached from here.";
 
-        if (report.Servers.All(server => server.Id is null))
-            return "NO QUORUM: no server answers, so the size of the cluster is unknown.";
+        var followers = report.Servers.Where(server => server.State?.Leader == report.Leader).Select(server => server.Id).ToArray();
+        var leader = report.Servers.Any(server => server.Id == report.Leader && server.State is null)
+            ? $": {string.Join(" and ", followers)} follow{(followers is [_] ? "s" : "")} {report.Leader}, which cannot be reached from here"
+            : "";
+        if (report.Quorum) return $"leader {report.Leader}, term {report.Term}, {answering}{leader}";
+        if (report.IsUnknown) return $"UNKNOWN: {answering}{leader}. The others may be down, or may serve where this machine cannot see it.";
 
-        var majority = report.Servers.Count / 2 + 1;
-        return report.Reachable < majority
-            ? $"NO QUORUM: {answering}, {majority} are needed. Nothing can be read or written until more are back."
-            : $"NO QUORUM: {answering}, but no leader is elected yet. Nothing can be read or written until one is.";
+        return report.MajorityAnswers
+            ? $"NO QUORUM: {answering}, but no leader is elected yet. Nothing can be read or written until one is."
+            : $"NO QUORUM: {answering}, {report.Majority} {(report.Servers.All(server => server.IsVoter) ? "" : "voters ")}are needed. "
+                + "Nothing can be read or written until more are back.";
     }
 
     private static void AddRow(Table table, ServerReport server, long? lag)

@@ -124,8 +124,9 @@ internal sealed partial class KeyVerbs
     }
 
     private Verb Status() => Make(
-        new Verb("status", "Shows the state of every server. Exit status 3: no quorum."
-            + " Unknown values are null in JSON.",
+        new Verb("status", "Shows the state of every server. After the first answer, it waits for each other server until a "
+            + "connection to it fails, or for the timeout. Exit status 0: the cluster has a quorum, even if some servers cannot be "
+            + "reached from here; 3: it has none, or too few servers answer to tell. Unknown values are null in JSON.",
             "raftakka status --seed 127.0.0.1:4051 --seed 127.0.0.1:4052",
             "raftakka status --config hocon/client.conf --json"),
         (commands, _, stop) => commands.StatusAsync(stop));
@@ -158,7 +159,8 @@ internal sealed partial class KeyVerbs
                 + "before the command started, like a linearizable read, and perhaps later writes; this needs a quorum. The "
                 + "servers keep serving clients. The file gets its name when it is complete, verified and on the disk. "
                 + "'raftakka restore' creates a new cluster from it. Gives up after a minute, or --timeout, without "
-                + "progress. Exit status 0: done; 1: no backup, with the reason; 2: wrong usage.",
+                + "progress. Exit status 0: done; 1: no backup, with the reason; 2: wrong usage; 3: no answer from "
+                + "a server that could provide it; 4: not permitted.",
                 "raftakka backup --seed 127.0.0.1:4051 friday.backup",
                 "raftakka backup --config hocon/client.conf --server n2 --force latest.backup")
             {

@@ -29,7 +29,9 @@ internal static class PageVerb
         verb.SetAction(async (result, stop) =>
         {
             await using var cluster = await services.Connect(client.Target(result));
-            await cluster.StatusAsync(stop);   // Fails if the servers refuse this client.
+
+            // Fails if the servers refuse this client.
+            await cluster.ObserveAsync(new(TimeSpan.FromSeconds(2)) { Until = _ => true }, stop);
             await using var page = await HttpEndpoint.StartPageAsync(result.GetValue(http), cluster);
             console.Out.WriteLine(page.Url);
             console.Out.Flush();

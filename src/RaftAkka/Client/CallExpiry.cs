@@ -83,6 +83,6 @@ internal sealed class CallExpiry(ClientContext context, OpenCalls calls, OpenBat
         else
             call.Refuse(
                 $"No leader accepted the command {within}, so it was not applied and never will be. Asked: {asked}. Last error: "
-                + (error.IsOfTls ? $"{error}." : $"{error}. {CheckServers}"));
+                + (error.IsOfTls || error.AwaitedLeader is not null ? $"{error}." : $"{error}. {CheckServers}"));
     }
 }

@@ -11,8 +11,9 @@ namespace RaftAkka.Client;
 /// </param>
 /// <param name="Term">The latest term that any reachable server knows.</param>
 /// <param name="HasQuorum">
-/// Whether the leader and the reachable servers that follow it in its term are a majority of the members:
-/// then the cluster serves commands and queries.
+/// Whether a reachable leader and the servers that follow it in its term are a majority of the voters: then
+/// the cluster serves commands and queries. A follower counts if it says so, or if only the leader hears it.
+/// False does not prove an outage, because the cluster may serve where this client cannot reach it.
 /// </param>
 /// <param name="Servers">
 /// All known servers, sorted by id, including those that did not answer.
@@ -20,9 +21,17 @@ namespace RaftAkka.Client;
 public sealed record ClusterStatus(
     ServerId? Leader, Term Term, bool HasQuorum, IReadOnlyList<MemberStatus> Servers)
 {
+    /// <summary>The leader that the reachable servers follow, if it does not answer itself.</summary>
+    internal ServerId? UnreachableLeader { get; init; }
+
+    /// <summary>Whether a majority follows a leader, even if that leader does not answer.</summary>
+    internal bool IsServing { get => field || HasQuorum; init; }
+
     /// <summary>A summary in one line.</summary>
     public override string ToString() =>
-        $"{(Leader is { } leader ? $"{leader} leads" : "no leader")} in term {Term}, {(HasQuorum ? "with" : "without")} a quorum: "
+        (UnreachableLeader is { } named
+            ? $"{named} is said to lead in term {Term}, but cannot be reached from here: "
+            : $"{(Leader is { } leader ? $"{leader} leads" : "no leader")} in term {Term}, {(HasQuorum ? "with" : "without")} a quorum: ")
         + string.Join("; ", Servers);
 }
 
@@ -37,6 +46,17 @@ public sealed record MemberStatus(ServerId? Server, string Address, ServerStatus
 {
     /// <summary>Whether the server answered in time.</summary>
     public bool IsReachable => Status is not null;
+
+    internal bool IsVoter { get; init; } = true;
+
+    /// <summary>Why a connection to the server has failed during the call; null if none has.</summary>
+    internal string? DialFailure { get; init; }
+
+    /// <summary>A problem that only a comparison with the other servers' reports shows.</summary>
+    internal string? Note { get; init; }
+
+    /// <summary>The server's own problems, and the note.</summary>
+    internal IReadOnlyList<string> Problems => [.. Status?.Problems ?? [], .. Note is null ? [] : (string[])[Note]];
 
     /// <summary>A short description.</summary>
     public override string ToString()

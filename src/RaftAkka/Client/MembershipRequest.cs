@@ -11,8 +11,8 @@ using RaftAkka.Wire;
 namespace RaftAkka.Client;
 
 /// <summary>
-/// Sends one request about the members to the leader. A change is safe to repeat, so the actor asks one server after
-/// another until a leader answers or the call times out.
+/// Sends one request about the members to the leader. A change is safe to repeat, so the actor tries until a leader
+/// answers or the call times out. Without a leader to try, it asks all servers at once, so that a dead one costs no time.
 /// </summary>
 internal sealed class MembershipRequest(
     MembersCall call, RaftClientSettings settings, IServers servers, IReadOnlyList<string> addresses) : UntypedActor
@@ -20,13 +20,14 @@ internal sealed class MembershipRequest(
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(200);
 
-    private readonly AddressRotation _addresses = new(addresses);
+    private readonly LeaderHints _hints = new(addresses);
     private readonly Dictionary<ServerId, string> _refusals = [];   // Permanent ones.
     private TimeSpan _end;
     private ICancelable? _timer;
-    private string _lastError = "no server answered";
+    private string? _lastRefusal;
     private long _try;
-    private string? _sentTo;
+    private string? _next;     // The address for the next try; null if the actor has to search.
+    private string? _sentTo;   // Null during a search.
     private bool _isTransferred;
     private MembersChanged? _changed;
     private bool _mayBeUnderWay;   // A try had no answer. If the next try finds a change in progress, it may be this one.
@@ -58,17 +59,16 @@ internal sealed class MembershipRequest(
         switch (message)
         {
             case MembersReport report: OnReport(report); break;
-            case MembersChanged changed when changed.Id == _try: OnChanged(changed); break;
+            case MembersChanged changed: OnChanged(changed); break;
             case MembersNotChanged refused when refused.Id == _try: OnNotChanged(refused); break;
-            case LeadershipTransferred done when done.Id == _try: OnTransferred(); break;
+            case LeadershipTransferred: OnTransferred(); break;
             case LeadershipNotTransferred refused when refused.Id == _try: OnNotTransferred(refused); break;
             case ClientRefused refused: OnRefused(refused); break;
             case Timeout timeout: OnTimeout(timeout); break;
-            case AliasFound found when found.Alias == _sentTo: SendLater(); break;   // The request has reached no server.
+            case AliasFound found when _sentTo is null || found.Alias == _sentTo: SendLater(); break;   // It reached no server.
             case AliasFound: break;
             case Retry: Send(); break;
-            case MembersChanged or MembersNotChanged: break;   // Answers to an earlier try.
-            case LeadershipTransferred or LeadershipNotTransferred: break;
+            case MembersNotChanged or LeadershipNotTransferred: break;   // Answers to an earlier try.
             default: Unhandled(message); break;
         }
     }
@@ -84,30 +84,30 @@ internal sealed class MembershipRequest(
         if (Now >= _end)
         {
             var seconds = call.Timeout.TotalSeconds.ToString("0.###", CultureInfo.InvariantCulture);
-            if (DialFailures.Of(Context.System).Describe(_addresses.All) is { } failures)
-                _lastError += $"; {failures}";
-            EndWithoutAnswer($"No leader answered within {seconds} s ({_lastError})");
+            var cause = _lastRefusal ?? _hints.Explain(DialFailures.Of(Context.System), settings);
+            EndWithoutAnswer($"No leader answered within {seconds} s ({cause})");
             Context.Stop(Self);
             return;
         }
 
         _try++;
-        var address = _addresses.Next();
-        _sentTo = AddressAliases.Of(Context.System).Resolve(address);
-        servers.At(_sentTo).Tell(
-            OnlyAsks ? new AskMembers(settings.Cluster, settings.Group)
-                : call.IsTransfer ? new TransferLeadership(settings.Cluster, settings.Group, _try, call.Target)
-                : new ChangeMembership(settings.Cluster, settings.Group, _try, call.Changes),
-            Self);
-        StartTimer(WakeTimer.Earlier(settings.ServerTimeout, _end - Now), new Timeout(_try, address));
+        var aliases = AddressAliases.Of(Context.System);
+        var target = _hints.Addresses is [var only] ? only : _next;
+        (_sentTo, _next) = (target is null ? null : aliases.Resolve(target), null);
+        object request = OnlyAsks || target is null ? new AskMembers(settings.Cluster, settings.Group)
+            : call.IsTransfer ? new TransferLeadership(settings.Cluster, settings.Group, _try, call.Target)
+            : new ChangeMembership(settings.Cluster, settings.Group, _try, call.Changes);
+        foreach (var address in target is null ? _hints.Addresses : [target])
+            servers.At(aliases.Resolve(address)).Tell(request, Self);
+        StartTimer(WakeTimer.Earlier(settings.ServerTimeout, _end - Now), new Timeout(_try));
     }
 
     private void OnReport(MembersReport report)
     {
-        if (!OnlyAsks) return;
+        if (!OnlyAsks && _sentTo is not null) return;   // A late answer to the search.
 
         var isLeader = report.View.Leader == report.Server && report.Members.Find(report.Server) is not null;
-        if (isLeader) OnLeadersReport(report.View, ClusterMember.Of(report));
+        if (isLeader && OnlyAsks) OnLeadersReport(report.View, ClusterMember.Of(report));
         else TryLeaderOf(report.View);
     }
 
@@ -131,7 +131,7 @@ internal sealed class MembershipRequest(
         {
             call.Progress?.Report(member);
             _end = Now + call.Timeout;
-            _addresses.LearnFrom(view);
+            LearnFrom(view);
             StartTimer(ProgressInterval, Retry.Instance);
         }
     }
@@ -154,8 +154,8 @@ internal sealed class MembershipRequest(
                 break;
             case MembershipRefusal.NoOwnTermCommit:
             case MembershipRefusal.ChangeUnderWay when _mayBeUnderWay:
-                _lastError = refused.Facts;
-                SendLater();
+                TryLeaderOf(refused.View);
+                _lastRefusal = refused.Facts;
                 break;
             case MembershipRefusal.Unknown:
                 call.Fail(new OutcomeUnknownException(
@@ -203,9 +203,9 @@ internal sealed class MembershipRequest(
             return;
         }
 
-        _lastError = refused.Reason;
+        _lastRefusal = refused.Reason;
         if (refused.IsFinal) _refusals[refused.Server] = refused.Reason;
-        if (_refusals.Count < _addresses.Count)
+        if (_refusals.Count < _hints.Addresses.Count)
         {
             SendLater();
             return;
@@ -219,17 +219,21 @@ internal sealed class MembershipRequest(
     {
         if (timeout.Try != _try) return;
 
-        _lastError = $"{timeout.Address} did not answer";
-        _mayBeUnderWay = true;
+        _mayBeUnderWay |= _sentTo is not null;
         Send();
     }
 
     // A server that does not lead may know the leader and its address.
     private void TryLeaderOf(ClusterView view)
     {
-        _addresses.LearnFrom(view);
-        _lastError = view.Leader is { } leader ? $"{leader} is said to lead" : "no leader is known";
+        LearnFrom(view);
         SendLater();
+    }
+
+    private void LearnFrom(ClusterView view)
+    {
+        _hints.LearnFrom(view);
+        (_next, _lastRefusal) = (_hints.Leader?.Address ?? _next, null);
     }
 
     private void SendLater() => StartTimer(RetryDelay, Retry.Instance);
@@ -260,7 +264,7 @@ internal sealed class MembershipRequest(
                 $"{what}: the change may have been made, or may still be made. Look at the members; it is safe to ask again."));
     }
 
-    private sealed record Timeout(long Try, string Address);
+    private sealed record Timeout(long Try);
 
     private sealed class Retry
     {

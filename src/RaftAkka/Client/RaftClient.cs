@@ -249,10 +249,12 @@ public sealed class RaftClient : IRaftClient, IOrderingClient, IUrgentClient, IA
     /// <param name="cancellationToken">Ends the call.</param>
     /// <exception cref="QueryFailedException">The client is stopped.</exception>
     public Task<ClusterStatus> StatusAsync(
-        TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+        TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        AskStatusAsync(new StatusCall(timeout ?? TimeSpan.FromSeconds(2)), cancellationToken);
+
+    internal Task<ClusterStatus> AskStatusAsync(StatusCall call, CancellationToken cancellationToken)
     {
-        var call = new StatusCall(timeout ?? TimeSpan.FromSeconds(2));
-        ThrowIfNotPositive(call.Timeout, nameof(timeout));
+        ThrowIfNotPositive(call.Timeout, "timeout");
         _channel.Submit(call, call.Timeout);
         return call.Outcome.WaitAsync(cancellationToken);
     }

@@ -58,6 +58,7 @@ internal sealed class Searching(ClientParts parts, Connection? left, string why)
         Parts.KnownServers.Add(connected.Server, Sender);
         _search.OnAccepted(connection);
         Parts.Readers.Add(connection);
+        Parts.Error.AwaitedLeader = connected.View.Leader;
         if (connected.View.Leader is null) Parts.Error.Set($"{connected.Server} knows no leader");
         OnView(connected.View);
     }
@@ -90,6 +91,7 @@ internal sealed class Searching(ClientParts parts, Connection? left, string why)
     private void OnRefused(ClientRefused refused)
     {
         Parts.Error.Set(refused.Reason);
+        if (refused.Server == Parts.Error.AwaitedLeader) Parts.Error.AwaitedLeader = null;
         if (refused.IsNotPermitted)   // All servers should have the same rules.
         {
             Parts.Calls.DenyWaiting(refused.Reason);
@@ -134,6 +136,9 @@ internal sealed class Searching(ClientParts parts, Connection? left, string why)
 
     private void ServeIfLeaderFound()
     {
-        if (_search.TryFindLeader(out var leader)) Parts.Frame.Enter(new Serving(Parts, leader));
+        if (!_search.TryFindLeader(out var leader)) return;
+
+        Parts.Error.AwaitedLeader = null;
+        Parts.Frame.Enter(new Serving(Parts, leader));
     }
 }

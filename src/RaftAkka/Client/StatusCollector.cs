@@ -1,4 +1,3 @@
-using System.Globalization;
 using Akka.Actor;
 using Akka.Event;
 using RaftAkka.Client.Connections;
@@ -19,6 +18,12 @@ internal sealed class StatusCall(TimeSpan timeout) : IFacadeRequest
 
     public TimeSpan Timeout { get; } = timeout;
 
+    /// <summary>
+    /// Ends the call as soon as the answers so far meet a condition. Until then, all servers are asked again and again.
+    /// Null ends it when all have answered once.
+    /// </summary>
+    public Func<ClusterStatus, bool>? Until { get; init; }
+
     public Task<ClusterStatus> Outcome => _outcome.Task;
 
     public void Complete(ClusterStatus status) => _outcome.TrySetResult(status);
@@ -29,18 +34,24 @@ internal sealed class StatusCall(TimeSpan timeout) : IFacadeRequest
 }
 
 /// <summary>
-/// Asks every known server for its status, including those that the answers name. It ends when all have answered, or when
-/// the call times out.
+/// Asks every known server for its status, including those that the answers name. It ends when it has the answers that
+/// the call needs, or when the call times out.
 /// </summary>
 internal sealed class StatusCollector : UntypedActor
 {
     // Akka drops a request if its connection fails, or if its address turns out to be an alias.
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(250);
 
+    // A leader that has heard a follower within this time vouches for it.
+    private const long HeardMilliseconds = 1000;
+
     private readonly StatusCall _call;
     private readonly RaftClientSettings _settings;
     private readonly IServers _servers;
-    private readonly HashSet<string> _asked = new(StringComparer.Ordinal);
+    private readonly DialFailures _dials = DialFailures.Of(Context.System);
+
+    // Each address with its failure before the call, which says nothing about the server now.
+    private readonly Dictionary<string, DialFailure?> _asked = new(StringComparer.Ordinal);
     private readonly SortedDictionary<ServerId, ServerStatus> _statuses = [];
     private readonly SortedDictionary<ServerId, string> _refusals = [];
     private IReadOnlyList<MemberAddress> _members;
@@ -113,7 +124,7 @@ internal sealed class StatusCollector : UntypedActor
         LearnMembers(status);
         foreach (var member in status.View.Members) Ask(member.Address);
 
-        EndIfAllAnswered();
+        EndIfComplete();
     }
 
     private void OnRefused(ClientRefused refused)
@@ -126,21 +137,24 @@ internal sealed class StatusCollector : UntypedActor
         }
 
         _refusals[refused.Server] = refused.Reason;
-        EndIfAllAnswered();
+        EndIfComplete();
     }
 
     private void Ask(string address)
     {
-        if (_asked.Add(address)) Send(address);
+        if (_asked.TryAdd(address, _dials.At(address))) Send(address);
     }
 
     private void OnRetry()
     {
-        if (_statuses.Values.All(status => status.View.Leader is null)) _asked.UnionWith(_settings.Seeds);
+        if (_statuses.Values.All(status => status.View.Leader is null))
+            foreach (var seed in _settings.Seeds) _asked.TryAdd(seed, _dials.At(seed));
 
-        var answered = _members.Where(HasAnswered).Select(member => member.Address);
-        foreach (var address in _asked.Except(answered, StringComparer.Ordinal)) Send(address);
+        // After a long wait, the first answers would be outdated.
+        var answered = _members.Where(member => _call.Until is null && HasAnswered(member)).Select(member => member.Address);
+        foreach (var address in _asked.Keys.Except(answered, StringComparer.Ordinal)) Send(address);
         ScheduleRetry();
+        EndIfComplete();
     }
 
     private void ScheduleRetry() => _retry = Context.System.Scheduler.TellAfter(RetryInterval, Self, new Retry());
@@ -161,62 +175,78 @@ internal sealed class StatusCollector : UntypedActor
     }
 
     // Members count, not addresses: a seed may be another name of a member, which answers only once.
-    private void EndIfAllAnswered()
+    private void EndIfComplete()
     {
-        var isComplete = _members.Count > 0
+        var haveAllAnswered = _members.Count > 0
             ? _members.All(HasAnswered)
             : _statuses.Count + _refusals.Count >= _asked.Count;
-        if (isComplete) End();
+        if (_call.Until is { } until && _statuses.Count > 0 ? until(Combine()) : haveAllAnswered) End();
     }
 
     private void End()
     {
         // For example the name of another cluster. The servers answer, so this is not an outage.
         if (_members.Count == 0 && _statuses.Count == 0 && _refusals.Count > 0)
-        {
             _call.Refuse(string.Join(" ", _refusals.Values.Distinct()));
-            Context.Stop(Self);
-            return;
-        }
-
-        var leader = _statuses.Values
-            .Where(status => status.Role == ServerRole.Leader)
-            .OrderByDescending(status => status.View.Term)
-            .FirstOrDefault();
-        var term = _statuses.Values.Select(status => status.View.Term).Append(Term.Zero).Max();
-        _call.Complete(new ClusterStatus(leader?.Server, term, HasQuorum(leader), Report()));
+        else
+            _call.Complete(Combine());
         Context.Stop(Self);
     }
 
-    private bool HasQuorum(ServerStatus? leader)
+    private ClusterStatus Combine()
     {
-        if (leader is null) return false;
-
-        var voters = leader.View.Members.Where(member => member.Role == MemberRole.Voter).ToArray();
-        var with = voters.Count(member =>
-            _statuses.TryGetValue(member.Server, out var status)
-            && status.View.Leader == leader.Server
-            && status.View.Term == leader.View.Term);
-        return with > voters.Length / 2;
+        var leader = _statuses.Values.Where(status => status.Role == ServerRole.Leader).MaxBy(status => status.View.Term);
+        var term = _statuses.Values.Select(status => status.View.Term).Append(Term.Zero).Max();
+        var ofUnreachable = _statuses.Values.FirstOrDefault(status =>
+            status.View.Term == term && status.View.Leader is { } named && !_statuses.ContainsKey(named));
+        var witness = ofUnreachable ?? leader;
+        var serving = HasMajority(witness) ? witness : null;
+        List<MemberStatus> servers = _members.Count > 0
+            ? [.. _members.OrderBy(member => member.Server).Select(member => Report(member, serving))]
+            : [.. _settings.Seeds.Select(seed => Silent(null, seed))];
+        return new ClusterStatus(leader?.Server, term, HasMajority(leader), servers)
+        {
+            UnreachableLeader = ofUnreachable?.View.Leader,
+            IsServing = serving is not null,
+        };
     }
 
-    private List<MemberStatus> Report()
+    // Whether a majority follows the leader that a server names.
+    private bool HasMajority(ServerStatus? witness)
     {
-        var timeout = string.Create(
-            CultureInfo.InvariantCulture, $"The server did not answer within {_call.Timeout.TotalSeconds:0.###} s.");
-        if (_members.Count > 0)
+        var voters = witness?.View.Members.Where(member => member.Role == MemberRole.Voter).ToArray() ?? [];
+        return voters.Count(member => Follows(member.Server, witness!)) > voters.Length / 2;
+    }
+
+    private bool Follows(ServerId server, ServerStatus witness) => _statuses.TryGetValue(server, out var status)
+        ? status.View.Leader == witness.View.Leader && status.View.Term == witness.View.Term
+        : server == witness.View.Leader
+            || witness.Progress.Any(progress => progress.Server == server && progress.SilentFor < HeardMilliseconds);
+
+    private MemberStatus Report(MemberAddress member, ServerStatus? serving)
+    {
+        var report = _statuses.TryGetValue(member.Server, out var status)
+            ? new MemberStatus(member.Server, member.Address, status, null)
+            : Silent(member.Server, member.Address);
+        var note = serving is null ? null : (report.IsReachable, Follows(member.Server, serving)) switch
         {
-            return [.. _members.OrderBy(member => member.Server).Select(member =>
-            {
-                var status = _statuses.GetValueOrDefault(member.Server);
-                var problem = status is null ? _refusals.GetValueOrDefault(member.Server, Silence(member.Address)) : null;
-                return new MemberStatus(member.Server, member.Address, status, problem);
-            })];
-        }
+            (true, false) => $"It runs, but does not hear the leader {serving.View.Leader}. If this lasts, check the "
+                + "network between them.",
+            (false, true) => $"{serving.Server} hears it, so it runs. Check the network between here and it.",
+            _ => null,
+        };
+        return report with { IsVoter = member.Role == MemberRole.Voter, Note = note };
+    }
 
-        return [.. _settings.Seeds.Select(seed => new MemberStatus(null, seed, null, Silence(seed)))];
-
-        string Silence(string address) => timeout + DialFailures.Of(Context.System).NoteOn(address);
+    private MemberStatus Silent(ServerId? server, string address)
+    {
+        var failure = ReferenceEquals(_dials.At(address), _asked.GetValueOrDefault(address)) ? null : _dials.At(address);
+        var timeout = $"The server did not answer within {Units.Duration(_call.Timeout)}.";
+        var problem = server is { } id && _refusals.TryGetValue(id, out var refusal) ? refusal
+            : failure is not null ? $"Cannot connect: {failure.Reason}."
+            : server is null && _dials.HasAccepted(address) ? $"{timeout} {LastError.NoServerAt(address, _settings)}."
+            : timeout + _dials.NoteOn(address);
+        return new MemberStatus(server, address, null, problem) { DialFailure = failure?.Reason };
     }
 
     private sealed record Retry;

@@ -29,7 +29,7 @@ internal sealed class VerifyRequest(
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(250);
 
-    private readonly SortedSet<string> _addresses = new(known, StringComparer.Ordinal);
+    private readonly LeaderHints _hints = new(known);
     private ICancelable? _timer;
     private ICancelable? _retry;
     private bool _wasSent;
@@ -73,13 +73,14 @@ internal sealed class VerifyRequest(
 
     private void AskForLeader()
     {
-        foreach (var address in _addresses) Send(address, new AskStatus(settings.Cluster, settings.Group));
+        foreach (var address in _hints.Addresses)
+            Send(address, new AskStatus(settings.Cluster, settings.Group));
         _retry = Context.System.Scheduler.TellAfter(RetryInterval, Self, new Retry());
     }
 
     private void OnStatus(ServerStatus status)
     {
-        _addresses.UnionWith(status.View.Members.Select(member => member.Address));
+        _hints.LearnFrom(status.View);
         if (status.Role != ServerRole.Leader) return;
 
         if (status.Replica == ReplicaState.Unknown)
@@ -97,7 +98,8 @@ internal sealed class VerifyRequest(
 
     private void OnTimeout() => GiveUp(_wasSent
         ? $"The leader did not finish within {Units.Duration(call.Timeout)}, and may still do so."
-        : $"No leader answered within {Units.Duration(call.Timeout)}.");
+        : $"No leader answered within {Units.Duration(call.Timeout)} "
+            + $"({_hints.Explain(DialFailures.Of(Context.System), settings)}).");
 
     private void GiveUp(string facts) => call.Outcome.TrySetException(
         new OutcomeUnknownException($"{facts} Check the status of the servers. It is safe to ask again."));

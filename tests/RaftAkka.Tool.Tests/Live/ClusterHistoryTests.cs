@@ -23,9 +23,31 @@ public sealed class ClusterHistoryTests
         Assert.Equal(("n1", 2, ServerRole.Leader, 100), Facts(picture.Servers[0]));
         Assert.Equal(("n3", null, ServerRole.Follower, 100), Facts(picture.Servers[2]));
         Assert.Equal(
-            ["The leader n1 is lost", "This server reaches no quorum", "n1 does not answer", "n2 does not answer"],
+            [
+                "No server that answers knows a leader; it was n1", "This server reaches no quorum",
+                "n1 does not answer", "n2 does not answer",
+            ],
             picture.Changes.Select(change => change.Text));
         Assert.All(picture.Changes, change => Assert.True(change.IsProblem));
+    }
+
+    [Fact]
+    public void A_leader_that_only_the_observer_cannot_reach_is_not_lost()
+    {
+        var all = Observed.Cluster(commit: 100, term: 3, "n1", "n2", "n3");
+        var hidden = Observed.Of(leader: null, 3, [Observed.Silent("n1"), .. all.Servers.Skip(1)]) with
+        {
+            UnreachableLeader = new ServerId("n1"),
+            IsServing = true,
+        };
+        See(all);
+        See(hidden);
+
+        var picture = See(hidden);
+
+        Assert.Equal(("n1", true), (picture.Leader, picture.HasQuorum));
+        Assert.Equal(["n1 does not answer"], picture.Changes.Select(change => change.Text));
+        Assert.Equal(["The server did not answer."], picture.Servers[0].Problems);
     }
 
     [Fact]

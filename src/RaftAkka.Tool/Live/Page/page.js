@@ -86,9 +86,12 @@ function showPicture({ data }) {
 function showSummary({ observer, leader, term, hasQuorum, servers }) {
   const answering = servers.filter(server => server.silentSeconds === null).length;
   const facts = `${answering} of ${servers.length} servers answer`;
-  find('summary').className = hasQuorum && leader ? 'good' : 'bad';
-  const outage = observer ? 'This server reaches no quorum: the cluster is down, or this server is cut off' : 'No quorum answers';
-  if (!hasQuorum) setText(find('summary'), `${outage}. ${facts}.`);
+  const isHidden = servers.some(server => server.id === leader && server.silentSeconds !== null);
+  find('summary').className = hasQuorum && leader && !isHidden ? 'good' : 'bad';
+  const outage = observer ? 'This server reaches no quorum: the cluster is down, or this server is cut off'
+    : 'No quorum answers: the cluster is down, or cannot be reached from here';
+  if (isHidden) setText(find('summary'), `The others follow ${leader} in term ${term}, but it cannot be reached from here. ${facts}.`);
+  else if (!hasQuorum) setText(find('summary'), `${outage}. ${facts}.`);
   else setText(find('summary'), leader ? `${leader} leads in term ${term}. ${facts}.` : `The servers elect a leader. ${facts}.`);
 }
 

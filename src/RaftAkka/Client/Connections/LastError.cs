@@ -1,4 +1,6 @@
 using Akka.Remote;
+using RaftAkka.Protocol;
+using RaftAkka.Settings;
 using RaftAkka.Wire;
 
 namespace RaftAkka.Client.Connections;
@@ -7,11 +9,21 @@ namespace RaftAkka.Client.Connections;
 internal sealed class LastError(ClientContext context, KnownServers servers)
 {
     private string? _error;
-    private string? _silentAddress;   // It accepted a connection, but no server answered there.
     private AliasFound? _alias;
 
     /// <summary>Whether TLS has failed at all addresses, so that the servers are up.</summary>
     public bool IsOfTls => context.Map.Addresses.All(address => context.Failures.At(address) is { IsOfTls: true });
+
+    /// <summary>The leader that a follower has named, until it accepts the client.</summary>
+    public ServerId? AwaitedLeader { get; set; }
+
+    public static string LeaderIsSilent(ServerId leader) => $"{leader} is said to lead, but cannot be reached from here";
+
+    // A connection alone proves little: an actor system accepts messages for any other one on its port, and drops them.
+    public static string NoServerAt(string address, RaftClientSettings settings) =>
+        $"{address} accepts connections, but no server of group '{settings.Group}' in an actor system named "
+        + $"'{settings.ServerSystem}' answers there; check the name of the servers' actor system (ServerSystem, "
+        + "raft.client.server-system) and the group";
 
     public void Set(string error) => _error = error;
 
@@ -28,15 +40,9 @@ internal sealed class LastError(ClientContext context, KnownServers servers)
         context.Failures.Record(failed.RemoteAddress, new DialFailure(reason, IsOfTls: false));
     }
 
-    // A connection alone proves little: an actor system accepts messages for any other one on its port, and drops them.
     public void OnAssociated(AssociatedEvent connected)
     {
         if (context.Failures.NeedsEvents) context.Failures.Clear(connected.RemoteAddress);
-        if (connected.IsInbound || !servers.IsEmpty) return;
-
-        var remote = connected.RemoteAddress;
-        var address = $"{remote.Host}:{remote.Port}";
-        if (context.Map.AllAddresses.Contains(address, StringComparer.Ordinal)) _silentAddress = address;
     }
 
     public override string ToString()
@@ -50,15 +56,13 @@ internal sealed class LastError(ClientContext context, KnownServers servers)
 
     private string? Describe()
     {
+        if (AwaitedLeader is { } leader) return LeaderIsSilent(leader) + (_error is null ? "" : $"; {_error}");
         if (_error is not null) return _error;
         if (_alias is not null && servers.IsEmpty)
             return $"{_alias.Alias} leads to a server with the address {_alias.Server}, but no server of group "
                 + $"'{context.Settings.Group}' has answered there; clients have to reach that address";
-        if (_silentAddress is null || !servers.IsEmpty || context.Failures.At(_silentAddress) is not null)
-            return null;
-
-        return $"{_silentAddress} accepts connections, but no server of group '{context.Settings.Group}' in an actor system named "
-            + $"'{context.Settings.ServerSystem}' answers there; check the name of the servers' actor system (ServerSystem, "
-            + "raft.client.server-system) and the group";
+        return servers.IsEmpty && context.Map.AllAddresses.FirstOrDefault(context.Failures.HasAccepted) is { } address
+            ? NoServerAt(address, context.Settings)
+            : null;
     }
 }

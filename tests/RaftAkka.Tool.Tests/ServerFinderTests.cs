@@ -1,0 +1,95 @@
+using RaftAkka.Tool.Cli;
+using RaftAkka.Tool.Cluster;
+using RaftAkka.Tool.Tests.Live;
+
+namespace RaftAkka.Tool.Tests;
+
+/// <summary>The leader is n1. Each test lists the states that the answers lead to, in order.</summary>
+public sealed class ServerFinderTests
+{
+    private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
+    private static readonly string[] Members = ["n1", "n2", "n3"];
+
+    private static readonly ClusterStatus NoAnswer =
+        Observed.Of(null, 0, new MemberStatus(null, "h:1", null, "No route."));
+
+    private TimeSpan _waited;
+
+    [Fact]
+    public async Task A_backup_takes_the_first_follower_and_waits_for_no_other_server()
+    {
+        var source = await Finder(Answering("n3")).BackupSourceAsync(Minute);
+
+        Assert.Equal(("n3:4051", TimeSpan.Zero), (source.Address, _waited));
+    }
+
+    [Fact]
+    public async Task A_backup_prefers_a_follower_that_answers_just_after_the_leader() => Assert.Equal(
+        "n2:4051", (await Finder(Answering("n1"), Answering("n1", "n2")).BackupSourceAsync(Minute)).Address);
+
+    [Fact]
+    public async Task A_backup_takes_the_leader_if_no_follower_answers_soon()
+    {
+        var source = await Finder(Answering("n1")).BackupSourceAsync(Minute);
+
+        Assert.Equal(("n1:4051", 0.5), (source.Address, _waited.TotalSeconds));
+    }
+
+    [Fact]
+    public async Task A_backup_looks_for_a_source_for_its_whole_timeout()
+    {
+        var finder = Finder(NoAnswer);
+
+        var failure = await Assert.ThrowsAsync<ToolException>(() => finder.BackupSourceAsync(Minute));
+
+        Assert.Equal((ExitCode.Unknown, Minute), (failure.ExitCode, _waited));
+        Assert.EndsWith("h:1: No route.", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_named_server_is_used_as_soon_as_it_answers()
+    {
+        var server = await Finder(Answering("n1"), Answering("n1", "n2")).NamedAsync("n2", Minute);
+
+        Assert.Equal(("n2:4051", TimeSpan.Zero), (server.Address, _waited));
+    }
+
+    [Theory]
+    [InlineData("n9", "n1", ExitCode.Usage, 0)]
+    [InlineData("n9", "n2 n3", ExitCode.Usage, 0)]
+    [InlineData("n9", "n2", ExitCode.Unknown, 60)]
+    [InlineData("n3", "n1 n2", ExitCode.Unknown, 60)]
+    [InlineData("n3", "", ExitCode.Unknown, 60)]
+    public async Task Only_the_leader_or_a_majority_proves_that_a_server_does_not_exist(
+        string id, string answering, int exitCode, double seconds)
+    {
+        var finder = Finder(answering.Length == 0 ? NoAnswer : Answering(answering.Split(' ')));
+
+        var failure = await Assert.ThrowsAsync<ToolException>(() => finder.NamedAsync(id, Minute));
+
+        Assert.Equal((exitCode, seconds), (failure.ExitCode, _waited.TotalSeconds));
+    }
+
+    [Fact]
+    public async Task Status_does_not_wait_for_a_server_whose_connection_has_failed()
+    {
+        var two = Answering("n1", "n2");
+        var third = two.Servers[2] with { DialFailure = "no route" };
+        var failed = two with { Servers = [.. two.Servers.SkipLast(1), third] };
+
+        Assert.Same(failed, await Finder(Answering("n1"), two, failed).AllAsync(Minute));
+        Assert.Equal(TimeSpan.Zero, _waited);
+    }
+
+    private static ClusterStatus Answering(params string[] servers) => Observed.Of(
+        servers.Contains("n1") ? "n1" : null, 3,
+        [.. Members.Select(id =>
+            servers.Contains(id) ? Observed.Server(id, "n1", Members, 9) : Observed.Silent(id))]);
+
+    private ServerFinder Finder(params ClusterStatus[] states) => new(call =>
+    {
+        var found = states.FirstOrDefault(state => state != NoAnswer && call.Until!(state));
+        if (found is null) _waited += call.Timeout;
+        return Task.FromResult(found ?? states[^1]);
+    });
+}
