@@ -51,7 +51,10 @@ internal enum FaultKinds
     /// <summary>The state of one server changes by itself, and an operator repairs it.</summary>
     Diverge = 16384,
 
+    /// <summary>Links are narrow and long, and every sync is slow, for as long as the faults last.</summary>
+    Slow = 32768,
+
     /// <summary>Every kind, which is the default.</summary>
     All = Network | Disk | Crash | Wipe | Members | Stranger | Clock | Rollback | Query | Anew | Buggy | Hang | Greedy | Twin
-        | Diverge,
+        | Diverge | Slow,
 }

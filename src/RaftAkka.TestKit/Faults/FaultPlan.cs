@@ -59,6 +59,9 @@ internal sealed record FaultPlan
     /// <summary>The mean time after which the cluster is recreated; null for never.</summary>
     public TimeSpan? SetsUpAnewAfter { get; init; }
 
+    /// <summary>The slow links and disks; null for none.</summary>
+    public Slowness? Slowness { get; init; }
+
     public static FaultPlan Draw(Dice dice, FaultKinds kinds)
     {
         var plan = DrawEach(dice, kinds);
@@ -96,6 +99,7 @@ internal sealed record FaultPlan
             SetsUpAnewAfter = DrawEvery(FaultKinds.Anew, 200, 1000, 3000),
             GreedyEvery = DrawEvery(FaultKinds.Greedy, 5, 50),
             DivergesEvery = DrawEvery(FaultKinds.Diverge, 300, 2000),
+            Slowness = kinds == FaultKinds.Slow || DrawRate(FaultKinds.Slow, 0, 0, 1) > 0 ? Slowness.Draw(dice.Fork("slow")) : null,
         };
 
         double Sometimes(bool may, params double[] rates) =>
@@ -125,6 +129,7 @@ internal sealed record FaultPlan
             $"preempted turns {PreemptionRate}, clock skew up to {ClockSkewMax}, ");
         if (ChangeMembersEvery is { } changes)
             text += string.Create(CultureInfo.InvariantCulture, $"members change every {changes.TotalMilliseconds} ms, ");
+        if (Slowness is { } slowness) text += $"{slowness}, ";
         text += DescribeOutside();
         return text + (StrikeEvery is { } every
             ? $"every {every.TotalMilliseconds} ms one of: {string.Join(", ", Strikes.Select(strike => strike.Name))}"

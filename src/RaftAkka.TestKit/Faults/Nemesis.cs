@@ -153,6 +153,7 @@ internal sealed class Nemesis
         IsOver = true;
         _world.Network.MendAll();
         _world.Network.Faults.Heal();
+        _world.Remoting.Slow.Speeds.Clear();
         _world.Network.Faults.DelayMax = TimeSpan.FromMilliseconds(2);
         _world.Loop.Preemption = default;
         foreach (var server in _world.Servers)

@@ -7,12 +7,14 @@ namespace RaftAkka.TestKit.Network;
 /// Replaces Akka.Remote for messages between actors of different hosts. Messages to a dead host are lost silently, and
 /// the receiver sees the sender as a <see cref="RemoteRef"/>.
 /// </summary>
-internal sealed class Remoting(NetworkModel network)
+internal sealed class Remoting(EventLoop loop, NetworkModel network)
 {
     private readonly Dictionary<(Host Viewer, IActorRef Actor), RemoteRef> _refs = [];
 
-    /// <summary>Serializes and deserializes a message.</summary>
-    public Func<Host, object, object> Codec { get; set; } = (_, message) => message;
+    /// <summary>Serializes and deserializes a message, and measures it.</summary>
+    public Func<Host, object, (object Decoded, int Bytes)> Codec { get; set; } = (_, message) => (message, 0);
+
+    public SlowLinks Slow { get; } = new(loop, network);
 
     /// <summary>May change what arrives at a host, or (by null) swallow it.</summary>
     public Func<Host, object, IActorRef, IActorRef, object?> Tamper { get; set; } = (_, message, _, _) => message;
@@ -34,18 +36,21 @@ internal sealed class Remoting(NetworkModel network)
         Host from, string to, Func<(Host Host, IActorRef Actor)?> resolve, object message, IActorRef sender)
     {
         from.Step("send");
-        SendDecoded(from, to, resolve, Codec(from, message), sender);
+        var (decoded, bytes) = Codec(from, message);
+        SendDecoded(from, to, resolve, decoded, sender, bytes);
         from.Step("sent");
     }
 
     /// <summary>Sends a message that has already passed the serializer.</summary>
     public void SendDecoded(
-        Host from, string to, Func<(Host Host, IActorRef Actor)?> resolve, object decoded, IActorRef sender)
+        Host from, string to, Func<(Host Host, IActorRef Actor)?> resolve, object decoded, IActorRef sender, int bytes = 0)
     {
         if (from.IsStalled) from.AfterStall(Leave);
         else Leave();
 
-        void Leave() => network.Send(from.Name, to, decoded, () =>
+        void Leave() => Slow.Carry(from, to, () => resolve()?.Host, bytes, Cross);
+
+        void Cross() => network.Send(from.Name, to, decoded, () =>
         {
             if (resolve() is not { Host.IsAlive: true } receiver) return;
             if (receiver.Host.IsPaused) receiver.Host.HoldWhilePaused(Deliver);
@@ -60,6 +65,7 @@ internal sealed class Remoting(NetworkModel network)
     {
         foreach (var key in _refs.Keys.Where(key => key.Viewer == host || _refs[key].Home == host).ToArray())
             _refs.Remove(key);
+        Slow.Forget(host);
     }
 
     private void Arrive(Host from, Host to, IActorRef receiver, object message, IActorRef sender)

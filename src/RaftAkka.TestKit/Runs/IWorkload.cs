@@ -15,8 +15,18 @@ internal interface IWorkload
     /// <summary>How long servers may take to catch up after the faults.</summary>
     TimeSpan CatchUpTimeout { get; }
 
+    /// <summary>The settings of the world, given those that the seed has drawn.</summary>
+    WorldSettings Adjust(WorldSettings drawn) => drawn;
+
     /// <summary>Adds the clients to a world whose servers have just started.</summary>
     void Start(World world, Dice dice, FaultPlan plan);
+
+    /// <summary>Runs the world while the faults last.</summary>
+    void Run(World world, FaultPlan plan, int steps)
+    {
+        plan.Slowness?.Begin(world);
+        world.Run(TimeSpan.MaxValue / 4, steps);
+    }
 
     /// <summary>The faults have ended: clients begin no more work.</summary>
     void Stop();

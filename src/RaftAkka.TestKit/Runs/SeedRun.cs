@@ -23,7 +23,7 @@ internal sealed class SeedRun
         _dice = new Dice(seed).Fork("run");
         var sizes = _dice.Fork("sizes");
         var usual = new WorldSettings();
-        _world = new World(_workload.Machine, usual with
+        _world = new World(_workload.Machine, _workload.Adjust(usual with
         {
             Seed = seed,
             Servers = settings.Servers ?? _dice.Pick([3, 3, 5]),
@@ -32,7 +32,7 @@ internal sealed class SeedRun
             Client = Sizes.Draw(sizes, usual.Client),
             SnapshotChunkBytes = Sizes.DrawSnapshotChunk(sizes),
             ServerTimeouts = Sizes.ServerTimeouts,
-        });
+        }));
         _world.Events.Trace = trace;
         _plan = FaultPlan.Draw(_dice.Fork("plan"), settings.Faults & _workload.Tolerated);
         _nemesis = new Nemesis(_world, _plan);
@@ -60,7 +60,7 @@ internal sealed class SeedRun
         _nemesis.Begin();
         _world.StartServers();
         _workload.Start(_world, _dice, _plan);
-        _world.Run(TimeSpan.MaxValue / 4, _settings.Steps);
+        _workload.Run(_world, _plan, _settings.Steps);
 
         if (!_world.Violations.Any) HealAndSettle();
         if (!_world.Violations.Any) _workload.Check();

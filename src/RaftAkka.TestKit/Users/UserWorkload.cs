@@ -45,8 +45,8 @@ internal sealed class UserWorkload(Func<IStateMachine> createMachine, Action<Use
             Capacity = Capacity,
         };
 
-    // No promise survives the loss of all data, and only users send queries here.
-    public FaultKinds Tolerated => FaultKinds.All & ~(FaultKinds.Anew | FaultKinds.Query | FaultKinds.Diverge);
+    // No promise survives the loss of all data, and only users send queries here. Their timeouts need not suit slow links.
+    public FaultKinds Tolerated => FaultKinds.All & ~(FaultKinds.Anew | FaultKinds.Query | FaultKinds.Diverge | FaultKinds.Slow);
 
     public TimeSpan CatchUpTimeout => SettleTimeout;
 

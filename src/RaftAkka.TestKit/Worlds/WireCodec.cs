@@ -9,9 +9,10 @@ internal sealed class WireCodec
 {
     private RaftSerializer? _serializer;
 
-    public object RoundTrip(Host host, object message)
+    public (object Decoded, int Bytes) RoundTrip(Host host, object message)
     {
         _serializer ??= new RaftSerializer((ExtendedActorSystem)host.System);
-        return _serializer.FromBinary(_serializer.ToBinary(message), _serializer.Manifest(message));
+        var bytes = _serializer.ToBinary(message);
+        return (_serializer.FromBinary(bytes, _serializer.Manifest(message)), bytes.Length);
     }
 }

@@ -30,7 +30,7 @@ internal sealed class World
         var ids = Enumerable.Range(1, settings.Servers).Select(number => new ServerId($"s{number}")).ToArray();
         Members = [.. ids.Select(id => new MemberAddress(id, AddressAt(id.Value)))];
         Protocol = NewProtocolChecks();
-        Remoting = new Remoting(Network)
+        Remoting = new Remoting(Loop, Network)
         {
             Codec = new WireCodec().RoundTrip,
             Tamper = (to, message, receiver, sender) => Break.Arriving(this, to, message, receiver, sender),

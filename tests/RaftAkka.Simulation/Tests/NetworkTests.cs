@@ -17,7 +17,7 @@ public sealed class NetworkTests
     public NetworkTests()
     {
         _network = new NetworkModel(_loop);
-        _remoting = new Remoting(_network);
+        _remoting = new Remoting(_loop, _network);
         foreach (var name in new[] { "ann", "bea", "cid" })
         {
             _hosts[name] = new Host(_loop, name);

@@ -15,6 +15,7 @@ internal static class AllWorkloads
         ["counters"] = Simulator.WorkloadOf(() => new KeyValueMachine(), SharedCounter.SetUp),
         ["disk"] = Simulator.WorkloadOf(() => new DiskLedger { CatchesFailures = true }, DiskLedger.SetUp),
         [Default] = () => new RegisterWorkload(),
+        ["slow"] = () => new SlowWorkload(),
         ["store"] = () => new UserWorkload(() => new KeyValueMachine(), ModeledStore.SetUp)
         {
             Capacity = SmallHeaps.CapacityOf,
