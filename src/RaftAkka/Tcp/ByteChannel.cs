@@ -11,6 +11,9 @@ internal abstract class ByteChannel
     /// <summary>The callback of a receive that completes later.</summary>
     public Action Received { get; set; } = static () => { };
 
+    /// <summary>The callback of a receive that has got bytes, but needs more before it can complete.</summary>
+    public Action ReceivedPart { get; set; } = static () => { };
+
     /// <summary>The callback of a send that completes later.</summary>
     public Action Sent { get; set; } = static () => { };
 

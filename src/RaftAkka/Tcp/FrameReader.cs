@@ -45,6 +45,9 @@ internal sealed class FrameReader(int frameBytesMax, bool littleEndian)
     /// <summary>The buffer's size in bytes.</summary>
     public int Held => _bytes.Length;
 
+    /// <summary>Whether a part of the next frame has arrived.</summary>
+    public bool IsInsideFrame => _count > _taken;
+
     /// <summary>The free part of the buffer, where the next read goes. Never empty.</summary>
     public ArraySegment<byte> Free
     {

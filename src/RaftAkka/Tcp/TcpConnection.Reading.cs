@@ -3,6 +3,7 @@ using Akka.Remote.Transport;
 using Google.Protobuf;
 using RaftAkka.Dispatch;
 using RaftAkka.Inbound;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Tcp;
 
@@ -13,6 +14,11 @@ internal sealed partial class TcpConnection
     private const int FirstFrameBytesMax = 4 * 1024 - sizeof(int);
     private const string NoAnswer = "it accepted the connection, but did not answer";
     private static readonly TimeSpan HostRetryInterval = TimeSpan.FromSeconds(2);
+
+    // Akka's heartbeat, which is part of its wire format.
+    private static readonly InboundPayload AkkaHeartbeat = new(ByteString.CopyFrom(0x12, 2, 8, 3));
+
+    private LinkProgress? _progress;
 
     // The buffer bytes beyond an idle connection's, as last reported to the transport.
     private int _reportedInput;
@@ -82,6 +88,7 @@ internal sealed partial class TcpConnection
     {
         _channel.EndReceiving();
         _input.Release();
+        _progress?.OnClosed();
         CountInput();
     }
 
@@ -113,7 +120,26 @@ internal sealed partial class TcpConnection
         }
 
         _input.Add(_channel.ReceivedBytes);
-        return ProcessFrames();
+        return ProcessFrames() && NoteProgress(_input.IsInsideFrame);
+    }
+
+    /// <returns>Whether the connection is still open.</returns>
+    private bool NoteProgress(bool isInsideFrame)
+    {
+        if (_progress?.OnRead(isInsideFrame) != true) return !_isClosed;
+
+        // Akka's failure detector only sees whole frames, so it gets a heartbeat. The sender gets an empty frame as
+        // its receipt, which Akka's own transport and older releases ignore.
+        _hasReceived = true;
+        _listener?.Notify(AkkaHeartbeat);
+        if (Volatile.Read(ref _hasWritten)) Write(ByteString.Empty);
+        return !_isClosed;
+    }
+
+    private void OnReceipt()
+    {
+        _hasProgressed = true;
+        _progress?.OnReceipt();
     }
 
     private bool ProcessHandshake()
@@ -143,7 +169,8 @@ internal sealed partial class TcpConnection
                     return false;
 
                 default:
-                    if (length > 0 && !ProcessFrame(payload)) return false;
+                    if (length == 0) OnReceipt();
+                    else if (!ProcessFrame(payload)) return false;
                     break;
             }
         }
@@ -228,6 +255,7 @@ internal sealed partial class TcpConnection
         _input.FrameBytesMax = _settings.FrameBytesMax;
         if (_transport.OnHandshake(this) is { } refusal) WarnAndClose($"it {refusal}");
         else if (Origin is { } origin) OnPeerKnown(origin);
+        _progress = new LinkProgress(BusyLinks.Of(_transport.System), Origin ?? RemoteAddress);
         return !_isClosed;
     }
 

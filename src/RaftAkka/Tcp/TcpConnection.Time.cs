@@ -31,7 +31,7 @@ internal sealed partial class TcpConnection
     /// <summary>The size of its receive buffer beyond that of an idle connection, in bytes.</summary>
     public int Input => _isClosed ? 0 : Volatile.Read(ref _reportedInput);
 
-    /// <summary>The number of consecutive checks since the last complete frame arrived.</summary>
+    /// <summary>The number of consecutive checks since a frame, or a part of a slow one, arrived.</summary>
     public int SilentChecks => Volatile.Read(ref _silentChecks);
 
     /// <summary>The number of consecutive checks at which bytes were waiting and none had been sent.</summary>

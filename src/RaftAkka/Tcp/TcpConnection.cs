@@ -53,6 +53,7 @@ internal sealed partial class TcpConnection : AssociationHandle, RunQueue.IBuffe
         // Before the handshake, only small frames are accepted.
         _input = new FrameReader(inbound is null ? _settings.FrameBytesMax : FirstFrameBytesMax, _settings.IsLittleEndian);
         (_channel.Received, _channel.Sent) = (OnReceived, OnSent);
+        _channel.ReceivedPart = () => ProcessWithRunQueue(static me => me.NoteProgress(isInsideFrame: true));
         ReadHandlerSource.Task.ContinueWith(
             (listener, me) => ((TcpConnection)me!).Start(listener.Result), this, CancellationToken.None,
             TaskContinuationOptions.ExecuteSynchronously | TaskContinuationOptions.OnlyOnRanToCompletion,

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
+using RaftAkka.Tls;
 
 namespace RaftAkka.Tcp;
 
@@ -11,6 +12,7 @@ internal sealed class TlsChannel : ByteChannel
 {
     private readonly Socket _socket;
     private readonly SslStream _stream;
+    private readonly ReadAheadStream _encrypted;
     private readonly Action _onReceived;
     private readonly Action _onSent;
     private ConfiguredValueTaskAwaitable<int>.ConfiguredValueTaskAwaiter _receiving;
@@ -21,7 +23,13 @@ internal sealed class TlsChannel : ByteChannel
 
     public TlsChannel(Socket socket, SslStream stream)
     {
-        (_socket, _stream) = (socket, stream);
+        (_socket, _stream, _encrypted) = (socket, stream, ((SocketTlsStream)stream).Encrypted);
+
+        // TLS only decrypts whole records, and one of them can take longer than an election timeout.
+        _encrypted.Waiting = () =>
+        {
+            if (_encrypted.HasReturnedBytes) ReceivedPart();
+        };
         _onReceived = () =>
         {
             CompleteReceive();
@@ -46,6 +54,7 @@ internal sealed class TlsChannel : ByteChannel
 
     public override bool Receive(ArraySegment<byte> into)
     {
+        _encrypted.HasReturnedBytes = false;
         try
         {
             _receiving = _stream.ReadAsync(into.AsMemory()).ConfigureAwait(false).GetAwaiter();

@@ -23,6 +23,12 @@ internal sealed class ReadAheadStream : NetworkStream
     /// <summary>The size of its buffer in bytes.</summary>
     public int Held => _bytes?.Length ?? 0;
 
+    /// <summary>Called before a read waits for the socket.</summary>
+    public Action? Waiting { get; set; }
+
+    /// <summary>Whether a read has returned bytes since this was last set to false.</summary>
+    public bool HasReturnedBytes { get; set; }
+
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
         _start < _end ? new(Take(buffer.Span)) : ReceiveAsync(buffer, cancellationToken);
 
@@ -40,6 +46,8 @@ internal sealed class ReadAheadStream : NetworkStream
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<int> ReceiveAsync(Memory<byte> buffer, CancellationToken cancellationToken)
     {
+        Waiting?.Invoke();
+
         // A read of no bytes waits for data, but may also end without any.
         do _ = await base.ReadAsync(Memory<byte>.Empty, cancellationToken).ConfigureAwait(false);
         while (!TryReceive());
@@ -70,6 +78,7 @@ internal sealed class ReadAheadStream : NetworkStream
         var count = Math.Min(buffer.Length, _end - _start);
         bytes.AsSpan(_start, count).CopyTo(buffer);
         _start += count;
+        HasReturnedBytes |= count > 0;
         if (_start < _end) return count;
 
         _bytes = null;

@@ -99,7 +99,7 @@ internal sealed class TlsHandshakes(TlsSettings settings, TlsCredentialStore cre
         Socket socket, TlsCredentials current, bool isDial, Func<SslStream, RemoteCertificateValidationCallback, Task> shake)
     {
         string? refusal = null;
-        var stream = new SslStream(new ReadAheadStream(socket));
+        var stream = new SocketTlsStream(socket);
         try
         {
             await shake(stream, (_, certificate, chain, errors) =>

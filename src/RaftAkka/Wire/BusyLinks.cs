@@ -22,11 +22,18 @@ internal sealed class BusyLinks(Func<TimeSpan> clock)
     public static BusyLinks Of(ActorSystem system) =>
         BySystem.GetValue(system, static owner => new BusyLinks(() => owner.Scheduler.MonotonicClock));
 
-    public bool Contains(Address peer) =>
-        _links.TryGetValue((peer.Host, peer.Port), out var link) && link.IsBusyAt(Now);
+    public bool Contains(Address peer) => Contains(peer.Host, peer.Port);
+
+    /// <param name="address">A member's address, <c>host:port</c>.</param>
+    public bool Contains(string address) =>
+        address.LastIndexOf(':') is > 0 and var colon && int.TryParse(address.AsSpan(colon + 1), out var port)
+        && Contains(address[..colon], port);
 
     public void Report(Address peer, LinkProgress link) => _links[(peer.Host, peer.Port)] = link;
 
     public void Forget(Address peer, LinkProgress link) =>
         _links.TryRemove(KeyValuePair.Create((peer.Host, peer.Port), link));
+
+    private bool Contains(string host, int? port) =>
+        _links.TryGetValue((host, port), out var link) && link.IsBusyAt(Now);
 }

@@ -21,6 +21,9 @@ internal sealed class Relay : IDisposable
     /// <summary>Forwards nothing until a task ends.</summary>
     public void Pause(Task until) => _resumed = until;
 
+    /// <summary>If set, each byte of the caller needs a permit.</summary>
+    public SemaphoreSlim? Permits { get; set; }
+
     /// <summary>Sends bytes to the caller.</summary>
     public void Inject(byte[] bytes) => _sockets[0].Send(bytes);
 
@@ -58,7 +61,14 @@ internal sealed class Relay : IDisposable
             while (await from.ReceiveAsync(buffer).ConfigureAwait(false) is > 0 and var count)
             {
                 await _resumed.ConfigureAwait(false);
-                await to.SendAsync(buffer.AsMemory(0, count)).ConfigureAwait(false);
+                var sent = 0;
+                for (; sent < count && from == _sockets[0] && Permits is { } permits; sent++)
+                {
+                    await permits.WaitAsync().ConfigureAwait(false);
+                    await to.SendAsync(buffer.AsMemory(sent, 1)).ConfigureAwait(false);
+                }
+
+                await to.SendAsync(buffer.AsMemory(sent, count - sent)).ConfigureAwait(false);
             }
         }
         finally

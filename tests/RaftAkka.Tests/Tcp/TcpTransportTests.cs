@@ -315,9 +315,7 @@ public sealed class TcpTransportTests() : Akka.TestKit.Xunit2.TestKit(
         var connecting = here.Transport.Associate(AddressOf(listenSocket));
         var peer = await listenSocket.AcceptAsync();
         var handle = await connecting;
-        var events = CreateTestProbe();
-        handle.ReadHandlerSource.SetResult(new ActorHandleEventListener(events));
-        return (handle, events, peer);
+        return (handle, EventsOf(handle), peer);
     }
 
     private static Socket OpenListenSocket(int backlog = 10)
@@ -370,17 +368,22 @@ public sealed class TcpTransportTests() : Akka.TestKit.Xunit2.TestKit(
         ConnectAsync(Listening from, Listening to)
     {
         var handle = await from.Transport.Associate(to.Address);
-        var events = CreateTestProbe();
-        handle.ReadHandlerSource.SetResult(new ActorHandleEventListener(events));
-        return ((handle, events), Accepted(to));
+        return ((handle, EventsOf(handle)), Accepted(to));
     }
 
     private (AssociationHandle Handle, TestProbe Events) Accepted(Listening at)
     {
         var handle = at.Associations.ExpectMsg<InboundAssociation>().Association;
+        return (handle, EventsOf(handle));
+    }
+
+    // On a busy machine, a large frame is slow enough for the transport to add heartbeats.
+    private TestProbe EventsOf(AssociationHandle handle)
+    {
         var events = CreateTestProbe();
+        events.IgnoreMessages<InboundPayload>(frame => frame.Payload.Span is [0x12, 2, 8, 3]);
         handle.ReadHandlerSource.SetResult(new ActorHandleEventListener(events));
-        return (handle, events);
+        return events;
     }
 
     private readonly List<TcpTransport> _open = [];

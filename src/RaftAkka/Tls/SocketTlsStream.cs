@@ -1,0 +1,10 @@
+using System.Net.Security;
+using System.Net.Sockets;
+
+namespace RaftAkka.Tls;
+
+/// <summary>TLS over a socket, with access to the stream of encrypted bytes.</summary>
+internal sealed class SocketTlsStream(Socket socket) : SslStream(new ReadAheadStream(socket))
+{
+    public ReadAheadStream Encrypted => (ReadAheadStream)InnerStream;
+}
