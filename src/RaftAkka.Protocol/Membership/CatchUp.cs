@@ -27,11 +27,14 @@ public sealed class CatchUp(LogIndex last, TimeSpan now, TimeSpan electionTimeou
     /// <param name="matched">The index.</param>
     /// <param name="last">The leader's last entry, which ends the next round.</param>
     /// <param name="now">The current time.</param>
-    public void OnMatched(LogIndex matched, LogIndex last, TimeSpan now)
+    public void OnMatched(LogIndex matched, LogIndex last, TimeSpan now) => OnMatched(matched, last, now, TimeSpan.Zero);
+
+    // With the time that a round may take longer, because the voters are slow, too.
+    internal void OnMatched(LogIndex matched, LogIndex last, TimeSpan now, TimeSpan allowance)
     {
         if (matched < _end) return;
 
-        HasCaughtUp = now - _began < electionTimeout;
+        HasCaughtUp = now - _began < electionTimeout + allowance;
         (_end, _began) = (last, now);
         Round++;
     }

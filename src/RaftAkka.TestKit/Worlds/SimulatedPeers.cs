@@ -5,6 +5,7 @@ using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.TestKit.Engine;
 using RaftAkka.TestKit.Network;
+using RaftAkka.Wire;
 
 namespace RaftAkka.TestKit.Worlds;
 
@@ -35,6 +36,10 @@ internal sealed class SimulatedPeers(World world, SimulatedServer server, Host h
         if (host.IsStalled) host.AfterStall(() => world.Protocol.OnPeerMessage(server.Id, peer, message));
         else world.Protocol.OnPeerMessage(server.Id, peer, message);
     }
+
+    public bool IsBusy(ServerId peer) =>
+        host.IsAlive && _addresses.TryGetValue(peer, out var address)
+        && BusyLinks.Of(host.System).Contains(MemberAddresses.ToAkka(address, HostConfig.SystemName));
 
     public void SetAddress(ServerId peer, string address) => _addresses[peer] = address;
 

@@ -10,6 +10,9 @@ internal interface IPeers
     /// <summary>Sends a message that may be lost. Never throws and never blocks.</summary>
     void Tell(ServerId peer, IPeerMessage message, IActorRef sender);
 
+    /// <summary>Whether messages from or to a server wait behind bytes that keep moving.</summary>
+    bool IsBusy(ServerId peer) => false;
+
     /// <summary>Sets the address to which messages for a server go.</summary>
     void SetAddress(ServerId peer, string address);
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Peers;
 
@@ -13,11 +14,14 @@ internal sealed class RemotePeers(ActorSystem system, GroupName group) : IPeers
 {
     // The server updates this dictionary while the snapshot senders read it.
     private readonly ConcurrentDictionary<ServerId, Place> _servers = [];
+    private readonly BusyLinks _busy = BusyLinks.Of(system);
 
     public void Tell(ServerId peer, IPeerMessage message, IActorRef sender)
     {
         if (_servers.TryGetValue(peer, out var place)) place.Server.Tell(message, sender);
     }
+
+    public bool IsBusy(ServerId peer) => _servers.TryGetValue(peer, out var place) && _busy.Contains(place.Address);
 
     public void SetAddress(ServerId peer, string address)
     {

@@ -167,6 +167,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
         switch (message)
         {
             case LogWritten written:
+                disk.OnWritten();
                 Server.OnDurable(written.Through);
                 disk.Check();
                 _role.OnLogWritten();

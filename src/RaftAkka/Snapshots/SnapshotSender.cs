@@ -77,6 +77,7 @@ internal sealed class SnapshotSender : UntypedActor
     {
         var rest = _lastProgress + _pace.ResendTimeout - Now;
         if (rest > TimeSpan.Zero) Wait(rest);
+        else if (_peers.IsBusy(_job.To)) Wait(_pace.ResendTimeout);   // The chunks are still on their way.
         else Probe();
     }
 

@@ -10,6 +10,7 @@ internal static class AllBreaks
     private static readonly SortedDictionary<string, Func<Breakage>> ByName = new(StringComparer.Ordinal)
     {
         ["ack-before-fsync"] = () => new AckBeforeFsync(),
+        ["bytes-are-silence"] = () => new BytesAreSilence(),
         ["client-keeps-term"] = () => new ClientKeepsTerm(),
         ["compact-before-durable"] = () => new CompactBeforeDurable(),
         ["commit-old-term"] = WrongRules.CommitOldTerm,
@@ -36,6 +37,8 @@ internal static class AllBreaks
         ["rolled-back-disk-counts"] = WrongRules.RolledBackDiskCounts,
         ["session-by-index"] = () => new SessionByIndex(),
         ["skip-prev-check"] = WrongRules.SkipPreviousCheck,
+        ["slow-messages-lost"] = () => new SlowMessagesLost(),
+        ["slow-votes-expire"] = () => new SlowVotesExpire(),
         ["snapshot-without-sessions"] = () => new SnapshotWithoutSessions(),
         ["stale-read"] = () => new StaleRead(),
         ["stale-ticket"] = () => new StaleTicket(),
@@ -58,11 +61,14 @@ internal static class AllBreaks
     // For bugs that are caught by another workload than the default.
     private static readonly Dictionary<string, string> WorkloadByName = new()
     {
+        ["bytes-are-silence"] = "slow",
         ["compaction-eats-delete"] = "store",
         ["compare-sees-own-writes"] = "store",
         ["fast-ticks"] = "store",
         ["lease-expires-early"] = "store",
         ["revision-used-twice"] = "store",
+        ["slow-messages-lost"] = "slow",
+        ["slow-votes-expire"] = "slow",
         ["store-ignores-limit"] = "store",
         ["tokens-repeat"] = "store",
         ["watch-skips-after-install"] = "store",

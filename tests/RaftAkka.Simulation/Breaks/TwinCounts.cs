@@ -19,6 +19,8 @@ internal sealed class TwinCounts : Breakage
         private readonly Dictionary<ServerId, string> _addresses = [];
         private readonly Dictionary<string, IActorRef> _twins = [];   // By the address of the server that has the name.
 
+        public bool IsBusy(ServerId peer) => peers.IsBusy(peer);
+
         public void SetAddress(ServerId peer, string address)
         {
             _addresses[peer] = address;

@@ -39,6 +39,8 @@ internal sealed class InstallProgress(StoredSnapshot snapshot, TimeSpan now)
 
     public void OnMeasured(long bytes, TimeSpan now) => (Stage, Bytes, _lastProgress) = (InstallStage.Sending, bytes, now);
 
+    public void OnReceiving(TimeSpan now) => _lastProgress = now;
+
     /// <summary>Call when the follower has stored a chunk.</summary>
     public void OnStored(long nextOffset, TimeSpan now)
     {

@@ -18,7 +18,7 @@ internal sealed class LeadershipTransfer(ServerContext server, Members members, 
 {
     private Transfer? _current;
 
-    /// <summary>Whether a transfer is in progress. It ends within one election timeout.</summary>
+    /// <summary>Whether a transfer is in progress. It ends within an election timeout and four commits.</summary>
     public bool IsPending => _current is not null;
 
     public void OnRequest(TransferLeadership request, IActorRef from)
@@ -82,7 +82,9 @@ internal sealed class LeadershipTransfer(ServerContext server, Members members, 
     /// <returns>Whether the transfer has timed out and was cancelled.</returns>
     public bool TryGiveUp()
     {
-        if (_current is not { } transfer || server.Now - transfer.Since < server.Settings.ElectionTimeoutMin) return false;
+        // The target needs one round trip and sync to catch up, and another one to campaign.
+        var timeout = server.Settings.ElectionTimeoutMin + (2 * server.Pace.Allowance);
+        if (_current is not { } transfer || server.Now - transfer.Since < timeout) return false;
 
         _current = null;
         server.Events.GivesUpTransfer(transfer.Target, transfer.IsTold);

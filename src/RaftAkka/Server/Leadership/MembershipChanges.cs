@@ -75,7 +75,7 @@ internal sealed class MembershipChanges(
     {
         if (follower.CatchUp is not { } catchUp) return;
 
-        catchUp.OnMatched(follower.Match, server.State.Log.Last.Index, server.Now);
+        catchUp.OnMatched(follower.Match, server.State.Log.Last.Index, server.Now, server.Pace.Allowance);
         if (!catchUp.HasCaughtUp) return;
 
         // This is refused while another change is in progress. The next catch-up round tries again.

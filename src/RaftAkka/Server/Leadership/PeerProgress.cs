@@ -104,6 +104,13 @@ internal sealed class PeerProgress(ServerId peer, LogIndex last, TimeSpan now)
 
     public void OnHeard(TimeSpan now) => LastHeard = now;
 
+    /// <summary>Call while the connection to the follower is busy. A snapshot's next chunk may be among its bytes.</summary>
+    public void OnReceiving(TimeSpan now)
+    {
+        LastHeard = now;
+        Install?.OnReceiving(now);
+    }
+
     /// <summary>Call when the follower's log agrees up to an index.</summary>
     /// <returns>Whether this is new information.</returns>
     public bool OnAccepted(LogIndex matched)

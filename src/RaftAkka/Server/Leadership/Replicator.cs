@@ -15,6 +15,8 @@ namespace RaftAkka.Server.Leadership;
 internal sealed class Replicator(
     ServerContext server, Members members, LogWriter log, Followers followers, SnapshotInstalls installs, ReadIndexRounds rounds)
 {
+    private const int ProbeBytesMax = 64 * 1024;
+
     /// <summary>
     /// Appends entries to the leader's own log and sends them to the followers. The leader's disk and the
     /// followers work in parallel; the leader counts itself only after its own write is durable.
@@ -23,7 +25,9 @@ internal sealed class Replicator(
     {
         log.Append(entries);
         server.Times.OnAppended(entries);
-        followers.Update(members, server.State.Log.Last.Index, server.Now);
+        var (last, now) = (server.State.Log.Last.Index, server.Now);
+        if (!entries.IsEmpty) server.Pace.OnAppended(last, now);
+        followers.Update(members, last, now);
         foreach (var follower in followers.All) Replicate(follower);
     }
 
@@ -43,6 +47,8 @@ internal sealed class Replicator(
         {
             if (known.TryRead(follower.Next, known.Last.Index, settings.AppendBytesMax, settings.WindowEntriesMax) is { } entries)
             {
+                if (IsTooLargeToProbe(follower, entries)) return;
+
                 Send(follower, entries);
                 continue;
             }
@@ -63,7 +69,12 @@ internal sealed class Replicator(
         follower.Window.IsReading = false;
         if (!read.Entries.IsEmpty && follower.Next == read.From && follower.Next > server.State.Log.Base.Index
             && follower.HasRoom(server.Settings.WindowEntriesMax, server.Settings.WindowBytesMax))
+        {
+            if (IsTooLargeToProbe(follower, read.Entries)) return;
+
             Send(follower, read.Entries);
+        }
+
         Replicate(follower);
     }
 
@@ -100,6 +111,10 @@ internal sealed class Replicator(
             IsAnnouncement = true,
         });
     }
+
+    // A probe's entries are often sent again, which can take minutes. The next heartbeat probes without them.
+    private static bool IsTooLargeToProbe(PeerProgress follower, LogSlice entries) =>
+        follower.Mode == PeerMode.Probing && entries.RecordBytes > ProbeBytesMax;
 
     // Sends entries that start at the follower's next index, or none for a heartbeat.
     private void Send(PeerProgress follower, LogSlice entries)

@@ -32,8 +32,9 @@ internal sealed class TransferPolicy(
     /// <returns>Whether this server continues to lead; otherwise it must step down.</returns>
     public bool Check()
     {
-        if (disk.IsImpaired)
-            return TryTransfer(Stores, disk.State == DiskState.Full ? "disk is full" : "disk is slow") || !BlocksFollowers();
+        // A slow disk is no reason: entries commit without it, and the next leader's may be as slow.
+        if (disk.State == DiskState.Full || disk.Hangs)
+            return TryTransfer(Stores, disk.State == DiskState.Full ? "disk is full" : "disk hangs") || !BlocksFollowers();
 
         if (server.MachineHealth.IsImpaired)
         {

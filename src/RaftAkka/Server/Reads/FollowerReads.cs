@@ -13,7 +13,12 @@ namespace RaftAkka.Server.Reads;
 /// </summary>
 internal sealed class FollowerReads(ServerContext server, WaitingReads reads)
 {
+    private const int TimeoutsMax = 8;
+
     private readonly ReadIndexRequests _requests = new();
+
+    // A read index takes two round trips. The timeout doubles each time that it ends.
+    private TimeSpan _timeout = server.Settings.ElectionTimeoutMax;
 
     /// <summary>The message that sends a request to the leader.</summary>
     public SelfTick AskTick { get; } = new("AskLeader");
@@ -42,7 +47,12 @@ internal sealed class FollowerReads(ServerContext server, WaitingReads reads)
     {
         if (!_requests.IsInFlight || server.Now - _requests.LastSent < server.Settings.HeartbeatInterval) return;
 
-        reads.Refuse(_requests.TakeOlder(server.Now - server.Settings.ElectionTimeoutMax));
+        if (!server.Parts.Peers.IsBusy(leader) && _requests.TakeOlder(server.Now - _timeout) is { Count: > 0 } overdue)
+        {
+            reads.Refuse(overdue);
+            if (_timeout < TimeoutsMax * server.Settings.ElectionTimeoutMax) _timeout *= 2;
+        }
+
         if (_requests.IsInFlight || _requests.HasWaiting) SendRequest(leader);
     }
 

@@ -1,5 +1,6 @@
 using RaftAkka.Log;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Messages.Peers;
 
 namespace RaftAkka.Server.Roles;
@@ -12,8 +13,8 @@ internal sealed class Candidate : Role
 {
     private readonly Ballot _ballot;
     private readonly WriteTicket _ownVote;   // Must be durable before it counts, and before other servers are asked.
-    private readonly TimeSpan _timeout;
     private readonly bool _isTransfer;
+    private TimeSpan? _askedAt;   // When the requests left; null while the own vote is being written.
 
     /// <param name="context">The parts of the server.</param>
     /// <param name="isTransfer">
@@ -23,7 +24,6 @@ internal sealed class Candidate : Role
     {
         _ballot = new Ballot(Members.Current, Members.AwaitsBootstrap);
         _ownVote = State.HardStateWrite;
-        _timeout = context.Elections.Timeouts.Draw();
         _isTransfer = isTransfer;
     }
 
@@ -33,7 +33,7 @@ internal sealed class Candidate : Role
     {
         Server.Metrics.ElectionStarted(_isTransfer);
         if (!_isTransfer) Server.Events.Campaigns();   // A transfer has a line of its own.
-        Context.Frame.StartTimer(_timeout, new CampaignTimer(this));
+        Context.Frame.StartTimer(Server.Settings.ElectionTimeoutMax, new CampaignTimer(this));
         Context.Elections.RequestVotes(_ownVote, _isTransfer);
     }
 
@@ -43,15 +43,19 @@ internal sealed class Candidate : Role
         {
             case VoteReply reply: OnVoteReply(reply); break;
             case AppendEntries append: FollowAndHandle(append); break;   // Another candidate won this term.
-            case CampaignTimer timer when timer.Role == this: OnTimer(); break;
+            case CampaignTimer timer when timer.Role == this: OnTimer(timer); break;
             default: Context.Frame.ReceiveInEveryRole(message); break;
         }
     }
 
     public override void OnLogWritten()
     {
-        if (!State.Ledger.IsDurable(_ownVote)) return;
+        if (_askedAt is not null || !State.Ledger.IsDurable(_ownVote)) return;
 
+        // Only now do the voters hear of the election, so its timeout starts here.
+        _askedAt = Server.Now;
+        var timeout = Context.Elections.Timeouts.Draw() + Context.Elections.DrawBackoff();
+        Context.Frame.StartTimer(timeout, new CampaignTimer(this) { HasAsked = true });
         _ballot.Grant(Server.Id, State.Disk);
         if (_ballot.HasQuorum) BecomeLeader();
     }
@@ -67,15 +71,24 @@ internal sealed class Candidate : Role
         if (_ballot.HasQuorum) BecomeLeader();
     }
 
-    // The election has timed out. Start over with pre-votes.
-    private void OnTimer()
+    private void OnTimer(CampaignTimer timer)
     {
         CheckWaiting();
-        if (Disk.IsImpaired) BecomeFollower(leader: null);   // Its own vote may not be durable.
-        else BecomePreCandidate();
+        if (timer.HasAsked) BecomePreCandidate(election: this);   // The election has timed out.
+        else if (_askedAt is not null) return;
+        else if (Disk.State == DiskState.Full || Disk.Hangs) BecomeFollower(leader: null);
+        else Context.Frame.StartTimer(Server.Settings.ElectionTimeoutMax, timer);
     }
 
-    private void BecomeLeader() => Context.Frame.Enter(new Leader(Context, _ballot));
+    private void BecomeLeader()
+    {
+        Server.Pace.OnElected(Server.Now - _askedAt ?? TimeSpan.Zero);
+        Context.Frame.Enter(new Leader(Context, _ballot));
+    }
 
-    private sealed record CampaignTimer(Role Role) : RoleTimer(Role);
+    private sealed record CampaignTimer(Role Role) : RoleTimer(Role)
+    {
+        /// <summary>Whether it is the election's timeout. Before that, the timer only watches the disk.</summary>
+        public bool HasAsked { get; init; }
+    }
 }

@@ -1,3 +1,5 @@
+using RaftAkka.Protocol;
+
 namespace RaftAkka.Server.Roles;
 
 /// <summary>
@@ -6,7 +8,32 @@ namespace RaftAkka.Server.Roles;
 /// </summary>
 internal sealed class ElectionTimeouts(TimeSpan min, TimeSpan max, Random random)
 {
+    private const int DoublingsMax = 3;
+
+    // The candidate syncs its vote, and then a voter syncs the term and its vote. One more may be in progress.
+    private const int SyncsPerElection = 4;
+
+    private LogIndex _committed;
+    private int _elections;
+
     public TimeSpan Min { get; } = min;
+
+    /// <summary>Call when the server campaigns or votes.</summary>
+    public void OnElection(LogIndex committed) =>
+        (_elections, _committed) = (committed == _committed ? _elections + 1 : 1, committed);
+
+    /// <summary>
+    /// The time to add to a timeout while an election runs. It covers the election's syncs, and doubles the
+    /// timeout with each election in a row after which nothing was committed.
+    /// </summary>
+    /// <param name="committed">The commit index.</param>
+    /// <param name="sync">The usual duration of a sync.</param>
+    public TimeSpan DrawBackoff(LogIndex committed, TimeSpan sync)
+    {
+        var failures = committed == _committed ? Math.Clamp(_elections - 1, 0, DoublingsMax) : 0;
+        var longest = (max * ((1 << failures) - 1)) + (SyncsPerElection * sync);
+        return longest == TimeSpan.Zero ? longest : longest * (0.5 + (random.NextDouble() / 2));
+    }
 
     public TimeSpan Draw() => Min + (max - Min) * random.NextDouble();
 

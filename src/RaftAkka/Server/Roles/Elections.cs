@@ -17,8 +17,14 @@ internal sealed class Elections(
     public ElectionTimeouts Timeouts { get; } =
         new(server.Settings.ElectionTimeoutMin, server.Settings.ElectionTimeoutMax, server.Parts.Random);
 
+    /// <summary>Whether the latest term or vote is still being written.</summary>
+    public bool IsSyncing => !server.State.Ledger.IsDurable(server.State.HardStateWrite);
+
     // The checksum of the backup from which this server was restored, while it awaits bootstrap; otherwise 0.
     private uint RestoredFrom => members.AwaitsBootstrap && snapshots.Newest is { } snapshot ? snapshot.Checksum : 0;
+
+    /// <inheritdoc cref="ElectionTimeouts.DrawBackoff"/>
+    public TimeSpan DrawBackoff() => Timeouts.DrawBackoff(server.State.CommitIndex, disk.SyncAllowance);
 
     public void RequestPreVotes(Term proposed)
     {
@@ -38,6 +44,7 @@ internal sealed class Elections(
     /// <param name="isTransfer">Whether the leader requested the election.</param>
     public void RequestVotes(WriteTicket ownVote, bool isTransfer)
     {
+        Timeouts.OnElection(server.State.CommitIndex);
         var request = new RequestVote(server.Header, server.State.Log.Last)
         {
             IsTransfer = isTransfer, Bootstrap = bootstrap.List, RestoredFrom = RestoredFrom,
@@ -48,8 +55,9 @@ internal sealed class Elections(
     /// <returns>Whether this server has granted the pre-vote.</returns>
     public bool OnRequestPreVote(RequestPreVote request, bool refusesElections)
     {
+        // While this server syncs its term or vote, the running election waits for it, and has not failed.
         var granted = IsOfSameCluster(request.Header.Sender, request.Bootstrap, request.RestoredFrom)
-            && !refusesElections && !lease.IsGranted && !disk.IsImpaired
+            && !refusesElections && !lease.IsGranted && !disk.IsImpaired && !IsSyncing
             && VoteRule.WouldGrant(server.State.Term, server.State.Log.Last, request.ProposedTerm, request.LastLog);
         server.Tell(request.Header.Sender, new PreVoteReply(server.Header, request.ProposedTerm, granted));
         return granted;
@@ -72,7 +80,12 @@ internal sealed class Elections(
             return false;
         }
 
-        if (state.HardState.Vote is null) state.Vote(candidate);
+        if (state.HardState.Vote is null)
+        {
+            state.Vote(candidate);
+            Timeouts.OnElection(state.CommitIndex);
+        }
+
         server.TellOnceDurable(state.HardStateWrite, candidate, new VoteReply(server.Header, Granted: true));
         return true;
     }

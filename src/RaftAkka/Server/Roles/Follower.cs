@@ -16,8 +16,13 @@ internal sealed class Follower : Role
 {
     private const int TimeoutsBeforeLastResort = 3;
 
+    // A connection may stay busy with the messages of other groups after this one's leader has stopped. The largest
+    // entry needs half of this time if the leader shares 1 Mbit/s among five followers.
+    private static readonly TimeSpan BusyLinkMax = TimeSpan.FromMinutes(3);
+
     private readonly LeaderWatch _watch;
     private readonly FollowerReads _reads;
+    private bool _awaitsSync;
 
     public Follower(RoleContext context, ServerId? leader) : base(context)
     {
@@ -29,12 +34,29 @@ internal sealed class Follower : Role
 
     public override ServerId? KnownLeader => _watch.Leader;
 
-    public override bool RefusesElections => _watch.HasLiveLeader(Server.Now, Timeouts.Min);
+    public override bool RefusesElections => _watch.HasLiveLeader(Server.Now, Timeouts.Min) || IsReceiving;
 
     private ElectionTimeouts Timeouts => Context.Elections.Timeouts;
 
-    public override void Begin() =>
+    // The leader's next message waits behind bytes that keep arriving.
+    private bool IsReceiving =>
+        _watch is { Leader: { } leader, IsDisconnected: false }
+        && Server.Parts.Peers.IsBusy(leader) && Server.Now - _watch.LastHeard < BusyLinkMax;
+
+    public override void Begin()
+    {
+        _awaitsSync = Context.Elections.IsSyncing;
         Context.Frame.StartTimer(_watch.ElectionTimeout, new ElectionTimer(this, IsConfirmation: false));
+    }
+
+    // The time in which this server syncs its term or vote is no silence of the candidate, which waits for it.
+    public override void OnLogWritten()
+    {
+        if (!_awaitsSync || Context.Elections.IsSyncing) return;
+
+        _awaitsSync = false;
+        if (_watch.Leader is null) _watch.AwaitElection(Server.Now, Context.Elections.DrawBackoff());
+    }
 
     public override void Leave() => _reads.RefuseAll();
 
@@ -46,6 +68,7 @@ internal sealed class Follower : Role
             case InstallSnapshot install: OnInstallSnapshot(install); break;
             case ChunkReceived received: OnChunkReceived(received); break;
             case RequestVote request: OnRequestVote(request); break;
+            case RequestPreVote request: OnRequestPreVote(request); break;
             case TimeoutNow now: OnTimeoutNow(now); break;
             case ElectionTimer timer when timer.Role == this: OnElectionTimer(timer); break;
             case PeerConnectionLost lost: OnConnectionLost(lost); break;
@@ -139,7 +162,17 @@ internal sealed class Follower : Role
 
     private void OnRequestVote(RequestVote request)
     {
-        if (Context.Elections.OnRequestVote(request)) _watch.ResetTimer(Server.Now);
+        if (!Context.Elections.OnRequestVote(request)) return;
+
+        _awaitsSync = Context.Elections.IsSyncing;
+        _watch.AwaitElection(Server.Now, TimeSpan.Zero);
+    }
+
+    private void OnRequestPreVote(RequestPreVote request)
+    {
+        // The leader has stepped down, so its busy connection proves nothing any more.
+        if (request.Header.Sender == _watch.Leader && request.Header.Term == State.Term && IsReceiving) ForgetLeader();
+        Context.Elections.OnRequestPreVote(request, RefusesElections);
     }
 
     /// <summary>Handles the leader's request to take over leadership.</summary>
@@ -161,7 +194,11 @@ internal sealed class Follower : Role
     {
         CheckWaiting();
         var now = Server.Now;
-        if (!MayCampaign(now))
+        if (IsReceiving || (_awaitsSync && _watch.Leader is null))
+        {
+            Context.Frame.StartTimer(Timeouts.Min, timer with { IsConfirmation = false });
+        }
+        else if (!MayCampaign(now))
         {
             if (now - _watch.LastHeard >= Server.Settings.ElectionTimeoutMax) ForgetLeader();
             // It may be allowed to campaign later.
@@ -169,7 +206,10 @@ internal sealed class Follower : Role
         }
         else if (!_watch.HasElapsed(now))
         {
-            Context.Frame.StartTimer(_watch.Deadline - now, timer with { IsConfirmation = false });
+            // A leader may end the back-off meanwhile.
+            var rest = _watch.Deadline - now;
+            if (rest > _watch.ElectionTimeout) rest = _watch.ElectionTimeout;
+            Context.Frame.StartTimer(rest, timer with { IsConfirmation = false });
         }
         else if (!timer.IsConfirmation)
         {

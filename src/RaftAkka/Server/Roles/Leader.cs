@@ -65,13 +65,15 @@ internal sealed class Leader : Role
     public override IReadOnlyCollection<EntryId> SnapshotsInUse => _followers.SnapshotsInUse;
 
     public override IEnumerable<LogIndex> LogNeededAfter =>
-        _followers.LogNeededAfter(Server.Now, Server.Settings.ElectionTimeoutMax);
+        _followers.LogNeededAfter(Server.Now, AnswerTimeout);
 
-    public override CheckpointNeeds CheckpointNeeds => _followers.CheckpointNeedsAt(Server.Now, Server.Settings.ElectionTimeoutMax);
+    public override CheckpointNeeds CheckpointNeeds => _followers.CheckpointNeedsAt(Server.Now, AnswerTimeout);
 
     public override IEnumerable<string> Problems => _lagging.Problems;
 
     public override IReadOnlyList<MemberProgress> Progress => _followers.ProgressAt(Server.Now);
+
+    private TimeSpan AnswerTimeout => Server.Settings.ElectionTimeoutMax + Server.Pace.Allowance;
 
     public override void Begin()
     {
@@ -138,7 +140,7 @@ internal sealed class Leader : Role
         {
             // A follower that is receiving the older snapshot continues with it. If it makes no progress, it
             // gets the new one.
-            if (follower.Install?.IsStuck(Server.Now, Server.Settings.ElectionTimeoutMax) == true) _installs.Begin(follower);
+            if (follower.Install?.IsStuck(Server.Now, AnswerTimeout) == true) _installs.Begin(follower);
             else _replicator.Replicate(follower);   // The log may have been compacted beyond its next entry.
         }
     }
@@ -254,6 +256,7 @@ internal sealed class Leader : Role
         if (commit == State.CommitIndex) return true;
 
         State.Commit(commit);
+        Server.Pace.OnCommitted(commit, Server.Now);
         Members.OnCommitted();
         Context.Applier.Dispatch();
         _reads.BeginRoundSoon();
@@ -269,9 +272,13 @@ internal sealed class Leader : Role
 
     private void OnHeartbeatTimer(HeartbeatTimer timer)
     {
+        // A follower only answers whole messages. Until then, the bytes that it keeps receiving are its answer.
+        foreach (var follower in _followers.All)
+            if (Server.Parts.Peers.IsBusy(follower.Peer)) follower.OnReceiving(Server.Now);
+
         if (!HearsMajority())
         {
-            Server.Events.LostMajority(Server.Settings.ElectionTimeoutMax);
+            Server.Events.LostMajority(AnswerTimeout);
             BecomeFollower(leader: null);
             return;
         }
@@ -289,8 +296,7 @@ internal sealed class Leader : Role
 
     // CheckQuorum (dissertation §6.2): a partitioned leader steps down, so that clients look for another one.
     private bool HearsMajority() => Members.Current.HasMajority(voter =>
-        voter == Server.Id
-        || (_followers.TryFind(voter, out var follower) && Server.Now - follower.LastHeard < Server.Settings.ElectionTimeoutMax));
+        voter == Server.Id || (_followers.TryFind(voter, out var follower) && Server.Now - follower.LastHeard < AnswerTimeout));
 
     // A removed server gets the log until it stops answering. After its removal is committed, its answers
     // only get a removal notice, and it stops.

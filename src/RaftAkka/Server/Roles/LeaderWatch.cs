@@ -11,6 +11,8 @@ namespace RaftAkka.Server.Roles;
 /// </param>
 internal sealed class LeaderWatch(ServerId? leader, TimeSpan now, TimeSpan electionTimeout, TimeSpan voteLease)
 {
+    private TimeSpan _backoff;
+
     /// <summary>The leader of this term; null if it is unknown.</summary>
     public ServerId? Leader { get; private set; } = leader;
 
@@ -26,7 +28,7 @@ internal sealed class LeaderWatch(ServerId? leader, TimeSpan now, TimeSpan elect
     public bool IsDisconnected { get; private set; }
 
     /// <summary>The time at which an election starts, unless the leader is heard again.</summary>
-    public TimeSpan Deadline => LastHeard + (IsDisconnected ? voteLease : electionTimeout);
+    public TimeSpan Deadline => LastHeard + (IsDisconnected ? voteLease : electionTimeout + _backoff);
 
     public bool HasElapsed(TimeSpan now) => now >= Deadline;
 
@@ -41,6 +43,7 @@ internal sealed class LeaderWatch(ServerId? leader, TimeSpan now, TimeSpan elect
         Leader = leader;
         LastHeard = now;
         IsDisconnected = false;
+        _backoff = TimeSpan.Zero;
     }
 
     public void OnDisconnected() => IsDisconnected = true;
@@ -48,6 +51,6 @@ internal sealed class LeaderWatch(ServerId? leader, TimeSpan now, TimeSpan elect
     /// <summary>Forgets a leader that has been silent for too long, so that clients no longer get its name.</summary>
     public void Forget() => Leader = null;
 
-    /// <summary>Restarts the election timeout after a vote for a candidate.</summary>
-    public void ResetTimer(TimeSpan now) => LastHeard = now;
+    /// <summary>Restarts the election timeout during another server's election, and lengthens it until a leader is heard.</summary>
+    public void AwaitElection(TimeSpan now, TimeSpan backoff) => (LastHeard, _backoff) = (now, backoff);
 }

@@ -24,6 +24,12 @@ internal sealed class PreCandidate : Role
         _timeout = isDisconnected ? context.Elections.Timeouts.DrawShort() : context.Elections.Timeouts.Draw();
     }
 
+    /// <summary>
+    /// The server's own election of this term, which has timed out; null if there is none. Its votes still count,
+    /// so voters with slow disks or links cost no further term.
+    /// </summary>
+    public Candidate? Election { get; init; }
+
     public override ServerRole Name => ServerRole.PreCandidate;
 
     public override IEnumerable<string> Problems =>
@@ -42,6 +48,7 @@ internal sealed class PreCandidate : Role
         switch (message)
         {
             case PreVoteReply reply: OnPreVoteReply(reply); break;
+            case VoteReply when Election is not null: Election.Receive(message); break;
             case RequestPreVote request: AnswerAndBreakTie(request); break;
             // Another server has won this term, or the leader is alive.
             case AppendEntries append: FollowAndHandle(append); break;
@@ -63,10 +70,10 @@ internal sealed class PreCandidate : Role
     // When a leader's process dies, all followers notice it and request pre-votes at the same time. All would
     // succeed, campaign and vote for themselves, so that none wins and an election timeout is lost. So of two
     // pre-candidates the one with the shorter log withdraws, or with equal logs the one with the higher id. It
-    // tries again if the other one does not win in time.
+    // tries again if the other one does not win in time. One that still awaits votes stays.
     private void AnswerAndBreakTie(RequestPreVote request)
     {
-        if (!Context.Elections.OnRequestPreVote(request, RefusesElections)) return;
+        if (!Context.Elections.OnRequestPreVote(request, RefusesElections) || Election is not null) return;
         if (request.LastLog > State.Log.Last || request.Header.Sender < Server.Id) BecomeFollower(leader: null);
     }
 
@@ -80,7 +87,7 @@ internal sealed class PreCandidate : Role
         CheckWaiting();
         Context.Bootstrap.WarnIfDue();
         if (Disk.IsImpaired) BecomeFollower(leader: null);   // It could not store its own vote.
-        else BecomePreCandidate();
+        else BecomePreCandidate(election: Election);
     }
 
     private sealed record PreVoteTimer(Role Role) : RoleTimer(Role);

@@ -118,8 +118,9 @@ internal abstract class Role(RoleContext context)
     /// <param name="isDisconnected">
     /// Whether the connection to the leader is broken, which shortens the time to the next attempt.
     /// </param>
-    protected void BecomePreCandidate(bool isDisconnected = false) =>
-        context.Frame.Enter(new PreCandidate(context, isDisconnected));
+    /// <param name="election">The server's own election of this term, which has timed out; null if there is none.</param>
+    protected void BecomePreCandidate(bool isDisconnected = false, Candidate? election = null) =>
+        context.Frame.Enter(new PreCandidate(context, isDisconnected) { Election = election });
 
     /// <param name="isTransfer">Whether the leader requested the election and no longer relies on its lease.</param>
     protected void BecomeCandidate(bool isTransfer = false)

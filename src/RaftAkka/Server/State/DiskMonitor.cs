@@ -6,11 +6,17 @@ namespace RaftAkka.Server.State;
 /// <summary>
 /// Watches the server's own disk, so that a server with a full or hanging disk does not block the cluster.
 /// Such a server cannot store a term or a vote, so it does not campaign or grant pre-votes, and transfers
-/// leadership if it leads.
+/// leadership if it leads. A disk that is only slow is reported, and lengthens timeouts.
 /// Deviation: in the paper a leader either works or has failed.
 /// </summary>
 internal sealed class DiskMonitor(ServerContext server)
 {
+    // A write waits for the sync in progress, for four syncs if it starts a segment, and for its own.
+    private const int SyncsPerWriteMax = 6;
+
+    // A state machine on disk applies nothing while its engine flushes and takes a checkpoint.
+    private const int SyncsPerCheckpointMax = 12;
+
     private readonly DiskHealth _health = new(server.Settings.ElectionTimeoutMax);
 
     public DiskState State => _health.StateAt(server.State.Ledger.OldestPending, server.Now);
@@ -18,7 +24,15 @@ internal sealed class DiskMonitor(ServerContext server)
     /// <summary>The state at the last <see cref="Check"/>, which other threads may read.</summary>
     public DiskState LastState { get; private set; } = DiskState.Healthy;
 
-    public bool IsImpaired => State is DiskState.Full or DiskState.Slow;
+    /// <summary>Whether a new write would wait for long: the disk is full or stalled.</summary>
+    public bool IsImpaired => _health.Full is not null || IsStalled;
+
+    /// <summary>Whether a write has waited for longer than slow syncs explain.</summary>
+    public bool Hangs => server.Now - server.State.Ledger.OldestPending
+        >= SyncsPerWriteMax * (SyncAllowance > Timeout ? SyncAllowance : Timeout);
+
+    /// <summary>The time that timeouts allow for one sync: the usual one, up to two election timeouts.</summary>
+    public TimeSpan SyncAllowance => UsualSync < 2 * Timeout ? UsualSync : 2 * Timeout;
 
     /// <summary>Whether more bytes are waiting for the disk than the settings allow.</summary>
     public bool IsBacklogged => server.State.Ledger.PendingBytes >= server.Settings.UnsyncedBytesMax;
@@ -40,8 +54,25 @@ internal sealed class DiskMonitor(ServerContext server)
         get
         {
             if (_health.Full is { } full) return $"It cannot write: {full}";
-            return State == DiskState.Slow ? ServerProblems.DiskIsSlow(server.State.Ledger.PendingBytes) : null;
+            return State == DiskState.Slow ? ServerProblems.DiskIsSlow(Slowness) : null;
         }
+    }
+
+    private TimeSpan Timeout => server.Settings.ElectionTimeoutMax;
+
+    private TimeSpan UsualSync => _health.UsualSyncAt(server.Now);
+
+    private bool IsStalled => _health.IsStalledAt(server.State.Ledger.OldestPending, server.Now);
+
+    private string Slowness => server.Now - server.State.Ledger.OldestPending is { } waited && waited > 2 * UsualSync && IsStalled
+        ? $"slow or hangs: a write has waited for {waited.TotalMilliseconds:0} ms, and "
+            + $"{server.State.Ledger.PendingBytes} bytes are waiting"
+        : $"slow: its recent syncs took {UsualSync.TotalMilliseconds:0} ms each";
+
+    /// <summary>Call when writes are durable, before the ledger learns it.</summary>
+    public void OnWritten()
+    {
+        if (server.State.Ledger.OldestPending is { } submitted) _health.OnSynced(submitted, server.Now);
     }
 
     public void OnFull(LogOutOfSpace full)
@@ -61,10 +92,11 @@ internal sealed class DiskMonitor(ServerContext server)
     public void Check()
     {
         LastState = State;
+        server.MachineHealth.Allowance = LastState == DiskState.Slow ? SyncsPerCheckpointMax * SyncAllowance : TimeSpan.Zero;
         switch (_health.ReportSlow(LastState, server.Now))
         {
             case true:
-                server.Events.DiskIsSlow(server.Settings.ElectionTimeoutMax, server.State.Ledger.PendingBytes);
+                server.Events.DiskIsSlow(Slowness);
                 break;
             case false:
                 server.Events.DiskIsFastAgain();

@@ -19,13 +19,16 @@ internal sealed class MachineHealth(Func<TimeSpan> now, TimeSpan timeout)
     /// <summary>The problem of a server that was outvoted; null for others.</summary>
     public string? Divergence { get; set; }
 
+    /// <summary>The additional time that the state machine gets, because it may be waiting for a slow disk.</summary>
+    public TimeSpan Allowance { get; set; }
+
     /// <summary>Whether the state machine hangs, restores a snapshot, or is suspended.</summary>
     public bool IsImpaired => Suspension is not null || _restoring > 0 || IsHanging;
 
     /// <summary>The state machine's problem, for the operator; null if there is none.</summary>
     public string? Problem => Suspension ?? (IsHanging && _restoring == 0 ? ServerProblems.MachineHangs(timeout) : null);
 
-    private bool IsHanging => now() - _waitingSince >= timeout;
+    private bool IsHanging => now() - _waitingSince >= timeout + Allowance;
 
     /// <summary>Call when the state machine gets entries.</summary>
     public void OnDispatched() => _waitingSince ??= now();

@@ -54,6 +54,9 @@ internal sealed class ServerContext(
     public MachineHealth MachineHealth { get; } =
         new(() => clock.MonotonicClock, MachineTimeouts * settings.ElectionTimeoutMax);
 
+    /// <summary>How long commits take while this server leads.</summary>
+    public CommitPace Pace { get; } = new(commitMax: 4 * settings.ElectionTimeoutMax);
+
     public ServerMetrics Metrics => metrics;
 
     /// <summary>The times of the leader's entries, for metrics and traces.</summary>

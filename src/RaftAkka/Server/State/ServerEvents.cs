@@ -71,7 +71,7 @@ internal sealed class ServerEvents(
     public void LostMajority(TimeSpan silence) =>
         log.Warning(LogId.SteppingDown, "{0}: stepping down: no answer from a majority for {1} ms. Clients find the next "
             + "leader automatically.",
-            Prefix, silence.TotalMilliseconds);
+            Prefix, (long)silence.TotalMilliseconds);
 
     /// <summary>Logs that a follower lags; or, without a problem, that it has caught up.</summary>
     public void LagChanged(ServerId follower, string? problem)
@@ -139,13 +139,12 @@ internal sealed class ServerEvents(
         + "release, check its log. If another program uses its id, block that program's access to the port.",
         Prefix, message.GetType().Name, message.Header.Sender, Printable(from), facts);
 
-    public void DiskIsSlow(TimeSpan timeout, long pendingBytes) =>
+    public void DiskIsSlow(string slowness) =>
         log.Warning(
             LogId.DiskSlow,
-            "{0}: the disk is slow or hangs: a write has been pending for more than {1} ms, and {2} bytes are waiting. "
-            + "No data is lost. Until the disk recovers, this server does not campaign, and transfers leadership if it "
-            + "leads. Check the disk.",
-            Prefix, timeout.TotalMilliseconds, pendingBytes);
+            "{0}: the disk is {1}. No data is lost. While it hangs, this server does not campaign, and transfers "
+            + "leadership if it leads. Check the disk.",
+            Prefix, slowness);
 
     public void DiskIsFastAgain() => log.Info(LogId.DiskFast, "{0}: the disk is fast again", Prefix);
 

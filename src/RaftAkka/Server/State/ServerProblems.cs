@@ -8,9 +8,8 @@ internal static class ServerProblems
     public const string Removed =
         "It was removed from the cluster. Stop it. Its data can be deleted.";
 
-    public static string DiskIsSlow(long pendingBytes) =>
-        $"Its disk is slow or hangs: {pendingBytes} bytes are waiting for it. It does not campaign until the disk recovers. "
-        + "Check the disk, and what else writes to it.";
+    public static string DiskIsSlow(string slowness) =>
+        $"Its disk is {slowness}. Writes that need this server wait for it. Check the disk, and what else writes to it.";
 
     public static string FollowerIsSilent(ServerId follower, TimeSpan silence) =>
         $"{follower} has not answered the leader for {silence.TotalSeconds:0} s. Check that it runs, and the network between them.";

@@ -15,6 +15,9 @@ internal sealed class Peer(ServerId id, TestProbe probe, Func<IActorRef> server)
     /// <summary>The peer's disk id; none if its log is older than disk ids.</summary>
     public DiskId Disk { get; set; }
 
+    /// <summary>Whether its messages wait behind bytes that keep moving.</summary>
+    public bool IsBusy { get; set; }
+
     public void AsksForPreVote(int proposed, EntryId last, int? term = null) =>
         Says(new RequestPreVote(Header(term ?? proposed - 1), new Term(proposed), last));
 

@@ -132,13 +132,13 @@ public sealed class CandidateTests : ServerStory
         AsksForPreVotes(term: 4);
         Ann.PreVotes(proposed: 5);
         Ann.Votes(term: 5);
-        WaitUntil(ServerRole.PreCandidate);
+        Wait(3500);
 
         Disk.CatchesUp();
         Ann.Votes(term: 5);
         Bea.Votes(term: 5);
 
-        Assert.Equal((ServerRole.PreCandidate, 5), Role());
+        Assert.Equal((ServerRole.Follower, 5), Role());
     }
 
     [Fact]

@@ -10,6 +10,7 @@ namespace RaftAkka.Tests.Server.State;
 public sealed class DiskTroubleTests : ServerStory
 {
     private const int Large = 64 * 1024;
+    private const int BeatsOfAHang = 63;   // More than six election timeouts.
 
     [Fact]
     public void A_leader_with_a_hung_disk_becomes_busy_at_the_limit_of_unsynced_bytes()
@@ -89,11 +90,11 @@ public sealed class DiskTroubleTests : ServerStory
     }
 
     [Fact]
-    public void A_leader_whose_write_exceeds_an_election_timeout_transfers_leadership()
+    public void A_leader_whose_write_exceeds_six_election_timeouts_transfers_leadership()
     {
         LeadsInHarmony(term: 5);
         Cora.Proposes(1);
-        ForBeats(13, () => Ann.Accepts(5, 2));
+        ForBeats(BeatsOfAHang, () => Ann.Accepts(5, 2));
 
         Assert.Contains(Ann.HearsAll(), message => message is TimeoutNow);
         Assert.Equal(DiskState.Slow, Status().Disk);
@@ -137,7 +138,7 @@ public sealed class DiskTroubleTests : ServerStory
         Disk.CatchesUp();
 
         Cora.Proposes(4);   // The disk does not take this one.
-        ForBeats(13, () => Ann.Accepts(5, 2));
+        ForBeats(BeatsOfAHang, () => Ann.Accepts(5, 2));
 
         Assert.Equal((ServerRole.Follower, 5), Role());
     }
@@ -148,7 +149,7 @@ public sealed class DiskTroubleTests : ServerStory
     {
         Campaigns(term: 5);
         Ann.Votes(5);
-        ForBeats(13, () => Ann.Accepts(5, 1));
+        ForBeats(BeatsOfAHang, () => Ann.Accepts(5, 1));
 
         Assert.Contains(Ann.HearsAll(), message => message is TimeoutNow);
     }
@@ -223,7 +224,8 @@ public sealed class DiskTroubleTests : ServerStory
         Bea.PreVotes(6);
         Assert.Equal((ServerRole.Candidate, 6), Role());
 
-        DropsWithOneWarning("the disk is slow or hangs", () => WaitUntil(ServerRole.Follower));
+        DropsWithOneWarning("the disk is slow or hangs", () => Wait(3500));
+        Assert.Equal((ServerRole.Follower, 6), Role());
     }
 
     [Fact]
