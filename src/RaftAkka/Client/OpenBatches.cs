@@ -24,6 +24,9 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
     /// <summary>The batches that any server may answer.</summary>
     public IReadOnlyList<OutgoingBatch> ToReaders => _toReaders;
 
+    /// <summary>The batches that a leader has to answer.</summary>
+    public IEnumerable<OutgoingBatch> At(ServerId leader) => _toLeader.Concat(_toReaders.Where(batch => batch.Reader == leader));
+
     /// <summary>Sends waiting calls to the leader, in as many batches as may be in flight.</summary>
     /// <param name="leader">The leader.</param>
     /// <param name="waiting">The calls.</param>
@@ -114,15 +117,6 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
         Remove(queries);
         _packer.ExpectLargeResults();
         context.ScheduleFlush();
-    }
-
-    /// <summary>Whether the leader has not answered a batch in time.</summary>
-    public bool TimesOut(ServerId leader)
-    {
-        var isSilent = false;
-        foreach (var batch in _toLeader) isSilent |= TimesOut(batch);
-        foreach (var batch in _toReaders) isSilent |= batch.Reader == leader && TimesOut(batch);
-        return isSilent;
     }
 
     public bool TimesOut(OutgoingBatch batch) => batch.TimesOut(context.Now, context.Settings.ServerTimeout);

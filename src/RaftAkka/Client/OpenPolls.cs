@@ -74,7 +74,7 @@ internal sealed class OpenPolls(ClientContext context, Readers readers)
         if (Count == 0 || context.Now < _nextCheck) return;
 
         _nextCheck = context.Now + CheckInterval;
-        Recall(poll => poll.Due <= context.Now || (_leader is not null && !readers.Has(poll.At)));
+        Recall(poll => (poll.Due <= context.Now && !poll.At.IsBusy) || (_leader is not null && !readers.Has(poll.At)));
         Retry(due => due <= context.Now);
     }
 

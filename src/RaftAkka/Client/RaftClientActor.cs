@@ -35,6 +35,7 @@ internal sealed class RaftClientActor : UntypedActor, IClientFrame
             FrameBatchBytes = FrameSize.BatchBytesOf(Context.System),
             Aliases = AddressAliases.Of(Context.System),
             Failures = DialFailures.Of(Context.System),
+            BusyLinks = BusyLinks.Of(Context.System),
         };
         _parts = new ClientParts(context, this, random, drawToken);
         _submissions = submissions;

@@ -75,7 +75,7 @@ internal sealed class Readers(ClientContext context, OpenCalls calls, OpenBatche
     {
         foreach (var batch in batches.ToReaders.ToArray())
         {
-            if (!batches.TimesOut(batch)) continue;
+            if (_readers.GetValueOrDefault(batch.Reader!.Value)?.IsBusy == true || !batches.TimesOut(batch)) continue;
 
             error.Set($"{batch.Reader} did not answer in time");
             Drop(batch.Reader!.Value);

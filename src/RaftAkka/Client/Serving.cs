@@ -11,6 +11,10 @@ internal sealed class Serving(ClientParts parts, Connection leader) : ClientStat
 {
     private bool _wasWithoutLeader;
 
+    private IEnumerable<PendingRequest> Requests => Parts.Session.Pending is { } registration
+        ? [registration, .. Parts.Batches.At(leader.Server)]
+        : Parts.Batches.At(leader.Server);
+
     public override void Begin()
     {
         Context.Events.FoundLeader(leader.Server, Context.Map.LeaderTerm);
@@ -60,6 +64,9 @@ internal sealed class Serving(ClientParts parts, Connection leader) : ClientStat
     {
         leader.OnKeepAliveReply(Sender);
         Parts.Readers.OnKeepAliveReply(Sender);
+        if (Sender.Equals(leader.Session) && reply.View.Leader == leader.Server)
+            foreach (var request in Requests) request.OnInProgress(reply.InProgress, Context.Now);
+
         if (Sender.Equals(leader.Session) && StaysWithoutLeader(reply.View))
         {
             Context.Map.Learn(reply.View, leader.Server);
@@ -124,7 +131,8 @@ internal sealed class Serving(ClientParts parts, Connection leader) : ClientStat
 
     private void OnTick()
     {
-        Parts.Expiry.EndExpired();
+        if (!Context.Settings.WaitsForBusyLinks || !Context.Map.Addresses.Any(Context.BusyLinks.Contains))
+            Parts.Expiry.EndExpired();
         if (IsLeaderSilent())
         {
             Leave($"it did not answer in time (ServerTimeout {Context.Settings.ServerTimeout})");
@@ -136,17 +144,26 @@ internal sealed class Serving(ClientParts parts, Connection leader) : ClientStat
         Parts.Readers.OnTick();
         Parts.Polls.OnTick();
         Context.ScheduleFlush();   // Calls that have ended have made room.
-        if (leader.RenewalDue <= Context.Now) leader.SendKeepAlive(Parts.Session.Id);
+        if (leader.RenewalDue <= Context.Now || leader.ShouldAskAbout(Requests.Min(request => request.WaitingSince)))
+            leader.SendKeepAlive(Parts.Session.Id);
         ScheduleTick();
     }
 
-    // Not "||": each of the three also counts its own timeouts.
-    private bool IsLeaderSilent() => leader.IsSilent | Parts.Session.TimesOut() | Parts.Batches.TimesOut(leader.Server);
+    private bool IsLeaderSilent()
+    {
+        if (leader.IsBusy) return false;
+
+        // Each request also counts its own timeouts, so all are asked.
+        var isSilent = leader.IsSilent;
+        foreach (var request in Requests) isSilent |= request.TimesOut(Context.Now, Context.Settings.ServerTimeout);
+        return isSilent;
+    }
 
     private void ScheduleTick()
     {
         var due = leader.RenewalDue;
-        if (leader.KeepAliveDeadline is { } deadline) due = WakeTimer.Earlier(due, deadline);
+        if (leader.KeepAliveDeadline is { } deadline)
+            due = WakeTimer.Earlier(due, leader.IsBusy ? Context.Now + OpenPolls.CheckInterval : deadline);
         if (Parts.Calls.Count > 0) due = WakeTimer.Earlier(due, Context.Now + DeadlineWheel.Tick);
         if (Parts.Polls.Count > 0) due = WakeTimer.Earlier(due, Context.Now + OpenPolls.CheckInterval);
         Parts.Timer.WakeBy(due);

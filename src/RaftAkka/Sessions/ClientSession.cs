@@ -10,6 +10,7 @@ using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Sessions;
 using RaftAkka.Server.Messages;
 using RaftAkka.Settings;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Sessions;
 
@@ -112,7 +113,7 @@ internal sealed class ClientSession : UntypedActor
         _isExternal = arrived.IsExternal;
         _view = Visible(arrived.View);
         _clientRef.Tell(new ClientConnected(
-            _settings.Server, _view, _settings.BatchBytesMax, _settings.BatchesInFlightMax));
+            _settings.Server, _view, _settings.BatchBytesMax, _settings.BatchesInFlightMax) { ReportsProgress = true });
     }
 
     // A client at the address for clients cannot reach the members' own addresses, and keeps to its seeds.
@@ -122,7 +123,7 @@ internal sealed class ClientSession : UntypedActor
     {
         ResetIdleTimer();
         if (alive.Session != SessionId.None) Renew(alive.Session);
-        Sender.Tell(new KeepAliveReply(_view));
+        Sender.Tell(new KeepAliveReply(_view) { InProgress = _inFlight.Numbers });
     }
 
     private void Renew(SessionId session)
@@ -355,6 +356,7 @@ internal sealed class ClientSession : UntypedActor
 
     private void OnCheckIdle()
     {
+        if (BusyLinks.Of(Context.System).Contains(_clientRef.Path.Address)) _client.LastMessage = Now;
         var rest = _client.LastMessage + _idleTimeout - Now;
         if (rest > TimeSpan.Zero)
         {

@@ -35,6 +35,10 @@ internal sealed class OpenRequests
     /// <summary>The number of the other requests.</summary>
     public int Count => _all.Count - Polls;
 
+    /// <summary>The client's numbers of the other requests.</summary>
+    public IReadOnlyList<long> Numbers =>
+        Count == 0 ? [] : [.. _all.Where(open => !open.Value.IsLongPoll).Select(open => open.Key)];
+
     public bool HasRoomForPoll => _pollBytes < PollBytesMax;
 
     public void Begin(long batch, OpenRequest request)

@@ -35,6 +35,12 @@ public sealed record RaftClientSettings
     public TimeSpan ServerTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
+    /// Whether calls outlast their timeouts while the connection to a server is busy. For a client that calls on behalf
+    /// of others, which have deadlines of their own.
+    /// </summary>
+    internal bool WaitsForBusyLinks { get; init; }
+
+    /// <summary>
     /// The interval of the keep-alives that an idle client sends, which also renew its session. Default 5 s.
     /// </summary>
     public TimeSpan KeepAliveInterval { get; init; } = TimeSpan.FromSeconds(5);

@@ -12,13 +12,17 @@ internal static class ClientReplies
         View = Views.ToProto(message.View),
         BatchBytesMax = message.BatchBytesMax,
         BatchesInFlightMax = message.BatchesInFlightMax,
+        ReportsProgress = message.ReportsProgress,
     };
 
     public static ClientConnected FromProto(string manifest, Proto.ClientConnected proto) => new(
         Fields.Server(manifest, "the server", proto.Server),
         Views.FromProto(manifest, proto.View),
         Fields.Count(manifest, "the largest batch", proto.BatchBytesMax),
-        Fields.Count(manifest, "the number of batches", proto.BatchesInFlightMax));
+        Fields.Count(manifest, "the number of batches", proto.BatchesInFlightMax))
+    {
+        ReportsProgress = proto.ReportsProgress,
+    };
 
     public static IMessage ToProto(ClientRefused message) => new Proto.ClientRefused
     {
@@ -35,11 +39,11 @@ internal static class ClientReplies
 
     public static IMessage ToProto(KeepAliveReply message) => new Proto.KeepAliveReply
     {
-        View = Views.ToProto(message.View),
+        View = Views.ToProto(message.View), InProgress = { message.InProgress },
     };
 
-    public static KeepAliveReply FromProto(string manifest, Proto.KeepAliveReply proto) => new(
-        Views.FromProto(manifest, proto.View));
+    public static KeepAliveReply FromProto(string manifest, Proto.KeepAliveReply proto) =>
+        new(Views.FromProto(manifest, proto.View)) { InProgress = proto.InProgress.Count == 0 ? [] : proto.InProgress };
 
     public static IMessage ToProto(SessionRegistered message) => new Proto.SessionRegistered
     {

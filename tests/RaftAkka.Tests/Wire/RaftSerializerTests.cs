@@ -137,6 +137,19 @@ public sealed class RaftSerializerTests
     }
 
     [Fact]
+    public void The_requests_in_progress_are_decoded()
+    {
+        var connected = WireMessages.Golden.OfType<ClientConnected>().Single() with { ReportsProgress = true };
+        var reply = new KeepAliveReply(ClusterView.Empty) { InProgress = [7, 300] };
+
+        Assert.True(Decoded(connected).ReportsProgress);
+        Assert.Equal([7, 300], Decoded(reply).InProgress);
+
+        T Decoded<T>(T message) where T : notnull =>
+            (T)_serializer.FromBinary(_serializer.ToBinary(message), _serializer.Manifest(message));
+    }
+
+    [Fact]
     public void A_refusal_with_a_view_of_the_cluster_is_decoded()
     {
         var view = WireMessages.Golden.OfType<KeepAliveReply>().Single().View;

@@ -56,7 +56,11 @@ public sealed record ConnectClient(ClusterId Cluster, GroupName Group, string Cl
 /// <param name="BatchesInFlightMax">The maximum number of unanswered batches per client.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClientConnected(
-    ServerId Server, ClusterView View, int BatchBytesMax, int BatchesInFlightMax) : IClientReply;
+    ServerId Server, ClusterView View, int BatchBytesMax, int BatchesInFlightMax) : IClientReply
+{
+    /// <summary>Whether the server fills <see cref="KeepAliveReply.InProgress"/>, which older releases do not.</summary>
+    internal bool ReportsProgress { get; init; }
+}
 
 /// <summary>The server refuses the client, permanently or temporarily.</summary>
 /// <param name="Server">The answering server.</param>
@@ -86,7 +90,14 @@ public sealed record KeepAlive(SessionId Session = default) : IClientRequest;
 /// <summary>The server is alive, and sends its view of the cluster.</summary>
 /// <param name="View">The server's view of the cluster.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record KeepAliveReply(ClusterView View) : IClientReply;
+public sealed record KeepAliveReply(ClusterView View) : IClientReply
+{
+    /// <summary>
+    /// The client's requests that the server has accepted and will answer, except long polls. The client need not
+    /// send them again.
+    /// </summary>
+    internal IReadOnlyList<long> InProgress { get; init; } = [];
+}
 
 /// <summary>The client disconnects, and its <c>ClientSession</c> actor stops. Not answered.</summary>
 /// <param name="Session">

@@ -38,6 +38,8 @@ internal sealed class ClientContext(
 
     public DialFailures Failures { get; init; } = new();
 
+    public BusyLinks BusyLinks { get; init; } = new(() => scheduler.MonotonicClock);
+
     public ClusterMap Map { get; } = new(settings.Seeds);
 
     /// <summary>The number of the latest request. Every try of a request has a number of its own.</summary>

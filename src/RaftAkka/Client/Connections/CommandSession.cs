@@ -24,6 +24,9 @@ internal sealed class CommandSession(ClientContext context, Backoff backoff, Fun
     /// <summary>The session's id, or <see cref="SessionId.None"/>.</summary>
     public SessionId Id => Current?.Id ?? SessionId.None;
 
+    /// <summary>The unfinished registration; null if there is none.</summary>
+    public PendingRequest? Pending => _registration;
+
     /// <summary>Registers a session, unless a registration is in progress.</summary>
     public void Register(Connection leader)
     {
@@ -46,10 +49,6 @@ internal sealed class CommandSession(ClientContext context, Backoff backoff, Fun
     {
         if (_registration is { } registration && registration.IsDue(context.Now)) Send(leader, registration);
     }
-
-    /// <summary>Whether the leader has not answered the registration in time.</summary>
-    public bool TimesOut() =>
-        _registration is { } registration && registration.TimesOut(context.Now, context.Settings.ServerTimeout);
 
     /// <summary>Call when a server has registered a session.</summary>
     /// <returns>Whether it is the client's session now; one of an earlier registration is not used, and expires.</returns>

@@ -11,9 +11,11 @@ namespace RaftAkka.Client.Connections;
 internal sealed class Connection(ClientContext context, IActorRef session, ClientConnected connected)
 {
     private readonly TimeSpan _accepted = context.Now;
+    private readonly bool _reportsProgress = connected.ReportsProgress;
     private TimeSpan _leaderSince;
     private TimeSpan _lastSent = context.Now;
     private TimeSpan _lastRenewed;
+    private TimeSpan _lastKeepAlive;
     private TimeSpan? _keepAliveSent;   // The first one that has no answer yet.
 
     public ServerId Server { get; } = connected.Server;
@@ -45,8 +47,11 @@ internal sealed class Connection(ClientContext context, IActorRef session, Clien
     /// <summary>The time at which the server counts as silent without an answer to a keep-alive; null if none is unanswered.</summary>
     public TimeSpan? KeepAliveDeadline => _keepAliveSent + context.Settings.ServerTimeout;
 
+    /// <summary>Whether requests or answers wait behind bytes that keep moving. Nothing times out meanwhile.</summary>
+    public bool IsBusy => context.BusyLinks.Contains(session.Path.Address);
+
     /// <summary>Whether the server has not answered a keep-alive in time.</summary>
-    public bool IsSilent => KeepAliveDeadline <= context.Now;
+    public bool IsSilent => KeepAliveDeadline <= context.Now && !IsBusy;
 
     /// <summary>Whether the client has sent nothing to the server for a keep-alive interval.</summary>
     public bool IsIdle => context.Now - _lastSent >= context.Settings.KeepAliveInterval;
@@ -70,8 +75,19 @@ internal sealed class Connection(ClientContext context, IActorRef session, Clien
     public void SendKeepAlive(SessionId id)
     {
         Tell(new KeepAlive(id));
-        _lastRenewed = _lastSent;
+        _lastRenewed = _lastKeepAlive = _lastSent;
         _keepAliveSent ??= _lastSent;
+    }
+
+    /// <summary>
+    /// Whether to ask with a keep-alive if the server still works on a request. The answer has three quarters of
+    /// the server timeout to arrive.
+    /// </summary>
+    /// <param name="waitingSince">When the oldest unanswered request was sent or confirmed; null if there is none.</param>
+    public bool ShouldAskAbout(TimeSpan? waitingSince)
+    {
+        var before = context.Now - (context.Settings.ServerTimeout / 4);
+        return _reportsProgress && waitingSince <= before && _lastKeepAlive <= before;
     }
 
     /// <summary>Call when a keep-alive was answered, possibly by another server.</summary>

@@ -19,6 +19,15 @@ internal abstract class PendingRequest
 
     public virtual void OnSent(long number, TimeSpan now) => (LatestTry, IsInFlight, _since) = (number, true, now);
 
+    /// <summary>When the latest try was sent or confirmed; null if it does not wait for an answer.</summary>
+    public TimeSpan? WaitingSince => IsInFlight ? _since : null;
+
+    /// <summary>Restarts the timeout if the server confirms that it works on the latest try.</summary>
+    public void OnInProgress(IReadOnlyList<long> requests, TimeSpan now)
+    {
+        if (IsInFlight && requests.Contains(LatestTry)) _since = now;
+    }
+
     public void RetryAt(TimeSpan due) => (IsInFlight, _since, Refusals) = (false, due, Refusals + 1);
 
     /// <summary>Whether it is time for the next try.</summary>

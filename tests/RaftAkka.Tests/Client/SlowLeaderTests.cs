@@ -1,0 +1,45 @@
+namespace RaftAkka.Tests.Client;
+
+/// <summary>A client stays with a leader that works on its request, and sends nothing twice.</summary>
+public sealed class SlowLeaderTests : ClientTest
+{
+    [Fact]
+    public void A_command_is_not_sent_again_while_the_leader_works_on_it()
+    {
+        var (call, sent) = CallsSlowLeader();
+
+        for (var question = 0; question < 20; question++) AnswersQuestion(inProgress: [sent.Number]);
+
+        AllHearNothing();
+        N1.AnswersDone(sent);
+        AssertResult("a!", call);
+    }
+
+    [Fact]
+    public void A_command_that_the_leader_does_not_have_times_out_as_soon_as_ever()
+    {
+        CallsSlowLeader();
+
+        for (var question = 0; question < 3; question++) AnswersQuestion(inProgress: []);
+        Pass(Milliseconds(220));
+
+        N2.ExpectConnect();
+    }
+
+    private (RaftAkka.Client.ClientCall Call, Sent Sent) CallsSlowLeader()
+    {
+        StartClient();
+        N1.ExpectConnect();
+        N1.Says(new ClientConnected(N1.Id, View(1, N1), 100_000, 64) { ReportsProgress = true });
+        var call = Call("a");
+        N1.Registers(session: 10);
+        return (call, N1.ExpectCommands());
+    }
+
+    private void AnswersQuestion(long[] inProgress)
+    {
+        Pass(Milliseconds(280));
+        Assert.IsType<KeepAlive>(Assert.Single(N1.Heard()));
+        N1.Says(new KeepAliveReply(View(term: 1, leader: N1)) { InProgress = inProgress });
+    }
+}
