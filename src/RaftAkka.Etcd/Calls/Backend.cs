@@ -32,6 +32,7 @@ internal sealed class Backend : IAsyncDisposable
             Seeds = [.. server.Members.Select(member => member.Address)],
             ServerSystem = system.Name,
             Timeout = options.Timeout,
+            WaitsForBusyLinks = true,
         };
         (Options, Log, Stopping) = (options, log, _stopping.Token);
         Memory = new MemoryBudget(options.Memory);

@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Grpc.Core;
 
 namespace RaftAkka.Etcd.Calls;
@@ -16,7 +17,9 @@ internal sealed class CallStream<TRequest, TResponse>(
     {
         try
         {
-            await write(response).WaitAsync(SlowReaders.Timeout);
+            var writing = write(response);
+            var bytes = !writing.IsCompleted && response is IMessage message ? message.CalculateSize() : 0;
+            await writing.WaitAsync(SlowReaders.TimeoutFor(bytes));
         }
         catch (TimeoutException)
         {
@@ -29,6 +32,10 @@ internal sealed class CallStream<TRequest, TResponse>(
 /// <summary>The limit for clients that do not read, because their responses stay in memory.</summary>
 internal static class SlowReaders
 {
-    /// <summary>The time within which a client has to read a response.</summary>
-    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
+    // Half of 1 Mbit/s.
+    private const double BytesPerSecondMin = 62_500;
+
+    /// <summary>The time within which a client has to read a response of this size: at least 30 s.</summary>
+    public static TimeSpan TimeoutFor(long bytes) =>
+        TimeSpan.FromSeconds(Math.Max(30, bytes / BytesPerSecondMin));
 }

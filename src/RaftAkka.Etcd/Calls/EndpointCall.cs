@@ -40,6 +40,9 @@ internal sealed class EndpointCall(
     /// <summary>Whether the caller has asked for an error instead of a wait without a leader.</summary>
     public bool RequiresLeader { get; init; }
 
+    /// <summary>The time limit of each step: the endpoint's, or the caller's if that is longer.</summary>
+    public TimeSpan Timeout { get; init; } = backend.Options.Timeout;
+
     public bool LacksLeader => RequiresLeader && backend.Member.Leaderless.IsCancellationRequested;
 
     public long Held => Interlocked.Read(ref _held);
@@ -81,7 +84,7 @@ internal sealed class EndpointCall(
     /// </summary>
     public async Task QueueForAnswerAsync()
     {
-        _hasAnswerSlot = await backend.AnswerSlots.WaitAsync(backend.Options.Timeout, aborted);
+        _hasAnswerSlot = await backend.AnswerSlots.WaitAsync(Timeout, aborted);
         if (!_hasAnswerSlot) throw EtcdErrors.TooManyRequests;
     }
 
@@ -103,7 +106,7 @@ internal sealed class EndpointCall(
         if (!IsAdmittedAtOnce()) await AdmitAsync(ReadConsistency.Linearizable, cancellationToken);
         try
         {
-            var result = await backend.Client.ExecuteAsync(command, timeout, cancellationToken);
+            var result = await backend.Client.ExecuteAsync(command, timeout ?? Timeout, cancellationToken);
             _hasWritten = true;
 
             // Even beyond the budget, because a write's result cannot be read again: see QueueForAnswerAsync.
@@ -122,8 +125,8 @@ internal sealed class EndpointCall(
         ReadOnlyMemory<byte> command, TimeSpan? timeout, CancellationToken cancellationToken)
     {
         Check(Roles.Command, command);
-        await backend.Opened.WaitAsync(backend.Options.Timeout, cancellationToken);
-        return await backend.Client.ExecuteUrgentlyAsync(command, timeout, cancellationToken);
+        await backend.Opened.WaitAsync(Timeout, cancellationToken);
+        return await backend.Client.ExecuteUrgentlyAsync(command, timeout ?? Timeout, cancellationToken);
     }
 
     public Task<ReadOnlyMemory<byte>> QueryAsync(
@@ -148,7 +151,7 @@ internal sealed class EndpointCall(
             {
                 answer = await (isPoll
                     ? backend.Client.LongPollAsync(query, consistency, stop)
-                    : backend.Client.QueryAsync(query, consistency, timeout: null, stop));
+                    : backend.Client.QueryAsync(query, consistency, Timeout, stop));
             }
             finally
             {
@@ -203,8 +206,8 @@ internal sealed class EndpointCall(
     {
         // Opening needs a leader, and a serializable read is how operators reach the data without one.
         if (consistency != ReadConsistency.Stale || backend.Member.View.Leader is not null)
-            await backend.Opened.WaitAsync(backend.Options.Timeout, cancellationToken);
-        if (!await backend.Slots.WaitAsync(backend.Options.Timeout, cancellationToken))
+            await backend.Opened.WaitAsync(Timeout, cancellationToken);
+        if (!await backend.Slots.WaitAsync(Timeout, cancellationToken))
             throw EtcdErrors.TimedOut;
     }
 

@@ -66,6 +66,7 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
         using var call = new EndpointCall(backend, grant, memory, context.RequestAborted)
         {
             RequiresLeader = leader == "true",
+            Timeout = GrpcTimeout.Lengthen(backend.Options.Timeout, context.Request.Headers["grpc-timeout"]),
         };
         try
         {
@@ -86,7 +87,8 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
             // in the headers, and only counts if they end the stream.
             if (call.Held > 2 * LastingCallBytes && !route.IsDuplex
                 && context.Response.Headers.GrpcStatus.Count == 0)
-                await context.Response.BodyWriter.FlushAsync().AsTask().WaitAsync(SlowReaders.Timeout);
+                await context.Response.BodyWriter.FlushAsync().AsTask()
+                    .WaitAsync(SlowReaders.TimeoutFor(call.Held / EndpointCall.Copies));
         }
         catch (RpcException error) when (!context.Response.HasStarted)
         {
