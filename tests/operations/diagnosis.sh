@@ -2,7 +2,7 @@
 # Runs every verb that talks to a cluster while servers are down or out of reach, and prints the time, the exit
 # status and the text of each answer. It fails if an answer has the wrong status, comes too early or too late,
 # or does not name the fault. The arguments choose situations; VERBS is a pattern that chooses commands.
-# Default timeouts apply, so all situations take about 20 minutes. It needs tc.
+# Default timeouts apply, so all situations take about half an hour. It needs tc.
 . "$(dirname "$0")/cluster.sh"
 isolate "$@"
 
@@ -21,8 +21,8 @@ commands=(
   "60 leader repair n3"
   "60 leader member add --replica NEW $(address 4)"
   "10 leader member remove NEW"
-  "2  leader status"
-  "2  leader status --json"
+  "2  any    status"
+  "2  any    status --json"
   "10 leader put colour blue"
   "10 leader get colour"
   "10 any    get colour --consistency stale"
@@ -83,7 +83,8 @@ every() {
         page | "lease keep"*) stop_after=$prompt ask "$command" 0 0 $((prompt * 2)) . ;;
         del* | "elect board" | "lease revoke"*) ask "$command" 1 0 "$prompt" "" ;;
         verify) ask "$command" "0|3" 0 $((prompt + 10)) "" ;;
-        status*) ask "$command" "0|3" 0 $((prompt + 2)) "$2" ;;
+        status) ask "$command" 0 0 $((prompt + 2)) "$2" ;;
+        status*) ask "$command" 0 0 $((prompt + 2)) '"quorum":true' ;;
         *) ask "$command" 0 0 "$prompt" "" ;;
       esac
     elif [ -n "${3:-}" ]; then
@@ -91,7 +92,7 @@ every() {
     else
       ask "$command" 3 "$seconds" $((seconds + prompt)) "$2" &
       asked+=($!)
-      sleep 1.5
+      sleep $((prompt / 2))   # A start takes a whole core for a while.
     fi
   done
   [ ${#asked[@]} = 0 ] || wait "${asked[@]}"
@@ -125,6 +126,7 @@ lease=$(raftakka lease grant 1h)
 
 for situation in "${situations[@]}"; do
   echo "== $situation"
+  for n in 1 2 3; do : >"$work/n$n.log"; done
   target=$seeds
   ready 1 2 3
   eventually raftakka transfer n2
@@ -142,9 +144,9 @@ for situation in "${situations[@]}"; do
     wrong-group)
       echo 'raft { cluster-id = demo, group = other }' >"$work/other.conf"
       target="$seeds --config $work/other.conf"; every "$all" "group" ;;
-    cut-off) partition add 3; follower "n3 has not answered"; partition delete 3 ;;
-    stuck) narrow rate 1gbit burst 1400; large 1; follower "n3 (has not answered|.*stored no)"; tc qdisc delete dev port3 root ;;
-    slow-link) narrow rate 200kbit burst 4000; large 10; follower "n3 is (catching up|behind)"; tc qdisc delete dev port3 root ;;
+    cut-off) partition add 3; follower "n3.* has not answered"; partition delete 3 ;;
+    stuck) narrow rate 1gbit burst 1400; large 1; follower "n3 is stuck"; tc qdisc delete dev port3 root ;;
+    slow-link) narrow rate 200kbit burst 4000; large 10; follower "n3 is (catching up|stuck or slow)"; tc qdisc delete dev port3 root ;;
     *) fail "unknown situation '$situation'" ;;
   esac
 done

@@ -1,5 +1,6 @@
 using RaftAkka.Client;
 using RaftAkka.Protocol;
+using RaftAkka.Settings;
 using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Output;
 
@@ -29,11 +30,11 @@ internal sealed class ServerFinder(Func<StatusCall, Task<ClusterStatus>> ask)
         return Find(status) switch
         {
             { IsReachable: true } found => found,
-            { } silent => throw NoAnswer($"{id} ({silent.Address})", [silent]),
+            { } silent => throw NoAnswer($"{id} ({silent.Address})", timeout, [silent]),
             _ when KnowsMembers(status) => throw ToolException.Usage(
                 $"Unknown server '{id}'. The cluster has these servers: "
                 + $"{string.Join(", ", status.Servers.Select(member => member.Server))}."),
-            _ => throw NoAnswer($"{id}, or enough servers to tell if it is a member", status.Servers),
+            _ => throw NoAnswer($"{id} or from a majority", timeout, status.Servers),
         };
 
         MemberStatus? Find(ClusterStatus all) => all.Servers.FirstOrDefault(one => one.Server?.Value == id);
@@ -43,7 +44,7 @@ internal sealed class ServerFinder(Func<StatusCall, Task<ClusterStatus>> ask)
     public async Task<MemberStatus> BackupSourceAsync(TimeSpan timeout)
     {
         var status = await UntilAsync(timeout, status => Source(status) is not null);
-        var source = Source(status) ?? throw NoAnswer("a server that knows a leader", status.Servers);
+        var source = Source(status) ?? throw NoAnswer("a server that knows a leader", timeout, status.Servers);
         return IsFollower(source) || status.Servers.Count == 1
             ? source
             : Source(await UntilAsync(FollowerTimeout, status => IsFollower(Source(status)))) ?? source;
@@ -58,10 +59,10 @@ internal sealed class ServerFinder(Func<StatusCall, Task<ClusterStatus>> ask)
     private static bool KnowsMembers(ClusterStatus status) =>
         status.Leader is not null || ClusterReport.Of(status).MajorityAnswers;
 
-    private static ToolException NoAnswer(string from, IEnumerable<MemberStatus> servers) => new(
-        ExitCode.Unknown, $"No answer came from {from}. Nothing was done." + string.Concat(servers
-            .Where(server => !server.IsReachable)
-            .Select(one => $" {one.Server?.Value ?? one.Address}: {one.Problem} {one.Note}".TrimEnd())));
+    private static ToolException NoAnswer(string from, TimeSpan timeout, IEnumerable<MemberStatus> servers) =>
+        ToolException.Unknown($"No answer from {from} within {Units.Duration(timeout)}. Nothing was done."
+            + string.Concat(servers.Where(server => !server.IsReachable)
+                .Select(one => $" {one.Server?.Value ?? one.Address}: {one.Problem} {one.Note}".TrimEnd())));
 
     private Task<ClusterStatus> UntilAsync(TimeSpan timeout, Func<ClusterStatus, bool> condition) =>
         ask(new StatusCall(timeout) { Until = condition });

@@ -12,11 +12,11 @@ internal static class ServerProblems
         $"Its disk is {slowness}. Writes that need this server wait for it. Check the disk, and what else writes to it.";
 
     public static string FollowerIsSilent(ServerId follower, TimeSpan silence) =>
-        $"{follower} has not answered the leader for {silence.TotalSeconds:0} s. Check that it runs, and the network between them.";
+        $"{follower} has not answered the leader for {silence.TotalSeconds:0} s. Check that it runs, and its network.";
 
     public static string FollowerIsStuck(ServerId follower, long lacks, TimeSpan time) =>
-        $"{follower} is stuck: it answers, but has stored nothing for {time.TotalSeconds:0} s or more, and lacks {lacks} entries. "
-        + "Check its disk, and whether large packets reach it (MTU). On a slow link, one large entry can take this long.";
+        $"{follower} is stuck or slow: it answers, but has stored nothing for {time.TotalSeconds:0} s or more, and lacks "
+        + $"{lacks} entries. Check its disk, the speed of its link, and whether large packets reach it (MTU).";
 
     public static string FollowerIsBehind(ServerId follower, long lacks, int? snapshotPercent) =>
         $"{follower} is catching up: it {(snapshotPercent is { } part ? $"has {part} % of a snapshot" : $"lacks {lacks} entries")}. "

@@ -42,7 +42,7 @@ public sealed class LaggingFollowersTests : ServerStory
         Sys.EventStream.Subscribe(log.Ref, typeof(Warning));
 
         UnderLoad(beats: 200, () => Bea.Accepts(term: 5, matched: 1));
-        Assert.Matches("^bea is stuck: it answers, .* lacks 200 entries", Problem());
+        Assert.Matches("^bea is stuck or slow: it answers, .* lacks 200 entries", Problem());
         Assert.Contains("bea is stuck", $"{log.ExpectMsg<Warning>().Message}", StringComparison.Ordinal);
         Assert.False(log.HasMessages);
 
