@@ -81,6 +81,17 @@ public sealed class ServerFinderTests
         Assert.Equal(TimeSpan.Zero, _waited);
     }
 
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 2)]
+    public async Task Status_waits_again_only_if_a_seed_has_accepted_the_connection(bool accepted, int waits)
+    {
+        await Finder(NoAnswer with { Servers = [NoAnswer.Servers[0] with { HasAccepted = accepted }] })
+            .AllAsync(Minute);
+
+        Assert.Equal(waits * Minute, _waited);
+    }
+
     private static ClusterStatus Answering(params string[] servers) => Observed.Of(
         servers.Contains("n1") ? "n1" : null, 3,
         [.. Members.Select(id =>
@@ -88,7 +99,7 @@ public sealed class ServerFinderTests
 
     private ServerFinder Finder(params ClusterStatus[] states) => new(call =>
     {
-        var found = states.FirstOrDefault(state => state != NoAnswer && call.Until!(state));
+        var found = states.FirstOrDefault(state => state.Servers.Count > 1 && call.Until!(state));
         if (found is null) _waited += call.Timeout;
         return Task.FromResult(found ?? states[^1]);
     });

@@ -14,11 +14,11 @@ internal sealed class ServerFinder(Func<StatusCall, Task<ClusterStatus>> ask)
     private static readonly TimeSpan FollowerTimeout = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Waits until each server has answered, or a connection to it has failed.</summary>
-    /// <param name="timeout">The time for the seeds, and again for the members that they name.</param>
+    /// <param name="timeout">The time to reach a seed, and again for the answers of all members.</param>
     public async Task<ClusterStatus> AllAsync(TimeSpan timeout)
     {
         var first = await UntilAsync(timeout, _ => true);
-        return first.Servers.Any(server => server.IsReachable)
+        return first.Servers.Any(server => server.IsReachable || server.HasAccepted)
             ? await UntilAsync(timeout, all => all.Servers.All(one => one.IsReachable || one.DialFailure != null))
             : first;
     }

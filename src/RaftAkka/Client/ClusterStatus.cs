@@ -52,6 +52,9 @@ public sealed record MemberStatus(ServerId? Server, string Address, ServerStatus
     /// <summary>Why a connection to the server has failed during the call; null if none has.</summary>
     internal string? DialFailure { get; init; }
 
+    /// <summary>Whether its address has accepted a connection, although there is no report.</summary>
+    internal bool HasAccepted { get; init; }
+
     /// <summary>A problem that only a comparison with the other servers' reports shows.</summary>
     internal string? Note { get; init; }
 

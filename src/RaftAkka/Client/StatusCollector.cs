@@ -246,7 +246,11 @@ internal sealed class StatusCollector : UntypedActor
             : failure is not null ? $"Cannot connect: {failure.Reason}."
             : server is null && _dials.HasAccepted(address) ? $"{timeout} {LastError.NoServerAt(address, _settings)}."
             : timeout + _dials.NoteOn(address);
-        return new MemberStatus(server, address, null, problem) { DialFailure = failure?.Reason };
+        return new MemberStatus(server, address, null, problem)
+        {
+            DialFailure = failure?.Reason,
+            HasAccepted = _dials.HasAccepted(address),
+        };
     }
 
     private sealed record Retry;
