@@ -92,7 +92,7 @@ public sealed class StatusVerbTests
     {
         var called = Status(new ClusterReport(null, 0, false, [new ServerReport(null, "h:1", null, "Silence.")]));
 
-        Assert.StartsWith("UNKNOWN: no server answers.", called.Out, StringComparison.Ordinal);
+        Assert.StartsWith("UNKNOWN: no server answers here.", called.Out, StringComparison.Ordinal);
         Assert.EndsWith("h:1: Silence.\n", called.Out, StringComparison.Ordinal);
     }
 

@@ -3,6 +3,7 @@
 # status and the text of each answer. It fails if an answer has the wrong status, comes too early or too late,
 # or does not name the fault. The arguments choose situations; VERBS is a pattern that chooses commands.
 # Default timeouts apply, so all situations take about half an hour. It needs tc.
+# On a busy machine, raise PROMPT_SECONDS: the time for an answer that waits for nothing.
 . "$(dirname "$0")/cluster.sh"
 isolate "$@"
 
@@ -118,7 +119,7 @@ follower() {
 }
 
 all="any|leader|n1|n3"
-prompt=${PROMPT_SECONDS:-4}   # For an answer that waits for nothing, with the start of the process.
+prompt=${PROMPT_SECONDS:-4}
 for n in 1 2 3; do start "$n"; done
 ready 1 2 3
 raftakka put colour blue >/dev/null 2>&1
@@ -146,7 +147,7 @@ for situation in "${situations[@]}"; do
       target="$seeds --config $work/other.conf"; every "$all" "group" ;;
     cut-off) partition add 3; follower "n3.* has not answered"; partition delete 3 ;;
     stuck) narrow rate 1gbit burst 1400; large 1; follower "n3 is stuck"; tc qdisc delete dev port3 root ;;
-    slow-link) narrow rate 200kbit burst 4000; large 10; follower "n3 is (catching up|stuck or slow)"; tc qdisc delete dev port3 root ;;
+    slow-link) narrow rate 200kbit burst 4000; large 10; follower "n3 is catching up"; tc qdisc delete dev port3 root ;;
     *) fail "unknown situation '$situation'" ;;
   esac
 done

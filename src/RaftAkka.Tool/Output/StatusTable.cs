@@ -25,7 +25,7 @@ internal static class StatusTable
     public static string Summary(ClusterReport report)
     {
         var answering = $"{report.Reachable} of {report.Servers.Count} servers answer";
-        if (report.Reachable == 0) return "UNKNOWN: no server answers. The cluster is down, or cannot be reached from here.";
+        if (report.Reachable == 0) return "UNKNOWN: no server answers here. That does not prove that the cluster is down.";
 
         var followers = report.Servers.Where(server => server.State?.Leader == report.Leader).Select(server => server.Id).ToArray();
         var leader = report.Servers.Any(server => server.Id == report.Leader && server.State is null)

@@ -75,7 +75,11 @@ internal sealed class BackupDownload(BackupCall call, RaftClientSettings setting
             case BackupChunk received: OnChunk(opened, received); break;
             case BackupOpened another: OnOpenedAgain(another); break;
             case ClientRefused refused: OnRefused(refused); break;
-            case Tick: OnTick(Continue); break;
+            case Tick:
+                // A chunk is arriving. Another request would make the server send its window again.
+                if (BusyLinks.Of(Context.System).Contains(_sender.Path.Address)) _lastProgress = Now;
+                OnTick(Continue);
+                break;
             default: Unhandled(message); break;
         }
     }

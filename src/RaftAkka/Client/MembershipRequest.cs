@@ -219,6 +219,12 @@ internal sealed class MembershipRequest(
     {
         if (timeout.Try != _try) return;
 
+        if (Now < _end && _sentTo is not null && BusyLinks.Of(Context.System).Contains(_sentTo))
+        {
+            StartTimer(WakeTimer.Earlier(settings.ServerTimeout, _end - Now), timeout);
+            return;
+        }
+
         _mayBeUnderWay |= _sentTo is not null;
         Send();
     }

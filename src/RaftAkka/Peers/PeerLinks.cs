@@ -9,6 +9,7 @@ using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Peers;
 
@@ -109,8 +110,11 @@ internal sealed class PeerLinks(
     // There is no subject if the process has no such actor, or if the question became a dead letter.
     private void OnIdentity(ActorIdentity identity)
     {
-        if (identity.Subject is null || identity.Subject.IsNobody() || MemberAt(identity.Subject.Path.Address) is not { } member) return;
+        if (identity.Subject is { } node && !node.IsNobody() && MemberAt(node.Path.Address) is { } member) OnAnswer(member);
+    }
 
+    private void OnAnswer(MemberAddress member)
+    {
         var link = LinkOf(member.Server);
         if (link.IsLost)
             _log.Warning(
@@ -134,6 +138,9 @@ internal sealed class PeerLinks(
         foreach (var member in _members)
         {
             if (member.Server == settings.Server) continue;
+
+            // On a slow link, question and answer wait behind other messages.
+            if (BusyLinks.Of(Context.System).Contains(member.Address)) OnAnswer(member);
 
             var link = LinkOf(member.Server);
             if (Now - link.LastAnswer >= DisconnectAfter && Now - link.LastDisconnect >= DisconnectAfter

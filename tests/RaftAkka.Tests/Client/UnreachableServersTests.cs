@@ -102,6 +102,19 @@ public sealed class UnreachableServersTests : ClientTest
     }
 
     [Fact]
+    public void A_change_is_not_repeated_while_its_link_is_busy()
+    {
+        Change();
+        NamesLeader(N2, leader: N2);
+        Pass(Milliseconds(50));
+        AllIgnoreQuestions();
+
+        Every(Milliseconds(500), 10, new LinkProgress(BusyLinks.Of(Sys), AddressOf(N2)).OnReceipt);
+
+        AllHearNothing();
+    }
+
+    [Fact]
     public void A_change_names_the_leader_that_it_cannot_reach()
     {
         var call = Change();

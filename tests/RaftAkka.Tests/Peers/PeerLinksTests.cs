@@ -6,6 +6,7 @@ using Akka.TestKit;
 using RaftAkka.Peers;
 using RaftAkka.Settings;
 using RaftAkka.Tests.Support;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Tests.Peers;
 
@@ -55,6 +56,17 @@ public sealed class PeerLinksTests : StillTestKit
         links.Tell(new ViewChanged(new ClusterView(new Term(2), Bea.Server, [Ann, Bea, dora])));
 
         Assert.Equal(["akka.tcp://test@10.0.0.2:7000/user/raft", "akka.tcp://test@10.0.0.4:7000/user/raft"], _asked);
+    }
+
+    [Fact]
+    public void A_server_behind_a_busy_link_is_not_disconnected()
+    {
+        var link = new LinkProgress(BusyLinks.Of(Sys), NodeOf(Bea).Path.Address);
+        StartLinks(ActorRefs.Nobody);
+
+        Every(TimeSpan.FromSeconds(1), 30, link.OnReceipt);
+
+        Assert.Contains("10.0.0.3", Assert.Single(_disconnected), StringComparison.Ordinal);
     }
 
     [Fact]

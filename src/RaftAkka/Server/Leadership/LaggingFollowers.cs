@@ -54,7 +54,9 @@ internal sealed class LaggingFollowers(ServerContext server, Followers followers
         if (_lags.GetValueOrDefault(follower.Peer) is not { IsLagging: true } lag) return null;
 
         var lacks = server.State.Log.Last.Index.Value - follower.Match.Value;
-        return follower.Install?.IsStuck(server.Now, ReportAfter) ?? server.Now - lag.Advanced >= ReportAfter
+        var isStuck =
+            follower.Install?.IsStuck(server.Now, ReportAfter) ?? server.Now - lag.Advanced >= ReportAfter;
+        return isStuck && !server.Parts.Peers.IsBusy(follower.Peer)
             ? ServerProblems.FollowerIsStuck(follower.Peer, lacks, ReportAfter)
             : ServerProblems.FollowerIsBehind(follower.Peer, lacks, follower.Install?.Percent);
     }

@@ -15,8 +15,8 @@ internal static class ServerProblems
         $"{follower} has not answered the leader for {silence.TotalSeconds:0} s. Check that it runs, and its network.";
 
     public static string FollowerIsStuck(ServerId follower, long lacks, TimeSpan time) =>
-        $"{follower} is stuck or slow: it answers, but has stored nothing for {time.TotalSeconds:0} s or more, and lacks "
-        + $"{lacks} entries. Check its disk, the speed of its link, and whether large packets reach it (MTU).";
+        $"{follower} is stuck: it answers, but has stored nothing for {time.TotalSeconds:0} s or more, and lacks "
+        + $"{lacks} entries. Check its disk, and whether large packets reach it (MTU).";
 
     public static string FollowerIsBehind(ServerId follower, long lacks, int? snapshotPercent) =>
         $"{follower} is catching up: it {(snapshotPercent is { } part ? $"has {part} % of a snapshot" : $"lacks {lacks} entries")}. "

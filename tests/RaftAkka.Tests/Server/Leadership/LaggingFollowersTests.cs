@@ -42,7 +42,7 @@ public sealed class LaggingFollowersTests : ServerStory
         Sys.EventStream.Subscribe(log.Ref, typeof(Warning));
 
         UnderLoad(beats: 200, () => Bea.Accepts(term: 5, matched: 1));
-        Assert.Matches("^bea is stuck or slow: it answers, .* lacks 200 entries", Problem());
+        Assert.Matches("^bea is stuck: it answers, .* lacks 200 entries", Problem());
         Assert.Contains("bea is stuck", $"{log.ExpectMsg<Warning>().Message}", StringComparison.Ordinal);
         Assert.False(log.HasMessages);
 
@@ -60,6 +60,16 @@ public sealed class LaggingFollowersTests : ServerStory
         UnderLoad(beats: 120, () => Bea.Accepts(term: 5, matched: 1 + (++beats / 10)));
 
         Assert.StartsWith("bea is catching up: it lacks 208 entries.", Problem(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_follower_that_receives_one_large_entry_over_a_slow_link_is_neither_silent_nor_stuck()
+    {
+        Bea.IsBusy = true;
+
+        UnderLoad(beats: 200, () => { });
+
+        Assert.StartsWith("bea is catching up", Problem(), StringComparison.Ordinal);
     }
 
     private string Problem() => Assert.Single(Status().Problems);
