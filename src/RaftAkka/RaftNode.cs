@@ -22,7 +22,7 @@ namespace RaftAkka;
 /// <summary>
 /// One server of one Raft group: the actor that starts and supervises all others of the server. Start it as
 /// <c>/user/GROUP</c>, where peers and clients expect it. It never restarts after a broken invariant, a disk
-/// failure or a damaged log.
+/// failure or a damaged log, only when a state on disk has lacked file descriptors.
 /// </summary>
 /// <remarks>
 /// It publishes on the event stream: <see cref="RaftNodeReady"/> when it takes part, <see
@@ -35,7 +35,8 @@ public sealed class RaftNode : UntypedActor
 
     private readonly RaftNodeSettings _settings;
     private readonly RaftNodeParts _parts;
-    private readonly SnapshotStore _snapshots;
+    private SnapshotStore _snapshots;
+    private Lazy<MachineFeatures>? _features;
     private IActorRef _server = ActorRefs.Nobody;
     private IActorRef _machine = ActorRefs.Nobody;
     private IActorRef _sessions = ActorRefs.Nobody;
@@ -43,6 +44,9 @@ public sealed class RaftNode : UntypedActor
     private IReadOnlyList<MemberAddress> _members;
     private RaftLeaderChanged? _leader;
     private bool _hasFailed;
+    private bool _isRestarting;
+    private long _restarts;
+    private int _running;
 
     internal RaftNode(RaftNodeSettings settings, RaftNodeParts parts) =>
         (_settings, _parts, _snapshots, _members) = (settings, parts, parts.Snapshots(), settings.Members);
@@ -58,6 +62,7 @@ public sealed class RaftNode : UntypedActor
         ArgumentNullException.ThrowIfNull(settings);
         ArgumentNullException.ThrowIfNull(machine);
         settings.Validate();
+        SpareThreads.Start();
         return Props(settings, RaftNodeParts.OfProduction(settings, machine));
     }
 
@@ -75,31 +80,7 @@ public sealed class RaftNode : UntypedActor
             _settings.DataDirectory);
         Publish(ClusterView.Empty with { Members = _members });
         HostedGroups.Of(Context.System).Add(_settings.Group.Value);
-        var stateMachine = new Lazy<MachineFeatures>(() => new MachineFeatures(_parts.Machine()));
-        _snapshots.State = new StateStorage(() => stateMachine.Value.Disk is { } disk ? _parts.Engine(disk) : null);
-        var log = Start(_parts.Log, "log");
-        var snapshots = Start(SnapshotWriter.Props(_snapshots), "snapshots");
-        _machine = Start(
-            MachineHost.Props(() => stateMachine.Value, new MachineSnapshots(_snapshots, snapshots, _settings.Server), _parts.Executor)
-                .WithDispatcher(CallerRunsDispatcher.MachineName),
-            "machine");
-        _machine.Tell(new LeaderKnown(false));
-        var peers = _parts.Peers(Context.System);
-        var streams = Start(
-            SnapshotStreams.Props(
-                _settings.Server, _snapshots, peers, new SendingPace(_settings.ElectionTimeoutMax, _parts.SnapshotChunkBytes),
-                (server, client) => BackupSender.Props(_settings.Server, _snapshots, server, client, _parts.SnapshotChunkBytes)),
-            "streams");
-        var parts = new ServerParts(log, _machine, snapshots, streams, Self, peers, _parts.Random, _parts.Rules)
-        {
-            Incarnation = _parts.Incarnation,
-            Features = stateMachine,
-            Capacity = _parts.Capacity,
-        };
-        _server = Start(RaftServer.Props(_settings, parts).WithDispatcher(CallerRunsDispatcher.Name), MemberAddresses.ServerName);
-        var validation = new CommandValidation(() => stateMachine.Value.Validator, () => stateMachine.Value.Levels);
-        _sessions = Start(_parts.Sessions(_server, streams, validation).WithDispatcher(CallerRunsDispatcher.Name), SessionsName);
-        if (_parts.Links is { } links) _links = Start(links, "links");
+        StartActors();
 
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
         Context.System.EventStream.Subscribe(Self, typeof(AssociationErrorEvent));
@@ -124,6 +105,12 @@ public sealed class RaftNode : UntypedActor
     /// <inheritdoc/>
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(cause =>
     {
+        if (StateErrors.LacksFiles(cause) && _features is { IsValueCreated: true, Value.Disk: not null })
+        {
+            BeginRestart(cause);
+            return Directive.Resume;   // The actor stops with the others, and Akka logs no error.
+        }
+
         Fail(cause is StorageException storage ? StateErrors.Fatal(_settings.Server, storage) : cause);
         return Directive.Stop;
     });
@@ -134,14 +121,68 @@ public sealed class RaftNode : UntypedActor
         switch (message)
         {
             case ViewChanged view: OnViewChanged(view); break;
+            case PrepareToStop when _isRestarting: Sender.Tell(ReadyToStop.Instance); break;
             case PrepareToStop: _server.Forward(message); break;
             case ServerReady: Announce(new RaftNodeReady(_settings.Server)); break;
             case DisassociatedEvent broken: OnDisassociated(broken); break;
             case AssociationErrorEvent failed: OnAssociationError(failed); break;
             case TransportStopped: OnTransportStopped(); break;
+            case RestartDue: StartActors(); break;
+            case Terminated when _isRestarting && !_hasFailed: OnStoppedForRestart(); break;
             case Terminated: Context.Stop(Self); break;
             default: Unhandled(message); break;
         }
+    }
+
+    private void StartActors()
+    {
+        var stateMachine = _features = new Lazy<MachineFeatures>(() => new MachineFeatures(_parts.Machine()));
+        _snapshots.State = new StateStorage(() => stateMachine.Value.Disk is { } disk ? _parts.Engine(disk) : null);
+        var log = Start(_parts.Log, "log");
+        var snapshots = Start(SnapshotWriter.Props(_snapshots), "snapshots");
+        _machine = Start(
+            MachineHost.Props(() => stateMachine.Value, new MachineSnapshots(_snapshots, snapshots, _settings.Server), _parts.Executor)
+                .WithDispatcher(CallerRunsDispatcher.MachineName),
+            "machine");
+        _machine.Tell(new LeaderKnown(false));
+        var peers = _parts.Peers(Context.System);
+        var streams = Start(
+            SnapshotStreams.Props(
+                _settings.Server, _snapshots, peers, new SendingPace(_settings.ElectionTimeoutMax, _parts.SnapshotChunkBytes),
+                (server, client) => BackupSender.Props(_settings.Server, _snapshots, server, client, _parts.SnapshotChunkBytes)),
+            "streams");
+        var parts = new ServerParts(log, _machine, snapshots, streams, Self, peers, _parts.Random, _parts.Rules)
+        {
+            Incarnation = (_parts.Incarnation + (_restarts << 40)) % (1L << 59),
+            Features = stateMachine,
+            Capacity = _parts.Capacity,
+        };
+        _server = Start(RaftServer.Props(_settings, parts).WithDispatcher(CallerRunsDispatcher.Name), MemberAddresses.ServerName);
+        var validation = new CommandValidation(() => stateMachine.Value.Validator, () => stateMachine.Value.Levels);
+        _sessions = Start(_parts.Sessions(_server, streams, validation).WithDispatcher(CallerRunsDispatcher.Name), SessionsName);
+        if (_parts.Links is { } links) _links = Start(links, "links");
+        (_isRestarting, _running) = (false, Context.GetChildren().Count());
+    }
+
+    // RocksDB cannot go on after a failed flush, and a command may be half applied. So the node's actors
+    // start again, from the newest checkpoint and the log, as they would in a new process.
+    private void BeginRestart(Exception cause)
+    {
+        if (_isRestarting) return;
+
+        _isRestarting = true;
+        Context.GetLogger().Warning(LogId.FileNotOpened, "{0}", StateErrors.Reopening(_settings.Server, cause));
+        foreach (var child in Context.GetChildren()) Context.Stop(child);
+    }
+
+    private void OnStoppedForRestart()
+    {
+        OnViewChanged(new ViewChanged(LocalGroup.Of(Context.System, _settings.Group.Value).View with { Leader = null }));
+        if (--_running > 0) return;
+
+        _snapshots.Dispose();
+        (_snapshots, _restarts) = (_parts.Snapshots(), _restarts + 1);
+        Context.System.Scheduler.TellAfter(SnapshotWriter.ResourcesRetryInterval, Self, new RestartDue());
     }
 
     private static IActorRef Start(Props props, string name) => Context.Watch(Context.ActorOf(props, name));
@@ -205,6 +246,8 @@ public sealed class RaftNode : UntypedActor
     }
 
     private static void Announce(object news) => Context.System.EventStream.Publish(news);
+
+    private sealed record RestartDue : INoSerializationVerificationNeeded;
 
     // Props only find public constructors, and this one is internal.
     private sealed class Producer(RaftNodeSettings settings, RaftNodeParts parts) : IIndirectActorProducer

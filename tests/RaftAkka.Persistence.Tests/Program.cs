@@ -1,10 +1,13 @@
 using RaftAkka.Persistence.Tests.Engines;
+using RaftAkka.Persistence.Tests.Plugins;
 
 // The tests start this program as their child processes.
 switch (args)
 {
     case ["engine", var ending, var directory]:
         return EngineProcess.Run(ending, directory);
+    case ["open-files", var directory]:
+        return await OpenFilesTests.RunApplicationAsync(directory);
     default:
         Console.Error.WriteLine("Run this project with 'dotnet test'.");
         return 2;

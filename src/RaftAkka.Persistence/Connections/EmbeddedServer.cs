@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
 using RaftAkka.Client;
+using RaftAkka.Dispatch;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Persistence.Storage;
 using RaftAkka.Settings;
@@ -33,6 +34,7 @@ internal sealed class EmbeddedServer : IJournalSystems
             BootstrapSetup.Create().WithConfig(config),
             new ForwardingLogger.Target(application.EventStream)));
         NodeEvents.Subscribe(_system, OnNodeEvent);
+        SpareThreads.Start();
         var parts = RaftNodeParts.OfProduction(_settings, () => new JournalMachine()) with { Links = null };
         _system.ActorOf(RaftNode.Props(_settings, parts), _settings.Group.Value);
     }

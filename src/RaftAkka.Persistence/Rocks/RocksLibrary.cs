@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Runtime.InteropServices;
+using RaftAkka.Platform;
 using RaftAkka.Protocol.Engines;
 using static RaftAkka.Persistence.Rocks.RocksNative;
 
@@ -30,9 +31,10 @@ internal sealed class RocksLibrary
           index_type=kTwoLevelIndexSearch;partition_filters=true;filter_policy=bloomfilter:10:false}
         """,
 
-        // Tables are opened on demand, so a large state opens as fast as a small one.
-        "max_open_files=256", "table_cache_numshardbits=2", "skip_stats_update_on_db_open=true",
-        "max_file_opening_threads=1",
+        // Tables are opened on demand, so a large state opens as fast as a small one. They have to fit into
+        // the file descriptors that clients leave.
+        $"max_open_files={Math.Min(256, LibC.OpenFilesMax() / 16)}", "table_cache_numshardbits=2",
+        "skip_stats_update_on_db_open=true", "max_file_opening_threads=1",
 
         // One thread flushes and one compacts. Reads get slower for a long time before writes have to wait.
         "max_background_jobs=2", "level0_slowdown_writes_trigger=40", "level0_stop_writes_trigger=60",
@@ -47,7 +49,8 @@ internal sealed class RocksLibrary
         "stats_dump_period_sec=0", "stats_persist_period_sec=0",
     ];
 
-    private static readonly Lazy<RocksLibrary> Loaded = new(() => new RocksLibrary());
+    private static RocksLibrary? _loaded;
+    private static object? _loading;
 
     private RocksLibrary()
     {
@@ -67,8 +70,9 @@ internal sealed class RocksLibrary
             ListWithoutFlush = rocksdb_livefiles_storage_info_options_create(), ulong.MaxValue);
     }
 
-    /// <exception cref="StorageException">The library does not load.</exception>
-    public static RocksLibrary Instance => Loaded.Value;
+    /// <exception cref="StorageException">The library does not load. The next call tries again.</exception>
+    public static RocksLibrary Instance =>
+        LazyInitializer.EnsureInitialized(ref _loaded, ref _loading, static () => new RocksLibrary());
 
     public nint Options { get; }
 

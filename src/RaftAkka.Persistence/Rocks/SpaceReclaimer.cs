@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Persistence.Rocks;
 
@@ -37,7 +38,14 @@ internal sealed class SpaceReclaimer : IDisposable
         (_database, _deletedBytes, _tableBytes) = (database, deletedBytes, database.TableBytes);
         foreach (var bytes in checkpointBytes) _checkpointBytes = (_checkpointBytes.Newer, bytes);
         _thread = new Thread(Run) { IsBackground = true, Name = "raft-reclaim" };
-        _thread.Start();
+        try
+        {
+            _thread.Start();
+        }
+        catch (OutOfMemoryException failure)
+        {
+            throw new StorageException("start a thread: too many open files or threads", failure);
+        }
     }
 
     /// <summary>An estimate of the deleted data that the tables still hold.</summary>

@@ -25,6 +25,8 @@ internal class BlockingPinnedDispatcherConfigurator(Config config, IDispatcherPr
 /// </remarks>
 internal sealed class BlockingPinnedDispatcher : MessageDispatcher
 {
+    private static readonly TimeSpan StartRetryDelay = TimeSpan.FromMilliseconds(100);
+
     private readonly Queue<IRunnable> _mailboxes = new();
     private readonly bool _drainsRunQueue;
     private readonly TimeSpan _idleTimeout;
@@ -46,8 +48,11 @@ internal sealed class BlockingPinnedDispatcher : MessageDispatcher
         lock (_mailboxes)
         {
             _mailboxes.Enqueue(run);
-            if (_hasThread) Monitor.Pulse(_mailboxes);
-            else StartThread();
+            Monitor.Pulse(_mailboxes);
+            if (_hasThread) return;
+
+            (_hasThread, _isShutDown) = (true, false);
+            StartThread();
         }
     }
 
@@ -63,9 +68,15 @@ internal sealed class BlockingPinnedDispatcher : MessageDispatcher
 
     private void StartThread()
     {
-        _isShutDown = false;
-        new Thread(RunMailboxes) { Name = Id, IsBackground = true }.UnsafeStart();
-        _hasThread = true;   // Only now: without a free thread, the next message tries again.
+        try
+        {
+            new Thread(RunMailboxes) { Name = Id, IsBackground = true }.UnsafeStart();
+        }
+        catch (OutOfMemoryException)
+        {
+            // The process lacks threads or file descriptors. Akka schedules a waiting mailbox only once.
+            Configurator.Prerequisites.Scheduler.RunAfter(StartRetryDelay, StartThread);
+        }
     }
 
     private void RunMailboxes()

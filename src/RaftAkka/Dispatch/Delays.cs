@@ -34,5 +34,21 @@ internal static class Delays
         scheduler.Advanced.ScheduleRepeatedlyCancelable(AtLeastZero(interval), interval, action);
 #pragma warning restore RS0030
 
+    /// <summary>Completes after a delay, or at once if the actor system is terminating.</summary>
+    public static Task AfterAsync(this IScheduler scheduler, TimeSpan delay)
+    {
+        var passed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        try
+        {
+            scheduler.RunAfter(delay, () => passed.TrySetResult());
+        }
+        catch (SchedulerException)
+        {
+            passed.TrySetResult();
+        }
+
+        return passed.Task;
+    }
+
     private static TimeSpan AtLeastZero(TimeSpan delay) => delay > TimeSpan.Zero ? delay : TimeSpan.Zero;
 }

@@ -62,6 +62,17 @@ internal static partial class LibC
     [LibraryImport("libc", EntryPoint = "ftruncate", SetLastError = true)]
     public static partial int FTruncate(SafeFileHandle file, long length);
 
+    [LibraryImport("libc", EntryPoint = "getrlimit")]
+    private static partial int GetLimit(int resource, Span<nuint> softAndHard);
+
+    /// <summary>The process's limit for open files (RLIMIT_NOFILE); the maximum on other systems.</summary>
+    public static long OpenFilesMax()
+    {
+        Span<nuint> limits = stackalloc nuint[2];
+        var resource = OperatingSystem.IsLinux() ? 7 : OperatingSystem.IsMacOS() ? 8 : 0;
+        return resource > 0 && GetLimit(resource, limits) == 0 ? long.CreateSaturating(limits[0]) : long.MaxValue;
+    }
+
     [LibraryImport("libc", EntryPoint = "sigaction", SetLastError = true)]
     public static partial int SigAction(int number, nint action, Span<nint> before);
 

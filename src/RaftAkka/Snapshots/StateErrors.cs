@@ -18,6 +18,17 @@ internal static class StateErrors
                 + "if it is the only one."),
         cause.IsDiskFull ? DiskFailure.NoSpace : DiskFailure.Broken, cause);
 
+    /// <summary>Whether an error is EMFILE or ENFILE. Engines pass on only the C library's text.</summary>
+    public static bool LacksFiles(Exception cause) =>
+        cause.Message.Contains("too many open files", StringComparison.OrdinalIgnoreCase)
+        || cause.Message.Contains("No file descriptors available", StringComparison.Ordinal);   // musl
+
+    /// <summary>The warning for such an error.</summary>
+    public static string Reopening(ServerId server, Exception cause) =>
+        $"raft {server}: the state on disk cannot be used at the moment: {cause.Message.Split('\n')[0]}. No "
+        + "data is lost: the server starts again from its newest checkpoint and its log. Raise the limit for "
+        + "open files of the process (ulimit -n, systemd's LimitNOFILE) or the system (sysctl fs.file-max).";
+
     public static UnusableLogException WrongMachine(ServerId server) => new(
         $"raft {server}: the data directory belongs to a state machine on disk, such as a journal, and this "
         + "program runs one in memory.\nThe node stops, and has applied nothing. Start the program that "

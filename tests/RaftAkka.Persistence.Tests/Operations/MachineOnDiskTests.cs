@@ -23,6 +23,7 @@ public sealed class MachineOnDiskTests : IAsyncLifetime, IDisposable
     private readonly List<IHost> _hosts = [];
     private readonly string[] _addresses = [.. FreePorts.Find(2).Select(port => $"127.0.0.1:{port}")];
     private RaftClient _first = null!;
+    private StorageException? _failure;
 
     public async Task InitializeAsync()
     {
@@ -75,6 +76,17 @@ public sealed class MachineOnDiskTests : IAsyncLifetime, IDisposable
         Assert.False(DataDirectory.Inspect(_folder["n1"]).IsUsable);
     }
 
+    [Fact]
+    public async Task A_command_that_lacks_a_file_descriptor_half_way_is_applied_once()
+    {
+        _failure = new StorageException("read 000009.sst: Too many open files");
+
+        await AppendsAsync(_first, Values + 1);
+
+        Assert.Null(_failure);
+        await HasAllAsync(_first, Values + 1);
+    }
+
     public Task DisposeAsync() => StopAllAsync();
 
     public void Dispose() => _folder.Dispose();
@@ -113,7 +125,7 @@ public sealed class MachineOnDiskTests : IAsyncLifetime, IDisposable
             (raft.Cluster, raft.Server, raft.DataDirectory) = (cluster, $"n{server}", _folder[directory]);
             for (var member = 1; member <= server; member++)
                 raft.Members[$"n{member}"] = _addresses[member - 1];
-            raft.StateMachine = () => new Shelf();
+            raft.StateMachine = () => new Shelf(() => Interlocked.Exchange(ref _failure, null));
             raft.Tune = settings => settings with { Joins = server > 1, SnapshotKeepEntries = 0 };
         });
         _hosts.Add(builder.Build());
@@ -129,7 +141,7 @@ public sealed class MachineOnDiskTests : IAsyncLifetime, IDisposable
     }
 
     /// <summary>Stores each command under the next number.</summary>
-    private sealed class Shelf : IDiskStateMachine
+    private sealed class Shelf(Func<StorageException?> nextFailure) : IDiskStateMachine
     {
         private IStateWriter _state = null!;
 
@@ -142,7 +154,7 @@ public sealed class MachineOnDiskTests : IAsyncLifetime, IDisposable
             using var last = _state.Scan([], [], descending: true);
             byte[] number = [(byte)(last.MoveNext() ? last.Key[0] + 1 : 1)];
             _state.Put(number, command.Body.Span);
-            return number;
+            return nextFailure() is { } failure ? throw failure : number;
         }
 
         public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query, IStateReader view) =>
