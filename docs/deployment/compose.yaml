@@ -6,6 +6,8 @@ x-server: &server
   image: raftakka
   restart: unless-stopped   # Also after a restart of the machine.
   stop_grace_period: 10s
+  mem_limit: 1g             # The heap gets 75%, and the store refuses new data at about 210 MiB. Raise it for more.
+  ulimits: { nofile: 65536 }
 
 x-settings: &settings "./compose.conf:/etc/raftakka/node.conf:ro,z"
 

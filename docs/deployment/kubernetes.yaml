@@ -105,6 +105,11 @@ spec:
           ports:
             - { name: raft, containerPort: 4051 }
             - { name: http, containerPort: 9101 }
+          # The heap gets 75% of the limit, and the store refuses new data at about 470 MiB. Raise both numbers for more.
+          # The limit for open files is that of the container runtime.
+          resources:
+            requests: { memory: 2Gi }
+            limits: { memory: 2Gi }
           livenessProbe:
             httpGet: { path: /health/live, port: http }
             periodSeconds: 10
