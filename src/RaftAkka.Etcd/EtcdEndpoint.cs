@@ -4,6 +4,7 @@ using Akka.Actor;
 using Akka.Event;
 using Grpc.AspNetCore.Server.Model;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -12,8 +13,10 @@ using RaftAkka.Etcd.Configuration;
 using RaftAkka.Etcd.Http;
 using RaftAkka.Etcd.Services;
 using RaftAkka.Inbound;
+using RaftAkka.Platform;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Settings;
+using RaftAkka.Tcp;
 using RaftAkka.Telemetry;
 using RaftAkka.Tls;
 using RaftAkka.Wire;
@@ -29,7 +32,12 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
     /// <summary>Finds out where to listen, and that it is possible.</summary>
     /// <param name="address">The address, <c>host:port</c>; the host may be a wildcard.</param>
     /// <exception cref="RaftConfigurationException">It is in use, or not one of this machine.</exception>
-    public static async Task<IReadOnlyList<IPEndPoint>> FindFreeAsync(string address)
+    public static Task<IReadOnlyList<IPEndPoint>> FindFreeAsync(string address) =>
+        FindFreeAsync(address, CannotListen);
+
+    /// <summary>The same for any web server, with its own exception for an address and a cause.</summary>
+    public static async Task<IReadOnlyList<IPEndPoint>> FindFreeAsync(
+        string address, Func<string, Exception, Exception> cannotListen)
     {
         try
         {
@@ -50,7 +58,7 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
         }
         catch (SocketException refused)
         {
-            throw CannotListen(address, refused);
+            throw cannotListen(address, refused);
         }
     }
 
@@ -67,17 +75,24 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
             system, $"akka://{system.Name}/user/{LocalGroup.ForwarderName(server.Group.Value)}");
         var ofCluster = TlsSettings.From(system.Settings.Config);
         var tls = options.Insecure ? null : ofCluster?.ForClients();
+        var warnings = new RemoteWarnings(log, () => system.Scheduler.MonotonicClock);
+        var (files, max) = (new FileReserve(LibC.OpenFilesMax, warnings), options.Connections);
+        var listeners = new WebListeners(
+            new HostPlaces(max, Math.Max(1, max * 3 / 4)),
+            $"the limit is {max} connections, and three quarters of them for one host "
+                + "(raft.etcd.connections-max)",
+            (socket, _) => files.RefusalOf(socket), warnings);
         var connections = new EtcdConnections(
-            options.Connections,
             tls is null
                 ? null
                 : (new(tls, SystemCertificates.Of(system).Load(tls, isForClients: true, log)), tls.Access),
-            new RemoteWarnings(log, () => system.Scheduler.MonotonicClock));
+            warnings);
 
         var backend = new Backend(system, server, options, log);
         var cluster = new ClusterService(backend, ofCluster is null ? "http" : "https");
-        var web = Build(backend, cluster, tls is not null, host => host.ConfigureKestrel(
-            kestrel => connections.Configure(kestrel, addresses)));
+        var web = Build(backend, cluster, tls is not null, host => host
+            .ConfigureKestrel(kestrel => connections.Configure(kestrel, addresses))
+            .ConfigureServices(services => services.AddSingleton<IConnectionListenerFactory>(listeners)));
         var endpoint = new EtcdEndpoint(web, backend);
         try
         {

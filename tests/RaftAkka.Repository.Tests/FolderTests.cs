@@ -30,7 +30,7 @@ public sealed partial class FolderTests
             Typed.Json          : Typed.Shapes
             Typed.Shapes        :
             Client              : Client.Connections Tls Operations Snapshots Log Settings Dispatch Telemetry Wire
-            Tcp                 : Tls Inbound Access Dispatch Telemetry Wire Settings
+            Tcp                 : Tls Inbound Access Dispatch Telemetry Wire Settings Platform
             Server              : Server.Roles Server.Membership Server.State Server.Messages Machine Snapshots Peers Log
                                   Digests Settings Dispatch Telemetry
             Operations          : Snapshots Log

@@ -14,16 +14,12 @@ using RaftAkka.Tls;
 
 namespace RaftAkka.Etcd.Http;
 
-/// <summary>Admits connections, and finds their protocol and what their certificate permits.</summary>
-/// <param name="connectionsMax">The maximum number of connections.</param>
+/// <summary>Finds the protocol of connections, and what their certificates permit.</summary>
 /// <param name="tls">The handshakes and the rules; null without TLS.</param>
 /// <param name="warnings">The log for refused connections.</param>
-internal sealed class EtcdConnections(
-    int connectionsMax, (TlsHandshakes Handshakes, AccessRules Rules)? tls, RemoteWarnings warnings)
+internal sealed class EtcdConnections((TlsHandshakes Handshakes, AccessRules Rules)? tls, RemoteWarnings warnings)
 {
     private static readonly TimeSpan FirstBytesTimeout = TimeSpan.FromSeconds(30);
-
-    private readonly HostPlaces _places = new(connectionsMax, Math.Max(1, connectionsMax * 3 / 4));
 
     public void Configure(KestrelServerOptions kestrel, IEnumerable<IPEndPoint> addresses)
     {
@@ -48,7 +44,6 @@ internal sealed class EtcdConnections(
 
     private void Configure(ListenOptions listen)
     {
-        listen.Use(next => connection => AdmitAsync(connection, next));
         if (tls is not var (handshakes, rules))
         {
             listen.Use(next => connection => DetectProtocolAsync(connection, next));
@@ -67,29 +62,6 @@ internal sealed class EtcdConnections(
             connection.Features.Set(rules.GrantOf(certificate!));
             return next(connection);
         });
-    }
-
-    // Kestrel closes the connection when this method ends.
-    private async Task AdmitAsync(ConnectionContext connection, ConnectionDelegate next)
-    {
-        var host = HostOf(connection);
-        if (!_places.TryTake(host))
-        {
-            Warn(
-                connection,
-                $"the limit is {connectionsMax} connections, and three quarters of them for one host "
-                + "(raft.etcd.connections-max)");
-            return;
-        }
-
-        try
-        {
-            await next(connection);
-        }
-        finally
-        {
-            _places.Release(host);
-        }
     }
 
     private void Warn(ConnectionContext connection, string reason) => warnings.Warn(

@@ -8,7 +8,10 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;
-using RaftAkka.Protocol.Membership;
+using RaftAkka.Etcd;
+using RaftAkka.Etcd.Http;
+using RaftAkka.Inbound;
+using RaftAkka.Platform;
 using RaftAkka.Tcp;
 using RaftAkka.Telemetry;
 using RaftAkka.Tool.Cli;
@@ -51,10 +54,11 @@ internal sealed class HttpEndpoint : IAsyncDisposable
     /// <param name="metrics">The result of <see cref="CollectMetrics"/>.</param>
     /// <param name="health">The health of the node.</param>
     /// <param name="feed">The events of the live page. The endpoint disposes it.</param>
+    /// <param name="warnings">The log for refused connections; null for none.</param>
     /// <exception cref="ToolException">The address is in use, or not one of this machine.</exception>
     public static Task<HttpEndpoint> StartAsync(
-        IReadOnlyList<IPEndPoint> addresses, MeterProvider metrics, NodeHealth health, LiveFeed feed) =>
-        StartAsync(addresses, feed, others =>
+        IReadOnlyList<IPEndPoint> addresses, MeterProvider metrics, NodeHealth health, LiveFeed feed, RemoteWarnings? warnings = null) =>
+        StartAsync(addresses, feed, warnings, others =>
         {
             others.UseOpenTelemetryPrometheusScrapingEndpoint(
                 metrics, predicate: null, path: "/metrics", configureBranchedPipeline: null, optionsName: null);
@@ -70,19 +74,23 @@ internal sealed class HttpEndpoint : IAsyncDisposable
         new LiveFeed(
             new ClusterHistory(cluster.Name, observer: null),
             () => cluster.ObserveAsync(new(LiveFeed.AnswerTimeout), CancellationToken.None), TimeProvider.System),
-        others: _ => { });
+        warnings: null, others: _ => { });
 
-    private static async Task<HttpEndpoint> StartAsync(IReadOnlyList<IPEndPoint> addresses, LiveFeed feed, Action<WebApplication> others)
+    private static async Task<HttpEndpoint> StartAsync(
+        IReadOnlyList<IPEndPoint> addresses, LiveFeed feed, RemoteWarnings? warnings, Action<WebApplication> others)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton<IHostLifetime, OwnLifetime>();
-        var places = new HostPlaces(ConnectionsMax, ConnectionsPerHostMax);
+        var listeners = new WebListeners(
+            new HostPlaces(ConnectionsMax, ConnectionsPerHostMax),
+            $"the limit is {ConnectionsMax} HTTP connections, and {ConnectionsPerHostMax} for one host",
+            new FileReserve(LibC.OpenFilesMax, warnings).TryAddGuest, warnings);
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
         {
             kestrel.Limits.RequestHeadersTimeout = kestrel.Limits.KeepAliveTimeout = IdleTimeout;
-            foreach (var address in addresses)
-                kestrel.Listen(address, listen => listen.Use(next => connection => ServeAsync(connection, next, places)));
+            foreach (var address in addresses) kestrel.Listen(address);
         });
+        builder.Services.AddSingleton<IConnectionListenerFactory>(listeners);   // Kestrel prefers the last one.
         var web = builder.Build();
         var page = new LivePage(feed);
         web.Use(async (context, next) =>
@@ -107,45 +115,7 @@ internal sealed class HttpEndpoint : IAsyncDisposable
     /// <summary>Finds out where to listen, and that it is possible, before the server starts and changes its data.</summary>
     /// <param name="address">The address, <c>host:port</c>; the host may be a wildcard.</param>
     /// <exception cref="ToolException">The address is in use, or not one of this machine.</exception>
-    public static async Task<IReadOnlyList<IPEndPoint>> FindFreeAsync(string address)
-    {
-        try
-        {
-            var found = await ResolveAsync(Addresses.HostOf(address), Addresses.PortOf(address));
-            foreach (var one in found)
-            {
-                using var listener = new TcpListener(one);
-                listener.Start();
-            }
-
-            return found;
-        }
-        catch (SocketException refused)
-        {
-            throw CannotListen(address, refused);
-        }
-    }
-
-    // Kestrel closes the connection when this method ends.
-    private static async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next, HostPlaces places)
-    {
-        var host = ConnectionLimits.HostOf(((IPEndPoint)connection.RemoteEndPoint!).Address);
-        if (!places.TryTake(host)) return;
-
-        try
-        {
-            await next(connection);
-        }
-        finally
-        {
-            places.Release(host);
-        }
-    }
-
-    // Kestrel would listen on all addresses for a name other than localhost.
-    private static async Task<IPEndPoint[]> ResolveAsync(string host, int port) => IPAddress.TryParse(host, out var literal)
-        ? [new IPEndPoint(literal, port)]
-        : [.. (await Dns.GetHostAddressesAsync(host)).Select(address => new IPEndPoint(address, port))];
+    public static Task<IReadOnlyList<IPEndPoint>> FindFreeAsync(string address) => EtcdEndpoint.FindFreeAsync(address, CannotListen);
 
     private static ToolException CannotListen(string address, Exception refused) => new(
         ExitCode.Usage,

@@ -1,5 +1,7 @@
+using System.Diagnostics;
 using System.Runtime;
 using System.Runtime.ExceptionServices;
+using RaftAkka.Platform;
 using RaftAkka.Tool.Cli;
 
 namespace RaftAkka.Tool.Node;
@@ -13,16 +15,21 @@ internal sealed class HeapWatch : IDisposable
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
     private readonly CollectionSchedule _schedule = new();
-    private readonly ManualResetEventSlim _wake = new();
+    private readonly AutoResetEvent _wake = new(initialState: false);
     private readonly GCLatencyMode _modeBefore = GCSettings.LatencyMode;
     private readonly Action<string> _logFailure;
+    private readonly Action<string> _warn;
     private readonly Thread _thread;
-    private volatile bool _isOutOfMemory;
+    private Exception? _thrown;
+    private long _quietUntil;
+    private volatile bool _isDisposed;
 
     /// <param name="logFailure">Writes the last line of the process.</param>
-    public HeapWatch(Action<string> logFailure)
+    /// <param name="warn">Writes a warning.</param>
+    public HeapWatch(Action<string> logFailure, Action<string> warn)
     {
-        _logFailure = logFailure;
+        (_logFailure, _warn) = (logFailure, warn);
+        _ = IsOfThreadStart(new InvalidOperationException());   // Loads an assembly while files can be opened.
 
         // Compacting a large heap stops all threads for longer than an election timeout. In this mode, .NET
         // does so only when memory is short.
@@ -35,6 +42,7 @@ internal sealed class HeapWatch : IDisposable
     public void Dispose()
     {
         AppDomain.CurrentDomain.FirstChanceException -= OnException;
+        _isDisposed = true;
         _wake.Set();
         _thread.Join();
         _wake.Dispose();
@@ -46,8 +54,24 @@ internal sealed class HeapWatch : IDisposable
     {
         if (thrown.Exception is not OutOfMemoryException) return;
 
-        _isOutOfMemory = true;
+        Interlocked.CompareExchange(ref _thrown, thrown.Exception, null);
         _wake.Set();
+    }
+
+    // .NET throws the same exception if a thread cannot start, for which it also needs two file descriptors.
+    private static bool IsOfThreadStart(Exception thrown) => new StackTrace(thrown).GetFrame(0) is { } frame
+        && DiagnosticMethodInfo.Create(frame)?.DeclaringTypeName == typeof(Thread).FullName;
+
+    private bool IsHeapFull()
+    {
+        if (Interlocked.Exchange(ref _thrown, null) is not { } thrown) return false;
+        if (!IsOfThreadStart(thrown)) return true;
+        if (Environment.TickCount64 < _quietUntil) return false;
+
+        _quietUntil = Environment.TickCount64 + 60_000;
+        _warn($"A thread could not start; the server continues. Check the process's limit of {LibC.OpenFilesMax()} "
+            + "open files (ulimit -n, systemd's LimitNOFILE), and its limit for threads (ulimit -u, TasksMax).");
+        return false;
     }
 
     private void Run()
@@ -58,17 +82,20 @@ internal sealed class HeapWatch : IDisposable
             + "'raftakka store show'.";
         try
         {
-            while (!_wake.Wait(Interval)) CollectIfDue();
-            if (_isOutOfMemory) _logFailure(failure);
+            while (!IsHeapFull())
+            {
+                if (_isDisposed) return;
+                if (!_wake.WaitOne(Interval)) CollectIfDue();
+            }
+
+            _logFailure(failure);
         }
         catch (OutOfMemoryException)
         {
             Console.Error.WriteLine(failure);
         }
-        finally
-        {
-            if (_isOutOfMemory) Environment.Exit(ExitCode.Failed);
-        }
+
+        Environment.Exit(ExitCode.Failed);
     }
 
     private void CollectIfDue()

@@ -9,6 +9,7 @@ using OpenTelemetry.Metrics;
 using RaftAkka.Etcd;
 using RaftAkka.Hosting;
 using RaftAkka.Hosting.Systems;
+using RaftAkka.Inbound;
 using RaftAkka.KeyValue;
 using RaftAkka.Peers;
 using RaftAkka.Platform;
@@ -43,7 +44,8 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
     public async Task<int> RunAsync(NodeArguments arguments)
     {
         var format = arguments.LogFormat ?? SystemdJournal.FormatOfProcess();
-        using var heap = new HeapWatch(failure => LogFailure(format, failure));
+        using var heap = new HeapWatch(failure => LogFailure(format, failure), warning => console.Error.WriteLine(
+            LogLine.Write(format, DateTime.UtcNow, LogLevel.WarningLevel, "raftakka", warning, LogId.FileNotOpened)));
         try
         {
             return await RunAsync(arguments, format);
@@ -116,7 +118,8 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
             AskLocal = cluster.AskLocalAsync,
         };
         NodeEvents.Subscribe(system, _ => feed.Refresh());
-        return HttpEndpoint.StartAsync(addresses, metrics, health, feed);
+        var warnings = new RemoteWarnings(Logging.GetLogger(system, "http"), () => system.Scheduler.MonotonicClock);
+        return HttpEndpoint.StartAsync(addresses, metrics, health, feed, warnings);
     }
 
     private IHost Build(

@@ -111,5 +111,8 @@ internal sealed record InboundRules(bool OnlyRaft, bool ChecksOrigin, Address Ow
     /// <summary>Whether an address has the name of a system with servers, so that a certificate must name its host.</summary>
     public bool IsServer(Address origin) => origin.System == Own.System || origin.System == ServerSystem;
 
+    /// <summary>Whether an address is that of a member, or of another node of the application that shares this system.</summary>
+    public bool IsPeer(Address origin) => IsMember(origin) || (!OnlyRaft && IsServer(origin));
+
     private static string HostOf(Address origin) => origin.Host.Trim('[', ']');
 }

@@ -11,6 +11,7 @@ using Akka.Remote.Transport;
 using RaftAkka.Access;
 using RaftAkka.Dispatch;
 using RaftAkka.Inbound;
+using RaftAkka.Platform;
 using RaftAkka.Telemetry;
 using RaftAkka.Tls;
 using RaftAkka.Wire;
@@ -35,13 +36,14 @@ internal class TcpTransport : Transport, IDisposable
     private static readonly TimeSpan AcceptRetryDelay = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan AcceptWarningInterval = TimeSpan.FromMinutes(1);
 
-    private readonly ConcurrentDictionary<TcpConnection, bool> _connections = [];
+    private readonly ConcurrentDictionary<TcpConnection, Socket> _connections = [];
     private readonly TaskCompletionSource<IAssociationEventListener> _listener = new();
     private readonly TaskCompletionSource _allClosed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TlsHandshakes? _tls;
     private readonly AccessRules? _access;
     private readonly bool _isForClients;
     private readonly ConnectionLimits _limits;
+    private readonly FileReserve _files;
     private readonly ClaimedAddresses _claims;
     private readonly Dialer _dialer;
     private InboundRules? _rules;
@@ -71,6 +73,10 @@ internal class TcpTransport : Transport, IDisposable
         Settings = TcpSettings.From(config) with { SilenceTimeout = TcpSettings.SilenceTimeoutOf(system.Settings.Config) };
         Warnings = new RemoteWarnings(Log, () => system.Scheduler.MonotonicClock);
         _limits = new ConnectionLimits(Settings.ConnectionsMax, Settings.ConnectionsPerHostMax, Settings.HandshakesMax);
+        _files = new FileReserve(LibC.OpenFilesMax, Warnings)
+        {
+            Displacing = socket => _connections.FirstOrDefault(one => one.Value == socket).Key?.Close(DisassociateInfo.Shutdown),
+        };
         if (tls is not null)
             _tls = new TlsHandshakes(tls, SystemCertificates.Of(system).Load(tls, isForClients, Log));
         _access = tls?.Access;
@@ -216,6 +222,14 @@ internal class TcpTransport : Transport, IDisposable
         if (!connection.IsIncoming) return null;
 
         _limits.OnHandshake(connection.Host);
+        if (_connections.TryGetValue(connection, out var socket))
+        {
+            // Clients get a little of the reserve, so that 'raftakka status' works when another port is full.
+            var isPeer = !_isForClients && (connection.Origin is not { } from || _rules!.IsPeer(from));
+            if (!isPeer && _files.RefusalOf(socket, share: 0.25) is { } full) return $"is a client, but {full}";
+            _files.Keep(socket);
+        }
+
         if (_tls is null || connection.Origin is not { } origin || _rules!.IsServer(origin)) return null;
 
         var refusal = _claims.TryClaim(origin, connection, connection.Identity, connection.Host);
@@ -271,7 +285,7 @@ internal class TcpTransport : Transport, IDisposable
                 // descriptor. The latter lasts until one is free, so wait before the next attempt.
                 if (System.Scheduler.MonotonicClock >= quietUntil)
                 {
-                    Log.Warning(LogId.TransportFailed, "Could not accept a connection: {0} Retrying.", e.Message);
+                    Log.Warning(LogId.TransportFailed, "{0}", FileReserve.AcceptFailure(e));
                     quietUntil = System.Scheduler.MonotonicClock + AcceptWarningInterval;
                 }
 
@@ -284,7 +298,7 @@ internal class TcpTransport : Transport, IDisposable
     {
         var caller = (IPEndPoint)socket.RemoteEndPoint!;
         var host = ConnectionLimits.HostOf(caller.Address);
-        if (_limits.TryAdd(host) is { } full)
+        if ((_files.TryAddGuest(socket, host) ?? _limits.TryAdd(host)) is { } full)
         {
             socket.Dispose();
             Warnings.Warn(host, $"A connection from {caller} was refused: {full}.");
@@ -356,20 +370,7 @@ internal class TcpTransport : Transport, IDisposable
         foreach (var connection in _connections.Keys) connection.CheckTimeouts();
     }
 
-    internal Task AfterAsync(TimeSpan time)
-    {
-        var passed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        try
-        {
-            System.Scheduler.RunAfter(time, () => passed.TrySetResult());
-        }
-        catch (SchedulerException)
-        {
-            passed.TrySetResult();   // The actor system is terminating.
-        }
-
-        return passed.Task;
-    }
+    internal Task AfterAsync(TimeSpan time) => System.Scheduler.AfterAsync(time);
 
     private TcpConnection Connect(Socket socket, SslStream? tls, Address remote, IPAddress host, bool isIncoming)
     {
@@ -389,7 +390,7 @@ internal class TcpTransport : Transport, IDisposable
             Identity = identity, IsIncoming = isIncoming,
         };
         var isOneTooMany = isIncoming && _limits.Exceeds(identity);
-        _connections[connection] = true;
+        _connections[connection] = socket;
         if (isOneTooMany) connection.CloseAsOneTooMany();
         if (_isShutDown) connection.Close(DisassociateInfo.Shutdown);
         return connection;

@@ -1,0 +1,100 @@
+using System.Net;
+using System.Net.Sockets;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
+using Microsoft.Extensions.Logging.Abstractions;
+using RaftAkka.Inbound;
+using RaftAkka.Tcp;
+
+namespace RaftAkka.Etcd.Http;
+
+/// <summary>
+/// Accepts and limits the connections of a web server. With Kestrel's own listener, a burst takes all file
+/// descriptors before a middleware can refuse it, and without a free one it retries in a busy loop.
+/// </summary>
+/// <param name="Places">The limit for connections.</param>
+/// <param name="WhenFull">Describes that limit.</param>
+/// <param name="RefusalOf">Returns why a host's socket may not keep its descriptor, or null.</param>
+/// <param name="Warnings">The log for refused connections; null for none.</param>
+internal sealed record WebListeners(
+    HostPlaces Places, string WhenFull, Func<Socket, IPAddress, string?> RefusalOf, RemoteWarnings? Warnings)
+    : IConnectionListenerFactory
+{
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
+
+    public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken)
+    {
+        var socket = SocketTransportOptions.CreateDefaultBoundListenSocket(endpoint);
+        socket.Listen();
+        return new(new Listener(socket, this));
+    }
+
+    // Null if the connection is refused.
+    private ConnectionContext? Admit(Socket socket, SocketConnectionContextFactory connections)
+    {
+        // With Linux's nine probes, a vanished client loses its connection after two minutes.
+        socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 30);
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, 10);
+        socket.NoDelay = true;
+
+        var (caller, own) = ((IPEndPoint)socket.RemoteEndPoint!, socket.LocalEndPoint);
+        var host = ConnectionLimits.HostOf(caller.Address);
+        if ((RefusalOf(socket, host) ?? (Places.TryTake(host) ? null : WhenFull)) is { } refusal)
+        {
+            Warnings?.Warn(host, $"A connection from {caller} to {own} was refused: {refusal}.");
+            return null;
+        }
+
+        var connection = connections.Create(socket);
+        connection.ConnectionClosed.UnsafeRegister(_ => Places.Release(host), null);
+        return connection;
+    }
+
+    private sealed class Listener(Socket listening, WebListeners limits) : IConnectionListener
+    {
+        private readonly SocketConnectionContextFactory _connections = new(new(), NullLogger.Instance);
+
+        public EndPoint EndPoint { get; } = listening.LocalEndPoint!;
+
+        public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken)
+        {
+            while (true)
+            {
+                Socket? socket = null;
+                try
+                {
+                    socket = await listening.AcceptAsync(cancellationToken);
+                    if (limits.Admit(socket, _connections) is { } connection) return connection;
+                }
+                catch (SocketException e) when (e.SocketErrorCode == SocketError.TooManyOpenSockets)
+                {
+                    limits.Warnings?.Warn(IPAddress.Any, FileReserve.AcceptFailure(e));
+                    await Task.Delay(RetryDelay, cancellationToken);
+                }
+                catch (SocketException)
+                {
+                    // The client has already closed the connection, or the server stops.
+                }
+                catch (ObjectDisposedException)
+                {
+                    return null;
+                }
+
+                socket?.Dispose();
+            }
+        }
+
+        public ValueTask UnbindAsync(CancellationToken cancellationToken)
+        {
+            listening.Dispose();
+            return default;
+        }
+
+        public ValueTask DisposeAsync()
+        {
+            _connections.Dispose();
+            return UnbindAsync(default);
+        }
+    }
+}
