@@ -3,6 +3,7 @@ using RaftAkka.Protocol.Entries;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Snapshots;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Server.Leadership;
 
@@ -29,6 +30,12 @@ internal enum PeerMode
 /// <param name="now">The current time.</param>
 internal sealed class PeerProgress(ServerId peer, LogIndex last, TimeSpan now)
 {
+    // A narrow link needs a good part of an election timeout for this many bytes.
+    private const int LargeBytes = 8 * 1024;
+
+    private TimeSpan _lastLarge = now - LinkProgress.StallMax;
+    private TimeSpan _firstReceiptDue;
+
     public ServerId Peer { get; } = peer;
 
     /// <summary>The next index to send (figure 2, <c>nextIndex</c>).</summary>
@@ -99,8 +106,15 @@ internal sealed class PeerProgress(ServerId peer, LogIndex last, TimeSpan now)
         if (entries.IsEmpty) return;
 
         Window.OnSent(entries);
+        if (entries.RecordBytes > LargeBytes) OnLargeSent(now);
         if (Mode == PeerMode.Pipelining) Next = entries.Last.Index.Next;
     }
+
+    /// <summary>
+    /// Whether the follower is getting the first large message for some time. A slow link only shows that it is busy after
+    /// two round trips, or more if it loses packets.
+    /// </summary>
+    public bool MayBeReceiving(TimeSpan now) => now < _firstReceiptDue && !Window.IsEmpty;
 
     public void OnHeard(TimeSpan now) => LastHeard = now;
 
@@ -172,6 +186,12 @@ internal sealed class PeerProgress(ServerId peer, LogIndex last, TimeSpan now)
     {
         (Mode, Install) = (PeerMode.Installing, new InstallProgress(snapshot, now));
         Window.Clear();
+    }
+
+    private void OnLargeSent(TimeSpan now)
+    {
+        if (now - _lastLarge >= LinkProgress.StallMax) _firstReceiptDue = now + LinkProgress.StallMax;
+        _lastLarge = now;
     }
 
     // Ignores all unanswered messages. The next message probes again.

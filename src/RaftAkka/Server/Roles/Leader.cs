@@ -296,7 +296,9 @@ internal sealed class Leader : Role
 
     // CheckQuorum (dissertation §6.2): a partitioned leader steps down, so that clients look for another one.
     private bool HearsMajority() => Members.Current.HasMajority(voter =>
-        voter == Server.Id || (_followers.TryFind(voter, out var follower) && Server.Now - follower.LastHeard < AnswerTimeout));
+        voter == Server.Id
+        || (_followers.TryFind(voter, out var follower)
+            && (Server.Now - follower.LastHeard < AnswerTimeout || follower.MayBeReceiving(Server.Now))));
 
     // A removed server gets the log until it stops answering. After its removal is committed, its answers
     // only get a removal notice, and it stops.

@@ -116,6 +116,20 @@ public sealed class SlowClusterTests : ServerStory
     }
 
     [Fact]
+    public void A_leader_waits_three_seconds_for_a_sign_of_its_first_large_entry()
+    {
+        LeadsInHarmony(term: 5);
+        Cora.Proposes(1, new string('x', 20_000));
+        Disk.CatchesUp();
+        Wait(2900);
+        Assert.Equal((ServerRole.Leader, 5), Role());
+
+        Wait(200);
+
+        Assert.NotEqual(ServerRole.Leader, Role().Role);
+    }
+
+    [Fact]
     public void A_busy_connection_renews_no_lease()
     {
         Settings = Settings with { Reads = RaftAkka.Settings.ReadMode.Lease };
