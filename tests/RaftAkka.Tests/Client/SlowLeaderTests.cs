@@ -1,3 +1,7 @@
+using Akka.Actor;
+using RaftAkka.Client;
+using RaftAkka.Wire;
+
 namespace RaftAkka.Tests.Client;
 
 /// <summary>A client stays with a leader that works on its request, and sends nothing twice.</summary>
@@ -26,7 +30,41 @@ public sealed class SlowLeaderTests : ClientTest
         N2.ExpectConnect();
     }
 
-    private (RaftAkka.Client.ClientCall Call, Sent Sent) CallsSlowLeader()
+    [Fact]
+    public void Nothing_is_sent_again_while_the_link_to_the_leader_is_busy()
+    {
+        StartClientWithSession();
+        Call("a", seconds: 60);
+        N1.ExpectCommands();
+
+        IsBusyFor(seconds: 20, N1.Session.Ref.Path.Address);
+        Assert.All(N1.Heard(), message => Assert.IsType<KeepAlive>(message));
+        AllHearNothing();
+
+        Pass(LinkProgress.StallMax);
+        N2.ExpectConnect();
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public void Only_a_client_for_others_lets_calls_outlast_their_timeout_on_a_busy_link(bool waits)
+    {
+        Settings = Settings with { WaitsForBusyLinks = waits };
+        StartClientWithSession();
+        var call = Call("a");
+
+        IsBusyFor(seconds: 20, N1.Session.Ref.Path.Address, new Address("akka.tcp", "raftakka", "h2", 2));
+        Assert.Equal(!waits, call.Outcome.IsCompleted);
+
+        Pass(LinkProgress.StallMax);
+        Assert.True(call.Outcome.IsFaulted);
+    }
+
+    private void IsBusyFor(int seconds, params Address[] peers) => Every(Seconds(0.5), 2 * seconds, () =>
+    {
+        foreach (var peer in peers) new LinkProgress(BusyLinks.Of(Sys), peer).OnReceipt();
+    });
+
+    private (ClientCall Call, Sent Sent) CallsSlowLeader()
     {
         StartClient();
         N1.ExpectConnect();
