@@ -49,6 +49,9 @@ public sealed class Configuration
     /// <summary>Whether there are no voters.</summary>
     public bool IsEmpty => Incoming is null;
 
+    /// <summary>The sets of voters that each need a majority: two in a joint configuration.</summary>
+    internal IEnumerable<VoterSet> VoterSets => new[] { Incoming, OutgoingVoters }.OfType<VoterSet>();
+
     private VoterSet? Incoming { get; }
 
     private VoterSet? OutgoingVoters { get; }
