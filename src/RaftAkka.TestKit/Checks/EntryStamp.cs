@@ -55,11 +55,13 @@ internal sealed class ShadowLog
     }
 
     /// <summary>Adds an entry. It replaces the one with the same index, and all after that.</summary>
-    public void Append(LogEntry entry)
+    public void Append(LogEntry entry) => Append(entry.Index, EntryStamp.Of(entry));
+
+    public void Append(LogIndex index, EntryStamp stamp)
     {
-        var place = (int)entry.Index.Value - 1;
+        var place = (int)index.Value - 1;
         if (place < _entries.Count) _entries.RemoveRange(place, _entries.Count - place);
-        _entries.Add(EntryStamp.Of(entry));
+        _entries.Add(stamp);
     }
 
     /// <summary>Moves the start of the log to after an entry. If the log has another entry there, the committed ones replace it.</summary>

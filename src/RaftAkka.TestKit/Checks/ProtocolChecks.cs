@@ -54,12 +54,12 @@ internal sealed partial class ProtocolChecks
         NoteSpoken(from, message);
         switch (message)
         {
-            case PreVoteReply { Granted: true } reply: OnPreVote(from, to, reply.ProposedTerm); break;
+            case PreVoteReply { Supports: true } reply: OnPreVote(from, to, reply.ProposedTerm); break;
             case RequestVote request: OnCampaign(from, request); break;
             case TimeoutNow now: _told.Add((to, now.Header.Term)); break;
             case AppendEntries append: OnAppend(from, append); break;
             case AppendAccepted accepted: OnAccepted(from, to, accepted); break;
-            case VoteReply { Granted: true } reply: OnVote(from, reply.Header.Term, candidate: to); break;
+            case VoteReply { Supports: true } reply: OnVote(from, reply.Header.Term, candidate: to); break;
         }
     }
 
@@ -76,10 +76,11 @@ internal sealed partial class ProtocolChecks
     /// <summary>Call when a log acknowledges writes.</summary>
     public void OnWritten(ServerId server, LogWritten written) => _servers[server].Confirm(written);
 
-    /// <summary>Call when a log reports its recovered contents.</summary>
-    public void OnOpened(ServerId server, LogOpened opened)
+    /// <summary>Call when a log reports its recovered contents. Only a damaged log may lose entries, and must doubt.</summary>
+    public void OnOpened(ServerId server, LogOpened opened, bool isDamaged)
     {
         var shadow = _servers[server];
+        if (isDamaged && opened.Doubt >= shadow.DurableState.Term) shadow.LoseEnd(opened, id => _entries[id].Stamp);
         _violations.Require(shadow.MayRecover(opened), "durability",
             $"{server} was promised {Describe(shadow.DurableState)} and the log {shadow.Durable}, and recovered "
             + $"{Describe(opened.HardState)} and {opened.Last}");

@@ -90,6 +90,17 @@ internal sealed class ServerShadow(ServerId server, Func<LogIndex, EntryStamp> c
         Take(before);
     }
 
+    /// <summary>Call when the log has lost its last records. Term and vote must have survived.</summary>
+    public void LoseEnd(LogOpened opened, Func<EntryId, EntryStamp> stampOf)
+    {
+        _lostWithDisks.Add(Durable);
+        Durable = new ShadowLog();
+        Durable.CompactTo(opened.Base, committed);
+        var terms = new LogTerms(opened.Base, opened.Terms, opened.Last);
+        for (var index = opened.Base.Index.Next; index <= opened.Last.Index; index = index.Next)
+            Durable.Append(index, stampOf(new EntryId(terms.TermAt(index)!.Value, index)));
+    }
+
     public void Store(EntryId snapshot)
     {
         if (snapshot.Index > Snapshot.Index) Snapshot = snapshot;
@@ -166,7 +177,9 @@ internal sealed class ServerShadow(ServerId server, Func<LogIndex, EntryStamp> c
 
         return false;
 
-        bool IsIt() => state == opened.HardState && log.Matches(terms, opened.Tail);
+        // The control file's copy of term and vote may have overtaken entries.
+        bool IsIt() => log.Matches(terms, opened.Tail) && (state == opened.HardState
+            || (opened.Doubt == opened.HardState.Term && _pending.Any(write => write.HardState == opened.HardState)));
     }
 
     public void Recover(LogOpened opened)

@@ -70,6 +70,14 @@ internal sealed class MountedDisk : IDisk
         Step("deleted", name);
     }
 
+    public void SyncTogether(IDiskFile one, IDiskFile other)
+    {
+        // Either may end first. The second takes no time of its own.
+        if (_disk.Dice.Chance(0.5)) (one, other) = (other, one);
+        one.Sync();
+        ((MountedFile)other).Sync(TimeSpan.Zero);
+    }
+
     public void SyncDirectory()
     {
         Step("sync directory");

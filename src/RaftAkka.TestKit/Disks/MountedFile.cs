@@ -54,10 +54,12 @@ internal sealed class MountedFile(MountedDisk mount, SimulatedDisk disk, string 
         mount.Step("wrote", name);
     }
 
-    public void Sync()
+    public void Sync() => Sync(disk.Faults.SyncTime + disk.Faults.SlowedBy);
+
+    public void Sync(TimeSpan time)
     {
         mount.Step("sync", name);
-        mount.Spend(disk.Faults.SyncTime + disk.Faults.SlowedBy);
+        mount.Spend(time);
         disk.Counts.Syncs++;
         try
         {

@@ -51,6 +51,7 @@ internal static partial class Catalogue
             return () => faults.ReadFlipRate = 0;
         }),
         new("bit rot", FaultKinds.Disk, Rot),
+        new("zeroed end of a log", FaultKinds.Tail, ZeroEnd),
         new("wipe", FaultKinds.Wipe, Wipe),
     ];
 
@@ -83,14 +84,42 @@ internal static partial class Catalogue
     {
         var server = nemesis.AnyServer();
         var files = server.Disk.DurableFiles.Values
-            .Where(file => file.IsSynced && server.Disk.DamageableBytes(file) > 0).ToArray();
+            .Where(file => file.IsSynced && JournalProofs.Records(file).Count > 0).ToArray();
         if (files.Length == 0) return null;
         if (!nemesis.MayDamage(server)) return null;
 
         var file = nemesis.Dice.Pick(files);
         server.IsDamaged = true;
-        file.Flip(nemesis.Dice.Below((int)server.Disk.DamageableBytes(file)), (byte)(1 << nemesis.Dice.Below(8)));
+        file.Flip(nemesis.Dice.Below(JournalProofs.Records(file)[^1].End), (byte)(1 << nemesis.Dice.Below(8)));
         return Strike.NothingToUndo;
+    }
+
+    // At the worst time: a minority has fallen behind, and the leader stays away afterwards.
+    private static Action? ZeroEnd(Nemesis nemesis, World world)
+    {
+        var server = nemesis.AnyServer();
+        if (server.IsDamaged || !nemesis.MayDamage(server)) return null;
+
+        var behind = world.Servers.Except([server, world.Leader ?? server]).Take(world.Servers.Count / 2).ToList();
+        behind.ForEach(other => other.Kill("to fall behind"));
+        return () =>
+        {
+            if (nemesis.Dice.Chance(0.5)) server.Stop(Damage);
+            else Damage();
+        };
+
+        void Damage()
+        {
+            var leader = nemesis.IsOver ? null : world.Leader;
+            foreach (var down in behind.Append(server).Append(leader).OfType<SimulatedServer>().Distinct())
+            {
+                down.LosePower("as a log is damaged");
+                nemesis.StartLater(down, down == leader && down != server ? TimeSpan.FromSeconds(2) : Soon);
+            }
+
+            if (!nemesis.IsOver && !server.IsDamaged && nemesis.MayDamage(server))
+                LogDamage.ZeroEnd(server, nemesis.Dice.Between(1, 12));
+        }
     }
 
     // An operator replaced the disk and changed nothing else.

@@ -54,7 +54,10 @@ internal enum FaultKinds
     /// <summary>Links are narrow and long, and every sync is slow, for as long as the faults last.</summary>
     Slow = 32768,
 
+    /// <summary>The last records of a log read as zeros, after an orderly stop or a crash.</summary>
+    Tail = 65536,
+
     /// <summary>Every kind, which is the default.</summary>
     All = Network | Disk | Crash | Wipe | Members | Stranger | Clock | Rollback | Query | Anew | Buggy | Hang | Greedy | Twin
-        | Diverge | Slow,
+        | Diverge | Slow | Tail,
 }

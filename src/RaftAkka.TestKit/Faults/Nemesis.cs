@@ -83,6 +83,7 @@ internal sealed class Nemesis
             _world.Loop.Preemption = (_plan.PreemptionRate, TimeSpan.FromMilliseconds(100));
         foreach (var server in _world.Servers) Equip(server);
         PlanStrike();
+        LogDamage.WatchElections(_world);
         if (_plan.ChangeMembersEvery is { } every)
         {
             Operator = new Operator(_world, this, every);

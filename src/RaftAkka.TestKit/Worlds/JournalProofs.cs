@@ -4,22 +4,23 @@ using RaftAkka.TestKit.Disks;
 
 namespace RaftAkka.TestKit.Worlds;
 
-/// <summary>
-/// Finds how many bytes of a log file later records prove to be complete. Only these bytes get damaged, because no log can
-/// distinguish damage to its last record from an interrupted write.
-/// </summary>
+/// <summary>Finds the records of a log file, so that faults can aim at them.</summary>
 internal static class JournalProofs
 {
-    public static long ProvenBytes(Inode file)
-    {
-        var bytes = file.Durable;
-        var (offset, proven) = (SegmentHeader.Bytes, 0);
-        while (offset < bytes.Length && RecordCodec.TryReadHeader(bytes[offset..], out var header))
-        {
-            if (header.Kind is JournalRecords.SyncMark or JournalRecords.Seal) proven = offset;
-            offset += header.RecordBytes;
-        }
+    /// <summary>
+    /// The bytes that later records prove to be complete. Flipped reads hit only these: they strike any number
+    /// of servers, and each server would cut off a last record that looks torn.
+    /// </summary>
+    public static long ProvenBytes(Inode file) =>
+        Records(file).LastOrDefault(record => record.Kind is JournalRecords.SyncMark or JournalRecords.Seal).Start;
 
-        return proven;
+    /// <summary>The valid records on the disk, in order.</summary>
+    public static List<(int Start, int End, byte Kind)> Records(Inode file)
+    {
+        List<(int, int, byte)> records = [];
+        var offset = SegmentHeader.Bytes;
+        while (offset < file.Durable.Length && RecordCodec.TryReadHeader(file.Durable[offset..], out var header))
+            records.Add((offset, offset += header.RecordBytes, header.Kind));
+        return records;
     }
 }

@@ -86,6 +86,12 @@ internal sealed class SimulatedServer
     /// <summary>Whether the server has refused to start with its damaged disk, as it may.</summary>
     public bool HasRefused => IsDamaged && Failure is not null;
 
+    /// <summary>Whether the log was stopped in order, and has not been opened since.</summary>
+    public bool HasStoppedInOrder { get; private set; }
+
+    /// <summary>Whether the log has been doubtful since the last start.</summary>
+    public bool IsDoubtful { get; private set; }
+
     /// <summary>The state machine of the latest process.</summary>
     public IStateMachine Machine => _machine ?? throw new InvalidOperationException($"{Id} has never started");
 
@@ -121,7 +127,7 @@ internal sealed class SimulatedServer
     {
         if (IsUp || IsGone || _world.IsTornDown) return;
 
-        Failure = null;
+        (Failure, IsDoubtful) = (null, false);
         Host = new Host(_world.Loop, Name)
         {
             ClockRate = ClockRate,
@@ -166,6 +172,21 @@ internal sealed class SimulatedServer
         Disk.LosePower();
         SnapshotDisk.LosePower();
         _world.Events.Add(Name, "loses its power");
+    }
+
+    /// <summary>Stops the node in order, and then calls an action, which must end the process.</summary>
+    public void Stop(Action stopped)
+    {
+        if (Host is { } host && Resolve(host, "log") is ActorRefWithCell log)
+        {
+            host.Run(log.Stop);
+            host.Watched += (what, about) =>
+            {
+                if ((what, about) is ("synced", ControlFile.Name)) host.AfterStall(() => HasStoppedInOrder = true);
+            };
+        }
+
+        _world.Loop.Agenda.Plan(_world.Loop.Now + TimeSpan.FromMilliseconds(50), null, stopped);
     }
 
     /// <summary>Call when the cluster is recreated. Only initial members take part in the new one.</summary>
@@ -310,7 +331,11 @@ internal sealed class SimulatedServer
             case LogWritten written: _world.Protocol.OnWritten(Id, written); break;
             // What the server tells its node; the node passes it on, later.
             case ViewChanged changed when IsNode(receiver): _world.Protocol.OnView(Id, changed.View); break;
-            case LogOpened opened: _world.Protocol.OnOpened(Id, opened); break;
+            case LogOpened opened:
+                (IsDoubtful, HasStoppedInOrder) = (opened.Doubt != Term.Zero, false);
+                _world.Protocol.OnOpened(Id, opened, IsDamaged);
+                break;
+            case EndDoubt: IsDoubtful = false; break;
             case ApplyEntries apply: _world.Protocol.OnApply(Id, apply); break;
             case CompactLog compact: _world.Protocol.OnCompact(Id, compact); break;
             case SnapshotsOpened opened:

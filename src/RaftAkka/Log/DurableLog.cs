@@ -104,6 +104,7 @@ internal sealed partial class DurableLog : UntypedActor
         {
             case WriteLog write: OnWriteLog(log, write); _flush.Schedule(Self); break;
             case CompactLog compact: OnCompactLog(log, compact); _flush.Schedule(Self); break;
+            case EndDoubt end: _queue.Add(end); _flush.Schedule(Self); break;
             case SelfTick tick when tick == _flush: OnFlush(log); break;
             case MarkIfIdle: OnMarkIfIdle(log); break;
             case SelfTick tick when tick == _deletion: OnDeleteObsolete(log); break;
@@ -118,6 +119,7 @@ internal sealed partial class DurableLog : UntypedActor
         {
             case WriteLog write: OnWriteLog(log, write); break;   // Written by the retry.
             case CompactLog compact: OnCompactLog(log, compact); break;   // Written by the retry.
+            case EndDoubt end: _queue.Add(end); break;   // Written by the retry.
             case RetryFlush: OnRetryFlush(log); break;
             case ReadLog read: OnReadLog(log, read); break;
             // The retry writes the mark and deletes old segments.
@@ -177,6 +179,11 @@ internal sealed partial class DurableLog : UntypedActor
                 + "failure. It could also be an acknowledged write whose end the disk has lost; the log cannot "
                 + "distinguish the two.",
                 log.Name, log.Journal.BytesCut, log.Journal.Position);
+        if (log.Journal.WasControlFileDamaged)
+            _log.Warning(
+                LogId.ControlFileDamaged, "raft {0}: replaced the damaged control file {1} in {2}. Without it the "
+                + "server cannot tell whether its log is complete. Check the disk.",
+                log.Name, ControlFile.Name, _disk!.Location);
         _log.Debug("raft {0}: the log in {1} is open: term {2}, base {3}, last entry {4}.",
             log.Name, _disk!.Location, contents.HardState.Term, contents.Base, contents.Last);
 
@@ -187,6 +194,7 @@ internal sealed partial class DurableLog : UntypedActor
             Configurations = [.. contents.Configurations],
             Disk = log.Journal.Disk,
             IsNew = log.Journal.IsNew,
+            Doubt = log.Journal.Doubt,
         };
     }
 

@@ -130,6 +130,24 @@ internal sealed class FileDisk : IDisk
     }
 
     /// <inheritdoc/>
+    public void SyncTogether(IDiskFile one, IDiskFile other)
+    {
+        // A thread of its own, because an election must not wait for a busy thread pool.
+        var second = new Task(other.Sync);
+        try
+        {
+            new Thread(second.RunSynchronously) { Name = "raft.sync", IsBackground = true }.UnsafeStart();
+        }
+        catch (Exception)
+        {
+            second.RunSynchronously();   // The process has no thread left.
+        }
+
+        one.Sync();
+        second.GetAwaiter().GetResult();
+    }
+
+    /// <inheritdoc/>
     public void SyncDirectory()
     {
         // Names that another thread deletes during the sync may not be durable after it.

@@ -54,6 +54,13 @@ internal interface IDisk : IDisposable
     {
     }
 
+    /// <summary>Syncs two files, in the time of one if the disk can do that.</summary>
+    void SyncTogether(IDiskFile one, IDiskFile other)
+    {
+        one.Sync();
+        other.Sync();
+    }
+
     /// <summary>Makes created, renamed and deleted names durable.</summary>
     void SyncDirectory();
 }

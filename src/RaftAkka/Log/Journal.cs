@@ -16,7 +16,8 @@ namespace RaftAkka.Log;
 /// A sync mark says that everything before it has been synced. It precedes the records of the next sync, or
 /// is written alone when the log is idle, and needs no sync of its own. An invalid record with a mark after
 /// it is damage. An invalid record without one is a write that was interrupted before it was acknowledged, or
-/// acknowledged data that the disk has lost; the two look the same on the disk.
+/// acknowledged data that the disk has lost; the two look the same in the segment. The
+/// <see cref="ControlFile"/> tells them apart after an orderly stop, and records a doubt after a crash.
 /// <para>
 /// A snapshot replaces the beginning of a log. The log then starts after its base, which is a record, too
 /// (kind 0xF3: term and index of the base, and of the last entry at that time). Each segment begins with term
@@ -42,6 +43,7 @@ internal sealed class Journal : IDisposable
     private static readonly byte[] Zeros = new byte[128 * 1024];
 
     private readonly IDisk _disk;
+    private readonly ControlFile _control;
     private readonly LogIdentity _identity;
     private readonly LogSettings _settings;
     private readonly LogErrors _errors;
@@ -62,9 +64,10 @@ internal sealed class Journal : IDisposable
     private bool _mayHaveSuccessor;
 
     private Journal(
-        IDisk disk, LogIdentity identity, LogSettings settings, LogErrors errors, RecoveredJournal found)
+        IDisk disk, ControlFile control, LogIdentity identity, LogSettings settings, LogErrors errors,
+        RecoveredJournal found)
     {
-        (_disk, _identity, _settings, _errors) = (disk, identity, settings, errors);
+        (_disk, _control, _identity, _settings, _errors) = (disk, control, identity, settings, errors);
         (Contents, IsNew, BytesCut) = (found.Contents, found.IsNew, found.BytesCut);
         _reader = new JournalReader(disk, Contents, errors);
         (_oldest, _active) = (found.Oldest, found.Last);
@@ -83,6 +86,12 @@ internal sealed class Journal : IDisposable
 
     /// <summary>The number of bytes of an interrupted write that recovery removed.</summary>
     public int BytesCut { get; }
+
+    /// <summary>As in <see cref="ControlState.Doubt"/>.</summary>
+    public Term Doubt => _control.State.Doubt;
+
+    /// <summary>Whether recovery has replaced a damaged control file.</summary>
+    public bool WasControlFileDamaged => _control.WasDamaged;
 
     /// <summary>The file name of the current segment.</summary>
     public string ActiveName => _active.Name;
@@ -114,8 +123,23 @@ internal sealed class Journal : IDisposable
     public static Journal Open(IDisk disk, LogIdentity identity, LogSettings settings, DiskId newDisk = default)
     {
         var errors = new LogErrors(identity, disk.Location);
-        var found = new JournalRecovery(disk, identity, settings, errors) { NewDisk = newDisk }.Run();
-        return new Journal(disk, identity, settings, errors, found);
+        var control = new ControlFile(disk);
+        Journal? journal = null;
+        try
+        {
+            var found = new JournalRecovery(disk, control, identity, settings, errors) { NewDisk = newDisk }.Run();
+            journal = new Journal(disk, control, identity, settings, errors, found);
+            if (found.IsNew) control.Save(default);   // Now, so that the first election need not create it.
+            if (found.LacksHardState) journal.Append(found.Contents.HardState);
+            journal.Sync();
+            return journal;
+        }
+        catch
+        {
+            journal?.Dispose();
+            control.Dispose();
+            throw;
+        }
     }
 
     /// <summary>
@@ -191,9 +215,17 @@ internal sealed class Journal : IDisposable
         if (_end == _durableEnd) return;
         WriteBuffer();
         WriteZerosAhead();
-        _active.File.Sync();
+        if (_control.State.HardState == Contents.HardState) _active.File.Sync();
+        else _control.Save(_control.State with { HardState = Contents.HardState }, _active.File);
         _durableEnd = _end;
         _markDue = true;
+    }
+
+    /// <summary>Ends the doubt, after the records that replace the lost ones are durable.</summary>
+    public void EndDoubt()
+    {
+        Sync();
+        _control.Save(_control.State with { Doubt = Term.Zero });
     }
 
     /// <summary>Writes a sync mark if one is due, without waiting for the disk.</summary>
@@ -227,13 +259,14 @@ internal sealed class Journal : IDisposable
     public LogSlice ReadTail(int bytesMax) => _reader.ReadTail(bytesMax, _active, _end);
 
     /// <summary>
-    /// Marks the end of the journal before it is closed, so that later damage can be detected.
+    /// Records the end of the journal before it is closed, so that later damage can be detected. Unacknowledged
+    /// records that still wait for space do not count.
     /// </summary>
     public void Finish()
     {
-        if (_end != _durableEnd) return;   // Unacknowledged records are still waiting for space.
         WriteMark();
         _active.File.Sync();
+        _control.Save(_control.State with { Stop = new EntryPosition(_active.Number, _durableEnd) });
     }
 
     /// <inheritdoc/>
@@ -241,6 +274,7 @@ internal sealed class Journal : IDisposable
     {
         _reader.Dispose();
         _active.Dispose();
+        _control.Dispose();
     }
 
     private int AppendRecord(ReadOnlySpan<byte> record, int reserveBytes)

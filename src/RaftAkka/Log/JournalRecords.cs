@@ -35,6 +35,9 @@ internal static class JournalRecords
     /// </summary>
     public const byte Base = 0xF3;
 
+    /// <summary>The first record of a <see cref="ControlFile"/>.</summary>
+    public const byte Control = 0xF4;
+
     /// <summary>The maximum length of a <see cref="SyncMark"/> or a <see cref="Seal"/>.</summary>
     public const int MarkBytesMax = RecordCodec.HeaderBytes + 24;
 

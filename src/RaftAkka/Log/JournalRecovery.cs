@@ -14,19 +14,29 @@ namespace RaftAkka.Log;
 /// <param name="IsNew">Whether the log did not exist and was created.</param>
 /// <param name="BytesCut">The number of bytes of an interrupted write after the end.</param>
 internal sealed record RecoveredJournal(
-    LogContents Contents, long Oldest, Segment Last, int End, bool MarkDue, bool IsNew, int BytesCut);
+    LogContents Contents, long Oldest, Segment Last, int End, bool MarkDue, bool IsNew, int BytesCut)
+{
+    /// <summary>Whether only the control file has the term and vote, so that they must be appended.</summary>
+    public bool LacksHardState { get; init; }
+
+    /// <summary>As in <see cref="ControlState.Doubt"/>.</summary>
+    public Term Doubt { get; init; }
+}
 
 /// <summary>
-/// Opens a journal and verifies every byte. It removes an interrupted write, but refuses to start if data is
-/// damaged that may have been acknowledged.
+/// Opens a journal and verifies every byte. It refuses to start if data is damaged that is known to have been
+/// durable. It removes what looks like an interrupted write, after it has recorded a doubt.
 /// </summary>
 internal sealed class JournalRecovery(
-    IDisk disk, LogIdentity identity, LogSettings settings, LogErrors errors)
+    IDisk disk, ControlFile control, LogIdentity identity, LogSettings settings, LogErrors errors)
 {
     private LogContents _contents = new(EntryId.Zero, EntryId.Zero);
 
     /// <summary>The id for the disk if there is no journal yet.</summary>
     public DiskId NewDisk { get; init; }
+
+    /// <summary>Whether the disk ignores changes, and so cannot create a control file.</summary>
+    public bool IsInspection { get; init; }
 
     /// <summary>The recovered contents; after an exception for damage, the contents before the damage.</summary>
     public LogContents Contents => _contents;
@@ -40,6 +50,8 @@ internal sealed class JournalRecovery(
         // start without that segment.
         disk.SyncDirectory();
         var found = segments.Count > 0 ? RecoverAll(segments) : null;
+        if (found is null && control.State != default) throw errors.OnlyControlFile();
+
         foreach (var name in unfinished) disk.Delete(name);   // A crash interrupted their creation.
         return found ?? CreateFirst();
     }
@@ -51,6 +63,7 @@ internal sealed class JournalRecovery(
         foreach (var name in disk.List())
             if (SegmentHeader.TryParseName(name, out var number)) segments.Add(number);
             else if (SegmentHeader.IsUnfinished(name)) unfinished.Add(name);
+            else if (name == ControlFile.Name) control.Open();
             else if (name == Journal.RestoreMarker) throw errors.RestoreUnfinished();
             else throw errors.ForeignFile(name);
 
@@ -157,7 +170,8 @@ internal sealed class JournalRecovery(
         if (scan.IsSealed)
             throw Missing(SegmentHeader.NameOf(segment.Number + 1),
                 $"{segment.Name} ends with a seal, which says that it was created");
-        if (scanner.FindNonZero(scan.End) is { } behind && scanner.FindMark(behind.Offset) is { } lastMark)
+        var behind = scanner.FindNonZero(scan.End)?.Offset;
+        if (behind is not null && scanner.FindMark(behind.Value) is { } lastMark)
             throw errors.Damaged(segment.Name, scan.End, Describe(scanner, scan.End),
                 $"A sync mark at byte {lastMark} says that everything before it was on the disk, "
                 + "so this is not an interrupted last write.");
@@ -166,12 +180,25 @@ internal sealed class JournalRecovery(
                 $"entries up to {_contents.DeletedThrough} were before {SegmentHeader.NameOf(oldest)}, but "
                 + $"the snapshot replaced only those up to {_contents.Base}");
 
+        var stop = control.State.Stop;
+        if ((segment.Number, scan.End).CompareTo((stop.Segment, stop.Offset)) < 0)
+            throw errors.EndIsLost(segment.Name, scan.End, stop);
+
+        // The copy is ahead if its sync was the only one of the two that ended, or if the log has lost records.
+        var copy = control.State.HardState;
+        var lacksHardState = copy != _contents.HardState && _contents.Objection(copy) is null;
+        if (lacksHardState) _contents.Set(copy);
+
+        // A damaged control file may have held a doubt. The doubt is durable before its evidence is erased.
+        var isDoubtful = behind is not null || lacksHardState || control.WasDamaged;
+        var doubt = isDoubtful ? _contents.HardState.Term : control.State.Doubt;
         MakeDurable(segment, scanner, scan);
+        if (!IsInspection) control.Save(new ControlState(_contents.HardState, doubt, stop), segment.File);
         var cut = EraseInterruptedWrite(segment, scanner, scan.End);
-        segment.File.Sync();
+        if (cut > 0) segment.File.Sync();
         return new RecoveredJournal(
             _contents, oldest, segment, scan.End, MarkDue: scan.End > scan.LastMarkEnd, IsNew: false,
-            BytesCut: cut);
+            BytesCut: cut) { LacksHardState = lacksHardState, Doubt = doubt };
     }
 
     // Records after the last mark may exist only in the kernel's cache: the last process may have ended

@@ -19,6 +19,17 @@ internal sealed class LogErrors(LogIdentity identity, string location)
         $"{Node}: log segment {file} is missing from {location}: {evidence}.\n"
         + "The node does not start without entries or votes that it may have acknowledged.\n" + Advice);
 
+    public UnusableLogException EndIsLost(string file, int end, EntryPosition stop) => new(
+        $"{Node}: the log in {location} is damaged: its valid records end at byte {end} of {file}.\n"
+        + $"At an orderly stop they reached byte {stop.Offset} of {SegmentHeader.NameOf(stop.Segment)}, so this "
+        + "is not an interrupted last write.\n"
+        + "The node does not start without entries or votes that it may have acknowledged.\n"
+        + $"{Advice} Only if no other server has the data: delete {ControlFile.Name} to start with what is left.");
+
+    public UnusableLogException OnlyControlFile() => new(
+        $"{Node}: all log segments are missing from {location}: {ControlFile.Name} says that there was a log.\n"
+        + "The node does not start without entries or votes that it may have acknowledged.\n" + Advice);
+
     public UnusableLogException WrongLength(string file, long length, long expected) => new(
         $"{Node}: log segment {file} in {location} is {length} bytes long; it was created with {expected}.\n"
         + "RaftAkka never changes a segment's length, so the file was truncated or copied incompletely.\n"

@@ -66,7 +66,13 @@ internal sealed record LogOpened(
     /// Whether the log was missing and an empty one was created. Then this disk has made no promises yet.
     /// </summary>
     public bool IsNew { get; init; }
+
+    /// <summary>As in <see cref="ControlState.Doubt"/>.</summary>
+    public Term Doubt { get; init; }
 }
+
+/// <summary>The server's doubt ends as soon as its earlier writes are durable.</summary>
+internal sealed record EndDoubt;
 
 /// <summary>
 /// The server asks for a durable write. Answered with <see cref="LogWritten"/>. The first entry's index is at

@@ -54,7 +54,7 @@ internal sealed record SegmentHeader(
     public static string UnfinishedNameOf(long number) => $"{number:00000000}.new";
 
     public static bool IsUnfinished(string name) =>
-        NumberIn(name) is { } number && name == UnfinishedNameOf(number);
+        NumberIn(name) is { } number and > 0 && name == UnfinishedNameOf(number);
 
     public static bool TryParseName(string name, out long number)
     {

@@ -9,7 +9,7 @@ namespace RaftAkka.Log;
 /// </summary>
 internal sealed class WriteQueue
 {
-    private readonly Queue<object> _records = [];   // HardState, LogEntry, or the EntryId of a base.
+    private readonly Queue<object> _records = [];   // HardState, LogEntry, EndDoubt, or a base's EntryId.
     private readonly List<LogEntry> _entries = [];
     private bool _isEmptied;   // A queued base removes all entries before those queued after it.
 
@@ -40,6 +40,8 @@ internal sealed class WriteQueue
 
         LastTicket = write.Ticket;
     }
+
+    public void Add(EndDoubt end) => _records.Enqueue(end);
 
     /// <param name="compact">The new base.</param>
     /// <param name="journal">The journal's contents, which precede the queued writes.</param>
@@ -87,6 +89,7 @@ internal sealed class WriteQueue
                 case LogEntry entry: journal.Append(entry); break;
                 case HardState state: journal.Append(state); break;
                 case EntryId @base: journal.Compact(@base); break;
+                case EndDoubt: journal.EndDoubt(); break;
             }
 
             _records.Dequeue();

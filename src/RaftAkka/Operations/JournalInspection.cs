@@ -32,7 +32,7 @@ internal sealed class JournalInspection(IDisk disk)
     {
         var names = disk.List();
         var segments = names.Where(name => SegmentHeader.TryParseName(name, out _)).ToList();
-        IsEmpty = segments.Count == 0 && !names.Contains(Journal.RestoreMarker);
+        IsEmpty = segments.Count == 0 && !names.Contains(Journal.RestoreMarker) && !names.Contains(ControlFile.Name);
         foreach (var name in names.Where(SegmentHeader.IsUnfinished))
             _leftovers.Add($"{name}: a segment that was never used; a start deletes it.");
 
@@ -46,7 +46,11 @@ internal sealed class JournalInspection(IDisk disk)
     {
         // Default settings are fine, because only a new log uses them.
         var errors = new LogErrors(Identity ?? LogIdentity.Unknown, disk.Location);
-        var recovery = new JournalRecovery(disk, Identity ?? LogIdentity.Unknown, new LogSettings(), errors);
+        using var control = new ControlFile(disk);
+        var recovery = new JournalRecovery(disk, control, Identity ?? LogIdentity.Unknown, new LogSettings(), errors)
+        {
+            IsInspection = true,
+        };
         try
         {
             var found = recovery.Run();
@@ -55,6 +59,10 @@ internal sealed class JournalInspection(IDisk disk)
                 _leftovers.Add($"{found.Last.Name}: {found.BytesCut} bytes after byte {found.End}, which a start removes. They "
                     + "are an unacknowledged write that a crash interrupted, or an acknowledged write whose end the disk "
                     + "has lost; the log cannot distinguish the two.");
+            if (control.WasDamaged) _leftovers.Add($"{ControlFile.Name}: a damaged control file; a start replaces it.");
+            if (found.Doubt != Term.Zero)
+                _leftovers.Add($"The log may lack acknowledged entries up to term {found.Doubt}. The server is "
+                    + "doubtful until a leader has brought it up to date.");
         }
         catch (UnusableLogException e)
         {

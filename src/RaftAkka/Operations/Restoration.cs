@@ -124,7 +124,8 @@ internal static class Restoration
     private static void CleanUp(IDisk data, IDisk snapshots)
     {
         foreach (var name in data.List())
-            if (SegmentHeader.TryParseName(name, out _) || SegmentHeader.IsUnfinished(name)) data.Delete(name);
+            if (SegmentHeader.TryParseName(name, out _) || SegmentHeader.IsUnfinished(name) || name == ControlFile.Name)
+                data.Delete(name);
         foreach (var name in snapshots.List())
             if (SnapshotFileNames.FinishedIn(name) is not null || SnapshotFileNames.IsUnfinished(name))
                 snapshots.Delete(name);

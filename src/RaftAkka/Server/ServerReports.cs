@@ -59,6 +59,6 @@ internal static class ServerReports
         if (context.Identity.CopyProblem is { } copy) yield return copy;
         if (context.Bootstrap.Problem is { } bootstrap) yield return bootstrap;
         if (members.AddressProblem is { } addresses) yield return addresses;
-        foreach (var problem in role.Problems) yield return problem;
+        foreach (var problem in context.Doubt.Problems.Concat(role.Problems)) yield return problem;
     }
 }

@@ -49,6 +49,11 @@ internal enum LogId
     TornWriteRemoved = 507,
     DirectoryProblem = 508,
 
+    ControlFileDamaged = 520,
+    LogInDoubt = 521,
+    LogDoubtEnded = 522,
+    ElectionWaits = 523,
+
     SnapshotWritten = 600,
     SnapshotFailed = 601,
     SnapshotSending = 602,

@@ -25,11 +25,11 @@ internal static class PeerMessages
 
     public static IMessage ToProto(VoteReply message) => new Proto.VoteReply
     {
-        Header = Headers.ToProto(message.Header), Granted = message.Granted,
+        Header = Headers.ToProto(message.Header), Granted = message.Granted, Doubt = message.Doubt.Value,
     };
 
     public static VoteReply FromProto(string manifest, Proto.VoteReply proto) => new(
-        Headers.FromProto(manifest, proto.Header), proto.Granted);
+        Headers.FromProto(manifest, proto.Header), proto.Granted) { Doubt = Fields.Term(manifest, "the doubt", proto.Doubt) };
 
     public static IMessage ToProto(RequestPreVote message) => new Proto.RequestPreVote
     {
@@ -53,12 +53,15 @@ internal static class PeerMessages
     {
         Header = Headers.ToProto(message.Header),
         ProposedTerm = message.ProposedTerm.Value,
-        Granted = message.Granted,
+        Granted = message.Granted, Doubt = message.Doubt.Value,
     };
 
     public static PreVoteReply FromProto(string manifest, Proto.PreVoteReply proto) => new(
         Headers.FromProto(manifest, proto.Header),
-        Fields.Term(manifest, "the proposed term", proto.ProposedTerm), proto.Granted);
+        Fields.Term(manifest, "the proposed term", proto.ProposedTerm), proto.Granted)
+    {
+        Doubt = Fields.Term(manifest, "the doubt", proto.Doubt),
+    };
 
     public static IMessage ToProto(AppendRejected message) => new Proto.AppendRejected
     {
@@ -87,11 +90,12 @@ internal static class PeerMessages
     public static IMessage ToProto(ReadIndexReply message) => new Proto.ReadIndexReply
     {
         Header = Headers.ToProto(message.Header), Id = message.Id.Value, Index = message.Index.Value,
+        LastIndex = message.LastIndex.Value,
     };
 
     public static ReadIndexReply FromProto(string manifest, Proto.ReadIndexReply proto) => new(
         Headers.FromProto(manifest, proto.Header), Fields.ReadId(manifest, proto.Id),
-        Fields.Index(manifest, "the read index", proto.Index));
+        Fields.Index(manifest, "the read index", proto.Index)) { LastIndex = Fields.Index(manifest, "the last index", proto.LastIndex) };
 
     public static IMessage ToProto(ReadIndexRefused message) => new Proto.ReadIndexRefused
     {

@@ -18,6 +18,7 @@ internal static class AllBreaks
         ["commit-unproven"] = WrongRules.CommitUnproven,
         ["compaction-eats-delete"] = WrongStores.CompactionEatsDelete,
         ["compare-sees-own-writes"] = WrongStores.CompareSeesOwnWrites,
+        ["cut-log-votes"] = () => new CutLogVotes(),
         ["double-apply"] = () => new DoubleApply(),
         ["expire-by-own-clock"] = WrongClocks.OwnClock,
         ["expire-by-own-timeout"] = WrongClocks.OwnTimeout,
@@ -42,6 +43,7 @@ internal static class AllBreaks
         ["snapshot-without-sessions"] = () => new SnapshotWithoutSessions(),
         ["stale-read"] = () => new StaleRead(),
         ["stale-ticket"] = () => new StaleTicket(),
+        ["stop-leaves-no-proof"] = () => new StopLeavesNoProof(),
         ["twin-counts"] = () => new TwinCounts(),
         ["two-changes-at-once"] = WrongRules.TwoChangesAtOnce,
         ["unchecked-appends"] = WrongRules.UncheckedAppends,
@@ -56,6 +58,8 @@ internal static class AllBreaks
     private static readonly Dictionary<string, FaultKinds> FaultsByName = new()
     {
         ["rolled-back-disk-counts"] = FaultKinds.Rollback,
+        ["cut-log-votes"] = FaultKinds.Tail,
+        ["stop-leaves-no-proof"] = FaultKinds.Tail,
     };
 
     // For bugs that are caught by another workload than the default.

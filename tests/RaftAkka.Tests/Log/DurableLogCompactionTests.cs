@@ -24,7 +24,7 @@ public sealed class DurableLogCompactionTests() : Akka.TestKit.Xunit2.TestKit(Du
         Compact(log, 12, 1);
         var answered = ExpectMsg<LogWritten>().Through;
         LetDelete(log);
-        Assert.Equal("00000005.seg", _disk.List()[0]);
+        Assert.Equal("00000005.seg", _disk.Segments()[0]);
 
         Assert.Equal(_ticket, answered);
         Assert.True(operations.IndexOf(DiskOperation.Sync) < operations.IndexOf(DiskOperation.Delete));
@@ -89,7 +89,7 @@ public sealed class DurableLogCompactionTests() : Akka.TestKit.Xunit2.TestKit(Du
         Watch(log);
         log.Tell(PoisonPill.Instance);
         ExpectTerminated(log);
-        Assert.Equal("00000001.seg", _disk.List()[0]);
+        Assert.Equal("00000001.seg", _disk.Segments()[0]);
         _disk.FaultAt = (_, _) => DiskFault.None;
 
         var again = StartLog();
@@ -100,7 +100,7 @@ public sealed class DurableLogCompactionTests() : Akka.TestKit.Xunit2.TestKit(Du
         Assert.Equal(["13@1"], opened.Terms.Select(first => first.ToString()));
         Assert.Equal(13, opened.Tail.First.Index.Value);
         LetDelete(again);
-        Assert.Equal("00000005.seg", _disk.List()[0]);
+        Assert.Equal("00000005.seg", _disk.Segments()[0]);
     }
 
     [Fact]
@@ -256,9 +256,9 @@ public sealed class DurableLogCompactionTests() : Akka.TestKit.Xunit2.TestKit(Du
     /// <summary>A segment must be deleted before the disk has space for another one.</summary>
     private void HasNoSpaceForMoreSegments()
     {
-        var segments = _disk.List().Count;
+        var segments = _disk.Segments().Count;
         _disk.FaultAt = (_, operation) =>
-            operation == DiskOperation.Allocate && _disk.List().Count(name => name.EndsWith(".seg")) >= segments
+            operation == DiskOperation.Allocate && _disk.Segments().Count(name => name.EndsWith(".seg")) >= segments
                 ? DiskFault.FailForSpace
                 : DiskFault.None;
     }

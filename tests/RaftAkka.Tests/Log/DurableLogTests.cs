@@ -36,11 +36,13 @@ public sealed class DurableLogTests() : Akka.TestKit.Xunit2.TestKit(Config)
     public void A_write_is_answered_with_its_ticket_after_one_sync()
     {
         var log = OpenLog();
+        log.Tell(Write(1, LogRig.State(1, "ann")));
+        ExpectMsg<LogWritten>();
         var syncs = _disk.Syncs;
 
-        log.Tell(Write(1, LogRig.State(1, "ann"), LogRig.Entry(1, 1), LogRig.Entry(2, 1)));
+        log.Tell(Write(2, null, LogRig.Entry(1, 1), LogRig.Entry(2, 1)));
 
-        Assert.Equal(new WriteTicket(1), ExpectMsg<LogWritten>().Through);
+        Assert.Equal(new WriteTicket(2), ExpectMsg<LogWritten>().Through);
         Assert.Equal(syncs + 1, _disk.Syncs);
     }
 
@@ -140,7 +142,7 @@ public sealed class DurableLogTests() : Akka.TestKit.Xunit2.TestKit(Config)
             ExpectTerminated(log);   // And nothing before it: no acknowledgement.
         });
 
-        Assert.Equal(failing == nameof(DiskOperation.Sync) ? 3 : 1, _disk.Operations - operations);
+        Assert.Equal(failing == nameof(DiskOperation.Sync) ? 4 : 1, _disk.Operations - operations);
     }
 
     [Fact]

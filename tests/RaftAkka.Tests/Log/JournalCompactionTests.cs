@@ -33,15 +33,15 @@ public sealed class JournalCompactionTests
     public void A_base_drops_the_entries_up_to_it_and_their_segments()
     {
         var rig = Written();
-        var segments = rig.Disk.List().Count;
+        var segments = rig.Disk.Segments().Count;
 
         rig.Compact(12, 1);
         rig.DeleteUnneeded();
 
         Assert.Equal(12, rig.Journal.Contents.Base.Index.Value);
         Assert.Equal(20, rig.Journal.Contents.Last.Index.Value);
-        Assert.Equal("00000005.seg", rig.Disk.List()[0]);   // Three entries of 1000 bytes in each.
-        Assert.Equal(segments - 4, rig.Disk.List().Count);
+        Assert.Equal("00000005.seg", rig.Disk.Segments()[0]);   // Three entries of 1000 bytes in each.
+        Assert.Equal(segments - 4, rig.Disk.Segments().Count);
         rig.Model.ShouldBe(rig.Journal);
         rig.Reopen();
     }
@@ -98,7 +98,7 @@ public sealed class JournalCompactionTests
         rig.DeleteUnneeded();
 
         Assert.Equal("500@7", rig.Journal.Contents.Last.ToString());
-        Assert.Single(rig.Disk.List());
+        Assert.Single(rig.Disk.Segments());
         Assert.Empty(rig.Journal.ReadTail(1000));
         rig.Reopen();
 
@@ -119,7 +119,7 @@ public sealed class JournalCompactionTests
 
         Assert.Equal($"{index}@{term}", rig.Journal.Contents.Last.ToString());
         Assert.Empty(rig.Journal.Contents.Terms);
-        Assert.Single(rig.Disk.List());
+        Assert.Single(rig.Disk.Segments());
         rig.Reopen();
     }
 
@@ -149,7 +149,7 @@ public sealed class JournalCompactionTests
         rig.Reopen();
 
         Assert.Equal("9@1 11@2", $"{rig.Journal.Contents.Base} {rig.Journal.Contents.Last}");
-        Assert.True(rig.Disk.List().Count <= 2);
+        Assert.True(rig.Disk.Segments().Count <= 2);
     }
 
     [Fact]
@@ -159,7 +159,7 @@ public sealed class JournalCompactionTests
         rig.Compact(5, 1);   // Entry 6 is the last one of the second segment.
         rig.DeleteUnneeded();
         rig.Journal.Finish();
-        var names = rig.Disk.List();
+        var names = rig.Disk.Segments();
         Assert.Equal("00000002.seg", names[0]);
         var disk = rig.Disk.Copy();
         disk.Remove(names[0]);
@@ -204,7 +204,7 @@ public sealed class JournalCompactionTests
             rig.FreeSpace();
 
             Assert.Equal("15@1", rig.Journal.Contents.Base.ToString());
-            Assert.Equal("00000006.seg", rig.Disk.List()[0]);
+            Assert.Equal("00000006.seg", rig.Disk.Segments()[0]);
             rig.Disk.FaultAt = (_, _) => DiskFault.None;
             Assert.True(rig.Flush());
             rig.Model.ShouldBe(rig.Journal);

@@ -26,13 +26,17 @@ public sealed class JournalDamageTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Damage_of_the_last_write_never_creates_other_entries(
+    public void Damage_of_the_last_write_leaves_an_earlier_log_with_a_doubt(
         bool compacted)
     {
         var rig = Written(finished: false, compacted);
 
         Starts(rig, SegmentBytes, (disk, name, at) => disk.Damage(name, at, 0xFF),
-            (_, journal) => Assert.Contains(LogModel.StateOf(journal), rig.Model.History));
+            (_, journal) =>
+            {
+                if (journal.Doubt == Term.Zero) rig.Model.ShouldBe(journal);
+                else rig.Model.ShouldBeEarlier(journal);
+            });
     }
 
     [Theory]
@@ -46,22 +50,30 @@ public sealed class JournalDamageTests
         Assert.Equal(0, started);
     }
 
-    // Trailing zeros look like unwritten space, so recovery cannot detect that the end of the last segment is gone. The
-    // result is still an earlier state of the log. Anywhere else, zeros stop the start.
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Trailing_zeros_leave_an_earlier_log_or_stop_the_start(bool compacted)
+    public void After_an_orderly_stop_trailing_zeros_have_no_effect_or_stop_the_start(bool compacted)
     {
         var rig = Written(compacted: compacted);
-        var last = rig.Disk.List()[^1];
 
-        Starts(rig, SegmentBytes, (disk, name, from) => disk.Put(name, [.. disk.Bytes(name)[..from], .. new byte[SegmentBytes - from]]),
-            (name, journal) =>
-            {
-                if (name == last) Assert.Contains(LogModel.StateOf(journal), rig.Model.History);
-                else rig.Model.ShouldBe(journal);
-            });
+        Starts(rig, SegmentBytes, ZeroFrom, (_, journal) => rig.Model.ShouldBe(journal));
+    }
+
+    // Trailing zeros look like unwritten space, so recovery cannot miss whole records at the end of the last segment.
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void After_a_crash_trailing_zeros_leave_an_earlier_log_or_stop_the_start(bool compacted)
+    {
+        var rig = Written(finished: false, compacted);
+        var last = rig.Disk.Segments()[^1];
+
+        Starts(rig, SegmentBytes, ZeroFrom, (name, journal) =>
+        {
+            if (name == last) rig.Model.ShouldBeEarlier(journal);
+            else rig.Model.ShouldBe(journal);
+        });
     }
 
     [Theory]
@@ -72,7 +84,7 @@ public sealed class JournalDamageTests
     public void A_missing_segment_stops_the_start_even_the_last_one(bool finished, bool compacted)
     {
         var rig = Written(finished, compacted);
-        var names = rig.Disk.List();
+        var names = rig.Disk.Segments();
         Assert.True(names.Count >= 3);
         Assert.Equal(compacted, names[0] != "00000001.seg");
         Assert.All(names, name =>
@@ -235,7 +247,7 @@ public sealed class JournalDamageTests
 
         Assert.True(Recover(disk)!.IsNew);
         Assert.False(Recover(disk)!.IsNew);
-        Assert.Equal(["00000001.seg"], disk.List());
+        Assert.Equal(["00000001.seg"], disk.Segments());
     }
 
     // With a compaction, the second half follows two bases. One of them is the second to last record.
@@ -269,7 +281,7 @@ public sealed class JournalDamageTests
         LogRig rig, int places, Action<MemoryDisk, string, int> damage, Action<string, Journal>? check = null)
     {
         var (refused, started) = (0, 0);
-        foreach (var name in rig.Disk.List())
+        foreach (var name in rig.Disk.Segments())
             for (var place = 0; place < places; place++)
             {
                 var disk = rig.Disk.Copy();
@@ -287,6 +299,9 @@ public sealed class JournalDamageTests
 
         return (refused, started);
     }
+
+    private static void ZeroFrom(MemoryDisk disk, string name, int from) =>
+        disk.Put(name, [.. disk.Bytes(name)[..from], .. new byte[SegmentBytes - from]]);
 
     private static Journal? Recover(MemoryDisk disk)
     {

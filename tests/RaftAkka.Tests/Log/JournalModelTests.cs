@@ -44,7 +44,7 @@ public sealed class JournalModelTests
 
         rig.Flush();
         rig.DeleteUnneeded();
-        var files = rig.Disk.List();
+        var files = rig.Disk.Segments();
         if (compacts)
             Assert.Equal(rig.Journal.Contents.FirstSegment is { } first ? SegmentHeader.NameOf(first) : files[^1],
                 files[0]);

@@ -39,7 +39,7 @@ public sealed class JournalSpaceTests
 
         for (var index = 1; index <= 12; index++) journal.Append(LogRig.Entry(index, term: 1, payloadBytes: 500_000));
 
-        Assert.Equal([1 << 20, 4 << 20, 5 << 20], disk.List().Select(name => disk.Bytes(name).Length));
+        Assert.Equal([1 << 20, 4 << 20, 5 << 20], disk.Segments().Select(name => disk.Bytes(name).Length));
         Assert.Equal(1 << 30, new LogSettings { SegmentBytes = 1 << 30 }.BytesOfSegment(long.MaxValue));
     }
 
@@ -69,7 +69,7 @@ public sealed class JournalSpaceTests
         rig.Disk.FaultAt = (_, operation) =>
             operation == DiskOperation.Write && ++writes == 2 ? DiskFault.FailHalfwayForSpace : DiskFault.None;
 
-        rig.Submit(LogRig.State(1, "ann"), LogRig.Entry(1, 1));
+        rig.Submit(null, LogRig.Entry(1, 1));
 
         Assert.True(rig.Flush());
         Assert.Equal(2, writes);
@@ -90,7 +90,7 @@ public sealed class JournalSpaceTests
             return DiskFault.None;
         };
 
-        rig.Submit(LogRig.State(1, "ann"), LogRig.Entry(1, 1, payloadBytes));
+        rig.Submit(null, LogRig.Entry(1, 1, payloadBytes));
 
         Assert.True(rig.Flush());
         Assert.Equal(expectedWrites, writes);
@@ -101,7 +101,7 @@ public sealed class JournalSpaceTests
     public void Without_space_for_a_seal_the_next_segment_is_removed_for_a_base()
     {
         var rig = Full(out var index);
-        var next = SegmentHeader.NameOf(rig.Disk.List().Count + 1);
+        var next = SegmentHeader.NameOf(rig.Disk.Segments().Count + 1);
         var isCreated = false;
         rig.Disk.FaultAt = (_, operation) =>
         {
@@ -110,15 +110,15 @@ public sealed class JournalSpaceTests
         };
         rig.Submit(null, LogRig.Entry(index, 1, 3000));
         Assert.False(rig.Flush());
-        Assert.Contains(next, rig.Disk.List());
+        Assert.Contains(next, rig.Disk.Segments());
 
         rig.Disk.FaultAt = (_, operation) => operation == DiskOperation.Create ? DiskFault.FailForSpace : DiskFault.None;
         rig.SubmitBase(index - 1, 1);
         rig.FreeSpace();
 
-        Assert.DoesNotContain(next, rig.Disk.List());
+        Assert.DoesNotContain(next, rig.Disk.Segments());
         Assert.Equal(index - 1, rig.Journal.Contents.Base.Index.Value);
-        Assert.Single(rig.Disk.List());   // The base has let the log delete the old segments.
+        Assert.Single(rig.Disk.Segments());   // The base has let the log delete the old segments.
     }
 
     [Fact]
@@ -140,14 +140,14 @@ public sealed class JournalSpaceTests
         rig.FreeSpace();
 
         Assert.Equal(last, rig.Journal.Contents.Base.Index.Value);
-        Assert.Single(rig.Disk.List());
+        Assert.Single(rig.Disk.Segments());
     }
 
     [Fact]
     public void A_foreign_segment_is_not_replaced()
     {
         var rig = Full(out var index);
-        var next = SegmentHeader.NameOf(rig.Disk.List().Count + 1);
+        var next = SegmentHeader.NameOf(rig.Disk.Segments().Count + 1);
         rig.Disk.Put(next, [1, 2, 3]);
         rig.Submit(null, LogRig.Entry(index, 1, 3000));
 
@@ -202,7 +202,7 @@ public sealed class JournalSpaceTests
         rig.Open();
         rig.Write(LogRig.State(1, "ann"));
         index = 1;
-        while (rig.Disk.List().Count < 3) rig.Write(null, LogRig.Entry(index++, 1, 400));
+        while (rig.Disk.Segments().Count < 3) rig.Write(null, LogRig.Entry(index++, 1, 400));
         for (var more = 0; more < 3; more++) rig.Write(null, LogRig.Entry(index++, 1, 400));
         return rig;
     }

@@ -19,8 +19,8 @@ internal sealed class LogModel(bool keepsHistory = false)
 
     public EntryId Last => _now.Last;
 
-    /// <summary>Every state that the log ever had.</summary>
-    public HashSet<string> History { get; } = [new State(default, EntryId.Zero, []).ToString()];
+    // The base and the entries of every state that the log ever had.
+    private HashSet<string> History { get; } = [new State(default, EntryId.Zero, []).Log];
 
     public static string StateOf(Journal journal) => State.Of(journal).ToString();
 
@@ -59,6 +59,13 @@ internal sealed class LogModel(bool keepsHistory = false)
             journal.Contents.Configurations.Select(found => (found.Index, Convert.ToHexString(found.Bytes.Span))));
     }
 
+    /// <summary>A damaged log must have its latest term and vote, and entries that it once had.</summary>
+    public void ShouldBeEarlier(Journal journal)
+    {
+        Assert.Equal(HardState, journal.Contents.HardState);
+        Assert.Contains(State.Of(journal).Log, History);
+    }
+
     /// <summary>A base overtakes the waiting records.</summary>
     public void SubmitAhead(EntryId @base) => _ahead = @base;
 
@@ -93,6 +100,10 @@ internal sealed class LogModel(bool keepsHistory = false)
         {
             var state = _acknowledged.Copy();
             foreach (var record in _unacknowledged.Take(taken)) state.Apply(record);
+
+            // The control file's term and vote may have overtaken other records. The log then has a doubt.
+            var copy = journal.Contents.HardState;
+            if (journal.Doubt == copy.Term && _unacknowledged.Skip(taken).Contains(copy)) state.Apply(copy);
             var isAhead = state.Copy();
             if (_ahead is { } @base) isAhead.Apply(@base);
             if (isAhead.ToString() == durable) state = isAhead;
@@ -114,7 +125,7 @@ internal sealed class LogModel(bool keepsHistory = false)
     {
         _unacknowledged.Add(record);
         _now.Apply(record);
-        if (keepsHistory) History.Add(_now.ToString());
+        if (keepsHistory) History.Add(_now.Log);
     }
 
     private sealed class State(HardState hardState, EntryId @base, List<LogEntry> entries)
@@ -132,9 +143,10 @@ internal sealed class LogModel(bool keepsHistory = false)
 
         public State Copy() => new(HardState, Base, [.. Entries]);
 
-        public override string ToString() =>
-            string.Join(' ', Entries.Select(entry => $"{entry.Id}:{Crc32C.Compute(entry.Record.Span)}")
-                .Prepend($"{HardState} {Base}"));
+        public string Log => string.Join(
+            ' ', Entries.Select(entry => $"{entry.Id}:{Crc32C.Compute(entry.Record.Span)}").Prepend($"{Base}"));
+
+        public override string ToString() => $"{HardState} {Log}";
 
         public void Apply(object record)
         {

@@ -80,7 +80,7 @@ public sealed class SegmentFormatTests
 
         using var again = Journal.Open(disk, LogRig.Ann, settings);
         Assert.Equal([1L, 2L, 3L, 4L], LogModel.ReadAll(again).Select(entry => entry.Index.Value));
-        Assert.Equal([1, 1, 2], disk.List().Select(name => (int)disk.Bytes(name)[8]));
+        Assert.Equal([1, 1, 2], disk.Segments().Select(name => (int)disk.Bytes(name)[8]));
     }
 
     [Fact]
@@ -93,7 +93,7 @@ public sealed class SegmentFormatTests
         using var again = Journal.Open(disk, LogRig.Ann, settings, new DiskId(77));
 
         Assert.Equal(new DiskId(0x0102_0304_0506_0708), again.Disk);
-        Assert.All(disk.List(), name => ShouldBe(disk.Bytes(name), 264, "0807060504030201"));
+        Assert.All(disk.Segments(), name => ShouldBe(disk.Bytes(name), 264, "0807060504030201"));
     }
 
     [Fact]

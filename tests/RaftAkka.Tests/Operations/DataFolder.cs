@@ -41,6 +41,7 @@ internal sealed class DataFolder : IDisposable
     public void DeleteLog()
     {
         foreach (var segment in Segments()) File.Delete(segment);
+        File.Delete(System.IO.Path.Combine(Path, RaftAkka.Log.ControlFile.Name));
     }
 
     public void FlipInEachSegment(long at)

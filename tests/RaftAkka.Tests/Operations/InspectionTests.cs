@@ -56,7 +56,8 @@ public sealed class InspectionTests : IDisposable
         File.WriteAllBytes(Path.Combine(_data.Snapshots, "receive-5-1-ffff-01234567"), [1]);
         TearLastWrite();
         var report = Unchanged(DataVerdict.Valid);
-        Assert.Equal(4, report.Leftovers.Count);
+        Assert.Equal(5, report.Leftovers.Count);
+        Assert.Contains(report.Leftovers, leftover => leftover.Contains("is doubtful", StringComparison.Ordinal));
         Assert.Contains(report.Leftovers, leftover => leftover.EndsWith("the log cannot distinguish the two.", StringComparison.Ordinal));
 
         DataFolder.Flip(Directory.GetFiles(_data.Snapshots, "*40-*.raft").Single(), 300);

@@ -34,4 +34,11 @@ public sealed record RequestPreVote(MessageHeader Header, Term ProposedTerm, Ent
 /// <param name="ProposedTerm">The proposed term in the request.</param>
 /// <param name="Granted">Whether the voter hears no leader and would vote for the sender of the request.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PreVoteReply(MessageHeader Header, Term ProposedTerm, bool Granted) : IPeerMessage;
+public sealed record PreVoteReply(MessageHeader Header, Term ProposedTerm, bool Granted) : IPeerMessage
+{
+    /// <summary>As in <see cref="VoteReply.Doubt"/>.</summary>
+    internal Term Doubt { get; init; }
+
+    /// <summary>As in <see cref="VoteReply.Supports"/>.</summary>
+    internal bool Supports => Granted || Doubt != Term.Zero;
+}

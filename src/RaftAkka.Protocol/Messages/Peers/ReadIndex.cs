@@ -23,7 +23,11 @@ public sealed record AskReadIndex(MessageHeader Header, ReadId Id) : IPeerMessag
 /// The read index. A server that has applied it reflects everything that was acknowledged before the request.
 /// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ReadIndexReply(MessageHeader Header, ReadId Id, LogIndex Index) : IPeerMessage;
+public sealed record ReadIndexReply(MessageHeader Header, ReadId Id, LogIndex Index) : IPeerMessage
+{
+    /// <summary>The end of the leader's log, which a doubtful follower must reach. 0 from earlier releases.</summary>
+    internal LogIndex LastIndex { get; init; }
+}
 
 /// <summary>The server does not lead, or has lost its leadership.</summary>
 /// <param name="Header">Contains the sender's term.</param>

@@ -28,4 +28,14 @@ public sealed record RequestVote(MessageHeader Header, EntryId LastLog) : IPeerM
 /// <param name="Header">Contains the voter's current term.</param>
 /// <param name="Granted">Whether the voter has voted for the candidate in this term.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record VoteReply(MessageHeader Header, bool Granted) : IPeerMessage;
+public sealed record VoteReply(MessageHeader Header, bool Granted) : IPeerMessage
+{
+    /// <summary>
+    /// From a doubtful voter that has voted for the candidate: the last term whose entries it may have lost.
+    /// Otherwise 0. Earlier releases ignore it, so such a voter sets <see cref="Granted"/> only if that is safe.
+    /// </summary>
+    internal Term Doubt { get; init; }
+
+    /// <summary>Whether the voter has voted for the candidate, with or without a doubt.</summary>
+    internal bool Supports => Granted || Doubt != Term.Zero;
+}

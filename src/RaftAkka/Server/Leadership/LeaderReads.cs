@@ -55,7 +55,7 @@ internal sealed class LeaderReads(
         {
             // Without a round, the follower needs another message with the commit index.
             if (followers.TryFind(follower, out var progress)) replicator.AnnounceCommit(progress);
-            server.Tell(follower, new ReadIndexReply(server.Header, ask.Id, server.State.CommitIndex));
+            Reply(follower, ask.Id, server.State.CommitIndex);
             return;
         }
 
@@ -142,13 +142,15 @@ internal sealed class LeaderReads(
         AnswerConfirmed();   // A single server is its own majority.
     }
 
+    private void Reply(ServerId follower, ReadId id, LogIndex index) =>
+        server.Tell(follower, new ReadIndexReply(server.Header, id, index) { LastIndex = server.State.Log.Last.Index });
+
     private void AnswerConfirmed()
     {
         while (rounds.TryTake(IsConfirmed, out var index, out var readers))
         {
             reads.Answer(index, readers.Local);
-            foreach (var (follower, id) in readers.Followers)
-                server.Tell(follower, new ReadIndexReply(server.Header, id, index));
+            foreach (var (follower, id) in readers.Followers) Reply(follower, id, index);
             foreach (var requester in readers.Requesters) requester.Tell(LeadershipConfirmed.Instance);
         }
 

@@ -43,7 +43,7 @@ internal sealed class Bootstrap(ServerContext server, Members members)
         if (!members.AwaitsBootstrap) return;
 
         _wait.Hear(reply.Header.Sender, server.Now);
-        _wait.Answer(reply.Header.Sender, reply.Granted);
+        _wait.Answer(reply.Header.Sender, reply.Supports);
     }
 
     public void OnUnreachable(PeerUnreachable lost)

@@ -1,5 +1,6 @@
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
+using RaftAkka.Protocol.Rules;
 
 namespace RaftAkka.Server.Roles;
 
@@ -10,14 +11,23 @@ namespace RaftAkka.Server.Roles;
 /// </param>
 internal sealed class Ballot(Configuration members, bool isBootstrap)
 {
-    private readonly Dictionary<ServerId, DiskId> _granted = [];
+    private readonly Dictionary<ServerId, (DiskId Disk, bool IsSure)> _granted = [];
+
+    /// <summary>Whether the candidate has everything that a voter with a doubt may have lost.</summary>
+    public Func<Term, bool> Covers { get; init; } = doubt => doubt == Term.Zero;
 
     public bool IsBootstrap => isBootstrap;
 
-    /// <summary>Whether the votes are sufficient: a majority, or all servers of a new cluster.</summary>
+    /// <summary>Whether the votes are sufficient: see <see cref="DoubtRule"/>. A new cluster needs all.</summary>
     public bool HasQuorum => isBootstrap
         ? members.HasBootstrapQuorum(_granted.ContainsKey)
-        : members.HasMajority(_granted.ContainsKey);
+        : DoubtRule.Elects(members, _granted.ContainsKey, voter => _granted.GetValueOrDefault(voter).IsSure);
+
+    /// <summary>Whether only doubts keep a majority from being sufficient.</summary>
+    public bool WaitsForDoubt => !isBootstrap && members.HasMajority(_granted.ContainsKey) && !HasQuorum;
+
+    /// <summary>The voters whose doubt the candidate does not cover.</summary>
+    public IEnumerable<ServerId> Doubtful => _granted.Keys.Where(voter => !_granted[voter].IsSure).Order();
 
     /// <summary>The voters that have not granted their vote.</summary>
     public IEnumerable<ServerId> Missing =>
@@ -26,7 +36,8 @@ internal sealed class Ballot(Configuration members, bool isBootstrap)
     /// <summary>Adds a vote. A duplicate has no effect.</summary>
     /// <param name="voter">The voter.</param>
     /// <param name="disk">The disk on which its vote is stored.</param>
-    public void Grant(ServerId voter, DiskId disk) => _granted[voter] = disk;
+    /// <param name="doubt">The voter's doubt; 0 if it has none.</param>
+    public void Grant(ServerId voter, DiskId disk, Term doubt = default) => _granted[voter] = (disk, Covers(doubt));
 
-    public DiskId DiskOf(ServerId voter) => _granted.GetValueOrDefault(voter);
+    public DiskId DiskOf(ServerId voter) => _granted.GetValueOrDefault(voter).Disk;
 }

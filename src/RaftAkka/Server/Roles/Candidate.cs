@@ -22,7 +22,7 @@ internal sealed class Candidate : Role
     /// </param>
     public Candidate(RoleContext context, bool isTransfer) : base(context)
     {
-        _ballot = new Ballot(Members.Current, Members.AwaitsBootstrap);
+        _ballot = context.Doubt.NewBallot();
         _ownVote = State.HardStateWrite;
         _isTransfer = isTransfer;
     }
@@ -56,7 +56,7 @@ internal sealed class Candidate : Role
         _askedAt = Server.Now;
         var timeout = Context.Elections.Timeouts.Draw() + Context.Elections.DrawBackoff();
         Context.Frame.StartTimer(timeout, new CampaignTimer(this) { HasAsked = true });
-        _ballot.Grant(Server.Id, State.Disk);
+        _ballot.Grant(Server.Id, State.Disk, Context.Doubt.Term);
         if (_ballot.HasQuorum) BecomeLeader();
     }
 
@@ -65,9 +65,9 @@ internal sealed class Candidate : Role
         Invariant.Holds(reply.Header.Term <= State.Term, "a newer term steps us down before any handler runs");
 
         if (reply.Header.Term < State.Term) return;   // A vote from an earlier election.
-        if (!reply.Granted || !Identity.IsTrusted(reply.Header)) return;
+        if (!reply.Supports || !Identity.IsTrusted(reply.Header)) return;
 
-        _ballot.Grant(reply.Header.Sender, reply.Header.Disk);
+        _ballot.Grant(reply.Header.Sender, reply.Header.Disk, reply.Doubt);
         if (_ballot.HasQuorum) BecomeLeader();
     }
 

@@ -12,7 +12,8 @@ namespace RaftAkka.Server.Roles;
 
 /// <summary>Sends and answers vote requests, in every role (§5.2, dissertation §9.6).</summary>
 internal sealed class Elections(
-    ServerContext server, Members members, Bootstrap bootstrap, VoteLease lease, DiskMonitor disk, SnapshotKeeper snapshots)
+    ServerContext server, Members members, Bootstrap bootstrap, VoteLease lease, DiskMonitor disk, SnapshotKeeper snapshots,
+    LogDoubt doubt)
 {
     public ElectionTimeouts Timeouts { get; } =
         new(server.Settings.ElectionTimeoutMin, server.Settings.ElectionTimeoutMax, server.Parts.Random);
@@ -55,17 +56,23 @@ internal sealed class Elections(
     /// <returns>Whether this server has granted the pre-vote.</returns>
     public bool OnRequestPreVote(RequestPreVote request, bool refusesElections)
     {
+        doubt.OnRequest(request.Header, request.LastLog);
+
         // While this server syncs its term or vote, the running election waits for it, and has not failed.
         var granted = IsOfSameCluster(request.Header.Sender, request.Bootstrap, request.RestoredFrom)
             && !refusesElections && !lease.IsGranted && !disk.IsImpaired && !IsSyncing
             && VoteRule.WouldGrant(server.State.Term, server.State.Log.Last, request.ProposedTerm, request.LastLog);
-        server.Tell(request.Header.Sender, new PreVoteReply(server.Header, request.ProposedTerm, granted));
+        var reply = new PreVoteReply(server.Header, request.ProposedTerm, Granted: false);
+        if (granted) reply = reply with { Granted = doubt.MayGrant(request.LastLog, isPreVote: true), Doubt = doubt.Term };
+        server.Tell(request.Header.Sender, reply);
         return granted;
     }
 
     /// <returns>Whether this server has granted its vote.</returns>
     public bool OnRequestVote(RequestVote request)
     {
+        doubt.OnRequest(request.Header, request.LastLog);
+
         // A newer term only gets here if this server hears a leader. Then it does not answer.
         if (request.Header.Term > server.State.Term) return false;
 
@@ -86,7 +93,8 @@ internal sealed class Elections(
             Timeouts.OnElection(state.CommitIndex);
         }
 
-        server.TellOnceDurable(state.HardStateWrite, candidate, new VoteReply(server.Header, Granted: true));
+        var vote = new VoteReply(server.Header, doubt.MayGrant(request.LastLog, isPreVote: false)) { Doubt = doubt.Term };
+        server.TellOnceDurable(state.HardStateWrite, candidate, vote);
         return true;
     }
 

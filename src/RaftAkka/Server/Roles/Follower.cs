@@ -76,7 +76,7 @@ internal sealed class Follower : Role
                 _reads.OnRead(read, Sender);
                 break;
             case SelfTick tick when tick == _reads.AskTick: _reads.OnAsk(_watch.Leader); break;
-            case ReadIndexReply reply: _reads.OnReply(reply); break;
+            case ReadIndexReply reply: _reads.OnReply(reply); Context.Doubt.OnReply(reply); break;
             case ReadIndexRefused refused: _reads.OnRefused(refused); break;
             case AskDigest ask: Context.Replica.OnAsk(ask); break;
             case DigestVerdict verdict: Context.Replica.OnVerdict(verdict); break;
@@ -152,6 +152,7 @@ internal sealed class Follower : Role
 
     private void Commit(LogIndex leaderCommit, LogIndex proven)
     {
+        Context.Doubt.OnMatched(_watch.Leader!.Value, proven);
         var commit = Server.Rules.FollowCommit(State.CommitIndex, leaderCommit, proven);
         if (commit == State.CommitIndex) return;
 

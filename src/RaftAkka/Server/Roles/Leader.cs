@@ -79,6 +79,7 @@ internal sealed class Leader : Role
     {
         Context.Frame.StartTimer(Server.Settings.HeartbeatInterval, new HeartbeatTimer(this));
 
+        Context.Doubt.OnElected();
         var founders = Members.AwaitsBootstrap ? Members.Current.WithDisks(_ballot.DiskOf) : null;
         _replicator.Append(FirstEntries.Of(Server, Members, founders));
     }

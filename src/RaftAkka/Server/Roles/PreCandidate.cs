@@ -19,7 +19,7 @@ internal sealed class PreCandidate : Role
     /// </param>
     public PreCandidate(RoleContext context, bool isDisconnected) : base(context)
     {
-        _ballot = new Ballot(Members.Current, Members.AwaitsBootstrap);
+        _ballot = context.Doubt.NewBallot();
         _proposed = State.Term.Next;
         _timeout = isDisconnected ? context.Elections.Timeouts.DrawShort() : context.Elections.Timeouts.Draw();
     }
@@ -38,7 +38,7 @@ internal sealed class PreCandidate : Role
     public override void Begin()
     {
         Context.Frame.StartTimer(_timeout, new PreVoteTimer(this));
-        _ballot.Grant(Server.Id, State.Disk);
+        _ballot.Grant(Server.Id, State.Disk, Context.Doubt.Term);
         Context.Elections.RequestPreVotes(_proposed);
         if (_ballot.HasQuorum) BecomeCandidate();
     }
@@ -61,9 +61,9 @@ internal sealed class PreCandidate : Role
     private void OnPreVoteReply(PreVoteReply reply)
     {
         Context.Bootstrap.OnAnswer(reply);
-        if (!reply.Granted || reply.ProposedTerm != _proposed || !Identity.IsTrusted(reply.Header)) return;
+        if (!reply.Supports || reply.ProposedTerm != _proposed || !Identity.IsTrusted(reply.Header)) return;
 
-        _ballot.Grant(reply.Header.Sender, reply.Header.Disk);
+        _ballot.Grant(reply.Header.Sender, reply.Header.Disk, reply.Doubt);
         if (_ballot.HasQuorum && !Disk.IsImpaired) BecomeCandidate();
     }
 

@@ -63,6 +63,7 @@ internal sealed class Recovering(RoleContext context) : Role(context)
         Members.Recover(opened, snapshots.Newest);
         Context.Snapshots.Recover(snapshots.Newest);
         Server.Events.Recovered(opened, Context.Snapshots.Newest);
+        Context.Doubt.Recover(opened);
         Context.Replica.Recover(snapshots.OutvotedAt);
         if (Members.AddressProblem is { } problem) Server.Events.AddressesDiffer(problem);
 

@@ -37,7 +37,8 @@ internal sealed class RoleContext
         Reads = new WaitingReads(server, Disk);
         Applier = new Applier(server, Reads);
         Snapshots = new SnapshotKeeper(server, Members, Log, Applier, new OwnReplica(server, Applier));
-        Elections = new Elections(server, Members, Bootstrap, VoteLease, Disk, Snapshots);
+        Doubt = new LogDoubt(server, Members);
+        Elections = new Elections(server, Members, Bootstrap, VoteLease, Disk, Snapshots, Doubt);
     }
 
     public ServerContext Server { get; }
@@ -63,6 +64,8 @@ internal sealed class RoleContext
     public SnapshotKeeper Snapshots { get; }
 
     public DiskMonitor Disk { get; }
+
+    public LogDoubt Doubt { get; }
 
     public Elections Elections { get; }
 }

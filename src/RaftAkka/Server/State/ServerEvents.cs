@@ -39,6 +39,12 @@ internal sealed class ServerEvents(
             Prefix, opened.Last, opened.Base, snapshot is null ? "no snapshot" : $"resuming from the {snapshot}",
             opened.HardState.Term, opened.HardState.Vote?.Value ?? "no server");
 
+    public void LogInDoubt(string problem) => log.Warning(LogId.LogInDoubt, "{0}: {1}", Prefix, problem);
+
+    public void LogDoubtEnded() => log.Info(LogId.LogDoubtEnded, "{0}: the log is up to date, and no longer doubtful", Prefix);
+
+    public void ElectionWaits(string problem) => log.Warning(LogId.ElectionWaits, "{0}: {1}", Prefix, problem);
+
     /// <summary>The entries between the newest snapshot and the start of the log are missing.</summary>
     public UnusableLogException SnapshotIsMissing(EntryId @base, StoredSnapshot? newest) => new(
         $"raft {server}: the log starts after entry {@base}, but "

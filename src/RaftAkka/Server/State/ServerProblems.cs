@@ -1,3 +1,4 @@
+using RaftAkka.Log;
 using RaftAkka.Protocol;
 
 namespace RaftAkka.Server.State;
@@ -53,6 +54,15 @@ internal static class ServerProblems
         $"According to {by}, this server's disk has lost acknowledged entries or votes: the disk was reset to an earlier "
         + "state, or two processes run on copies of it. Its votes and acknowledgements do not count. Remove it from the "
         + "cluster, and add it under a new server id with an empty directory.";
+
+    public static string LogInDoubt(Term term) =>
+        $"Its log is doubtful: a start found signs of an interrupted write or of damage, so acknowledged entries up to term {term} "
+        + "may be missing. Until a leader has brought it up to date, an election may need more than a majority. Start all voters.";
+
+    public static string ElectionWaits(IEnumerable<ServerId> doubtful, IEnumerable<ServerId> missing) =>
+        $"The election waits for the votes of {string.Join(", ", missing)}, which may have acknowledged writes that the "
+        + $"doubtful logs of {string.Join(", ", doubtful)} have lost. Start or reconnect these voters. If they are gone for good, "
+        + $"stop each doubtful server, delete {ControlFile.Name} in its data directory, and start it: this gives up any such writes.";
 
     public static string MemberIsRolledBack(ServerId member) =>
         $"The disk of {member} has lost acknowledged entries, so {member} does not count, and one more failure may cost "

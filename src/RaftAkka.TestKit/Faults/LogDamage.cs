@@ -1,0 +1,49 @@
+using RaftAkka.Log;
+using RaftAkka.Server.Messages;
+using RaftAkka.TestKit.Worlds;
+
+namespace RaftAkka.TestKit.Faults;
+
+/// <summary>Damage to the end of a log, and what an operator does if an election waits in vain.</summary>
+internal static class LogDamage
+{
+    /// <summary>
+    /// Zeroes the last records of a machine that is off. After an orderly stop they leave no trace. After a
+    /// crash the length of the first one remains, because no log can miss a write that has left nothing.
+    /// </summary>
+    public static void ZeroEnd(SimulatedServer server, int count)
+    {
+        var file = server.Disk.Files.LastOrDefault(file => SegmentHeader.TryParseName(file.Key, out _)).Value;
+        if (file is null || JournalProofs.Records(file).TakeLast(count).ToList() is not [var first, ..])
+            return;
+
+        var from = first.Start + (server.HasStoppedInOrder ? 0 : sizeof(int));
+        for (var offset = from; offset < file.Length; offset++) file.Flip(offset, file.Durable[offset]);
+        server.IsDamaged = true;
+    }
+
+    /// <summary>
+    /// A damaged server may never vote again. Then the operator takes the way out that the status names, but
+    /// only on servers whose logs have lost nothing. Without damage, the cluster gets no help.
+    /// </summary>
+    public static void WatchElections(World world)
+    {
+        world.Loop.Agenda.Plan(world.Loop.Now + TimeSpan.FromSeconds(1), null, () => WatchElections(world));
+        if (!world.Servers.Any(server => server.IsDamaged)) return;
+
+        foreach (var server in world.Servers)
+            server.Ask(AskProblems.Instance, problems => FollowAdvice(world, (string[])problems));
+    }
+
+    private static void FollowAdvice(World world, string[] problems)
+    {
+        if (!problems.Any(problem => problem.Contains(ControlFile.Name, StringComparison.Ordinal))) return;
+
+        foreach (var server in world.Servers.Where(server => server.IsDoubtful && !server.IsDamaged))
+        {
+            server.Kill("to end its doubt");
+            server.Disk.Change(ControlFile.Name, null);
+            server.Start();
+        }
+    }
+}

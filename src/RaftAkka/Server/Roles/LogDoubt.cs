@@ -1,0 +1,110 @@
+using Akka.Actor;
+using RaftAkka.Log;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Protocol.Rules;
+using RaftAkka.Server.Membership;
+using RaftAkka.Server.State;
+
+namespace RaftAkka.Server.Roles;
+
+/// <summary>Applies the <see cref="DoubtRule"/> to this server's log and elections.</summary>
+internal sealed class LogDoubt(ServerContext server, Members members)
+{
+    // The latest request for votes or pre-votes from each server.
+    private readonly Dictionary<ServerId, (Term Term, EntryId Last)> _requests = [];
+
+    private Term _led;
+    private EntryId? _leaderLast;
+    private TimeSpan _nextAsk = TimeSpan.MinValue;
+    private Ballot? _ballot;
+    private string? _waiting;
+
+    /// <summary>The last term whose entries this server may have lost; 0 if it has no doubt.</summary>
+    public Term Term { get; private set; }
+
+    /// <summary>This server's doubt, and an election that waits because of one, for the operator.</summary>
+    public IEnumerable<string> Problems =>
+        new[] { Term == Term.Zero ? null : ServerProblems.LogInDoubt(Term), _waiting }.OfType<string>();
+
+    // The requests for reads have the ids after this one.
+    private ReadId OwnRequest => new(server.Parts.Incarnation);
+
+    public void Recover(LogOpened opened)
+    {
+        Term = opened.Doubt;
+        if (Term != Term.Zero) server.Events.LogInDoubt(ServerProblems.LogInDoubt(Term));
+    }
+
+    /// <summary>Starts a count of votes or pre-votes, and reports if doubts made the last one fail.</summary>
+    public Ballot NewBallot()
+    {
+        var waiting = _ballot is { WaitsForDoubt: true } failed
+            ? ServerProblems.ElectionWaits(failed.Doubtful, failed.Missing)
+            : null;
+        if (waiting is not null && waiting != _waiting) server.Events.ElectionWaits(waiting);
+        _waiting = waiting;
+
+        var last = server.State.Log.Last;
+        return _ballot = new Ballot(members.Current, members.AwaitsBootstrap)
+        {
+            Covers = doubt => DoubtRule.Covers(doubt, last, _led),
+        };
+    }
+
+    /// <summary>Call for each request for a vote or a pre-vote.</summary>
+    public void OnRequest(MessageHeader header, EntryId last) =>
+        _requests[header.Sender] = (header.Term, last);
+
+    /// <summary>
+    /// Whether a candidate of an earlier release, which knows no doubts, may count this server's vote. It may
+    /// if it covers the doubt, or if the requests of all other voters show that none has a better log.
+    /// </summary>
+    /// <param name="last">The candidate's last entry.</param>
+    /// <param name="isPreVote">
+    /// A vote only relies on requests from after the doubtful term, since a voter may still get entries in
+    /// that term. A pre-vote relies on any, so that the first election ends the term and the second succeeds.
+    /// </param>
+    public bool MayGrant(EntryId last, bool isPreVote) => DoubtRule.Covers(Term, last)
+        || (members.Current.IsVoter(server.Id) && members.OtherVoters.All(voter =>
+            _requests.TryGetValue(voter, out var its) && its.Last <= last && (isPreVote || its.Term > Term)));
+
+    /// <summary>Call when a leader's append matches the log up to an index.</summary>
+    public void OnMatched(ServerId leader, LogIndex matched)
+    {
+        (_ballot, _waiting) = (null, null);
+        if (Term == Term.Zero || server.State.Log.Terms.TermAt(matched) is not { } term) return;
+
+        if (DoubtRule.IsUpToDate(Term, new EntryId(term, matched), _leaderLast))
+        {
+            End();
+        }
+        else if (_leaderLast is null && server.Now >= _nextAsk)
+        {
+            // An append may be a late one from before the crash. An answer with this start's id cannot be.
+            _nextAsk = server.Now + server.Settings.ElectionTimeoutMin;
+            server.Tell(leader, new AskReadIndex(server.Header, OwnRequest));
+        }
+    }
+
+    /// <summary>Call for each read index. An earlier release only tells what it has committed.</summary>
+    public void OnReply(ReadIndexReply reply)
+    {
+        if (reply.Id == OwnRequest)
+            _leaderLast = new EntryId(reply.Header.Term, LogIndex.Max(reply.Index, reply.LastIndex));
+    }
+
+    /// <summary>Call when this server has won an election.</summary>
+    public void OnElected()
+    {
+        (_led, _ballot, _waiting) = (server.State.Term, null, null);
+        if (Term != Term.Zero) End();
+    }
+
+    private void End()
+    {
+        Term = Term.Zero;
+        server.Parts.Log.Tell(new EndDoubt());
+        server.Events.LogDoubtEnded();
+    }
+}
