@@ -17,7 +17,8 @@ namespace RaftAkka.Etcd.Http;
 /// <summary>Finds the protocol of connections, and what their certificates permit.</summary>
 /// <param name="tls">The handshakes and the rules; null without TLS.</param>
 /// <param name="warnings">The log for refused connections.</param>
-internal sealed class EtcdConnections((TlsHandshakes Handshakes, AccessRules Rules)? tls, RemoteWarnings warnings)
+internal sealed class EtcdConnections(
+    (TlsHandshakes Handshakes, AccessRules Rules)? tls, RemoteWarnings warnings)
 {
     private static readonly TimeSpan FirstBytesTimeout = TimeSpan.FromSeconds(30);
 

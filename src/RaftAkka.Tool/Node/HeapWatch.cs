@@ -29,7 +29,7 @@ internal sealed class HeapWatch : IDisposable
     public HeapWatch(Action<string> logFailure, Action<string> warn)
     {
         (_logFailure, _warn) = (logFailure, warn);
-        _ = IsOfThreadStart(new InvalidOperationException());   // Loads an assembly while files can be opened.
+        _ = IsOfThreadStart(new InvalidOperationException());   // Loads an assembly while that works.
 
         // Compacting a large heap stops all threads for longer than an election timeout. In this mode, .NET
         // does so only when memory is short.
@@ -69,8 +69,9 @@ internal sealed class HeapWatch : IDisposable
         if (Environment.TickCount64 < _quietUntil) return false;
 
         _quietUntil = Environment.TickCount64 + 60_000;
-        _warn($"A thread could not start; the server continues. Check the process's limit of {LibC.OpenFilesMax()} "
-            + "open files (ulimit -n, systemd's LimitNOFILE), and its limit for threads (ulimit -u, TasksMax).");
+        _warn("A thread could not start; the server continues. Check the process's limit of "
+            + $"{LibC.OpenFilesMax()} open files (ulimit -n, systemd's LimitNOFILE), and its limit for "
+            + "threads (ulimit -u, systemd's TasksMax).");
         return false;
     }
 

@@ -16,7 +16,7 @@ internal sealed class Diaries(LoopbackCluster cluster) : IAsyncDisposable
     private static readonly string[] Ids = ["anna", "größe/名前", "emptied"];
     private static readonly string[] Tags = ["red", "blue"];
 
-    private readonly ActorSystem _system = ActorSystem.Create("diaries", ConfigurationFactory.ParseString($$"""
+    private readonly ActorSystem _system = ActorSystem.Create("diary", ConfigurationFactory.ParseString($$"""
         akka.loglevel = ERROR
         akka.persistence {
           journal.plugin = "akka.persistence.journal.raft"
@@ -71,7 +71,7 @@ internal sealed class Diaries(LoopbackCluster cluster) : IAsyncDisposable
 
     private async Task<ClientView> ReadAsync()
     {
-        var queries = PersistenceQuery.Get(_system).ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier);
+        var queries = _system.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier);
         var view = new ClientView
         {
             ["ids"] = await ListAsync(queries.CurrentPersistenceIds()),

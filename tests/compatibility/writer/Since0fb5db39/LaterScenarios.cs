@@ -1,22 +1,18 @@
-using RaftAkka.Client;
 using RaftAkka.KeyValue;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.Operations;
 using RaftAkka.Persistence.Storage;
-using RaftAkka.Protocol;
 
 namespace RaftAkka.Compatibility;
 
 /// <summary>What releases do from 0fb5db39 on. Give each new kind of stored state a scenario here.</summary>
 internal static class LaterScenarios
 {
-    private static KeyValueMachine? _latest;
-
     public static IReadOnlyList<Scenario> All { get; } =
     [
         new("journal", Diaries.PlayAsync) { Machine = () => new JournalMachine(), Read = Diaries.ReadAsync },
         new("etcd", EtcdServer.PlayAsync) { Read = EtcdServer.ReadAsync },
-        new("leader-commands", LeaderCommandsAsync) { Machine = () => _latest = new KeyValueMachine() },
+        new("leader-commands", LeaderCommandsAsync),
         new("typed-fields", Ledger.PlayAsync) { Machine = () => new Ledger(), Read = Ledger.ReadAsync },
     ];
 
@@ -39,7 +35,9 @@ internal static class LaterScenarios
         // With the writer's heap, the leader logs a limit at the first heartbeat beyond 6 MiB.
         var store = new KeyValueClient(cluster.Client);
         for (var n = 0; n < 7; n++) await store.PutAsync($"large/{n}", new string('v', 1_000_000));
-        while (((IManagedStore)_latest!).Usage.MemoryLimit == 0) await cluster.SettleAsync();
+        var lease = await store.GrantLeaseAsync(TimeSpan.FromSeconds(1));   // It outlasts many heartbeats.
+        var put = await store.PutAsync("large", "leased", lease);
+        await store.WatchAsync("large", put.ModRevision).FirstAsync(change => change.IsDelete);
         await store.TransactAsync(new Transaction { Then = [Operation.Delete(KeyRange.Prefix("large/"))] });
         await store.CompactAsync((await store.PutAsync("large", "deleted")).ModRevision);
         await Scenario.WriteKeysAsync(cluster.Client, "b");

@@ -1,4 +1,3 @@
-using RaftAkka.Client;
 using RaftAkka.Typed;
 using static System.FormattableString;
 
