@@ -74,10 +74,10 @@ public sealed class ServerFinderTests
     public async Task Status_does_not_wait_for_a_server_whose_connection_has_failed()
     {
         var two = Answering("n1", "n2");
-        var third = two.Servers[2] with { DialFailure = "no route" };
-        var failed = two with { Servers = [.. two.Servers.SkipLast(1), third] };
+        var failed = WithThird(two, note: null);
+        var justKilled = WithThird(two, note: "n1 hears it.");
 
-        Assert.Same(failed, await Finder(Answering("n1"), two, failed).AllAsync(Minute));
+        Assert.Same(failed, await Finder(Answering("n1"), two, justKilled, failed).AllAsync(Minute));
         Assert.Equal(TimeSpan.Zero, _waited);
     }
 
@@ -90,6 +90,12 @@ public sealed class ServerFinderTests
             .AllAsync(Minute);
 
         Assert.Equal(waits * Minute, _waited);
+    }
+
+    private static ClusterStatus WithThird(ClusterStatus status, string? note)
+    {
+        var refusing = status.Servers[2] with { DialFailure = Wire.DialFailure.Refused, Note = note };
+        return status with { Servers = [.. status.Servers.SkipLast(1), refusing] };
     }
 
     private static ClusterStatus Answering(params string[] servers) => Observed.Of(

@@ -19,7 +19,7 @@ internal sealed class BenchRunner(ToolConsole console)
         await using var target = RaftTarget.Start(file, arguments.Settings, arguments.Target.Timeout);
 
         var status = await target.StatusAsync();
-        if (!status.HasQuorum)
+        if (!RaftTarget.CanServe(status))
         {
             StatusTable.Write(ClusterReport.Of(status), console.Error, colours: false);
             throw ToolException.Unknown("No leader with a quorum answers, so nothing was measured.");

@@ -3,6 +3,7 @@ using RaftAkka.Protocol;
 using RaftAkka.Settings;
 using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Output;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Tool.Cluster;
 
@@ -18,9 +19,12 @@ internal sealed class ServerFinder(Func<StatusCall, Task<ClusterStatus>> ask)
     public async Task<ClusterStatus> AllAsync(TimeSpan timeout)
     {
         var first = await UntilAsync(timeout, _ => true);
-        return first.Servers.Any(server => server.IsReachable || server.HasAccepted)
-            ? await UntilAsync(timeout, all => all.Servers.All(one => one.IsReachable || one.DialFailure != null))
-            : first;
+        if (!first.Servers.Any(server => server.IsReachable || server.HasAccepted)) return first;
+
+        // For a moment after a server has ended, the others still claim to hear it. So that needs time.
+        return await UntilAsync(timeout, status => status.Servers.All(server => server
+            is { IsReachable: true }
+            or { DialFailure: not null } and not { DialFailure: DialFailure.Refused, Note: not null }));
     }
 
     /// <summary>Waits until a server answers, or until it is certain that there is no such server.</summary>

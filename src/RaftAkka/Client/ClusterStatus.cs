@@ -11,9 +11,8 @@ namespace RaftAkka.Client;
 /// </param>
 /// <param name="Term">The latest term that any reachable server knows.</param>
 /// <param name="HasQuorum">
-/// Whether a reachable leader and the servers that follow it in its term are a majority of the voters: then
-/// the cluster serves commands and queries. A follower counts if it says so, or if only the leader hears it.
-/// False does not prove an outage, because the cluster may serve where this client cannot reach it.
+/// Whether the leader and the reachable servers that follow it in its term are a majority of the members:
+/// then the cluster serves commands and queries. False does not prove an outage: it may serve out of this client's reach.
 /// </param>
 /// <param name="Servers">
 /// All known servers, sorted by id, including those that did not answer.
@@ -24,7 +23,7 @@ public sealed record ClusterStatus(
     /// <summary>The leader that the reachable servers follow, if it does not answer itself.</summary>
     internal ServerId? UnreachableLeader { get; init; }
 
-    /// <summary>Whether a majority follows a leader, even if that leader does not answer.</summary>
+    /// <summary>Whether a majority follows a leader, counting silent servers that the others hear.</summary>
     internal bool IsServing { get => field || HasQuorum; init; }
 
     /// <summary>A summary in one line.</summary>

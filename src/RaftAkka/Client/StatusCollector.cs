@@ -200,11 +200,11 @@ internal sealed class StatusCollector : UntypedActor
         var ofUnreachable = _statuses.Values.FirstOrDefault(status =>
             status.View.Term == term && status.View.Leader is { } named && !_statuses.ContainsKey(named));
         var witness = ofUnreachable ?? leader;
-        var serving = HasMajority(witness) ? witness : null;
+        var serving = HasMajority(witness, _ => true) ? witness : null;
         List<MemberStatus> servers = _members.Count > 0
             ? [.. _members.OrderBy(member => member.Server).Select(member => Report(member, serving))]
             : [.. _settings.Seeds.Select(seed => Silent(null, seed))];
-        return new ClusterStatus(leader?.Server, term, HasMajority(leader), servers)
+        return new ClusterStatus(leader?.Server, term, HasMajority(leader, _statuses.ContainsKey), servers)
         {
             UnreachableLeader = ofUnreachable?.View.Leader,
             IsServing = serving is not null,
@@ -212,10 +212,10 @@ internal sealed class StatusCollector : UntypedActor
     }
 
     // Whether a majority follows the leader that a server names.
-    private bool HasMajority(ServerStatus? witness)
+    private bool HasMajority(ServerStatus? witness, Func<ServerId, bool> counts)
     {
         var voters = witness?.View.Members.Where(member => member.Role == MemberRole.Voter).ToArray() ?? [];
-        return voters.Count(member => Follows(member.Server, witness!)) > voters.Length / 2;
+        return voters.Count(member => counts(member.Server) && Follows(member.Server, witness!)) > voters.Length / 2;
     }
 
     private bool Follows(ServerId server, ServerStatus witness) => _statuses.TryGetValue(server, out var status)

@@ -30,13 +30,13 @@ public sealed class UnreachableServersTests : ClientTest
     [Theory]
     [InlineData(50, true)]
     [InlineData(3000, false)]
-    public void A_leader_vouches_for_an_unreachable_follower_that_it_hears(long silentFor, bool hasQuorum)
+    public void A_leader_vouches_for_an_unreachable_follower_that_it_hears(long silentFor, bool serves)
     {
         var call = AskStatus();
         Reports(N1, leader: N1, new MemberProgress(N2.Id, new LogIndex(9), null, silentFor));
         Pass(Seconds(2));
 
-        Assert.Equal(hasQuorum, Done(call.Outcome).HasQuorum);
+        Assert.Equal((serves, false), (Done(call.Outcome).IsServing, Done(call.Outcome).HasQuorum));
     }
 
     [Fact]
