@@ -39,7 +39,7 @@ public sealed class BenchTests
     {
         using var server = new OneServer();
 
-        var ended = await RunningTool.RunAsync("bench", "--seed", server.Address, "--seconds", "1");
+        var ended = await RunningTool.RunAsync("bench", "--seed", server.Address, "--seconds", "1", "--timeout", "1s");
 
         Assert.Equal((3, ""), (ended.Status, ended.Out));
         Assert.Contains("no quorum to measure", ended.Error, StringComparison.Ordinal);

@@ -50,7 +50,7 @@ public sealed partial class FolderTests
             Machine             : Digests Snapshots Log UserCode Dispatch Wire Telemetry
             Digests             : Snapshots UserCode
             Snapshots           : Peers Log UserCode Dispatch Telemetry
-            Peers               : Settings Dispatch Telemetry
+            Peers               : Settings Dispatch Telemetry Wire
             Log                 : Dispatch Telemetry Platform
             Platform            :
             UserCode            :

@@ -103,7 +103,7 @@ every() {
 mute() { local to; for to in "${@:3}"; do ip -netns "n$2" route "$1" blackhole "$to"; done; }
 hide() { local n; for n in "${@:2}"; do mute "$1" "$n" 10.0.0.100/32; done; }
 narrow() { tc qdisc add dev port3 root tbf "$@" latency 100ms; }
-large() { local n; for n in $(seq "$1"); do head -c 100000 /dev/zero | tr '\0' x | xargs -0 "$RAFTAKKA" put $seeds "large$n"; done; } >/dev/null 2>&1
+large() { local n; for n in $(seq "$1"); do raftakka put "large$n" "$(printf '%100000s' x)"; done; } >/dev/null 2>&1
 notes() { raftakka status | grep -qE "$1"; }
 
 # follower TEXT: status, the leader's health and the leader's log must all say this about n3.

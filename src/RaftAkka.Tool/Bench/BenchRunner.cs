@@ -22,7 +22,7 @@ internal sealed class BenchRunner(ToolConsole console)
         if (!RaftTarget.CanServe(status))
         {
             StatusTable.Write(ClusterReport.Of(status), console.Error, colours: false);
-            throw ToolException.Unknown("No leader with a quorum answers, so nothing was measured.");
+            throw ToolException.Unknown("There is no quorum to measure from here: no leader with a majority answers.");
         }
 
         if (arguments.Settings.Operation == BenchOperation.Watch) await target.StartWatchersAsync(arguments.Settings.Keys);

@@ -29,10 +29,12 @@ internal static class StatusTable
 
         var followers = report.Servers.Where(server => server.State?.Leader == report.Leader).Select(server => server.Id).ToArray();
         var leader = report.Servers.Any(server => server.Id == report.Leader && server.State is null)
-            ? $": {string.Join(" and ", followers)} follow{(followers is [_] ? "s" : "")} {report.Leader}, which cannot be reached from here"
+            ? $": {string.Join(" and ", followers)} follow{(followers is [_] ? "s" : "")} {report.Leader}, "
+                + "which cannot be reached from here"
             : "";
         if (report.Quorum) return $"leader {report.Leader}, term {report.Term}, {answering}{leader}";
-        if (report.IsUnknown) return $"UNKNOWN: {answering}{leader}. The others may be down, or may serve where this machine cannot see it.";
+        if (report.IsUnknown)
+            return $"UNKNOWN: {answering}{leader}. The others may be down, or may serve where this machine cannot see it.";
 
         return report.MajorityAnswers
             ? $"NO QUORUM: {answering}, but no leader is elected yet. Nothing can be read or written until one is."

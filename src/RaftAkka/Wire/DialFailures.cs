@@ -20,6 +20,7 @@ internal sealed record DialFailure(string Reason, bool IsOfTls)
         SocketError.HostUnreachable or SocketError.NetworkUnreachable => "no route to it from here",
         SocketError.AccessDenied or SocketError.InvalidArgument =>
             $"this machine does not send to it ({error.Message}); check its routes and its firewall",
+        SocketError.TooManyOpenSockets => "no file descriptor is free here (ulimit -n, fs.file-max)",
         SocketError.HostNotFound or SocketError.NoData => $"the name '{host}' does not resolve",
         SocketError.TryAgain => $"the name '{host}' does not resolve now (no answer from a name server)",
         _ => error.Message,

@@ -99,6 +99,7 @@ public sealed class DialerTests : IDisposable
     [InlineData(SocketError.HostUnreachable, "no route to it from here")]
     [InlineData(SocketError.NetworkUnreachable, "no route to it from here")]
     [InlineData(SocketError.InvalidArgument, "this machine does not send to it")]
+    [InlineData(SocketError.TooManyOpenSockets, "no file descriptor is free here")]
     [InlineData(SocketError.TryAgain, "no answer from a name server")]
     public void A_failure_tells_a_server_that_is_down_from_one_out_of_reach(SocketError error, string reason)
     {

@@ -29,7 +29,7 @@ internal sealed class Leader : Role
     private readonly LeadershipTransfer _transfer;
     private readonly TransferPolicy _transferPolicy;
     private readonly RollbackDetection _rollbacks;
-    private readonly LaggingFollowers _lagging;
+    private readonly LagMonitor _lagging;
 
     // The role is complete before the server enters it, so that it can handle queued commands at once.
     public Leader(RoleContext context, Ballot ballot) : base(context)
@@ -48,7 +48,7 @@ internal sealed class Leader : Role
         _transfer = new LeadershipTransfer(server, members, _followers, lease);
         _transferPolicy = new TransferPolicy(server, members, _followers, context.Disk, context.Applier, _transfer);
         _rollbacks = new RollbackDetection(server, members, rounds, _reads, _installs, _replicator, _changes);
-        _lagging = new LaggingFollowers(server, _followers);
+        _lagging = new LagMonitor(server, _followers);
         var comparisons = new ReplicaComparisons(server, members, _followers, context.Replica, _installs);
         var verifications = new VerifyRequests(
             server, _followers, context.Replica, comparisons,

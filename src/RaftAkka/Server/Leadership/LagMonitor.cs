@@ -8,7 +8,7 @@ namespace RaftAkka.Server.Leadership;
 /// Under load every follower lacks some entries. So a follower is timed in rounds: a round ends when it has
 /// the entries that the leader had at the round's start. It lags if a round takes long.
 /// </remarks>
-internal sealed class LaggingFollowers(ServerContext server, Followers followers)
+internal sealed class LagMonitor(ServerContext server, Followers followers)
 {
     private static readonly TimeSpan ReportAfter = TimeSpan.FromSeconds(5);
 

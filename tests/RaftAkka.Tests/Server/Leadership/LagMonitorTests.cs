@@ -4,11 +4,11 @@ using RaftAkka.Tests.Server.Cast;
 namespace RaftAkka.Tests.Server.Leadership;
 
 /// <summary>Ann keeps up with the leader, and Bea has trouble. Twenty beats are a second.</summary>
-public sealed class LaggingFollowersTests : ServerStory
+public sealed class LagMonitorTests : ServerStory
 {
     private int _last = 1;
 
-    public LaggingFollowersTests() => LeadsInHarmony(term: 5);
+    public LagMonitorTests() => LeadsInHarmony(term: 5);
 
     [Fact]
     public void A_follower_that_is_always_a_little_behind_has_no_problem()
