@@ -24,6 +24,9 @@ internal sealed class LeaderRunner(
     LeaderFeed feed, ILeadershipProof proof, LeaderTimes times, TimeProvider clock, Func<long, CancellationToken, Task> run,
     LeaderServiceLog events)
 {
+    // A leader answers a claim when it commits or when the leadership ends, so this only matters if the server hangs.
+    private static readonly TimeSpan ClaimTimeout = TimeSpan.FromMinutes(1);
+
     /// <summary>Follows the changes of leader until the application stops. Ends after the service.</summary>
     public async Task RunAsync(CancellationToken stopping)
     {
@@ -43,8 +46,15 @@ internal sealed class LeaderRunner(
         {
             delay = times.RenewalInterval;
             var asked = clock.GetTimestamp();
-            if (await proof.ClaimAsync(times.Lease, stopping).ConfigureAwait(false) is not { } token)
+            if (await proof.ClaimAsync(ClaimTimeout, stopping).ConfigureAwait(false) is not { } token)
                 continue;   // No majority at the moment, or another leader whose name is on its way.
+
+            // A slow sync has used up the lease. A confirmation needs no disk.
+            if (clock.GetElapsedTime(asked) > times.RenewalInterval)
+            {
+                asked = clock.GetTimestamp();
+                if (!await proof.ConfirmAsync(times.Lease, stopping).ConfigureAwait(false)) continue;
+            }
 
             using var lease = new RunLease(times, clock, asked, deposed, stopping);
             if (await RunOnceAsync(token, lease).ConfigureAwait(false) is not { } pause) return;

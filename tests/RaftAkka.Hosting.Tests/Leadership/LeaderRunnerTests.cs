@@ -174,6 +174,21 @@ public sealed class LeaderRunnerTests : IAsyncDisposable
         Assert.Equal(1, await _service.StartsAsync());
     }
 
+    [Fact]
+    public async Task After_a_claim_that_outlasts_the_lease_a_confirmation_starts_the_service()
+    {
+        var sync = new TaskCompletionSource();
+        _server.Sync = sync.Task;
+        _clock.Advance(Times.StartDelay);
+        await _server.Claims.Reader.ReadAsync();
+        _clock.Advance(2 * Times.Lease);
+        sync.SetResult();
+
+        (await _server.Questions.Reader.ReadAsync()).SetResult(true);
+
+        Assert.Equal(1, await _service.StartsAsync());
+    }
+
     private async Task StartAsync()
     {
         _clock.Advance(Times.StartDelay);
@@ -194,10 +209,14 @@ public sealed class LeaderRunnerTests : IAsyncDisposable
         /// <summary>The questions whether this server leads, which the test answers.</summary>
         public Channel<TaskCompletionSource<bool>> Questions { get; } = Channel.CreateUnbounded<TaskCompletionSource<bool>>();
 
-        public Task<long?> ClaimAsync(TimeSpan timeout, CancellationToken cancellationToken)
+        /// <summary>A claim ends with this task.</summary>
+        public Task Sync { get; set; } = Task.CompletedTask;
+
+        public async Task<long?> ClaimAsync(TimeSpan timeout, CancellationToken cancellationToken)
         {
             Claims.Writer.TryWrite(HasMajority);
-            return Task.FromResult<long?>(HasMajority ? ++_index : null);
+            await Sync;
+            return HasMajority ? ++_index : null;
         }
 
         public async Task<bool> ConfirmAsync(TimeSpan timeout, CancellationToken cancellationToken)
