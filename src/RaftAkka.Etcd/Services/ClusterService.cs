@@ -22,6 +22,9 @@ internal sealed class ClusterService(Backend backend, string peerScheme)
 {
     // A member list takes this long while a server is down.
     private static readonly TimeSpan MembersTimeout = TimeSpan.FromMilliseconds(300);
+
+    // The same while a server's URL is unknown: it may be far away.
+    private static readonly TimeSpan FirstAnswerTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan HealthInterval = TimeSpan.FromSeconds(1);
 
     // The URL that each server reported last. A client must not forget a server that restarts.
@@ -34,7 +37,9 @@ internal sealed class ClusterService(Backend backend, string peerScheme)
         call.Require(Roles.Client);
         if (request.Linearizable) await new RaftAdminClient(backend.Client).MembersAsync(null, call.Aborted);
 
-        var servers = (await backend.Client.StatusAsync(MembersTimeout, call.Aborted)).Servers
+        var knowsAll = Local.View.Members.All(member => _urls.ContainsKey(member.Server));
+        var timeout = knowsAll ? MembersTimeout : FirstAnswerTimeout;
+        var servers = (await backend.Client.StatusAsync(timeout, call.Aborted)).Servers
             .Select(server => server.Status).Where(status => status is not null).ToList();
         foreach (var status in servers) _urls[status!.Server] = status.EtcdUrl ?? "";
         var view = servers.Find(status => status!.Role == ServerRole.Leader)?.View ?? Local.View;

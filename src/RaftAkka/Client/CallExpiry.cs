@@ -14,10 +14,10 @@ internal sealed class CallExpiry(ClientContext context, OpenCalls calls, OpenBat
 
     private readonly List<ClientCall> _found = [];
 
-    /// <summary>Ends the calls whose deadline has passed.</summary>
-    public void EndExpired()
+    /// <summary>Ends the calls whose deadline has passed, at least the time of grace ago.</summary>
+    public void EndExpired(TimeSpan grace = default)
     {
-        calls.TakeExpired(context.Now, _found);
+        calls.TakeExpired(context.Now - grace, _found);
         foreach (var call in _found) Expire(call);
         _found.Clear();
     }

@@ -219,7 +219,7 @@ internal sealed class MembershipRequest(
     {
         if (timeout.Try != _try) return;
 
-        if (Now < _end && _sentTo is not null && BusyLinks.Of(Context.System).Contains(_sentTo))
+        if (Now < _end && _sentTo is not null && BusyLinks.Of(Context.System).Contains(settings.ServerSystem, _sentTo))
         {
             StartTimer(WakeTimer.Earlier(settings.ServerTimeout, _end - Now), timeout);
             return;

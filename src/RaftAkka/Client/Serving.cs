@@ -3,6 +3,7 @@ using RaftAkka.Client.Connections;
 using RaftAkka.Dispatch;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Client;
 
@@ -131,8 +132,9 @@ internal sealed class Serving(ClientParts parts, Connection leader) : ClientStat
 
     private void OnTick()
     {
-        if (!Context.Settings.WaitsForBusyLinks || !Context.Map.Addresses.Any(Context.BusyLinks.Contains))
-            Parts.Expiry.EndExpired();
+        var waits = Context.Settings.WaitsForBusyLinks
+            && Context.Map.Addresses.Any(address => Context.BusyLinks.Contains(Context.Settings.ServerSystem, address));
+        Parts.Expiry.EndExpired(grace: waits ? LinkProgress.BusyMax : TimeSpan.Zero);
         if (IsLeaderSilent())
         {
             Leave($"it did not answer in time (ServerTimeout {Context.Settings.ServerTimeout})");

@@ -50,6 +50,9 @@ internal sealed class InboundGate(
     /// </summary>
     public bool HasUnknownHost { get; private set; }
 
+    /// <summary>Whether the handshake names a server whose host is not, or not yet, known to be the caller's.</summary>
+    public bool DoubtsOrigin => _peerRefusal is not null;
+
     /// <summary>Whether the other side has sent more than a handshake and heartbeats.</summary>
     public bool HasMessages { get; private set; }
 

@@ -140,7 +140,7 @@ internal sealed class PeerLinks(
             if (member.Server == settings.Server) continue;
 
             // On a slow link, question and answer wait behind other messages.
-            if (BusyLinks.Of(Context.System).Contains(member.Address)) OnAnswer(member);
+            if (BusyLinks.Of(Context.System).Contains(Context.System.Name, member.Address)) OnAnswer(member);
 
             var link = LinkOf(member.Server);
             if (Now - link.LastAnswer >= DisconnectAfter && Now - link.LastDisconnect >= DisconnectAfter

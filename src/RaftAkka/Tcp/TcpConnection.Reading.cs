@@ -130,7 +130,7 @@ internal sealed partial class TcpConnection
 
         // Akka's failure detector only sees whole frames, so it gets a heartbeat. The sender gets an empty frame as
         // its receipt, which Akka's own transport and older releases ignore.
-        _hasReceived = true;
+        _hasSlowBytes = true;
         _listener?.Notify(AkkaHeartbeat);
         if (Volatile.Read(ref _hasWritten)) Write(ByteString.Empty);
         return !_isClosed;
@@ -138,7 +138,7 @@ internal sealed partial class TcpConnection
 
     private void OnReceipt()
     {
-        _hasProgressed = true;
+        _hasReceipt = true;
         _progress?.OnReceipt();
     }
 
@@ -255,7 +255,10 @@ internal sealed partial class TcpConnection
         _input.FrameBytesMax = _settings.FrameBytesMax;
         if (_transport.OnHandshake(this) is { } refusal) WarnAndClose($"it {refusal}");
         else if (Origin is { } origin) OnPeerKnown(origin);
-        _progress = new LinkProgress(BusyLinks.Of(_transport.System), Origin ?? RemoteAddress);
+        _progress = new LinkProgress(BusyLinks.Of(_transport.System), Origin ?? RemoteAddress)
+        {
+            IsGenuine = () => _inbound?.DoubtsOrigin != true,
+        };
         return !_isClosed;
     }
 

@@ -1,4 +1,5 @@
 using Akka.Remote.Transport;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Tcp;
 
@@ -9,7 +10,11 @@ internal sealed partial class TcpConnection
 {
     private volatile bool _hasReceived;
     private volatile bool _hasProgressed;
+    private volatile bool _hasSlowBytes;
+    private volatile bool _hasReceipt;
     private int _checks;
+    private int _lastSlowBytes;   // The number of a check, as is the next one.
+    private int _lastReceipt;
     private int _silentChecks;
     private int _stalledChecks;
 
@@ -31,7 +36,7 @@ internal sealed partial class TcpConnection
     /// <summary>The size of its receive buffer beyond that of an idle connection, in bytes.</summary>
     public int Input => _isClosed ? 0 : Volatile.Read(ref _reportedInput);
 
-    /// <summary>The number of consecutive checks since a frame, or a part of a slow one, arrived.</summary>
+    /// <summary>The number of consecutive checks since the last complete frame arrived.</summary>
     public int SilentChecks => Volatile.Read(ref _silentChecks);
 
     /// <summary>The number of consecutive checks at which bytes were waiting and none had been sent.</summary>
@@ -55,13 +60,16 @@ internal sealed partial class TcpConnection
         _hasProgressed = false;
         Volatile.Write(ref _stalledChecks, progresses ? 0 : _stalledChecks + 1);
 
+        if (_hasSlowBytes) (_hasSlowBytes, _lastSlowBytes) = (false, _checks);
+        if (_hasReceipt) (_hasReceipt, _lastReceipt) = (false, _checks);
+
         if (!_hasHandshake && IsIncoming && _inbound is not null && IsOver(_checks, _settings.HandshakeTimeout))
             WarnAndClose(
                 $"{(_hostLookup is null ? "no handshake arrived" : "its host name did not resolve")} within "
                 + $"{_settings.HandshakeTimeout.TotalSeconds:0.#} s");
-        else if (IsOver(_stalledChecks, _settings.SendTimeout))
+        else if (IsOver(_stalledChecks, _lastReceipt, _settings.SendTimeout))
             CloseAsSlowReader();
-        else if (IsOver(_silentChecks, _settings.SilenceTimeout) && _inbound is { HasLastingState: false })
+        else if (IsOver(_silentChecks, _lastSlowBytes, _settings.SilenceTimeout) && _inbound is { HasLastingState: false })
             CloseAsSilent();
     }
 
@@ -93,6 +101,10 @@ internal sealed partial class TcpConnection
         OwnReason = NoAnswer;
         Close(DisassociateInfo.Shutdown);
     }
+
+    // Parts of a frame restart a timeout, but not for ever.
+    private bool IsOver(int checks, int lastProgress, TimeSpan time) =>
+        IsOver(checks, time) && (IsOver(_checks - lastProgress, time) || IsOver(checks, LinkProgress.BusyMax));
 
     private static bool IsOver(int checks, TimeSpan time) => checks * TcpTransport.CheckInterval >= time;
 }

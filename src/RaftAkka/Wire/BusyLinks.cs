@@ -14,7 +14,7 @@ internal sealed class BusyLinks(Func<TimeSpan> clock)
     private static readonly ConditionalWeakTable<ActorSystem, BusyLinks> BySystem = [];
 
     // Two systems can have two connections. The one that reported last counts.
-    private readonly ConcurrentDictionary<(string Host, int? Port), LinkProgress> _links = [];
+    private readonly ConcurrentDictionary<(string System, string Host, int? Port), LinkProgress> _links = [];
 
     public TimeSpan Now => clock();
 
@@ -22,18 +22,23 @@ internal sealed class BusyLinks(Func<TimeSpan> clock)
     public static BusyLinks Of(ActorSystem system) =>
         BySystem.GetValue(system, static owner => new BusyLinks(() => owner.Scheduler.MonotonicClock));
 
-    public bool Contains(Address peer) => Contains(peer.Host, peer.Port);
+    public bool Contains(Address peer) => Contains(KeyOf(peer));
 
-    /// <param name="address">A member's address, <c>host:port</c>.</param>
-    public bool Contains(string address) =>
+    /// <param name="system">The name of the servers' actor system.</param>
+    /// <param name="address">A server's address, <c>host:port</c>.</param>
+    public bool Contains(string system, string address) =>
         address.LastIndexOf(':') is > 0 and var colon && int.TryParse(address.AsSpan(colon + 1), out var port)
-        && Contains(address[..colon], port);
+        && Contains((system, address[..colon], port));
 
-    public void Report(Address peer, LinkProgress link) => _links[(peer.Host, peer.Port)] = link;
+    public void Report(Address peer, LinkProgress link) => _links[KeyOf(peer)] = link;
 
     public void Forget(Address peer, LinkProgress link) =>
-        _links.TryRemove(KeyValuePair.Create((peer.Host, peer.Port), link));
+        _links.TryRemove(KeyValuePair.Create(KeyOf(peer), link));
 
-    private bool Contains(string host, int? port) =>
-        _links.TryGetValue((host, port), out var link) && link.IsBusyAt(Now);
+    // With the system's name, because the transport only checks the hosts of those that claim to be servers.
+    private static (string System, string Host, int? Port) KeyOf(Address peer) =>
+        (peer.System, peer.Host, peer.Port);
+
+    private bool Contains((string System, string Host, int? Port) key) =>
+        _links.TryGetValue(key, out var link) && link.IsBusyAt(Now);
 }

@@ -22,12 +22,21 @@ internal sealed class LinkProgress(BusyLinks links, Address peer)
     /// </summary>
     public static readonly TimeSpan StallMax = TimeSpan.FromSeconds(3);
 
+    /// <summary>
+    /// How long a busy connection may stand in for a whole message. It may be busy for other groups, or only
+    /// pretend to be. The largest entry needs half of this time if five followers share 1 Mbit/s.
+    /// </summary>
+    public static readonly TimeSpan BusyMax = TimeSpan.FromMinutes(3);
+
     private const long Never = long.MinValue / 2;
 
     // In ticks, which other threads read atomically.
     private long _insideFrameSince = Never;
     private long _lastProgress = Never;
     private long _lastReceipt = Never;
+
+    /// <summary>Whether the other side is known to be at the address that it claims.</summary>
+    public Func<bool> IsGenuine { get; init; } = static () => true;
 
     public bool IsBusyAt(TimeSpan now)
     {
@@ -44,8 +53,8 @@ internal sealed class LinkProgress(BusyLinks links, Address peer)
         if (since == Never && !endsInsideFrame) return false;
 
         var now = links.Now.Ticks;
-        if (since == Never) links.Report(peer, this);
         var isSlow = since != Never && now - since >= Interval.Ticks;
+        if (since == Never || isSlow) Report();
         if (isSlow) Volatile.Write(ref _lastProgress, now);
         Volatile.Write(ref _insideFrameSince, !endsInsideFrame ? Never : since == Never ? now : since);
         if (!isSlow || now - _lastReceipt < Interval.Ticks) return false;
@@ -58,9 +67,14 @@ internal sealed class LinkProgress(BusyLinks links, Address peer)
     public void OnReceipt()
     {
         Volatile.Write(ref _lastProgress, links.Now.Ticks);
-        links.Report(peer, this);
+        Report();
     }
 
     /// <summary>Call after the connection's last read.</summary>
     public void OnClosed() => links.Forget(peer, this);
+
+    private void Report()
+    {
+        if (IsGenuine()) links.Report(peer, this);
+    }
 }

@@ -32,7 +32,7 @@ public sealed class LinkProgressTests
         int[] times = [0, 50, 100, 150, 200];
 
         Assert.Equal([100, 200], times.Where(at => ReadsAt(at, endsInsideFrame: true)).ToArray());
-        Assert.True(_links.Contains("n2:4051"));
+        Assert.True(_links.Contains("raftakka", "n2:4051"));
     }
 
     [Fact]
@@ -52,6 +52,15 @@ public sealed class LinkProgressTests
         _link.OnClosed();
 
         Assert.False(IsBusyAt(1000));
+    }
+
+    [Fact]
+    public void Nobody_else_can_make_a_servers_link_busy()
+    {
+        new LinkProgress(_links, Peer.WithSystem("client")).OnReceipt();
+        new LinkProgress(_links, Peer) { IsGenuine = () => false }.OnReceipt();
+
+        Assert.False(IsBusyAt(0));
     }
 
     private bool ReadsAt(int milliseconds, bool endsInsideFrame)

@@ -25,7 +25,9 @@ internal sealed class LeadershipTransfer(ServerContext server, Members members, 
     {
         if (_current is { } other)
         {
-            Refuse($"a transfer of leadership to {other.Target} is already in progress");
+            // A client repeats its request if the transfer takes longer than its server timeout.
+            if (from.Equals(other.Request?.From)) other.Request = (from, request.Id);
+            else Refuse($"a transfer of leadership to {other.Target} is already in progress");
             return;
         }
 
@@ -92,7 +94,7 @@ internal sealed class LeadershipTransfer(ServerContext server, Members members, 
         {
             var missed = transfer.IsTold ? "win an election" : "catch up";
             from.Tell(new LeadershipNotTransferred(
-                id, $"{transfer.Target} did not {missed} within an election timeout; {server.Id} still "
+                id, $"{transfer.Target} did not {missed} within {timeout.TotalMilliseconds:0} ms; {server.Id} still "
                     + "leads", server.View.Current));
         }
 
@@ -124,7 +126,7 @@ internal sealed class LeadershipTransfer(ServerContext server, Members members, 
 
         public TimeSpan Since { get; } = since;
 
-        public (IActorRef From, long Id)? Request { get; } = request;
+        public (IActorRef From, long Id)? Request { get; set; } = request;
 
         /// <summary>Whether the target has been told to campaign.</summary>
         public bool IsTold { get; set; }

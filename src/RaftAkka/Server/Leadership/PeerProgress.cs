@@ -33,8 +33,12 @@ internal sealed class PeerProgress(ServerId peer, LogIndex last, TimeSpan now)
     // A narrow link needs a good part of an election timeout for this many bytes.
     private const int LargeBytes = 8 * 1024;
 
-    private TimeSpan _lastLarge = now - LinkProgress.StallMax;
-    private TimeSpan _firstReceiptDue;
+    // A link that carries a large message within this time needs no receipts.
+    private static readonly TimeSpan FastAnswerMax = 2 * LinkProgress.Interval;
+
+    private (LogIndex Last, TimeSpan Sent)? _large;   // The oldest large message without an acknowledgement.
+    private bool _isLinkFast;
+    private TimeSpan _lastAnswer = now;
 
     public ServerId Peer { get; } = peer;
 
@@ -57,6 +61,9 @@ internal sealed class PeerProgress(ServerId peer, LogIndex last, TimeSpan now)
     public ReplicaState Replica => Report?.Replica ?? ReplicaState.Unknown;
 
     public PeerMode Mode { get; private set; } = PeerMode.Probing;
+
+    /// <summary>Whether only heartbeats probe, because the entry at <see cref="Next"/> is too large for that.</summary>
+    public bool ProbesWithoutEntries { get; set; }
 
     /// <summary>The unacknowledged entries, and the commit index that was sent.</summary>
     public SendWindow Window { get; } = new();
@@ -94,7 +101,7 @@ internal sealed class PeerProgress(ServerId peer, LogIndex last, TimeSpan now)
     /// <summary>Whether more entries may be sent now.</summary>
     public bool HasRoom(int entriesMax, int bytesMax) => Mode switch
     {
-        PeerMode.Probing => Window.IsEmpty,
+        PeerMode.Probing => Window.IsEmpty && !ProbesWithoutEntries,
         PeerMode.Pipelining => Window.HasRoom(entriesMax, bytesMax),
         _ => false,
     };
@@ -106,21 +113,23 @@ internal sealed class PeerProgress(ServerId peer, LogIndex last, TimeSpan now)
         if (entries.IsEmpty) return;
 
         Window.OnSent(entries);
-        if (entries.RecordBytes > LargeBytes) OnLargeSent(now);
+        if (entries.RecordBytes > LargeBytes) _large ??= (entries.Last.Index, now);
         if (Mode == PeerMode.Pipelining) Next = entries.Last.Index.Next;
     }
 
     /// <summary>
-    /// Whether the follower is getting the first large message for some time. A slow link only shows that it is busy after
-    /// two round trips, or more if it loses packets.
+    /// Whether a large message has just left over a link that is not known to be fast. A slow link only shows that it is
+    /// busy after two round trips, or later if it loses packets.
     /// </summary>
-    public bool MayBeReceiving(TimeSpan now) => now < _firstReceiptDue && !Window.IsEmpty;
+    public bool MayBeReceiving(TimeSpan now) => !_isLinkFast && now - _large?.Sent < LinkProgress.StallMax;
 
-    public void OnHeard(TimeSpan now) => LastHeard = now;
+    public void OnHeard(TimeSpan now) => LastHeard = _lastAnswer = now;
 
     /// <summary>Call while the connection to the follower is busy. A snapshot's next chunk may be among its bytes.</summary>
     public void OnReceiving(TimeSpan now)
     {
+        if (now - _lastAnswer >= LinkProgress.BusyMax) return;
+
         LastHeard = now;
         Install?.OnReceiving(now);
     }
@@ -142,6 +151,7 @@ internal sealed class PeerProgress(ServerId peer, LogIndex last, TimeSpan now)
         }
 
         (Mode, Install) = (PeerMode.Pipelining, null);
+        if (_large is var (last, sent) && matched >= last) (_large, _isLinkFast) = (null, _lastAnswer - sent < FastAnswerMax);
         if (matched <= Match) return false;
 
         Match = matched;
@@ -188,16 +198,10 @@ internal sealed class PeerProgress(ServerId peer, LogIndex last, TimeSpan now)
         Window.Clear();
     }
 
-    private void OnLargeSent(TimeSpan now)
-    {
-        if (now - _lastLarge >= LinkProgress.StallMax) _firstReceiptDue = now + LinkProgress.StallMax;
-        _lastLarge = now;
-    }
-
     // Ignores all unanswered messages. The next message probes again.
     private void StartProbing()
     {
-        Mode = PeerMode.Probing;
+        (Mode, ProbesWithoutEntries) = (PeerMode.Probing, false);
         Window.Clear();
     }
 }

@@ -47,8 +47,6 @@ internal sealed class Replicator(
         {
             if (known.TryRead(follower.Next, known.Last.Index, settings.AppendBytesMax, settings.WindowEntriesMax) is { } entries)
             {
-                if (IsTooLargeToProbe(follower, entries)) return;
-
                 Send(follower, entries);
                 continue;
             }
@@ -69,12 +67,7 @@ internal sealed class Replicator(
         follower.Window.IsReading = false;
         if (!read.Entries.IsEmpty && follower.Next == read.From && follower.Next > server.State.Log.Base.Index
             && follower.HasRoom(server.Settings.WindowEntriesMax, server.Settings.WindowBytesMax))
-        {
-            if (IsTooLargeToProbe(follower, read.Entries)) return;
-
             Send(follower, read.Entries);
-        }
-
         Replicate(follower);
     }
 
@@ -112,13 +105,13 @@ internal sealed class Replicator(
         });
     }
 
-    // A probe's entries are often sent again, which can take minutes. The next heartbeat probes without them.
-    private static bool IsTooLargeToProbe(PeerProgress follower, LogSlice entries) =>
-        follower.Mode == PeerMode.Probing && entries.RecordBytes > ProbeBytesMax;
-
     // Sends entries that start at the follower's next index, or none for a heartbeat.
     private void Send(PeerProgress follower, LogSlice entries)
     {
+        // A probe's entries are often sent twice, and a large one may need a minute each time.
+        if (follower.Mode == PeerMode.Probing && entries.RecordBytes > ProbeBytesMax)
+            (entries, follower.ProbesWithoutEntries) = (LogSlice.Empty, true);
+
         var known = server.State.Log;
         var previous = follower.Mode == PeerMode.Installing ? known.Base : known.IdAt(follower.Next.Previous);
         follower.OnSent(entries, server.State.CommitIndex, server.Now);

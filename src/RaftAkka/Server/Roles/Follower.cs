@@ -8,6 +8,7 @@ using RaftAkka.Protocol.Rules;
 using RaftAkka.Server.Messages;
 using RaftAkka.Server.Reads;
 using RaftAkka.Snapshots;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Server.Roles;
 
@@ -15,10 +16,6 @@ namespace RaftAkka.Server.Roles;
 internal sealed class Follower : Role
 {
     private const int TimeoutsBeforeLastResort = 3;
-
-    // A connection may stay busy with the messages of other groups after this one's leader has stopped. The largest
-    // entry needs half of this time if the leader shares 1 Mbit/s among five followers.
-    private static readonly TimeSpan BusyLinkMax = TimeSpan.FromMinutes(3);
 
     private readonly LeaderWatch _watch;
     private readonly FollowerReads _reads;
@@ -41,7 +38,7 @@ internal sealed class Follower : Role
     // The leader's next message waits behind bytes that keep arriving.
     private bool IsReceiving =>
         _watch is { Leader: { } leader, IsDisconnected: false }
-        && Server.Parts.Peers.IsBusy(leader) && Server.Now - _watch.LastHeard < BusyLinkMax;
+        && Server.Parts.Peers.IsBusy(leader) && Server.Now - _watch.LastHeard < LinkProgress.BusyMax;
 
     public override void Begin()
     {

@@ -11,8 +11,8 @@ namespace RaftAkka.Server.State;
 /// </summary>
 internal sealed class DiskMonitor(ServerContext server)
 {
-    // A write waits for the sync in progress, for four syncs if it starts a segment, and for its own.
-    private const int SyncsPerWriteMax = 6;
+    // A write waits for the sync in progress, for four syncs if it starts a segment, and for its own. One is spare.
+    private const int SyncsPerWriteMax = 7;
 
     // A state machine on disk applies nothing while its engine flushes and takes a checkpoint.
     private const int SyncsPerCheckpointMax = 12;
@@ -27,12 +27,12 @@ internal sealed class DiskMonitor(ServerContext server)
     /// <summary>Whether a new write would wait for long: the disk is full or stalled.</summary>
     public bool IsImpaired => _health.Full is not null || IsStalled;
 
-    /// <summary>Whether a write has waited for longer than slow syncs explain.</summary>
-    public bool Hangs => server.Now - server.State.Ledger.OldestPending
-        >= SyncsPerWriteMax * (SyncAllowance > Timeout ? SyncAllowance : Timeout);
+    /// <summary>Whether a write has waited for longer than slow syncs explain, or the disk takes no more.</summary>
+    public bool Hangs =>
+        server.Now - server.State.Ledger.OldestPending >= SyncsPerWriteMax * SyncMax || (IsBacklogged && IsStalled);
 
-    /// <summary>The time that timeouts allow for one sync: the usual one, up to two election timeouts.</summary>
-    public TimeSpan SyncAllowance => UsualSync < 2 * Timeout ? UsualSync : 2 * Timeout;
+    /// <summary>The time that timeouts allow for one sync: the usual one, up to a limit.</summary>
+    public TimeSpan SyncAllowance => UsualSync < SyncMax ? UsualSync : SyncMax;
 
     /// <summary>Whether more bytes are waiting for the disk than the settings allow.</summary>
     public bool IsBacklogged => server.State.Ledger.PendingBytes >= server.Settings.UnsyncedBytesMax;
@@ -58,7 +58,7 @@ internal sealed class DiskMonitor(ServerContext server)
         }
     }
 
-    private TimeSpan Timeout => server.Settings.ElectionTimeoutMax;
+    private TimeSpan SyncMax => 2 * server.Settings.ElectionTimeoutMax;
 
     private TimeSpan UsualSync => _health.UsualSyncAt(server.Now);
 

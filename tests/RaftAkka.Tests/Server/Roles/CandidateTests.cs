@@ -132,7 +132,7 @@ public sealed class CandidateTests : ServerStory
         AsksForPreVotes(term: 4);
         Ann.PreVotes(proposed: 5);
         Ann.Votes(term: 5);
-        Wait(3500);
+        Wait(7500);
 
         Disk.CatchesUp();
         Ann.Votes(term: 5);

@@ -130,6 +130,43 @@ public sealed class SlowClusterTests : ServerStory
     }
 
     [Fact]
+    public void On_a_link_that_has_been_fast_a_large_entry_gets_no_more_time()
+    {
+        LeadsInHarmony(term: 5);
+        Cora.Proposes(1, new string('x', 20_000));
+        AllAccept(5, 2);
+        Cora.Proposes(2, new string('x', 20_000));
+
+        Wait(600);
+
+        Assert.NotEqual(ServerRole.Leader, Role().Role);
+    }
+
+    [Fact]
+    public void A_repeated_request_for_a_slow_transfer_gets_its_result()
+    {
+        LeadsInHarmony(term: 5);
+        Clem.Says(new TransferLeadership(Cluster, Group, 1, Ann.Id));
+        Clem.Says(new TransferLeadership(Cluster, Group, 2, Ann.Id));
+
+        Ann.AsksForVote(6, Id(1, 5), isTransfer: true);
+
+        Assert.Equal(new LeadershipTransferred(2, Ann.Id), Clem.Hears<LeadershipTransferred>());
+    }
+
+    [Fact]
+    public void After_a_split_vote_the_rival_with_the_higher_id_withdraws()
+    {
+        Campaigns(term: 5);
+        Ann.Votes(term: 5, granted: false);
+        WaitUntil(ServerRole.PreCandidate);
+
+        Ann.AsksForPreVote(6, Id(0, 0), term: 5);
+
+        Assert.Equal((ServerRole.Follower, 5), Role());
+    }
+
+    [Fact]
     public void A_busy_connection_renews_no_lease()
     {
         Settings = Settings with { Reads = RaftAkka.Settings.ReadMode.Lease };

@@ -10,7 +10,7 @@ namespace RaftAkka.Tests.Server.State;
 public sealed class DiskTroubleTests : ServerStory
 {
     private const int Large = 64 * 1024;
-    private const int BeatsOfAHang = 63;   // More than six election timeouts.
+    private const int BeatsOfAHang = 143;   // More than 7 s.
 
     [Fact]
     public void A_leader_with_a_hung_disk_becomes_busy_at_the_limit_of_unsynced_bytes()
@@ -90,7 +90,7 @@ public sealed class DiskTroubleTests : ServerStory
     }
 
     [Fact]
-    public void A_leader_whose_write_exceeds_six_election_timeouts_transfers_leadership()
+    public void A_leader_whose_write_hangs_for_seven_seconds_transfers_leadership()
     {
         LeadsInHarmony(term: 5);
         Cora.Proposes(1);
@@ -224,7 +224,7 @@ public sealed class DiskTroubleTests : ServerStory
         Bea.PreVotes(6);
         Assert.Equal((ServerRole.Candidate, 6), Role());
 
-        DropsWithOneWarning("the disk is slow or hangs", () => Wait(3500));
+        DropsWithOneWarning("the disk is slow or hangs", () => Wait(7500));
         Assert.Equal((ServerRole.Follower, 6), Role());
     }
 
