@@ -35,9 +35,9 @@ public sealed class RaftNode : UntypedActor
 
     private readonly RaftNodeSettings _settings;
     private readonly RaftNodeParts _parts;
+    private readonly ServerProducer _server = new();
     private SnapshotStore _snapshots;
     private Lazy<MachineFeatures>? _features;
-    private IActorRef _server = ActorRefs.Nobody;
     private IActorRef _machine = ActorRefs.Nobody;
     private IActorRef _sessions = ActorRefs.Nobody;
     private IActorRef _links = ActorRefs.Nobody;
@@ -122,13 +122,13 @@ public sealed class RaftNode : UntypedActor
         {
             case ViewChanged view: OnViewChanged(view); break;
             case PrepareToStop when _isRestarting: Sender.Tell(ReadyToStop.Instance); break;
-            case PrepareToStop: _server.Forward(message); break;
+            case PrepareToStop: _server.Actor.Forward(message); break;
             case ServerReady: Announce(new RaftNodeReady(_settings.Server)); break;
             case DisassociatedEvent broken: OnDisassociated(broken); break;
             case AssociationErrorEvent failed: OnAssociationError(failed); break;
             case TransportStopped: OnTransportStopped(); break;
             case RestartDue: StartActors(); break;
-            case Terminated when _isRestarting && !_hasFailed: OnStoppedForRestart(); break;
+            case Terminated or ServerProducer.Paused when _isRestarting && !_hasFailed: OnStoppedForRestart(); break;
             case Terminated: Context.Stop(Self); break;
             default: Unhandled(message); break;
         }
@@ -157,9 +157,11 @@ public sealed class RaftNode : UntypedActor
             Features = stateMachine,
             Capacity = _parts.Capacity,
         };
-        _server = Start(RaftServer.Props(_settings, parts).WithDispatcher(CallerRunsDispatcher.Name), MemberAddresses.ServerName);
+        _server.Run(
+            RaftServer.Props(_settings, parts),
+            start: props => Start(props.WithDispatcher(CallerRunsDispatcher.Name), MemberAddresses.ServerName));
         var validation = new CommandValidation(() => stateMachine.Value.Validator, () => stateMachine.Value.Levels);
-        _sessions = Start(_parts.Sessions(_server, streams, validation).WithDispatcher(CallerRunsDispatcher.Name), SessionsName);
+        _sessions = Start(_parts.Sessions(_server.Actor, streams, validation).WithDispatcher(CallerRunsDispatcher.Name), SessionsName);
         if (_parts.Links is { } links) _links = Start(links, "links");
         (_isRestarting, _running) = (false, Context.GetChildren().Count());
     }
@@ -172,7 +174,8 @@ public sealed class RaftNode : UntypedActor
 
         _isRestarting = true;
         Context.GetLogger().Warning(LogId.FileNotOpened, "{0}", StateErrors.Reopening(_settings.Server, cause));
-        foreach (var child in Context.GetChildren()) Context.Stop(child);
+        _server.Run(null);
+        foreach (var child in Context.GetChildren().Except([_server.Actor])) Context.Stop(child);
     }
 
     private void OnStoppedForRestart()
@@ -211,7 +214,7 @@ public sealed class RaftNode : UntypedActor
     {
         foreach (var member in _members)
             if (MemberAddresses.IsAt(broken.RemoteAddress, member.Address, Context.System.Name))
-                _server.Tell(new PeerConnectionLost(member.Server));
+                _server.Actor.Tell(new PeerConnectionLost(member.Server));
     }
 
     private void OnAssociationError(AssociationErrorEvent failed)
@@ -223,7 +226,7 @@ public sealed class RaftNode : UntypedActor
 
             var reason = DialFailures.Of(Context.System).At(member.Address)?.Reason;
             var lost = new PeerUnreachable(member.Server, reason ?? PeerLinks.ReasonOf(failed.Cause));
-            _server.Tell(lost);
+            _server.Actor.Tell(lost);
             _links.Tell(lost);
         }
     }

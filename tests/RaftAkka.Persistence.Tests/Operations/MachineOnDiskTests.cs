@@ -76,9 +76,15 @@ public sealed class MachineOnDiskTests : IAsyncLifetime, IDisposable
         Assert.False(DataDirectory.Inspect(_folder["n1"]).IsUsable);
     }
 
+    // The restarted server is needed for a majority, so its peer must reach it over the old connection.
     [Fact]
     public async Task A_command_that_lacks_a_file_descriptor_half_way_is_applied_once()
     {
+        var admin = new RaftAdminClient(_first);
+        await admin.AddAsync(new ServerId("n2"), _addresses[1], timeout: Within.Deadline);
+        await StartAsync("old", 2, "n2");
+        using var deadline = new CancellationTokenSource(Within.Deadline);
+        await admin.CaughtUpAsync(new ServerId("n2"), cancellationToken: deadline.Token);
         _failure = new StorageException("read 000009.sst: Too many open files");
 
         await AppendsAsync(_first, Values + 1);
@@ -125,7 +131,8 @@ public sealed class MachineOnDiskTests : IAsyncLifetime, IDisposable
             (raft.Cluster, raft.Server, raft.DataDirectory) = (cluster, $"n{server}", _folder[directory]);
             for (var member = 1; member <= server; member++)
                 raft.Members[$"n{member}"] = _addresses[member - 1];
-            raft.StateMachine = () => new Shelf(() => Interlocked.Exchange(ref _failure, null));
+            raft.StateMachine = () =>
+                new Shelf(() => server == 1 ? Interlocked.Exchange(ref _failure, null) : null);
             raft.Tune = settings => settings with { Joins = server > 1, SnapshotKeepEntries = 0 };
         });
         _hosts.Add(builder.Build());

@@ -1,0 +1,53 @@
+using Akka.Actor;
+using RaftAkka.Server;
+
+namespace RaftAkka;
+
+/// <summary>
+/// Lets a node replace its server behind one actor reference. Akka.Remote caches the reference for a path, so
+/// the other servers would never reach a new actor with the same name.
+/// </summary>
+internal sealed class ServerProducer : IIndirectActorProducer
+{
+    private volatile Props? _server;
+
+    public Type ActorType => typeof(RaftServer);
+
+    /// <summary>The server's actor; nobody before the first call of <see cref="Run"/>.</summary>
+    public IActorRef Actor { get; private set; } = ActorRefs.Nobody;
+
+    /// <summary>Stops the current server, if there is one, and starts the next.</summary>
+    /// <param name="server">The next one. With null, the node gets <see cref="Paused"/>.</param>
+    /// <param name="start">Creates the actor, the first time.</param>
+    public void Run(Props? server, Func<Props, IActorRef>? start = null)
+    {
+        _server = server;
+        if (Actor.IsNobody())
+        {
+            Actor = start!(Props.CreateBy(this));
+            return;
+        }
+
+        ((IInternalActorRef)Actor).Suspend();
+        ((IInternalActorRef)Actor).Restart(new OperationCanceledException("the node restarts its server"));
+    }
+
+    public ActorBase Produce() => _server?.NewActor() ?? new Pause();
+
+    public void Release(ActorBase actor)
+    {
+    }
+
+    /// <summary>The server has stopped.</summary>
+    internal sealed record Paused : INoSerializationVerificationNeeded;
+
+    // Drops the peers' messages, and the late ones of the node's other actors.
+    private sealed class Pause : UntypedActor
+    {
+        protected override void PreStart() => Context.Parent.Tell(new Paused());
+
+        protected override void OnReceive(object message)
+        {
+        }
+    }
+}
