@@ -61,13 +61,16 @@ internal sealed class LogDoubt(ServerContext server, Members members)
     /// if it covers the doubt, or if the requests of all other voters show that none has a better log.
     /// </summary>
     /// <param name="last">The candidate's last entry.</param>
-    /// <param name="isPreVote">
-    /// A vote only relies on requests from after the doubtful term, since a voter may still get entries in
-    /// that term. A pre-vote relies on any, so that the first election ends the term and the second succeeds.
-    /// </param>
-    public bool MayGrant(EntryId last, bool isPreVote) => DoubtRule.Covers(Term, last)
-        || (members.Current.IsVoter(server.Id) && members.OtherVoters.All(voter =>
-            _requests.TryGetValue(voter, out var its) && its.Last <= last && (isPreVote || its.Term > Term)));
+    /// <param name="isPreVote">Whether the candidate asks for a pre-vote.</param>
+    public bool MayGrant(EntryId last, bool isPreVote)
+    {
+        // A request of the doubtful term proves nothing, as its sender may still get entries. It only lets
+        // one election end that term. More would keep the voters from sending their later requests.
+        var since = isPreVote && server.State.Term == Term ? Term.Zero : Term.Next;
+        return DoubtRule.Covers(Term, last)
+            || (members.Current.IsVoter(server.Id) && members.OtherVoters.All(voter =>
+                _requests.TryGetValue(voter, out var its) && its.Last <= last && its.Term >= since));
+    }
 
     /// <summary>Call when a leader's append matches the log up to an index.</summary>
     public void OnMatched(ServerId leader, LogIndex matched)

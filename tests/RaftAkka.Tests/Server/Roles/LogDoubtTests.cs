@@ -39,6 +39,7 @@ public sealed class LogDoubtTests : ServerStory
         // Bea could still accept entries of term 4 after her request.
         Assert.False(VoteFor(Ann, term: 5, last: Id(9, 4)).Granted);
 
+        Assert.False(PreVoteFor(Ann, proposed: 6, last: Id(9, 4)).Granted);
         PreVoteFor(Bea, proposed: 6, last: Id(8, 4));
         Assert.True(VoteFor(Ann, term: 6, last: Id(9, 4)).Granted);
     }
