@@ -10,7 +10,7 @@ namespace RaftAkka.Hosting;
 /// <param name="Settings">Its settings, which are valid.</param>
 /// <param name="Config">The HOCON of all sources.</param>
 /// <param name="DrainTimeout">How long a stopping client waits for results.</param>
-/// <param name="ListenOn">The host to listen on; null for the address on the way to the servers.</param>
+/// <param name="ListenOn">The host to listen on; null for none.</param>
 internal sealed record ClientPlan(RaftClientSettings Settings, Config Config, TimeSpan DrainTimeout, string? ListenOn)
 {
     /// <summary>What is suspicious in the settings, but may be meant.</summary>

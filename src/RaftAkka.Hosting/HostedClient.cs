@@ -30,8 +30,7 @@ internal sealed class HostedClient(Func<ClientPlan> readPlan, IServiceProvider s
 
     public override void Start()
     {
-        var host = Plan.ListenOn ?? LocalAddress.Towards(Plan.Settings.Seeds);
-        System = OwnSystem.StartClient(host, Plan.Config, services.GetRequiredService<ILoggerFactory>());
+        System = OwnSystem.StartClient(Plan.ListenOn, Plan.Config, services.GetRequiredService<ILoggerFactory>());
         SettingWarnings.Log(System, Plan.Warnings);
         Client.StartIn(System, Plan.Settings, "client");
     }

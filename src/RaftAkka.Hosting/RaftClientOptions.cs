@@ -33,8 +33,8 @@ public sealed class RaftClientOptions
     public string? ServerSystem { get; set; }
 
     /// <summary>
-    /// The host on which this process listens for the servers' answers, on a free port. Default: this machine's address on
-    /// the way to the servers; for <c>WithRaftClientInSharedSystem</c>, remoting stays as the application has configured it.
+    /// A host on which the client listens, on a free port. Default: none, because answers come back over the client's own
+    /// connections; for <c>WithRaftClientInSharedSystem</c>, remoting stays as the application has configured it.
     /// </summary>
     public string? ListenOn { get; set; }
 

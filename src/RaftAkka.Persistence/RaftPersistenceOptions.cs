@@ -45,8 +45,8 @@ public sealed class RaftPersistenceOptions
     public IList<string> Seeds { get; } = [];
 
     /// <summary>
-    /// The host on which the client listens for the servers' answers. Default: this machine's address on the
-    /// way to the servers.
+    /// A host on which the client listens, on a free port. Default: none, because answers come back over the
+    /// client's own connections.
     /// </summary>
     public string? ClientHost { get; set; }
 

@@ -95,7 +95,9 @@ public sealed class AddRaftTests : HostedApplication
     [InlineData("PP")]
     public async Task A_stranger_cannot_stop_an_applications_client(string manifest)
     {
-        using var host = Host(services => services.AddRaft(Server).AddTypedClient<IKeyValueClient, KeyValueClient>());
+        using var host = Host(services => services
+            .ConfigureAll<RaftClientOptions>(client => client.ListenOn = "127.0.0.1")   // Otherwise it has no port.
+            .AddRaft(Server).AddTypedClient<IKeyValueClient, KeyValueClient>());
         await host.StartAsync();
         var store = host.Services.GetRequiredService<IKeyValueClient>();
         await store.PutAsync("greeting", "hello");

@@ -75,11 +75,11 @@ internal static class OwnSystem
         }
     }
 
-    /// <summary>Starts the system of a client, which listens for answers on a free port.</summary>
-    /// <param name="host">The host to listen on.</param>
+    /// <summary>Starts the system of a client.</summary>
+    /// <param name="host">The host to listen on; null for none.</param>
     /// <param name="config">The client's HOCON settings, such as those of TLS.</param>
     /// <param name="loggers">The application's loggers.</param>
-    public static ActorSystem StartClient(string host, Config config, ILoggerFactory loggers) =>
+    public static ActorSystem StartClient(string? host, Config config, ILoggerFactory loggers) =>
         ClientSystem.Start(host, config, typeof(HostLogger), new HostLoggerSetup(loggers));
 
     private static ActorSystem Start(string name, Config decided, Config config, ILoggerFactory loggers) => ActorSystem.Create(

@@ -64,13 +64,16 @@ internal sealed partial class RaftCommands : IClusterCommands
         return Task.FromResult<IClusterCommands>(new RaftCommands(file, target.Timeout, target.Consistency));
     }
 
-    /// <summary>Starts an actor system for clients, with its own port for the servers' answers.</summary>
+    /// <summary>Starts an actor system for clients. It listens only if the file gives it a host.</summary>
     public static ActorSystem StartSystem(ClientFile file) => ActorSystem.Create("raftakka-client", ConfigurationFactory
         .ParseString(ClientSystem.OnlyReplies)
         .WithFallback(file.Config)
         .WithFallback(ConfigurationFactory.ParseString(SystemConfig))
-        .WithFallback($"akka.remote.dot-netty.tcp.hostname = \"{LocalAddress.Towards(file.Settings.Seeds)}\"")
+        .WithFallback(HasHost(file.Config) ? Config.Empty : ClientSystem.AddressHocon(listenOn: null))
         .WithFallback(ReferenceConfig.Default));
+
+    private static bool HasHost(Config config) =>
+        config.HasPath("akka.remote.dot-netty.tcp.hostname") || config.HasPath("akka.remote.dot-netty.tcp.public-hostname");
 
     public Task<long> PutAsync(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> value, CancellationToken stop) =>
         MapErrorsAsync(async () => (await _store.PutAsync(key, value, _timeout, stop)).ModRevision);

@@ -1,4 +1,6 @@
+using System.Net;
 using System.Runtime.Serialization;
+using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
@@ -39,21 +41,30 @@ internal static class ClientSystem
 
     private const string Advice = "Use RaftClient.For(system), which leaves this actor system as it is.";
 
-    /// <summary>Starts an actor system for a client, which listens for answers on a free port.</summary>
-    /// <param name="host">The host to listen on.</param>
+    /// <summary>
+    /// The address of a client's actor system. Answers come back over the client's own connections, so it
+    /// need not listen, and its address is a random name that is valid in every network. The name is a
+    /// multicast address: a server that dials it, to answer a client that has left, fails at once and
+    /// without a packet. Only Akka's own transport listens anyway, on loopback.
+    /// </summary>
+    /// <param name="listenOn">A host on which to listen instead, on a free port; null for none.</param>
+    public static string AddressHocon(string? listenOn) => "akka.remote.dot-netty.tcp { port = 0, "
+        + (listenOn is null
+            ? $"hostname = \"127.0.0.1\", public-hostname = \"{RandomName()}\", public-port = 1 }}"
+            : $"hostname = \"{listenOn}\" }}");
+
+    /// <summary>Starts an actor system for a client.</summary>
+    /// <param name="listenOn">The host to listen on; null for none.</param>
     /// <param name="config">The client's HOCON settings, such as those of TLS.</param>
     /// <param name="logger">The actor that gets the log.</param>
     /// <param name="loggerSetup">Tells that actor where to write.</param>
-    public static ActorSystem Start(string host, Config config, Type logger, Setup loggerSetup)
+    public static ActorSystem Start(string? listenOn, Config config, Type logger, Setup loggerSetup)
     {
         Config decided =
             $$"""
             {{SilentLogger.Beside(logger)}}
             {{OnlyReplies}}
-            akka.remote.dot-netty.tcp {
-              hostname = "{{host}}"
-              port = 0
-            }
+            {{AddressHocon(listenOn)}}
             """;
         var all = decided.WithFallback(config).WithFallback(Defaults).WithFallback(ReferenceFiles.Default);
         return ActorSystem.Create(
@@ -63,6 +74,9 @@ internal static class ClientSystem
     /// <exception cref="RaftConfigurationException">A setting is missing; the message names it.</exception>
     public static void Check(ActorSystem system) =>
         SettingRules.Require($"The actor system '{system.Name}' of a Raft client", [.. Mistakes(system)]);
+
+    private static IPAddress RandomName() =>
+        new([0xff, 1, 0, 0, 0, 0, 0, 0, .. RandomNumberGenerator.GetBytes(8)]);
 
     private static IEnumerable<string> Mistakes(ActorSystem system)
     {

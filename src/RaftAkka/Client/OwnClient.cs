@@ -27,7 +27,7 @@ internal sealed class OwnClient
             raft, $"{owner} of the actor system '{application.Name}'");
         TlsCheck.Run(raft, server: null, application.Scheduler.Now);
         var system = ClientSystem.Start(
-            LocalAddress.Towards(settings.Seeds),
+            listenOn: null,
             raft.WithFallback($"akka.loglevel = {application.Settings.LogLevel}"),
             typeof(ForwardingLogger), new ForwardingLogger.Target(application.EventStream));
         Client = RaftClient.Start(system, settings, "client");

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Text;
 using Akka.Actor;
 using Google.Protobuf;
@@ -32,6 +33,24 @@ internal static class Handshake
         return !fields.IsMalformed && IsName(system) && IsName(host) && IsName(protocol) && port is > 0 and <= ushort.MaxValue
             ? new Address($"akka.{Text(protocol)}", Text(system), Text(host), (int)port)
             : null;
+    }
+
+    /// <summary>Copies this system's handshake frame, with another incarnation id.</summary>
+    public static ByteString WithUid(ReadOnlySpan<byte> frame, long uid)
+    {
+        // The instruction, the handshake in it, and the id in that are each field 2.
+        var copy = frame.ToArray();
+        var id = SecondField(SecondField(SecondField(copy).ReadBytes()).ReadBytes()).Whole[^sizeof(long)..];
+        copy.AsSpan().Overlaps(id, out var offset);
+        BinaryPrimitives.WriteInt64LittleEndian(copy.AsSpan(offset), uid);
+        return ByteString.CopyFrom(copy);
+
+        static ProtoFields SecondField(ReadOnlySpan<byte> message)
+        {
+            var fields = new ProtoFields(message);
+            while (fields.Next() && fields.Field != 2) continue;
+            return fields;
+        }
     }
 
     /// <summary>Builds a message frame that contains only the envelope.</summary>

@@ -114,5 +114,8 @@ internal sealed record InboundRules(bool OnlyRaft, bool ChecksOrigin, Address Ow
     /// <summary>Whether an address is that of a member, or of another node of the application that shares this system.</summary>
     public bool IsPeer(Address origin) => IsMember(origin) || (!OnlyRaft && IsServer(origin));
 
+    /// <summary>Whether a dialed system is neither a member, nor one that the application exchanges messages with.</summary>
+    public bool IsClient(Address dialed) => !IsMember(dialed) && !ApplicationPeers.Contains(dialed.WithProtocol(Own.Protocol));
+
     private static string HostOf(Address origin) => origin.Host.Trim('[', ']');
 }

@@ -70,8 +70,9 @@ internal sealed class ConnectedClients(RaftNodeSettings settings)
         return true;
     }
 
-    /// <summary>The number of clients for each host in their addresses.</summary>
-    public KeyValuePair<string, int>[] CountByHost() => [.. All.CountBy(client => client.Address.Host ?? "this process")];
+    /// <summary>The number of clients for each <see cref="ClientAddress.Host"/>.</summary>
+    public KeyValuePair<string, int>[] CountByHost() =>
+        [.. All.CountBy(client => client.Host.Name.Length > 0 ? client.Host.Name : "this process")];
 
     /// <summary>The number of clients on the host of an address.</summary>
     public int CountOn(ClientAddress address) => _hosts.GetValueOrDefault(address.Host)?.Clients ?? 0;

@@ -35,6 +35,9 @@ internal sealed class ClientTransport(ActorSystem system, Config config) : TcpTr
     // A client's messages carry the transport through which to answer. Akka only asks for other addresses: those of servers.
     public override bool IsResponsibleFor(Address remote) => false;
 
-    public override Task<AssociationHandle> Associate(Address remoteAddress) =>
+    public override Task<AssociationHandle> Associate(Address remoteAddress)
+    {
+        Handoffs.Remove(Handoffs.Add(remoteAddress, isIncoming: false, isToClient: true), wasUsed: false);
         throw new InvalidAssociationException($"{remoteAddress} has disconnected, and servers do not connect to clients.");
+    }
 }

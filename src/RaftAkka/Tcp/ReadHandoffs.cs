@@ -23,12 +23,15 @@ internal sealed class ReadHandoffs
     }
 
     /// <summary>Call before dialing a peer, and when the handshake of an incoming connection is accepted.</summary>
-    public Link Add(Address peer, bool isIncoming)
+    /// <param name="peer">The other system.</param>
+    /// <param name="isIncoming">Whether the peer has opened the connection.</param>
+    /// <param name="isToClient">Whether this is a server's dial of a client.</param>
+    public Link Add(Address peer, bool isIncoming, bool isToClient = false)
     {
         lock (_gate)
         {
             // Akka dials "tcp", and handshakes say "akka.tcp".
-            var link = new Link(peer.WithProtocol("tcp"), isIncoming, ++_clock);
+            var link = new Link(peer.WithProtocol("tcp"), isIncoming, ++_clock) { IsToClient = isToClient };
             if (!_byPeer.TryGetValue(link.Peer, out var links)) _byPeer.Add(link.Peer, links = []);
             links.Add(link);
             return link;
@@ -75,7 +78,9 @@ internal sealed class ReadHandoffs
 
     private static bool MaySupersede(Link closed, Link other, bool wasUsed)
     {
-        if (!closed.IsIncoming) return false;
+        // Akka dials a connected client if it only reads that connection, because an earlier one looked open
+        // when it arrived. If the client cannot be dialed, it gets answers only after it has connected again.
+        if (!closed.IsIncoming) return closed.IsToClient && !wasUsed && other.Since < closed.Since;
         if (!other.IsIncoming) return closed.Until is null || other.Since < closed.Until;
 
         // An abandoned handshake and its successor can arrive together, and reach Akka in either order.
@@ -90,6 +95,8 @@ internal sealed class ReadHandoffs
         public bool IsIncoming => isIncoming;
 
         public long Since => since;
+
+        public bool IsToClient { get; init; }
 
         public long? Until { get; set; }
 

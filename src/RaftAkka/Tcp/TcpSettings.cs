@@ -46,6 +46,9 @@ internal sealed record TcpSettings
     /// <summary>The port that other systems connect to; null if it is <see cref="Port"/>.</summary>
     public int? PublicPort { get; init; }
 
+    /// <summary>False for a client whose address is only a name: a multicast address, which nobody can dial.</summary>
+    public bool Listens => PublicPort is null || !IPAddress.TryParse(PublicHostname, out var ip) || !ip.IsIPv6Multicast;
+
     /// <summary>The maximum frame size in bytes.</summary>
     public required int FrameBytesMax { get; init; }
 
@@ -249,6 +252,13 @@ internal sealed record TcpSettings
         // The kernel then chooses the port at connect, so binding does not reduce the number of possible
         // connections.
         if (OperatingSystem.IsLinux()) connection.SetRawSocketOption(SolIp, IpBindAddressNoPort, [1, 0, 0, 0]);
-        connection.Bind(new IPEndPoint(own, 0));
+        try
+        {
+            connection.Bind(new IPEndPoint(own, 0));
+        }
+        catch (SocketException e) when (e.SocketErrorCode == SocketError.AddressNotAvailable)
+        {
+            return;   // The machine has lost that address. A client is served from any other one.
+        }
     }
 }

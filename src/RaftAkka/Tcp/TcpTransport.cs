@@ -120,25 +120,10 @@ internal class TcpTransport : Transport, IDisposable
 
     public override async Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
     {
-        try
-        {
-            var ip = await HostNames.ResolveOwnAsync(Settings.Hostname, Settings.UsesIPv6).ConfigureAwait(false);
-            var place = new IPEndPoint(ip, Settings.Port);
-            _listenSocket = new Socket(place.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-            if (Settings.ReusesAddress) _listenSocket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);
-            if (place.Address.Equals(IPAddress.IPv6Any)) _listenSocket.DualMode = true;   // "[::]" also accepts IPv4.
-            _listenSocket.Bind(place);
-            _listensOn = place.Address;
-            _listenSocket.Listen(Settings.Backlog);
-        }
-        catch (SocketException e)
-        {
-            _listenSocket?.Dispose();
-            throw new RemoteTransportException(
-                $"Cannot listen on {Settings.Hostname}:{Settings.Port}: {e.Message}.", e);
-        }
-
-        var port = Settings.PublicPort ?? ((IPEndPoint)_listenSocket.LocalEndPoint!).Port;
+        if (Settings.Listens) _listenSocket = await ListenSocket.OpenAsync(Settings).ConfigureAwait(false);
+        var place = (IPEndPoint?)_listenSocket?.LocalEndPoint;
+        _listensOn = place?.Address ?? IPAddress.Any;
+        var port = Settings.PublicPort ?? place!.Port;
         var own = new Address(SchemeIdentifier, System.Name, HostNames.InAddress(Settings.PublicHostname), port);
         _rules = Settings.RulesAt(own, _isForClients, System);
         _lastCheck = System.Scheduler.MonotonicClock;
@@ -147,21 +132,25 @@ internal class TcpTransport : Transport, IDisposable
             _expiryTimer = System.Scheduler.RunEvery(ExpiryCheckInterval, () => RunQueue.RunOnPool(_tls.WarnOfExpiry));
 
         // Connections that arrive before Akka has set the listener wait in the backlog.
-        _ = AcceptAllAsync(_listenSocket);
+        if (_listenSocket is not null) _ = AcceptAllAsync(_listenSocket);
         return (own, _listener);
     }
 
     public override async Task<AssociationHandle> Associate(Address remoteAddress)
     {
-        var link = Handoffs.Add(remoteAddress, isIncoming: false);
+        var hasServer = !HostedGroups.Of(System).IsEmpty;
+        var link = Handoffs.Add(remoteAddress, isIncoming: false, hasServer && _rules?.IsClient(remoteAddress) == true);
+
+        // The other side checks where a connection comes from only if it takes this system for a server.
+        var source = hasServer || remoteAddress.System == System.Name ? _listensOn : IPAddress.Any;
         Socket? socket = null;
         try
         {
             ObjectDisposedException.ThrowIf(_isShutDown, this);
-            (socket, var tls, var host) = await _dialer.ConnectAsync(remoteAddress, _listensOn).ConfigureAwait(false);
+            (socket, var tls, var host) = await _dialer.ConnectAsync(remoteAddress, source).ConfigureAwait(false);
             var connection = Connect(socket, tls, remoteAddress, host, isIncoming: false);
             connection.Attach(link);
-            return connection;
+            return Settings.Listens ? connection : new RoamingConnection(connection);
         }
         catch (Exception e)
         {
@@ -368,6 +357,8 @@ internal class TcpTransport : Transport, IDisposable
 
         _lastCheck = now;
         foreach (var connection in _connections.Keys) connection.CheckTimeouts();
+        if (!Settings.Listens)
+            foreach (var (connection, socket) in _connections) RoamingConnection.CloseIfLeftBehind(connection, socket);
     }
 
     internal Task AfterAsync(TimeSpan time) => System.Scheduler.AfterAsync(time);

@@ -15,6 +15,8 @@ internal sealed class HostedGroups
     /// <summary>The names that an actor system's servers and transports share.</summary>
     public static HostedGroups Of(ActorSystem system) => BySystem.GetOrCreateValue(system);
 
+    public bool IsEmpty => _names.IsEmpty;
+
     public void Add(string group)
     {
         var name = Encoding.UTF8.GetBytes(group);

@@ -11,6 +11,7 @@ internal sealed class TcpForwarder : IDisposable
     private readonly int _target;
     private readonly CancellationTokenSource _stop = new();
     private readonly ConcurrentQueue<TcpClient> _callers = [];
+    private readonly ConcurrentDictionary<TcpClient, Task> _heldUntil = [];
 
     public TcpForwarder(IPAddress address, int port, int target)
     {
@@ -25,6 +26,13 @@ internal sealed class TcpForwarder : IDisposable
     public void Cut()
     {
         foreach (var caller in _callers) caller.Dispose();
+    }
+
+    /// <summary>Breaks the open connections, but their targets notice nothing until a task ends.</summary>
+    public void CutCallersOnly(Task until)
+    {
+        foreach (var caller in _callers) _heldUntil[caller] = until;
+        Cut();
     }
 
     public void Dispose()
@@ -61,5 +69,7 @@ internal sealed class TcpForwarder : IDisposable
         {
             // Nobody listens there yet, or one side is gone.
         }
+
+        if (_heldUntil.TryGetValue(caller, out var until)) await until;
     }
 }

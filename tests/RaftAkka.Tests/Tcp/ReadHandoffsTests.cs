@@ -35,6 +35,18 @@ public sealed class ReadHandoffsTests
         Assert.Empty(_closed);
     }
 
+    [Fact]
+    public void A_failed_dial_of_a_client_closes_the_connections_that_Akka_did_not_answer_on()
+    {
+        Open("earlier", isIncoming: true);
+        var dial = _handoffs.Add(Ann, isIncoming: false, isToClient: true);
+        Open("later", isIncoming: true);
+
+        _handoffs.Remove(dial, wasUsed: false);
+
+        Assert.Equal(["earlier"], _closed);
+    }
+
     // Akka keeps the incoming connection until the dial succeeds, and then hands the reading to it.
     [Fact]
     public void A_dial_in_progress_is_closed_when_it_succeeds()

@@ -296,10 +296,12 @@ public sealed class TcpTransportTests() : Akka.TestKit.Xunit2.TestKit(
         events.ExpectMsg<Disassociated>();
     }
 
-    [FactOn(Systems.WithLoopbackRange)]
-    public async Task A_connection_uses_the_listen_address_as_its_source()
+    [TheoryOn(Systems.WithLoopbackRange)]
+    [InlineData(true, "127.0.0.2")]
+    [InlineData(false, "127.0.0.1")]   // The kernel's choice.
+    public async Task Only_a_server_uses_its_listen_address_as_the_source(bool isServer, string source)
     {
-        // The kernel would choose 127.0.0.1.
+        if (isServer) RaftAkka.Wire.HostedGroups.Of(Sys).Add("raft");
         var here = await ListenAsync("hostname = \"127.0.0.2\"");
         using var listenSocket = OpenListenSocket();
 
@@ -307,7 +309,7 @@ public sealed class TcpTransportTests() : Akka.TestKit.Xunit2.TestKit(
 
         using var other = peer;
         var from = (IPEndPoint)peer.RemoteEndPoint!;
-        Assert.Equal((IPAddress.Parse("127.0.0.2"), handle.LocalAddress.Port), (from.Address, from.Port));
+        Assert.Equal((IPAddress.Parse(source), handle.LocalAddress.Port), (from.Address, from.Port));
     }
 
     private async Task<(AssociationHandle Handle, TestProbe Events, Socket Peer)> DialAsync(Listening here, Socket listenSocket)
