@@ -48,7 +48,8 @@ internal sealed class ServerFinder(Func<StatusCall, Task<ClusterStatus>> ask)
     public async Task<MemberStatus> BackupSourceAsync(TimeSpan timeout)
     {
         var status = await UntilAsync(timeout, status => Source(status) is not null);
-        var source = Source(status) ?? throw NoAnswer("a server that knows a leader", timeout, status.Servers);
+        var source = Source(status)
+            ?? throw NoAnswer("a server that knows a leader", timeout, status.Servers);
         return IsFollower(source) || status.Servers.Count == 1
             ? source
             : Source(await UntilAsync(FollowerTimeout, status => IsFollower(Source(status)))) ?? source;
