@@ -6,6 +6,7 @@ using Microsoft.Extensions.Hosting;
 using RaftAkka.Client;
 using RaftAkka.Hosting.Leadership;
 using RaftAkka.KeyValue;
+using RaftAkka.Log;
 using RaftAkka.Settings;
 using RaftAkka.Typed;
 
@@ -36,6 +37,21 @@ public sealed class OneHostingPathTests : HostedApplication
 
         await host.StopAsync();
         Assert.True(_desk.IsDisposed);
+    }
+
+    [Theory, MemberData(nameof(Ways))]
+    public async Task The_stop_of_an_application_records_the_end_of_the_log(string way)
+    {
+        using var host = Application(way, raft => raft.UseStateMachine<Greetings>(), Required("Raft"));
+        await host.StartAsync();
+        await _desk.Token.Task.WaitAsync(WaitMax);
+
+        await host.StopAsync();
+
+        using var disk = ReadOnlyDisk.At(PathOf("n1"));
+        using var control = new ControlFile(disk);
+        control.Open();
+        Assert.Equal(1, control.State.Stop.Segment);
     }
 
     [Theory, MemberData(nameof(Ways))]
