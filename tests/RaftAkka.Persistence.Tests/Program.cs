@@ -7,7 +7,7 @@ switch (args)
     case ["engine", var ending, var directory]:
         return EngineProcess.Run(ending, directory);
     case ["open-files", var directory]:
-        return await OpenFilesTests.RunApplicationAsync(directory);
+        return await FileShortageTests.RunApplicationAsync(directory);
     default:
         Console.Error.WriteLine("Run this project with 'dotnet test'.");
         return 2;

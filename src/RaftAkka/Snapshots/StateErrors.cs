@@ -7,6 +7,9 @@ namespace RaftAkka.Snapshots;
 /// <summary>The error messages for the engine of a machine on disk.</summary>
 internal static class StateErrors
 {
+    public const string RaiseLimit = "Raise the limit for open files of the process (ulimit -n, systemd's "
+        + "LimitNOFILE) or the system (sysctl fs.file-max).";
+
     /// <summary>The error with which the node stops.</summary>
     public static DiskException Fatal(ServerId server, StorageException cause) => new(
         $"raft {server}: the state on disk has failed: {cause.Message}.\n"
@@ -26,8 +29,7 @@ internal static class StateErrors
     /// <summary>The warning for such an error.</summary>
     public static string Reopening(ServerId server, Exception cause) =>
         $"raft {server}: the state on disk cannot be used at the moment: {cause.Message.Split('\n')[0]}. No "
-        + "data is lost: the server starts again from its newest checkpoint and its log. Raise the limit for "
-        + "open files of the process (ulimit -n, systemd's LimitNOFILE) or the system (sysctl fs.file-max).";
+        + "data is lost: the server starts again from its newest checkpoint and its log. " + RaiseLimit;
 
     public static UnusableLogException WrongMachine(ServerId server) => new(
         $"raft {server}: the data directory belongs to a state machine on disk, such as a journal, and this "

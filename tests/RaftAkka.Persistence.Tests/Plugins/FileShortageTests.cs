@@ -8,7 +8,7 @@ using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
 
 namespace RaftAkka.Persistence.Tests.Plugins;
 
-public sealed class OpenFilesTests
+public sealed class FileShortageTests
 {
     [FactOn(Systems.Linux)]
     public async Task An_embedded_journal_outlasts_an_application_that_takes_all_file_descriptors()
@@ -34,16 +34,16 @@ public sealed class OpenFilesTests
         }
     }
 
-    /// <summary>The application. It writes on while RocksDB cannot flush for a checkpoint.</summary>
+    /// <summary>The application. It writes on while RocksDB cannot flush for the first checkpoint.</summary>
     internal static async Task<int> RunApplicationAsync(string directory)
     {
         await using var application =
-            Start($"{At(directory)}snapshots.every-entries = 20", "akka.loglevel = WARNING");
+            Start($"{At(directory)}snapshots.every-entries = 50", "akka.loglevel = WARNING");
         var warned = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         var listener = application.System.ActorOf(Props.Create(() => new Listener(warned)));
         application.System.EventStream.Subscribe(listener, typeof(Warning));
         var (diary, events) = (application.Open("id"), new List<object>());
-        while (events.Count < 50) await WriteAsync();
+        while (events.Count < 10) await WriteAsync();
         Console.WriteLine("the shortage begins");
 
         var files = TakeAllFiles();
