@@ -160,7 +160,7 @@ public sealed partial class FolderTests
             Settings            :
             Snapshots           : Log Support
             Log                 :
-            Tcp                 :
+            Tcp                 : Tls
             Tls                 : Support
             Typed               :
             UserCode            :
