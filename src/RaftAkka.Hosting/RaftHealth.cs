@@ -14,7 +14,7 @@ public static class RaftHealth
     /// <c>raft-live</c>, with the tag <c>live</c>, is unhealthy once the
     /// server has failed: only a restart of the application helps then. <c>raft-ready</c>, with the tag <c>ready</c>, is healthy
     /// while the server has contact with a leader and has applied everything that the cluster has committed. It is
-    /// degraded while new connections fail because of a certificate, or while its status shows a problem.
+    /// degraded while new connections fail because of a certificate, or while its status shows a problem of its own.
     /// </summary>
     /// <param name="checks">The application's health checks.</param>
     /// <param name="group">
@@ -85,9 +85,13 @@ public static class RaftHealth
             var certificates = SystemCertificates.Of(server.System!);
             var ready = $"Server {name} has applied everything that is committed. {leader} leads.";
             if (certificates.Fault is { } fault) problems = [fault, .. problems];
-            return problems.Length > 0
+
+            // A follower's problem is named, but must not take a working leader out of service.
+            var isDegraded = certificates.Fault is not null || (problems.Length > 0
+                && await server.Local!.HasOwnProblemAsync(Timeout, cancellationToken).ConfigureAwait(false));
+            return isDegraded
                 ? HealthCheckResult.Degraded(string.Join(' ', problems.Prepend(ready)))
-                : HealthCheckResult.Healthy(string.Join(' ', certificates.ExpiryWarnings.Prepend(ready)));
+                : HealthCheckResult.Healthy(string.Join(' ', [ready, .. problems, .. certificates.ExpiryWarnings]));
         }
     }
 }

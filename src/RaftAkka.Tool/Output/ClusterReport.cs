@@ -22,7 +22,7 @@ internal sealed record ClusterReport(
 
     /// <summary>Whether there may be a quorum that cannot be seen from here.</summary>
     public bool IsUnknown => !Quorum && (Reachable == 0
-        || Servers.Any(server => server is { State: null, IsRefused: false } && server.Id == Leader)
+        || Servers.Any(server => server.State is null && server.Id == Leader)
         || Servers.Count(server => server is { IsVoter: true, State: null, IsRefused: false }) >= Majority);
 
     public static ClusterReport Of(ClusterStatus status) => new(

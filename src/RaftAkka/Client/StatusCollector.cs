@@ -221,14 +221,18 @@ internal sealed class StatusCollector : UntypedActor
     private bool Follows(ServerId server, ServerStatus witness) => _statuses.TryGetValue(server, out var status)
         ? status.View.Leader == witness.View.Leader && status.View.Term == witness.View.Term
         : server == witness.View.Leader
-            || witness.Progress.Any(progress => progress.Server == server && progress.SilentFor < HeardMilliseconds);
+            || witness.Progress.Any(progress => progress.Server == server && IsHeard(progress));
+
+    // A new leader counts silence from its election, also for a server that has never answered it.
+    private static bool IsHeard(MemberProgress progress) =>
+        progress.SilentFor < HeardMilliseconds && (progress.Match > LogIndex.Zero || progress.SnapshotPercent > 0);
 
     private MemberStatus Report(MemberAddress member, ServerStatus? serving)
     {
         var report = _statuses.TryGetValue(member.Server, out var status)
             ? new MemberStatus(member.Server, member.Address, status, null)
             : Silent(member.Server, member.Address);
-        var note = serving is null ? null : (report.IsReachable, Follows(member.Server, serving)) switch
+        var note = serving is null || status?.Role == ServerRole.Recovering ? null : (report.IsReachable, Follows(member.Server, serving)) switch
         {
             (true, false) => $"It runs, but does not hear the leader {serving.View.Leader}. If this lasts, check the "
                 + "network between them.",

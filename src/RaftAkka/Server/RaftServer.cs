@@ -235,7 +235,9 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
             case AskStatus ask:
                 Sender.Tell(ServerReports.Status(_context, _role) with { Clients = ask.Clients, EtcdUrl = ask.EtcdUrl });
                 return true;
-            case AskProblems: Sender.Tell(ServerReports.Problems(_context, _role).ToArray()); return true;
+            case AskProblems ask:
+                Sender.Tell(ServerReports.Problems(_context, _role, ofFollowers: ask != AskProblems.Own).ToArray());
+                return true;
             case AskMembers: Sender.Tell(ServerReports.Members(_context, _role)); return true;
             default: return false;
         }

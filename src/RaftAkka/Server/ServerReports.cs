@@ -36,7 +36,7 @@ internal static class ServerReports
             role.Progress);
     }
 
-    public static IEnumerable<string> Problems(RoleContext context, Role role)
+    public static IEnumerable<string> Problems(RoleContext context, Role role, bool ofFollowers = true)
     {
         var members = context.Members;
         if (context.Disk.Problem is { } disk) yield return disk;
@@ -60,5 +60,6 @@ internal static class ServerReports
         if (context.Bootstrap.Problem is { } bootstrap) yield return bootstrap;
         if (members.AddressProblem is { } addresses) yield return addresses;
         foreach (var problem in context.Doubt.Problems.Concat(role.Problems)) yield return problem;
+        foreach (var problem in ofFollowers ? role.FollowerProblems : []) yield return problem;
     }
 }

@@ -149,6 +149,12 @@ internal sealed class SnapshotWriter(SnapshotStore store) : UntypedActor
         {
             problem = $"{e.Message} It is kept as {SnapshotFileNames.SetAsideOf(verify.Snapshot.Last)}";
         }
+        catch (DiskException e) when (e.Failure == DiskFailure.OutOfResources)
+        {
+            // That says nothing about the snapshot.
+            Context.System.Scheduler.TellAfter(TimeSpan.FromSeconds(1), Self, verify, Sender);
+            return;
+        }
         catch (Exception e) when (e is DiskException or UnusableLogException)
         {
             problem = e.Message;

@@ -22,7 +22,7 @@ internal sealed class LastError(ClientContext context, KnownServers servers)
     // A connection alone proves little: an actor system accepts messages for any other one on its port, and drops them.
     public static string NoServerAt(string address, RaftClientSettings settings) =>
         $"{address} accepts connections, but no server of group '{settings.Group}' in an actor system named "
-        + $"'{settings.ServerSystem}' answers there; check the name of the servers' actor system (ServerSystem, "
+        + $"'{settings.ServerSystem}' answers there; unless it is starting, check the name of the servers' actor system (ServerSystem, "
         + "raft.client.server-system) and the group";
 
     public void Set(string error) => _error = error;

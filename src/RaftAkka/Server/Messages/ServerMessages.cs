@@ -48,6 +48,9 @@ internal sealed class ReadyToStop : INoSerializationVerificationNeeded
 internal sealed class AskProblems : INoSerializationVerificationNeeded
 {
     public static readonly AskProblems Instance = new();
+
+    /// <summary>Leaves out the problems of a leader's followers.</summary>
+    public static readonly AskProblems Own = new();
 }
 
 /// <summary>The server has recovered its log and takes part in its group.</summary>

@@ -69,7 +69,7 @@ internal sealed class Leader : Role
 
     public override CheckpointNeeds CheckpointNeeds => _followers.CheckpointNeedsAt(Server.Now, AnswerTimeout);
 
-    public override IEnumerable<string> Problems => _lagging.Problems;
+    public override IEnumerable<string> FollowerProblems => _lagging.Problems;
 
     public override IReadOnlyList<MemberProgress> Progress => _followers.ProgressAt(Server.Now);
 

@@ -31,6 +31,9 @@ internal abstract class Role(RoleContext context)
     /// <summary>The role's problems, for the operator.</summary>
     public virtual IEnumerable<string> Problems => [];
 
+    /// <summary>The problems of the followers, for the operator.</summary>
+    public virtual IEnumerable<string> FollowerProblems => [];
+
     /// <summary>The progress of the followers; empty if there are none.</summary>
     public virtual IReadOnlyList<MemberProgress> Progress => [];
 
