@@ -1,6 +1,3 @@
-using RaftAkka.Protocol.Membership;
-using RaftAkka.Protocol.Rules;
-
 namespace RaftAkka.Protocol.Tests.Rules;
 
 /// <summary>

@@ -1,6 +1,6 @@
 namespace RaftAkka.Server.State;
 
-/// <summary>The usual duration of something: the median of the last three, which ignores one outlier.</summary>
+/// <summary>A usual duration: the median of the last three, which ignores one outlier.</summary>
 internal sealed class RecentDurations
 {
     private TimeSpan _first;

@@ -1,4 +1,5 @@
 using Akka.Event;
+using RaftAkka.Server.Messages;
 using RaftAkka.Tests.Server.Cast;
 
 namespace RaftAkka.Tests.Server.Leadership;
@@ -24,6 +25,16 @@ public sealed class LagMonitorTests : ServerStory
         UnderLoad(beats: 120, () => { });
 
         Assert.StartsWith("bea has not answered the leader for 6 s.", Problem(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_silent_follower_is_no_problem_of_the_leader_itself()
+    {
+        UnderLoad(beats: 120, () => { });
+
+        Clem.Says(AskProblems.Own);
+
+        Assert.Empty(Clem.Hears<string[]>());
     }
 
     [Fact]
