@@ -46,7 +46,9 @@ internal sealed class LeaderRunner(
         {
             delay = times.RenewalInterval;
             var asked = clock.GetTimestamp();
-            if (await proof.ClaimAsync(ClaimTimeout, stopping).ConfigureAwait(false) is not { } token)
+            var claim = proof.ClaimAsync(ClaimTimeout, stopping);
+            if (await Task.WhenAny(claim, deposed).ConfigureAwait(false) == deposed) return;
+            if (await claim.ConfigureAwait(false) is not { } token)
                 continue;   // No majority at the moment, or another leader whose name is on its way.
 
             // A slow sync has used up the lease. A confirmation needs no disk.

@@ -28,9 +28,9 @@ internal sealed class LocalServer(ICanTell server) : ILeadershipProof
     public async Task<string[]> ProblemsAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
         await AskAsync(AskProblems.Instance, timeout, cancellationToken).ConfigureAwait(false) as string[] ?? [];
 
-    /// <summary>Whether it has a problem besides those of its followers.</summary>
+    /// <summary>Whether it has a problem besides those of its followers, or does not answer.</summary>
     public async Task<bool> HasOwnProblemAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
-        await AskAsync(AskProblems.Own, timeout, cancellationToken).ConfigureAwait(false) is string[] { Length: > 0 };
+        await AskAsync(AskProblems.Own, timeout, cancellationToken).ConfigureAwait(false) is not string[] { Length: 0 };
 
     /// <inheritdoc/>
     public async Task<long?> ClaimAsync(TimeSpan timeout, CancellationToken cancellationToken)

@@ -3,6 +3,7 @@ using RaftAkka.Dispatch;
 using RaftAkka.Log;
 using RaftAkka.Peers;
 using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Snapshots;
 
@@ -77,7 +78,7 @@ internal sealed class SnapshotSender : UntypedActor
     {
         var rest = _lastProgress + _pace.ResendTimeout - Now;
         if (rest > TimeSpan.Zero) Wait(rest);
-        else if (_peers.IsBusy(_job.To)) Wait(_pace.ResendTimeout);   // The chunks are still on their way.
+        else if (_peers.IsBusy(_job.To) && -rest < LinkProgress.BusyMax) Wait(_pace.ResendTimeout);   // Still on their way.
         else Probe();
     }
 

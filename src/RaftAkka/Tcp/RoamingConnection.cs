@@ -29,7 +29,7 @@ internal sealed class RoamingConnection : AssociationHandle
     /// <summary>Closes a silent connection of a former network: its timeout could cost a lock.</summary>
     public static void CloseIfLeftBehind(TcpConnection connection, Socket socket)
     {
-        if (connection.SilentChecks >= SuspectAfterChecks && HasNewRoute(socket))
+        if (connection.ChecksWithoutBytes >= SuspectAfterChecks && HasNewRoute(socket))
             connection.Close(DisassociateInfo.Shutdown);
     }
 

@@ -39,6 +39,9 @@ internal sealed partial class TcpConnection
     /// <summary>The number of consecutive checks since the last complete frame arrived.</summary>
     public int SilentChecks => Volatile.Read(ref _silentChecks);
 
+    /// <summary>The same, if the parts of a slow frame count, too. Only for the thread of the checks.</summary>
+    public int ChecksWithoutBytes => Math.Min(_silentChecks, _checks - _lastSlowBytes);
+
     /// <summary>The number of consecutive checks at which bytes were waiting and none had been sent.</summary>
     public int StalledChecks => Volatile.Read(ref _stalledChecks);
 

@@ -6,7 +6,6 @@ using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
-using Akka.Remote;
 using Akka.Remote.Transport;
 using RaftAkka.Access;
 using RaftAkka.Dispatch;

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Clients;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Client.Connections;
 
@@ -48,7 +49,8 @@ internal sealed class Connection(ClientContext context, IActorRef session, Clien
     public TimeSpan? KeepAliveDeadline => _keepAliveSent + context.Settings.ServerTimeout;
 
     /// <summary>Whether requests or answers wait behind bytes that keep moving. Nothing times out meanwhile.</summary>
-    public bool IsBusy => context.BusyLinks.Contains(session.Path.Address);
+    public bool IsBusy =>
+        context.BusyLinks.Contains(session.Path.Address) && !(context.Now - _keepAliveSent >= LinkProgress.BusyMax);
 
     /// <summary>Whether the server has not answered a keep-alive in time.</summary>
     public bool IsSilent => KeepAliveDeadline <= context.Now && !IsBusy;

@@ -14,7 +14,6 @@ internal sealed class Candidate : Role
     private readonly Ballot _ballot;
     private readonly WriteTicket _ownVote;   // Must be durable before it counts, and before other servers are asked.
     private readonly bool _isTransfer;
-    private readonly List<ServerId> _refusers = [];
     private TimeSpan? _askedAt;   // When the requests left; null while the own vote is being written.
 
     /// <param name="context">The parts of the server.</param>
@@ -29,8 +28,6 @@ internal sealed class Candidate : Role
     }
 
     public override ServerRole Name => ServerRole.Candidate;
-
-    public bool WasRefusedBy(ServerId voter) => _refusers.Contains(voter);
 
     public override void Begin()
     {
@@ -68,7 +65,6 @@ internal sealed class Candidate : Role
         Invariant.Holds(reply.Header.Term <= State.Term, "a newer term steps us down before any handler runs");
 
         if (reply.Header.Term < State.Term) return;   // A vote from an earlier election.
-        if (!reply.Supports && !WasRefusedBy(reply.Header.Sender)) _refusers.Add(reply.Header.Sender);
         if (!reply.Supports || !Identity.IsTrusted(reply.Header)) return;
 
         _ballot.Grant(reply.Header.Sender, reply.Header.Disk, reply.Doubt);

@@ -27,6 +27,9 @@ internal sealed class Follower : Role
         _reads = new FollowerReads(Server, context.Reads);
     }
 
+    /// <inheritdoc cref="PreCandidate.Election"/>
+    public Candidate? Election { get; init; }
+
     public override ServerRole Name => ServerRole.Follower;
 
     public override ServerId? KnownLeader => _watch.Leader;
@@ -66,6 +69,7 @@ internal sealed class Follower : Role
             case ChunkReceived received: OnChunkReceived(received); break;
             case RequestVote request: OnRequestVote(request); break;
             case RequestPreVote request: OnRequestPreVote(request); break;
+            case VoteReply when Election is not null && _watch.Leader is null: Election.Receive(message); break;
             case TimeoutNow now: OnTimeoutNow(now); break;
             case ElectionTimer timer when timer.Role == this: OnElectionTimer(timer); break;
             case PeerConnectionLost lost: OnConnectionLost(lost); break;
@@ -216,7 +220,7 @@ internal sealed class Follower : Role
         else
         {
             Context.Bootstrap.WarnIfDue();
-            BecomePreCandidate(_watch.IsDisconnected);
+            BecomePreCandidate(_watch.IsDisconnected, Election);
         }
     }
 

@@ -70,12 +70,12 @@ internal sealed class PreCandidate : Role
     // When a leader's process dies, all followers notice it and request pre-votes at the same time. All would
     // succeed, campaign and vote for themselves, so that none wins and an election timeout is lost. So of two
     // pre-candidates the one with the shorter log withdraws, or with equal logs the one with the higher id. It
-    // tries again if the other one does not win in time. One that awaits late votes only withdraws for a rival.
+    // tries again if the other one does not win in time.
     private void AnswerAndBreakTie(RequestPreVote request)
     {
         if (!Context.Elections.OnRequestPreVote(request, RefusesElections)) return;
-        if (Election?.WasRefusedBy(request.Header.Sender) == false) return;
-        if (request.LastLog > State.Log.Last || request.Header.Sender < Server.Id) BecomeFollower(leader: null);
+        if (request.LastLog > State.Log.Last || request.Header.Sender < Server.Id)
+            Context.Frame.Enter(new Follower(Context, leader: null) { Election = Election });
     }
 
     private void VoteAndFollow(RequestVote request)

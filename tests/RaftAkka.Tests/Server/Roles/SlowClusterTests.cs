@@ -155,15 +155,18 @@ public sealed class SlowClusterTests : ServerStory
     }
 
     [Fact]
-    public void After_a_split_vote_the_rival_with_the_higher_id_withdraws()
+    public void A_rival_that_has_withdrawn_still_wins_with_a_late_vote()
     {
         Campaigns(term: 5);
         Ann.Votes(term: 5, granted: false);
         WaitUntil(ServerRole.PreCandidate);
 
         Ann.AsksForPreVote(6, Id(0, 0), term: 5);
-
         Assert.Equal((ServerRole.Follower, 5), Role());
+
+        Bea.Votes(term: 5);
+
+        Assert.Equal((ServerRole.Leader, 5), Role());
     }
 
     [Fact]
