@@ -39,9 +39,9 @@ public sealed partial class FolderTests
             Inbound             : Access Settings Wire Telemetry
             Access              : Hocon
             Server.Roles        : Server.Leadership Server.StateMachine Server.Reads Server.Membership Server.State
-                                  Server.Messages Machine Snapshots Peers Log Dispatch
+                                  Server.Messages Machine Snapshots Peers Log Dispatch Wire
             Server.Leadership   : Server.StateMachine Server.Reads Server.Membership Server.State Server.Messages Machine
-                                  Digests Snapshots Log Dispatch
+                                  Digests Snapshots Log Dispatch Wire
             Server.StateMachine : Server.Reads Server.Membership Server.State Machine Digests Snapshots Log Settings
             Server.Reads        : Server.Membership Server.State Machine Settings Dispatch
             Server.Membership   : Server.State Snapshots Peers Log Settings
@@ -49,7 +49,7 @@ public sealed partial class FolderTests
             Server.Messages     : Machine
             Machine             : Digests Snapshots Log UserCode Dispatch Wire Telemetry
             Digests             : Snapshots UserCode
-            Snapshots           : Peers Log UserCode Dispatch Telemetry
+            Snapshots           : Peers Log UserCode Dispatch Telemetry Wire
             Peers               : Settings Dispatch Telemetry Wire
             Log                 : Dispatch Telemetry Platform
             Platform            :
@@ -101,7 +101,7 @@ public sealed partial class FolderTests
             Local   : Disks
             Users   : Runs Faults Worlds Checks Disks Chance
             Runs    : Faults Worlds Checks Chance
-            Faults  : Worlds Checks Disks Engine Chance
+            Faults  : Worlds Checks Disks Network Engine Chance
             Worlds  : Checks Disks Network Engine Chance
             Checks  : Disks Engine
             Disks   : Engine Chance

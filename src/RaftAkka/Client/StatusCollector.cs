@@ -232,7 +232,8 @@ internal sealed class StatusCollector : UntypedActor
         var report = _statuses.TryGetValue(member.Server, out var status)
             ? new MemberStatus(member.Server, member.Address, status, null)
             : Silent(member.Server, member.Address);
-        var note = serving is null || status?.Role == ServerRole.Recovering ? null : (report.IsReachable, Follows(member.Server, serving)) switch
+        if (status?.Role == ServerRole.Recovering) serving = null;   // It hears nobody yet, whatever the network does.
+        var note = serving is null ? null : (report.IsReachable, Follows(member.Server, serving)) switch
         {
             (true, false) => $"It runs, but does not hear the leader {serving.View.Leader}. If this lasts, check the "
                 + "network between them.",

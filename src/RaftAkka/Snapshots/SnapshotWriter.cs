@@ -120,7 +120,7 @@ internal sealed class SnapshotWriter(SnapshotStore store) : UntypedActor
         {
             _log.Warning(
                 LogId.FileNotDeleted, "raft {0}: an old checkpoint could not be deleted: {1}. Retrying after the "
-                + "next snapshot. Check the disk.", server, e.Message);
+                + "next snapshot. {2}", server, e.Message, StateErrors.LacksFiles(e) ? StateErrors.RaiseLimit : "Check the disk.");
         }
     }
 
@@ -227,7 +227,8 @@ internal sealed class SnapshotWriter(SnapshotStore store) : UntypedActor
     private void RefuseCheckpoint(ServerId server, IOException cause)
     {
         var facts = $"a checkpoint could not be taken: {cause.Message}. The log grows until one succeeds."
-            + (cause is StorageException { IsDiskFull: true } ? " Free space on this server's disk." : "");
+            + (cause is StorageException { IsDiskFull: true } ? " Free space on this server's disk." : "")
+            + (StateErrors.LacksFiles(cause) ? $" {StateErrors.RaiseLimit}" : "");
         _log.Warning(LogId.SnapshotFailed, "raft {0}: {1}", server, facts);
         Sender.Tell(new SnapshotNotWritten(facts));
     }

@@ -3,7 +3,6 @@ using RaftAkka.Protocol.Entries;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Snapshots;
-using RaftAkka.Wire;
 
 namespace RaftAkka.Server.Leadership;
 
@@ -30,15 +29,7 @@ internal enum PeerMode
 /// <param name="now">The current time.</param>
 internal sealed class PeerProgress(ServerId peer, LogIndex last, TimeSpan now)
 {
-    // A narrow link needs a good part of an election timeout for this many bytes.
-    private const int LargeBytes = 8 * 1024;
-
-    // A link that carries a large message within this time needs no receipts.
-    private static readonly TimeSpan FastAnswerMax = 2 * LinkProgress.Interval;
-
-    private (LogIndex Last, TimeSpan Sent)? _large;   // The oldest large message without an acknowledgement.
-    private bool _isLinkFast;
-    private TimeSpan _lastAnswer = now;
+    private readonly FollowerContact _contact = new(now);
 
     public ServerId Peer { get; } = peer;
 
@@ -71,11 +62,11 @@ internal sealed class PeerProgress(ServerId peer, LogIndex last, TimeSpan now)
     /// <summary>The snapshot that is being sent; null unless <see cref="PeerMode.Installing"/>.</summary>
     public InstallProgress? Install { get; private set; }
 
-    /// <summary>The time of the follower's last answer in this term.</summary>
-    public TimeSpan LastHeard { get; private set; } = now;
+    /// <summary>The time of the follower's last sign of life in this term.</summary>
+    public TimeSpan LastHeard => _contact.LastHeard;
 
     /// <summary>The time of the last message to the follower; long ago if there was none.</summary>
-    public TimeSpan LastSent { get; private set; } = now - TimeSpan.FromDays(1);
+    public TimeSpan LastSent => _contact.LastSent;
 
     /// <summary>The suspicion that the follower has lost acknowledged entries; null if there is none.</summary>
     public RollbackDoubt? Doubt { get; private set; }
@@ -108,30 +99,23 @@ internal sealed class PeerProgress(ServerId peer, LogIndex last, TimeSpan now)
 
     public void OnSent(LogSlice entries, LogIndex commit, TimeSpan now)
     {
-        LastSent = now;
+        _contact.OnSent(entries, now);
         Window.OnAnnounced(commit);
         if (entries.IsEmpty) return;
 
         Window.OnSent(entries);
-        if (entries.RecordBytes > LargeBytes) _large ??= (entries.Last.Index, now);
         if (Mode == PeerMode.Pipelining) Next = entries.Last.Index.Next;
     }
 
-    /// <summary>
-    /// Whether a large message has just left over a link that is not known to be fast. A slow link only shows that it is
-    /// busy after two round trips, or later if it loses packets.
-    /// </summary>
-    public bool MayBeReceiving(TimeSpan now) => !_isLinkFast && now - _large?.Sent < LinkProgress.StallMax;
+    /// <inheritdoc cref="FollowerContact.MayBeReceiving"/>
+    public bool MayBeReceiving(TimeSpan now) => _contact.MayBeReceiving(now);
 
-    public void OnHeard(TimeSpan now) => LastHeard = _lastAnswer = now;
+    public void OnHeard(TimeSpan now) => _contact.OnAnswer(now);
 
     /// <summary>Call while the connection to the follower is busy. A snapshot's next chunk may be among its bytes.</summary>
     public void OnReceiving(TimeSpan now)
     {
-        if (now - _lastAnswer >= LinkProgress.BusyMax) return;
-
-        LastHeard = now;
-        Install?.OnReceiving(now);
+        if (_contact.OnBusy(now)) Install?.OnReceiving(now);
     }
 
     /// <summary>Call when the follower's log agrees up to an index.</summary>
@@ -151,7 +135,7 @@ internal sealed class PeerProgress(ServerId peer, LogIndex last, TimeSpan now)
         }
 
         (Mode, Install) = (PeerMode.Pipelining, null);
-        if (_large is var (last, sent) && matched >= last) (_large, _isLinkFast) = (null, _lastAnswer - sent < FastAnswerMax);
+        _contact.OnAcknowledged(matched);
         if (matched <= Match) return false;
 
         Match = matched;

@@ -12,12 +12,15 @@ namespace RaftAkka.Server.State;
 /// </summary>
 /// <param name="metrics">The server's metrics.</param>
 /// <param name="clock">The clock.</param>
-internal sealed class EntryTimes(ServerMetrics metrics, ITimeProvider clock)
+/// <param name="pace">The usual duration of a commit, which is measured without a listener, too.</param>
+internal sealed class EntryTimes(ServerMetrics metrics, ITimeProvider clock, CommitPace pace)
 {
     private const int AveragedOver = 16;
 
     private readonly Queue<(LogIndex Last, TimeSpan At)> _appended = new();
     private readonly List<TracedEntry> _traced = [];
+
+    public CommitPace Pace => pace;
 
     /// <summary>The recent duration of a commit, as a moving average; zero without a listener, or if nothing was committed.</summary>
     public TimeSpan CommitDuration { get; private set; }

@@ -54,13 +54,12 @@ internal sealed class ServerContext(
     public MachineHealth MachineHealth { get; } =
         new(() => clock.MonotonicClock, MachineTimeouts * settings.ElectionTimeoutMax);
 
-    /// <summary>How long commits take while this server leads.</summary>
-    public CommitPace Pace { get; } = new(commitMax: 4 * settings.ElectionTimeoutMax);
-
     public ServerMetrics Metrics => metrics;
 
-    /// <summary>The times of the leader's entries, for metrics and traces.</summary>
-    public EntryTimes Times => _times ??= new EntryTimes(Metrics, clock);
+    /// <summary>The times of the leader's entries, for timeouts, metrics and traces.</summary>
+    public EntryTimes Times => _times ??= new EntryTimes(Metrics, clock, new CommitPace(commitMax: 4 * settings.ElectionTimeoutMax));
+
+    public CommitPace Pace => Times.Pace;
 
     public PublishedView View { get; } = new(settings.Members, parts.Observer, events, metrics);
 
