@@ -35,18 +35,18 @@ internal sealed class ControlFile(IDisk disk) : IDisposable
     /// <summary>Whether the file was invalid when it was opened.</summary>
     public bool WasDamaged { get; private set; }
 
-    /// <summary>Opens the existing file. It is empty if a crash has interrupted its creation.</summary>
+    /// <summary>Opens the existing file.</summary>
     public void Open()
     {
         _file = disk.Open(Name);
         var bytes = new byte[Bytes];
-        WasDamaged = _file.Read(0, bytes) > 0 && !TryDecode(bytes);
+        WasDamaged = !TryDecode(bytes.AsSpan(0, _file.Read(0, bytes)));
     }
 
     /// <summary>Makes a state durable, together with the writes to a segment, if one is given.</summary>
     public void Save(ControlState state, IDiskFile? segment = null)
     {
-        var isNew = _file is not { Length: > 0 };
+        var isNew = _file is null;
         try
         {
             _file ??= disk.Create(Name);
@@ -55,6 +55,9 @@ internal sealed class ControlFile(IDisk disk) : IDisposable
         catch (DiskException e) when (e.IsTemporary && isNew && state.Doubt == Term.Zero)
         {
             // A missing file claims nothing, so an earlier release's log works on a full disk without it.
+            _file?.Dispose();
+            _file = null;
+            disk.Delete(Name);
             segment?.Sync();
             return;
         }

@@ -67,6 +67,20 @@ internal static class LostQuorum
     /// <summary>Executes the plan on an open disk.</summary>
     public static void Run(IDisk disk, LostQuorumPlan plan, LogSettings settings)
     {
+        // The server creates a missing control file itself: it may run as another user than this command.
+        var hadControlFile = disk.List().Contains(ControlFile.Name);
+        try
+        {
+            AppendMembers(disk, plan, settings);
+        }
+        finally
+        {
+            if (!hadControlFile) disk.Delete(ControlFile.Name);
+        }
+    }
+
+    private static void AppendMembers(IDisk disk, LostQuorumPlan plan, LogSettings settings)
+    {
         using var journal = Journal.Open(disk, plan.Identity, settings);
         if (journal.Contents.Last != plan.LogLast || journal.Contents.HardState.Term > plan.Term)
             throw new OperationRefusedException(

@@ -158,6 +158,16 @@ public sealed class ControlFileTests
     }
 
     [Fact]
+    public void An_emptied_control_file_causes_a_doubt()
+    {
+        var disk = _rig.Disk.Copy();
+
+        disk.Put(ControlFile.Name, []);
+
+        Assert.Equal(new Term(1), Open(disk).Doubt);
+    }
+
+    [Fact]
     public void A_log_without_a_control_file_works_on_a_full_disk_and_gets_one_when_there_is_space()
     {
         var disk = _rig.Disk.Copy();

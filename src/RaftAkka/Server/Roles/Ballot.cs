@@ -23,8 +23,11 @@ internal sealed class Ballot(Configuration members, bool isBootstrap)
         ? members.HasBootstrapQuorum(_granted.ContainsKey)
         : DoubtRule.Elects(members, _granted.ContainsKey, voter => _granted.GetValueOrDefault(voter).IsSure);
 
-    /// <summary>Whether only doubts keep a majority from being sufficient.</summary>
-    public bool WaitsForDoubt => !isBootstrap && members.HasMajority(_granted.ContainsKey) && !HasQuorum;
+    /// <summary>Whether a voter has refused. It runs, and may have a better log.</summary>
+    public bool WasRefused { get; set; }
+
+    /// <summary>Whether only doubts and silent voters keep a majority from being sufficient.</summary>
+    public bool WaitsForDoubt => !isBootstrap && !WasRefused && members.HasMajority(_granted.ContainsKey) && !HasQuorum;
 
     /// <summary>The voters whose doubt the candidate does not cover.</summary>
     public IEnumerable<ServerId> Doubtful => _granted.Keys.Where(voter => !_granted[voter].IsSure).Order();

@@ -65,6 +65,7 @@ internal sealed class Candidate : Role
         Invariant.Holds(reply.Header.Term <= State.Term, "a newer term steps us down before any handler runs");
 
         if (reply.Header.Term < State.Term) return;   // A vote from an earlier election.
+        _ballot.WasRefused |= !reply.Supports;
         if (!reply.Supports || !Identity.IsTrusted(reply.Header)) return;
 
         _ballot.Grant(reply.Header.Sender, reply.Header.Disk, reply.Doubt);

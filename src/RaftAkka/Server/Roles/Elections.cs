@@ -12,9 +12,10 @@ namespace RaftAkka.Server.Roles;
 
 /// <summary>Sends and answers vote requests, in every role (§5.2, dissertation §9.6).</summary>
 internal sealed class Elections(
-    ServerContext server, Members members, Bootstrap bootstrap, VoteLease lease, DiskMonitor disk, SnapshotKeeper snapshots,
-    LogDoubt doubt)
+    ServerContext server, Members members, Bootstrap bootstrap, VoteLease lease, DiskMonitor disk, SnapshotKeeper snapshots)
 {
+    public LogDoubt Doubt { get; } = new(server, members);
+
     public ElectionTimeouts Timeouts { get; } =
         new(server.Settings.ElectionTimeoutMin, server.Settings.ElectionTimeoutMax, server.Parts.Random);
 
@@ -56,14 +57,14 @@ internal sealed class Elections(
     /// <returns>Whether this server has granted the pre-vote.</returns>
     public bool OnRequestPreVote(RequestPreVote request, bool refusesElections)
     {
-        doubt.OnRequest(request.Header, request.LastLog);
+        Doubt.OnRequest(request.Header, request.LastLog);
 
         // While this server syncs its term or vote, the running election waits for it, and has not failed.
         var granted = IsOfSameCluster(request.Header.Sender, request.Bootstrap, request.RestoredFrom)
             && !refusesElections && !lease.IsGranted && !disk.IsImpaired && !IsSyncing
             && VoteRule.WouldGrant(server.State.Term, server.State.Log.Last, request.ProposedTerm, request.LastLog);
         var reply = new PreVoteReply(server.Header, request.ProposedTerm, Granted: false);
-        if (granted) reply = reply with { Granted = doubt.MayGrant(request.LastLog, isPreVote: true), Doubt = doubt.Term };
+        if (granted) reply = reply with { Granted = Doubt.MayGrant(request.LastLog, isPreVote: true), Doubt = Doubt.Term };
         server.Tell(request.Header.Sender, reply);
         return granted;
     }
@@ -71,7 +72,7 @@ internal sealed class Elections(
     /// <returns>Whether this server has granted its vote.</returns>
     public bool OnRequestVote(RequestVote request)
     {
-        doubt.OnRequest(request.Header, request.LastLog);
+        Doubt.OnRequest(request.Header, request.LastLog);
 
         // A newer term only gets here if this server hears a leader. Then it does not answer.
         if (request.Header.Term > server.State.Term) return false;
@@ -93,7 +94,7 @@ internal sealed class Elections(
             Timeouts.OnElection(state.CommitIndex);
         }
 
-        var vote = new VoteReply(server.Header, doubt.MayGrant(request.LastLog, isPreVote: false)) { Doubt = doubt.Term };
+        var vote = new VoteReply(server.Header, Doubt.MayGrant(request.LastLog, isPreVote: false)) { Doubt = Doubt.Term };
         server.TellOnceDurable(state.HardStateWrite, candidate, vote);
         return true;
     }

@@ -61,6 +61,7 @@ internal sealed class PreCandidate : Role
     private void OnPreVoteReply(PreVoteReply reply)
     {
         Context.Bootstrap.OnAnswer(reply);
+        _ballot.WasRefused |= !reply.Supports;
         if (!reply.Supports || reply.ProposedTerm != _proposed || !Identity.IsTrusted(reply.Header)) return;
 
         _ballot.Grant(reply.Header.Sender, reply.Header.Disk, reply.Doubt);

@@ -37,8 +37,7 @@ internal sealed class RoleContext
         Reads = new WaitingReads(server, Disk);
         Applier = new Applier(server, Reads);
         Snapshots = new SnapshotKeeper(server, Members, Log, Applier, new OwnReplica(server, Applier));
-        Doubt = new LogDoubt(server, Members);
-        Elections = new Elections(server, Members, Bootstrap, VoteLease, Disk, Snapshots, Doubt);
+        Elections = new Elections(server, Members, Bootstrap, VoteLease, Disk, Snapshots);
     }
 
     public ServerContext Server { get; }
@@ -65,7 +64,7 @@ internal sealed class RoleContext
 
     public DiskMonitor Disk { get; }
 
-    public LogDoubt Doubt { get; }
+    public LogDoubt Doubt => Elections.Doubt;
 
     public Elections Elections { get; }
 }

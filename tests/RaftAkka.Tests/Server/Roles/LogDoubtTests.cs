@@ -99,6 +99,20 @@ public sealed class LogDoubtTests : ServerStory
         Assert.Empty(Status().Problems);
     }
 
+    [Fact]
+    public void The_status_offers_no_way_out_while_a_running_voter_refuses()
+    {
+        AsksForPreVotes(term: 4, log: [4]);
+
+        ForBeats(60, () =>
+        {
+            Ann.Says(new PreVoteReply(Ann.Header(4), new Term(5), false) { Doubt = Four });
+            Bea.PreVotes(proposed: 5, granted: false);
+        });
+
+        Assert.Empty(Status().Problems);
+    }
+
     [Theory]
     [InlineData(1, 3)]
     [InlineData(3, 0)]   // An earlier release.
