@@ -1,3 +1,4 @@
+using RaftAkka.Dispatch;
 using RaftAkka.Platform;
 using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Node;
@@ -26,6 +27,7 @@ internal static class NodeProgram
         string name, string description, NodeMachine machine, string[] args)
     {
         CompleteSocketsInline();
+        SpareThreads.StartInOwnProcess();
         UnixSignals.IgnoreFileSize();
         using var signals = new StopSignals();
         var console = ToolConsole.OfProcess();

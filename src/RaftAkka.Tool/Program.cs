@@ -1,4 +1,5 @@
 using System.Text;
+using RaftAkka.Dispatch;
 using RaftAkka.Platform;
 using RaftAkka.Tool;
 using RaftAkka.Tool.Bench;
@@ -15,6 +16,7 @@ if (args is [WatchdogProcess.Argument, var mark]) return WatchdogProcess.Run(mar
 // The programs of lock and elect must not inherit this setting: blocking code can deadlock.
 var runsProgram = args is ["lock" or "elect", ..];
 if (!runsProgram) NodeProgram.CompleteSocketsInline();
+if (args is ["node", ..]) SpareThreads.StartInOwnProcess();
 
 // A client command ends before code that is generated at run time pays off. Without it, .NET interprets regular expressions
 // and expression trees, which saves a seventh of the command's CPU time.

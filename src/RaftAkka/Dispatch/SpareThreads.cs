@@ -19,16 +19,27 @@ internal static class SpareThreads
         if (Interlocked.Increment(ref _starts) > 1) return;
 
         ThreadPool.GetMinThreads(out var min, out var portsMin);
-        ThreadPool.GetMaxThreads(out var max, out var portsMax);
         if (!ThreadPool.SetMinThreads(Math.Max(min, Count), portsMin)) return;
 
-        var started = new TaskCompletionSource();
-        for (var n = 0; n < Count; n++) ThreadPool.UnsafeQueueUserWorkItem(_ => started.Task.Wait(), null);
+        // Not a wait for a task, which the pool would answer with further threads.
+        var started = new ManualResetEventSlim(false, spinCount: 0);
+        for (var n = 0; n < Count; n++) ThreadPool.UnsafeQueueUserWorkItem(_ => started.Wait(), null);
         SpinWait.SpinUntil(() => ThreadPool.ThreadCount >= Count, TimeSpan.FromSeconds(1));
-        started.SetResult();
+        started.Set();
         ThreadPool.SetMinThreads(min, portsMin);
+    }
 
-        // Only a lower maximum makes the pool use fewer threads at once again.
+    /// <summary>
+    /// The same, and makes the pool run few threads at once again, which it otherwise learns under load. Only
+    /// for a process in which nothing else runs yet: work that blocks its threads would starve for seconds.
+    /// </summary>
+    public static void StartInOwnProcess()
+    {
+        if (Volatile.Read(ref _starts) > 0) return;
+
+        Start();
+        ThreadPool.GetMinThreads(out var min, out _);
+        ThreadPool.GetMaxThreads(out var max, out var portsMax);
         ThreadPool.SetMaxThreads(min, portsMax);
         ThreadPool.SetMaxThreads(max, portsMax);
     }
