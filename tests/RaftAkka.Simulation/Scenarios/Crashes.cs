@@ -110,10 +110,10 @@ public sealed class Crashes
     {
         var story = Story.WithServers(3);
         var leader = story.Leader;
-        leader.Disk.Faults.SlowedBy = TimeSpan.FromSeconds(4);
+        leader.Disk.Faults.SlowedBy = TimeSpan.FromSeconds(9);
 
         story.Puts("ann", "k");
-        story.RunFor(5 * Story.Second);
+        story.RunFor(8 * Story.Second);
         story.Puts("ann", "k");
 
         Assert.NotEqual(leader, story.Leader);

@@ -158,7 +158,7 @@ public sealed class UnreachableServersTests : ClientTest
     }
 
     private static Address AddressOf(PlayedServer server) =>
-        Address.Parse($"akka.tcp://raft@{server.Address}");
+        Address.Parse($"akka.tcp://raftakka@{server.Address}");
 
     private static Configuration Voters(params PlayedServer[] servers) =>
         Configuration.Of(servers.Select(server => new Member(server.Id, server.Address)));
