@@ -59,6 +59,7 @@ class Result:
     failed: int = 0
     pause: float = 0  # The longest time without an acknowledged write, in seconds.
     served_at_end: bool = False
+    stored_value: bool = True  # False if the cell's large put has failed.
     problems: list[str] = field(default_factory=list)
 
 

@@ -20,12 +20,12 @@ PAUSE_FACTOR, PAUSE_SLACK = 1.25, 0.25
 
 RULES = f"""Both systems have default settings, and get ten small puts a second through etcd's JSON gateway,
 over links that no condition touches. Elections are the terms used. A pause is a time without an acknowledged
-write. The cluster must serve at the end, each follower must catch up, and each acknowledged write must be
-there.
+write. The cluster must serve at the end, the large put must succeed, each follower must catch up, and each
+acknowledged write must be there.
 
 RaftAkka is worse in a cell if it fails one of these checks, or has more elections or more failed writes than
 etcd, or a pause longer than {PAUSE_FACTOR} times etcd's plus {PAUSE_SLACK} s. Where etcd does not serve at
-the end, only the checks count.
+the end, only the checks count. Where its large put fails, the pauses are not compared.
 
 exit status: 0 no cell is worse, 1 a cell is worse, 2 a cell could not be measured"""
 
@@ -94,7 +94,8 @@ def worse_in(ours: Result, theirs: Result) -> list[str]:
     comparisons = {
         "elections": ours.elections > theirs.elections,
         "failed writes": ours.failed > theirs.failed,
-        "pause": ours.pause > theirs.pause * PAUSE_FACTOR + PAUSE_SLACK}
+        # Writes wait behind a large entry, so a cluster that drops it has a shorter pause.
+        "pause": theirs.stored_value and ours.pause > theirs.pause * PAUSE_FACTOR + PAUSE_SLACK}
     return [name for name, worse in comparisons.items() if worse]
 
 

@@ -149,6 +149,9 @@ class Trial:
         result = Result(self._terms_since(term), load.count, failed, pause, load.served_at_end)
         if not load.served_at_end:
             result.problems.append(f"all of the last {LAST_WRITES} writes failed")
+        if cell.value and not any(len(value) == cell.value for value in load.acknowledged.values()):
+            result.stored_value = False
+            result.problems.append("the large put failed")
         result.problems += self._check(load.acknowledged)
         return result
 
