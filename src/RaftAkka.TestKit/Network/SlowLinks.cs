@@ -21,6 +21,10 @@ internal sealed class SlowLinks(EventLoop loop, NetworkModel network)
     private const int EnvelopeBytes = 200;
     private const double InitialWindowBytes = 14_000;
 
+    // A long message may overflow its receiver's queue. All connections of that machine then lose packets.
+    private static readonly TimeSpan OverflowAfter = TimeSpan.FromSeconds(1);
+
+    private readonly Dictionary<string, (TimeSpan From, TimeSpan To)> _stalls = [];
     private readonly Dice _dice = loop.Dice.Fork("slow links");
     private readonly Dictionary<(string From, string To), (TimeSpan Sent, TimeSpan Arrived)> _last = [];
     private readonly Dictionary<(Host Own, Host Peer), LinkProgress> _progress = [];
@@ -43,12 +47,14 @@ internal sealed class SlowLinks(EventLoop loop, NetworkModel network)
         }
 
         var roundTrip = Later(one.RoundTrip, other.RoundTrip);
-        var start = Later(last.Sent, loop.Now);
+        var start = Later(Later(last.Sent, loop.Now), Later(EndOfStall(from.Name), EndOfStall(to)));
         var rate = Math.Min(one.BitsPerSecond, other.BitsPerSecond);
         var slowStart = start > loop.Now ? 0 : Math.Floor(Math.Log2(1 + (bytes / InitialWindowBytes)));
         var end = start + TimeSpan.FromSeconds(8 * (bytes + EnvelopeBytes) / rate) + (roundTrip * slowStart);
         var arrival = Later(end + (roundTrip / 2), last.Arrived + TimeSpan.FromTicks(1));
         _last[(from.Name, to)] = (end, arrival);
+        if (end - start > OverflowAfter && _dice.Chance(0.3))
+            _stalls[to] = (start + OverflowAfter, start + OverflowAfter + (2 * roundTrip));
         ReadAt(end - start < LinkProgress.Interval ? arrival : start + (roundTrip / 2));
 
         void ReadAt(TimeSpan time) => loop.Agenda.Plan(time < arrival ? time : arrival, null, Read);
@@ -73,6 +79,9 @@ internal sealed class SlowLinks(EventLoop loop, NetworkModel network)
     private static TimeSpan Later(TimeSpan one, TimeSpan other) => one > other ? one : other;
 
     private LinkSpeed SpeedOf(string name) => Speeds.GetValueOrDefault(name, LinkSpeed.Unlimited);
+
+    private TimeSpan EndOfStall(string name) =>
+        _stalls.TryGetValue(name, out var stall) && loop.Now >= stall.From ? stall.To : TimeSpan.Zero;
 
     // A lost packet holds up the bytes after it for TCP's retransmission timeout.
     private TimeSpan Pause(TimeSpan roundTrip) =>

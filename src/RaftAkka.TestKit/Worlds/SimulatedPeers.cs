@@ -37,6 +37,8 @@ internal sealed class SimulatedPeers(World world, SimulatedServer server, Host h
         else world.Protocol.OnPeerMessage(server.Id, peer, message);
     }
 
+    public bool IsCongested => host.IsAlive && BusyLinks.Of(host.System).IsCongested;
+
     public bool IsBusy(ServerId peer) =>
         host.IsAlive && _addresses.TryGetValue(peer, out var address)
         && BusyLinks.Of(host.System).Contains(MemberAddresses.ToAkka(address, HostConfig.SystemName));

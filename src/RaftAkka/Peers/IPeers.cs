@@ -13,6 +13,9 @@ internal interface IPeers
     /// <summary>Whether messages from or to a server wait behind bytes that keep moving.</summary>
     bool IsBusy(ServerId peer) => false;
 
+    /// <summary>Whether any connection of this server is busy, also a client's. All of them share its link.</summary>
+    bool IsCongested => false;
+
     /// <summary>Sets the address to which messages for a server go.</summary>
     void SetAddress(ServerId peer, string address);
 

@@ -16,6 +16,8 @@ internal sealed class RemotePeers(ActorSystem system, GroupName group) : IPeers
     private readonly ConcurrentDictionary<ServerId, Place> _servers = [];
     private readonly BusyLinks _busy = BusyLinks.Of(system);
 
+    public bool IsCongested => _busy.IsCongested;
+
     public void Tell(ServerId peer, IPeerMessage message, IActorRef sender)
     {
         if (_servers.TryGetValue(peer, out var place)) place.Server.Tell(message, sender);

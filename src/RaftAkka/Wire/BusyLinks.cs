@@ -15,8 +15,12 @@ internal sealed class BusyLinks(Func<TimeSpan> clock)
 
     // Two systems can have two connections. The one that reported last counts.
     private readonly ConcurrentDictionary<(string System, string Host, int? Port), LinkProgress> _links = [];
+    private volatile LinkProgress? _latest;
 
     public TimeSpan Now => clock();
+
+    /// <summary>Whether the connection that reported last is busy, and so may crowd out the others.</summary>
+    public bool IsCongested => _latest?.IsBusyAt(Now) == true;
 
     /// <summary>The object that an actor system's transports, servers and clients share.</summary>
     public static BusyLinks Of(ActorSystem system) =>
@@ -30,10 +34,13 @@ internal sealed class BusyLinks(Func<TimeSpan> clock)
         address.LastIndexOf(':') is > 0 and var colon && int.TryParse(address.AsSpan(colon + 1), out var port)
         && Contains((system, address[..colon], port));
 
-    public void Report(Address peer, LinkProgress link) => _links[KeyOf(peer)] = link;
+    public void Report(Address peer, LinkProgress link) => _links[KeyOf(peer)] = _latest = link;
 
-    public void Forget(Address peer, LinkProgress link) =>
+    public void Forget(Address peer, LinkProgress link)
+    {
         _links.TryRemove(KeyValuePair.Create(KeyOf(peer), link));
+        if (_latest == link) _latest = null;
+    }
 
     // With the system's name, because the transport only checks the hosts of those that claim to be servers.
     private static (string System, string Host, int? Port) KeyOf(Address peer) =>

@@ -13,10 +13,31 @@ internal sealed class ElectionTimeouts(TimeSpan min, TimeSpan max, Random random
     // The candidate syncs its vote, and then a voter syncs the term and its vote. One more may be in progress.
     private const int SyncsPerElection = 4;
 
+    // TCP needs two or three round trips for a lost packet, and everything after it waits.
+    private const int RoundTripsPerLoss = 4;
+    private const int TimeoutsPerLossMax = 3;
+
+    private TimeSpan? _askedAt;
+    private TimeSpan _notBefore = TimeSpan.MinValue;
     private LogIndex _committed;
     private int _elections;
 
     public TimeSpan Min { get; } = min;
+
+    /// <summary>Call when a follower gives up on its leader, and asks for pre-votes.</summary>
+    public void OnLeaderLost(TimeSpan now, bool isDisconnected) =>
+        (_askedAt, _notBefore) = (isDisconnected ? null : now, TimeSpan.MinValue);
+
+    /// <summary>Call with each answer to a pre-vote. The first one measures the round trip.</summary>
+    public void OnAnswer(TimeSpan now)
+    {
+        if (_askedAt is { } asked && now - asked >= Min / 5)
+            _notBefore = asked + TimeSpan.FromTicks(Math.Min(RoundTripsPerLoss * (now - asked).Ticks, TimeoutsPerLossMax * max.Ticks));
+        _askedAt = null;
+    }
+
+    /// <summary>Whether round trips are so long that a lost packet still explains the leader's silence.</summary>
+    public bool AwaitsLeader(TimeSpan now) => now < _notBefore;
 
     /// <summary>Call when the server campaigns or votes.</summary>
     public void OnElection(LogIndex committed) =>

@@ -220,6 +220,7 @@ internal sealed class Follower : Role
         else
         {
             Context.Bootstrap.WarnIfDue();
+            if (_watch.Leader is not null) Timeouts.OnLeaderLost(now, _watch.IsDisconnected);
             BecomePreCandidate(_watch.IsDisconnected, Election);
         }
     }

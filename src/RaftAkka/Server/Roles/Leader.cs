@@ -12,6 +12,7 @@ using RaftAkka.Server.Messages;
 using RaftAkka.Server.Reads;
 using RaftAkka.Server.StateMachine;
 using RaftAkka.Snapshots;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Server.Roles;
 
@@ -73,7 +74,9 @@ internal sealed class Leader : Role
 
     public override IReadOnlyList<MemberProgress> Progress => _followers.ProgressAt(Server.Now);
 
-    private TimeSpan AnswerTimeout => Server.Settings.ElectionTimeoutMax + Server.Pace.Allowance;
+    // A client's upload that fills this server's link makes it lose the followers' packets, too.
+    private TimeSpan AnswerTimeout => Server.Settings.ElectionTimeoutMax + Server.Pace.Allowance
+        + (Server.Parts.Peers.IsCongested ? LinkProgress.StallMax : TimeSpan.Zero);
 
     public override void Begin()
     {

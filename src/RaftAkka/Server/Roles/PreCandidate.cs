@@ -61,11 +61,12 @@ internal sealed class PreCandidate : Role
     private void OnPreVoteReply(PreVoteReply reply)
     {
         Context.Bootstrap.OnAnswer(reply);
+        Context.Elections.Timeouts.OnAnswer(Server.Now);
         _ballot.WasRefused |= !reply.Supports;
         if (!reply.Supports || reply.ProposedTerm != _proposed || !Identity.IsTrusted(reply.Header)) return;
 
         _ballot.Grant(reply.Header.Sender, reply.Header.Disk, reply.Doubt);
-        if (_ballot.HasQuorum && !Disk.IsImpaired) BecomeCandidate();
+        if (_ballot.HasQuorum && !Disk.IsImpaired && !Context.Elections.Timeouts.AwaitsLeader(Server.Now)) BecomeCandidate();
     }
 
     // When a leader's process dies, all followers notice it and request pre-votes at the same time. All would

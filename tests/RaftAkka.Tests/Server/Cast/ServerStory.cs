@@ -304,6 +304,8 @@ public abstract class ServerStory : StillTestKit
         public void Tell(ServerId peer, IPeerMessage message, IActorRef sender) =>
             peers.Single(candidate => candidate.Id == peer).Ref.Tell(message, sender);
 
+        public bool IsCongested => peers.Any(candidate => candidate.IsBusy);
+
         public bool IsBusy(ServerId peer) => peers.Any(candidate => candidate.Id == peer && candidate.IsBusy);
 
         public void SetAddress(ServerId peer, string address) => known[peer] = address;

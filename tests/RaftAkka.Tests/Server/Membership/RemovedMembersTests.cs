@@ -111,6 +111,7 @@ public sealed class RemovedMembersTests : ServerStory
             if (!isLeader) Ann.Refuses(5, DiskId.Unknown);
             Wait(50);
         });
+        Wait(1000);   // Such a late answer looks like a long round trip, for which a pre-candidate waits.
         WaitUntil(ServerRole.PreCandidate);
         Ann.PreVotes(6);
         Disk.CatchesUp();

@@ -170,6 +170,36 @@ public sealed class SlowClusterTests : ServerStory
     }
 
     [Fact]
+    public void A_leader_waits_three_seconds_longer_while_another_connection_fills_its_link()
+    {
+        LeadsInHarmony(term: 5);
+        Tim.IsBusy = true;   // It is no member.
+        Wait(3400);
+        Assert.Equal((ServerRole.Leader, 5), Role());
+
+        Wait(200);
+
+        Assert.NotEqual(ServerRole.Leader, Role().Role);
+    }
+
+    [Fact]
+    public void With_long_round_trips_a_silent_leader_gets_time_for_a_lost_packet()
+    {
+        FollowsAnn(term: 5);
+        WaitUntil(ServerRole.PreCandidate);
+        Wait(200);
+        Bea.PreVotes(6);
+        Wait(500);
+        Bea.PreVotes(6);
+        Assert.Equal((ServerRole.PreCandidate, 5), Role());
+
+        Wait(150);
+        Bea.PreVotes(6);
+
+        Assert.Equal((ServerRole.Candidate, 6), Role());
+    }
+
+    [Fact]
     public void A_busy_connection_renews_no_lease()
     {
         Settings = Settings with { Reads = RaftAkka.Settings.ReadMode.Lease };
