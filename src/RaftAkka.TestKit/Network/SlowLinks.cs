@@ -35,6 +35,9 @@ internal sealed class SlowLinks(EventLoop loop, NetworkModel network)
     /// <summary>Whether the ends notice progress. False is a bug to be caught.</summary>
     public bool ReportsProgress { get; set; } = true;
 
+    public TimeSpan RoundTrip(string one, string other) =>
+        Later(SpeedOf(one).RoundTrip, SpeedOf(other).RoundTrip);
+
     /// <summary>Calls <paramref name="arrived"/> after the last byte, unless the sender has died.</summary>
     public void Carry(Host from, string to, Func<Host?> receiver, int bytes, Action arrived)
     {
@@ -46,7 +49,7 @@ internal sealed class SlowLinks(EventLoop loop, NetworkModel network)
             return;
         }
 
-        var roundTrip = Later(one.RoundTrip, other.RoundTrip);
+        var roundTrip = RoundTrip(from.Name, to);
         var start = Later(Later(last.Sent, loop.Now), Later(EndOfStall(from.Name), EndOfStall(to)));
         var rate = Math.Min(one.BitsPerSecond, other.BitsPerSecond);
         var slowStart = start > loop.Now ? 0 : Math.Floor(Math.Log2(1 + (bytes / InitialWindowBytes)));

@@ -43,6 +43,8 @@ internal sealed class SimulatedPeers(World world, SimulatedServer server, Host h
         host.IsAlive && _addresses.TryGetValue(peer, out var address)
         && BusyLinks.Of(host.System).Contains(MemberAddresses.ToAkka(address, HostConfig.SystemName));
 
+    public TimeSpan RoundTripTo(ServerId peer) => world.Remoting.Slow.RoundTrip(host.Name, peer.Value);
+
     public void SetAddress(ServerId peer, string address) => _addresses[peer] = address;
 
     public void Forget(ServerId peer) => _addresses.Remove(peer);

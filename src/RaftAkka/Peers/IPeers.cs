@@ -16,6 +16,9 @@ internal interface IPeers
     /// <summary>Whether any connection of this server is busy, also a client's. All of them share its link.</summary>
     bool IsCongested => false;
 
+    /// <summary>The round trip that TCP has measured on the connection to a server; zero if it is unknown.</summary>
+    TimeSpan RoundTripTo(ServerId peer) => TimeSpan.Zero;
+
     /// <summary>Sets the address to which messages for a server go.</summary>
     void SetAddress(ServerId peer, string address);
 

@@ -25,6 +25,9 @@ internal sealed class RemotePeers(ActorSystem system, GroupName group) : IPeers
 
     public bool IsBusy(ServerId peer) => _servers.TryGetValue(peer, out var place) && _busy.Contains(place.Address);
 
+    public TimeSpan RoundTripTo(ServerId peer) =>
+        _servers.TryGetValue(peer, out var place) ? _busy.RoundTripTo(place.Address) : TimeSpan.Zero;
+
     public void SetAddress(ServerId peer, string address)
     {
         var place = MemberAddresses.ToAkka(address, system.Name);

@@ -56,6 +56,25 @@ internal abstract class ByteChannel
     /// <summary>Closes the connection. Operations in progress fail.</summary>
     public abstract void Close();
 
+    /// <summary>TCP's smoothed round trip; zero if the system does not tell, or the connection is closed.</summary>
+    public abstract TimeSpan RoundTrip();
+
+    protected static TimeSpan RoundTripOf(Socket socket)
+    {
+        // tcp(7): the option TCP_INFO, and the place of tcpi_rtt in it.
+        const int TcpInfo = 11, RoundTripAt = 68;
+        Span<byte> info = stackalloc byte[RoundTripAt + sizeof(uint)];
+        try
+        {
+            if (OperatingSystem.IsLinux()) socket.GetRawSocketOption((int)ProtocolType.Tcp, TcpInfo, info);
+            return TimeSpan.FromMicroseconds(BitConverter.ToUInt32(info[RoundTripAt..]));
+        }
+        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+        {
+            return TimeSpan.Zero;
+        }
+    }
+
     protected static bool TryShutdown(Socket socket, SocketShutdown what)
     {
         try

@@ -52,6 +52,8 @@ internal sealed class PlainChannel : ByteChannel
 
     public override bool SendEnd() => TryShutdown(_socket, SocketShutdown.Send);
 
+    public override TimeSpan RoundTrip() => RoundTripOf(_socket);
+
     public override void Close()
     {
         TryShutdown(_socket, SocketShutdown.Both);

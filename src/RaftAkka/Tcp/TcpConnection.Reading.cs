@@ -258,6 +258,7 @@ internal sealed partial class TcpConnection
         _progress = new LinkProgress(BusyLinks.Of(_transport.System), Origin ?? RemoteAddress)
         {
             IsGenuine = () => _inbound?.DoubtsOrigin != true,
+            RoundTrip = _channel.RoundTrip,
         };
         return !_isClosed;
     }

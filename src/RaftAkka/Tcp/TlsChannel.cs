@@ -109,6 +109,8 @@ internal sealed class TlsChannel : ByteChannel
         return true;
     }
 
+    public override TimeSpan RoundTrip() => RoundTripOf(_socket);
+
     public override void Close()
     {
         TryShutdown(_socket, SocketShutdown.Both);

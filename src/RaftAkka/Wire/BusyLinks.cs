@@ -34,6 +34,13 @@ internal sealed class BusyLinks(Func<TimeSpan> clock)
         address.LastIndexOf(':') is > 0 and var colon && int.TryParse(address.AsSpan(colon + 1), out var port)
         && Contains((system, address[..colon], port));
 
+    /// <inheritdoc cref="LinkProgress.RoundTrip"/>
+    public TimeSpan RoundTripTo(Address peer) =>
+        _links.GetValueOrDefault(KeyOf(peer))?.RoundTrip() ?? TimeSpan.Zero;
+
+    /// <summary>Adds a connection that is not busy, unless the peer has another one.</summary>
+    public void Add(Address peer, LinkProgress link) => _links.TryAdd(KeyOf(peer), link);
+
     public void Report(Address peer, LinkProgress link) => _links[KeyOf(peer)] = _latest = link;
 
     public void Forget(Address peer, LinkProgress link)

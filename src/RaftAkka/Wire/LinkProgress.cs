@@ -29,6 +29,9 @@ internal sealed class LinkProgress(BusyLinks links, Address peer)
     public static readonly TimeSpan BusyMax = TimeSpan.FromMinutes(3);
 
     private const long Never = long.MinValue / 2;
+    private const uint ReadsPerAdd = 32;
+
+    private uint _reads;
 
     // In ticks, which other threads read atomically.
     private long _insideFrameSince = Never;
@@ -37,6 +40,9 @@ internal sealed class LinkProgress(BusyLinks links, Address peer)
 
     /// <summary>Whether the other side is known to be at the address that it claims.</summary>
     public Func<bool> IsGenuine { get; init; } = static () => true;
+
+    /// <summary>Returns the round trip that TCP has measured; zero if it is unknown.</summary>
+    public Func<TimeSpan> RoundTrip { get; init; } = static () => TimeSpan.Zero;
 
     public bool IsBusyAt(TimeSpan now)
     {
@@ -49,6 +55,9 @@ internal sealed class LinkProgress(BusyLinks links, Address peer)
     /// <returns>Whether to send a receipt.</returns>
     public bool OnRead(bool endsInsideFrame)
     {
+        // Again and again, because the peer's other connection may have closed.
+        if (_reads++ % ReadsPerAdd == 0 && IsGenuine()) links.Add(peer, this);
+
         var since = _insideFrameSince;
         if (since == Never && !endsInsideFrame) return false;
 

@@ -40,6 +40,8 @@ public sealed class SlowFrameTests() : Akka.TestKit.Xunit2.TestKit("akka.test.si
         Assert.Equal(ByteString.CopyFrom(0x12, 2, 8, 3), received.ExpectMsg<InboundPayload>().Payload);
         received.FishForMessage<InboundPayload>(inbound => inbound.Payload == frame);
         Assert.False(sent.HasMessages);
+        var roundTrip = BusyLinks.Of(system).RoundTripTo(sender.RemoteAddress);
+        Assert.Equal(OperatingSystem.IsLinux(), roundTrip > TimeSpan.Zero);
 
         bool TricklesUntilBusy()
         {

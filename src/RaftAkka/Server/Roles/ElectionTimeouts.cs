@@ -25,14 +25,18 @@ internal sealed class ElectionTimeouts(TimeSpan min, TimeSpan max, Random random
     public TimeSpan Min { get; } = min;
 
     /// <summary>Call when a follower gives up on its leader, and asks for pre-votes.</summary>
-    public void OnLeaderLost(TimeSpan now, bool isDisconnected) =>
-        (_askedAt, _notBefore) = (isDisconnected ? null : now, TimeSpan.MinValue);
+    /// <param name="now">The current time.</param>
+    /// <param name="roundTrip">The round trip to that leader; null if the connection has closed.</param>
+    public void OnLeaderLost(TimeSpan now, TimeSpan? roundTrip)
+    {
+        (_askedAt, _notBefore) = (roundTrip is null ? null : now, TimeSpan.MinValue);
+        if (roundTrip is { } known) AllowFor(known, now);
+    }
 
-    /// <summary>Call with each answer to a pre-vote. The first one measures the round trip.</summary>
+    /// <summary>Call with each answer to a pre-vote. The first one shows a round trip, too, even through a proxy.</summary>
     public void OnAnswer(TimeSpan now)
     {
-        if (_askedAt is { } asked && now - asked >= Min / 5)
-            _notBefore = asked + TimeSpan.FromTicks(Math.Min(RoundTripsPerLoss * (now - asked).Ticks, TimeoutsPerLossMax * max.Ticks));
+        if (_askedAt is { } asked) AllowFor(now - asked, asked);
         _askedAt = null;
     }
 
@@ -64,4 +68,11 @@ internal sealed class ElectionTimeouts(TimeSpan min, TimeSpan max, Random random
     /// detection.
     /// </summary>
     public TimeSpan DrawShort() => Min * (0.1 + 0.2 * random.NextDouble());
+
+    // A shorter round trip may only be TCP's delayed acknowledgement, which waits for the next heartbeat.
+    private void AllowFor(TimeSpan roundTrip, TimeSpan asked)
+    {
+        var wait = TimeSpan.FromTicks(Math.Min(RoundTripsPerLoss * roundTrip.Ticks, TimeoutsPerLossMax * max.Ticks));
+        if (roundTrip >= 0.3 * Min && asked + wait > _notBefore) _notBefore = asked + wait;
+    }
 }

@@ -220,7 +220,8 @@ internal sealed class Follower : Role
         else
         {
             Context.Bootstrap.WarnIfDue();
-            if (_watch.Leader is not null) Timeouts.OnLeaderLost(now, _watch.IsDisconnected);
+            if (_watch.Leader is { } leader)
+                Timeouts.OnLeaderLost(now, _watch.IsDisconnected ? null : Server.Parts.Peers.RoundTripTo(leader));
             BecomePreCandidate(_watch.IsDisconnected, Election);
         }
     }
