@@ -40,7 +40,7 @@ internal sealed class SnapshotReceiver(SnapshotStore store) : UntypedActor
         switch (message)
         {
             case ReceiveChunk receive:
-                _known = receive.Known ?? _known;
+                _known = receive.Known;
                 OnReceiveChunk(receive.Chunk);
                 Context.Parent.Tell(ChunkHandled.Instance);
                 break;
