@@ -27,6 +27,9 @@ internal sealed class SlowWorkload : IWorkload
     // A split vote may cost a term. A series of them may not.
     private const int TermsPerElectionMax = 4;
 
+    // More commands than the users have in flight.
+    private const int LagMax = 5;
+
     private static readonly string[] Keys = ["a", "b"];
 
     private readonly List<KeyValueUser> _users = [];
@@ -93,7 +96,10 @@ internal sealed class SlowWorkload : IWorkload
         var dead = world.Leader!;
         if (_dice.Chance(0.5)) dead.Kill("as the leader");
         else dead.LosePower("as the leader");
-        Elect("after the leader's death");
+
+        // A follower that has just got the large entry may need a snapshot before it completes a majority.
+        var lags = world.Servers.Any(server => server.Applied + LagMax < world.Machines.CommandsApplied);
+        Elect("after the leader's death", lags ? value.Length : 0);
         KeepLeader(() =>
         {
             for (var left = _dice.Pick([0, 8]); left > 0; left--) Write();
@@ -137,10 +143,10 @@ internal sealed class SlowWorkload : IWorkload
         _users.Add(user);
     }
 
-    private void Elect(string when)
+    private void Elect(string when, int bytes = 0)
     {
         var before = Term;
-        Call($"a write {when}", ClientCallKind.Command, Request.Put("small"u8, "x"u8), 0);
+        Call($"a write {when}", ClientCallKind.Command, Request.Put("small"u8, "x"u8), bytes);
         Require(Term - before <= TermsPerElectionMax, KeepsLeader, $"{Term - before} terms passed {when}");
     }
 
