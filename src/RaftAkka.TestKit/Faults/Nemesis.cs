@@ -118,7 +118,7 @@ internal sealed class Nemesis
     /// <summary>Makes one server's disk hang or fill up: the leader's, if the others form a majority.</summary>
     public void LetOneDiskBeSick()
     {
-        if (!_plan.LeavesOneDiskSick || _world.Leader is not { IsDamaged: false } leader) return;
+        if (!_plan.LeavesOneDiskSick || _world.Leader is not { IsDamaged: false } leader || HasDoubtfulVoter) return;
         if (!_world.Protocol.IsMembershipSettled || !IsSafe(_world.Protocol.Members.Members, leader)) return;
 
         Sick = leader;
@@ -128,6 +128,10 @@ internal sealed class Nemesis
         Hits["sick leader's disk"] = 1;
         _world.Events.Add("nemesis", $"leaves the disk of {leader.Id} sick");
     }
+
+    /// <summary>Whether an election may need all voters, so that it rightly waits for one with a sick disk.</summary>
+    public bool HasDoubtfulVoter => _world.Servers.Any(server =>
+        server is { MayBeDoubtful: true, IsDamaged: false } && _world.Protocol.Members.IsVoter(server.Id));
 
     /// <summary>The server whose disk still fails after all other faults have ended.</summary>
     public SimulatedServer? Sick { get; private set; }

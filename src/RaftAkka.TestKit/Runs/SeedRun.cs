@@ -79,7 +79,8 @@ internal sealed class SeedRun
 
         // Wait until a torn-down cluster is recreated and has a leader, whose disk may keep failing.
         if (_world.IsTornDown || _plan.LeavesOneDiskSick)
-            _world.RunUntil(() => !_world.IsTornDown && _world.Leader is not null, RunSettings.ServesAgainWithin);
+            _world.RunUntil(
+                () => !_world.IsTornDown && _world.Leader is not null && !_nemesis.HasDoubtfulVoter, RunSettings.ServesAgainWithin);
         _nemesis.LetOneDiskBeSick();
         var healed = _world.Loop.Now;
 

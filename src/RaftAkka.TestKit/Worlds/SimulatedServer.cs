@@ -27,6 +27,7 @@ internal sealed class SimulatedServer
     private IActorRef _sessions = ActorRefs.Nobody;
     private WaitingReadChecks _waitingReads;
     private OutvotingChecks? _outvoting;
+    private bool _hasOpenedLog;
 
     public SimulatedServer(World world, ServerId id)
     {
@@ -92,6 +93,9 @@ internal sealed class SimulatedServer
     /// <summary>Whether the log has been doubtful since the last start.</summary>
     public bool IsDoubtful { get; private set; }
 
+    /// <summary>Whether it runs, and its log is doubtful or not open yet.</summary>
+    public bool MayBeDoubtful => IsUp && (IsDoubtful || !_hasOpenedLog);
+
     /// <summary>The state machine of the latest process.</summary>
     public IStateMachine Machine => _machine ?? throw new InvalidOperationException($"{Id} has never started");
 
@@ -127,7 +131,7 @@ internal sealed class SimulatedServer
     {
         if (IsUp || IsGone || _world.IsTornDown) return;
 
-        (Failure, IsDoubtful) = (null, false);
+        (Failure, IsDoubtful, _hasOpenedLog) = (null, false, false);
         Host = new Host(_world.Loop, Name)
         {
             ClockRate = ClockRate,
@@ -332,7 +336,7 @@ internal sealed class SimulatedServer
             // What the server tells its node; the node passes it on, later.
             case ViewChanged changed when IsNode(receiver): _world.Protocol.OnView(Id, changed.View); break;
             case LogOpened opened:
-                (IsDoubtful, HasStoppedInOrder) = (opened.Doubt != Term.Zero, false);
+                (IsDoubtful, HasStoppedInOrder, _hasOpenedLog) = (opened.Doubt != Term.Zero, false, true);
                 _world.Protocol.OnOpened(Id, opened, IsDamaged);
                 break;
             case EndDoubt: IsDoubtful = false; break;
