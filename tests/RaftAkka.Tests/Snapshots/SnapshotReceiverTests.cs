@@ -40,6 +40,17 @@ public sealed class SnapshotReceiverTests : StreamRig
         Assert.Equal(_bytes, BytesOf(_store, received.Snapshot));
     }
 
+    // The snapshot of a repair may be older than the committed members (seed 800044).
+    [Fact]
+    public void The_members_known_with_an_earlier_chunk_refuse_no_snapshot()
+    {
+        var known = Configuration.Of([new Member(new ServerId("zoe"), "zoe:4053")]);
+        _streams.Tell(Chunk(0, 400) with { Known = known }, Sam.Ref);
+        Sam.ReceiveOne(TimeSpan.Zero);
+
+        Assert.IsType<SnapshotReceived>(Receive(400, _bytes.Length - 400));
+    }
+
     [Fact]
     public void A_repeated_or_early_chunk_is_not_stored()
     {
