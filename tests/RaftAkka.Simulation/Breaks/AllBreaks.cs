@@ -59,6 +59,7 @@ internal static class AllBreaks
     {
         ["rolled-back-disk-counts"] = FaultKinds.Rollback,
         ["cut-log-votes"] = FaultKinds.Tail,
+        ["hung-leader-stays"] = FaultKinds.Hang | FaultKinds.Greedy,
         ["stop-leaves-no-proof"] = FaultKinds.Tail,
     };
 
