@@ -1,10 +1,4 @@
-using RaftAkka.Persistence.Connections;
-using RaftAkka.Persistence.Storage;
+using RaftAkka.Persistence.Server;
 using RaftAkka.Tool;
-using RaftAkka.Tool.Node;
 
-return await NodeProgram.RunAsync(
-    "raftakka-journal",
-    "Runs a server of a journal for Akka.Persistence. Administer its cluster with raftakka.",
-    new NodeMachine(() => new JournalMachine(), JournalDefaults.Raft) { OnStarting = EmbeddedAddress.Watch },
-    args);
+return await NodeProgram.RunAsync(JournalProgram.Name, args, JournalProgram.Make);

@@ -16,12 +16,13 @@ internal sealed class CommandLine
     private readonly RootCommand _root;
     private readonly ToolConsole _console;
 
-    /// <summary>The command line of another program, with one verb.</summary>
-    public CommandLine(ToolConsole console, string program, string description, Verb verb, string example)
+    /// <summary>The command line of another program.</summary>
+    public CommandLine(
+        ToolConsole console, string program, string description, IEnumerable<Verb> verbs, string[] examples)
         : this(console, program, description)
     {
-        _root.Add(verb);
-        AddExamples(example);
+        foreach (var verb in verbs) _root.Add(verb);
+        AddExamples(examples);
     }
 
     private CommandLine(ToolConsole console, string program, string description)
@@ -97,12 +98,12 @@ internal sealed class CommandLine
         }
         catch (Exception exception) when (Failures.Explain(exception) is { } failure)
         {
-            _console.Error.WriteLine($"raftakka: {ArgumentRules.Printable(failure.Message, arguments)}");
+            _console.Error.WriteLine($"{_root.HelpName}: {ArgumentRules.Printable(failure.Message, arguments)}");
             return failure.ExitCode;
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            _console.Error.WriteLine("raftakka: Stopped before there was an answer.");
+            _console.Error.WriteLine($"{_root.HelpName}: Stopped before there was an answer.");
             return ExitCode.Failed;
         }
     }
@@ -128,7 +129,7 @@ internal sealed class CommandLine
 
     private int UsageError(ParseResult parsed, IEnumerable<string> mistakes)
     {
-        foreach (var mistake in mistakes) _console.Error.WriteLine($"raftakka: {MessageText.Line(mistake)}");
+        foreach (var mistake in mistakes) _console.Error.WriteLine($"{_root.HelpName}: {MessageText.Line(mistake)}");
 
         var verb = "";
         for (var result = parsed.CommandResult; result.Command != _root; result = (CommandResult)result.Parent!)

@@ -1,13 +1,12 @@
+using System.Text;
 using RaftAkka.Dispatch;
 using RaftAkka.Platform;
 using RaftAkka.Tool.Cli;
-using RaftAkka.Tool.Node;
 using RaftAkka.Tool.Output;
-using RaftAkka.Tool.Verbs;
 
 namespace RaftAkka.Tool;
 
-/// <summary>A program that is <c>raftakka node</c> with another state machine.</summary>
+/// <summary>The process of <c>raftakka</c>, and of programs like it for other state machines.</summary>
 internal static class NodeProgram
 {
     /// <summary>
@@ -22,18 +21,36 @@ internal static class NodeProgram
             Environment.SetEnvironmentVariable(Variable, "1");
     }
 
+    /// <summary>The streams of this process; null, after a message, if an argument is no text.</summary>
+    public static ToolConsole? OpenConsole(string name, string[] args)
+    {
+        // The tool reads and writes UTF-8, and a console of Windows starts with another code page.
+        if (OperatingSystem.IsWindows() && !Console.IsInputRedirected) Console.InputEncoding = Encoding.UTF8;
+        if (OperatingSystem.IsWindows() && !Console.IsOutputRedirected)
+            Console.OutputEncoding = Encoding.UTF8;
+
+        var console = ToolConsole.OfProcess();
+        if (ArgumentRules.AreText(args)) return console;
+
+        console.Error.WriteLine(
+            $"{name}: An argument is not valid UTF-8. Nothing was done. Convert the script or the terminal "
+            + "to UTF-8, or pass a binary value on standard input with '-'.");
+        return null;
+    }
+
+    /// <param name="name">The program's name.</param>
+    /// <param name="args">The command line.</param>
+    /// <param name="verbs">Makes the verbs, from the streams and the token that signals cancel.</param>
     /// <returns>The exit status.</returns>
     public static async Task<int> RunAsync(
-        string name, string description, NodeMachine machine, string[] args)
+        string name, string[] args, Func<ToolConsole, CancellationToken, CommandLine> verbs)
     {
         CompleteSocketsInline();
-        SpareThreads.StartInOwnProcess();
+        if (args is ["node", ..]) SpareThreads.StartInOwnProcess();
         UnixSignals.IgnoreFileSize();
         using var signals = new StopSignals();
-        var console = ToolConsole.OfProcess();
-        var verb = NodeVerb.Make(new NodeRunner(console, signals.Token) { Machine = machine }.RunAsync, name);
-        verb.Options.Single(option => option.Name == "--etcd").Hidden = true;
-        return await new CommandLine(console, name, description, verb, $"{name} node n1.conf")
-            .RunAsync(args, signals.Token);
+        return OpenConsole(name, args) is { } console
+            ? await verbs(console, signals.Token).RunAsync(args, signals.Token)
+            : ExitCode.Usage;
     }
 }

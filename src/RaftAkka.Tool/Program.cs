@@ -1,4 +1,3 @@
-using System.Text;
 using RaftAkka.Dispatch;
 using RaftAkka.Platform;
 using RaftAkka.Tool;
@@ -7,7 +6,6 @@ using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Cluster;
 using RaftAkka.Tool.Guarding;
 using RaftAkka.Tool.Node;
-using RaftAkka.Tool.Output;
 using RaftAkka.Tool.Up;
 using RaftAkka.Tool.Verbs;
 
@@ -27,23 +25,12 @@ if (args is not ["node" or "up" or "bench", ..]) AppContext.SetSwitch(DynamicCod
 if (runsProgram) ProgramSignals.LetProgramsDieOfBrokenPipes();
 else UnixSignals.IgnoreFileSize();
 
-// The tool reads and writes UTF-8, and a console of Windows starts with another code page.
-if (OperatingSystem.IsWindows() && !Console.IsInputRedirected) Console.InputEncoding = Encoding.UTF8;
-if (OperatingSystem.IsWindows() && !Console.IsOutputRedirected) Console.OutputEncoding = Encoding.UTF8;
-
 // The handlers are installed first, so that a server that is stopped during startup also stops cleanly. A
 // cancelled client call reports what is known about its outcome. Other verbs end at once.
 using var signals = CommandLine.HandlesCancellation(args) ? new StopSignals() : null;
 var stop = signals?.Token ?? CancellationToken.None;
 
-var console = ToolConsole.OfProcess();
-if (!ArgumentRules.AreText(args))
-{
-    console.Error.WriteLine(
-        "raftakka: An argument is not valid UTF-8. Nothing was done. Convert the script or the terminal to "
-        + "UTF-8, or pass a binary value on standard input with '-'.");
-    return ExitCode.Usage;
-}
+if (NodeProgram.OpenConsole("raftakka", args) is not { } console) return ExitCode.Usage;
 
 var services = new Services(
     target => RaftCommands.ConnectAsync(target, console.Warn),

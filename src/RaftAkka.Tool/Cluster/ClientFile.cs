@@ -22,13 +22,14 @@ internal sealed record ClientFile(RaftClientSettings Settings, Config Config)
             return new ClientFile(
                 new RaftClientSettings
                 {
-                    Cluster = target.Cluster ?? ClientTarget.DefaultCluster,
+                    Cluster = target.Cluster ?? target.FallbackCluster ?? ClientTarget.DefaultCluster,
                     Seeds = target.Seeds,
                     ReadFrom = target.ReadFrom ?? default,
                 },
                 Config.Empty);
 
-        return From(RaftConfigFile.Load(target.ConfigFile), target);
+        Config defaults = target.FallbackCluster is { } name ? $"raft.cluster-id = {name}" : Config.Empty;
+        return From(RaftConfigFile.Load(target.ConfigFile, defaults), target);
     }
 
     public static ClientFile From(RaftConfigFile file, ClientTarget target)

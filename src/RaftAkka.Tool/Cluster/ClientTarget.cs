@@ -17,6 +17,9 @@ internal sealed record ClientTarget(
     /// <summary>The servers that answer reads; null for the file's setting.</summary>
     public ReadFrom? ReadFrom { get; init; }
 
+    /// <summary>The cluster's name if neither command line nor file has one; null for the usual.</summary>
+    public ClusterId? FallbackCluster { get; init; }
+
     /// <summary>
     /// The name of the cluster that <c>raftakka up</c> creates and that the files in <c>hocon</c> describe.
     /// </summary>

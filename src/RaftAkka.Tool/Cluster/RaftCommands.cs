@@ -55,13 +55,18 @@ internal sealed partial class RaftCommands : IClusterCommands
 
     public ClusterId Name { get; }
 
+    public RaftClient Client => _raft;
+
     public static Task<IClusterCommands> ConnectAsync(ClientTarget target) => ConnectAsync(target, _ => { });
 
-    public static Task<IClusterCommands> ConnectAsync(ClientTarget target, Action<IEnumerable<string>> warn)
+    public static Task<IClusterCommands> ConnectAsync(ClientTarget target, Action<IEnumerable<string>> warn) =>
+        Task.FromResult<IClusterCommands>(Connect(target, warn));
+
+    public static RaftCommands Connect(ClientTarget target, Action<IEnumerable<string>> warn)
     {
         var file = ClientFile.Load(target);
         warn(file.Warnings);
-        return Task.FromResult<IClusterCommands>(new RaftCommands(file, target.Timeout, target.Consistency));
+        return new RaftCommands(file, target.Timeout, target.Consistency);
     }
 
     /// <summary>Starts an actor system for clients. It listens only if the file gives it a host.</summary>

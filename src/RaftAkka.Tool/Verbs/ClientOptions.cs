@@ -7,7 +7,8 @@ using RaftAkka.Tool.Output;
 namespace RaftAkka.Tool.Verbs;
 
 /// <summary>The options of all client verbs: the cluster, and the form of the output.</summary>
-internal sealed class ClientOptions
+/// <param name="fallbackCluster">The default name of the cluster, in a program other than raftakka.</param>
+internal sealed class ClientOptions(ClusterId? fallbackCluster = null)
 {
     /// <summary>The environment variable with the file that is used without <c>--config</c>.</summary>
     public const string ConfigVariable = "RAFTAKKA_CONFIG";
@@ -32,22 +33,27 @@ internal sealed class ClientOptions
 
     private readonly Option<ClusterId?> _cluster = new("--cluster")
     {
-        Description = $"The cluster's name. Default: from the file, or {ClientTarget.DefaultCluster}.",
+        Description = "The cluster's name. Default: from the file, or "
+            + $"{fallbackCluster ?? ClientTarget.DefaultCluster}.",
         HelpName = "NAME",
         CustomParser = Parse.ClusterId,
     };
 
     private readonly Option<TimeSpan?> _timeout = new(TimeoutName)
     {
-        Description = "The timeout, such as 500ms, 5s or 2m. Default: from the file, or 10s; 2s for status; 1m for snapshot, "
-            + "backup, verify, repair and member add.",
+        Description = "The timeout, such as 500ms, 5s or 2m. Default: from the file, or 10s" + (
+            fallbackCluster is null
+                ? "; 2s for status; 1m for snapshot, backup, verify, repair and member add."
+                : ". It applies to each step."),
         HelpName = "TIME",
         CustomParser = Parse.Duration,
     };
 
     private readonly Option<bool> _json = new("--json")
     {
-        Description = "Write one JSON document to standard output.",
+        Description = fallbackCluster is null
+            ? "Write one JSON document to standard output."
+            : "Write JSON to standard output, one document on each line.",
     };
 
     public void AddTo(Verb verb)
@@ -69,7 +75,10 @@ internal sealed class ClientOptions
     {
         var target = new ClientTarget(
             result.GetValue(_seeds) ?? [], result.GetValue(_config) ?? FileFromEnvironment, result.GetValue(_cluster),
-            result.GetValue(_timeout));
+            result.GetValue(_timeout))
+        {
+            FallbackCluster = fallbackCluster,
+        };
         if (target.Seeds.Count == 0 && target.ConfigFile is null)
             throw ToolException.Usage(
                 "Specify the cluster with --seed HOST:PORT, which may be repeated, or with --config FILE. Or set "

@@ -1,0 +1,80 @@
+using System.CommandLine;
+using RaftAkka.Client;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Wire;
+using RaftAkka.Protocol;
+using RaftAkka.Tool.Cli;
+using RaftAkka.Tool.Cluster;
+using RaftAkka.Tool.Output;
+using RaftAkka.Tool.Verbs;
+
+namespace RaftAkka.Persistence.Server;
+
+/// <summary>One run of a verb, connected to a journal.</summary>
+/// <param name="Line">The command line.</param>
+/// <param name="Raft">The cluster's client.</param>
+/// <param name="IsJson">Whether the command line has <c>--json</c>.</param>
+/// <param name="Stop">A signal cancels it, and also ends the open calls.</param>
+internal sealed record VerbRun(ParseResult Line, RaftClient Raft, bool IsJson, CancellationToken Stop)
+{
+    private const int CallsMax = 256;
+
+    public JournalClient Journal { get; } = new(Raft, CallsMax);
+}
+
+/// <summary>Gives a verb the options that name a journal, and the exit statuses of raftakka.</summary>
+internal static class ClientVerb
+{
+    private static readonly byte[] Ping = new JournalCall(CallKind.Ping, []).Encode();
+
+    /// <param name="verb">The verb, with its own arguments and options.</param>
+    /// <param name="console">The streams.</param>
+    /// <param name="run">Does the work, and returns the exit status.</param>
+    public static Verb WithJournal(this Verb verb, ToolConsole console, Func<VerbRun, Task<int>> run)
+    {
+        var options = new ClientOptions(new ClusterId("journal"));
+        options.AddTo(verb);
+        verb.SetAction(async (line, stop) =>
+        {
+            await using var cluster = RaftCommands.Connect(options.Target(line), console.Warn);
+            return await RunAsync(new VerbRun(line, cluster.Client, options.IsJson(line), stop), run);
+        });
+        return verb;
+    }
+
+    private static async Task<int> RunAsync(VerbRun call, Func<VerbRun, Task<int>> run)
+    {
+        using var stopping = call.Stop.Register(call.Raft.Dispose);
+        try
+        {
+            await RequireJournalAsync(call);
+            return await run(call);
+        }
+        catch (RaftClientException e) when (call.Stop.IsCancellationRequested)
+        {
+            throw new CallCanceledException(e.Message, e is OutcomeUnknownException, call.Stop);
+        }
+        catch (RaftClientException e) when (
+            e is CommandNotAppliedException or QueryFailedException { IsFinal: false }
+            && e.Kind == FailureKind.Unavailable)
+        {
+            throw ToolException.Unknown(e.Message);
+        }
+    }
+
+    private static async Task RequireJournalAsync(VerbRun call)
+    {
+        try
+        {
+            if ((await call.Journal.QueryAsync(Ping, call.Stop)).IsEmpty) return;
+        }
+        catch (QueryFailedException e) when (e.IsFinal)
+        {
+            // Another state machine cannot read the request.
+        }
+
+        throw ToolException.Failed(
+            "The cluster is no journal: its servers run another state machine. Nothing was done. Use "
+            + "raftakka for a key-value store.");
+    }
+}
