@@ -10,7 +10,8 @@ namespace RaftAkka.Persistence.Calls;
 /// </summary>
 internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payloads)
 {
-    private const int Format = 1;
+    public const int Format = 1;
+
     private const int ChunkBytes = JournalLimits.ChunkBytesMax;
 
     private readonly Turns _turns = new();
@@ -18,7 +19,6 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
     /// <summary>Serializes the snapshot before it returns.</summary>
     public Task SaveAsync(SnapshotMetadata metadata, object? snapshot, CancellationToken token)
     {
-        var name = NameOf(metadata.PersistenceId);
         ArgumentOutOfRangeException.ThrowIfNegative(metadata.SequenceNr);
         using var fields = new Packer();
         var payload = payloads.Write(fields.Number(Format).Number((long)metadata.Timestamp.Kind), snapshot);
@@ -29,46 +29,60 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
                 + $"{JournalLimits.SnapshotBytesMax} (1 GiB), with its manifest. It was not stored.");
 
         byte[] bytes = [.. head, .. payload];
-        return _turns.RunAsync(metadata.PersistenceId, async () =>
+        return _turns.RunAsync(
+            metadata.PersistenceId, () => SaveBytesAsync(client(), metadata, bytes, token));
+    }
+
+    public static async Task SaveBytesAsync(
+        JournalClient client, SnapshotMetadata metadata, byte[] bytes, CancellationToken token)
+    {
+        var name = NameOf(metadata.PersistenceId);
+        var (upload, chunks) = (0L, (bytes.Length - 1) / ChunkBytes);
+        for (var index = 0; index <= chunks; index++)
         {
-            var (upload, chunks) = (0L, (bytes.Length - 1) / ChunkBytes);
-            for (var index = 0; index <= chunks; index++)
+            var start = index * ChunkBytes;
+            var command = new JournalCall(index == chunks ? CallKind.SaveSnapshot : CallKind.Stage, name)
             {
-                var start = index * ChunkBytes;
-                var command = new JournalCall(index == chunks ? CallKind.SaveSnapshot : CallKind.Stage, name)
-                {
-                    From = index,
-                    To = metadata.SequenceNr,
-                    Latest = metadata.Timestamp.Ticks,
-                    Upload = upload,
-                    Data = bytes.AsSpan(start, Math.Min(ChunkBytes, bytes.Length - start)),
-                }.Encode();
-                var outcome = await client().ExecuteAsync(command, token).ConfigureAwait(false);
-                upload = outcome.Status == Status.Done ? outcome.Value : throw new TimeoutException(
-                    $"The snapshot of \"{metadata.PersistenceId}\" was not stored: by the leader's "
-                    + $"clock, more than {JournalLimits.UploadTimeout.TotalMinutes} minutes passed between "
-                    + "two of its chunks.");
-            }
-        });
+                From = index,
+                To = metadata.SequenceNr,
+                Latest = metadata.Timestamp.Ticks,
+                Upload = upload,
+                Data = bytes.AsSpan(start, Math.Min(ChunkBytes, bytes.Length - start)),
+            }.Encode();
+            var outcome = await client.ExecuteAsync(command, token).ConfigureAwait(false);
+            upload = outcome.Status == Status.Done ? outcome.Value : throw new TimeoutException(
+                $"The snapshot of \"{metadata.PersistenceId}\" was not stored: by the leader's "
+                + $"clock, more than {JournalLimits.UploadTimeout.TotalMinutes} minutes passed between "
+                + "two of its chunks.");
+        }
     }
 
     public async Task<SelectedSnapshot?> LoadAsync(
         string id, SnapshotSelectionCriteria criteria, CancellationToken token)
     {
+        await _turns.EndedAsync(id).WaitAsync(token).ConfigureAwait(false);
+        return await LoadBytesAsync(client(), id, criteria, token).ConfigureAwait(false) is { } stored
+            ? Decode(id, stored.Header, stored.Bytes.Span)
+            : null;
+    }
+
+    public static async Task<(SnapshotHeader Header, ReadOnlyMemory<byte> Bytes)?> LoadBytesAsync(
+        JournalClient client, string id, SnapshotSelectionCriteria criteria, CancellationToken token)
+    {
         var name = NameOf(id);
         if (criteria.MaxSequenceNr < 0) return null;
 
-        await _turns.EndedAsync(id).WaitAsync(token).ConfigureAwait(false);
         while (true)
         {
             var query = Within(CallKind.LoadSnapshot, name, criteria, criteria.MinSequenceNr);
-            var record = await client().QueryAsync(query, token).ConfigureAwait(false);
+            var record = await client.QueryAsync(query, token).ConfigureAwait(false);
             if (record.IsEmpty) return null;
 
             // If the snapshot goes while its chunks are read, another one is the newest.
             var header = SnapshotHeader.Read(record.Span, out var lastBytes);
-            if (await ReadAsync(name, header, record[^lastBytes..], token).ConfigureAwait(false) is { } bytes)
-                return Decode(id, header, bytes.Span);
+            var last = record[^lastBytes..];
+            if (await ReadAsync(client, name, header, last, token).ConfigureAwait(false) is { } bytes)
+                return (header, bytes);
         }
     }
 
@@ -96,8 +110,9 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
             Latest = criteria.MaxTimeStamp.Ticks,
         }.Encode();
 
-    private async Task<ReadOnlyMemory<byte>?> ReadAsync(
-        byte[] name, SnapshotHeader header, ReadOnlyMemory<byte> last, CancellationToken token)
+    private static async Task<ReadOnlyMemory<byte>?> ReadAsync(
+        JournalClient client, byte[] name, SnapshotHeader header, ReadOnlyMemory<byte> last,
+        CancellationToken token)
     {
         if (header.Chunks == 0) return last;
 
@@ -110,7 +125,7 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
                 To = header.SequenceNr,
                 Upload = header.Upload,
             }.Encode();
-            var chunk = await client().QueryAsync(query, token).ConfigureAwait(false);
+            var chunk = await client.QueryAsync(query, token).ConfigureAwait(false);
             if (chunk.IsEmpty) return null;
 
             chunk.CopyTo(bytes.AsMemory(index * ChunkBytes));
