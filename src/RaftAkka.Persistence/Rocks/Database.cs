@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using RaftAkka.Platform;
 using RaftAkka.Protocol.Engines;
 using static RaftAkka.Persistence.Rocks.RocksNative;
 
@@ -40,20 +41,7 @@ internal sealed unsafe class Database : IDisposable
     public long TableBytes => Property("rocksdb.live-sst-files-size");
 
     /// <summary>The free space of its disk; the maximum if the system does not tell.</summary>
-    public long FreeBytes
-    {
-        get
-        {
-            try
-            {
-                return new DriveInfo(Location).AvailableFreeSpace;
-            }
-            catch (Exception failure) when (StorageErrors.IsOfFile(failure) || failure is ArgumentException)
-            {
-                return long.MaxValue;
-            }
-        }
-    }
+    public long FreeBytes => DiskSpace.FreeBytesIn(Location) ?? long.MaxValue;
 
     /// <summary>Opens or creates a database for writing.</summary>
     /// <param name="path">Its directory.</param>
