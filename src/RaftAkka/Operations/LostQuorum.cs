@@ -68,20 +68,23 @@ internal static class LostQuorum
     public static void Run(IDisk disk, LostQuorumPlan plan, LogSettings settings)
     {
         // The server creates a missing control file itself: it may run as another user than this command.
-        var hadControlFile = disk.List().Contains(ControlFile.Name);
+        // But a doubt must last if the recovery fails, because the server then stays one of several voters.
+        var (hadControlFile, mayHaveDoubt) = (disk.List().Contains(ControlFile.Name), true);
         try
         {
-            AppendMembers(disk, plan, settings);
+            using var journal = Journal.Open(disk, plan.Identity, settings);
+            mayHaveDoubt = journal.Doubt != Term.Zero;
+            AppendMembers(journal, plan);
+            mayHaveDoubt = false;
         }
         finally
         {
-            if (!hadControlFile) disk.Delete(ControlFile.Name);
+            if (!hadControlFile && !mayHaveDoubt) disk.Delete(ControlFile.Name);
         }
     }
 
-    private static void AppendMembers(IDisk disk, LostQuorumPlan plan, LogSettings settings)
+    private static void AppendMembers(Journal journal, LostQuorumPlan plan)
     {
-        using var journal = Journal.Open(disk, plan.Identity, settings);
         if (journal.Contents.Last != plan.LogLast || journal.Contents.HardState.Term > plan.Term)
             throw new OperationRefusedException(
                 "A node has used the directory since you were asked. Nothing was changed. Inspect it again, and "

@@ -166,6 +166,20 @@ public sealed class LostQuorumTests : IDisposable
         Assert.Equal(new LogIndex(2), after.Contents.Last.Index);
     }
 
+    [Fact]
+    public void A_refused_recovery_keeps_the_doubt_about_an_earlier_releases_log()
+    {
+        Write(new Member(Ann, "ann:1"), new Member(Bea, "bea:1"));
+        var outdated = Plan() with { Term = Term.Zero };
+        _disk.Remove(ControlFile.Name);
+        _disk.Damage("00000001.seg", Array.FindLastIndex(_disk.Bytes("00000001.seg"), one => one != 0));
+
+        Assert.Throws<OperationRefusedException>(() => LostQuorum.Run(_disk, outdated, Small));
+
+        using var after = Journal.Open(_disk, LogRig.Ann, Small);
+        Assert.Equal(new Term(3), after.Doubt);
+    }
+
     private LostQuorumPlan Plan(string? address = null) =>
         LostQuorum.Plan(DataDirectory.Inspect(_disk.AfterKill(), snapshots: null), address);
 
