@@ -23,6 +23,17 @@ public sealed class CertificateVerbTests : IDisposable
         Assert.EndsWith($"valid until {authority.NotAfter.ToUniversalTime():yyyy-MM-dd}\n", made.Error, StringComparison.Ordinal);
     }
 
+    [Theory, InlineData("fd00::1"), InlineData("[fd00::1]")]
+    public void An_IPv6_address_needs_no_brackets(string host)
+    {
+        _call.With("cert", "ca", "--dir", _folder);
+
+        Assert.Equal(0, _call.With("cert", "node", "n1", host, "--dir", _folder).Status);
+
+        using var made = X509Certificate2.CreateFromPem(File.ReadAllText(Path.Combine(_folder, "n1.pem")));
+        Assert.True(made.MatchesHostname("fd00::1"));
+    }
+
     [Fact]
     public void An_expired_CA_issues_no_certificate()
     {

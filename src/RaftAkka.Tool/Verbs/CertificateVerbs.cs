@@ -72,7 +72,11 @@ internal static class CertificateVerbs
         verb.Validators.Add(result =>
         {
             foreach (var host in result.GetValue(hosts) ?? [])
-                if (AddressRules.Mistake($"{host}:1") is { } mistake) result.AddError($"'{host}' is not a host: it {mistake}");
+            {
+                var isBareIPv6 = !host.StartsWith('[') && Uri.CheckHostName(host) == UriHostNameType.IPv6;
+                if (AddressRules.Mistake(isBareIPv6 ? $"[{host}]:1" : $"{host}:1") is { } mistake)
+                    result.AddError($"'{host}' is not a host: it {mistake}");
+            }
         });
         verb.SetAction(result => Issue(
             console, result.GetRequiredValue(directory), result.GetRequiredValue(name), result.GetRequiredValue(hosts),
