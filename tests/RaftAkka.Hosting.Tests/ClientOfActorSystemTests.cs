@@ -44,6 +44,23 @@ public sealed class ClientOfActorSystemTests : HostedApplication
     }
 
     [Fact]
+    public async Task A_server_that_is_set_to_dial_its_clients_answers_one_that_does_not_listen()
+    {
+        await File.WriteAllTextAsync(PathOf("raft.conf"), "akka.remote.use-passive-connections = off");
+        using var server = Host(services => services.AddRaft(raft =>
+        {
+            Server(raft);
+            raft.ConfigFile = PathOf("raft.conf");
+        }));
+        await server.StartAsync();
+        using var system = ActorSystem.Create("shop", ClientHocon);
+
+        var store = system.ActorOf(KeyValueClientActor.Props(system));
+
+        Assert.Equal(1, (await store.Ask<KeyVersion>(new Put("a", "1"), Patience)).Version);
+    }
+
+    [Fact]
     public void Missing_settings_are_named_before_an_actor_starts()
     {
         using var system = ActorSystem.Create("shop");

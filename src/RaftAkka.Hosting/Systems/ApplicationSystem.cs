@@ -33,6 +33,8 @@ internal static class ApplicationSystem
             (config, key) => config.GetTimeSpan(key) <= TimeSpan.FromSeconds(10), "a silent connection stays for as long"),
         ("akka.remote.dot-netty.tcp.tcp-reuse-addr", "off",
             (config, key) => config.GetString(key) == "off", "a server that is started twice loses half of its messages"),
+        ("akka.remote.use-passive-connections", "on",
+            (config, key) => config.GetBoolean(key), "only clients that listen on a port get answers"),
         (TransportKey, $"\"{OwnTransport}\"",
             (config, _) => HasOwnTransport(config) || config.GetBoolean("akka.remote.dot-netty.tcp.enable-ssl", false),
             "everybody who can connect can speak for any server, and each client that leaves takes memory for days"),

@@ -52,6 +52,7 @@ internal static class OwnSystem
         var decided =
             $$"""
             {{Logging}}
+            {{ClientSystem.AnswersOnTheirConnections}}
             akka.remote.dot-netty.tcp {
               hostname = "{{bound.Host}}"
               port = {{bound.Port}}

@@ -30,6 +30,9 @@ internal static class ClientSystem
         }
         """;
 
+    /// <summary>For an actor system that only runs a server. Clients that do not listen get no answer without it.</summary>
+    public const string AnswersOnTheirConnections = "akka.remote.use-passive-connections = on";
+
     private const string Defaults =
         """
         akka {
