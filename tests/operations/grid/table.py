@@ -62,8 +62,8 @@ def parse() -> tuple[argparse.Namespace, dict[str, Cell]]:
 
 
 def measure(cells: dict[str, Cell], systems: list[str], logs: Path) -> dict[tuple[str, str], Result]:
-    """Runs the cells at the same time. None begins before all are ready, because a start needs much CPU."""
-    trials = {}
+    """Runs the cells at the same time. A start needs much CPU, so they start in turn and begin together."""
+    trials, ready = {}, []
     for name, cell in cells.items():
         for system in systems:
             directory = logs / name / system
@@ -73,7 +73,9 @@ def measure(cells: dict[str, Cell], systems: list[str], logs: Path) -> dict[tupl
                     ["unshare", "--net", "--pid", "--mount-proc", "--kill-child", sys.executable, "-B",
                      TRIAL, system, json.dumps(dataclasses.asdict(cell)), directory],
                     stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, bufsize=0)
-    for trial in [trial for trial in trials.values() if trial.stdout.readline()]:
+            if trials[name, system].stdout.readline():
+                ready.append(trials[name, system])
+    for trial in ready:
         trial.stdin.write(b"go\n")
 
     results = {}
