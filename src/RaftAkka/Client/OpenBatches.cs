@@ -74,10 +74,11 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
         return count;
     }
 
-    /// <summary>Sends every batch of the earlier leader to the new one.</summary>
+    /// <summary>Sends every batch of the earlier leader to the new one, unless it is the same and still works on it.</summary>
     public void ResendAll(Connection leader)
     {
-        foreach (var batch in _toLeader.ToArray()) Resend(leader, batch);
+        foreach (var batch in _toLeader.ToArray())
+            if (!batch.TryConfirm(leader.InProgress, context.Now)) Resend(leader, batch);
     }
 
     public void ResendDue(Connection leader)

@@ -66,7 +66,7 @@ internal sealed class Serving(ClientParts parts, Connection leader) : ClientStat
         leader.OnKeepAliveReply(Sender);
         Parts.Readers.OnKeepAliveReply(Sender);
         if (Sender.Equals(leader.Session) && reply.View.Leader == leader.Server)
-            foreach (var request in Requests) request.OnInProgress(reply.InProgress, Context.Now);
+            foreach (var request in Requests) request.TryConfirm(reply.InProgress, Context.Now);
 
         if (Sender.Equals(leader.Session) && StaysWithoutLeader(reply.View))
         {

@@ -112,8 +112,10 @@ internal sealed class ClientSession : UntypedActor
         _clientRef = arrived.Client;
         _isExternal = arrived.IsExternal;
         _view = Visible(arrived.View);
-        _clientRef.Tell(new ClientConnected(
-            _settings.Server, _view, _settings.BatchBytesMax, _settings.BatchesInFlightMax) { ReportsProgress = true });
+        _clientRef.Tell(new ClientConnected(_settings.Server, _view, _settings.BatchBytesMax, _settings.BatchesInFlightMax)
+        {
+            ReportsProgress = true, InProgress = _inFlight.Numbers,
+        });
     }
 
     // A client at the address for clients cannot reach the members' own addresses, and keeps to its seeds.

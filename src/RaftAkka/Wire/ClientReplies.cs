@@ -13,6 +13,7 @@ internal static class ClientReplies
         BatchBytesMax = message.BatchBytesMax,
         BatchesInFlightMax = message.BatchesInFlightMax,
         ReportsProgress = message.ReportsProgress,
+        InProgress = { message.InProgress },
     };
 
     public static ClientConnected FromProto(string manifest, Proto.ClientConnected proto) => new(
@@ -22,6 +23,7 @@ internal static class ClientReplies
         Fields.Count(manifest, "the number of batches", proto.BatchesInFlightMax))
     {
         ReportsProgress = proto.ReportsProgress,
+        InProgress = proto.InProgress.Count == 0 ? [] : proto.InProgress,
     };
 
     public static IMessage ToProto(ClientRefused message) => new Proto.ClientRefused

@@ -30,6 +30,20 @@ public sealed class SlowLeaderTests : ClientTest
         N2.ExpectConnect();
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public void A_client_that_returns_to_its_leader_sends_only_what_that_lacks(bool hasIt)
+    {
+        var (call, sent) = CallsSlowLeader();
+        Every(Milliseconds(100), 20, () => { });
+        N1.Heard();
+
+        N1.Says(new ClientConnected(N1.Id, View(1, N1), 100_000, 64) { InProgress = hasIt ? [sent.Number] : [] });
+
+        Assert.Equal(hasIt ? 0 : 1, N1.Heard().OfType<SendCommands>().Count());
+        N1.AnswersDone(sent);
+        AssertResult("a!", call);
+    }
+
     [Fact]
     public void Nothing_is_sent_again_while_the_link_to_the_leader_is_busy()
     {

@@ -143,6 +143,7 @@ public sealed class RaftSerializerTests
         var reply = new KeepAliveReply(ClusterView.Empty) { InProgress = [7, 300] };
 
         Assert.True(Decoded(connected).ReportsProgress);
+        Assert.Equal([7, 300], Decoded(connected with { InProgress = [7, 300] }).InProgress);
         Assert.Equal([7, 300], Decoded(reply).InProgress);
 
         T Decoded<T>(T message) where T : notnull =>

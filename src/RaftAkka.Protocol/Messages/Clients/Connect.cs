@@ -60,6 +60,9 @@ public sealed record ClientConnected(
 {
     /// <summary>Whether the server fills <see cref="KeepAliveReply.InProgress"/>, which older releases do not.</summary>
     internal bool ReportsProgress { get; init; }
+
+    /// <summary>As <see cref="KeepAliveReply.InProgress"/>. A client that returns does not send these again.</summary>
+    internal IReadOnlyList<long> InProgress { get; init; } = [];
 }
 
 /// <summary>The server refuses the client, permanently or temporarily.</summary>

@@ -23,6 +23,9 @@ internal sealed class Connection(ClientContext context, IActorRef session, Clien
 
     public IActorRef Session => session;
 
+    /// <summary>The requests on which the server was working when it accepted the client.</summary>
+    public IReadOnlyList<long> InProgress { get; } = connected.InProgress;
+
     /// <summary>The largest payload that the server accepts, in bytes.</summary>
     public int PayloadBytesMax { get; } = Math.Min(connected.BatchBytesMax, context.FrameBatchBytes);
 
@@ -83,13 +86,13 @@ internal sealed class Connection(ClientContext context, IActorRef session, Clien
 
     /// <summary>
     /// Whether to ask with a keep-alive if the server still works on a request. The answer has three quarters of
-    /// the server timeout to arrive.
+    /// the server timeout to arrive. On a busy link, one question is enough.
     /// </summary>
     /// <param name="waitingSince">When the oldest unanswered request was sent or confirmed; null if there is none.</param>
     public bool ShouldAskAbout(TimeSpan? waitingSince)
     {
         var before = context.Now - (context.Settings.ServerTimeout / 4);
-        return _reportsProgress && waitingSince <= before && _lastKeepAlive <= before;
+        return _reportsProgress && waitingSince <= before && _lastKeepAlive <= before && (_keepAliveSent is null || !IsBusy);
     }
 
     /// <summary>Call when a keep-alive was answered, possibly by another server.</summary>

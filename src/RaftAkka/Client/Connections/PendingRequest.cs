@@ -23,9 +23,13 @@ internal abstract class PendingRequest
     public TimeSpan? WaitingSince => IsInFlight ? _since : null;
 
     /// <summary>Restarts the timeout if the server confirms that it works on the latest try.</summary>
-    public void OnInProgress(IReadOnlyList<long> requests, TimeSpan now)
+    /// <returns>Whether it does.</returns>
+    public bool TryConfirm(IReadOnlyList<long> inProgress, TimeSpan now)
     {
-        if (IsInFlight && requests.Contains(LatestTry)) _since = now;
+        if (!IsInFlight || !inProgress.Contains(LatestTry)) return false;
+
+        _since = now;
+        return true;
     }
 
     public void RetryAt(TimeSpan due) => (IsInFlight, _since, Refusals) = (false, due, Refusals + 1);
