@@ -13,6 +13,12 @@ namespace RaftAkka.Protocol;
 public interface IFeatureLevels
 {
     /// <summary>
+    /// The highest level that this version knows; a constant. If it is above 0, the leader refuses a command
+    /// until every member reports the command's level. With the default, older members suspend instead.
+    /// </summary>
+    byte FeatureLevelMax => 0;
+
+    /// <summary>
     /// The feature level that introduced a command. Several threads call this method at the same time, also the server's own, so
     /// it must be fast and must not use the state.
     /// </summary>

@@ -9,10 +9,13 @@ namespace RaftAkka.Persistence.Storage;
 /// The state machine of a journal's servers: events, their indexes, and snapshots, in RocksDB. It never
 /// deserializes an event or a snapshot, so a server needs none of the application's types.
 /// </summary>
-public sealed class JournalMachine : IDiskStateMachine, ILongPolling, ICommandValidator
+public sealed class JournalMachine : IDiskStateMachine, ILongPolling, ICommandValidator, IFeatureLevels
 {
     private readonly Polls _polls = new();
     private JournalState? _state;
+
+    /// <inheritdoc/>
+    public byte FeatureLevelMax => JournalCall.FeatureLevelMax;
 
     private JournalState State =>
         _state ?? throw new InvalidOperationException("The machine has no state yet.");
@@ -40,6 +43,9 @@ public sealed class JournalMachine : IDiskStateMachine, ILongPolling, ICommandVa
             return e.Message;
         }
     }
+
+    /// <inheritdoc/>
+    public byte FeatureLevelOf(ReadOnlySpan<byte> command) => JournalCall.FeatureLevelOf(command);
 
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> Apply(in CommittedCommand command)

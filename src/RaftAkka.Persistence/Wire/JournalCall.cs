@@ -67,7 +67,12 @@ internal enum Source
 /// </summary>
 internal readonly ref struct JournalCall(CallKind kind, ReadOnlySpan<byte> name)
 {
+    /// <summary>The highest feature level that this version knows.</summary>
+    public const byte FeatureLevelMax = 1;
+
     private const byte Mark = (byte)'J';
+
+    // The format's version at feature level 0. Each level adds 1, so older servers ask for an upgrade.
     private const byte Version = 1;
 
     public CallKind Kind { get; } = kind;
@@ -96,7 +101,11 @@ internal readonly ref struct JournalCall(CallKind kind, ReadOnlySpan<byte> name)
 
     /// <summary>Whether bytes claim to be a query that the machine answers from memory.</summary>
     public static bool IsFromMemory(ReadOnlySpan<byte> bytes) =>
-        bytes is [Mark, Version, (byte)CallKind.Poll or (byte)CallKind.Ping, ..];
+        bytes is [Mark, _, (byte)CallKind.Poll or (byte)CallKind.Ping, ..];
+
+    /// <summary>The feature level of a request's kind; 0 for other bytes.</summary>
+    public static byte FeatureLevelOf(ReadOnlySpan<byte> bytes) =>
+        bytes is [Mark, _, var kind, ..] && Enum.IsDefined((CallKind)kind) ? LevelOf((CallKind)kind) : default;
 
     /// <summary>Decodes all but the events of a write.</summary>
     /// <exception cref="InvalidDataException">The bytes are no request.</exception>
@@ -105,14 +114,15 @@ internal readonly ref struct JournalCall(CallKind kind, ReadOnlySpan<byte> name)
         if (bytes is not [Mark, var version, ..])
             throw new InvalidDataException(
                 "this cluster stores a journal of Akka.Persistence, and the request is not for a journal");
-        if (version != Version)
+        if (version is < Version or > Version + FeatureLevelMax)
             throw new InvalidDataException(
-                $"the request has format {version}, and this server knows {Version}: upgrade the servers");
+                $"the request has format {version}, and this server knows {Version + FeatureLevelMax}: "
+                + "upgrade the servers");
 
         var fields = new Unpacker(bytes[2..]);
         var kind = (CallKind)fields.Number(sbyte.MaxValue);
         var source = (Source)fields.Number((long)Source.Ids);
-        if (!Enum.IsDefined(kind) || !Fits(kind, source))
+        if (!Enum.IsDefined(kind) || !Fits(kind, source) || version != Version + LevelOf(kind))
             throw new InvalidDataException($"the request has the unknown kind {(int)kind}.{(int)source}");
 
         var name = fields.Bytes(source == Source.Tag ? JournalLimits.TagBytesMax : JournalLimits.IdBytesMax);
@@ -150,10 +160,14 @@ internal readonly ref struct JournalCall(CallKind kind, ReadOnlySpan<byte> name)
     public byte[] Encode()
     {
         using var head = new Packer();
-        head.Raw([Mark, Version]).Number((long)Kind).Number((long)Source).Bytes(Name);
+        head.Raw([Mark, (byte)(Version + LevelOf(Kind))]);
+        head.Number((long)Kind).Number((long)Source).Bytes(Name);
         head.Number(From).Number(To).Number(Earliest).Number(Latest).Number(Upload);
         return [.. head.Written, .. Data];
     }
+
+    private static byte LevelOf(CallKind kind) =>
+        kind is <= CallKind.DeleteSnapshots or (>= CallKind.Read and <= CallKind.Ping) ? (byte)0 : (byte)1;
 
     private static bool Fits(CallKind kind, Source source) => kind switch
     {

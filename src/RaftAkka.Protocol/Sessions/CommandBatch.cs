@@ -193,6 +193,9 @@ public sealed class CommandBatch
         return bytes;
     }
 
+    /// <summary>The <see cref="FeatureLevel"/> of a valid batch, without decoding it.</summary>
+    internal static byte FeatureLevelOf(ReadOnlySpan<byte> batch) => batch[FeatureLevelOffset];
+
     // Enumerates the commands without creating a list, because a server iterates over a batch only once.
     internal Walk OneByOne() => new(_bytes);
 

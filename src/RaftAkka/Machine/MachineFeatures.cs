@@ -35,6 +35,18 @@ internal sealed class MachineFeatures(IStateMachine machine)
 
     public IDiskStateMachine? Disk { get; } = Find<IDiskStateMachine>(machine);
 
+    public static byte LevelOf(IFeatureLevels? machine, ReadOnlySpan<byte> command)
+    {
+        try
+        {
+            return machine?.FeatureLevelOf(command) ?? 0;
+        }
+        catch (Exception)
+        {
+            return 0;   // All versions agree on what a command does at level 0.
+        }
+    }
+
     /// <summary>How long a query takes.</summary>
     public RequestCost CostOfQuery(ReadOnlySpan<byte> query) =>
         Disk?.NeedsView(query) == true ? RequestCost.LongOnView : CostOf(query);

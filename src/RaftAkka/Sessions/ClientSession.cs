@@ -246,7 +246,8 @@ internal sealed class ClientSession : UntypedActor
     {
         if (!_inFlight.TryEnd(refused.Batch, out var request)) return;   // A duplicate answer.
 
-        request.From.Tell(new BatchRefused(refused.Batch, refused.Reason, Visible(refused.View), refused.Facts), Self);
+        var reply = new BatchRefused(refused.Batch, refused.Reason, Visible(refused.View), refused.Facts);
+        request.From.Tell(reply with { Causes = refused.Causes }, Self);
         _telemetry.OnRefused(request.Observed, refused.Reason);
     }
 

@@ -1,3 +1,4 @@
+using RaftAkka.Machine;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Sessions;
 using RaftAkka.UserCode;
@@ -16,7 +17,8 @@ internal sealed class CommandValidation(Func<ICommandValidator?> validator, Func
     /// <summary>For a state machine that can apply all commands.</summary>
     public static readonly CommandValidation None = new(() => null);
 
-    private readonly Func<ReadOnlySpan<byte>, byte> _levelOf = command => LevelOf(levels?.Invoke(), command);
+    private readonly Func<ReadOnlySpan<byte>, byte> _levelOf =
+        command => MachineFeatures.LevelOf(levels?.Invoke(), command);
 
     /// <summary>Whether the application's code checks commands, which may take any time.</summary>
     public bool IsNeeded => validator() is not null;
@@ -45,18 +47,6 @@ internal sealed class CommandValidation(Func<ICommandValidator?> validator, Func
 
     /// <summary>The payload of a batch's log entry. It never has the client's own level, which could suspend every server.</summary>
     public ReadOnlyMemory<byte> WithFeatureLevel(CommandBatch batch) => batch.WithFeatureLevel(_levelOf);
-
-    private static byte LevelOf(IFeatureLevels? machine, ReadOnlySpan<byte> command)
-    {
-        try
-        {
-            return machine?.FeatureLevelOf(command) ?? 0;
-        }
-        catch (Exception)
-        {
-            return 0;   // All versions agree on what a command does at level 0.
-        }
-    }
 
     private static string? Validate(ICommandValidator machine, ReadOnlySpan<byte> command)
     {

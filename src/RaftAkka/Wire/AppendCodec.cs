@@ -18,6 +18,7 @@ internal static class AppendCodec
     private const int LeaderCommit = 4;
     private const int Round = 5;
     private const int IsAnnouncement = 6;
+    private const int Level = 13;
     private const int Capacity = 14;
     private const int Entries = 15;
     private const int Matched = 2;
@@ -33,7 +34,7 @@ internal static class AppendCodec
             NestedFieldBytes(headerBytes)
             + NumberFieldBytes(message.Previous.Term.Value) + NumberFieldBytes(message.Previous.Index.Value)
             + NumberFieldBytes(message.LeaderCommit.Value) + NumberFieldBytes(message.Round.Value)
-            + NumberFieldBytes(message.SmallestCapacity)
+            + NumberFieldBytes(message.SmallestCapacity) + NumberFieldBytes(message.SharedLevel)
             + NumberFieldBytes(message.IsAnnouncement ? 1 : 0) + BytesFieldBytes(message.Entries.RecordBytes));
 
         var writer = new ProtoWriter(bytes);
@@ -44,6 +45,7 @@ internal static class AppendCodec
         writer.NumberField(LeaderCommit, message.LeaderCommit.Value);
         writer.NumberField(Round, message.Round.Value);
         writer.NumberField(IsAnnouncement, message.IsAnnouncement ? 1 : 0);
+        writer.NumberField(Level, message.SharedLevel);
         writer.NumberField(Capacity, message.SmallestCapacity);
         if (!message.Entries.IsEmpty)
         {
@@ -62,6 +64,7 @@ internal static class AppendCodec
         long previousTerm = 0, previousIndex = 0, leaderCommit = 0, round = 0, capacity = 0;
         var isAnnouncement = false;
         var records = ReadOnlyMemory<byte>.Empty;
+        var level = 0UL;
 
         var reader = new ProtoReader(manifest, bytes);
         while (reader.Next(out var tag))
@@ -75,6 +78,7 @@ internal static class AppendCodec
                 case Round << 3 | ProtoReader.Varint: round = (long)reader.ReadVarint(); break;
                 case IsAnnouncement << 3 | ProtoReader.Varint: isAnnouncement = reader.ReadVarint() != 0; break;
                 case Entries << 3 | ProtoReader.Bytes: records = reader.ReadBytes(); break;
+                case Level << 3 | ProtoReader.Varint: level = reader.ReadVarint(); break;
                 case Capacity << 3 | ProtoReader.Varint: capacity = (long)reader.ReadVarint(); break;
                 default: reader.Skip(tag); break;
             }
@@ -89,6 +93,7 @@ internal static class AppendCodec
             Fields.Index(manifest, "the commit index", leaderCommit), Fields.Round(manifest, round))
         {
             IsAnnouncement = isAnnouncement,
+            SharedLevel = byte.CreateSaturating(level),
             SmallestCapacity = Fields.Number(manifest, "the capacity", capacity),
         };
     }
@@ -99,7 +104,7 @@ internal static class AppendCodec
         var bytes = Allocate(Manifests.AppendAccepted,
             NestedFieldBytes(headerBytes) + NumberFieldBytes(message.Matched.Value)
             + NumberFieldBytes(message.Round.Value) + NumberFieldBytes(message.LeaseMilliseconds)
-            + NumberFieldBytes(message.Applied.Value)
+            + NumberFieldBytes(message.Applied.Value) + NumberFieldBytes(message.FeatureLevel)
             + NumberFieldBytes(message.Capacity) + NumberFieldBytes((long)message.Replica));
 
         var writer = new ProtoWriter(bytes);
@@ -110,6 +115,7 @@ internal static class AppendCodec
         writer.NumberField(Lease, message.LeaseMilliseconds);
         writer.NumberField(Applied, message.Applied.Value);
         writer.NumberField(Replica, (long)message.Replica);
+        writer.NumberField(Level, message.FeatureLevel);
         writer.NumberField(Capacity, message.Capacity);
         writer.ExpectFull();
         return bytes;
@@ -120,6 +126,7 @@ internal static class AppendCodec
         const string manifest = Manifests.AppendAccepted;
         MessageHeader? header = null;
         long matched = 0, round = 0, capacity = 0, lease = 0, applied = 0, replica = 0;
+        var level = 0UL;
 
         var reader = new ProtoReader(manifest, bytes);
         while (reader.Next(out var tag))
@@ -132,6 +139,7 @@ internal static class AppendCodec
                 case Lease << 3 | ProtoReader.Varint: lease = (long)reader.ReadVarint(); break;
                 case Applied << 3 | ProtoReader.Varint: applied = (long)reader.ReadVarint(); break;
                 case Replica << 3 | ProtoReader.Varint: replica = (long)reader.ReadVarint(); break;
+                case Level << 3 | ProtoReader.Varint: level = reader.ReadVarint(); break;
                 case Capacity << 3 | ProtoReader.Varint: capacity = (long)reader.ReadVarint(); break;
                 default: reader.Skip(tag); break;
             }
@@ -142,6 +150,7 @@ internal static class AppendCodec
             Fields.Round(manifest, round), Fields.Number(manifest, "the lease", lease))
         {
             Applied = Fields.Index(manifest, "the applied index", applied),
+            FeatureLevel = byte.CreateSaturating(level),
             Capacity = Fields.Number(manifest, "the capacity", capacity),
             Replica = ReplicaMessages.State(replica),
         };

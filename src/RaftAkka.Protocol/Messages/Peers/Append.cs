@@ -31,6 +31,9 @@ public sealed record AppendEntries(
     /// yet. Announcements leave it out.
     /// </summary>
     internal long SmallestCapacity { get; init; }
+
+    /// <summary>Likewise the feature level that all members are known to have.</summary>
+    internal byte SharedLevel { get; init; }
 }
 
 /// <summary>
@@ -56,6 +59,9 @@ public sealed record AppendAccepted(
 
     /// <summary>The bytes of memory that the follower has for a store; 0 if its release does not tell.</summary>
     internal long Capacity { get; init; }
+
+    /// <summary>The follower's <see cref="IFeatureLevels.FeatureLevelMax"/>; 0 if it does not tell.</summary>
+    internal byte FeatureLevel { get; init; }
 
     /// <summary>How the follower's state compares; unknown if its release does not compare states.</summary>
     internal ReplicaState Replica { get; init; }

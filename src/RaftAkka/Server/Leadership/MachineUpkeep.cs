@@ -2,13 +2,15 @@ namespace RaftAkka.Server.Leadership;
 
 /// <summary>What a leader regularly does for the state machines of its cluster, beside replication.</summary>
 internal sealed record MachineUpkeep(
-    SessionExpiry Sessions, MemoryLimit Memory, ReplicaComparisons Comparisons, VerifyRequests Verifications)
+    SessionExpiry Sessions, MemoryLimit Memory, FeatureGate Features,
+    ReplicaComparisons Comparisons, VerifyRequests Verifications)
 {
     /// <summary>Call with each heartbeat.</summary>
     public void Beat()
     {
         Sessions.Beat();
         Memory.Beat();
+        Features.Beat();
         Comparisons.Beat();
         Verifications.Beat();
     }

@@ -27,7 +27,11 @@ internal sealed record Propose(long Batch, EntryKind Kind, ReadOnlyMemory<byte> 
 
 /// <summary>The entry is not in the log, or the outcome is unknown.</summary>
 internal sealed record ProposalRefused(long Batch, RefusalReason Reason, ClusterView View, string Facts)
-    : INoSerializationVerificationNeeded;
+    : INoSerializationVerificationNeeded
+{
+    /// <summary>The commands that the refusal is about; empty for all.</summary>
+    public IReadOnlyList<SequenceNumber> Causes { get; init; } = [];
+}
 
 /// <summary>
 /// The node is about to stop. If the server leads, it transfers leadership. Answered with <see

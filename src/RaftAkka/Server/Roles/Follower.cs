@@ -100,6 +100,7 @@ internal sealed class Follower : Role
         Server.View.PublishLeader(State.Term, leader);
         _reads.OnLeaderHeard(leader);
         if (!append.IsAnnouncement) Server.Capacity.Learn(append.SmallestCapacity);
+        if (!append.IsAnnouncement) Server.SharedLevel = append.SharedLevel;
 
         switch (Server.Rules.Match(State.Log.Terms, append.Previous, append.Entries))
         {
@@ -136,6 +137,7 @@ internal sealed class Follower : Role
             Applied = Context.Applier.AppliedIndex,
             Replica = Context.Replica.State,
             Capacity = Server.Capacity.Own,
+            FeatureLevel = Server.Parts.FeatureLevel,
         };
 
     private void AcceptKnown(ServerId leader, ReadRound round, LogIndex through)

@@ -54,7 +54,8 @@ internal sealed class Leader : Role
         var verifications = new VerifyRequests(
             server, _followers, context.Replica, comparisons,
             follower => new RepairStream(server, context.Applier, context.Snapshots, _proposals, follower));
-        _upkeep = new MachineUpkeep(sessions, memoryLimit, comparisons, verifications);
+        _upkeep = new MachineUpkeep(
+            sessions, memoryLimit, new FeatureGate(server, _followers), comparisons, verifications);
     }
 
     public override ServerRole Name => ServerRole.Leader;
@@ -157,6 +158,8 @@ internal sealed class Leader : Role
 
     private void OnPropose(Propose propose)
     {
+        if (!_upkeep.Features.Admits(propose, Sender)) return;
+
         var busy = propose.IsUrgent ? _proposals.UrgentBusyReason : _proposals.BusyReason;
         if (busy is { } why) Server.Refuse(Sender, propose.Batch, RefusalReason.Busy, why);
         else _proposals.Add(new Proposal(Sender, propose.Batch, propose.Kind, propose.Payload) { Trace = propose.Trace });

@@ -30,6 +30,10 @@ internal sealed record ServerParts(
     /// <summary>The state machine; null if it is no store, or does not exist yet.</summary>
     public IManagedStore? Store => Features is { IsValueCreated: true } created ? created.Value.Store : null;
 
+    /// <summary>The machine's <see cref="IFeatureLevels.FeatureLevelMax"/>; 0 until it exists.</summary>
+    public byte FeatureLevel =>
+        Features is { IsValueCreated: true, Value.Levels: { } levels } ? levels.FeatureLevelMax : default;
+
     /// <summary>The memory that this server has for a store, in bytes.</summary>
     public long Capacity { get; init; }
 }

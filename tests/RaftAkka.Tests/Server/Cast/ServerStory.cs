@@ -71,6 +71,8 @@ public abstract class ServerStory : StillTestKit
 
     internal long Incarnation { get; set; } = 1000;
 
+    internal MachineFeatures? Features { get; set; }
+
     internal ServerRules Rules { get; set; } = ServerRules.Default;
 
     internal RaftNodeSettings Settings { get; set; } = new()
@@ -152,6 +154,7 @@ public abstract class ServerStory : StillTestKit
             new Random(Settings.RandomSeed!.Value), Rules)
         {
             Incarnation = Incarnation,
+            Features = Features is null ? null : new(Features),
         };
         Start(Props.Create(() => new Supervisor(RaftServer.Props(Settings, parts), Meet, Decide)));
     }
