@@ -21,6 +21,7 @@ public sealed class CheckVerbTests : IDisposable
     [InlineData("raft.tls = null", "raft.tls.enabled = off\n")]
     [InlineData("akka.log-config-on-start = No", "akka.log-config-on-start = off")]
     [InlineData("akka.remote.retry-gate-closed-for = 1 sec", "closed-for = \"1 s\"")]
+    [InlineData("akka.remote.use-passive-connections = off", "use-passive-connections = on")]
     [InlineData(Tcp + ".maximum-frame-size = 2.5M", "maximum-frame-size = \"2560 KiB\"")]
     [InlineData(Tcp + ".send-timeout = 15000", "send-timeout = 15000")]
     [InlineData("own.type = Dispatcher, akka.remote.use-dispatcher = own", "use-dispatcher = own")]

@@ -46,7 +46,8 @@ internal sealed class MemberVerbs
         };
         return new MemberVerbs(console, services).WithAction(
             new Verb("transfer", "Transfers leadership without an outage: commands wait during the transfer. If the next leader is "
-                + "dead or far behind, the current leader gives up within one election timeout, and continues." + Statuses,
+                + "dead or far behind, the current leader gives up after an election timeout and the time of four commits, "
+                + "and continues." + Statuses,
                 "raftakka transfer --seed 127.0.0.1:4051 n2", "raftakka transfer --config hocon/client.conf")
             {
                 id,
