@@ -116,6 +116,8 @@ internal sealed class SeedRun
         var digests = servers.Select(server => server.Digest).Distinct().Count();
         _world.Violations.Require(digests == 1, "every server has the same state",
             $"the servers have {digests} different states after {_world.Machines.CommandsApplied} commands");
+        var isSure = _world.RunUntil(() => !_nemesis.HasDoubtfulVoter, _workload.CatchUpTimeout);
+        _world.Violations.Require(isSure || _world.Violations.Any, "every server catches up", $"a voter is still doubtful");
 
         // A server may detect its damaged disk at any start, and never return.
         SimulatedServer[] Members() =>

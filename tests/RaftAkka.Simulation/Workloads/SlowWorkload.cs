@@ -98,8 +98,9 @@ internal sealed class SlowWorkload : IWorkload
         else dead.LosePower("as the leader");
 
         // A follower that has just got the large entry may need a snapshot before it completes a majority.
-        var lags = world.Servers.Any(server => server.Applied + LagMax < world.Machines.CommandsApplied);
-        Elect("after the leader's death", lags ? value.Length : 0);
+        var current = world.Servers.Count(
+            server => server != dead && server.Applied + LagMax >= world.Machines.CommandsApplied);
+        Elect("after the leader's death", current > world.Servers.Count / 2 ? 0 : value.Length);
         KeepLeader(() =>
         {
             for (var left = _dice.Pick([0, 8]); left > 0; left--) Write();
