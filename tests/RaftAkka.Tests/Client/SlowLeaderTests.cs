@@ -45,6 +45,16 @@ public sealed class SlowLeaderTests : ClientTest
     }
 
     [Fact]
+    public void Questions_do_not_pile_up_on_a_busy_link()
+    {
+        CallsSlowLeader();
+
+        IsBusyFor(seconds: 3, N1.Session.Ref.Path.Address);
+
+        Assert.IsType<KeepAlive>(Assert.Single(N1.Heard()));
+    }
+
+    [Fact]
     public void Nothing_is_sent_again_while_the_link_to_the_leader_is_busy()
     {
         StartClientWithSession();

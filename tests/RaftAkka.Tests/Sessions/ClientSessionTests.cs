@@ -28,6 +28,18 @@ public sealed class ClientSessionTests : SessionTest
     }
 
     [Fact]
+    public void A_client_that_connects_again_learns_which_requests_are_in_progress()
+    {
+        var session = StartSession();
+        session.Tell(new SendCommands(3, Payload()), Ann.Ref);
+        Server.ExpectMsg<Propose>();
+
+        session.Tell(new ClientArrived(Ann.Ref, LedBy("n1", term: 1), IsExternal: false));
+
+        Assert.Equal([3], Ann.ExpectMsg<ClientConnected>().InProgress);
+    }
+
+    [Fact]
     public void Queries_are_not_proposed()
     {
         var session = StartSession();
