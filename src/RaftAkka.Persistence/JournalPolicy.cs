@@ -15,7 +15,7 @@ public sealed class JournalPolicy : IKeyPolicy
         try
         {
             var decoded = JournalCall.Decode(request);
-            return prefix.IsEmpty || decoded.Kind == CallKind.Ping
+            return prefix.IsEmpty || decoded.Kind == CallKind.Ping || decoded.IsWriteProbe
                 || (decoded.Source == Source.Id && decoded.Name.StartsWith(prefix));
         }
         catch (InvalidDataException)

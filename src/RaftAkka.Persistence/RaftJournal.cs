@@ -21,13 +21,13 @@ public sealed class RaftJournal : AsyncWriteJournal
     {
         ArgumentNullException.ThrowIfNull(config);
         var system = (ExtendedActorSystem)Context.System;
-        var payloads = new Payloads(system, config.GetString("serializer"));
 
         // Akka names the actor after its section.
+        var payloads = Payloads.Of(system, Self.Path.Name, config);
         _connection = JournalConnection.Of(system, Self.Path.Name).StartOrLog();
         var encoder = new EventEncoder(payloads, () => DateTimeOffset.UtcNow);
         _writer = new EventWriter(() => _connection.Client, encoder);
-        _replays = new EventReplays(() => _connection.Client, payloads, _writer);
+        _replays = new EventReplays(() => _connection.Client, payloads, _writer, _connection.Skipped);
     }
 
     /// <inheritdoc/>

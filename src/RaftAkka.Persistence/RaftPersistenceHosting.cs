@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.RegularExpressions;
 using Akka.Configuration;
 using Akka.Hosting;
@@ -48,7 +49,7 @@ public static partial class RaftPersistenceHosting
             HoconTree.FromPaths([(queries, JournalDefaults.Plugins.GetValue(JournalDefaults.ReadJournal))]);
         return builder
             .WithJournalAndSnapshot(journal, snapshots, options.Journal, options.SnapshotStore)
-            .AddHocon(options.ToSection(journal.PluginId), HoconAddMode.Prepend)
+            .AddHocon(options.ToSections(journal.PluginId, snapshots.PluginId), HoconAddMode.Prepend)
             .AddHocon(
                 $"""
                 {snapshots.PluginId}.write-plugin = "{journal.PluginId}"
@@ -68,6 +69,10 @@ public static partial class RaftPersistenceHosting
 
         protected override Config InternalDefaultConfig =>
             JournalDefaults.Plugins.GetConfig(JournalDefaults.Journal);
+
+        // The base class would overwrite the application's serializer and auto-initialize.
+        protected override StringBuilder Build(StringBuilder sb) =>
+            IsDefaultPlugin ? sb.AppendLine("akka.persistence.journal.plugin = " + PluginId) : sb;
     }
 
     private sealed class Snapshots(bool isDefault) : SnapshotOptions(isDefault)
@@ -76,5 +81,8 @@ public static partial class RaftPersistenceHosting
 
         protected override Config InternalDefaultConfig =>
             JournalDefaults.Plugins.GetConfig(JournalDefaults.SnapshotStore);
+
+        protected override StringBuilder Build(StringBuilder sb) =>
+            IsDefaultPlugin ? sb.AppendLine("akka.persistence.snapshot-store.plugin = " + PluginId) : sb;
     }
 }

@@ -55,6 +55,17 @@ public sealed class RaftPersistenceOptions
     /// </summary>
     public string? ConfigFile { get; set; }
 
+    /// <summary>
+    /// The name of the serializer for events and snapshots whose types have no binding. Default: the one
+    /// that is bound to <see cref="object"/>.
+    /// </summary>
+    public string? Serializer { get; set; }
+
+    /// <summary>
+    /// Whether a server may begin a new journal in an empty <see cref="DataDirectory"/>. Default true.
+    /// </summary>
+    public bool? AutoInitialize { get; set; }
+
     /// <summary>The last word in the paths of the three plugins. Default <c>raft</c>.</summary>
     public string Identifier { get; set; } = "raft";
 
@@ -69,8 +80,8 @@ public sealed class RaftPersistenceOptions
     /// <summary>Adds a health check to the snapshot store. Default: none.</summary>
     public Action<AkkaPersistenceSnapshotBuilder>? SnapshotStore { get; set; }
 
-    /// <summary>The values that are set, as the journal's section. No text passes a parser.</summary>
-    internal Config ToSection(string path)
+    /// <summary>The values that are set, as the plugins' sections. No text passes a parser.</summary>
+    internal Config ToSections(string journal, string snapshotStore)
     {
         var values = new SettingValues();
         values.AddIfSet("data-directory", nameof(DataDirectory), DataDirectory);
@@ -82,6 +93,13 @@ public sealed class RaftPersistenceOptions
         values.AddIfSet("client.seeds", nameof(Seeds), Seeds);
         values.AddIfSet("client-host", nameof(ClientHost), ClientHost);
         values.AddIfSet("config-file", nameof(ConfigFile), ConfigFile);
-        return HoconTree.FromPaths([(path, values.Config.GetValue("raft"))]).ToConfig();
+        if (AutoInitialize is { } isOn)
+            values.AddIfSet("auto-initialize", nameof(AutoInitialize), isOn ? "on" : "off");
+        var snapshots = new SettingValues();
+        foreach (var section in (SettingValues[])[values, snapshots])
+            section.AddIfSet("serializer", nameof(Serializer), Serializer);
+        return HoconTree.FromPaths([
+            (journal, values.Config.GetValue("raft")), (snapshotStore, snapshots.Config.GetValue("raft")),
+        ]).ToConfig();
     }
 }

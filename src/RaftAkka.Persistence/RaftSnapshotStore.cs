@@ -12,6 +12,8 @@ public sealed class RaftSnapshotStore : SnapshotStore
 {
     private readonly JournalConnection _connection;
     private readonly SnapshotCalls _snapshots;
+    private readonly bool _isOptional;
+    private SnapshotMetadata? _failedSave;
 
     /// <summary>Starts the journal's client and server, unless they run already.</summary>
     /// <param name="config">The plugin's section.</param>
@@ -20,8 +22,8 @@ public sealed class RaftSnapshotStore : SnapshotStore
         ArgumentNullException.ThrowIfNull(config);
         var system = (ExtendedActorSystem)Context.System;
         _connection = JournalConnection.Of(system, JournalDefaults.WritePlugin(config)).StartOrLog();
-        _snapshots =
-            new SnapshotCalls(() => _connection.Client, new Payloads(system, config.GetString("serializer")));
+        _snapshots = new SnapshotCalls(() => _connection.Client, Payloads.Of(system, Self.Path.Name, config));
+        _isOptional = config.GetBoolean("snapshot-is-optional");
     }
 
     /// <inheritdoc/>
@@ -29,9 +31,29 @@ public sealed class RaftSnapshotStore : SnapshotStore
         CancellationToken cancellationToken = default) => _connection.CheckHealthAsync(cancellationToken);
 
     /// <inheritdoc/>
-    protected override Task<SelectedSnapshot?> LoadAsync(
-        string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken) =>
-        _snapshots.LoadAsync(persistenceId, criteria, cancellationToken);
+    protected override async Task<SelectedSnapshot?> LoadAsync(
+        string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var found =
+                await _snapshots.LoadAsync(persistenceId, criteria, cancellationToken).ConfigureAwait(false);
+            _connection.Skipped.Remove(persistenceId);
+            return found;
+        }
+        catch (Exception e) when (_isOptional)
+        {
+            _connection.Skipped.Add(persistenceId, e);
+            throw;
+        }
+    }
+
+    /// <inheritdoc/>
+    protected override bool ReceivePluginInternal(object message)
+    {
+        _failedSave = (message as SaveSnapshotFailure)?.Metadata;
+        return false;
+    }
 
     /// <inheritdoc/>
     protected override async Task SaveAsync(
@@ -42,6 +64,11 @@ public sealed class RaftSnapshotStore : SnapshotStore
     protected override Task DeleteAsync(SnapshotMetadata metadata, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(metadata);
+
+        // Right after a failed save, Akka deletes its number to remove a partial write. Saves are atomic
+        // here, and the number may be that of an acknowledged snapshot.
+        if (ReferenceEquals(Interlocked.Exchange(ref _failedSave, null), metadata)) return Task.CompletedTask;
+
         var latest = metadata.Timestamp == DateTime.MinValue ? DateTime.MaxValue : metadata.Timestamp;
         var one = new SnapshotSelectionCriteria(metadata.SequenceNr, latest, metadata.SequenceNr);
         return DeleteAsync(metadata.PersistenceId, one, cancellationToken);

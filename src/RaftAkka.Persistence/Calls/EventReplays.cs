@@ -7,7 +7,8 @@ namespace RaftAkka.Persistence.Calls;
 /// Recovers actors. Akka asks for the highest sequence number, and then for the events. The first answer
 /// brings the first page along, so a short recovery has one round trip.
 /// </summary>
-internal sealed class EventReplays(Func<JournalClient> client, Payloads payloads, EventWriter writer)
+internal sealed class EventReplays(
+    Func<JournalClient> client, Payloads payloads, EventWriter writer, SkippedSnapshots? skipped = null)
 {
     // Akka does not ask for events if the actor wants none, so pages can remain.
     private const int FirstPagesMax = 512;
@@ -21,6 +22,7 @@ internal sealed class EventReplays(Func<JournalClient> client, Payloads payloads
         after = Math.Max(after, 0);
         var page = await client().ReadAsync(Source.Id, name, after, long.MaxValue, token)
             .ConfigureAwait(false);
+        skipped?.CheckReplay(id, after, page.DeletedTo);
         lock (_firstPages)
         {
             if (_firstPages.Count == FirstPagesMax) _firstPages.Clear();

@@ -1,5 +1,6 @@
 using System.Text;
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Serialization;
 using RaftAkka.Persistence.Wire;
 
@@ -10,6 +11,19 @@ namespace RaftAkka.Persistence.Calls;
 /// <param name="defaultSerializer">The name of the serializer for types without a binding.</param>
 internal sealed class Payloads(ExtendedActorSystem system, string? defaultSerializer)
 {
+    /// <summary>
+    /// Every plugin inherits <c>serializer = json</c> from Akka, which would beat the application's binding
+    /// of <c>System.Object</c>. So that name only counts in the plugin's own section.
+    /// </summary>
+    /// <param name="system">The application's actor system.</param>
+    /// <param name="plugin">The path of the plugin's section.</param>
+    /// <param name="inherited">That section, with Akka's defaults.</param>
+    public static Payloads Of(ExtendedActorSystem system, string plugin, Config inherited) => new(
+        system,
+        inherited.GetString("serializer") is var name and not "json"
+            ? name
+            : system.Settings.Config.GetString($"{plugin}.serializer"));
+
     /// <summary>Writes the serializer's id and the manifest.</summary>
     /// <returns>The payload's bytes, which belong after them.</returns>
     public byte[] Write(Packer head, object? payload)

@@ -19,6 +19,7 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(30);
 
     private static readonly byte[] Ping = new JournalCall(CallKind.Ping, []).Encode();
+    private static readonly byte[] WriteProbe = new JournalCall(CallKind.Stage, []).Encode();
 
     private readonly Lock _starting = new();
     private volatile Started? _started;
@@ -27,6 +28,8 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     /// The journal's calls. A start that has failed is tried again, because its cause can pass.
     /// </summary>
     public JournalClient Client => Start().Client;
+
+    public SkippedSnapshots Skipped { get; } = new();
 
     /// <param name="system">The application's actor system.</param>
     /// <param name="plugin">The path of the journal's section.</param>
@@ -83,17 +86,31 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         try
         {
             var systems = Start().Systems;
-            await systems.Client.QueryAsync(Ping, HealthTimeout, token).ConfigureAwait(false);
+            var finding = await ProbeAsync(systems.Client, token).ConfigureAwait(false);
             return systems.Failure is { } cause
                 ? new(PersistenceHealthStatus.Degraded,
                     $"The server in this process has failed: {cause.Message}", cause)
-                : new(PersistenceHealthStatus.Healthy, "A majority of the journal's servers answers.");
+                : new(PersistenceHealthStatus.Healthy, finding);
         }
         catch (Exception e)
         {
             var cause = _started?.Systems.Failure ?? e;
             return new(
-                PersistenceHealthStatus.Unhealthy, $"The journal does not answer: {cause.Message}", cause);
+                PersistenceHealthStatus.Unhealthy, $"The journal cannot write: {cause.Message}", cause);
+        }
+    }
+
+    private static async Task<string> ProbeAsync(RaftClient client, CancellationToken token)
+    {
+        try
+        {
+            await client.ExecuteAsync(WriteProbe, HealthTimeout, token).ConfigureAwait(false);
+            return "A majority of the journal's servers writes.";
+        }
+        catch (NotPermittedException)
+        {
+            await client.QueryAsync(Ping, HealthTimeout, token).ConfigureAwait(false);
+            return "A majority of the journal's servers answers. This client may not test a write.";
         }
     }
 

@@ -2,6 +2,7 @@ using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using RaftAkka.Hocon;
 using RaftAkka.Hosting;
+using RaftAkka.Log;
 using RaftAkka.Persistence.Storage;
 using RaftAkka.Settings;
 
@@ -52,6 +53,14 @@ internal sealed record JournalPlan(ServerPlan? Server, ClientPlan Client, bool I
         if (mistakes.Count == 0
             && MistakeOfKind(raft, directory is not null, members.Count > 0) is { } mistake)
             mistakes.Add(mistake);
+        var snapshotStore = plugin.Replace(".journal.", ".snapshot-store.", StringComparison.Ordinal);
+        var mayBegin = own.Boolean("auto-initialize", true)
+            && application.GetBoolean($"{snapshotStore}.auto-initialize", true);
+        if (directory is not null && !mayBegin && !raft.Boolean("join", false)
+            && !ReadOnlyDisk.NamesIn(directory).Any(name => SegmentHeader.TryParseName(name, out _)))
+            mistakes.Add(
+                $"auto-initialize is off, and {Path.GetFullPath(directory)} has no journal. Check the path "
+                + "and its volume, or set auto-initialize = on to begin an empty journal.");
         SettingRules.Require(owner, mistakes);
 
         var isEmbedded = directory is not null && members.Count == 0;

@@ -15,7 +15,10 @@ internal enum CallKind
     /// <summary>Raises the id's highest sequence number to <c>To</c>.</summary>
     Advance = 3,
 
-    /// <summary>Stores the data as chunk <c>From</c> of an upload; chunk 0 begins a new upload.</summary>
+    /// <summary>
+    /// Stores the data as chunk <c>From</c> of an upload; chunk 0 begins a new upload. <c>Earliest</c> may
+    /// announce the snapshot's bytes from here on, so that the leader refuses it before it fills a disk.
+    /// </summary>
     Stage = 4,
 
     /// <summary>
@@ -98,6 +101,9 @@ internal readonly ref struct JournalCall(CallKind kind, ReadOnlySpan<byte> name)
     public ReadOnlySpan<byte> Data { get; init; }
 
     public bool IsCommand => Kind < CallKind.Read;
+
+    /// <summary>Whether it is a health check: a chunk without data, which no version stores.</summary>
+    public bool IsWriteProbe => Kind == CallKind.Stage && Data.IsEmpty;
 
     /// <summary>Whether bytes claim to be a query that the machine answers from memory.</summary>
     public static bool IsFromMemory(ReadOnlySpan<byte> bytes) =>

@@ -145,6 +145,7 @@ public sealed class SqlPlugin : Plugin
         var database = $"""
             connection-string = "{setup.ConnectionString}"
             provider-name = "SQLite.MS"
+            circuit-breaker.max-failures = 1000
             """;
         return ConfigurationFactory.ParseString($$"""
             akka.persistence {

@@ -92,6 +92,12 @@ public sealed class JournalClusterTests : IDisposable
             () => orders.AllAsync(orders.Queries.CurrentPersistenceIds()));
         Assert.Equal(2, (await reader.AllAsync(reader.Queries.CurrentEventsByTag("t"))).Length);
         Assert.IsType<NotPermittedException>(await reader.WriteAsync("order-1", Tag(3)));
+        Assert.EndsWith("servers writes.", await HealthAsync(orders), StringComparison.Ordinal);
+        Assert.EndsWith("may not test a write.", await HealthAsync(reader), StringComparison.Ordinal);
+
+        static async Task<string?> HealthAsync(DiaryApplication application) =>
+            (await Akka.Persistence.Persistence.Instance.Apply(application.System).CheckJournalHealthAsync(""))
+            .Description;
 
         string Tls(string name) =>
             $"tls {{ enabled = on, directory = {HoconPath.Quoted(certificates.Path)}, authorities = "
