@@ -31,6 +31,8 @@ internal sealed unsafe class Database : IDisposable
 
     public RocksHandle Handle { get; }
 
+    public DeletedRanges DeletedRanges { get; } = new();
+
     /// <summary>The number of the last write.</summary>
     public long Sequence => rocksdb_get_latest_sequence_number(Handle);
 
@@ -102,12 +104,13 @@ internal sealed unsafe class Database : IDisposable
         StorageErrors.Check(error, "flush", Location);
     }
 
-    /// <summary>Merges all levels into the last, which drops deleted data.</summary>
+    /// <summary>Merges all levels into the last, which drops deleted data; by default for all keys.</summary>
     /// <returns>False if a flush or compaction has failed meanwhile.</returns>
-    public bool TryCompact()
+    public bool TryCompact(ReadOnlySpan<byte> from = default, ReadOnlySpan<byte> to = default)
     {
         var errors = Property("rocksdb.background-errors");
-        rocksdb_compact_range(Handle, 0, 0, 0, 0);
+        if (from.IsEmpty) rocksdb_compact_range(Handle, 0, 0, 0, 0);
+        else rocksdb_compact_range_opt(Handle, _library.RewriteLastLevel, from, from.Length, to, to.Length);
         return Property("rocksdb.background-errors") == errors;
     }
 

@@ -8,7 +8,9 @@ namespace RaftAkka.Persistence.Rocks;
 internal sealed unsafe class RocksCursor : IStateCursor
 {
     private readonly RocksHandle _iterator;
-    private readonly string _location;
+    private readonly Database _database;
+    private readonly byte* _bounds;
+    private readonly int _fromBytes, _beforeBytes;
     private readonly bool _isDescending;
     private Position _position;
     private byte* _key, _value;
@@ -16,11 +18,12 @@ internal sealed unsafe class RocksCursor : IStateCursor
 
     public RocksCursor(Source source, ReadOnlySpan<byte> from, ReadOnlySpan<byte> before, bool descending)
     {
-        (_location, _isDescending) = (source.Location, descending);
+        (_database, _isDescending) = (source.Database, descending);
+        (_fromBytes, _beforeBytes) = (from.Length, before.Length);
         if (!before.IsEmpty && from.SequenceCompareTo(before) >= 0) _position = Position.After;
 
         // RocksDB keeps pointers to the bounds.
-        var bounds = (byte*)NativeMemory.Alloc((nuint)(from.Length + before.Length));
+        var bounds = _bounds = (byte*)NativeMemory.Alloc((nuint)(from.Length + before.Length));
         from.CopyTo(new Span<byte>(bounds, from.Length));
         before.CopyTo(new Span<byte>(bounds + from.Length, before.Length));
         if (!from.IsEmpty) rocksdb_readoptions_set_iterate_lower_bound(source.Options, bounds, from.Length);
@@ -49,10 +52,14 @@ internal sealed unsafe class RocksCursor : IStateCursor
 
     public ReadOnlySpan<byte> Value => Current(_value, _valueBytes);
 
+    private ReadOnlySpan<byte> From => new(_bounds, _fromBytes);
+
+    private ReadOnlySpan<byte> Before => new(_bounds + _fromBytes, _beforeBytes);
+
     public bool MoveNext()
     {
         using var usage = _iterator.Use();
-        var iterator = usage.Pointer;
+        var (iterator, skipped) = (usage.Pointer, DeletedRanges.SkippedByThread);
         switch (_position, _isDescending)
         {
             case (Position.Before, false): rocksdb_iter_seek_to_first(iterator); break;
@@ -61,18 +68,21 @@ internal sealed unsafe class RocksCursor : IStateCursor
             case (Position.OnKey, true): rocksdb_iter_prev(iterator); break;
         }
 
+        var isSlow = DeletedRanges.SkippedByThread - skipped >= DeletedRanges.SkipsMin;
         if (_position != Position.After && rocksdb_iter_valid(iterator) != 0)
         {
             _key = rocksdb_iter_key(iterator, out _keyBytes);
             _value = rocksdb_iter_value(iterator, out _valueBytes);
             _position = Position.OnKey;
+            if (isSlow) _database.DeletedRanges.Add(_isDescending ? Key : From, _isDescending ? Before : Key);
             return true;
         }
 
         // A damaged block ends an iterator too, and must not look like the end of the range.
         _position = Position.After;
         rocksdb_iter_get_error(iterator, out var error);
-        StorageErrors.Check(error, "read", _location);
+        StorageErrors.Check(error, "read", _database.Location);
+        if (isSlow) _database.DeletedRanges.Add(From, Before);
         return false;
     }
 
@@ -88,9 +98,9 @@ internal sealed unsafe class RocksCursor : IStateCursor
     }
 
     /// <summary>What a cursor reads.</summary>
-    /// <param name="Db">The database.</param>
+    /// <param name="Db">The database's pointer.</param>
     /// <param name="Options">New read options, which the cursor destroys.</param>
     /// <param name="Reader">Keeps the database and the options' snapshot.</param>
-    /// <param name="Location">The database's directory, for errors.</param>
-    public readonly record struct Source(nint Db, nint Options, RocksHandle Reader, string Location);
+    /// <param name="Database">The database.</param>
+    public readonly record struct Source(nint Db, nint Options, RocksHandle Reader, Database Database);
 }

@@ -17,6 +17,8 @@ internal sealed class RocksLibrary
     // Dirty pages go to the disk in such steps. One large sync would delay the syncs of the Raft log.
     private const int SyncBytes = 1024 * 1024;
 
+    private const byte ForceOptimized = 3;
+
     private static readonly string[] Settings =
     [
         "create_if_missing=true",
@@ -68,6 +70,8 @@ internal sealed class RocksLibrary
         rocksdb_envoptions_set_bytes_per_sync(TableWriting = rocksdb_envoptions_create(), SyncBytes);
         rocksdb_livefiles_storage_info_options_set_wal_size_for_flush(
             ListWithoutFlush = rocksdb_livefiles_storage_info_options_create(), ulong.MaxValue);
+        rocksdb_compactoptions_set_bottommost_level_compaction(
+            RewriteLastLevel = rocksdb_compactoptions_create(), ForceOptimized);
     }
 
     /// <exception cref="StorageException">The library does not load. The next call tries again.</exception>
@@ -85,6 +89,9 @@ internal sealed class RocksLibrary
     public nint TableWriting { get; }
 
     public nint ListWithoutFlush { get; }
+
+    /// <summary>Otherwise a compaction may just move a table down, with its deleted keys.</summary>
+    public nint RewriteLastLevel { get; }
 
     private static Assembly Own => typeof(RocksLibrary).Assembly;
 

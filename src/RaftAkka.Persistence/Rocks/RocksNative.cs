@@ -98,6 +98,26 @@ internal static unsafe partial class RocksNative
         RocksHandle db, nint from, nint fromBytes, nint to, nint toBytes);
 
     [LibraryImport(Library)]
+    public static partial void rocksdb_compact_range_opt(
+        RocksHandle db, nint options, ReadOnlySpan<byte> from, nint fromBytes, ReadOnlySpan<byte> to,
+        nint toBytes);
+
+    [LibraryImport(Library)]
+    public static partial nint rocksdb_compactoptions_create();
+
+    [LibraryImport(Library)]
+    public static partial void rocksdb_compactoptions_set_bottommost_level_compaction(nint options, byte how);
+
+    [LibraryImport(Library)]
+    public static partial void rocksdb_set_perf_level(int level);
+
+    [LibraryImport(Library)]
+    public static partial nint rocksdb_perfcontext_create();
+
+    [LibraryImport(Library)]
+    public static partial long rocksdb_perfcontext_metric(nint context, int metric);
+
+    [LibraryImport(Library)]
     public static partial void rocksdb_disable_manual_compaction(RocksHandle db);
 
     [LibraryImport(Library)]

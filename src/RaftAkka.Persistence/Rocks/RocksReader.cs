@@ -6,7 +6,7 @@ namespace RaftAkka.Persistence.Rocks;
 /// <summary>Reads a database, and keeps it open.</summary>
 internal sealed unsafe class RocksReader : IStateView
 {
-    private readonly string _location;
+    private readonly Database _database;
     private readonly nint _db;
     private readonly nint _snapshot;
     private readonly RocksHandle _options;
@@ -17,7 +17,7 @@ internal sealed unsafe class RocksReader : IStateView
     public RocksReader(Database database, bool isFrozen)
     {
         using var db = database.Handle.Use();
-        (_location, _db) = (database.Location, db.Pointer);
+        (_database, _db) = (database, db.Pointer);
         _snapshot = isFrozen ? rocksdb_create_snapshot(database.Handle) : 0;
         _options = new RocksHandle(CreateOptions(), Destroy, database.Handle);
     }
@@ -40,7 +40,7 @@ internal sealed unsafe class RocksReader : IStateView
     public IStateCursor Scan(ReadOnlySpan<byte> from, ReadOnlySpan<byte> before, bool descending = false)
     {
         using var usage = Use();
-        return new RocksCursor(new(_db, CreateOptions(), _options, _location), from, before, descending);
+        return new RocksCursor(new(_db, CreateOptions(), _options, _database), from, before, descending);
     }
 
     public void Dispose()
@@ -75,7 +75,7 @@ internal sealed unsafe class RocksReader : IStateView
         public PinnedValue(RocksReader reader, nint options, ReadOnlySpan<byte> key)
         {
             _slice = rocksdb_get_pinned(reader._db, options, key, key.Length, out var error);
-            StorageErrors.Check(error, "read", reader._location);
+            StorageErrors.Check(error, "read", reader._database.Location);
         }
 
         public bool Exists => _slice != 0;

@@ -6,7 +6,7 @@ namespace RaftAkka.Persistence.Rocks;
 /// <summary>
 /// Frees the disk space of deleted data. RocksDB does so only when later writes cause a compaction. So a
 /// thread compacts a working copy when enough of it is deleted, and then new checkpoints must replace those
-/// that still link the old tables.
+/// that still link the old tables. The thread also compacts the <see cref="DeletedRanges"/>.
 /// </summary>
 internal sealed class SpaceReclaimer : IDisposable
 {
@@ -16,7 +16,10 @@ internal sealed class SpaceReclaimer : IDisposable
     private const double DeletedShareMin = 0.2;
     private const double FreedShareMin = 0.1;
 
-    // Space that a compaction leaves to the Raft log and to flushes.
+    // On a filling disk, these limits are lower by this factor, because writes wait for the space.
+    private const int UrgencyFactor = 10;
+
+    // Space that a compaction leaves to the Raft log and to flushes; less for a small state.
     private const long ReservedBytes = 256 * 1024 * 1024;
 
     // The thread pauses this many times as long as it has compacted.
@@ -32,6 +35,7 @@ internal sealed class SpaceReclaimer : IDisposable
     private (long Older, long Newer) _checkpointBytes;
     private long _tableBytes;
     private long _deletedBytes;
+    private volatile bool _isDiskFilling;
 
     public SpaceReclaimer(Database database, long deletedBytes, IEnumerable<long> checkpointBytes)
     {
@@ -67,8 +71,8 @@ internal sealed class SpaceReclaimer : IDisposable
     public static bool HasRoom(long freeBytes, long tableBytes, long deletedBytes)
     {
         // The deleted bytes are an estimate.
-        var live = Math.Max(tableBytes - deletedBytes, 0) + (tableBytes / 10);
-        return freeBytes >= live + ReservedBytes;
+        var live = Math.Min(Math.Max(tableBytes - deletedBytes, 0) + (tableBytes / 10), tableBytes);
+        return freeBytes >= live + Math.Min(ReservedBytes, WorthwhileBytesMin + (tableBytes / 4));
     }
 
     /// <summary>Counts data after its deletion is written.</summary>
@@ -87,8 +91,8 @@ internal sealed class SpaceReclaimer : IDisposable
         _thread.Join();
     }
 
-    private static bool IsWorthwhile(long bytes, double share) =>
-        bytes >= Math.Max(WorthwhileBytesMin, share);
+    private bool IsWorthwhile(long bytes, double share) =>
+        bytes * (_isDiskFilling ? UrgencyFactor : 1) >= Math.Max(WorthwhileBytesMin, share);
 
     private void Run()
     {
@@ -96,13 +100,20 @@ internal sealed class SpaceReclaimer : IDisposable
         var pauseMin = TimeSpan.Zero;
         while (!_stop.Task.Wait(Interval))
         {
-            var (deleted, tables) = (DeletedBytes, MeasureTables());
-            if (pause.Elapsed < pauseMin || !IsWorthwhile(deleted, tables * DeletedShareMin)) continue;
-            if (!HasRoom(_database.FreeBytes, tables, deleted)) continue;
+            var (deleted, tables, free) = (DeletedBytes, MeasureTables(), _database.FreeBytes);
+
+            // A little before the server refuses new data: see DiskReserve.
+            _isDiskFilling = free < tables + (tables / 4) + (4 * Math.Min(tables, ReservedBytes));
+            var isAll = IsWorthwhile(deleted, tables * DeletedShareMin);
+            var range = _database.DeletedRanges.First();
+            if (pause.Elapsed < pauseMin || !(isAll || range is not null)) continue;
+            if (!HasRoom(free, tables, deleted)) continue;
             if (!WaitForOlderViews()) return;
 
             pause.Restart();
-            if (_database.TryCompact()) OnDeleted(-deleted);
+            if (isAll && _database.TryCompact()) OnDeleted(-deleted);
+            if (range is var (from, to) && (isAll || _database.TryCompact(from, to)))
+                _database.DeletedRanges.Remove(from, to);
             MeasureTables();
             pauseMin = pause.Elapsed * PauseFactor;
             pause.Restart();

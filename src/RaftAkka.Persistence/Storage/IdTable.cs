@@ -8,6 +8,9 @@ internal sealed class KnownId(IdRecord record, long highest)
     public IdRecord Record { get; set; } = record;
 
     public long Highest { get; set; } = highest;
+
+    /// <summary>The id has no snapshot below this number. The engine skips deleted ones slowly.</summary>
+    public long SnapshotsFrom { get; set; }
 }
 
 /// <summary>The persistence ids, with a cache, so that the write of an active id reads nothing.</summary>

@@ -70,7 +70,9 @@ internal sealed class SnapshotCommands
         var keys = new Keys(stackalloc byte[Keys.ShortBytes]);
         if (save.Upload != 0) _state.Delete(keys.Upload(save.Upload));
 
-        var key = keys.Snapshot(_ids.FindOrAdd(save.Name).Record.Number, save.To);
+        var id = _ids.FindOrAdd(save.Name);
+        id.SnapshotsFrom = Math.Min(id.SnapshotsFrom, save.To);
+        var key = keys.Snapshot(id.Record.Number, save.To);
         if (_state.Find(key) is { } replaced) DeleteChunks(SnapshotHeader.Read(replaced, out _).Upload);
 
         using var value = new Packer();
@@ -83,20 +85,28 @@ internal sealed class SnapshotCommands
     {
         if (delete.From > delete.To || _ids.Find(delete.Name) is not { } id) return default;
 
-        using var snapshots = id.Record.ScanSnapshots(_state, delete.From, delete.To, descending: false);
+        // The bound only rises while no snapshot remains below the scan.
+        var (from, isFirst) = (Math.Max(delete.From, id.SnapshotsFrom), delete.From <= id.SnapshotsFrom);
+        if (from > delete.To) return default;
+
+        using var snapshots = id.Record.ScanSnapshots(_state, from, delete.To, descending: false);
         for (var (count, bytes) = (0, 0); snapshots.MoveNext(); count++)
         {
             var header = SnapshotHeader.Read(snapshots.Value, out var lastBytes);
+            if (isFirst) id.SnapshotsFrom = header.SequenceNr;
             if (count == JournalLimits.DeleteKeysMax || bytes >= DeleteBytesMax)
                 return new Result(Status.More, header.SequenceNr);
 
             bytes += lastBytes;
-            if (header.Ticks < delete.Earliest || header.Ticks > delete.Latest) continue;
+            var remains = header.Ticks < delete.Earliest || header.Ticks > delete.Latest;
+            isFirst &= !remains;
+            if (remains) continue;
 
             DeleteChunks(header.Upload);
             _state.Delete(snapshots.Key);
         }
 
+        if (isFirst) id.SnapshotsFrom = delete.To;
         return default;
     }
 
