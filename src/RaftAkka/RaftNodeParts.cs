@@ -62,14 +62,21 @@ internal sealed record RaftNodeParts
     /// <summary>The memory that the server has for a store, in bytes; 0 for no limit.</summary>
     public long Capacity { get; init; }
 
+    /// <summary>Measures the data directory; null for a disk without limits.</summary>
+    public DiskMeter? Meter { get; init; }
+
     /// <summary>The rules of the protocol.</summary>
     public ServerRules Rules { get; init; } = ServerRules.Default;
 
-    public static RaftNodeParts OfProduction(RaftNodeSettings settings, Func<IStateMachine> machine) => new()
+    public static RaftNodeParts OfProduction(RaftNodeSettings settings, Func<IStateMachine> machine) =>
+        OfProduction(settings, machine, new(settings.DataDirectory, StateStorage.DirectoryIn(settings.DataDirectory)));
+
+    private static RaftNodeParts OfProduction(RaftNodeSettings settings, Func<IStateMachine> machine, DiskMeter meter) => new()
     {
+        Meter = meter,
         Log = DurableLog.Props(
             () => FileDisk.At(settings.DataDirectory),
-            new LogSettings { SegmentBytes = settings.SegmentBytes, TailBytesMax = settings.CacheBytesMax },
+            new LogSettings { SegmentBytes = settings.SegmentBytes, TailBytesMax = settings.CacheBytesMax, Meter = meter },
             () => ReadOnlyDisk.NamesIn(Path.Combine(settings.DataDirectory, SnapshotFileNames.Directory)).Any(SnapshotFileNames.IsAny)),
         Snapshots = () => new SnapshotStore(
             () => FileDisk.Below(settings.DataDirectory, SnapshotFileNames.Directory), StateStorage.DirectoryIn(settings.DataDirectory)),

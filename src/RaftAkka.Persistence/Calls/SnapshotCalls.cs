@@ -45,6 +45,7 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
             {
                 From = index,
                 To = metadata.SequenceNr,
+                Earliest = index == chunks ? 0 : bytes.Length - start,
                 Latest = metadata.Timestamp.Ticks,
                 Upload = upload,
                 Data = bytes.AsSpan(start, Math.Min(ChunkBytes, bytes.Length - start)),

@@ -9,7 +9,8 @@ namespace RaftAkka.Persistence.Storage;
 /// The state machine of a journal's servers: events, their indexes, and snapshots, in RocksDB. It never
 /// deserializes an event or a snapshot, so a server needs none of the application's types.
 /// </summary>
-public sealed class JournalMachine : IDiskStateMachine, ILongPolling, ICommandValidator, IFeatureLevels
+public sealed class JournalMachine :
+    IDiskStateMachine, ILongPolling, ICommandValidator, IFeatureLevels, IGrowingMachine
 {
     private readonly Polls _polls = new();
     private JournalState? _state;
@@ -46,6 +47,16 @@ public sealed class JournalMachine : IDiskStateMachine, ILongPolling, ICommandVa
 
     /// <inheritdoc/>
     public byte FeatureLevelOf(ReadOnlySpan<byte> command) => JournalCall.FeatureLevelOf(command);
+
+    Growth IGrowingMachine.GrowthOf(ReadOnlySpan<byte> command) => JournalCall.Decode(command) switch
+    {
+        { Kind: CallKind.Advance } or { IsWriteProbe: true } => new(command.Length),
+
+        // An actor needs a snapshot before it can delete its events.
+        { Kind: CallKind.SaveSnapshot } => new(command.Length, MayUseSpare: true),
+        { Kind: CallKind.Stage } chunk => new(Math.Max(command.Length, chunk.Earliest), MayUseSpare: true),
+        var other => new(other.Data.Length),
+    };
 
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> Apply(in CommittedCommand command)

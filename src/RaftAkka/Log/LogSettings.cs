@@ -18,11 +18,15 @@ internal sealed record LogSettings
                 $"A log segment has {SegmentBytesMin} to {SegmentBytesMax} bytes.");
     } = 64 * 1024 * 1024;
 
+    /// <summary>Measures the disk, so that a small one gets small segments; null if nothing does.</summary>
+    public DiskMeter? Meter { get; init; }
+
     /// <summary>
     /// The size of a segment. The first ones are smaller, so that a group that is nearly idle needs little space.
     /// </summary>
-    public int BytesOfSegment(long number) =>
-        (int)Math.Min(SegmentBytes, (long)FirstSegmentBytes << (2 * (int)Math.Min(number - 1, 8)));
+    public int BytesOfSegment(long number) => (int)Math.Min(
+        Math.Min(SegmentBytes, (Meter?.Last?.Step ?? long.MaxValue) / SegmentBytesMin * SegmentBytesMin),
+        (long)FirstSegmentBytes << (2 * (int)Math.Min(number - 1, 8)));
 
     /// <summary>
     /// The maximum size, in bytes, of the entries in <see cref="LogOpened.Tail"/>. Default 32 MiB.

@@ -35,6 +35,8 @@ internal sealed class MachineFeatures(IStateMachine machine)
 
     public IDiskStateMachine? Disk { get; } = Find<IDiskStateMachine>(machine);
 
+    public IGrowingMachine? Growing { get; } = Find<IGrowingMachine>(machine);
+
     public static byte LevelOf(IFeatureLevels? machine, ReadOnlySpan<byte> command)
     {
         try

@@ -42,6 +42,7 @@ internal static class ServerReports
         if (context.Disk.Problem is { } disk) yield return disk;
         if (context.Server.MachineHealth.Problem is { } machine) yield return machine;
         if (context.Snapshots.Problem is { } snapshot) yield return snapshot;
+        if (context.Snapshots.SpaceProblem is { } space) yield return space;
         if (context.Server.Capacity.Problem is { } store) yield return store;
         if (context.Replica.Difference is { } difference) yield return difference;
         if (context.Identity.Refusal is { } refusal)

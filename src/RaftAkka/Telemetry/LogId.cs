@@ -48,6 +48,7 @@ internal enum LogId
     FileNotDeleted = 506,
     TornWriteRemoved = 507,
     DirectoryProblem = 508,
+    DiskFilling = 509,
 
     ControlFileDamaged = 520,
     LogInDoubt = 521,

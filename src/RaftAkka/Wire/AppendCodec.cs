@@ -26,6 +26,8 @@ internal static class AppendCodec
     private const int Lease = 4;
     private const int Applied = 5;
     private const int Replica = 6;
+    private const int Room = 8;
+    private const int RoomWithSpare = 9;
 
     public static byte[] Encode(AppendEntries message)
     {
@@ -105,6 +107,7 @@ internal static class AppendCodec
             NestedFieldBytes(headerBytes) + NumberFieldBytes(message.Matched.Value)
             + NumberFieldBytes(message.Round.Value) + NumberFieldBytes(message.LeaseMilliseconds)
             + NumberFieldBytes(message.Applied.Value) + NumberFieldBytes(message.FeatureLevel)
+            + NumberFieldBytes(message.Room.Bytes) + NumberFieldBytes(message.Room.WithSpare)
             + NumberFieldBytes(message.Capacity) + NumberFieldBytes((long)message.Replica));
 
         var writer = new ProtoWriter(bytes);
@@ -115,6 +118,8 @@ internal static class AppendCodec
         writer.NumberField(Lease, message.LeaseMilliseconds);
         writer.NumberField(Applied, message.Applied.Value);
         writer.NumberField(Replica, (long)message.Replica);
+        writer.NumberField(Room, message.Room.Bytes);
+        writer.NumberField(RoomWithSpare, message.Room.WithSpare);
         writer.NumberField(Level, message.FeatureLevel);
         writer.NumberField(Capacity, message.Capacity);
         writer.ExpectFull();
@@ -125,7 +130,7 @@ internal static class AppendCodec
     {
         const string manifest = Manifests.AppendAccepted;
         MessageHeader? header = null;
-        long matched = 0, round = 0, capacity = 0, lease = 0, applied = 0, replica = 0;
+        long matched = 0, round = 0, capacity = 0, lease = 0, applied = 0, replica = 0, room = 0, spare = 0;
         var level = 0UL;
 
         var reader = new ProtoReader(manifest, bytes);
@@ -139,6 +144,8 @@ internal static class AppendCodec
                 case Lease << 3 | ProtoReader.Varint: lease = (long)reader.ReadVarint(); break;
                 case Applied << 3 | ProtoReader.Varint: applied = (long)reader.ReadVarint(); break;
                 case Replica << 3 | ProtoReader.Varint: replica = (long)reader.ReadVarint(); break;
+                case Room << 3 | ProtoReader.Varint: room = (long)reader.ReadVarint(); break;
+                case RoomWithSpare << 3 | ProtoReader.Varint: spare = (long)reader.ReadVarint(); break;
                 case Level << 3 | ProtoReader.Varint: level = reader.ReadVarint(); break;
                 case Capacity << 3 | ProtoReader.Varint: capacity = (long)reader.ReadVarint(); break;
                 default: reader.Skip(tag); break;
@@ -153,6 +160,7 @@ internal static class AppendCodec
             FeatureLevel = byte.CreateSaturating(level),
             Capacity = Fields.Number(manifest, "the capacity", capacity),
             Replica = ReplicaMessages.State(replica),
+            Room = new(Fields.Number(manifest, "the room", room), Fields.Number(manifest, "the room", spare)),
         };
     }
 

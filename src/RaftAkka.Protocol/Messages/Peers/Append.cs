@@ -63,6 +63,9 @@ public sealed record AppendAccepted(
     /// <summary>The follower's <see cref="IFeatureLevels.FeatureLevelMax"/>; 0 if it does not tell.</summary>
     internal byte FeatureLevel { get; init; }
 
+    /// <summary>The new data that the follower's disk takes after <see cref="Applied"/>.</summary>
+    internal DiskRoom Room { get; init; }
+
     /// <summary>How the follower's state compares; unknown if its release does not compare states.</summary>
     internal ReplicaState Replica { get; init; }
 }

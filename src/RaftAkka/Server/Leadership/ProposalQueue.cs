@@ -38,6 +38,9 @@ internal sealed class ProposalQueue(ServerContext server, DiskMonitor disk, Awai
     /// <summary>The same for renewals of leases, which must not depend on the load.</summary>
     public string? UrgentBusyReason => BusyReasonWith(server.Settings.UrgentReserveBytes);
 
+    /// <summary>The index that the next proposal will get.</summary>
+    public LogIndex NextIndex => server.State.Log.Last.Index + _queued.Count + 1;
+
     private long UncommittedBytes => _queuedBytes + awaited.Bytes;
 
     public void Add(Proposal proposal)

@@ -137,6 +137,7 @@ internal sealed class Follower : Role
             Applied = Context.Applier.AppliedIndex,
             Replica = Context.Replica.State,
             Capacity = Server.Capacity.Own,
+            Room = Context.Snapshots.MeasureRoom(),
             FeatureLevel = Server.Parts.FeatureLevel,
         };
 

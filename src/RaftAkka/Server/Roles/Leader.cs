@@ -24,6 +24,7 @@ internal sealed class Leader : Role
     private readonly SnapshotInstalls _installs;
     private readonly Replicator _replicator;
     private readonly ProposalQueue _proposals;
+    private readonly DiskGate _diskGate;
     private readonly MachineUpkeep _upkeep;
     private readonly LeaderReads _reads;
     private readonly MembershipChanges _changes;
@@ -42,6 +43,7 @@ internal sealed class Leader : Role
         _installs = new SnapshotInstalls(server, context.Snapshots);
         _replicator = new Replicator(server, members, context.Log, _followers, _installs, rounds);
         _proposals = new ProposalQueue(server, context.Disk, context.Applier.Awaited);
+        _diskGate = new DiskGate(server, members, _followers, context.Snapshots, context.Applier, _proposals);
         var sessions = new SessionExpiry(server, context.Applier, _proposals);
         var memoryLimit = new MemoryLimit(server, members, _followers, context.Applier, _proposals);
         _reads = new LeaderReads(server, members, context.Reads, lease, rounds, _followers, _replicator);
@@ -162,7 +164,8 @@ internal sealed class Leader : Role
 
         var busy = propose.IsUrgent ? _proposals.UrgentBusyReason : _proposals.BusyReason;
         if (busy is { } why) Server.Refuse(Sender, propose.Batch, RefusalReason.Busy, why);
-        else _proposals.Add(new Proposal(Sender, propose.Batch, propose.Kind, propose.Payload) { Trace = propose.Trace });
+        else if (_diskGate.Admits(propose, Sender))
+            _proposals.Add(new Proposal(Sender, propose.Batch, propose.Kind, propose.Payload) { Trace = propose.Trace });
     }
 
     private void OnFlush()
@@ -296,6 +299,7 @@ internal sealed class Leader : Role
 
         _reads.RenewRound();
         _upkeep.Beat();
+        _diskGate.Beat();
         _lagging.Beat();
         _replicator.SendDueHeartbeats();
         Context.Frame.StartTimer(Server.Settings.HeartbeatInterval, timer);

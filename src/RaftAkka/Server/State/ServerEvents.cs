@@ -135,6 +135,12 @@ internal sealed class ServerEvents(
 
     public void DiskIsFull(string facts) => log.Error(LogId.DiskFull, "{0}: cannot write: {1}", Prefix, facts);
 
+    public void DiskRoomChanged(string? problem)
+    {
+        if (problem is null) log.Info(LogId.DiskHasSpace, "{0}: the disk takes new data again", Prefix);
+        else log.Warning(LogId.DiskFilling, "{0}: {1}", Prefix, problem);
+    }
+
     public void DiskHasSpace() => log.Info(
         LogId.DiskHasSpace, "{0}: the disk has space again, and all pending writes are done", Prefix);
 

@@ -1,7 +1,9 @@
 using Akka.Actor;
+using RaftAkka.Log;
 using RaftAkka.Machine;
 using RaftAkka.Peers;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Engines;
 using RaftAkka.Server.Messages;
 
 namespace RaftAkka.Server.State;
@@ -33,6 +35,12 @@ internal sealed record ServerParts(
     /// <summary>The machine's <see cref="IFeatureLevels.FeatureLevelMax"/>; 0 until it exists.</summary>
     public byte FeatureLevel =>
         Features is { IsValueCreated: true, Value.Levels: { } levels } ? levels.FeatureLevelMax : default;
+
+    /// <summary>The state machine; null if it does not tell how it grows, or does not exist yet.</summary>
+    public IGrowingMachine? Growing => Features is { IsValueCreated: true } made ? made.Value.Growing : null;
+
+    /// <summary>Measures the data directory; null for a disk without limits.</summary>
+    public DiskMeter? Meter { get; init; }
 
     /// <summary>The memory that this server has for a store, in bytes.</summary>
     public long Capacity { get; init; }

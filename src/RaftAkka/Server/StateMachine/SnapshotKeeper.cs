@@ -23,6 +23,7 @@ internal sealed class SnapshotKeeper(
     private readonly SnapshotPolicy _policy = new(server.Settings);
     private readonly SnapshotVerification _verification = new();
     private readonly BackupRequests _backups = new();
+    private readonly DiskReserve _reserve = new(server.Settings);
     private readonly List<IActorRef> _requesters = [];   // Waiting for the snapshot in progress.
     private int _restoring;
     private LogIndex _baseWithoutFollowers;
@@ -47,6 +48,24 @@ internal sealed class SnapshotKeeper(
 
     /// <summary>Why the last snapshot failed, for the operator; null if it did not.</summary>
     public string? Problem => _policy.Failure is { } facts ? ServerProblems.SnapshotFailed(facts) : null;
+
+    /// <inheritdoc cref="DiskReserve.Problem"/>
+    public string? SpaceProblem => _reserve.Problem;
+
+    /// <summary>The new data that this server's disk takes after the applied entries.</summary>
+    public DiskRoom MeasureRoom()
+    {
+        // The size of a received state is unknown until it has a checkpoint.
+        var bytes = (Newest?.TotalBytes ?? 0) + _policy.BytesSinceNewest;
+        if (server.Parts.Growing is null || server.Parts.Meter?.Refresh(bytes) is not { } usage
+            || Newest is { IsCheckpoint: false })
+            return default;
+
+        var (before, room) = (_reserve.Problem, _reserve.RoomIn(usage, bytes));
+        if (_reserve.Problem != before) server.Events.DiskRoomChanged(_reserve.Problem);
+        _policy.BytesMax = usage.Step;
+        return room;
+    }
 
     public void Recover(StoredSnapshot? snapshot)
     {

@@ -27,6 +27,12 @@ internal sealed class SnapshotPolicy(RaftNodeSettings settings)
 
     public CheckpointRetention Retention { get; } = new();
 
+    /// <summary>The size of the log after which a small disk needs a snapshot, whatever the settings.</summary>
+    public long BytesMax { get; set; } = long.MaxValue;
+
+    /// <summary>The size of the entries that were applied after the newest snapshot.</summary>
+    public long BytesSinceNewest => _logBytes - _bytesAtNewest;
+
     /// <summary>Why the last snapshot failed; null if it did not.</summary>
     public string? Failure { get; set; }
 
@@ -98,7 +104,7 @@ internal sealed class SnapshotPolicy(RaftNodeSettings settings)
         var stretch = isDefault ? Math.Max(1, snapshotBytes / LargeSnapshotBytes) : 1;
         return !IsTaking && applied > _newest && now >= _notBefore
             && (applied - _newest >= settings.SnapshotEveryEntries * stretch
-                || _logBytes - _bytesAtNewest >= settings.SnapshotEveryBytes * stretch
+                || BytesSinceNewest >= Math.Min(settings.SnapshotEveryBytes * stretch, BytesMax)
                 || (isWanted && now >= _wishesFrom));
     }
 

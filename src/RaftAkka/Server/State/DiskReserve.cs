@@ -1,0 +1,51 @@
+using RaftAkka.Log;
+using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Server.State;
+
+/// <summary>
+/// Decides how much new data a disk takes. It keeps space for the log, and for the copies of the state that
+/// exist during a compaction. Files that a server frees by itself count as free space, so that a compaction
+/// causes no refusal.
+/// </summary>
+internal sealed class DiskReserve(RaftNodeSettings settings)
+{
+    private const long MiB = 1024 * 1024;
+
+    // The engine rewrites this much so quickly that checkpoints can hold two old copies of it.
+    private const long RewrittenBytes = 512 * MiB;
+
+    // The spare space is an eighth of the capacity, up to two snapshots of the maximum size.
+    private const long SpareBytesMax = 2048 * MiB;
+
+    /// <summary>What the operator should know; null while the disk takes new data.</summary>
+    public string? Problem { get; private set; }
+
+    /// <param name="usage">The disk.</param>
+    /// <param name="stateBytes">The size of the state.</param>
+    public DiskRoom RoomIn(DiskUsage usage, long stateBytes)
+    {
+        var segment = Math.Min(settings.SegmentBytes, usage.Step);
+        var period = Math.Min(settings.SnapshotEveryBytes, usage.Step);
+        var logMax = ((settings.SnapshotsKept + 2) * period) + (2 * segment);
+        var forState = usage.Free + usage.State - Math.Max(logMax - usage.Log, 0);
+        var capacity = Math.Max(forState / 3, (forState - RewrittenBytes) / 2);
+
+        // Whatever will be free later, a new byte needs space in the log and in the state now.
+        var withSpare = Math.Min(capacity - stateBytes, (usage.Free - segment - period) / 2);
+        var room = withSpare - Math.Min(capacity / 8, SpareBytesMax);
+
+        // A checkpoint corrects the state's size by up to a period. That alone must not end a refusal.
+        if (room > (Problem is null ? 0 : period + (period / 2)))
+        {
+            Problem = null;
+            return DiskRoom.Of(room, withSpare);
+        }
+
+        Problem ??= $"Its disk is nearly full: {usage.Free / MiB} MiB were free, which the state of "
+            + $"{stateBytes / MiB} MiB needs for deletes and compaction. It takes no new data. Delete data, "
+            + "or give the disk more space.";
+        return usage.Free < MiB ? DiskRoom.Full : DiskRoom.Of(0, withSpare);
+    }
+}

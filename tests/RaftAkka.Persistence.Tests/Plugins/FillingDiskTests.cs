@@ -1,0 +1,149 @@
+using Akka.Persistence;
+using Akka.Persistence.Query;
+using RaftAkka.Client;
+using RaftAkka.Log;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Server.State;
+using RaftAkka.Settings;
+using RaftAkka.Testing;
+using RaftAkka.Testing.Disks;
+using RaftAkka.Tool.Up;
+using static RaftAkka.Persistence.Tests.Engines.Pairs;
+using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
+
+namespace RaftAkka.Persistence.Tests.Plugins;
+
+public sealed class FillingDiskTests
+{
+    private const long MiB = 1024 * 1024;
+    private const int EventBytes = 200_000;
+
+    private static readonly RaftNodeSettings Defaults = new()
+    {
+        Cluster = new("journal"),
+        Server = new("n1"),
+        Members = [],
+        DataDirectory = "data",
+        SnapshotEveryBytes = 64 * (int)MiB,
+    };
+
+    [SkippableFact]
+    public async Task A_small_disk_refuses_events_until_an_actor_has_saved_a_snapshot_and_deleted_them()
+    {
+        using var disk = Disk(megabytes: 64);
+        await using var application = Start(At(disk.Data));
+        var tooLarge = await application.WriteAsync("large", new Diary.Save(NoiseOf(0, 30 * (int)MiB)));
+        Assert.IsType<CommandNotAppliedException>(Assert.IsType<SaveSnapshotFailure>(tooLarge).Cause);
+
+        var (stored, refusal) = await FillAsync(application);
+
+        Assert.Contains("the disk of n1 has no room", refusal.Message, StringComparison.Ordinal);
+        Assert.InRange(stored * EventBytes, 10 * MiB, 32 * MiB);
+        await UntilHealthIsAsync(application, PersistenceHealthStatus.Unhealthy);
+        Assert.Equal(stored, (await application.RecoverAsync("id")).Length);
+        Assert.Equal(
+            stored, (await application.AllAsync(application.Queries.CurrentAllEvents(Offset.NoOffset()))).Length);
+
+        var diary = application.Open("id");
+        Assert.IsType<SaveSnapshotSuccess>(await SendAsync(diary, new Diary.Save("state")));
+        Assert.IsType<DeleteMessagesSuccess>(await SendAsync(diary, new Diary.Forget(stored)));
+
+        await UntilHealthIsAsync(application, PersistenceHealthStatus.Healthy);
+        Assert.Equal(stored + 1L, await SendAsync(diary, "more"));
+    }
+
+    [SkippableFact]
+    public async Task The_smallest_disk_of_three_limits_the_journal_unless_its_server_is_beyond_help()
+    {
+        using SmallDisk large = Disk(megabytes: 400), other = Disk(megabytes: 400), small = Disk(megabytes: 48);
+        var members = "members = [" + string.Join(", ", FreePorts.Find(3).Select(
+            (port, at) => $"{{ id = n{at + 1}, address = \"127.0.0.1:{port}\" }}")) + "]";
+        await using DiaryApplication n1 = Server(1, large), n2 = Server(2, other), n3 = Server(3, small);
+        await UntilHealthIsAsync(n1, PersistenceHealthStatus.Healthy);
+        var admin = new RaftAdminClient(n1.Client);
+        await admin.TransferAsync(new ServerId("n1"), Within.Deadline);
+
+        var (stored, refusal) = await FillAsync(n1);
+
+        Assert.Contains("the disk of n3 has no room", refusal.Message, StringComparison.Ordinal);
+        await UntilHealthIsAsync(n3, PersistenceHealthStatus.Unhealthy);
+        Assert.Equal(stored, (await n3.RecoverAsync("id")).Length);
+
+        small.Fill();
+        await UntilHealthIsAsync(n1, PersistenceHealthStatus.Healthy);
+        Assert.Equal(stored + 1L, await n1.WriteAsync("id", "more"));
+
+        DiaryApplication Server(int number, SmallDisk disk)
+        {
+            var application = Start($"{At(disk.Data)}id = n{number}, {members}");
+            RaftPersistence.Get(application.System);
+            return application;
+        }
+    }
+
+    [SkippableFact]
+    public async Task Events_wait_while_another_program_has_the_space()
+    {
+        using var disk = Disk(megabytes: 64);
+        await using var application = Start(At(disk.Data));
+        await application.WriteAsync("id", "one");
+
+        disk.Fill();
+        await UntilHealthIsAsync(application, PersistenceHealthStatus.Unhealthy);
+        Assert.IsType<CommandNotAppliedException>(await application.WriteAsync("id", "refused"));
+
+        disk.Free();
+        await UntilHealthIsAsync(application, PersistenceHealthStatus.Healthy);
+        Assert.Equal(2L, await application.WriteAsync("id", "two"));
+    }
+
+    [Theory]
+    [InlineData(200, 50, true), InlineData(200, 60, false)]
+    [InlineData(10_000, 3_900, true), InlineData(10_000, 4_100, false)]
+    [InlineData(1_000_000, 495_000, true), InlineData(1_000_000, 499_000, false)]
+    public void A_disk_keeps_room_to_compact_its_state(long disk, long state, bool takesEvents)
+    {
+        var usage = new DiskUsage((disk - state) * MiB, Log: 0, state * MiB);
+
+        Assert.Equal(takesEvents, new DiskReserve(Defaults).RoomIn(usage, state * MiB).Bytes > 0);
+    }
+
+    [Fact]
+    public void The_copy_of_a_running_compaction_causes_no_refusal()
+    {
+        var usage = new DiskUsage(Free: 20_000 * MiB, Log: 200 * MiB, State: 80_000 * MiB);
+
+        Assert.True(new DiskReserve(Defaults).RoomIn(usage, 40_000 * MiB).Bytes > 0);
+    }
+
+    [Fact]
+    public void Snapshots_have_room_after_events_have_none()
+    {
+        var room = new DiskReserve(Defaults).RoomIn(new DiskUsage(144 * MiB, 0, 56 * MiB), 56 * MiB);
+
+        Assert.Equal(DiskRoom.Of(0, room.WithSpare), room);
+        Assert.InRange(room.WithSpare, MiB, 8 * MiB);
+    }
+
+    private static SmallDisk Disk(int megabytes)
+    {
+        var obstacle = SmallDisk.Obstacle();
+        Skip.If(obstacle is not null, obstacle);
+        return SmallDisk.InMemory(megabytes);
+    }
+
+    private static async Task<(int Stored, Exception Refusal)> FillAsync(DiaryApplication application)
+    {
+        var diary = application.Open("id");
+        for (var stored = 0; ; stored++)
+            if (await SendAsync(diary, NoiseOf(stored, EventBytes)) is Exception refusal)
+                return (stored, Assert.IsType<CommandNotAppliedException>(refusal));
+    }
+
+    private static Task<PersistenceHealthCheckResult> UntilHealthIsAsync(
+        DiaryApplication application, PersistenceHealthStatus status) => Within.Eventually(
+        $"the journal is {status}",
+        () => Akka.Persistence.Persistence.Instance.Apply(application.System).CheckJournalHealthAsync(""),
+        health => health.Status == status);
+}
