@@ -41,8 +41,7 @@ public sealed class RocksDbEngine : IStorageEngine
     public IReadOnlyList<LogIndex> ListCheckpoints() => Checkpoints.List();
 
     /// <inheritdoc/>
-    public IWorkingCopy Open(LogIndex checkpoint) =>
-        Create(folder => _checkpoints.CopyTo(checkpoint, folder.Database).DeletedBytes, pairs: null);
+    public IWorkingCopy Open(LogIndex checkpoint) => OpenCopy(checkpoint);
 
     /// <inheritdoc/>
     public IWorkingCopy Import(IStateCursor pairs)
@@ -65,6 +64,9 @@ public sealed class RocksDbEngine : IStorageEngine
     /// <summary>Refuses further calls. Working copies and views stay valid until they are disposed.</summary>
     public void Dispose() => _isDisposed = true;
 
+    private RocksWorkingCopy OpenCopy(LogIndex checkpoint) =>
+        Create(folder => _checkpoints.CopyTo(checkpoint, folder.Database).DeletedBytes, pairs: null);
+
     // The first argument fills the folder, and returns how many bytes of its tables are deleted data.
     private RocksWorkingCopy Create(Func<WorkFolder, long> prepare, IStateCursor? pairs)
     {
@@ -76,7 +78,7 @@ public sealed class RocksDbEngine : IStorageEngine
             var deletedBytes = prepare(folder);
             database = Database.Open(folder.Database, folder);
             if (pairs is not null) TableImport.Run(pairs, database, folder.NextTable);
-            return new RocksWorkingCopy(database, folder, checkpoints, deletedBytes);
+            return new RocksWorkingCopy(database, folder, checkpoints, deletedBytes) { Open = OpenCopy };
         }
         catch
         {

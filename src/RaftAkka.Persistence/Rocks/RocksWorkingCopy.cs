@@ -1,22 +1,25 @@
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Engines;
+using RaftAkka.Snapshots;
 
 namespace RaftAkka.Persistence.Rocks;
 
 /// <summary>A database in a <see cref="WorkFolder"/>, which is deleted when the database closes.</summary>
-internal sealed class RocksWorkingCopy : IWorkingCopy
+internal sealed class RocksWorkingCopy : IWorkingCopy, IPurgeable
 {
     // Only a read tells the size of a deleted value. After so many deletes without a checkpoint, one in
     // SampleEvery is read. That is a prime, so it does not keep meeting the same key of each record.
     private const int MeasuredDeletesMax = 1024;
     private const int SampleEvery = 17;
 
-    private readonly Database _database;
-    private readonly WorkFolder _folder;
     private readonly CheckpointStore _checkpoints;
-    private readonly RocksReader _reader;
-    private readonly PutBatch _puts;
-    private readonly SpaceReclaimer _reclaimer;
+    private readonly Lock _closing = new();
+    private Database _database;
+    private WorkFolder _folder;
+    private RocksReader _reader;
+    private PutBatch _puts;
+    private SpaceReclaimer _reclaimer;
+    private RocksPurge? _purge;
     private long _deletes;
     private volatile bool _isDisposed;
 
@@ -29,6 +32,9 @@ internal sealed class RocksWorkingCopy : IWorkingCopy
         _reader = new RocksReader(database, isFrozen: false);
         _puts = new PutBatch(database);
     }
+
+    /// <summary>Creates another working copy, of a checkpoint.</summary>
+    public required Func<LogIndex, RocksWorkingCopy> Open { get; init; }
 
     public bool WantsCheckpoint => _reclaimer.WantsCheckpoint;
 
@@ -92,23 +98,51 @@ internal sealed class RocksWorkingCopy : IWorkingCopy
     {
         WritePuts();
         _database.Flush();
-        var deleted = _reclaimer.DeletedBytes;
+        var (deleted, isCompacted) = (_reclaimer.DeletedBytes, _purge?.IsCompacted ?? false);
         var files = _database.WithFiles(live => _checkpoints.Add(index, _folder, live, deleted));
         _reclaimer.OnCheckpoint(files.Where(CheckpointContents.IsTable).Sum(file => file.Bytes));
         _deletes = 0;
+        if (isCompacted) _purge!.OnCheckpoint(index, Reopen);
         return files;
+    }
+
+    public PurgeStage Purge(LogIndex through, LogIndex newest)
+    {
+        if (_purge is null || _purge.Through < through) _purge = new(through, _reclaimer.PurgeAsync());
+
+        // A view keeps the old database open.
+        var stage = _purge.Stage(newest);
+        return stage == PurgeStage.Clean && !_folder.IsAlone() ? PurgeStage.Working : stage;
     }
 
     public void Dispose()
     {
-        lock (_reclaimer)
+        lock (_closing)
         {
             _isDisposed = true;
-            _reclaimer.Dispose();
-            _reader.Dispose();
-            _puts.Dispose();
-            _database.Dispose();
+            Close();
         }
+    }
+
+    private void Reopen(LogIndex checkpoint)
+    {
+        lock (_closing)
+        {
+            if (_isDisposed) return;
+
+            var next = Open(checkpoint);
+            Close();
+            (_database, _folder, _reader, _puts, _reclaimer) =
+                (next._database, next._folder, next._reader, next._puts, next._reclaimer);
+        }
+    }
+
+    private void Close()
+    {
+        _reclaimer.Dispose();
+        _reader.Dispose();
+        _puts.Dispose();
+        _database.Dispose();
     }
 
     // Everything but a put starts here. The database would not refuse the call while a view keeps it open.

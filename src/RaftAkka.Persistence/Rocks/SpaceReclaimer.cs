@@ -84,6 +84,23 @@ internal sealed class SpaceReclaimer : IDisposable
         Volatile.Write(ref _tableBytes, tableBytes);
     }
 
+    /// <summary>Rewrites all tables without the data that is deleted by now, however little it is.</summary>
+    public Task PurgeAsync() => Task.Factory.StartNew(
+        () =>
+        {
+            _database.Flush();
+            var deleted = DeletedBytes;
+            if (!HasRoom(_database.FreeBytes, _database.TableBytes, deleted))
+                throw new StorageException("its disk has no room for a second copy of the state");
+
+            // Only a range, here from the lowest key on, also rewrites the last level.
+            if (!WaitForOlderViews() || !_database.TryCompact(from: [0]) || _stop.Task.IsCompleted)
+                throw new StorageException("RocksDB did not finish the compaction");
+
+            OnDeleted(-Math.Min(deleted, DeletedBytes));
+        },
+        CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
     public void Dispose()
     {
         if (!_stop.TrySetResult()) return;

@@ -66,6 +66,15 @@ internal sealed class WorkFolder : IDisposable
         }
     }
 
+    /// <summary>Whether the engine has no other such directory, after the unused ones are deleted.</summary>
+    public bool IsAlone()
+    {
+        var root = Path.GetDirectoryName(_locked.Location)!;
+        DeleteUnused(root);
+        return StorageErrors.Guard(
+            "list", root, () => Directory.GetDirectories(root, $"{Prefix}*").Length == 1);
+    }
+
     public void Dispose()
     {
         _locked.Dispose();

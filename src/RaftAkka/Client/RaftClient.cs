@@ -252,6 +252,8 @@ public sealed class RaftClient : IRaftClient, IOrderingClient, IUrgentClient, IA
         TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
         AskStatusAsync(new StatusCall(timeout ?? TimeSpan.FromSeconds(2)), cancellationToken);
 
+    internal void Submit(SnapshotCall call) => _channel.Submit(call, call.Timeout);
+
     internal Task<ClusterStatus> AskStatusAsync(StatusCall call, CancellationToken cancellationToken)
     {
         ThrowIfNotPositive(call.Timeout, "timeout");

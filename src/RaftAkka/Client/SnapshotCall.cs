@@ -18,6 +18,12 @@ internal sealed class SnapshotCall(string address, TimeSpan timeout) : IFacadeRe
 
     public TimeSpan Timeout { get; } = timeout;
 
+    /// <inheritdoc cref="TakeSnapshot.PurgesThrough"/>
+    public LogIndex? PurgesThrough { get; init; }
+
+    /// <summary>The server's answer, once there is one.</summary>
+    public SnapshotTaken? Answer { get; set; }
+
     public Task<LogIndex> Outcome => _outcome.Task;
 
     public void Complete(LogIndex index) => _outcome.TrySetResult(index);
@@ -38,7 +44,8 @@ internal sealed class SnapshotRequest(SnapshotCall call, RaftClientSettings sett
     protected override void PreStart()
     {
         _timer = Context.System.Scheduler.TellAfter(call.Timeout, Self, ReceiveTimeout.Instance);
-        servers.At(call.Address).Tell(new TakeSnapshot(settings.Cluster, settings.Group), Self);
+        servers.At(call.Address).Tell(
+            new TakeSnapshot(settings.Cluster, settings.Group) { PurgesThrough = call.PurgesThrough }, Self);
     }
 
     protected override void PostStop()
@@ -62,6 +69,7 @@ internal sealed class SnapshotRequest(SnapshotCall call, RaftClientSettings sett
 
     private void OnTaken(SnapshotTaken taken)
     {
+        call.Answer = taken;
         if (taken.Problem.Length > 0)
         {
             End($"{taken.Server} did not take a snapshot: {taken.Problem}");
@@ -81,8 +89,9 @@ internal sealed class SnapshotRequest(SnapshotCall call, RaftClientSettings sett
     private string DescribeTimeout()
     {
         var seconds = call.Timeout.TotalSeconds.ToString("0.###", CultureInfo.InvariantCulture);
-        return $"The server at {call.Address} did not answer within {seconds} s. It may still take the snapshot: its "
-            + "status shows the snapshot then. It is safe to ask again."
+        return $"The server at {call.Address} did not answer within {seconds} s."
+            + (call.PurgesThrough is not null ? "" : " It may still take the snapshot: its status shows the "
+                + "snapshot then. It is safe to ask again.")
             + DialFailures.Of(Context.System).NoteOn(call.Address);
     }
 

@@ -23,6 +23,17 @@ internal sealed partial class DurableLog
         _queue.Add(compact, log.Journal.Contents);
     }
 
+    // Only whole segments can be deleted, and they also hold the entries that later leaders have replaced.
+    private void OnPurgeLog(OpenedLog log, PurgeLog purge)
+    {
+        var journal = log.Journal;
+        var noSpace = purge.Through <= _purge.Through ? null : TryOnDisk(
+            () => _purge = (purge.Through, journal.EndSegment(), journal.Contents.Last.Index),
+            log.Errors.NotWritten);
+        var remains = journal.HasSegmentsBefore(_purge.FirstNewSegment);
+        log.Server.Tell(new LogPurging(purge, remains ? _purge.LastOldEntry : null, noSpace?.Message));
+    }
+
     private void CheckOrder(OpenedLog log, WriteTicket ticket)
     {
         if (ticket <= _queue.LastTicket)

@@ -31,6 +31,7 @@ internal sealed partial class DurableLog : UntypedActor
     private bool _hasLoggedDeletion;
     private string? _loggedProblem;
     private string? _lastSegment;
+    private (LogIndex Through, long FirstNewSegment, LogIndex LastOldEntry) _purge;
     private bool _writing;   // Remains true after a failed write, so that PostStop does not write again.
 
     public DurableLog(Func<IDisk> openDisk, LogSettings settings, Func<bool> hasSnapshots) =>
@@ -107,6 +108,7 @@ internal sealed partial class DurableLog : UntypedActor
             case EndDoubt end: _queue.Add(end); _flush.Schedule(Self); break;
             case SelfTick tick when tick == _flush: OnFlush(log); break;
             case MarkIfIdle: OnMarkIfIdle(log); break;
+            case PurgeLog purge: OnPurgeLog(log, purge); break;
             case SelfTick tick when tick == _deletion: OnDeleteObsolete(log); break;
             case ReadLog read: OnReadLog(log, read); break;
             default: Unhandled(message); break;
@@ -121,6 +123,7 @@ internal sealed partial class DurableLog : UntypedActor
             case CompactLog compact: OnCompactLog(log, compact); break;   // Written by the retry.
             case EndDoubt end: _queue.Add(end); break;   // Written by the retry.
             case RetryFlush: OnRetryFlush(log); break;
+            case PurgeLog purge: log.Server.Tell(new LogPurging(purge, null, "its log has no space")); break;
             case ReadLog read: OnReadLog(log, read); break;
             // The retry writes the mark and deletes old segments.
             case MarkIfIdle: break;

@@ -221,6 +221,15 @@ internal sealed class Journal : IDisposable
         _markDue = true;
     }
 
+    /// <summary>Continues in a new segment, and returns its number. After "no space" it can be repeated.</summary>
+    public long EndSegment()
+    {
+        StartSegment(recordBytes: 0);
+        return _active.Number;
+    }
+
+    public bool HasSegmentsBefore(long number) => _oldest < number;
+
     /// <summary>Ends the doubt, after the records that replace the lost ones are durable.</summary>
     public void EndDoubt()
     {

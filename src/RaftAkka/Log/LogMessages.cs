@@ -123,3 +123,12 @@ internal sealed record LogOutOfSpace(string Facts);
 
 /// <summary>The disk has space again, and all waiting writes are durable.</summary>
 internal sealed record LogHasSpace;
+
+/// <summary>The server asks the log to end its segment, once for each purge. Answered with <see cref="LogPurging"/>.</summary>
+/// <param name="Through">A durable entry, which names the purge.</param>
+/// <param name="Requester">The client that waits for the server's answer.</param>
+/// <param name="IsStateClean">Whether the state and the snapshots are purged already.</param>
+internal sealed record PurgeLog(LogIndex Through, IActorRef Requester, bool IsStateClean);
+
+/// <summary>The log's segments from before a purge end with an entry; null if they are deleted.</summary>
+internal sealed record LogPurging(PurgeLog Request, LogIndex? LastOldEntry, string? Problem);

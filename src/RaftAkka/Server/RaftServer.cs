@@ -195,6 +195,10 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
                 _role.OnCompacted();
                 snapshots.Prune(_role.SnapshotsInUse);
                 return true;
+            case StatePurging purging: _context.Purges.OnState(purging); return true;
+            case LogPurging purging:
+                if (_context.Purges.OnLog(purging)) _role.OnCompacted();
+                return true;
             case SnapshotNotWritten failed: snapshots.OnNotWritten(failed); return true;
             case SnapshotVerified verified: snapshots.OnVerified(verified); return true;
             case SnapshotReceived received: _role.OnSnapshotReceived(received.Snapshot); return true;
@@ -229,6 +233,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
             case TransferLeadership request: Sender.Tell(new LeadershipNotTransferred(request.Id, "", view)); return true;
             case ConfirmLeadership: Sender.Tell(LeadershipNotConfirmed.Instance); return true;
             case PrepareToStop: Sender.Tell(ReadyToStop.Instance); return true;
+            case TakeSnapshot { PurgesThrough: { } through }: _context.Purges.OnRequest(through, Sender); return true;
             case TakeSnapshot: _context.Snapshots.OnRequest(Sender); return true;
             case VerifyReplicas: return true;   // The client repeats it to the next leader.
             case RequestBackupSnapshot: _context.Snapshots.OnBackupRequest(Sender); return true;

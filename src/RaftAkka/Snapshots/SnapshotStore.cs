@@ -214,6 +214,10 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     public void DeleteOlder(EntryId than) =>
         Prune(Math.Max(1, Finished(Disk.List()).Count(last => last.Index >= than.Index)), inUse: [than]);
 
+    /// <summary>Whether a snapshot or a checkpoint from before an entry exists.</summary>
+    public bool HasOlder(LogIndex than) => Finished(Disk.List()).Select(last => last.Index)
+        .Concat(State.Engine.ListCheckpoints()).Any(index => index < than);
+
     /// <summary>Creates the <see cref="OutvotedMarker"/>, or deletes it if the index is null.</summary>
     public void MarkOutvoted(LogIndex? index) => OutvotedMarker.Set(Disk, index);
 

@@ -80,15 +80,23 @@ internal static class ClientReplies
         Causes = Fields.Causes(manifest, proto.Causes),
     };
 
-    public static IMessage ToProto(SnapshotTaken message) => new Proto.SnapshotTaken
+    public static IMessage ToProto(SnapshotTaken message)
     {
-        Server = message.Server.Value, Index = message.Index.Value, Problem = Fields.CutText(message.Problem),
-    };
+        var proto = new Proto.SnapshotTaken
+        {
+            Server = message.Server.Value, Index = message.Index.Value, Problem = Fields.CutText(message.Problem),
+        };
+        if (message.IsPurged is { } isPurged) proto.IsPurged = isPurged;
+        return proto;
+    }
 
     public static SnapshotTaken FromProto(string manifest, Proto.SnapshotTaken proto) => new(
         Fields.Server(manifest, "the server", proto.Server),
         Fields.Index(manifest, "the snapshot's index", proto.Index),
-        Fields.Text(manifest, "the problem", proto.Problem));
+        Fields.Text(manifest, "the problem", proto.Problem))
+    {
+        IsPurged = proto.HasIsPurged ? proto.IsPurged : null,
+    };
 
     public static IMessage ToProto(ServerStatus message)
     {

@@ -73,9 +73,12 @@ internal static class ClientRequests
 
     public static IMessage ToProto(TakeSnapshot message) => new Proto.TakeSnapshot
     {
-        Cluster = message.Cluster.Value, Group = message.Group.Value,
+        Cluster = message.Cluster.Value, Group = message.Group.Value, PurgesThrough = message.PurgesThrough?.Value ?? 0,
     };
 
     public static TakeSnapshot FromProto(string manifest, Proto.TakeSnapshot proto) => new(
-        Fields.Cluster(manifest, "the cluster", proto.Cluster), Fields.Group(manifest, "the group", proto.Group));
+        Fields.Cluster(manifest, "the cluster", proto.Cluster), Fields.Group(manifest, "the group", proto.Group))
+    {
+        PurgesThrough = proto.PurgesThrough == 0 ? null : Fields.Index(manifest, "the purge", proto.PurgesThrough),
+    };
 }

@@ -12,11 +12,22 @@ namespace RaftAkka.Protocol.Messages.Clients;
 /// </param>
 /// <param name="Group">The Raft group.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TakeSnapshot(ClusterId Cluster, GroupName Group) : IClusterRequest;
+public sealed record TakeSnapshot(ClusterId Cluster, GroupName Group) : IClusterRequest
+{
+    /// <summary>
+    /// Asks for one step of a purge instead: of all data that entries up to this one have deleted. The client
+    /// repeats the request until the server is done.
+    /// </summary>
+    internal LogIndex? PurgesThrough { get; init; }
+}
 
 /// <summary>The result of <see cref="TakeSnapshot"/>.</summary>
 /// <param name="Server">The server.</param>
 /// <param name="Index">The last index in the snapshot; 0 if it failed.</param>
 /// <param name="Problem">Why the snapshot failed, for the user; empty if it succeeded.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SnapshotTaken(ServerId Server, LogIndex Index, string Problem) : IClientReply;
+public sealed record SnapshotTaken(ServerId Server, LogIndex Index, string Problem) : IClientReply
+{
+    /// <summary>Whether a purge is done; the index is then the applied one. Null if it was no purge.</summary>
+    internal bool? IsPurged { get; init; }
+}

@@ -36,8 +36,8 @@ internal sealed class SnapshotKeeper(
 
     public CheckpointRetention Retention => _policy.Retention;
 
-    // Why the machine has no state that a snapshot should have.
-    private string? Obstacle =>
+    /// <summary>Why the machine has no state that a snapshot should have.</summary>
+    public string? Obstacle =>
         replica.IsOutvoted ? "its state has diverged, and waits for its repair"
         : _restoring > 0 ? "it is still restoring its state"
         : null;
@@ -244,6 +244,12 @@ internal sealed class SnapshotKeeper(
         if (_restoring == 0) server.Parts.Snapshots.Tell(new PruneSnapshots(server.Settings.SnapshotsKept, inUse));
     }
 
+    /// <summary>Takes a snapshot, unless one is in progress or the newest has the applied state.</summary>
+    public void TakeIfNew()
+    {
+        if (Obstacle is null && !_policy.IsTaking && Newest?.Last.Index != applier.AppliedIndex) Take();
+    }
+
     private void Take()
     {
         _policy.OnCapture(server.Now);
@@ -266,7 +272,7 @@ internal sealed class SnapshotKeeper(
         if (_backups.HasWaiting && !_policy.IsTaking && _restoring == 0) Take();
     }
 
-    private void CompactTo(LogIndex @base)
+    public void CompactTo(LogIndex @base)
     {
         if (@base > server.State.Log.Base.Index) Compact(server.State.Log.IdAt(@base));
     }
