@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text;
 using RaftAkka.Client;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Wire;
@@ -25,22 +26,46 @@ internal sealed record VerbRun(ParseResult Line, RaftClient Raft, bool IsJson, C
 /// <summary>Gives a verb the options that name a journal, and the exit statuses of raftakka.</summary>
 internal static class ClientVerb
 {
+    public static readonly ClusterId Cluster = new("journal");
+
     private static readonly byte[] Ping = new JournalCall(CallKind.Ping, []).Encode();
 
     /// <param name="verb">The verb, with its own arguments and options.</param>
     /// <param name="console">The streams.</param>
     /// <param name="run">Does the work, and returns the exit status.</param>
-    public static Verb WithJournal(this Verb verb, ToolConsole console, Func<VerbRun, Task<int>> run)
+    /// <param name="mayCreate">Whether <c>--data</c> may name a new directory.</param>
+    public static Verb WithJournal(
+        this Verb verb, ToolConsole console, Func<VerbRun, Task<int>> run, bool mayCreate = false)
     {
-        var options = new ClientOptions(new ClusterId("journal"));
+        var options = new ClientOptions(Cluster);
+        var data = new Option<string?>("--data")
+        {
+            Description = "Instead of a cluster, the directory of an embedded journal whose application is "
+                + "stopped.",
+            HelpName = "DIR",
+        };
         options.AddTo(verb);
+        verb.Add(data);
         verb.SetAction(async (line, stop) =>
         {
+            Task<int> UseAsync(RaftClient raft) => RunAsync(new(line, raft, options.IsJson(line), stop), run);
+
+            if (line.GetValue(data) is { } directory)
+                return options.NamesCluster(line)
+                    ? throw ToolException.Usage("--data excludes --seed, --config and --cluster.")
+                    : await StoppedJournal.UseAsync(directory, mayCreate, UseAsync);
+
             await using var cluster = RaftCommands.Connect(options.Target(line), console.Warn);
-            return await RunAsync(new VerbRun(line, cluster.Client, options.IsJson(line), stop), run);
+            return await UseAsync(cluster.Client);
         });
         return verb;
     }
+
+    /// <summary>The bytes of a persistence id or a tag from the command line.</summary>
+    public static byte[] Name(string text, string what = "id", int bytesMax = JournalLimits.IdBytesMax) =>
+        Encoding.UTF8.GetByteCount(text) <= bytesMax
+            ? Encoding.UTF8.GetBytes(text)
+            : throw ToolException.Usage($"invalid {what}: expected at most {bytesMax} bytes of UTF-8.");
 
     private static async Task<int> RunAsync(VerbRun call, Func<VerbRun, Task<int>> run)
     {
@@ -59,6 +84,14 @@ internal static class ClientVerb
             && e.Kind == FailureKind.Unavailable)
         {
             throw ToolException.Unknown(e.Message);
+        }
+        catch (PurgeFailedException e)
+        {
+            throw e.LacksAnswer ? ToolException.Unknown(e.Message) : ToolException.Failed(e.Message);
+        }
+        catch (InvalidDataException e)
+        {
+            throw ToolException.Failed(e.Message);
         }
     }
 

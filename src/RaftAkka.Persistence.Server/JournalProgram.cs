@@ -20,14 +20,16 @@ internal static class JournalProgram
         };
         var node = NodeVerb.Make(new NodeRunner(console, stop) { Machine = machine }.RunAsync, Name);
         node.Options.Single(option => option.Name == "--etcd").Hidden = true;
+        var read = new ReadVerbs(console);
         return new CommandLine(
             console,
             Name,
             "Runs a server of a journal for Akka.Persistence, and works with its events. Administer its "
                 + "cluster with raftakka.",
             [
-                node,
+                node, read.Ids(), read.Events(), read.Snapshots(), read.LastOffset(),
+                EraseVerbs.Erase(console), EraseVerbs.Purge(console),
             ],
-            [$"{Name} node n1.conf"]);
+            [$"{Name} node n1.conf", $"{Name} events --seed 127.0.0.1:4051 account-7"]);
     }
 }

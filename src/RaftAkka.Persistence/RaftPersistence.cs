@@ -1,7 +1,9 @@
 using Akka.Actor;
 using Akka.Configuration;
 using RaftAkka.Client;
+using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
+using RaftAkka.Persistence.Wire;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Persistence;
@@ -53,6 +55,33 @@ public sealed class RaftPersistence : IExtension
         ArgumentException.ThrowIfNullOrEmpty(journalPluginId);
         return JournalConnection.Of(_system, journalPluginId).StartAndWait();
     }
+
+    /// <summary>
+    /// Removes a persistence id with its events, tags, snapshots and highest sequence number. Stop its actor
+    /// first: the next write of a running one fails. The bytes stay on disk until <see cref="PurgeAsync"/>.
+    /// </summary>
+    /// <returns>Whether the id existed.</returns>
+    /// <exception cref="RaftClientException">The erase is not finished. Call again.</exception>
+    public async Task<bool> EraseAsync(
+        string persistenceId, string journalPluginId = JournalPluginId,
+        CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(persistenceId);
+        var id = Packer.Name(persistenceId, "persistence id", JournalLimits.IdBytesMax);
+        var journal = JournalConnection.Of(_system, journalPluginId).Client;
+        return (await journal.EraseAsync(id, cancellationToken).ConfigureAwait(false)).Count > 0;
+    }
+
+    /// <summary>
+    /// Removes all that was deleted or erased before the call from the files of every server, but not from
+    /// backups. Each server rewrites its whole state in turn, while it serves. Safe to repeat.
+    /// </summary>
+    /// <exception cref="PurgeFailedException">The message names the servers that are not purged.</exception>
+    /// <exception cref="RaftClientException">No majority answers, or the call is not permitted.</exception>
+    public Task PurgeAsync(
+        string journalPluginId = JournalPluginId, CancellationToken cancellationToken = default) =>
+        new JournalPurge(GetClient(journalPluginId), JournalConnection.Of(_system, journalPluginId).Client)
+            .RunAsync(_ => { }, cancellationToken);
 }
 
 /// <summary>

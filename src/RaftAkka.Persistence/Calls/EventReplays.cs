@@ -41,6 +41,12 @@ internal sealed class EventReplays(
         var page = TakeFirstPage(id, after, to) ?? await ReadAsync().ConfigureAwait(false);
         while (true)
         {
+            // Akka lowers the bound to the highest number that the recovery has found.
+            if (page.Head < to && to != long.MaxValue)
+                throw new InvalidOperationException(
+                    $"The id \"{id}\" was erased or lost during its recovery: its highest sequence number "
+                    + $"fell from {to} to {page.Head}. Start the actor again.");
+
             foreach (var (_, record) in page.ReadItems())
             {
                 if (max-- <= 0 || EventDecoder.SequenceNrOf(record.Span) > to) return;

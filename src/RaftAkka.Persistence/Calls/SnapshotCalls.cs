@@ -52,9 +52,9 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
             }.Encode();
             var outcome = await client.ExecuteAsync(command, token).ConfigureAwait(false);
             upload = outcome.Status == Status.Done ? outcome.Value : throw new TimeoutException(
-                $"The snapshot of \"{metadata.PersistenceId}\" was not stored: by the leader's "
-                + $"clock, more than {JournalLimits.UploadTimeout.TotalMinutes} minutes passed between "
-                + "two of its chunks.");
+                $"The snapshot of \"{metadata.PersistenceId}\" was not stored: the id was erased, or by "
+                + $"the leader's clock more than {JournalLimits.UploadTimeout.TotalMinutes} minutes passed "
+                + "between two of its chunks.");
         }
     }
 

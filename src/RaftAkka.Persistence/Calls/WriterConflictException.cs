@@ -11,7 +11,7 @@ public sealed class WriterConflictException : Exception
             $"The journal's highest sequence number of \"{persistenceId}\" is {highest}, and this writer "
             + $"knows {known}, so the write was not stored. " + (highest > known
                 ? "Another writer has stored events. Run only one actor for each persistence id."
-                : "The journal was restored or replaced. Restart the application.")) =>
+                : "The id was erased, or the journal was restored or replaced. Start the actor again.")) =>
         (PersistenceId, HighestSequenceNr) = (persistenceId, highest);
 
     /// <summary>The id of the write.</summary>

@@ -74,8 +74,8 @@ internal sealed class EventCommands(IStateWriter state, Counters counters, IdTab
         return default;
     }
 
-    // Returns the number of keys.
-    private int DeleteEvent(ReadOnlySpan<byte> indexKey, ReadOnlySpan<byte> indexValue)
+    /// <returns>The number of keys.</returns>
+    public int DeleteEvent(ReadOnlySpan<byte> indexKey, ReadOnlySpan<byte> indexValue)
     {
         var keys = new Keys(_key);
         var fields = new Unpacker(indexValue);

@@ -45,6 +45,18 @@ internal sealed class IdTable(IStateWriter state, Counters counters, int generat
         return Remember(id, new KnownId(record, 0));
     }
 
+    /// <summary>Removes an id, but not the keys of its number.</summary>
+    public KnownId? Remove(ReadOnlySpan<byte> id)
+    {
+        if (Find(id) is not { } known) return null;
+
+        _young.Remove(id);
+        _old.Remove(id);
+        state.Delete(new Keys(stackalloc byte[1 + id.Length]).Id(id));
+        state.Delete(new Keys(stackalloc byte[Keys.ShortBytes]).Number(known.Record.Number));
+        return known;
+    }
+
     private KnownId Remember(ReadOnlySpan<byte> id, KnownId known)
     {
         if (_youngBytes > generationBytes)

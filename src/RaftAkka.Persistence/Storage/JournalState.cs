@@ -11,6 +11,7 @@ internal sealed class JournalState
     private readonly Counters _counters;
     private readonly EventCommands _events;
     private readonly SnapshotCommands _snapshots;
+    private readonly Erasures _erasures;
 
     public JournalState(IStateWriter state, Polls polls)
     {
@@ -18,6 +19,7 @@ internal sealed class JournalState
         var ids = new IdTable(state, _counters);
         _events = new EventCommands(state, _counters, ids, polls);
         _snapshots = new SnapshotCommands(state, _counters, ids);
+        _erasures = new Erasures(state, ids, _events, _snapshots);
         polls.OnOpened(_counters);
     }
 
@@ -29,6 +31,10 @@ internal sealed class JournalState
         var lastId = _counters.LastId;
         var outcome = command.Kind switch
         {
+            CallKind.Write when _erasures.IsFromErased(command.Name, command.From) => new(Status.Conflict),
+            CallKind.Stage or CallKind.SaveSnapshot when _erasures.IsFromErased(command.Name, command.To) =>
+                new(Status.Gone),
+            CallKind.Erase => _erasures.Erase(command),
             CallKind.Write => _events.Write(command),
             CallKind.DeleteEvents => _events.Delete(command),
             CallKind.Advance => _events.Advance(command),

@@ -18,6 +18,8 @@ namespace RaftAkka.Persistence.Storage;
 /// S number sequence   a snapshot                                          (SnapshotHeader)
 /// T length tag offset nothing
 /// U upload            the time of its last chunk, their count, the id
+/// X number            how far the keys of an erased id are deleted        (Erasures)
+/// Y hash              nothing; the hash is of an erased id and its last sequence number
 /// </code>
 /// A method overwrites the key that the same instance returned before.
 /// </remarks>
@@ -50,6 +52,8 @@ internal readonly ref struct Keys(Span<byte> buffer)
     public ReadOnlySpan<byte> Snapshot(long number, long sequenceNr) => Of('S', number, sequenceNr);
 
     public ReadOnlySpan<byte> Upload(long upload) => Of('U', upload);
+
+    public ReadOnlySpan<byte> Erasure(long number) => Of('X', number);
 
     public ReadOnlySpan<byte> Id(scoped ReadOnlySpan<byte> id)
     {

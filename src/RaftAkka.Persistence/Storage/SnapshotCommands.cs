@@ -121,7 +121,20 @@ internal sealed class SnapshotCommands
         return fields.Rest.SequenceEqual(request.Name) ? chunks : -1;
     }
 
-    private void DeleteChunks(long upload)
+    public void DeleteUploads(ReadOnlySpan<byte> id)
+    {
+        using var uploads = _state.Scan("U"u8, "V"u8);
+        while (uploads.MoveNext())
+        {
+            var upload = Keys.Position(uploads.Key);
+            if (ChunksOf(new JournalCall(CallKind.Stage, id) { Upload = upload }) < 0) continue;
+
+            DeleteChunks(upload);
+            _state.Delete(uploads.Key);
+        }
+    }
+
+    public void DeleteChunks(long upload)
     {
         if (upload == 0) return;
 

@@ -29,6 +29,9 @@ internal enum CallKind
     /// <summary>Deletes the first snapshots within the bounds.</summary>
     DeleteSnapshots = 6,
 
+    /// <summary>Removes the id if <c>From</c> is 0. Then deletes some keys of a removed id.</summary>
+    Erase = 8,
+
     /// <summary>Reads a page of the source, after position <c>From</c> and up to <c>To</c>.</summary>
     Read = 16,
 

@@ -17,6 +17,11 @@ internal static class Failures
     /// </summary>
     public static (int ExitCode, string Message)? Explain(Exception exception) => exception switch
     {
+        // A journal's servers have no other way to say what they are.
+        RaftClientException or KeyValueException
+            when exception.Message.Contains("stores a journal of Akka.", StringComparison.Ordinal) => (
+                ExitCode.Failed, "This cluster stores a journal of Akka.Persistence, not keys. Nothing was "
+                + "done. Use 'raftakka-journal ids' or 'raftakka-journal events'."),
         ToolException tool => (tool.ExitCode, tool.Message),
         RaftConfigurationException mistakes => (ExitCode.Usage, mistakes.Message),
         CallCanceledException stopped => (stopped.OutcomeUnknown ? ExitCode.Unknown : ExitCode.Failed, "Stopped. "

@@ -46,7 +46,9 @@ internal static class Readable
             case '\r': line.Append("\\r"); break;
             case '\t': line.Append("\\t"); break;
             default:
-                if (Rune.IsControl(rune)) line.Append(CultureInfo.InvariantCulture, $"\\u{rune.Value:x4}");
+                // These separate lines, or reorder the text around them.
+                if (Rune.IsControl(rune) || rune.Value is (>= 0x2028 and <= 0x202e) or (>= 0x2066 and <= 0x2069))
+                    line.Append(CultureInfo.InvariantCulture, $"\\u{rune.Value:x4}");
                 else line.Append(rune.ToString());
                 break;
         }

@@ -92,6 +92,9 @@ internal sealed class ClientOptions(ClusterId? fallbackCluster = null)
     /// <summary>The timeout from the command line, or null.</summary>
     public static TimeSpan? Timeout(ParseResult result) => result.GetValue<TimeSpan?>(TimeoutName);
 
+    public bool NamesCluster(ParseResult result) =>
+        (result.GetResult(_seeds) ?? result.GetResult(_config) ?? result.GetResult(_cluster)) is not null;
+
     public bool IsJson(ParseResult result) => result.GetValue(_json);
 
     public Results Results(ParseResult result, ToolConsole console) => IsJson(result)

@@ -13,6 +13,9 @@ internal readonly record struct FileStatus(int Mode, uint Links, long Bytes, ulo
 
     private const int TypeMask = 0xF000;
 
+    /// <summary>The id of the user that owns it; 0 on Windows.</summary>
+    public uint Owner { get; init; }
+
     public bool IsDirectory => (Mode & TypeMask) == TypeDirectory;
 
     public bool IsRegular => (Mode & TypeMask) == TypeRegular;

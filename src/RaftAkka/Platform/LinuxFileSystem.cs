@@ -43,7 +43,8 @@ internal class LinuxFileSystem() : UnixFileSystem(UnixConstants.Linux)
             Links: BinaryPrimitives.ReadUInt32LittleEndian(bytes[16..]),
             Bytes: BinaryPrimitives.ReadInt64LittleEndian(bytes[40..]),
             Device: BinaryPrimitives.ReadUInt64LittleEndian(bytes[136..]),
-            Inode: BinaryPrimitives.ReadUInt64LittleEndian(bytes[32..]));
+            Inode: BinaryPrimitives.ReadUInt64LittleEndian(bytes[32..]))
+        { Owner = BinaryPrimitives.ReadUInt32LittleEndian(bytes[20..]) };
         return error;
     }
 }

@@ -70,7 +70,8 @@ internal class MacFileSystem() : UnixFileSystem(UnixConstants.Mac)
             Links: BinaryPrimitives.ReadUInt16LittleEndian(bytes[6..]),
             Bytes: BinaryPrimitives.ReadInt64LittleEndian(bytes[96..]),
             Device: BinaryPrimitives.ReadUInt32LittleEndian(bytes),
-            Inode: BinaryPrimitives.ReadUInt64LittleEndian(bytes[8..]));
+            Inode: BinaryPrimitives.ReadUInt64LittleEndian(bytes[8..]))
+        { Owner = BinaryPrimitives.ReadUInt32LittleEndian(bytes[16..]) };
         return ErrorOf(result);
     }
 }

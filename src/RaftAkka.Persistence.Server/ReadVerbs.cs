@@ -1,0 +1,166 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using RaftAkka.Client;
+using RaftAkka.Persistence.Copying;
+using RaftAkka.Persistence.Queries;
+using RaftAkka.Persistence.Wire;
+using RaftAkka.Tool.Cli;
+using RaftAkka.Tool.Output;
+
+namespace RaftAkka.Persistence.Server;
+
+/// <summary>The verbs that show what a journal has. They need none of the application's types.</summary>
+internal sealed class ReadVerbs(ToolConsole console)
+{
+    private const string Statuses = " Exit status 0: done; 1: no such id, or no journal; 2: wrong usage; "
+        + "3: no answer; 4: not permitted.";
+
+    private const int Interrupted = 130;   // As shells report SIGINT.
+
+    private readonly Option<bool> _follow = new("--follow", "-f") { Description = "Wait for more." };
+
+    private readonly Option<int?> _limit = new("--limit")
+    {
+        Description = "End after this number of lines.",
+        HelpName = "COUNT",
+        CustomParser = Parse.Count("limit", 1, int.MaxValue),
+    };
+
+    public Verb Ids() => new Verb(
+        "ids", "Lists the persistence ids, in the order of their first write." + Statuses,
+        "raftakka-journal ids --seed 127.0.0.1:4051") { _limit, _follow }
+        .WithJournal(console, run => WriteAsync(run, Read(run, Source.Ids, [], 0).Select(id => run.IsJson
+            ? JsonSerializer.Serialize(new { persistenceId = Encoding.UTF8.GetString(id.Bytes.Span) })
+            : Readable.Line(id.Bytes.Span))));
+
+    public Verb Events()
+    {
+        var id = new Argument<string?>("ID")
+        {
+            Description = "The persistence id. Default: all.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        var tag = new Option<string?>("--tag") { Description = "Only events with it.", HelpName = "TAG" };
+        var after = new Option<long>("--after")
+        {
+            Description = "Begin after this offset; with ID, after this sequence number.",
+            HelpName = "NUMBER",
+        };
+        var verb = new Verb(
+            "events",
+            "Shows the events of an id, of a tag, or all. A line has offset, id, sequence number, time, "
+                + "tags, manifest and payload, with tabs between them." + Statuses,
+            "raftakka-journal events --seed 127.0.0.1:4051 account-7",
+            "raftakka-journal events --seed 127.0.0.1:4051 --tag order --after 1200 --follow")
+        {
+            id, tag, after, _limit, _follow,
+        };
+        verb.Validators.Add(line =>
+        {
+            if (line.GetResult(id)?.Tokens.Count > 0 && line.GetResult(tag) is not null)
+                line.AddError("ID and --tag exclude each other.");
+            if (line.GetResult(after)?.Tokens is [{ Value: ['-', ..] }])
+                line.AddError("invalid --after: expected a number from 0.");
+        });
+        return verb.WithJournal(console, async run =>
+        {
+            var (source, name) = (run.Line.GetValue(id), run.Line.GetValue(tag)) switch
+            {
+                ({ } one, _) => (Source.Id, ClientVerb.Name(one)),
+                (_, { } one) => (Source.Tag, ClientVerb.Name(one, "tag", JournalLimits.TagBytesMax)),
+                _ => (Source.All, []),
+            };
+            if (source == Source.Id && !run.Line.GetValue(_follow))
+                await RequireIdAsync(run, run.Line.GetValue(id)!);
+            return await WriteAsync(run, Read(run, source, name, run.Line.GetValue(after))
+                .Select(item => Line(run, RawEvent.Decode(item.Position, item.Bytes.Span))));
+        });
+    }
+
+    public Verb Snapshots()
+    {
+        var id = new Argument<string>("ID") { Description = "The persistence id." };
+        return new Verb(
+            "snapshots",
+            "Shows the snapshots of an id, the newest first. A line has id, sequence number, time, manifest "
+                + "and payload, with tabs between them." + Statuses,
+            "raftakka-journal snapshots --seed 127.0.0.1:4051 account-7 --limit 1") { id, _limit }
+            .WithJournal(console, async run =>
+            {
+                await RequireIdAsync(run, run.Line.GetRequiredValue(id));
+                return await WriteAsync(run, SnapshotLinesAsync(run, run.Line.GetRequiredValue(id)));
+            });
+    }
+
+    public Verb LastOffset() => new Verb(
+        "last-offset", "Shows the offset of the last event that was stored." + Statuses,
+        "raftakka-journal last-offset --seed 127.0.0.1:4051").WithJournal(console, async run =>
+        {
+            var lastOffset = (await run.Journal.ReadAsync(Source.All, [], 0, 0, run.Stop)).LastOffset;
+            console.Out.WriteLine(
+                run.IsJson ? JsonSerializer.Serialize(new { lastOffset }) : $"{lastOffset}");
+            return ExitCode.Done;
+        });
+
+    private static async IAsyncEnumerable<string> SnapshotLinesAsync(VerbRun run, string id)
+    {
+        for (var to = long.MaxValue;
+            to >= 0 && await RawSnapshot.LoadAsync(run.Journal, id, to, run.Stop) is { } snapshot;
+            to = snapshot.SequenceNr - 1)
+            yield return Line(run, snapshot);
+    }
+
+    private static async Task RequireIdAsync(VerbRun run, string id)
+    {
+        if ((await run.Journal.ReadAsync(Source.Id, ClientVerb.Name(id), 0, 0, run.Stop)).Head == 0
+            && await RawSnapshot.LoadAsync(run.Journal, id, long.MaxValue, run.Stop) is null)
+            throw ToolException.Failed($"The journal has no events and no snapshot of the id '{id}'.");
+    }
+
+    private static string Line(VerbRun run, RawRecord record) => record switch
+    {
+        RawEvent e when !run.IsJson => Columns(
+            e.Offset, e.PersistenceId, e.SequenceNr, e.Timestamp,
+            string.Join(',', e.Tags.Order(StringComparer.Ordinal)), e.Manifest, e.Payload),
+        RawSnapshot s when !run.IsJson =>
+            Columns(s.PersistenceId, s.SequenceNr, s.Timestamp, s.Manifest, s.Payload),
+        _ => Encoding.UTF8.GetString(record.ToJson()),
+    };
+
+    private static string Columns(params object[] cells) => string.Join('\t', cells.Select(cell => cell switch
+    {
+        byte[] payload => Readable.Line(payload),
+        DateTime time => time.ToString("O", CultureInfo.InvariantCulture),
+        _ => Readable.Line(Encoding.UTF8.GetBytes($"{cell}")),
+    }));
+
+    private IAsyncEnumerable<(long Position, ReadOnlyMemory<byte> Bytes)> Read(
+        VerbRun run, Source source, byte[] name, long after) =>
+        new Feed(run.Journal, source, name, run.Line.GetValue(_follow))
+            .ReadAsync(after, long.MaxValue, run.Stop);
+
+    private async Task<int> WriteAsync(VerbRun run, IAsyncEnumerable<string> lines)
+    {
+        // Without it, '--follow | head' would wait for the next event.
+        await using var watch = new Timer(
+            _ => { if (console.OutIsBrokenPipe()) run.Raft.Dispose(); }, null, dueTime: 250, period: 250);
+        try
+        {
+            await foreach (var line in run.Line.GetValue(_limit) is { } limit ? lines.Take(limit) : lines)
+            {
+                console.Out.WriteLine(line);
+                console.RequireReader();
+            }
+
+            return ExitCode.Done;
+        }
+        catch (Exception e) when (e is RaftClientException or OperationCanceledException
+            && (run.Stop.IsCancellationRequested || console.OutIsBrokenPipe()))
+        {
+            console.RequireReader();
+            return run.Line.GetValue(_follow) ? ExitCode.Done : Interrupted;
+        }
+    }
+}

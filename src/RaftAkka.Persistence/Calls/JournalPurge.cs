@@ -1,0 +1,89 @@
+using RaftAkka.Client;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Membership;
+using RaftAkka.Protocol.Messages.Clients;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Persistence.Calls;
+
+/// <summary>Some servers may still have deleted data. The message names them. It is safe to repeat.</summary>
+public sealed class PurgeFailedException(string message) : Exception(message)
+{
+    /// <summary>Whether one of them did not answer.</summary>
+    internal bool LacksAnswer { get; init; }
+}
+
+/// <summary>Purges one server after the other, so that only one disk is busy at a time.</summary>
+/// <param name="raft">The cluster's client.</param>
+/// <param name="journal">Its calls.</param>
+internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
+{
+    private const int PauseMillisecondsMax = 1000;
+
+    // How long a server may be silent, or apply no entry.
+    private readonly TimeSpan _timeout = ((IOrderingClient)raft).Timeout;
+
+    /// <exception cref="PurgeFailedException">A server is not purged.</exception>
+    public async Task RunAsync(Action<ServerId> onPurged, CancellationToken token)
+    {
+        await journal.FinishErasesAsync([], token).ConfigureAwait(false);
+        var leader = await FindLeaderAsync(token).ConfigureAwait(false);
+        var (problems, lacksAnswer) = (new List<string>(), false);
+        foreach (var member in leader.View.Members.OrderBy(member => member.Server == leader.Server))
+        {
+            var (problem, hasAnswered) =
+                await PurgeAsync(member, leader.LastIndex, token).ConfigureAwait(false);
+            if (problem is null) onPurged(member.Server);
+            else problems.Add($"{member.Server}: {problem.TrimEnd('.')}.");
+            lacksAnswer |= !hasAnswered;
+        }
+
+        // A new member may have got the log before it was purged.
+        problems.AddRange((await FindLeaderAsync(token).ConfigureAwait(false)).View.Members
+            .ExceptBy(leader.View.Members.Select(member => member.Server), member => member.Server)
+            .Select(member => $"{member.Server}: it has joined during the purge."));
+        if (problems.Count == 0) return;
+
+        throw new PurgeFailedException("The purge is incomplete. These servers may still have deleted data:\n"
+            + $"{string.Join('\n', problems)}\nPurge again when that is resolved.")
+        { LacksAnswer = lacksAnswer };
+    }
+
+    private async Task<ServerStatus> FindLeaderAsync(CancellationToken token)
+    {
+        var call = new StatusCall(_timeout) { Until = status => status.HasQuorum };
+        var status = await raft.AskStatusAsync(call, token).ConfigureAwait(false);
+        return status.Servers.FirstOrDefault(server => server.Server == status.Leader)?.Status
+            ?? throw new PurgeFailedException($"The purge is incomplete: {status}") { LacksAnswer = true };
+    }
+
+    private async Task<(string? Problem, bool HasAnswered)> PurgeAsync(
+        MemberAddress member, LogIndex through, CancellationToken token)
+    {
+        var (applied, since) = (LogIndex.Zero, TimeProvider.System.GetTimestamp());
+        for (var pause = 5; ; pause = Math.Min(pause + 5 + (pause / 4), PauseMillisecondsMax))
+        {
+            var call = new SnapshotCall(member.Address, _timeout) { PurgesThrough = through };
+            raft.Submit(call);
+            try
+            {
+                if (await call.Outcome.WaitAsync(token).ConfigureAwait(false) is var index && index > applied)
+                    (applied, since) = (index, TimeProvider.System.GetTimestamp());
+            }
+            catch (SnapshotFailedException e)
+            {
+                return (call.Answer?.Problem ?? e.Message, call.Answer is not null);
+            }
+
+            if (call.Answer!.Server != member.Server) return ($"{call.Answer.Server} has its address", false);
+            if (call.Answer.IsPurged is not { } isPurged) return ("its version has no purge", true);
+            if (isPurged) return (null, true);
+            if (TimeProvider.System.GetElapsedTime(since) > _timeout)
+                return ($"it has applied no entry for {Units.Duration(_timeout)}", true);
+
+            // Each checkpoint needs a new entry.
+            await journal.FinishErasesAsync([], token).ConfigureAwait(false);
+            await Task.Delay(pause, token).ConfigureAwait(false);
+        }
+    }
+}

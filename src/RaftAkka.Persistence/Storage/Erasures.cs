@@ -1,0 +1,83 @@
+using System.Security.Cryptography;
+using RaftAkka.Persistence.Wire;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Storage;
+
+/// <summary>
+/// Erases persistence ids. The first step removes the id, so a recovery finds all of it or nothing, and a
+/// new actor with that id gets a new number. This step and later ones delete the keys of the old number.
+/// </summary>
+internal sealed class Erasures(
+    IStateWriter state, IdTable ids, EventCommands events, SnapshotCommands snapshots)
+{
+    private const int KeysMax = JournalLimits.DeleteKeysMax;
+
+    // A snapshot's record counts as one key for so many of its bytes.
+    private const int BytesPerKey = 4096;
+
+    /// <returns>More until a step finds nothing to delete; a count of 1 if the id existed.</returns>
+    public Result Erase(in JournalCall erase)
+    {
+        var isRemoved = erase.From == 0 && TryRemove(erase.Name);
+        using var unfinished = state.Scan("X"u8, "Y"u8);
+        if (!unfinished.MoveNext()) return default;
+
+        DeleteKeys(unfinished.Key, new Unpacker(unfinished.Value));
+        return new Result(Status.More, Count: isRemoved ? 1 : 0);
+    }
+
+    /// <summary>
+    /// Whether the sender continues from the last number of an erased id. It would write the state back.
+    /// </summary>
+    public bool IsFromErased(ReadOnlySpan<byte> id, long known) =>
+        known > 0 && known > (ids.Find(id)?.Highest ?? 0) && state.Find(Fence(id, known)) is not null;
+
+    private static byte[] Fence(ReadOnlySpan<byte> id, long sequenceNr)
+    {
+        using var fields = new Packer();
+        return [(byte)'Y', .. SHA256.HashData(fields.Number(sequenceNr).Raw(id).Written)[..8]];
+    }
+
+    private bool TryRemove(ReadOnlySpan<byte> name)
+    {
+        snapshots.DeleteUploads(name);
+        if (ids.Remove(name) is not { } id) return false;
+
+        // An actor that is recovering may know only the snapshot. Without events, another journal may count.
+        using var newest = id.Record.ScanSnapshots(state, 0, long.MaxValue, descending: true);
+        if (id.Highest > 0 && newest.MoveNext()) state.Put(Fence(name, Keys.Position(newest.Key)), []);
+        if (id.Highest > 0) state.Put(Fence(name, id.Highest), []);
+
+        var erasure = new Keys(stackalloc byte[Keys.ShortBytes]).Erasure(id.Record.Number);
+        Continue(erasure, id.Record.DeletedTo, 0);
+        return true;
+    }
+
+    private void DeleteKeys(ReadOnlySpan<byte> erasure, Unpacker progress)
+    {
+        var (deletedTo, snapshotsFrom, keys) = (progress.Number(), progress.Number(), 0);
+        var id = new IdRecord(Keys.Position(erasure), deletedTo, 0);
+        using (var index = id.ScanEvents(state, 0, long.MaxValue))
+            for (; keys < KeysMax && index.MoveNext(); deletedTo = Keys.Position(index.Key))
+                keys += events.DeleteEvent(index.Key, index.Value);
+
+        using var stored = id.ScanSnapshots(state, snapshotsFrom, long.MaxValue, descending: false);
+        for (; keys < KeysMax && stored.MoveNext(); snapshotsFrom = Keys.Position(stored.Key))
+        {
+            keys += 1 + (stored.Value.Length / BytesPerKey);
+            snapshots.DeleteChunks(SnapshotHeader.Read(stored.Value, out _).Upload);
+            state.Delete(stored.Key);
+        }
+
+        if (keys < KeysMax) state.Delete(erasure);
+        else Continue(erasure, deletedTo, snapshotsFrom);
+    }
+
+    // The engine skips deleted keys slowly, so the next step begins behind them.
+    private void Continue(ReadOnlySpan<byte> erasure, long deletedTo, long snapshotsFrom)
+    {
+        using var progress = new Packer();
+        state.Put(erasure, progress.Number(deletedTo).Number(snapshotsFrom).Written);
+    }
+}

@@ -1,0 +1,58 @@
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Wire;
+using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
+
+namespace RaftAkka.Persistence.Tests.Machine;
+
+public sealed class EraseTests : IDisposable
+{
+    private readonly DirectJournal _journal = new();
+
+    [Fact]
+    public async Task An_erase_leaves_no_key_of_the_id_and_every_key_of_the_others()
+    {
+        _journal.Apply(WriteOf("other", 0, (1, 1, ["t"])));
+        Stage("other");
+        var others = _journal.Dump().Skip(1).ToList();
+        WriteMany("a", 5000);
+        _journal.Apply(new JournalCall(CallKind.DeleteEvents, "a"u8) { To = 10 }.Encode());
+        for (var number = 1; number <= 7000; number++)
+            _journal.Apply(
+                new JournalCall(CallKind.SaveSnapshot, "a"u8) { To = number }.Encode(), endsBatch: false);
+        _journal.Apply(
+            new JournalCall(CallKind.SaveSnapshot, "a"u8) { From = 1, Upload = Stage("a") }.Encode());
+        Stage("a");
+
+        Assert.Equal(1, (await _journal.Client.EraseAsync(Name("a"), default)).Count);
+
+        Assert.Equal(others, _journal.Dump().Skip(1).Where(pair => pair[0] != 'Y'));
+        Assert.Equal(Status.Done, (await _journal.Client.EraseAsync(Name("a"), default)).Status);
+    }
+
+    [Fact]
+    public async Task An_interrupted_erase_hides_the_whole_id_and_later_steps_spare_its_successor()
+    {
+        WriteMany("a", 5000);
+
+        _journal.Apply(new JournalCall(CallKind.Erase, "a"u8).Encode());
+        _journal.Reopen();
+
+        Assert.Contains('O', _journal.KindsOfKeys());
+        var page = await _journal.Client.ReadAsync(Source.Id, Name("a"), 0, long.MaxValue, default);
+        Assert.Equal((0, 0), (page.Head, page.Items.Length));
+
+        Assert.Equal(default, _journal.Apply(WriteOf("a", 0, (1, 1, ["t"]))));
+        await _journal.Client.FinishErasesAsync(Name("a"), default);
+
+        Assert.Equal("#EINOTY", _journal.KindsOfKeys());
+    }
+
+    public void Dispose() => _journal.Dispose();
+
+    private void WriteMany(string id, int count) => _journal.Apply(
+        WriteOf(id, 0, [.. Enumerable.Range(1, count).Select(number => ((long)number, 1, new[] { "t" }))]));
+
+    private long Stage(string id) => _journal.Apply(
+        new JournalCall(CallKind.Stage, Name(id)) { Data = new byte[JournalLimits.ChunkBytesMax] }.Encode())
+            .Value;
+}

@@ -1,0 +1,47 @@
+using System.Text;
+using RaftAkka.Persistence.Server;
+using RaftAkka.Testing;
+using RaftAkka.Tool;
+using RaftAkka.Tool.Output;
+
+namespace RaftAkka.Persistence.Tests.Tool;
+
+/// <summary>Runs raftakka-journal in this process.</summary>
+/// <param name="target">The options that name the journal.</param>
+internal sealed class JournalTool(params string[] target)
+{
+    public Func<ToolConsole, CancellationToken, CommandLine> Program { get; init; } = JournalProgram.Make;
+
+    /// <summary>Gets the output so far, and says whether its reader has gone.</summary>
+    public Func<string, bool> IsPipeBroken { get; init; } = _ => false;
+
+    public CancellationToken Stop { get; init; }
+
+    public async Task<(int Status, string Out, string Error)> RunAsync(params string[] arguments)
+    {
+        using MemoryStream output = new(), error = new();
+        var console = new ToolConsole(Stream.Null, output, error)
+        {
+            OutIsBrokenPipe = () => IsPipeBroken(Text(output)),
+        };
+        var status = await Task.Run(() => Program(console, Stop).RunAsync([.. arguments, .. target], Stop))
+            .WaitAsync(Within.Deadline);
+        return (status, Text(output), Text(error));
+    }
+
+    public async Task<string[]> LinesAsync(params string[] arguments)
+    {
+        var (status, output, error) = await RunAsync(arguments);
+        Assert.True(status == 0, $"{status}: {error}");
+        return output.Split('\n')[..^1];
+    }
+
+    public async Task FailsAsync(int expected, string message, params string[] arguments)
+    {
+        var (status, _, error) = await RunAsync(arguments);
+        Assert.Contains(message, error, StringComparison.Ordinal);
+        Assert.Equal(expected, status);
+    }
+
+    private static string Text(MemoryStream stream) => Encoding.UTF8.GetString(stream.ToArray());
+}
