@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Persistence;
+using RaftAkka.Client;
 using RaftAkka.Persistence.Wire;
 
 namespace RaftAkka.Persistence.Calls;
@@ -78,13 +79,22 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
     private Task SendAsync(List<WriteCommand> commands, CancellationToken token) =>
         _writes.RunAsync(commands[0].Id, async () =>
         {
-            foreach (var command in commands)
+            var stored = 0L;
+            try
             {
-                var result = await client().ExecuteAsync(command.Bytes, token).ConfigureAwait(false);
-                if (result.Status == Status.Conflict)
-                    throw new WriterConflictException(command.Id, command.Known, result.Value);
+                foreach (var command in commands)
+                {
+                    var result = await client().ExecuteAsync(command.Bytes, token).ConfigureAwait(false);
+                    if (result.Status == Status.Conflict)
+                        throw new WriterConflictException(command.Id, command.Known, result.Value);
 
-                _stored.Set(command.Id, command.Last);
+                    _stored.Set(command.Id, stored = command.Last);
+                }
+            }
+            catch (CommandNotAppliedException e) when (stored > 0)
+            {
+                // Akka reports one failure for all events of a call.
+                throw new OutcomeUnknownException($"Only events up to {stored} are stored. {e.Message}", e);
             }
         });
 

@@ -8,7 +8,7 @@ namespace RaftAkka.Persistence.Rocks;
 /// </summary>
 internal sealed class DeletedRanges
 {
-    /// <summary>The number of deleted keys in one step of a cursor that makes a compaction worthwhile.</summary>
+    /// <summary>So many deleted keys in one step of a cursor make a compaction worthwhile.</summary>
     public const int SkipsMin = 1000;
 
     // A range that is left out is reported again by its next reader.

@@ -32,7 +32,7 @@ internal sealed class DiskMeter(string directory, string stateDirectory)
     /// <summary>Null before the first measurement, or if the system does not tell.</summary>
     public DiskUsage? Last => _last;
 
-    /// <summary>The last measurement. Starts another one if it is due, and only waits for the first.</summary>
+    /// <summary>The last measurement. Starts another if it is due, and only waits for the first.</summary>
     /// <param name="stateBytes">The size of the current state.</param>
     public DiskUsage? Refresh(long stateBytes)
     {

@@ -72,6 +72,21 @@ public sealed class JournalCallsTests : IDisposable
     }
 
     [Fact]
+    public async Task A_call_that_is_refused_half_way_does_not_claim_that_nothing_is_stored()
+    {
+        var calls = 0;
+        var writer = new EventWriter(
+            () => calls++ == 0 ? _journal.Client : throw new Client.CommandNotAppliedException("No room."),
+            new EventEncoder(Payloads, () => _journal.Now));
+
+        var failure = await Assert.ThrowsAsync<Client.OutcomeUnknownException>(
+            () => writer.WriteAsync([Write(1, 400_000), Write(2, 400_000)], default));
+
+        Assert.Equal("Only events up to 1 are stored. No room.", failure.Message);
+        Assert.Equal([1], await RecoverAsync());
+    }
+
+    [Fact]
     public async Task A_long_delete_is_finished()
     {
         await _writer.WriteAsync(Enumerable.Range(1, 7000).Select(at => Write(at, 0)), default);

@@ -1,5 +1,4 @@
 using Akka.Persistence;
-using Akka.Persistence.Query;
 using RaftAkka.Client;
 using RaftAkka.Log;
 using RaftAkka.Protocol;
@@ -42,8 +41,7 @@ public sealed class FillingDiskTests
         Assert.InRange(stored * EventBytes, 10 * MiB, 32 * MiB);
         await UntilHealthIsAsync(application, PersistenceHealthStatus.Unhealthy);
         Assert.Equal(stored, (await application.RecoverAsync("id")).Length);
-        Assert.Equal(
-            stored, (await application.AllAsync(application.Queries.CurrentAllEvents(Offset.NoOffset()))).Length);
+        Assert.Equal(stored, (await application.AllAsync(application.Queries.CurrentAllEvents())).Length);
 
         var diary = application.Open("id");
         Assert.IsType<SaveSnapshotSuccess>(await SendAsync(diary, new Diary.Save("state")));
@@ -56,7 +54,7 @@ public sealed class FillingDiskTests
     [SkippableFact]
     public async Task The_smallest_disk_of_three_limits_the_journal_unless_its_server_is_beyond_help()
     {
-        using SmallDisk large = Disk(megabytes: 400), other = Disk(megabytes: 400), small = Disk(megabytes: 48);
+        using SmallDisk large = Disk(400), other = Disk(400), small = Disk(megabytes: 48);
         var members = "members = [" + string.Join(", ", FreePorts.Find(3).Select(
             (port, at) => $"{{ id = n{at + 1}, address = \"127.0.0.1:{port}\" }}")) + "]";
         await using DiaryApplication n1 = Server(1, large), n2 = Server(2, other), n3 = Server(3, small);
@@ -99,14 +97,26 @@ public sealed class FillingDiskTests
     }
 
     [Theory]
-    [InlineData(200, 50, true), InlineData(200, 60, false)]
-    [InlineData(10_000, 3_900, true), InlineData(10_000, 4_100, false)]
+    [InlineData(200, 45, true), InlineData(200, 60, false)]
+    [InlineData(10_000, 3_800, true), InlineData(10_000, 4_100, false)]
     [InlineData(1_000_000, 495_000, true), InlineData(1_000_000, 499_000, false)]
     public void A_disk_keeps_room_to_compact_its_state(long disk, long state, bool takesEvents)
     {
         var usage = new DiskUsage((disk - state) * MiB, Log: 0, state * MiB);
 
         Assert.Equal(takesEvents, new DiskReserve(Defaults).RoomIn(usage, state * MiB).Bytes > 0);
+    }
+
+    [Fact]
+    public void A_refusal_lasts_until_there_is_room_for_a_while()
+    {
+        var reserve = new DiskReserve(Defaults);
+
+        long[] states = [40, 52, 55, 52, 45];
+        var rooms = states.Select(
+            state => reserve.RoomIn(new DiskUsage((200 - state) * MiB, 0, state * MiB), state * MiB));
+
+        Assert.Equal([true, true, false, false, true], rooms.Select(room => room.Bytes > 0));
     }
 
     [Fact]

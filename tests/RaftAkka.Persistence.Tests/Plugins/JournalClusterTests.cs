@@ -95,9 +95,8 @@ public sealed class JournalClusterTests : IDisposable
         Assert.EndsWith("servers writes.", await HealthAsync(orders), StringComparison.Ordinal);
         Assert.EndsWith("may not test a write.", await HealthAsync(reader), StringComparison.Ordinal);
 
-        static async Task<string?> HealthAsync(DiaryApplication application) =>
-            (await Akka.Persistence.Persistence.Instance.Apply(application.System).CheckJournalHealthAsync(""))
-            .Description;
+        static async Task<string?> HealthAsync(DiaryApplication application) => (await Akka.Persistence
+            .Persistence.Instance.Apply(application.System).CheckJournalHealthAsync("")).Description;
 
         string Tls(string name) =>
             $"tls {{ enabled = on, directory = {HoconPath.Quoted(certificates.Path)}, authorities = "

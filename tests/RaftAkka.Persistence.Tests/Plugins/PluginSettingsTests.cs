@@ -27,7 +27,9 @@ public sealed class PluginSettingsTests : IDisposable
 
     [Theory]
     [InlineData(OwnForAll)]
-    [InlineData(Own + "akka.persistence { journal.raft.serializer = own, snapshot-store.raft.serializer = own }")]
+    [InlineData(Own + """
+        akka.persistence { journal.raft.serializer = own, snapshot-store.raft.serializer = own }
+        """)]
     [InlineData(Own + """
         akka.persistence.journal-plugin-fallback.serializer = own
         akka.persistence.snapshot-store-plugin-fallback.serializer = own
@@ -63,7 +65,8 @@ public sealed class PluginSettingsTests : IDisposable
         await application.WriteAsync("id", new Note("three"));
 
         Assert.Equal(
-            [new Note("state"), new Note("two"), new Note("own three")], await application.RecoverAsync("id"));
+            [new Note("state"), new Note("two"), new Note("own three")],
+            await application.RecoverAsync("id"));
         Assert.Equal(
             [new Note("one"), new Note("two"), new Note("own three")],
             (await application.AllAsync(application.Queries.CurrentAllEvents(Offset.NoOffset())))
@@ -114,7 +117,8 @@ public sealed class PluginSettingsTests : IDisposable
         var diary = application.Open("id");
         await SendAsync(diary, new Note("one"), new Diary.Save(new Note("state")), new Diary.Forget(1));
 
-        var failure = Assert.IsType<SaveSnapshotFailure>(await SendAsync(diary, new Diary.Save(new object())));
+        var failure =
+            Assert.IsType<SaveSnapshotFailure>(await SendAsync(diary, new Diary.Save(new object())));
         Assert.Equal([new Note("own state")], await application.RecoverAsync("id"));
 
         await new Contract.PluginCalls(application.System)

@@ -19,6 +19,8 @@ internal sealed class DiskReserve(RaftNodeSettings settings)
     // The spare space is an eighth of the capacity, up to two snapshots of the maximum size.
     private const long SpareBytesMax = 2048 * MiB;
 
+    private bool _hasRoom;
+
     /// <summary>What the operator should know; null while the disk takes new data.</summary>
     public string? Problem { get; private set; }
 
@@ -36,8 +38,9 @@ internal sealed class DiskReserve(RaftNodeSettings settings)
         var withSpare = Math.Min(capacity - stateBytes, (usage.Free - segment - period) / 2);
         var room = withSpare - Math.Min(capacity / 8, SpareBytesMax);
 
-        // A checkpoint corrects the state's size by up to a period. That alone must not end a refusal.
-        if (room > (Problem is null ? 0 : period + (period / 2)))
+        // A checkpoint and a start each change the state's size by up to a period. Neither ends a refusal.
+        _hasRoom = room > (_hasRoom ? 0 : 2 * period);
+        if (_hasRoom)
         {
             Problem = null;
             return DiskRoom.Of(room, withSpare);
