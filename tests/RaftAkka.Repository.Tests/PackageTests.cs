@@ -28,6 +28,17 @@ public sealed partial class PackageTests(PackedFeed feed) : IClassFixture<Packed
             Names(Path.ChangeExtension(package, ".snupkg")), name => name.EndsWith($"/{project}.pdb", StringComparison.Ordinal));
     }
 
+    // A file for all frameworks would let NuGet accept the package for older ones, without its assembly.
+    [Theory, InlineData("RaftAkka"), InlineData("RaftAkka.Protocol")]
+    public void The_build_files_of_a_package_are_only_for_its_framework(string project)
+    {
+        var files = Names(Path.Combine(feed.Packages, $"{project}.{VersionOf(project)}.nupkg"))
+            .Where(name => name.StartsWith("build", StringComparison.Ordinal)).ToList();
+
+        Assert.Contains($"buildTransitive/net10.0/{project}.targets", files);
+        Assert.All(files, name => Assert.StartsWith("buildTransitive/net10.0/", name, StringComparison.Ordinal));
+    }
+
     // Versions that only our build needs would force themselves on every application.
     [Theory, MemberData(nameof(Projects))]
     public void A_package_needs_only_what_its_project_references(string project)

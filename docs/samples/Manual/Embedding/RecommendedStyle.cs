@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace RaftAkka.Manual.TypedValues;
+namespace Manual.TypedValues;
 
 public sealed record Shop(ImmutableDictionary<Guid, Order> Orders);
 
