@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Collections.ObjectModel;
+using System.Diagnostics;
 using System.Globalization;
 using System.Numerics;
 using System.Text.Json;
@@ -36,17 +37,53 @@ public sealed class ComposedTypeTests
         new Composed<Random>(_ => new Random(1), _ => "", IsStorable: false),
     ];
 
+    private static IEnumerable<int> Seeds => Enumerable.Range(0, int.Parse(
+        Environment.GetEnvironmentVariable("RAFTAKKA_TYPE_SEEDS") ?? $"{Layers}",
+        CultureInfo.InvariantCulture));
+
+    // The other process has other hash codes, and has never seen the values.
     [Fact]
-    public void Everyday_types_come_back_exactly_and_the_others_are_refused()
+    public async Task Everyday_types_come_back_exactly_in_another_process_and_the_others_are_refused()
     {
-        var seeds = Environment.GetEnvironmentVariable("RAFTAKKA_TYPE_SEEDS") ?? $"{Layers}";
-        Assert.All(Enumerable.Range(0, int.Parse(seeds, CultureInfo.InvariantCulture)), seed =>
+        var host = Environment.GetEnvironmentVariable("DOTNET_HOST_PATH") ?? "dotnet";
+        using var other = Process.Start(new ProcessStartInfo(host, [typeof(Composed).Assembly.Location])
         {
-            var random = new Random(seed);
-            var sample = Scalars[seed % Scalars.Length].Wrap(seed % Layers);
-            for (var more = random.Next(3); more > 0; more--) sample = sample.Wrap(random.Next(Layers));
-            sample.Check(random, seed % 5 == 0 ? Web : Trips.Codec);
-        });
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+        })!;
+        var (answers, expected) = (other.StandardOutput.ReadToEndAsync(), new List<string>());
+
+        using (var input = other.StandardInput)
+        {
+            Assert.All(Seeds, seed =>
+            {
+                var (sample, random, codec) = Compose(seed);
+                if (sample.Check(random, codec) is not var (shown, stored)) return;
+
+                input.WriteLine(string.Join(' ', [seed, .. stored.Select(Convert.ToHexString)]));
+                expected.Add($"{seed} {shown}");
+            });
+        }
+
+        Assert.Equal(expected, (await answers).Split(Environment.NewLine)[..^1]);
+    }
+
+    /// <summary>Runs in the other process: answers each line of bytes with what they hold.</summary>
+    internal static void ReadAll(TextReader input, TextWriter output)
+    {
+        while (input.ReadLine()?.Split(' ') is [var seed, .. var stored])
+        {
+            var (sample, _, codec) = Compose(int.Parse(seed, CultureInfo.InvariantCulture));
+            output.WriteLine($"{seed} {sample.Read([.. stored.Select(Convert.FromHexString)], codec)}");
+        }
+    }
+
+    private static (Composed Sample, Random Random, JsonStateMachineCodec Codec) Compose(int seed)
+    {
+        var random = new Random(seed);
+        var sample = Scalars[seed % Scalars.Length].Wrap(seed % Layers);
+        for (var more = random.Next(3); more > 0; more--) sample = sample.Wrap(random.Next(Layers));
+        return (sample, random, seed % 5 == 0 ? Web : Trips.Codec);
     }
 
     private static Composed<T> OneOf<T>(Func<T, string> show, params T[] values)
@@ -57,13 +94,16 @@ internal abstract record Composed
 {
     public abstract Composed Wrap(int layer);
 
-    public abstract void Check(Random random, JsonStateMachineCodec codec);
+    /// <summary>Returns the bytes of a value, and what <see cref="Read"/> must make of them.</summary>
+    public abstract (string Shown, byte[][] Stored)? Check(Random random, JsonStateMachineCodec codec);
+
+    public abstract string Read(byte[][] stored, JsonStateMachineCodec codec);
 }
 
 internal sealed record Composed<T>(Func<Random, T> Make, Func<T, string> Show, bool IsStorable) : Composed
     where T : notnull
 {
-    public override void Check(Random random, JsonStateMachineCodec codec)
+    public override (string, byte[][])? Check(Random random, JsonStateMachineCodec codec)
     {
         var value = Make(random);
         if (!IsStorable)
@@ -71,18 +111,42 @@ internal sealed record Composed<T>(Func<Random, T> Make, Func<T, string> Show, b
             Trips.IsRefused("Random", () => Trips.Sent(value, codec));
             Trips.IsRefused("Random", () => Trips.Answered(value, codec));
             Trips.IsRefused("Random", () => new Keeper<T>(value, codec));
-            return;
+            return null;
         }
 
         var expected = Show(value);
         Assert.All(Trips.AllWays(value, codec), copy => Assert.Equal(expected, Show(copy)));
-        if (codec != Trips.Codec) return;
 
-        // An older server decodes the same command, or none.
-        var (request, older) = (Trips.Request(value), value);
-        _ = Record.Exception(() => older = JsonSerializer.Deserialize<T>(request, Trips.OlderServer)!);
-        Assert.Equal(expected, Show(older));
+        // An older server decodes the same command, or none if that is in the field format.
+        var request = Trips.Request(value, codec);
+        if (request is [(byte)'#', ..]) Assert.ThrowsAny<Exception>(() => Older(request));
+        else if (codec == Trips.Codec) Assert.Equal(expected, Show(Older(request)));
+
+        // What release 70fefb1 wrote and brought back still comes back.
+        byte[]? old = null;
+        _ = Record.Exception(() => old = JsonSerializer.SerializeToUtf8Bytes(value, Trips.OlderServer));
+        if (old is not null && Record.Exception(() => Assert.Equal(expected, Show(Older(old)))) is null)
+        {
+            Assert.Equal(expected, Show(Trips.Replayed<T>(old)));
+            Assert.Equal(expected, Show(Trips.Restore<T>([.. Envelope.Header, .. old])));
+        }
+
+        byte[][] stored = [request, codec.EncodeReply(value, typeof(T)), Trips.Snapshot(value, codec)];
+        return (Describe([value, value, value], codec), stored);
+
+        static T Older(byte[] request) => JsonSerializer.Deserialize<T>(request, Trips.OlderServer)!;
     }
+
+    public override string Read(byte[][] stored, JsonStateMachineCodec codec) => Describe(
+        [
+            Trips.Receive<T>(stored[0], codec), (T)codec.DecodeReply(stored[1], typeof(T))!,
+            Trips.Restore<T>(stored[2], codec),
+        ],
+        codec);
+
+    // The last value is the state. Escaped, because the consoles of the processes may differ in encoding.
+    private string Describe(T[] values, JsonStateMachineCodec codec) =>
+        Uri.EscapeDataString($"{string.Join(' ', values.Select(Show))} {Trips.Digest(values[^1], codec)}");
 
     // Each layer is a lambda, so that only the chosen one is compiled for this T.
     public override Composed Wrap(int layer) => new Func<Composed>[ComposedTypeTests.Layers]

@@ -23,6 +23,14 @@ internal static class Trips
     public static T Receive<T>(byte[] request, IStateMachineCodec? codec = null) =>
         (T)(codec ?? Codec).DecodeRequest(request, typeof(T))!;
 
+    /// <summary>Decodes a command that is already in the log.</summary>
+    public static T Replayed<T>(byte[] request)
+    {
+        var machine = new Replayer<T>();
+        ((IStateMachine)machine).Apply(new(new(1), default, default, Envelope.Wrap(request)));
+        return machine.Last!;
+    }
+
     public static T Sent<T>(T value, IStateMachineCodec? codec = null) =>
         Receive<T>(Request(value, codec), codec);
 
@@ -64,6 +72,17 @@ internal static class Trips
     public static void IsRefused(string named, Func<object?> trip) =>
         Assert.Contains(
             named, Assert.ThrowsAny<NotSupportedException>(trip).Message, StringComparison.Ordinal);
+}
+
+internal sealed class Replayer<T>() : StateMachine<int, T, int>(0)
+{
+    public T? Last { get; private set; }
+
+    public override int Apply(T command, CommandContext context)
+    {
+        Last = command;
+        return 0;
+    }
 }
 
 internal sealed class Keeper<T>(T state, IStateMachineCodec? codec = null)
