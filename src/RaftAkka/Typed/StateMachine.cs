@@ -136,8 +136,8 @@ public abstract class StateMachine<TState, TCommand, TResult> : IStateMachine, I
         catch (Exception e) when (e is not IOException)
         {
             throw new InvalidDataException(
-                $"The snapshot's state cannot be decoded as {typeof(TState).Name}: {e.Message} If the snapshot is from a newer "
-                + "version of the application, upgrade this server.", e);
+                $"The snapshot's state cannot be decoded as {typeof(TState).Name}: {e.Message} "
+                + UndecodableCommandException.Cure, e);
         }
     }
 

@@ -8,10 +8,13 @@ namespace RaftAkka.Typed;
 /// </summary>
 public sealed class UndecodableCommandException : UnknownCommandException
 {
+    internal const string Cure = "If a newer version of the application wrote it, upgrade this server. If an "
+        + "older one did, this version has changed the type: undo that, or keep the stored name with "
+        + "[JsonPropertyName], [JsonDerivedType] or [JsonStringEnumMemberName]. No data is lost.";
+
     internal UndecodableCommandException(LogIndex index, Type type, Exception cause)
         : base(
-            $"The command in log entry {index} cannot be decoded as {type.Name}: {cause.Message} It is probably from a newer "
-            + "version of the application: upgrade this server, and it continues with this command.", cause) =>
+            $"The command in log entry {index} cannot be decoded as {type.Name}: {cause.Message} {Cure}", cause) =>
         Index = index;
 
     /// <summary>The index of the command's log entry.</summary>
