@@ -17,7 +17,7 @@ namespace RaftAkka.Server.Leadership;
 internal sealed class FeatureGate(ServerContext server, Followers followers)
 {
     /// <summary>Call with each heartbeat.</summary>
-    public void Beat() => server.SharedLevel = Lowest() is { } lowest
+    public void Beat() => server.Capacity.SharedLevel = Lowest() is { } lowest
         ? Math.Min(LevelOf(lowest), server.Parts.FeatureLevel)
         : server.Parts.FeatureLevel;
 
@@ -54,5 +54,6 @@ internal sealed class FeatureGate(ServerContext server, Followers followers)
     private PeerProgress? Lowest() => followers.All.ToArray().Where(follower => !follower.IsBeingRemoved)
         .MinBy(follower => (LevelOf(follower), follower.Report is null));
 
-    private byte LevelOf(PeerProgress follower) => follower.Report?.FeatureLevel ?? server.SharedLevel;
+    private byte LevelOf(PeerProgress follower) =>
+        follower.Report?.FeatureLevel ?? server.Capacity.SharedLevel;
 }

@@ -119,7 +119,7 @@ internal sealed class Replicator(
             server.Header, previous, entries, server.State.CommitIndex, rounds.Latest)
         {
             SmallestCapacity = server.Capacity.Smallest ?? StoreCapacity.Unknown,
-            SharedLevel = server.SharedLevel,
+            SharedLevel = server.Capacity.SharedLevel,
         });
     }
 }

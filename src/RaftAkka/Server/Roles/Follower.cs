@@ -100,7 +100,7 @@ internal sealed class Follower : Role
         Server.View.PublishLeader(State.Term, leader);
         _reads.OnLeaderHeard(leader);
         if (!append.IsAnnouncement) Server.Capacity.Learn(append.SmallestCapacity);
-        if (!append.IsAnnouncement) Server.SharedLevel = append.SharedLevel;
+        if (!append.IsAnnouncement) Server.Capacity.SharedLevel = append.SharedLevel;
 
         switch (Server.Rules.Match(State.Log.Terms, append.Previous, append.Entries))
         {

@@ -41,9 +41,6 @@ internal sealed class ServerContext(
 
     public StoreCapacity Capacity => field ??= new StoreCapacity(parts, events);
 
-    /// <summary>The feature level of all members, according to the latest leader.</summary>
-    public byte SharedLevel { get; set; }
-
     public ServerId Id => settings.Server;
 
     public TimeSpan Now => clock.MonotonicClock;
