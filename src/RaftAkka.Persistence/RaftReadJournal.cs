@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.Serialization;
 using System.Text;
 using Akka;
 using Akka.Actor;
@@ -11,6 +12,7 @@ using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Queries;
 using RaftAkka.Persistence.Wire;
+using Decider = Akka.Streams.Supervision.Decider;
 using Of = RaftAkka.Persistence.Wire.Source;
 
 namespace RaftAkka.Persistence;
@@ -48,12 +50,13 @@ public sealed class RaftReadJournal :
     /// <summary>
     /// All ids with events or snapshots, also deleted ones, in the order of their first write.
     /// </summary>
-    public Source<string, NotUsed> PersistenceIds() => From(token => IdsAsync(isLive: true, token));
+    public Source<string, NotUsed> PersistenceIds() => From((_, token) => IdsAsync(isLive: true, token));
 
     /// <summary>
     /// Like <see cref="PersistenceIds"/>, but only the ids that exist when the stream starts.
     /// </summary>
-    public Source<string, NotUsed> CurrentPersistenceIds() => From(token => IdsAsync(isLive: false, token));
+    public Source<string, NotUsed> CurrentPersistenceIds() =>
+        From((_, token) => IdsAsync(isLive: false, token));
 
     /// <summary>The events of one id. The stream completes after the upper bound.</summary>
     /// <param name="persistenceId">The id.</param>
@@ -94,7 +97,7 @@ public sealed class RaftReadJournal :
     public Source<EventEnvelope, NotUsed> CurrentAllEvents(Offset? offset = null) =>
         After(offset, Of.All, [], isLive: false);
 
-    private static Source<T, NotUsed> From<T>(Func<CancellationToken, IAsyncEnumerable<T>> start) =>
+    private static Source<T, NotUsed> From<T>(Func<Decider, CancellationToken, IAsyncEnumerable<T>> start) =>
         Akka.Streams.Dsl.Source.FromGraph(new AsyncSource<T>(start));
 
     private static byte[] TagOf(string tag)
@@ -107,13 +110,14 @@ public sealed class RaftReadJournal :
     {
         ArgumentNullException.ThrowIfNull(persistenceId);
         var name = Packer.Name(persistenceId, "persistence id", JournalLimits.IdBytesMax);
-        return From(
-            token => EventsAsync(Of.Id, name, new Sequence(Math.Max(from, 1) - 1), to, isLive, token));
+        var start = new Sequence(Math.Max(from, 1) - 1);
+        return From((decider, token) => EventsAsync(Of.Id, name, start, to, isLive, decider, token));
     }
 
     private Source<EventEnvelope, NotUsed> After(Offset? offset, Of source, byte[] name, bool isLive) =>
         offset is null or NoOffset or Sequence or FromEnd
-            ? From(token => EventsAsync(source, name, offset, long.MaxValue, isLive, token))
+            ? From((decider, token) =>
+                EventsAsync(source, name, offset, long.MaxValue, isLive, decider, token))
             : throw new ArgumentException(
                 $"The journal has no offsets of the type {offset.GetType().Name}. Use Sequence, NoOffset "
                 + "or FromEnd.",
@@ -128,7 +132,7 @@ public sealed class RaftReadJournal :
     }
 
     private async IAsyncEnumerable<EventEnvelope> EventsAsync(
-        Of source, byte[] name, Offset? start, long to, bool isLive,
+        Of source, byte[] name, Offset? start, long to, bool isLive, Decider decider,
         [EnumeratorCancellation] CancellationToken token)
     {
         var after = start is Sequence sequence ? Math.Max(sequence.Value, 0) : 0;
@@ -139,7 +143,7 @@ public sealed class RaftReadJournal :
                 if (source != Of.Id && after > head)
                     _log.Warning(
                         "A query starts after offset {0}, but the journal ends at {1}, so it skips the "
-                        + "events in between. Is the offset from another journal, or from before a restore?",
+                        + "events in between. Is the offset from another journal?",
                         after, head);
             },
         };
@@ -151,14 +155,32 @@ public sealed class RaftReadJournal :
 
         var decoder = new EventDecoder(_payloads);
         await foreach (var (offset, record) in feed.ReadAsync(after, to, token).ConfigureAwait(false))
+            foreach (var envelope in Open(offset, record.Span, decoder, decider)) yield return envelope;
+    }
+
+    private EventEnvelope[] Open(
+        long offset, ReadOnlySpan<byte> record, EventDecoder decoder, Decider decider)
+    {
+        try
         {
-            var (stored, tags) = (decoder.Read(record.Span), EventDecoder.TagsOf(record.Span));
+            var (stored, tags) = (decoder.Read(record), EventDecoder.TagsOf(record));
             var adapted =
                 _adapters.Get(stored.Payload.GetType()).FromJournal(stored.Payload, stored.Manifest);
-            foreach (var payload in adapted.Events)
-                yield return new EventEnvelope(
-                    new Sequence(offset), stored.PersistenceId, stored.SequenceNr, payload, stored.Timestamp,
-                    tags);
+            return [.. adapted.Events.Select(payload => new EventEnvelope(
+                new Sequence(offset), stored.PersistenceId, stored.SequenceNr, payload, stored.Timestamp,
+                tags))];
+        }
+        catch (Exception e)
+        {
+            var number = EventFields.OfRecord(record, out var id).SequenceNr;
+            var cause = e is SerializationException { InnerException: { } inner } ? inner : e;
+            var unreadable = new UnreadableEventException(offset, Encoding.UTF8.GetString(id), number, cause);
+            if (decider(unreadable) == Akka.Streams.Supervision.Directive.Stop) throw unreadable;
+
+            _log.Warning(
+                cause, "A query skips the unreadable event at offset {0}, number {1} of \"{2}\".",
+                offset, number, unreadable.PersistenceId);
+            return [];
         }
     }
 }

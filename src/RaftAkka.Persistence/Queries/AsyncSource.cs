@@ -1,5 +1,6 @@
 using Akka.Streams;
 using Akka.Streams.Stage;
+using Akka.Streams.Supervision;
 
 namespace RaftAkka.Persistence.Queries;
 
@@ -9,15 +10,19 @@ namespace RaftAkka.Persistence.Queries;
 /// </summary>
 internal sealed class AsyncSource<T> : GraphStage<SourceShape<T>>
 {
-    private readonly Func<CancellationToken, IAsyncEnumerable<T>> _start;
+    private readonly Func<Decider, CancellationToken, IAsyncEnumerable<T>> _start;
     private readonly Outlet<T> _out = new("RaftQuery.out");
 
-    public AsyncSource(Func<CancellationToken, IAsyncEnumerable<T>> start) =>
+    /// <param name="start">Starts the sequence. It gets the stream's supervision strategy.</param>
+    public AsyncSource(Func<Decider, CancellationToken, IAsyncEnumerable<T>> start) =>
         (_start, Shape) = (start, new SourceShape<T>(_out));
 
     public override SourceShape<T> Shape { get; }
 
-    protected override GraphStageLogic CreateLogic(Attributes inheritedAttributes) => new Logic(this);
+    protected override GraphStageLogic CreateLogic(Attributes inheritedAttributes) => new Logic(
+        this,
+        inheritedAttributes.GetAttribute<ActorAttributes.SupervisionStrategy>()?.Decider
+            ?? Deciders.StoppingDecider);
 
     private sealed class Logic : OutGraphStageLogic, IDisposable
     {
@@ -27,11 +32,11 @@ internal sealed class AsyncSource<T> : GraphStage<SourceShape<T>>
         private readonly Action<Task<bool>> _moved;
         private bool _hasElement;
 
-        public Logic(AsyncSource<T> stage)
+        public Logic(AsyncSource<T> stage, Decider decider)
             : base(stage.Shape)
         {
             _stage = stage;
-            _elements = stage._start(_stop.Token).GetAsyncEnumerator(_stop.Token);
+            _elements = stage._start(decider, _stop.Token).GetAsyncEnumerator(_stop.Token);
             _moved = GetAsyncCallback<Task<bool>>(moved => OnMoved(new ValueTask<bool>(moved)));
             SetHandler(stage._out, this);
         }
