@@ -4,7 +4,7 @@ namespace RaftAkka.Protocol;
 /// A state machine that reports its size, and applies the leader's own commands (<see
 /// cref="CommittedCommand.IsFromLeader"/>). Any thread may use these members, also while commands run.
 /// </summary>
-internal interface IManagedStore
+internal interface IManagedStore : ILossAware
 {
     /// <summary>The current size. The numbers may be of different moments.</summary>
     StoreUsage Usage { get; }

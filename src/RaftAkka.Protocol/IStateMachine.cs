@@ -132,6 +132,12 @@ public readonly record struct CommittedCommand(
     /// </summary>
     public byte FeatureLevel { get; init; }
 
+    /// <summary>
+    /// Null, except in the notice that an <see cref="ILossAware"/> machine gets: there it is the leader's
+    /// time in microseconds since 1970. It is in the log, so it is the same on every server.
+    /// </summary>
+    public long? LossTime { get; init; }
+
     /// <summary>Whether the body is a <c>LeaderCommand</c>, which has no session. No client can send one.</summary>
     internal bool IsFromLeader { get; init; }
 

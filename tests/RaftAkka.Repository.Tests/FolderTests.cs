@@ -52,12 +52,12 @@ public sealed partial class FolderTests
             Snapshots           : Peers Log UserCode Dispatch Telemetry Wire
             Peers               : Settings Dispatch Telemetry Wire
             Log                 : Dispatch Telemetry Platform
-            Platform            :
             UserCode            :
             Settings            : Wire Hocon
             Hocon               :
             Dispatch            :
-            Telemetry           :
+            Telemetry           : Platform
+            Platform            :
             Wire                :
             """,
         ["RaftAkka.KeyValue"] = """

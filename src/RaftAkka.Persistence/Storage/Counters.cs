@@ -6,9 +6,12 @@ namespace RaftAkka.Persistence.Storage;
 /// <summary>The last numbers that the journal has given out. Commands change them in memory.</summary>
 internal sealed class Counters
 {
+    // Release 0.2.0 knows only the first, so it cannot open a journal with gaps.
     private const int Format = 1;
+    private const int FormatWithGaps = 2;
 
-    private (long, long, long) _stored;
+    private (long, long, long, int) _stored;
+    private IReadOnlyList<Gap> _gaps = [];
 
     public long LastOffset { get; set; }
 
@@ -16,30 +19,45 @@ internal sealed class Counters
 
     public long LastUpload { get; set; }
 
+    public Gaps Gaps => new(LastOffset, LastId, _gaps);
+
+    private (long, long, long, int) Current => (LastOffset, LastId, LastUpload, _gaps.Count);
+
     /// <exception cref="InvalidDataException">The state has an unknown format.</exception>
     public static Counters Read(IStateReader state)
     {
         if (state.Find(Keys.Counters) is not { } stored) return new Counters();
 
         var fields = new Unpacker(stored);
-        if (fields.Number() is var format and not Format)
+        if (fields.Number() is var format and not (Format or FormatWithGaps))
             throw new InvalidDataException(
-                $"The journal's state has format {format}, and this version knows format {Format}. "
+                $"The journal's state has format {format}, and this version knows up to {FormatWithGaps}. "
                 + "Nothing was changed. Start the server with the version that wrote it.");
 
         var counters = new Counters();
-        (counters.LastOffset, counters.LastId, counters.LastUpload) = counters._stored =
+        (counters.LastOffset, counters.LastId, counters.LastUpload) =
             (fields.Number(), fields.Number(), fields.Number());
+        counters._gaps = Gaps.Read(0, 0, fields).All;
+        counters._stored = counters.Current;
         return counters;
+    }
+
+    /// <summary>Adds a gap and continues after it, unless it does not lie behind the last one.</summary>
+    public void AddGap(Gap gap)
+    {
+        if (_gaps is [.., var last] && gap.Survived < last.Resumed) return;
+
+        (_gaps, LastOffset) = ([.. _gaps, gap], Math.Max(LastOffset, gap.Resumed));
     }
 
     public void WriteIfChanged(IStateWriter state)
     {
-        if (_stored == (LastOffset, LastId, LastUpload)) return;
+        if (_stored == Current) return;
 
         using var fields = new Packer();
-        fields.Number(Format).Number(LastOffset).Number(LastId).Number(LastUpload);
-        state.Put(Keys.Counters, fields.Written);
-        _stored = (LastOffset, LastId, LastUpload);
+        fields.Number(_gaps.Count == 0 ? Format : FormatWithGaps);
+        fields.Number(LastOffset).Number(LastId).Number(LastUpload);
+        state.Put(Keys.Counters, Gaps.WriteAll(fields).Written);
+        _stored = Current;
     }
 }

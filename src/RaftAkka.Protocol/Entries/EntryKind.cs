@@ -39,6 +39,6 @@ public enum EntryKind : byte
     /// <summary>Closes the session of a client that has disconnected: see <c>SessionClosing</c>.</summary>
     CloseSession = 8,
 
-    /// <summary>A command of the leader itself to the key-value store: see <c>LeaderCommand</c>.</summary>
+    /// <summary>A command of the leader itself to the state machine: see <c>LeaderCommand</c>.</summary>
     LeaderCommand = 9,
 }

@@ -37,6 +37,12 @@ internal static class InspectionJson
         Entry(json, "base", report.Base);
         Entry(json, "last", report.Last);
         Entry(json, "logLast", report.LogLast);
+        if (report.JournalEnd is { } end)
+        {
+            json.WriteNumber("lastOffset", end.Offset);
+            json.WriteNumber("lastOffsetIndex", end.Index.Value);
+        }
+
         List(json, "segments", report.Segments, segment =>
         {
             json.WriteString("name", segment.Name);

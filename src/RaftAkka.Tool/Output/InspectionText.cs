@@ -37,6 +37,14 @@ internal static class InspectionText
         foreach (var damage in report.Damages) output.WriteLine($"DAMAGE: {damage}");
     }
 
+    /// <summary>Null unless the data is a journal's.</summary>
+    public static string? LastOffset(DataReport report) => report.JournalEnd switch
+    {
+        null => null,
+        var (offset, index) when index == report.Last.Index => $"last offset {offset}",
+        var (offset, index) => $"last offset {offset} at entry {index}; later entries may add events",
+    };
+
     // A log begins with a term. Without a term, the damage is before everything else in the log.
     private static bool IsLogUnread(DataReport report) =>
         report.Verdict == DataVerdict.Damaged && report.HardState.Term == Term.Zero && report.Last == EntryId.Zero;
@@ -50,6 +58,7 @@ internal static class InspectionText
             ? $"log empty, starts after {At(report.Base)}"
             : $"log {report.Base.Index.Next} to {report.LogLast.Index}, starts after {At(report.Base)}, "
                 + $"ends with {At(report.LogLast)}");
+        if (LastOffset(report) is { } offset) output.WriteLine(offset);
         if (report.SnapshotBeyondLog is { } snapshot)
             output.WriteLine($"the next start uses the snapshot of {At(snapshot)}, which is ahead of the log, and "
                 + "discards the log");

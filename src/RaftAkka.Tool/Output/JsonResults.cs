@@ -133,6 +133,7 @@ internal sealed partial class JsonResults(ToolConsole console) : Results
         json.WriteNumber("lastIndex", taken.Last.Index.Value);
         json.WriteNumber("lastTerm", taken.Last.Term.Value);
         json.WriteNumber("bytes", taken.Bytes);
+        if (taken.LastOffset is { } offset) json.WriteNumber("lastOffset", offset);
     });
 
     private static void Entry(Utf8JsonWriter json, KeyEntry entry, bool keysOnly = false)

@@ -154,7 +154,8 @@ internal sealed class TextResults(ToolConsole console, bool valueEndsLine) : Res
 
     public override void Backup(string file, BackupTaken taken) => Say(
         $"ok, {file} contains everything up to index {taken.Last.Index} of term {taken.Last.Term}, "
-        + $"{taken.Bytes} bytes from {taken.Server}");
+        + $"{taken.Bytes} bytes from {taken.Server}"
+        + (taken.LastOffset is { } offset ? $"; last offset {offset}" : ""));
 
     public override void Acquired(Hold hold) => console.Out.WriteLine(hold.Token);
 

@@ -1,6 +1,8 @@
 using System.CommandLine;
+using RaftAkka.Log;
 using RaftAkka.Operations;
 using RaftAkka.Protocol;
+using RaftAkka.Snapshots;
 using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Output;
 
@@ -75,6 +77,7 @@ internal static class DataVerbs
                 + "files. The whole backup is verified before anything is written, and a directory that is not empty is "
                 + "refused. After an interrupted restore, no node starts with the directory: run the restore again. "
                 + "Keys keep their revisions; the store's own revision jumps ahead, so that fencing tokens do not repeat. "
+                + "A journal's offsets jump likewise, and readers beyond the printed last offset fail. "
                 + "Exit status 0: done; 1: the backup is damaged, or a disk error; 2: wrong usage, nothing was changed.",
             "raftakka restore friday.backup --data /var/lib/raft/n1 --cluster orders-2 --id n1",
             "raftakka restore friday.backup --data /var/lib/raft/n2 --cluster orders-2 --id n2")
@@ -86,9 +89,11 @@ internal static class DataVerbs
             var (name, server) = (result.GetRequiredValue(cluster)!.Value, result.GetRequiredValue(id)!.Value);
             var restored = Restoration.Run(
                 result.GetRequiredValue(file), result.GetRequiredValue(data), name, server);
+            var end = OffsetMarker.Find(ReadOnlyDisk.NamesIn(
+                Path.Combine(result.GetRequiredValue(data), SnapshotFileNames.Directory)));
             console.Error.WriteLine(
                 $"ok, {result.GetRequiredValue(data)} contains the data of server {server} of cluster {name}, "
-                + $"up to index {restored.Last.Index}");
+                + $"up to index {restored.Last.Index}" + (end is null ? "" : $"; last offset {end.Offset}"));
             return ExitCode.Done;
         });
         return verb;

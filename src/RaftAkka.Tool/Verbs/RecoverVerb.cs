@@ -42,8 +42,11 @@ internal static class RecoverVerb
         verb.SetAction(result =>
         {
             var directory = result.GetRequiredValue(data);
-            var plan = LostQuorum.Plan(directory, result.GetValue(address)?.SingleOrDefault());
+            var report = DataDirectory.Inspect(directory);
+            var plan = LostQuorum.Plan(report, result.GetValue(address)?.SingleOrDefault());
             console.Error.WriteLine(Announcement(directory, plan));
+            if (InspectionText.LastOffset(report) is { } offset)
+                console.Error.WriteLine($"The journal has the {offset}.");
             if (!result.GetValue(yes)) Confirm(console);
 
             LostQuorum.Run(directory, plan);
@@ -64,6 +67,7 @@ internal static class RecoverVerb
             Acknowledged writes that this server does not have are LOST. It cannot tell which writes those are.
             Entries of this server that were not committed yet take effect now.
             At the next start, a key-value store's revision jumps ahead, so that its fencing tokens do not repeat, and watches end.
+            A journal's offsets jump likewise, and readers and writers that know of lost events fail.
             """;
     }
 

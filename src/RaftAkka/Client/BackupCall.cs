@@ -8,7 +8,11 @@ namespace RaftAkka.Client;
 /// <param name="Server">The server that sent the backup.</param>
 /// <param name="Last">The last log entry whose effect is in the backup.</param>
 /// <param name="Bytes">The file's length in bytes.</param>
-public sealed record BackupTaken(ServerId Server, EntryId Last, long Bytes);
+public sealed record BackupTaken(ServerId Server, EntryId Last, long Bytes)
+{
+    /// <summary>A journal's last offset; null for other state machines and an unwritten journal.</summary>
+    public long? LastOffset { get; init; }
+}
 
 /// <summary>A request for a backup in a file.</summary>
 /// <param name="address">The server's address.</param>

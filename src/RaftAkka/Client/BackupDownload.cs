@@ -122,7 +122,8 @@ internal sealed class BackupDownload(BackupCall call, RaftClientSettings setting
         var identity = new LogIdentity(settings.Cluster, settings.Group, opened.Server);
         var head = new SnapshotHead(opened.Last, ReadOnlyMemory<byte>.Empty);
         _file!.Finish(identity, new StoredSnapshot(head, opened.Bytes, opened.Checksum));
-        call.Complete(new BackupTaken(opened.Server, opened.Last, opened.Bytes));
+        call.Complete(
+            new BackupTaken(opened.Server, opened.Last, opened.Bytes) { LastOffset = _file.LastOffset });
         Context.Stop(Self);
     }
 

@@ -149,7 +149,12 @@ internal sealed class EntryApplier(MachineFeatures features, IActorRef host, Sta
                 return [];
 
             case EntryKind.LeaderCommand:
-                _machine.Apply(new() { Index = entry.Index, Body = entry.Payload, IsFromLeader = true });
+                var (kind, number) = LeaderCommand.Decode(entry.Payload.Span) ?? throw Undecodable(entry);
+                _machine.Apply(new(entry.Index, default, default, entry.Payload)
+                {
+                    IsFromLeader = true,
+                    LossTime = kind == LeaderCommandKind.SkipRevisions ? number : null,
+                });
                 return [];
 
             case EntryKind.Clock:

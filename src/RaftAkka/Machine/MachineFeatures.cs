@@ -31,6 +31,10 @@ internal sealed class MachineFeatures(IStateMachine machine)
 
     public IManagedStore? Store { get; } = Find<IManagedStore>(machine);
 
+    public bool IsLossAware { get; } = Find<ILossAware>(machine) is not null;
+
+    public IJournalEnd? Journal { get; } = Find<IJournalEnd>(machine);
+
     public IStateDigest? Digest { get; } = Find<IStateDigest>(machine);
 
     public IDiskStateMachine? Disk { get; } = Find<IDiskStateMachine>(machine);

@@ -18,6 +18,7 @@ internal sealed class MachineHost : UntypedActor
     private readonly MachineGate _gate;
     private readonly StateOnDisk? _disk;
     private readonly SnapshotStore _store;
+    private readonly IActorRef _writer;
     private readonly EntryApplier _applier;
     private readonly QueryRunner _queries;
     private readonly ViewReads _views;
@@ -30,7 +31,7 @@ internal sealed class MachineHost : UntypedActor
     public MachineHost(Func<MachineFeatures> create, MachineSnapshots snapshots, IMachineExecutor executor)
     {
         var features = Create(create);
-        _store = snapshots.Store;
+        (_store, _writer) = (snapshots.Store, snapshots.Writer);
         _disk = features.Disk is { } disk ? new StateOnDisk(disk, features.Digest, _store.State) : null;
         var answers = new QueryAnswers(Self, snapshots.Server, NewFailureLog(), _disk);
         _gate = new MachineGate(Self, executor, executor.SharesThreads(Context.Dispatcher));
@@ -97,7 +98,7 @@ internal sealed class MachineHost : UntypedActor
             case AnswersSent: OnAnswersSent(); break;
             case ViewReads.ReadEnded ended: _views.OnReadEnded(ended); break;
             case ViewSweeper.Due: _sweeper.OnDue(); break;
-            case LeaderKnown leader: _subscriptions.OnLeaderKnown(leader.IsKnown); break;
+            case LeaderKnown leader: OnLeaderKnown(leader.IsKnown); break;
             case Subscriptions.AskPolls: _subscriptions.OnAskPolls(); break;
             case Subscriptions.PollsDue: _subscriptions.OnPollsDue(); break;
             case Terminated stopped: _subscriptions.OnSessionStopped(stopped.ActorRef); break;
@@ -156,6 +157,12 @@ internal sealed class MachineHost : UntypedActor
             queries.At <= _applier.Last.Index,
             "a read is answered after all entries that it must reflect are applied");
         _queries.Answer(queries, server);
+    }
+
+    private void OnLeaderKnown(bool isKnown)
+    {
+        _subscriptions.OnLeaderKnown(isKnown);
+        if (!isKnown && _store.State.End is { } end) _writer.Tell(end);
     }
 
     private void OnAnswersSent()

@@ -64,6 +64,7 @@ internal sealed class StateOnDisk(IDiskStateMachine machine, IStateDigest? ownDi
         machine.EndBatch(last);
         _state?.CloseCursors();
         ThrowIfFailed();
+        if (machine is IJournalEnd { LastOffset: { } offset }) storage.End = new(offset, last.Index);
     }
 
     /// <summary>Throws the disk's failure, which the machine may have caught. For any thread.</summary>

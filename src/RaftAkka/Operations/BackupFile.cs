@@ -36,6 +36,9 @@ internal sealed class BackupFile : IDisposable
     /// <summary>The number of received bytes.</summary>
     public long Length { get; private set; }
 
+    /// <summary>The last offset, once the backup of a journal is finished.</summary>
+    public long? LastOffset { get; private set; }
+
     /// <summary>Adds the next bytes.</summary>
     public void Write(ReadOnlySpan<byte> bytes)
     {
@@ -64,6 +67,8 @@ internal sealed class BackupFile : IDisposable
 
         file.Sync();
         file.Dispose();
+        using (var reader = new SnapshotFileReader(_disk.Open(_unfinishedName), identity, verified, errors))
+            LastOffset = OffsetMarker.In(reader)?.Offset;
         if (_overwrites) _disk.Rename(_unfinishedName, _name);
         else if (!_disk.TryRenameNew(_unfinishedName, _name)) throw Exists();
         _isFinished = true;

@@ -69,6 +69,7 @@ internal static class DataDirectory
             Members = MembersIn(journal, store, beyondLog),
             Disk = journal.Disk,
             Snapshots = store.Snapshots,
+            JournalEnd = OffsetMarker.Find(snapshots?.List() ?? []),
             Leftovers = [.. journal.Leftovers, .. store.Leftovers],
             Damages = damages,
             IsUsable = isUsable,

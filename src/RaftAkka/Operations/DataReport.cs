@@ -1,6 +1,7 @@
 using RaftAkka.Log;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
+using RaftAkka.Snapshots;
 
 namespace RaftAkka.Operations;
 
@@ -64,6 +65,9 @@ internal sealed record DataReport(string Directory, DataVerdict Verdict)
 
     /// <summary>The snapshots, the oldest first.</summary>
     public IReadOnlyList<SnapshotReport> Snapshots { get; init; } = [];
+
+    /// <summary>A journal's last offset at one of the entries; null if the server has left none.</summary>
+    public OffsetMarker? JournalEnd { get; init; }
 
     /// <summary>Incomplete files that are harmless, because a start deletes or resumes them.</summary>
     public IReadOnlyList<string> Leftovers { get; init; } = [];

@@ -62,6 +62,7 @@ internal static class Restoration
         CleanUp(data, snapshots);
 
         var restored = WriteSnapshot(backup, snapshots, identity);
+        using (var reader = backup.Read()) OffsetMarker.In(reader)?.WriteTo(snapshots);
         WriteLog(data, identity, restored.Last, settings);
         data.Delete(Journal.RestoreMarker);
         data.SyncDirectory();

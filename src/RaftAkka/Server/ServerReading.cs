@@ -31,6 +31,10 @@ internal sealed class ServerReading(RoleContext context, Func<Role> role) : IObs
             ComparedIndex = context.Replica.ComparedIndex.Value,
             Store = store?.Usage,
             StoreQuota = store?.Usage.Quota(store.PlannedMemoryLimit),
+            LastOffset = server.Parts.Features is { IsValueCreated: true, Value.Journal: { } journal }
+                ? journal.LastOffset
+                : null,
+            DataDirectory = server.Settings.DataDirectory,
             Roles = TaggedValues.OneOf(TelemetryNames.Role, current.Name),
             Disk = TaggedValues.OneOf(TelemetryNames.DiskState, context.Disk.LastState),
             PeerLags = new(TelemetryNames.Peer,

@@ -221,10 +221,14 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     /// <summary>Creates the <see cref="OutvotedMarker"/>, or deletes it if the index is null.</summary>
     public void MarkOutvoted(LogIndex? index) => OutvotedMarker.Set(Disk, index);
 
+    public void Mark(OffsetMarker end) => end.WriteTo(Disk);
+
     /// <inheritdoc/>
     public void Dispose()
     {
         State.Dispose();
+        if (_opened is not null && State.End is { } end) Mark(end);
+        State.End = null;
         _opened?.Disk.Dispose();
     }
 

@@ -57,6 +57,7 @@ internal sealed class SnapshotWriter(SnapshotStore store) : UntypedActor
             case PruneSnapshots prune: Prune(server, () => store.Prune(prune.Keep, prune.InUse)); break;
             case DeleteOlder older: Prune(server, () => store.DeleteOlder(older.Than)); break;
             case PurgeState purge: Sender.Tell(purge.Continue(store)); break;
+            case OffsetMarker end: store.Mark(end); break;
             case MarkOutvoted mark: OnMarkOutvoted(server, mark); break;
             default: Unhandled(message); break;
         }

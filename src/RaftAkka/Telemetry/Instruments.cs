@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using RaftAkka.Platform;
 
 namespace RaftAkka.Telemetry;
 
@@ -62,6 +63,11 @@ internal static class Instruments
         Observe("raft.store.size", "By", "The store's size, as its limit counts it.", sample => sample.StoreQuota?.Used);
         Observe("raft.store.limit", "By", "The size at which the store refuses new data.", sample => sample.StoreQuota?.Limit);
         Observe("raft.store.history.size", "By", "The size of the store's history.", sample => sample.Store?.HistoryBytes);
+        Observe(
+            "raft.journal.last_offset", "{offset}", "The journal's last offset.", sample => sample.LastOffset);
+        Observe(
+            "raft.disk.free", "By", "The free space of the file system with the server's data.",
+            sample => sample.DataDirectory is { } directory ? DiskSpace.FreeBytesIn(directory) : null);
         ObserveMany("raft.role", "{role}", "1 for the server's current role, 0 for the others.", sample => sample.Roles);
         ObserveMany("raft.disk.state", "{state}", "1 for the current state of the server's disk, 0 for the others.", sample => sample.Disk);
         ObserveMany(
@@ -87,8 +93,9 @@ internal static class Instruments
     private static void Observe(string name, string unit, string description, Func<ServerSample, long?> value) =>
         Meter.CreateObservableGauge(
             name,
-            () => ObservedServers.Sample().Where(server => value(server.Sample) is not null)
-                .Select(server => new Measurement<long>(value(server.Sample)!.Value, server.Tags)),
+            () => ObservedServers.Sample().Select(server => (Value: value(server.Sample), server.Tags))
+                .Where(server => server.Value is not null)
+                .Select(server => new Measurement<long>(server.Value!.Value, server.Tags)),
             unit, description);
 
     private static void ObserveMany(

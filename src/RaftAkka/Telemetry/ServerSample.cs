@@ -28,6 +28,11 @@ internal sealed record ServerSample
 
     public (long Used, long? Limit)? StoreQuota { get; init; }
 
+    /// <summary>The last offset of a journal; null for other state machines.</summary>
+    public long? LastOffset { get; init; }
+
+    public string? DataDirectory { get; init; }
+
     public required TaggedValues Roles { get; init; }
 
     public required TaggedValues Disk { get; init; }

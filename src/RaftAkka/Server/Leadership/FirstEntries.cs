@@ -18,7 +18,7 @@ internal static class FirstEntries
 
         // First, because any other entry hides the loss from the next leader.
         var isRestored = founders is not null && server.State.Log.Base.Index > LogIndex.Zero;
-        if ((isRestored || IsRecovered(server, members)) && server.Parts.Features?.Value.Store is not null)
+        if ((isRestored || IsRecovered(server, members)) && server.Parts.Features?.Value.IsLossAware == true)
         {
             var now = (server.CalendarTime - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
             Add(EntryKind.LeaderCommand, new LeaderCommand(LeaderCommandKind.SkipRevisions, now).Encode());

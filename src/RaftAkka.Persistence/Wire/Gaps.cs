@@ -1,0 +1,79 @@
+namespace RaftAkka.Persistence.Wire;
+
+/// <summary>What a restore or a recovery has lost: the offsets strictly between two.</summary>
+/// <param name="Survived">The journal's last offset after the loss.</param>
+/// <param name="Resumed">The offset before the next event. The positions of ids continue there, too.</param>
+/// <param name="SurvivedId">The position of the last id that survived.</param>
+internal readonly record struct Gap(long Survived, long Resumed, long SurvivedId = long.MaxValue)
+{
+    /// <summary>Clients recognize the failure of a query by these words.</summary>
+    public const string Cause = "The journal was restored or recovered";
+
+    public string Explanation =>
+        $"{Cause}, and has lost its events after offset {Survived}. This reader had got further, so it "
+        + $"stops. Undo what it took from the lost events and continue after offset {Survived}, or let it "
+        + "start from the beginning";
+}
+
+/// <summary>The end of a journal, and its gaps in ascending order.</summary>
+internal sealed record Gaps(long LastOffset, long LastId, IReadOnlyList<Gap> All)
+{
+    /// <summary>No offset reaches this one, so JSON numbers and doubles hold them exactly.</summary>
+    public const long Limit = 1L << 53;
+
+    /// <summary>The highest offset that a clock or an import may set. The rest is for later gaps.</summary>
+    public const long OffsetMax = Limit - (1L << 48);
+
+    public static Gaps Read(long lastOffset, long lastId, Unpacker fields)
+    {
+        var all = new List<Gap>();
+        while (fields.HasMore) all.Add(new Gap(fields.Number(), fields.Number(), fields.Number()));
+        return new Gaps(lastOffset, lastId, all);
+    }
+
+    public static Gaps Decode(ReadOnlySpan<byte> bytes)
+    {
+        var fields = new Unpacker(bytes);
+        return Read(fields.Number(), fields.Number(), fields);
+    }
+
+    public Packer WriteAll(Packer fields) => All.Aggregate(
+        fields, (to, gap) => to.Number(gap.Survived).Number(gap.Resumed).Number(gap.SurvivedId));
+
+    public byte[] Encode()
+    {
+        using var fields = new Packer();
+        return WriteAll(fields.Number(LastOffset).Number(LastId)).ToArray();
+    }
+
+    /// <exception cref="InvalidDataException">The sender of the query has seen lost events.</exception>
+    public void Check(in JournalCall query)
+    {
+        if (SeenBy(query) is { } gap) throw new InvalidDataException(gap.Explanation);
+    }
+
+    /// <summary>The gap with a position that the sender of a query has seen, if there is one.</summary>
+    public Gap? SeenBy(in JournalCall query) => (query.Kind, query.Source) switch
+    {
+        (CallKind.Read, Source.Id) => Around(KnownOffset.Of(query) ?? 0, Source.All),
+        (CallKind.Read, var source) => Around(query.From, source) ?? Around(query.To, source, isBound: true),
+        (CallKind.Poll, var source) => Around(query.From, source),
+        (CallKind.Rewind, var source) => Around(query.To, source, isBound: true),
+        _ => null,
+    };
+
+    /// <summary>
+    /// The last gap, if a reader starts beyond the end. A loss has then taken its position as well, perhaps
+    /// after an earlier restore whose clock was ahead.
+    /// </summary>
+    public Gap? Behind(long position, long end) =>
+        position > end && position < Limit && All is [.., var last] ? last : null;
+
+    private Gap? Around(long position, Source source, bool isBound = false)
+    {
+        foreach (var gap in All)
+            if (position > (source == Source.Ids ? gap.SurvivedId : gap.Survived) && position < gap.Resumed)
+                return gap;
+        return isBound ? null : Behind(position, source == Source.Ids ? LastId : LastOffset);
+    }
+}
