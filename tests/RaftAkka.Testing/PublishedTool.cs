@@ -44,7 +44,9 @@ internal static class PublishedTool
         await publish.WaitForExitAsync();
         return publish.ExitCode == 0
             ? Path.Combine(directory, OperatingSystem.IsWindows() ? $"{executable}.exe" : executable)
-            : throw new InvalidOperationException($"dotnet publish {project} failed:{Environment.NewLine}{said}");
+            : throw new InvalidOperationException(
+                $"dotnet publish {project} failed:{Environment.NewLine}{said}"
+                + $"It needs NuGet's ahead-of-time compiler. To run another executable, put its path in {variable}.");
     }
 
     private static bool IsOfBuild(string name) =>

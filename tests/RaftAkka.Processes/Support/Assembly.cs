@@ -8,26 +8,9 @@ namespace RaftAkka.Processes.Support;
 /// <summary>What the build tells the tests.</summary>
 internal static class Built
 {
-    /// <summary>
-    /// The published executable. Without access to the ahead-of-time compiler, which NuGet downloads, the one of the build.
-    /// </summary>
-    public static string Executable { get; } = Publish() ?? Value("Executable");
+    /// <summary>The executable, published as the manual says. If that fails, so do the tests.</summary>
+    public static string Executable => PublishedTool.PathAsync().GetAwaiter().GetResult();
 
-    public static string Hocon { get; } = Value("Hocon");
-
-    private static string? Publish()
-    {
-        try
-        {
-            return PublishedTool.PathAsync().GetAwaiter().GetResult();
-        }
-        catch (InvalidOperationException failed)
-        {
-            Console.Error.WriteLine(failed.Message);
-            return null;
-        }
-    }
-
-    private static string Value(string key) => typeof(Built).Assembly
-        .GetCustomAttributes<AssemblyMetadataAttribute>().Single(data => data.Key == key).Value!;
+    public static string Hocon { get; } = typeof(Built).Assembly
+        .GetCustomAttributes<AssemblyMetadataAttribute>().Single(data => data.Key == "Hocon").Value!;
 }
