@@ -26,7 +26,7 @@ public sealed class BackupTests
         });
         Assert.Equal((0, ""), (backup.Status, backup.Out));
         Assert.Equal(["b"], Directory.EnumerateFileSystemEntries(folder["."]).Select(Path.GetFileName));
-        Assert.Equal(1, (await RunningTool.RunAsync("backup", folder["b"], "--config", old.ClientFile)).Status);
+        Assert.Equal(1, (await EmbeddedTool.RunAsync("backup", folder["b"], "--config", old.ClientFile)).Status);
 
         using var again = await Cluster.RestoredAsync(folder["b"], "demo-2");
         await using var other = new TestClient(again.ClientFile);

@@ -54,7 +54,7 @@ public sealed class ForeignTrafficTests
         using var server = new OneServer();
         using var node = await server.StartAsync();
 
-        var ended = await RunningTool.RunAsync("put", "k", "v", "--seed", server.Address, "--cluster", "another");
+        var ended = await EmbeddedTool.RunAsync("put", "k", "v", "--seed", server.Address, "--cluster", "another");
 
         Assert.Equal((1, ""), (ended.Status, ended.Out));
         Assert.Contains("of cluster 'demo', but the client expects", ended.Error, StringComparison.Ordinal);

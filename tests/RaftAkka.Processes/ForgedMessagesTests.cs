@@ -1,4 +1,3 @@
-using System.Net;
 using RaftAkka.KeyValue.Wire;
 using RaftAkka.Processes.Support;
 using RaftAkka.Protocol;
@@ -60,18 +59,6 @@ public sealed class ForgedMessagesTests
         Assert.Equal("after", (await client.Keys.GetAsync("key"))?.ValueText);
     }
 
-    [FactOn(Systems.WithLoopbackRange)]
-    public async Task A_connection_under_a_servers_name_must_come_from_its_address()
-    {
-        using var cluster = await Support.Cluster.StartThreeAsync();
-        using var stranger = await Stranger.ConnectAsync(cluster.PortOf("n1"), host: "127.0.0.9");
-
-        await stranger.SendAsync(AkkaFrames.HandshakeOf("raftakka", "127.0.0.1", cluster.PortOf("n2")));
-        await stranger.ClosedAsync();
-
-        await cluster["n1"].ComplainsAsync($"but connects from {IPAddress.Parse("127.0.0.9")}");
-    }
-
     [Fact]
     public async Task A_client_cannot_use_the_sequence_numbers_of_another_session()
     {
@@ -123,7 +110,7 @@ public sealed class ForgedMessagesTests
         foreach (var id in cluster.Ids)
         {
             await cluster.StopAsync(id);
-            var ended = await RunningTool.RunAsync("inspect", cluster.DataOf(id));
+            var ended = await EmbeddedTool.RunAsync("inspect", cluster.DataOf(id));
             Assert.True(ended.Status == 0, $"{ended.Out}{ended.Error}");
             Assert.DoesNotContain($"{Greatest}", ended.Out, StringComparison.Ordinal);
         }

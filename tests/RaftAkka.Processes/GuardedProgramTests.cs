@@ -3,8 +3,7 @@ using RaftAkka.Processes.Support;
 namespace RaftAkka.Processes;
 
 /// <summary>A program under <c>raftakka lock</c>, with real signals. All tests share one server.</summary>
-public sealed class GuardedProgramTests(GuardedProgramTests.Server server)
-    : IClassFixture<GuardedProgramTests.Server>
+public sealed class GuardedProgramTests(SharedServer server) : IClassFixture<SharedServer>
 {
     // A trap interrupts "wait", but no other command.
     private const string Idles = "echo running; while :; do sleep 100 >&- 2>&- & wait $!; done";
@@ -132,22 +131,4 @@ public sealed class GuardedProgramTests(GuardedProgramTests.Server server)
 
     private string[] Lock(string script, params string[] options) =>
         ["lock", _name, .. server.Seed, .. options, "--", "sh", "-c", script];
-
-    public sealed class Server : IAsyncLifetime, IDisposable
-    {
-        private readonly OneServer _server = new();
-        private RunningTool? _node;
-
-        public string[] Seed => ["--seed", _server.Address];
-
-        public async Task InitializeAsync() => _node = await _server.StartAsync();
-
-        public Task DisposeAsync() => Task.CompletedTask;
-
-        public void Dispose()
-        {
-            _node?.Dispose();
-            _server.Dispose();
-        }
-    }
 }

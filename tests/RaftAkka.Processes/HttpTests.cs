@@ -43,7 +43,7 @@ public sealed class HttpTests : IDisposable
     public async Task The_metrics_show_a_snapshot_and_the_lag_of_a_peer()
     {
         using var node = await _server.StartAsync("--http", _address);
-        await RunningTool.RunAsync("member", "add", "n2", "127.0.0.1:1", "--no-wait", "--seed", _server.Address);
+        await EmbeddedTool.RunAsync("member", "add", "n2", "127.0.0.1:1", "--no-wait", "--seed", _server.Address);
         await RunningTool.RunAsync("snapshot", "n1", "--seed", _server.Address);
 
         var (_, metrics) = await GetAsync("/metrics");

@@ -74,6 +74,6 @@ public sealed class LeaderDiskTests
         status => status.HasQuorum && status.Leader != new ServerId("n1"));
 
     private static Task<Ended> SaysAsync(Cluster cluster, string problem) => Within.Eventually(
-        $"status says '{problem}'", () => RunningTool.RunAsync("status", "--config", cluster.ClientFile),
+        $"status says '{problem}'", () => EmbeddedTool.RunAsync("status", "--config", cluster.ClientFile),
         ended => ended.Out.Contains(problem, StringComparison.Ordinal));
 }

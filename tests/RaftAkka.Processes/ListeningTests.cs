@@ -35,7 +35,7 @@ public sealed class ListeningTests
         await n2.SaysAsync("raft node n2 is ready");
 
         Assert.Equal(0, (await RunningTool.RunAsync("put", "k", "v", "--seed", first, "--timeout", "60s")).Status);
-        Assert.Equal("v", (await RunningTool.RunAsync("get", "k", "--seed", second, "--timeout", "60s")).Out);
+        Assert.Equal("v", (await EmbeddedTool.RunAsync("get", "k", "--seed", second, "--timeout", "60s")).Out);
         Assert.True(toFirst.Connections > 0 && toSecond.Connections > 0);
     }
 }

@@ -127,7 +127,7 @@ public sealed class LiveMembershipTests : IDisposable
 
     private async Task<IReadOnlyList<string>> VotersAsync()
     {
-        var ended = await RunningTool.RunAsync("member", "list", "--json", "--config", _folder["client.conf"]);
+        var ended = await EmbeddedTool.RunAsync("member", "list", "--json", "--config", _folder["client.conf"]);
         Assert.Equal(0, ended.Status);
         return [.. JsonDocument.Parse(ended.Out).RootElement.GetProperty("members").EnumerateArray()
             .Where(member => member.GetProperty("role").GetString() == "voter")

@@ -132,7 +132,7 @@ public sealed class NodeStartTests
         using var server = new OneServer();
         using (var node = await server.StartAsync())
         {
-            await RunningTool.RunAsync("put", "k", "v", "--config", server.ClientFile);
+            await EmbeddedTool.RunAsync("put", "k", "v", "--config", server.ClientFile);
             node.Signal(RunningTool.Terminate);
             await node.EndedAsync();
         }

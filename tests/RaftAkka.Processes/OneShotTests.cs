@@ -4,8 +4,8 @@ using RaftAkka.Processes.Support;
 
 namespace RaftAkka.Processes;
 
-/// <summary>The client verbs against real servers, each in a process of its own.</summary>
-public sealed class OneShotTests
+/// <summary>The client verbs against real servers.</summary>
+public sealed class OneShotTests(SharedServer shared) : IClassFixture<SharedServer>
 {
     [Fact]
     public async Task A_group_with_another_name_serves_clients()
@@ -14,34 +14,31 @@ public sealed class OneShotTests
         File.AppendAllText(server.ClientFile, "\nraft.group = orders\n");
         using var node = await server.StartAsync();
 
-        Assert.Equal(0, (await RunningTool.RunAsync("put", "k", "v", "--config", server.ClientFile)).Status);
+        Assert.Equal(0, (await EmbeddedTool.RunAsync("put", "k", "v", "--config", server.ClientFile)).Status);
     }
 
     [Fact]
     public async Task A_seed_may_be_another_name_of_a_server()
     {
-        using var server = new OneServer();
-        using var node = await server.StartAsync();
-        string[] alias = ["--seed", $"localhost:{server.Port}", "--timeout", "30s"];
+        string[] alias = ["--seed", $"localhost:{shared.Port}", "--timeout", "30s"];
 
-        await AssertEnds(0, "", ["put", "colour", "blue", .. alias]);
-        await AssertEnds(0, "blue", ["get", "colour", "--seed", server.Address, .. alias]);
-        Assert.Equal(0, (await RunningTool.RunAsync(["status", .. alias])).Status);
+        await AssertEnds(0, "", ["put", "sky", "blue", .. alias]);
+        var got = await EmbeddedTool.RunAsync(["get", "sky", .. shared.Seed, .. alias]);
+        Assert.Equal((0, "blue"), (got.Status, got.Out));
+        Assert.Equal(0, (await EmbeddedTool.RunAsync(["status", .. alias])).Status);
     }
 
     [Fact]
     public async Task The_client_verbs_work_and_return_the_documented_exit_status()
     {
-        using var server = new OneServer();
-        using var node = await server.StartAsync();
-        string[] at = ["--seed", server.Address];
+        string[] at = ["--seed", shared.Address];
 
         await AssertEnds(0, "", ["put", "colour", "blue", .. at]);
         await AssertEnds(0, "blue", ["get", "colour", .. at]);
         await AssertEnds(1, "", ["cas", "colour", "red", "green", .. at]);
         await AssertEnds(0, "", ["cas", "colour", "blue", "green", .. at]);
-        await AssertEnds(0, "colour\tgreen\n", ["list", "col", "--config", server.ClientFile]);
-        await AssertEnds(0, "green", ["get", "colour", "--config", server.ClientFile, .. at]);
+        await AssertEnds(0, "colour\tgreen\n", ["list", "col", "--config", shared.ClientFile]);
+        await AssertEnds(0, "green", ["get", "colour", "--config", shared.ClientFile, .. at]);
         await AssertEnds(0, "", ["del", "colour", .. at]);
         await AssertEnds(1, "", ["del", "colour", .. at]);
         await AssertEnds(1, "", ["get", "colour", .. at]);
@@ -52,14 +49,11 @@ public sealed class OneShotTests
     [FactOn(Systems.Unix)]
     public async Task The_environment_names_the_file_unless_the_command_line_does()
     {
-        using var server = new OneServer();
-        using var node = await server.StartAsync();
-
-        using var put = RunningTool.StartProgram("env", $"RAFTAKKA_CONFIG={server.ClientFile}", Built.Executable, "put", "k", "v");
+        using var put = RunningTool.StartProgram("env", $"RAFTAKKA_CONFIG={shared.ClientFile}", Built.Executable, "put", "k", "v");
         Assert.Equal(0, (await put.EndedAsync()).Status);
 
         using var get = RunningTool.StartProgram(
-            "env", "RAFTAKKA_CONFIG=missing.conf", Built.Executable, "get", "k", "--config", server.ClientFile);
+            "env", "RAFTAKKA_CONFIG=missing.conf", Built.Executable, "get", "k", "--config", shared.ClientFile);
         Assert.Equal("v", (await get.EndedAsync()).Out);
     }
 
@@ -84,43 +78,36 @@ public sealed class OneShotTests
     public async Task A_program_under_a_lock_does_not_inherit_the_socket_setting_of_the_tool()
     {
         const string variable = "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS";
-        using var server = new OneServer();
-        using var node = await server.StartAsync();
 
         await AssertEnds(
             0, $"{Environment.GetEnvironmentVariable(variable)}\n",
-            ["lock", "a", "--seed", server.Address, "--", "sh", "-c", $"echo ${variable}"]);
+            ["lock", "a", "--seed", shared.Address, "--", "sh", "-c", $"echo ${variable}"]);
     }
 
     [Fact]
     public async Task Bytes_pass_standard_input_and_output_unchanged()
     {
-        using var server = new OneServer();
-        using var node = await server.StartAsync();
-        using (var put = RunningTool.Start("put", "k", "-", "--seed", server.Address))
+        using (var put = RunningTool.Start("put", "lines", "-", "--seed", shared.Address))
         {
             put.Type("two", "lines");
             put.EndInput();
             Assert.Equal(0, (await put.EndedAsync()).Status);
         }
 
-        await AssertEnds(0, "two\nlines\n", ["get", "k", "--seed", server.Address]);
+        await AssertEnds(0, "two\nlines\n", ["get", "lines", "--seed", shared.Address]);
     }
 
     [Fact]
     public async Task Status_is_json_for_scripts()
     {
-        using var server = new OneServer();
-        using var node = await server.StartAsync();
-
-        var ended = await RunningTool.RunAsync("status", "--seed", server.Address, "--json");
+        var ended = await RunningTool.RunAsync("status", "--seed", shared.Address, "--json");
 
         var status = JsonDocument.Parse(ended.Out).RootElement;
         Assert.Equal(0, ended.Status);
         Assert.Equal("n1", status.GetProperty("leader").GetString());
         Assert.True(status.GetProperty("quorum").GetBoolean());
         var only = Assert.Single(status.GetProperty("servers").EnumerateArray());
-        Assert.Equal(server.Address, only.GetProperty("address").GetString());
+        Assert.Equal(shared.Address, only.GetProperty("address").GetString());
         Assert.Equal("leader", only.GetProperty("role").GetString());
     }
 
@@ -147,7 +134,7 @@ public sealed class OneShotTests
 
         var ended = await Within.Eventually(
             "the rest knows that it is no quorum",
-            () => RunningTool.RunAsync("status", "--config", cluster.ClientFile, "--timeout", "1s"),
+            () => EmbeddedTool.RunAsync("status", "--config", cluster.ClientFile, "--timeout", "1s"),
             ended => ended.Status == 3 && ended.Out.Contains("2 of 5 servers answer", StringComparison.Ordinal));
 
         Assert.StartsWith("NO QUORUM", ended.Out, StringComparison.Ordinal);

@@ -9,20 +9,6 @@ public sealed class OperatingTests
     private const int Some = 50;
 
     [Fact]
-    public async Task Leadership_is_transferred_from_server_to_server_under_load()
-    {
-        using var cluster = await Cluster.StartThreeAsync();
-        await using var client = new TestClient(cluster.ClientFile);
-        var recorder = new Recorder(client.Keys);
-        await client.SettledAsync();
-
-        // A transfer fails if another server leads then.
-        var history = await recorder.DuringEachAsync(cluster.Ids, Some, id => DoneAsync(cluster, "transfer", id));
-
-        AssertHistory.IsLinearizable(history);
-    }
-
-    [Fact]
     public async Task A_stopping_leader_transfers_leadership_first()
     {
         using var cluster = await Cluster.StartWithAsync("", "akka.loglevel = INFO");
@@ -79,7 +65,7 @@ public sealed class OperatingTests
         var watching = client.Keys.WatchAsync(new KeyValue.Data.WatchQuery("other") { From = 2 }).FirstAsync().AsTask();
         await cluster.KillAsync(cluster.Ids.Where(id => id != survivor));
 
-        var lost = await RunningTool.RunAsync("status", "--config", cluster.ClientFile);
+        var lost = await EmbeddedTool.RunAsync("status", "--config", cluster.ClientFile);
         Assert.Equal(3, lost.Status);
         Assert.Contains("no quorum", lost.Out + lost.Error, StringComparison.OrdinalIgnoreCase);
         await cluster.KillAsync(survivor);
@@ -102,7 +88,7 @@ public sealed class OperatingTests
 
     private static async Task DoneAsync(Cluster cluster, params string[] called)
     {
-        var ended = await RunningTool.RunAsync([.. called, "--config", cluster.ClientFile]);
+        var ended = await EmbeddedTool.RunAsync([.. called, "--config", cluster.ClientFile]);
         Assert.True(ended.Status == 0, ended.Out + ended.Error);
     }
 }

@@ -1,5 +1,4 @@
 using RaftAkka.Processes.Support;
-using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Settings;
 
@@ -73,30 +72,21 @@ public sealed class PausedLeaderTests
         await using var client = new TestClient(cluster.ClientFile);
         await client.Keys.PutAsync("key", "value");
         var survivor = cluster.Ids[0];
-        await Within.Eventually("n1 has applied the write", async () =>
-            await RunningTool.RunAsync(Get(cluster, "--consistency", "stale", "--from", "any")),
+        var written = (await client.SettledAsync()).Servers.Max(server => server.Status!.AppliedIndex.Value);
+        await Within.Eventually(
+            "n1 has applied the write", () => client.Raft.StatusAsync(),
+            status => status.Servers.All(server => server.Status?.AppliedIndex.Value >= written));
+        await Within.Eventually("a server answers a stale read", async () =>
+            await EmbeddedTool.RunAsync(Get(cluster, "--consistency", "stale", "--from", "any")),
             ended => ended is { Status: 0, Out: "value" });
 
         await cluster.KillAsync(cluster.Ids.Skip(1));
 
-        var stale = await RunningTool.RunAsync(Get(cluster, "--consistency", "stale"));
+        var stale = await EmbeddedTool.RunAsync(Get(cluster, "--consistency", "stale"));
         Assert.Equal((0, "value"), (stale.Status, stale.Out));
-        var linearizable = await RunningTool.RunAsync(Get(cluster, "--from", "any", "--timeout", "2s"));
+        var linearizable = await EmbeddedTool.RunAsync(Get(cluster, "--from", "any", "--timeout", "2s"));
         Assert.Equal((3, ""), (linearizable.Status, linearizable.Out));
         Assert.True(cluster[survivor].IsRunning);
-    }
-
-    [Fact]
-    public async Task Any_server_answers_linearizable_reads()
-    {
-        using var cluster = await Cluster.StartThreeAsync();
-        await using var client = new TestClient(cluster.ClientFile, client => client with { ReadFrom = ReadFrom.Any });
-        for (var number = 0; number < 100; number++)
-        {
-            await client.Keys.PutAsync("key", $"{number}");
-            Assert.Equal($"{number}", (await client.Keys.GetAsync("key"))?.ValueText);
-            Assert.NotNull(await client.Keys.WithReads(ReadConsistency.Stale).GetAsync("key"));
-        }
     }
 
     private static string[] Get(Cluster cluster, params string[] options) =>

@@ -58,7 +58,7 @@ public sealed class TlsTests : IDisposable
 
         await AssertEndsAsync(0, "put", "--config", outside, "k", "v");
         var kept = await RunningTool.RunAsync("get", "--config", outside, "k");
-        var refused = await RunningTool.RunAsync("get", "--config", inside, "--timeout", "2s", "k");
+        var refused = await EmbeddedTool.RunAsync("get", "--config", inside, "--timeout", "2s", "k");
 
         Assert.Equal((0, "v"), (kept.Status, kept.Out));
         Assert.NotEqual(0, refused.Status);
@@ -113,7 +113,7 @@ public sealed class TlsTests : IDisposable
         {
             var file = cluster[$"stranger{number}", "conf"];
             File.WriteAllText(file, $"include \"../client.conf\"\nraft {{ {tls} }}\n");
-            return RunningTool.RunAsync("get", "--config", file, "--timeout", "3s", "app/k");
+            return EmbeddedTool.RunAsync("get", "--config", file, "--timeout", "3s", "app/k");
         }));
 
         Assert.All(ended, stranger => Assert.NotEqual(0, stranger.Status));
@@ -182,7 +182,7 @@ public sealed class TlsTests : IDisposable
 
     private static async Task AssertEndsAsync(int status, params string[] words)
     {
-        var ended = await RunningTool.RunAsync(words);
+        var ended = await EmbeddedTool.RunAsync(words);
         Assert.True(ended.Status == status, $"{string.Join(' ', words)}: {ended.Status}\n{ended.Out}\n{ended.Error}");
     }
 

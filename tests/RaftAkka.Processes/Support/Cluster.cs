@@ -74,7 +74,7 @@ internal sealed partial class Cluster : IDisposable
                     raft { cluster-id = {{name}}, members = [ {{cluster.Members}} ] }
 
                     """);
-                var ended = await RunningTool.RunAsync(
+                var ended = await EmbeddedTool.RunAsync(
                     "restore", backup, "--data", cluster.DataOf(id), "--cluster", name, "--id", id);
                 Assert.Equal((0, ""), (ended.Status, ended.Out));
             }

@@ -8,8 +8,9 @@ using RaftAkka.Tool.Verbs;
 namespace RaftAkka.Processes.Support;
 
 /// <summary>
-/// Runs the verbs for clients in this process, each with an actor system of its own: many of them take less time than as many
-/// processes, and their clients are embedded as in an application.
+/// Runs the verbs for clients in this process, each with an actor system of its own. That saves the start of
+/// a process, which takes most of a second. Use <see cref="RunningTool"/> where the process itself matters:
+/// its signals, streams, environment or end. <c>DocumentedCommandsTests</c> runs the verbs as processes.
 /// </summary>
 internal static class EmbeddedTool
 {
@@ -19,7 +20,8 @@ internal static class EmbeddedTool
         using var error = new MemoryStream();
         var console = new ToolConsole(Stream.Null, output, error);
         var services = new Services(
-            RaftCommands.ConnectAsync, _ => throw new NotSupportedException(), _ => throw new NotSupportedException(),
+            target => RaftCommands.ConnectAsync(target, console.Warn),
+            _ => throw new NotSupportedException(), _ => throw new NotSupportedException(),
             new BenchRunner(console).RunAsync);
 
         var status = await new CommandLine(console, services).RunAsync(arguments);
