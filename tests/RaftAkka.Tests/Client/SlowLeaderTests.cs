@@ -37,7 +37,10 @@ public sealed class SlowLeaderTests : ClientTest
         Every(Milliseconds(100), 20, () => { });
         N1.Heard();
 
-        N1.Says(new ClientConnected(N1.Id, View(1, N1), 100_000, 64) { InProgress = hasIt ? [sent.Number] : [] });
+        N1.Says(new ClientConnected(N1.Id, View(1, N1), 100_000, 64)
+        {
+            InProgress = hasIt ? [sent.Number] : [],
+        });
 
         Assert.Equal(hasIt ? 0 : 1, N1.Heard().OfType<SendCommands>().Count());
         N1.AnswersDone(sent);
