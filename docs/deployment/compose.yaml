@@ -1,6 +1,7 @@
 # Three servers in containers. Build the image first (see Containerfile), then:
 #   podman compose -f docs/deployment/compose.yaml up -d
 #   podman compose -f docs/deployment/compose.yaml exec n1 raftakka status --seed n1:4051
+# For a journal of Akka.Persistence, add compose-journal.yaml.
 
 x-server: &server
   image: raftakka

@@ -1,5 +1,6 @@
 # Three servers in Kubernetes. Push the image (see Containerfile), and replace its name below.
 # docs/kubernetes.md says how to replace a lost volume, and how to add and remove servers.
+# For a journal of Akka.Persistence, add kubernetes-journal.yaml.
 
 apiVersion: v1
 kind: ConfigMap
@@ -9,6 +10,7 @@ data:
   cluster.conf: |
     raft {
       cluster-id = demo
+      cluster-id = ${?CLUSTER_ID}
       data-directory = /data/raft
       listen = "0.0.0.0:4051"
       members = [

@@ -10,8 +10,7 @@ namespace RaftAkka.Repository.Tests;
 public sealed partial class PackageTests(PackedFeed feed) : IClassFixture<PackedFeed>
 {
     public static TheoryData<string> Projects =>
-        [.. Directory.EnumerateDirectories(Repository.PathOf("src"), "RaftAkka*").Select(folder => Path.GetFileName(folder)!)
-            .Where(project => project != "RaftAkka.Persistence.Server")];   // It is published, not packed.
+        [.. Directory.EnumerateDirectories(Repository.PathOf("src"), "RaftAkka*").Select(folder => Path.GetFileName(folder)!)];
 
     [Theory, MemberData(nameof(Projects))]
     public void A_package_has_a_description_a_readme_an_icon_and_symbols(string project)
@@ -53,7 +52,7 @@ public sealed partial class PackageTests(PackedFeed feed) : IClassFixture<Packed
                 .Select(reference => Path.GetFileNameWithoutExtension(reference.Attribute("Include")!.Value)));
 
         // A tool contains what it needs.
-        Assert.Equal(project == "RaftAkka.Tool" ? [] : referenced.Order(StringComparer.Ordinal), needed.Order(StringComparer.Ordinal));
+        Assert.Equal(file.Descendants("PackAsTool").Any() ? [] : referenced.Order(StringComparer.Ordinal), needed.Order(StringComparer.Ordinal));
     }
 
     [Theory, MemberData(nameof(Projects))]
@@ -127,6 +126,18 @@ public sealed partial class PackageTests(PackedFeed feed) : IClassFixture<Packed
         feed.RunDotNet("tool", "install", "RaftAkka.Tool", "--tool-path", folder, "--source", feed.Packages);
 
         Assert.Contains(VersionOf("RaftAkka.Tool"), feed.Run(Path.Combine(folder, "raftakka"), "--version"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_journals_tool_installs_with_RocksDB()
+    {
+        var folder = feed.NewFolder("journal");
+        var tool = Path.Combine(folder, "raftakka-journal");
+        feed.RunDotNet("tool", "install", "RaftAkka.Persistence.Server", "--tool-path", folder, "--source", feed.Packages);
+
+        Assert.Contains(VersionOf("RaftAkka.Persistence.Server"), feed.Run(tool, "--version"), StringComparison.Ordinal);
+        Assert.NotEmpty(Directory.EnumerateFiles(folder, "*rocksdb.dylib", SearchOption.AllDirectories));
+        Assert.NotEmpty(Directory.EnumerateFiles(folder, "librocksdb.so", SearchOption.AllDirectories));
     }
 
     private string PublishQuickStart()

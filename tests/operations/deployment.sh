@@ -4,6 +4,10 @@
 #
 #   tests/operations/deployment.sh
 source "$(dirname "$0")/cluster.sh"
+if [ -z "${RAFTAKKA_JOURNAL:-}" ]; then
+  dotnet publish "$root/src/RaftAkka.Persistence.Server" -c Release -o "$work/journal" -v quiet
+  export RAFTAKKA_JOURNAL=$work/journal/raftakka-journal
+fi
 isolate "$@"
 files=$root/docs/deployment
 
@@ -99,3 +103,24 @@ contain 1 service $(words_after ExecStart= raftakka.service)
 eventually inside put --seed n1:4051 greeting hello
 stop 1
 ok "raftakka.service"
+
+# The same with the files that make it a journal.
+cp -r "$(dirname "$RAFTAKKA_JOURNAL")" /opt/raftakka-journal
+journal() { eventually ip netns exec n1 /opt/raftakka-journal/raftakka-journal "$@" --seed n1:4051; }
+
+cp "$files/$source" "$target"
+move_volume node.conf
+for n in 1 2 3; do
+  contain "$n" "journal$n" "NODE_ID=n$n" CLUSTER_ID=journal \
+    "/opt/raftakka-journal/$(words_after entrypoint:. compose-journal.yaml)" $(words_after command: compose-journal.yaml)
+done
+ready 1 2 3
+journal purge
+for n in 1 2 3; do stop "$n"; done
+ok "compose-journal.yaml"
+
+echo 'raft { id = n1, members = [{ id = n1, address = "n1:4051" }] }' >/etc/raftakka/node.conf
+contain 1 journal-service $(words_after ExecStart= raftakka-journal.conf)
+journal last-offset
+stop 1
+ok "raftakka-journal.conf"

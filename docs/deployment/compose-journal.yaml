@@ -1,0 +1,13 @@
+# Makes the servers of compose.yaml a journal of Akka.Persistence. In this directory:
+#   podman compose -p journal -f compose.yaml -f compose-journal.yaml up -d
+#   podman compose -p journal exec n1 raftakka-journal ids --seed n1:4051
+
+x-journal: &journal
+  entrypoint: ["raftakka-journal"]
+  command: ["node", "/etc/raftakka/node.conf", "--http", "0.0.0.0:9101"]
+  environment: { CLUSTER_ID: journal }
+
+services:
+  n1: *journal
+  n2: *journal
+  n3: *journal
