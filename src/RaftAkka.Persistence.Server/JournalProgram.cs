@@ -29,6 +29,7 @@ internal static class JournalProgram
             [
                 node, read.Ids(), read.Events(), read.Snapshots(), read.LastOffset(),
                 EraseVerbs.Erase(console), EraseVerbs.Purge(console),
+                CopyVerbs.Export(console), CopyVerbs.Import(console),
             ],
             [$"{Name} node n1.conf", $"{Name} events --seed 127.0.0.1:4051 account-7"]);
     }

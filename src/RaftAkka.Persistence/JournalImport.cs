@@ -1,88 +1,144 @@
+using System.Data.Common;
 using Akka.Actor;
 using Akka.Persistence.Query;
-using Akka.Streams;
-using Akka.Streams.Dsl;
-using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Copying;
+using RaftAkka.Persistence.Wire;
 
 namespace RaftAkka.Persistence;
 
 /// <summary>
-/// Copies the journal of another plugin: all events in their order, with sequence numbers, tags, timestamps
-/// and manifests; the highest sequence numbers; and the newest snapshot of each id. Offsets are not kept.
-/// Nothing else may write to either journal meanwhile. A copy that was interrupted continues.
+/// Copies the journal of another plugin exactly, or refuses: events with their offsets, highest sequence
+/// numbers, and snapshots. From Akka.Persistence.Sql and from this plugin it copies the stored bytes. Other
+/// plugins show less, and need the options that say so. Nothing else may write to either journal meanwhile.
+/// A copy that was interrupted continues; until then, no actor recovers from the target.
 /// </summary>
 /// <param name="queries">
-/// The source's read journal, with <see cref="ICurrentAllEventsQuery"/> and <see
+/// The source's read journal. That of another plugin needs <see cref="ICurrentAllEventsQuery"/> and <see
 /// cref="ICurrentPersistenceIdsQuery"/>.
 /// </param>
-/// <param name="journalPluginId">The path of the source's journal. It must have no event adapters.</param>
+/// <param name="journalPluginId">The path of the source's journal.</param>
 /// <param name="snapshotPluginId">The path of the source's snapshot store; null if it has none.</param>
 public sealed class JournalImport(IReadJournal queries, string journalPluginId, string? snapshotPluginId)
 {
-    private const int IdsAtOnce = 8;
+    private readonly IEnumerable<string>? _moreIds;
 
     /// <summary>The path of the journal to copy to. Default <c>akka.persistence.journal.raft</c>.</summary>
     public string TargetPluginId { get; init; } = RaftPersistence.JournalPluginId;
 
     /// <summary>
-    /// Ids that the source's query does not list, usually those whose events are all deleted. Without them,
-    /// their snapshots are not copied. Default: none.
+    /// Other plugins: the ids that their query does not list, usually those without events. It must be set,
+    /// to an empty list if there are none.
     /// </summary>
-    public IEnumerable<string> MoreIds { get; init; } = [];
+    public IEnumerable<string> MoreIds { get => _moreIds ?? []; init => _moreIds = value; }
+
+    /// <summary>Other plugins: accepts payloads as today's classes serialize them. It must be set.</summary>
+    public bool Reserialize { get; init; }
+
+    /// <summary>Other plugins: returns an event's tags. Default: those of its envelope.</summary>
+    public Func<EventEnvelope, IEnumerable<string>>? TagsOf { get; init; }
+
+    /// <summary>Other plugins: gives the events new offsets from 1, so projections must start over.</summary>
+    public bool Renumber { get; init; }
+
+    /// <summary>An offset that the source has never exceeded, if it cannot show its last one.</summary>
+    public long? LastOffset { get; init; }
+
+    /// <inheritdoc cref="JournalExport.Connect"/>
+    public Func<string, DbConnection>? Connect { get; init; }
+
+    /// <summary>Copies an export into a journal, as <c>raftakka-journal import</c> does.</summary>
+    /// <param name="system">An actor system with the journal's section.</param>
+    /// <param name="path">The file that <see cref="JournalExport.ToFileAsync"/> has written.</param>
+    /// <param name="targetPluginId">The path of the journal to copy to.</param>
+    /// <param name="cancellationToken">Interrupts the copy.</param>
+    /// <exception cref="InvalidOperationException">The file or the target does not suit.</exception>
+    public static Task<JournalImportResult> FromFileAsync(
+        ActorSystem system, string path, string targetPluginId = RaftPersistence.JournalPluginId,
+        CancellationToken cancellationToken = default) =>
+        JournalCopy.Start(() => Copy(ExportFile.Read(path), Open(system, targetPluginId), cancellationToken));
 
     /// <summary>Runs the copy.</summary>
-    /// <param name="system">An actor system with both plugins, and the application's serializers.</param>
+    /// <param name="system">An actor system with both plugins.</param>
     /// <param name="cancellationToken">Interrupts the copy.</param>
-    /// <exception cref="InvalidOperationException">
-    /// The source does not suit, or has changed; the message says what to do.
-    /// </exception>
-    public async Task<JournalImportResult> RunAsync(
-        ActorSystem system, CancellationToken cancellationToken = default)
+    /// <exception cref="InvalidOperationException">It cannot be exact; the message has the cure.</exception>
+    public Task<JournalImportResult> RunAsync(
+        ActorSystem system, CancellationToken cancellationToken = default) =>
+        JournalCopy.Start(() =>
+        {
+            var target = Open(system, TargetPluginId);
+            var serializer = system.Settings.Config.GetString($"{TargetPluginId}.serializer");
+            var plugins = new PluginRecords(system, journalPluginId, serializer)
+            {
+                MoreIds = [.. MoreIds],
+                TagsOf = TagsOf,
+                Renumber = Renumber,
+            };
+            plugins.Start(snapshotPluginId);
+            using var journal = OpenSql(system, journalPluginId, null);
+            using var store = OpenSql(system, snapshotPluginId, journal);
+            return Copy(Read(system, plugins, journal, store), target, cancellationToken);
+        });
+
+    internal static RaftRecords Open(ActorSystem system, string pluginId)
     {
         ArgumentNullException.ThrowIfNull(system);
-        if (queries is not (ICurrentAllEventsQuery all and ICurrentPersistenceIdsQuery ids))
-            throw new InvalidOperationException(
-                $"{queries?.GetType().Name} lacks CurrentAllEvents or CurrentPersistenceIds, so it "
-                + "cannot be copied.");
-
-        var copy = Prepare(system);
-        var materializer = system.Materializer();
-        var events = await all.CurrentAllEvents(Offset.NoOffset()).Grouped(copy.EventsMax)
-            .SelectAsync(1, next => copy.CopyEventsAsync(next, cancellationToken))
-            .RunAggregate(0L, (sum, count) => sum + count, materializer).ConfigureAwait(false);
-        return await ids.CurrentPersistenceIds().Concat(Source.From(MoreIds))
-            .SelectAsync(IdsAtOnce, id => copy.FinishAsync(id, cancellationToken))
-            .RunAggregate(
-                new JournalImportResult(events, 0, 0),
-                (sum, hasSnapshot) => new(events, sum.Ids + 1, sum.Snapshots + (hasSnapshot ? 1 : 0)),
-                materializer)
-            .ConfigureAwait(false);
+        RaftPersistence.Get(system).GetClient(pluginId);
+        return new RaftRecords(JournalConnection.Of(system, pluginId).Client);
     }
 
-    private JournalCopy Prepare(ActorSystem system)
+    internal static JournalImportResult Copy(
+        IEnumerable<RawRecord> source, IRawTarget target, CancellationToken token)
     {
-        RaftPersistence.Get(system);
-        var config = system.Settings.Config;
-        if (config.GetValue($"{journalPluginId}.event-adapter-bindings")?.GetObject() is { Items.Count: > 0 })
-            throw new InvalidOperationException(
-                $"{journalPluginId} has event adapters, so the copy would store what they return instead "
-                + "of the stored events. Nothing was copied. Remove them from the program that copies.");
-
-        var plugins = Akka.Persistence.Persistence.Instance.Apply(system);
-        var source = new SourceJournal(
-            system, plugins.JournalFor(journalPluginId),
-            snapshotPluginId is null ? null : plugins.SnapshotStoreFor(snapshotPluginId));
-        var target = JournalConnection.Of(system, TargetPluginId);
-        var payloads =
-            new Payloads((ExtendedActorSystem)system, config.GetString($"{TargetPluginId}.serializer"));
-        return new JournalCopy(source, target.Client, target.StartAndWait(), payloads);
+        var (events, ids, snapshots) = new JournalCopy(source, target, token).Run();
+        return new(events, ids, snapshots);
     }
+
+    private SqlPlugin? OpenSql(ActorSystem system, string? id, SqlPlugin? journal) =>
+        id is not null && SqlPlugin.Owns(system, id) ? new(system, id, Connect, journal) : null;
+
+    private IEnumerable<RawRecord> Read(
+        ActorSystem system, PluginRecords plugins, SqlPlugin? journal, SqlPlugin? store)
+    {
+        var (config, ids) = (system.Settings.Config, plugins.MoreIds.ToHashSet());
+        var tables = journal is null ? null : new SqlRecords(journal);
+        var events = tables?.Events(() => tables.ReadCounter() ?? RequireLastOffset())
+            ?? (Is<RaftJournal>(journalPluginId) ? Open(system, journalPluginId).Events(CallKind.Read)
+                : Reserialized(journalPluginId, plugins.Events(queries, RequireLastOffset)));
+        var snapshots = snapshotPluginId is null ? []
+            : store is not null ? SqlRecords.Snapshots(store)
+            : Is<RaftSnapshotStore>(snapshotPluginId)
+                ? Open(system, JournalDefaults.WritePlugin(config.GetConfig(snapshotPluginId)))
+                    .Snapshots(CallKind.Read)
+                : Reserialized(snapshotPluginId, plugins.Snapshots(snapshotPluginId, ids));
+        foreach (var record in events.Concat(snapshots))
+        {
+            if (record is RawId id) ids.Add(id.PersistenceId);
+            yield return record is RawLastOffset last && LastOffset > last.Offset
+                ? new RawLastOffset(LastOffset.Value)
+                : record;
+        }
+
+        bool Is<T>(string id) => config.GetString($"{id}.class")?.Split(',')[0].Trim() == typeof(T).FullName;
+
+        IEnumerable<RawRecord> Reserialized(string id, IEnumerable<RawRecord> records) =>
+            config.GetValue($"{id}.event-adapter-bindings")?.GetObject() is { Items.Count: > 0 }
+                ? throw new InvalidDataException(
+                    $"{id} has event adapters, so the copy would store what they return instead of the "
+                    + "stored events. Remove them from the program that copies.")
+                : Reserialize && _moreIds is not null ? records : throw new InvalidDataException(
+                    $"{id} shows neither its stored bytes, nor reliably the ids without events. Set "
+                    + "Reserialize to accept payloads as today's classes read and write them, and set "
+                    + "MoreIds to those ids (its stored snapshots name them), or to an empty list.");
+    }
+
+    private long RequireLastOffset() => LastOffset ?? throw new InvalidDataException(
+        "The source cannot show the offsets of its deleted events, so new events could get them again, and "
+        + "projections would skip those. Set LastOffset to an offset that the source has never exceeded.");
 }
 
-/// <summary>What a run of <see cref="JournalImport"/> has done.</summary>
+/// <summary>What a run of <see cref="JournalImport"/> or <see cref="JournalExport"/> has done.</summary>
 /// <param name="Events">The number of events that it has copied; without those of an earlier run.</param>
-/// <param name="Ids">The number of persistence ids that it has checked.</param>
-/// <param name="Snapshots">The number of snapshots that it has copied.</param>
+/// <param name="Ids">The number of persistence ids that have had events.</param>
+/// <param name="Snapshots">The number of snapshots that it has copied, likewise.</param>
 public sealed record JournalImportResult(long Events, long Ids, long Snapshots);

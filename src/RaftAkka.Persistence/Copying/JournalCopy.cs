@@ -1,129 +1,139 @@
-using Akka.Persistence;
-using Akka.Persistence.Journal;
-using Akka.Persistence.Query;
-using RaftAkka.Client;
-using RaftAkka.Persistence.Calls;
+using System.Security.Cryptography;
 using RaftAkka.Persistence.Wire;
 
 namespace RaftAkka.Persistence.Copying;
 
-/// <summary>
-/// Copies another journal. Only its queries have the order of all events and their tags, and only its
-/// replays have the manifests of event adapters. So it reads both.
-/// </summary>
-internal sealed class JournalCopy(
-    SourceJournal source, JournalClient target, IOrderingClient raft, Payloads payloads)
+/// <summary>The destination of a <see cref="JournalCopy"/>.</summary>
+internal interface IRawTarget
 {
-    private const int ReadersMax = 16;
+    /// <summary>What it holds, with the events first and in the order of their offsets.</summary>
+    IEnumerable<RawRecord> Read();
 
-    private static readonly TimeSpan WriteTimeout = TimeSpan.FromMinutes(5);
+    /// <summary>The record as <see cref="Read"/> will return it. Throws if it cannot be kept.</summary>
+    RawRecord? Admit(RawRecord record) => record;
 
-    private readonly EventEncoder _encoder = new(payloads, () => DateTimeOffset.UtcNow);
-    private readonly SnapshotCalls _snapshots = new(() => target, payloads);
-    private readonly CommandOrder _order = new();
+    /// <summary>Stores records, which no application sees before <see cref="Commit"/>.</summary>
+    void Write(IEnumerable<RawRecord> records);
 
-    /// <summary>The number of events that <see cref="CopyEventsAsync"/> takes at once.</summary>
-    public int EventsMax => Math.Clamp(raft.CallsMax / 4, 1, 1000);
+    void Commit();
+}
 
-    /// <summary>Copies the next events in their order, except those that the target has.</summary>
-    /// <returns>The number of copied events.</returns>
-    public async Task<int> CopyEventsAsync(IEnumerable<EventEnvelope> next, CancellationToken token)
+/// <summary>
+/// Copies by comparing source and target three times. The first pass finds what cannot be copied, and the
+/// second writes what the target lacks. The third must find no difference, which also shows that the source
+/// has not changed. So a copy needs no progress marker to continue.
+/// </summary>
+/// <param name="source">The records, with the events first. Each enumeration reads them again.</param>
+/// <param name="target">The destination.</param>
+/// <param name="token">Interrupts the copy.</param>
+internal sealed class JournalCopy(IEnumerable<RawRecord> source, IRawTarget target, CancellationToken token)
+{
+    private long _ids;
+
+    /// <summary>Gives a copy its own thread, because it blocks for a long time.</summary>
+    public static Task<T> Start<T>(Func<T> copy) =>
+        Task.Factory.StartNew(copy, default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    /// <returns>The numbers of written events, of the source's ids, and of written snapshots.</returns>
+    /// <exception cref="InvalidOperationException">The copy cannot be exact.</exception>
+    public (long Events, long Ids, long Snapshots) Run()
     {
-        var envelopes = next.ToList();
-        var ids = envelopes.GroupBy(envelope => envelope.PersistenceId).ToList();
-        var commands = ids.ToDictionary(id => id.Key, _ => new Queue<(long SequenceNr, byte[] Bytes)>());
-        await Parallel.ForEachAsync(
-            ids, new ParallelOptions { MaxDegreeOfParallelism = ReadersMax, CancellationToken = token },
-            (id, cancel) => EncodeAsync(id, commands[id.Key], cancel)).ConfigureAwait(false);
-
-        var writes = new List<(string Id, Task<ReadOnlyMemory<byte>> Result)>();
-        foreach (var envelope in envelopes)
-            for (var queue = commands[envelope.PersistenceId];
-                queue.TryPeek(out var command) && command.SequenceNr <= envelope.SequenceNr; queue.Dequeue())
-                writes.Add((envelope.PersistenceId, raft.ExecuteAsync(command.Bytes, WriteTimeout, _order)));
-
-        await Task.WhenAll(writes.Select(write => write.Result)).ConfigureAwait(false);
-        foreach (var (id, result) in writes)
-            if (Result.Decode((await result.ConfigureAwait(false)).Span).Status != Status.Done)
-                throw new InvalidOperationException(
-                    $"Another writer has stored events of \"{id}\" during the copy. Stop the "
-                    + "application, and copy into an empty journal.");
-        return writes.Count;
-    }
-
-    /// <summary>
-    /// Checks that an id has all its events, and copies its highest number and newest snapshot.
-    /// </summary>
-    /// <returns>Whether there is a snapshot.</returns>
-    public async Task<bool> FinishAsync(string id, CancellationToken token)
-    {
-        var copied = await HighestAsync(id, token).ConfigureAwait(false);
-        await RequireSameAsync(id, copied, token).ConfigureAwait(false);
-        var (missing, highest) = await source.ReplayAsync(id, copied + 1, long.MaxValue, 1)
-            .ConfigureAwait(false);
-        if (missing.Count > 0) throw NotInQuery(missing[0]);
-        if (highest > copied)
+        var (events, snapshots, outcome) = (0L, 0L, "Nothing was copied.");
+        try
         {
-            var advance = new JournalCall(CallKind.Advance, NameOf(id)) { To = highest }.Encode();
-            await target.ExecuteAsync(advance, token).ConfigureAwait(false);
+            foreach (var record in Missing(Foreign))
+                (events, snapshots) =
+                    (events + (record is RawEvent ? 1 : 0), snapshots + (record is RawSnapshot ? 1 : 0));
+
+            outcome = "The copy is unfinished, so no application can use what it has written.";
+            target.Write(Missing(Changed));
+            if (Missing(Changed).FirstOrDefault() is { } missing) throw Changed($"{missing}");
+        }
+        catch (Exception e) when (e is InvalidDataException or ArgumentException)
+        {
+            throw new InvalidOperationException($"{e.Message} {outcome}", e);
         }
 
-        if (await source.LoadNewestAsync(id, token).ConfigureAwait(false) is not { } newest) return false;
-
-        await _snapshots.SaveAsync(newest.Metadata, newest.Snapshot, token).ConfigureAwait(false);
-        return true;
+        target.Commit();
+        return (events, _ids, snapshots);
     }
 
-    private static byte[] NameOf(string id) => Packer.Name(id, "persistence id", JournalLimits.IdBytesMax);
+    private static InvalidDataException Foreign(string record) => new(
+        $"The target has data that is not from the source as it is now; they differ in {record}. Copy into "
+        + "an empty target, while no application uses either.");
 
-    private static InvalidOperationException NotInQuery(IPersistentRepresentation missing) => new(
-        $"The source replays event {missing.SequenceNr} of \"{missing.PersistenceId}\", but its query of all "
-        + "events did not have it in that place. The copy is incomplete. Stop all writers of the source, "
-        + "and run the copy again: it continues where it has stopped.");
+    private static InvalidDataException Changed(string record) => new(
+        $"After a second reading, the source differs from the copy in {record}. Stop all applications that "
+        + "use either, and run the copy again.");
 
-    private async Task<long> HighestAsync(string id, CancellationToken token) =>
-        (await target.ReadAsync(Source.Id, NameOf(id), 0, 0, token).ConfigureAwait(false)).Head;
-
-    // The target's last event must be from an earlier run, not from an application that has started too soon.
-    private async Task RequireSameAsync(string id, long last, CancellationToken token)
+    // A counter of the target may be behind the source's. All other records must be equal.
+    private static (long Counter, Guid Hash) Summarize(RawRecord record) => record switch
     {
-        if (last == 0) return;
+        RawId id => (id.HighestSequenceNr, default),
+        RawLastOffset last => (last.Offset, default),
+        _ => (0, new Guid(SHA256.HashData(record.ToJson()).AsSpan(0, 16))),
+    };
 
-        var page = await target.ReadAsync(Source.Id, NameOf(id), last - 1, last, token).ConfigureAwait(false);
-        var (originals, highest) = await source.ReplayAsync(id, last, last, 1).ConfigureAwait(false);
-        var decoder = new EventDecoder(payloads);
-        var writers = page.ReadItems().Select(item => decoder.Read(item.Bytes.Span).WriterGuid);
-        if (highest < last || !writers.SequenceEqual(originals.Select(stored => stored.WriterGuid ?? "")))
-            throw new InvalidOperationException(
-                $"The target has event {last} of \"{id}\", which is not from the source. The copy is "
-                + "incomplete. Stop the application, and copy into an empty journal.");
-    }
-
-    private async ValueTask EncodeAsync(
-        IGrouping<string, EventEnvelope> id, Queue<(long, byte[])> commands, CancellationToken token)
+    // The target is read to its end before the first record is returned, so the caller may write to it.
+    private IEnumerable<RawRecord> Missing(Func<string, Exception> differs)
     {
-        var envelopes =
-            id.DistinctBy(envelope => envelope.SequenceNr).ToDictionary(envelope => envelope.SequenceNr);
-        var (last, to) = (await HighestAsync(id.Key, token).ConfigureAwait(false), envelopes.Keys.Max());
-        if (last >= to) return;
-
-        await RequireSameAsync(id.Key, last, token).ConfigureAwait(false);
-        var (events, _) = await source.ReplayAsync(id.Key, last + 1, to, envelopes.Count + 1)
-            .ConfigureAwait(false);
-        var name = NameOf(id.Key);
-        using var data = new Packer();
-        foreach (var stored in events)
+        using var stored = target.Read().GetEnumerator();
+        var others = new Dictionary<string, (long Counter, Guid Hash)>(StringComparer.Ordinal);
+        var (hasMore, lastOffset) = (stored.MoveNext(), 0L);
+        foreach (var record in Admitted())
         {
-            var envelope = envelopes.GetValueOrDefault(stored.SequenceNr) ?? throw NotInQuery(stored);
-            _encoder.Write(data.Clear(), [
-                new Persistent(
-                    new Tagged(stored.Payload, envelope.Tags), stored.SequenceNr, id.Key, stored.Manifest,
-                    writerGuid: stored.WriterGuid, timestamp: envelope.Timestamp),
-            ]);
+            if (hasMore && stored.Current is RawEvent old)
+            {
+                if (!old.ToJson().AsSpan().SequenceEqual(record.ToJson())) throw differs($"{old}");
 
-            // Each write needs exactly the one before, so a lost one leaves no hole.
-            var write = new JournalCall(CallKind.Write, name) { From = last, To = last, Data = data.Written };
-            commands.Enqueue((last = stored.SequenceNr, write.Encode()));
+                hasMore = stored.MoveNext();
+                continue;
+            }
+
+            for (; hasMore; hasMore = stored.MoveNext(), token.ThrowIfCancellationRequested())
+            {
+                others[$"{stored.Current}"] = Summarize(stored.Current);
+                if (stored.Current is RawLastOffset last) lastOffset = last.Offset;
+            }
+
+            if (record is RawEvent next && next.Offset <= lastOffset) throw differs($"{next}");
+            if (record is not RawEvent && others.Remove($"{record}", out var has))
+            {
+                var wanted = Summarize(record);
+                if (has.Hash != wanted.Hash || has.Counter > wanted.Counter) throw differs($"{record}");
+                if (has == wanted) continue;
+            }
+
+            yield return record;
+        }
+
+        if (others.Count > 0) throw differs(others.Keys.First());
+    }
+
+    private IEnumerable<RawRecord> Admitted()
+    {
+        (var offset, _ids) = (0L, 0);
+        foreach (var record in source)
+        {
+            token.ThrowIfCancellationRequested();
+            var isValid = record switch
+            {
+                RawEvent next => next.Offset > offset && (offset = next.Offset) <= Gaps.OffsetMax
+                    && next is { SequenceNr: > 0, Timestamp.Kind: DateTimeKind.Utc }
+                    && next.Tags.All(tag => tag is not null),
+                RawLastOffset last => last.Offset >= offset && last.Offset <= Gaps.OffsetMax,
+                RawGap gap => gap.Survived >= 0 && gap.Resumed > gap.Survived
+                    && gap.Resumed <= Gaps.OffsetMax,
+                _ => record is RawId { HighestSequenceNr: > 0 } or RawSnapshot { SequenceNr: >= 0 },
+            };
+            if (!isValid)
+                throw new InvalidDataException(
+                    $"In the source, {record} is invalid: offsets must rise from 1 and end by 2^53 - 2^48, "
+                    + "sequence numbers be positive, tags be texts, and the times of events be UTC. Correct "
+                    + "it there.");
+
+            if (record is RawId) _ids++;
+            if (target.Admit(record) is { } admitted) yield return admitted;
         }
     }
 }

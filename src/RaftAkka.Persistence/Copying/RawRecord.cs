@@ -9,8 +9,10 @@ namespace RaftAkka.Persistence.Copying;
 
 /// <summary>A part of a journal as it is stored. Its JSON is one line of an export file.</summary>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "type")]
-[JsonDerivedType(typeof(RawEvent), "event")]
-[JsonDerivedType(typeof(RawSnapshot), "snapshot")]
+[JsonDerivedType(typeof(RawEvent), "event"), JsonDerivedType(typeof(RawSnapshot), "snapshot")]
+[JsonDerivedType(typeof(RawId), "id"), JsonDerivedType(typeof(RawLastOffset), "lastOffset")]
+[JsonDerivedType(typeof(RawHeader), "header"), JsonDerivedType(typeof(RawEnd), "end")]
+[JsonDerivedType(typeof(RawGap), "gap")]
 internal abstract record RawRecord
 {
     // Strict: a missing, unknown, repeated or null member is an error.
@@ -43,6 +45,8 @@ internal sealed record RawEvent(
             fields.Text(), fields.Rest.ToArray());
     }
 
+    public override string ToString() => $"event {SequenceNr} of \"{PersistenceId}\" at offset {Offset}";
+
     internal static Unpacker Content(ReadOnlySpan<byte> bytes, int format)
     {
         var fields = new Unpacker(bytes);
@@ -69,4 +73,30 @@ internal sealed record RawSnapshot(
             id, header.SequenceNr, new(header.Ticks, (DateTimeKind)fields.Number()),
             (int)fields.SignedNumber(), fields.Text(), fields.Rest.ToArray());
     }
+
+    public override string ToString() => $"snapshot {SequenceNr} of \"{PersistenceId}\"";
 }
+
+/// <summary>An id that has had events, with its highest sequence number.</summary>
+internal sealed record RawId(string PersistenceId, long HighestSequenceNr) : RawRecord
+{
+    public override string ToString() => $"the highest sequence number of \"{PersistenceId}\"";
+}
+
+/// <summary>The highest offset that the journal has given out. Its event may be deleted.</summary>
+internal sealed record RawLastOffset(long Offset) : RawRecord
+{
+    public override string ToString() => "the last offset";
+}
+
+/// <summary>The offsets that a restore or a recovery has lost: see <see cref="Gap"/>.</summary>
+internal sealed record RawGap(long Survived, long Resumed) : RawRecord
+{
+    public override string ToString() => $"the gap after offset {Survived}";
+}
+
+/// <summary>The first line of a file.</summary>
+internal sealed record RawHeader(string Format, int Version) : RawRecord;
+
+/// <summary>The last line of a file, with the hash of all lines before it.</summary>
+internal sealed record RawEnd(string Sha256) : RawRecord;

@@ -14,26 +14,27 @@ internal sealed class EventCommands(IStateWriter state, Counters counters, IdTab
         var id = ids.FindOrAdd(write.Name);
         if (id.Highest > write.From || id.Highest < write.To) return new Result(Status.Conflict, id.Highest);
 
+        for (var events = new Unpacker(write.Data); events.HasMore;)
+            Store(write.Name, id, EventFields.Read(ref events), counters.LastOffset + 1);
+        return default;
+    }
+
+    /// <summary>Stores an event at an offset above the last one.</summary>
+    public void Store(ReadOnlySpan<byte> name, KnownId id, EventFields next, long offset)
+    {
         var keys = new Keys(_key);
         using var value = new Packer();
-        for (var events = new Unpacker(write.Data); events.HasMore;)
-        {
-            var next = EventFields.Read(ref events);
-            var offset = ++counters.LastOffset;
-            id.Highest = next.SequenceNr;
+        (counters.LastOffset, id.Highest) = (offset, Math.Max(id.Highest, next.SequenceNr));
 
-            // The index repeats the tags, so that a delete does not read the event.
-            value.Clear().Number(offset).Raw(next.Tags);
-            state.Put(keys.Sequence(id.Record.Number, next.SequenceNr), value.Written);
-            for (var tags = new Unpacker(next.Tags); tags.HasMore;)
-                state.Put(keys.Tag(tags.Bytes(), offset), []);
+        // The index repeats the tags, so that a delete does not read the event.
+        value.Clear().Number(offset).Raw(next.Tags);
+        state.Put(keys.Sequence(id.Record.Number, next.SequenceNr), value.Written);
+        for (var tags = new Unpacker(next.Tags); tags.HasMore;)
+            state.Put(keys.Tag(tags.Bytes(), offset), []);
 
-            value.Clear().Bytes(write.Name).Raw(next.Whole);
-            state.Put(keys.Offset(offset), value.Written);
-            polls.OnEvent(offset, value.Written);
-        }
-
-        return default;
+        value.Clear().Bytes(name).Raw(next.Whole);
+        state.Put(keys.Offset(offset), value.Written);
+        polls.OnEvent(offset, value.Written);
     }
 
     /// <summary>

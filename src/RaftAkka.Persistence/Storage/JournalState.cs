@@ -12,6 +12,7 @@ internal sealed class JournalState
     private readonly EventCommands _events;
     private readonly SnapshotCommands _snapshots;
     private readonly Erasures _erasures;
+    private readonly ImportCommands _import;
 
     public JournalState(IStateWriter state, Polls polls)
     {
@@ -20,6 +21,7 @@ internal sealed class JournalState
         _events = new EventCommands(state, _counters, ids, polls);
         _snapshots = new SnapshotCommands(state, _counters, ids);
         _erasures = new Erasures(state, ids, _events, _snapshots);
+        _import = new ImportCommands(state, _counters, ids, _events, polls);
         polls.OnOpened(_counters);
     }
 
@@ -35,6 +37,9 @@ internal sealed class JournalState
             CallKind.Stage or CallKind.SaveSnapshot when _erasures.IsFromErased(command.Name, command.To) =>
                 new(Status.Gone),
             CallKind.Erase => _erasures.Erase(command),
+            CallKind.Import => _import.Import(command),
+            CallKind.EndImport => _import.End(command),
+            CallKind.Write when _import.IsUnfinished => new Result(Status.Conflict),
             CallKind.Write => _events.Write(command),
             CallKind.DeleteEvents => _events.Delete(command),
             CallKind.Advance => _events.Advance(command),

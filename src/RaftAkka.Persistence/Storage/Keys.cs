@@ -9,6 +9,7 @@ namespace RaftAkka.Persistence.Storage;
 /// </summary>
 /// <remarks>
 /// <code>
+/// !                   nothing, while an import is unfinished
 /// #                   format, last offset, last id number, last upload    (Counters)
 /// C upload index      a chunk of a snapshot
 /// E number sequence   the event's offset, then its tags
@@ -34,6 +35,8 @@ internal readonly ref struct Keys(Span<byte> buffer)
     private readonly Span<byte> _buffer = buffer;
 
     public static ReadOnlySpan<byte> Counters => "#"u8;
+
+    public static ReadOnlySpan<byte> Importing => "!"u8;
 
     /// <summary>The last number in a key.</summary>
     public static long Position(ReadOnlySpan<byte> key) => BinaryPrimitives.ReadInt64BigEndian(key[^8..]);

@@ -10,8 +10,9 @@ internal static class Reads
 
     public static byte[] Answer(in JournalCall query, IStateReader view) => query.Kind switch
     {
-        CallKind.Read when query.Source == Source.Id => EventsOfId(query, view),
-        CallKind.Read => InOrder(query, view),
+        CallKind.Read when ImportCommands.IsUnfinishedIn(view) => throw ImportCommands.Refusal(),
+        CallKind.Read or CallKind.ReadImported =>
+            query.Source == Source.Id ? EventsOfId(query, view) : InOrder(query, view),
         CallKind.Rewind => Rewind(query, view),
         CallKind.LoadSnapshot => Snapshot(query, view),
         CallKind.ReadChunk => Chunk(query, view),

@@ -32,6 +32,16 @@ internal enum CallKind
     /// <summary>Removes the id if <c>From</c> is 0. Then deletes some keys of a removed id.</summary>
     Erase = 8,
 
+    /// <summary>
+    /// Raises the last offset from <c>From</c> to <c>To</c>, and closes the journal to applications. An item
+    /// of the data is an offset and a record; with offset 0, it only raises its id's highest number. A gap
+    /// follows them, from <c>Earliest</c> to <c>Latest</c>, unless that is 0.
+    /// </summary>
+    Import = 7,
+
+    /// <summary>Opens the journal to applications again, if its last offset is <c>From</c>.</summary>
+    EndImport = 12,
+
     /// <summary>Reads a page of the source, after position <c>From</c> and up to <c>To</c>.</summary>
     Read = 16,
 
@@ -49,6 +59,9 @@ internal enum CallKind
 
     /// <summary>Reads nothing.</summary>
     Ping = 21,
+
+    /// <summary>As <see cref="Read"/>, but also while an import is unfinished.</summary>
+    ReadImported = 25,
 }
 
 /// <summary>What a request concerns. The numbers are part of the format.</summary>
@@ -155,6 +168,7 @@ internal readonly ref struct JournalCall(CallKind kind, ReadOnlySpan<byte> name)
         var dataMax = request.Kind switch
         {
             CallKind.Write => JournalLimits.WriteBytesMax,
+            CallKind.Import => JournalLimits.WriteBytesMax + JournalLimits.ChunkBytesMax,
             CallKind.Stage or CallKind.SaveSnapshot => JournalLimits.ChunkBytesMax,
             _ when request.IsCommand => 0,
             _ => throw new InvalidDataException($"{request.Kind} is a query, not a command"),
@@ -163,6 +177,7 @@ internal readonly ref struct JournalCall(CallKind kind, ReadOnlySpan<byte> name)
             throw new InvalidDataException(
                 $"the data has {request.Data.Length} bytes; the limit is {dataMax}");
         if (request.Kind == CallKind.Write) CheckEvents(request);
+        if (request.Kind == CallKind.Import) CheckImport(request);
         return request;
     }
 
@@ -180,10 +195,29 @@ internal readonly ref struct JournalCall(CallKind kind, ReadOnlySpan<byte> name)
 
     private static bool Fits(CallKind kind, Source source) => kind switch
     {
-        CallKind.Read or CallKind.Poll => true,
+        CallKind.Read or CallKind.ReadImported or CallKind.Poll => true,
+        CallKind.Import or CallKind.EndImport => source == Source.All,
         CallKind.Rewind => source is Source.Tag or Source.All,
         _ => source == Source.Id,
     };
+
+    private static void CheckImport(JournalCall import)
+    {
+        var last = import.From;
+        for (var items = new Unpacker(import.Data); items.HasMore;)
+        {
+            var offset = items.Number();
+            items.Bytes(JournalLimits.IdBytesMax);
+            EventFields.Read(ref items).CheckTags();
+            if (offset > 0 && offset <= last)
+                throw new InvalidDataException($"offset {offset} follows {last}");
+
+            last = Math.Max(last, offset);
+        }
+
+        if (import.To < Math.Max(last, import.Latest) || import.To > Gaps.OffsetMax)
+            throw new InvalidDataException($"the last offset {import.To} is below an item, or too high");
+    }
 
     private static void CheckEvents(JournalCall write)
     {

@@ -5,7 +5,7 @@ using RaftAkka.Persistence;
 
 namespace Manual;
 
-/// <summary>The query and the copy in docs/persistence.md.</summary>
+/// <summary>The query in docs/persistence.md, and the copies in docs/journal-moving.md.</summary>
 public static class JournalUse
 {
     public static async Task ProjectAsync(ActorSystem system, long lastOffset)
@@ -20,5 +20,17 @@ public static class JournalUse
         var import = new JournalImport(
             sqlQueries, "akka.persistence.journal.sql", "akka.persistence.snapshot-store.sql");
         Console.WriteLine(await import.RunAsync(system));
+    }
+
+    public static async Task CopyThroughFileAsync(ActorSystem system, ActorSystem otherSystem)
+    {
+        await new JournalExport(system).ToFileAsync("journal.jsonl");
+        await JournalImport.FromFileAsync(otherSystem, "journal.jsonl");
+    }
+
+    public static async Task CopyBackAsync(ActorSystem system)
+    {
+        await new JournalExport(system)
+            .ToSqlAsync("akka.persistence.journal.sql", "akka.persistence.snapshot-store.sql");
     }
 }

@@ -1,0 +1,56 @@
+using System.CommandLine;
+using System.Text.Json;
+using RaftAkka.Persistence.Copying;
+using RaftAkka.Tool.Cli;
+using RaftAkka.Tool.Output;
+using RaftAkka.Tool.Verbs;
+
+namespace RaftAkka.Persistence.Server;
+
+/// <summary>The verbs that copy a journal to a file and back.</summary>
+internal static class CopyVerbs
+{
+    private const string Statuses =
+        " Exit status 0: done; 1: refused, with the reason; 2: wrong usage; 3: no answer; 4: not permitted.";
+
+    public static Verb Export(ToolConsole console) => Make(
+        console, "export",
+        "Writes all events, highest sequence numbers and snapshots to a new file of JSON lines. If the "
+            + "journal changes meanwhile, it fails and leaves no file.",
+        (journal, path, stop) =>
+        {
+            using var file = new ExportFile(path);
+            return JournalImport.Copy(journal.Export(), file, stop);
+        });
+
+    public static Verb Import(ToolConsole console) => Make(
+        console, "import",
+        "Checks a file of 'export', and copies it into an empty journal, with its offsets. If it is "
+            + "interrupted, run it again: until then, no application can use the journal.",
+        (journal, path, stop) => JournalImport.Copy(ExportFile.Read(path), journal, stop));
+
+    private static Verb Make(
+        ToolConsole console, string name, string description,
+        Func<RaftRecords, string, CancellationToken, JournalImportResult> copy)
+    {
+        var file = new Argument<string>("FILE") { Description = "The export." };
+        var example = $"{JournalProgram.Name} {name} --seed 127.0.0.1:4051 journal.jsonl";
+        return new Verb(name, description + Statuses, example) { file }.WithJournal(console, async run =>
+        {
+            try
+            {
+                var done = await JournalCopy.Start(
+                    () => copy(new RaftRecords(run.Journal), run.Line.GetRequiredValue(file), run.Stop));
+                await console.Out.WriteLineAsync(run.IsJson
+                    ? JsonSerializer.Serialize(done, JsonSerializerOptions.Web)
+                    : $"{name}ed {done.Events} events and {done.Snapshots} snapshots; {done.Ids} ids");
+                return ExitCode.Done;
+            }
+            catch (Exception e) when (!run.Stop.IsCancellationRequested
+                && e is InvalidOperationException or IOException or UnauthorizedAccessException)
+            {
+                throw ToolException.Failed(e.Message);
+            }
+        }, mayCreate: name == "import");
+    }
+}

@@ -1,0 +1,155 @@
+using System.Text;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Wire;
+
+namespace RaftAkka.Persistence.Copying;
+
+/// <summary>The raw records of one of our journals.</summary>
+internal sealed class RaftRecords(JournalClient client) : IRawTarget
+{
+    private const int BatchBytes = 256 * 1024;
+    private const int CallsAtOnce = 16;
+
+    private long _lastOffset;
+
+    public IEnumerable<RawRecord> Export() => Events(CallKind.Read).Concat(Snapshots(CallKind.Read));
+
+    public IEnumerable<RawRecord> Read() =>
+        Events(CallKind.ReadImported).Concat(Snapshots(CallKind.ReadImported));
+
+    /// <summary>All records but the snapshots.</summary>
+    public IEnumerable<RawRecord> Events(CallKind read)
+    {
+        foreach (var (offset, record) in Items(read, Source.All))
+            yield return RawEvent.Decode(offset, record.Span);
+
+        yield return new RawLastOffset(_lastOffset = Wait(ReadAsync(read, Source.All, "", 0, 0)).Head);
+        foreach (var (id, page) in ForIds(read, id => ReadAsync(read, Source.Id, id, 0, 0)))
+            if (page.Head > 0) yield return new RawId(id, page.Head);
+    }
+
+    public IEnumerable<RawRecord> Snapshots(CallKind read)
+    {
+        foreach (var (id, newest) in ForIds(read, id => LoadAsync(id, long.MaxValue)))
+            for (var next = newest; next is not null; next = Wait(LoadAsync(id, next.SequenceNr - 1)))
+                yield return next;
+
+        Task<RawSnapshot?> LoadAsync(string id, long to) => RawSnapshot.LoadAsync(client, id, to, default);
+    }
+
+    public RawRecord Admit(RawRecord record)
+    {
+        try
+        {
+            Encode(record);
+            return record;
+        }
+        catch (ArgumentException e)
+        {
+            throw new InvalidDataException($"In the source, {record} is beyond a limit: {e.Message}", e);
+        }
+    }
+
+    public void Write(IEnumerable<RawRecord> records)
+    {
+        using var items = new Packer();
+        var saves = new List<Task>();
+        var (isLocked, offset, bytes) = (false, 0L, 0L);
+        foreach (var record in records)
+        {
+            // The first command closes the journal to applications.
+            if (!isLocked || bytes >= BatchBytes || saves.Count == CallsAtOnce) Flush();
+
+            var encoded = Encode(record);
+            (isLocked, bytes) = (true, bytes + encoded.Length);
+            if (record is RawSnapshot snapshot)
+                saves.Add(SnapshotCalls.SaveBytesAsync(
+                    client, new(snapshot.PersistenceId, snapshot.SequenceNr, snapshot.Timestamp), encoded,
+                    default));
+            else items.Raw(encoded);
+            offset = (record as RawEvent)?.Offset ?? (record as RawLastOffset)?.Offset ?? offset;
+            if (record is RawGap gap) Flush(gap);
+        }
+
+        if (isLocked) Flush();
+
+        void Flush(RawGap? gap = null)
+        {
+            Task.WhenAll(saves).GetAwaiter().GetResult();
+            var to = Math.Max(Math.Max(offset, _lastOffset), gap?.Resumed ?? 0);
+            Execute(CallKind.Import, to, items.Written, gap);
+            (saves, items.Length, bytes) = ([], 0, 0);
+        }
+    }
+
+    public void Commit() => Execute(CallKind.EndImport, _lastOffset, [], null);
+
+    private static T Wait<T>(Task<T> call) => call.GetAwaiter().GetResult();
+
+    private static byte[] NameOf(string id) => Packer.Name(id, "persistence id", JournalLimits.IdBytesMax);
+
+    // An item of CallKind.Import, or the bytes of a snapshot.
+    private static byte[] Encode(RawRecord record)
+    {
+        using Packer item = new(), tags = new(), content = new();
+        var (limit, before) = (JournalLimits.WriteBytesMax, 0);
+        if (record is RawId id)
+            EventFields.Write(item.Number(0).Bytes(NameOf(id.PersistenceId)), id.HighestSequenceNr, [], []);
+        else if (record is RawSnapshot snapshot)
+        {
+            (_, limit) = (NameOf(snapshot.PersistenceId), JournalLimits.SnapshotBytesMax);
+            item.Number(SnapshotCalls.Format).Number((long)snapshot.Timestamp.Kind)
+                .Number(snapshot.SerializerId).Text(snapshot.Manifest).Raw(snapshot.Payload);
+        }
+        else if (record is RawEvent stored)
+        {
+            ArgumentOutOfRangeException.ThrowIfGreaterThan(stored.Tags.Length, JournalLimits.TagsMax);
+            foreach (var tag in stored.Tags) tags.Bytes(Packer.Name(tag, "tag", JournalLimits.TagBytesMax));
+            content.Number(EventEncoder.Format).Number(stored.Timestamp.Ticks).Text(stored.Writer)
+                .Text(stored.AdapterManifest).Number(stored.SerializerId).Text(stored.Manifest);
+            before = item.Number(stored.Offset).Bytes(NameOf(stored.PersistenceId)).Length;
+            EventFields.Write(item, stored.SequenceNr, tags.Written, content.Raw(stored.Payload).Written);
+        }
+
+        return item.Length - before <= limit ? item.ToArray() : throw new ArgumentException(
+            $"It has {item.Length - before} bytes; the limit is {limit}. Delete or shrink it there.");
+    }
+
+    private void Execute(CallKind kind, long to, ReadOnlySpan<byte> items, RawGap? gap)
+    {
+        var call = new JournalCall(kind, [])
+        {
+            Source = Source.All,
+            From = _lastOffset,
+            To = to,
+            Earliest = gap?.Survived ?? 0,
+            Latest = gap?.Resumed ?? 0,
+            Data = items,
+        };
+        var result = Wait(client.ExecuteAsync(call.Encode(), default));
+        _lastOffset = result.Status == Status.Done ? to : throw new InvalidDataException(
+            $"The target refuses the records from offset {result.Value} on: it has had that offset, or that "
+            + "event's sequence number. Copy into an empty target, while no application uses it.");
+    }
+
+    private async Task<Page> ReadAsync(CallKind read, Source source, string id, long after, long to)
+    {
+        var query = new JournalCall(read, NameOf(id)) { Source = source, From = after, To = to }.Encode();
+        return Page.Decode(await client.QueryAsync(query, default).ConfigureAwait(false));
+    }
+
+    // Ends where the journal ended at the first page, so that a busy writer cannot keep it running.
+    private IEnumerable<(long Position, ReadOnlyMemory<byte> Bytes)> Items(CallKind read, Source source)
+    {
+        for (var (after, to) = (0L, long.MaxValue); after < to;)
+        {
+            var page = Wait(ReadAsync(read, source, "", after, to));
+            foreach (var item in page.ReadItems()) yield return item;
+            (after, to) = (page.Reached, Math.Min(to, page.Head));
+        }
+    }
+
+    private IEnumerable<(string Id, T Answer)> ForIds<T>(CallKind read, Func<string, Task<T>> ask) =>
+        Items(read, Source.Ids).Select(item => Encoding.UTF8.GetString(item.Bytes.Span)).Chunk(CallsAtOnce)
+            .SelectMany(ids => ids.Zip(Wait(Task.WhenAll(ids.Select(ask)))));
+}

@@ -1,0 +1,51 @@
+using System.Data.Common;
+using Akka.Actor;
+using RaftAkka.Persistence.Copying;
+
+namespace RaftAkka.Persistence;
+
+/// <summary>
+/// Copies a journal out as it is stored, without the application's classes. If the journal changes
+/// meanwhile, the copy fails with an <see cref="InvalidOperationException"/> and leaves nothing behind.
+/// </summary>
+/// <param name="system">An actor system with the journal's section.</param>
+/// <param name="sourcePluginId">The path of that section.</param>
+public sealed class JournalExport(ActorSystem system, string sourcePluginId = RaftPersistence.JournalPluginId)
+{
+    /// <summary>
+    /// Makes a connection to the database of Akka.Persistence.Sql, given the path of its journal or its
+    /// snapshot store. The copy disposes it. Default: from the section's <c>connection-string</c>.
+    /// </summary>
+    public Func<string, DbConnection>? Connect { get; init; }
+
+    /// <summary>Leaves out adapters' manifests and writer ids where the SQL tables lack a column.</summary>
+    public bool DropMetadata { get; init; }
+
+    /// <summary>Writes a new file, as <c>raftakka-journal export</c> does.</summary>
+    public Task<JournalImportResult> ToFileAsync(
+        string path, CancellationToken cancellationToken = default) =>
+        JournalCopy.Start(() =>
+        {
+            using var file = new ExportFile(path);
+            return CopyTo(file, cancellationToken);
+        });
+
+    /// <summary>Fills the tables of Akka.Persistence.Sql, whose two sections the system must have.</summary>
+    public Task<JournalImportResult> ToSqlAsync(
+        string journalPluginId, string snapshotPluginId, CancellationToken cancellationToken = default) =>
+        JournalCopy.Start(() =>
+        {
+            if (!SqlPlugin.Owns(system, journalPluginId) || !SqlPlugin.Owns(system, snapshotPluginId))
+                throw new InvalidOperationException(
+                    $"{journalPluginId} and {snapshotPluginId} are not both sections of Akka.Persistence.Sql "
+                    + "in this actor system. Nothing was copied. Add that plugin's configuration.");
+
+            new PluginRecords(system, journalPluginId).Start(snapshotPluginId);
+            using var journal = new SqlPlugin(system, journalPluginId, Connect, null);
+            using var snapshots = new SqlPlugin(system, snapshotPluginId, Connect, journal);
+            return CopyTo(new SqlTarget(journal, snapshots, DropMetadata), cancellationToken);
+        });
+
+    private JournalImportResult CopyTo(IRawTarget target, CancellationToken token) =>
+        JournalImport.Copy(JournalImport.Open(system, sourcePluginId).Export(), target, token);
+}

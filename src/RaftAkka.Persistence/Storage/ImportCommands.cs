@@ -1,0 +1,64 @@
+using RaftAkka.Persistence.Wire;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Storage;
+
+/// <summary>
+/// Applies the commands of an import. From its first command to its last, the journal is closed to
+/// applications, so that no actor recovers from a part of its history.
+/// </summary>
+internal sealed class ImportCommands(
+    IStateWriter state, Counters counters, IdTable ids, EventCommands events, Polls polls)
+{
+    public bool IsUnfinished { get; private set; } = IsUnfinishedIn(state);
+
+    public static bool IsUnfinishedIn(IStateReader view) => view.Find(Keys.Importing) is not null;
+
+    public static InvalidDataException Refusal() => new(
+        "an import into this journal is unfinished, so it has only a part of its events: run the import to "
+        + "its end, or start again with empty data directories");
+
+    public Result Import(in JournalCall import)
+    {
+        if (counters.LastOffset != import.From) return new Result(Status.Conflict, import.From + 1);
+
+        if (!IsUnfinished) state.Put(Keys.Importing, []);
+        IsUnfinished = true;
+
+        // The tail of the live queries has no holes, so they continue from the state.
+        polls.OnOpened(counters);
+        var keys = new Keys(stackalloc byte[Keys.ShortBytes]);
+        for (var items = new Unpacker(import.Data); items.HasMore;)
+        {
+            var offset = items.Number();
+            var name = items.Bytes();
+            var next = EventFields.Read(ref items);
+            if (offset == 0)
+            {
+                events.Advance(new JournalCall(CallKind.Advance, name) { To = next.SequenceNr });
+                continue;
+            }
+
+            // A source may have committed the events of an id in another order than that of their numbers.
+            var id = ids.FindOrAdd(name);
+            if (next.SequenceNr <= id.Highest && (next.SequenceNr <= id.Record.HighestMin
+                || state.Find(keys.Sequence(id.Record.Number, next.SequenceNr)) is not null))
+                return new Result(Status.Conflict, offset);
+
+            events.Store(name, id, next, offset);
+        }
+
+        if (import.Latest > 0) counters.AddGap(new Gap(import.Earliest, import.Latest));
+        counters.LastOffset = import.To;
+        return default;
+    }
+
+    public Result End(in JournalCall end)
+    {
+        if (counters.LastOffset != end.From) return new Result(Status.Conflict, end.From + 1);
+
+        state.Delete(Keys.Importing);
+        IsUnfinished = false;
+        return default;
+    }
+}

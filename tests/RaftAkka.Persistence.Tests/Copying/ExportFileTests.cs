@@ -1,0 +1,186 @@
+using System.Security.Cryptography;
+using System.Text;
+using RaftAkka.Client;
+using RaftAkka.Persistence.Copying;
+using RaftAkka.Persistence.Tests.Plugins;
+using RaftAkka.Persistence.Tests.Tool;
+
+namespace RaftAkka.Persistence.Tests.Copying;
+
+public sealed class ExportFileTests : Moving
+{
+    private string Export => Folder["export.jsonl"];
+
+    [Fact]
+    public async Task An_export_of_the_imported_journal_is_the_same_file()
+    {
+        await using (var old = Raft("old"))
+        {
+            await FillAsync(old);
+            await old.WriteAsync(
+                "größe \"\n😀", new byte[2_000_000], new Diary.Save(new byte[1_200_000]));
+            await old.WriteAsync("last", "gone", new Diary.Forget(1));
+            await new JournalExport(old.System).ToFileAsync(Export);
+        }
+
+        await using var moved = Raft();
+
+        Assert.Equal(new(5, 5, 5), await JournalImport.FromFileAsync(moved.System, Export));
+        Assert.Equal(
+            (await File.ReadAllLinesAsync(Export))[..^1].Order(), (await LinesAsync(moved))[..^1].Order());
+        await AssertFilledAsync(moved);
+    }
+
+    [Fact]
+    public async Task The_tool_exports_one_directory_and_imports_into_a_new_one()
+    {
+        await using (var old = Raft("old")) await FillAsync(old);
+        JournalTool source = new("--data", Folder["old"]), target = new("--data", Folder["raft"]);
+
+        var exported = await source.RunAsync("export", Export);
+        var again = await source.RunAsync("export", Export);
+        var imported = await target.RunAsync("import", Export, "--json");
+
+        Assert.Equal((0, "exported 4 events and 4 snapshots; 3 ids"), (exported.Status, exported.Out.Trim()));
+        Assert.Equal(1, again.Status);
+        Assert.Contains("Choose another name", again.Error, StringComparison.Ordinal);
+        Assert.Equal((0, """{"events":4,"ids":3,"snapshots":4}"""), (imported.Status, imported.Out.Trim()));
+        await using var moved = Raft();
+        await AssertFilledAsync(moved);
+    }
+
+    [Fact]
+    public async Task Every_cut_and_every_changed_byte_is_refused()
+    {
+        await using var journal = Raft();
+        await journal.WriteAsync("a", Tag("one", "red"), new Diary.Save(1));
+        await new JournalExport(journal.System).ToFileAsync(Export);
+        var whole = await File.ReadAllBytesAsync(Export);
+
+        // The last byte is a line break, which the format does not need.
+        Assert.All(Enumerable.Range(0, whole.Length - 1), at =>
+        {
+            AssertRefused(whole[..at]);
+            AssertRefused([.. whole[..at], (byte)(whole[at] ^ 1), .. whole[(at + 1)..]]);
+            AssertRefused([.. whole[..at], 0xFF, .. whole[(at + 1)..]]);
+        });
+        AssertRefused([.. whole, .. whole]);
+        AssertRefused([.. whole, .. "null"u8]);
+
+        void AssertRefused(byte[] bytes)
+        {
+            File.WriteAllBytes(Export, bytes);
+            Assert.Throws<InvalidDataException>(() => ExportFile.Read(Export).ToList());
+        }
+    }
+
+    [Fact]
+    public async Task A_truncated_file_copies_nothing_and_one_saved_on_Windows_copies_all()
+    {
+        string[] lines;
+        await using (var old = Raft("old"))
+        {
+            await FillAsync(old);
+            lines = await LinesAsync(old);
+        }
+
+        await using var moved = Raft();
+        await File.WriteAllLinesAsync(Export, lines[..^1]);
+        await AssertRefusedAsync("before its closing record",
+            JournalImport.FromFileAsync(moved.System, Export));
+        Assert.Empty(await moved.RecoverAsync("a"));
+
+        await File.WriteAllTextAsync(Export, string.Join("\r\n", lines), Encoding.UTF8);
+        await JournalImport.FromFileAsync(moved.System, Export);
+        await AssertFilledAsync(moved);
+    }
+
+    [Theory]
+    [InlineData("\"offset\":2,", "\"offset\":1,", "offsets must rise")]
+    [InlineData("\"sequenceNr\":2,", "\"sequenceNr\":1,", "from offset 2 on")]
+    [InlineData("\"tags\":[]", "\"tags\":[null]", "is invalid")]
+    [InlineData("\"writer\"", "\"author\"", "Line 2")]
+    [InlineData("\"version\":1", "\"version\":2", "version 1")]
+    [InlineData("\"highestSequenceNr\":2", "\"highestSequenceNr\":1", "highest sequence number")]
+    public async Task A_wrong_file_with_a_right_hash_is_refused(string right, string wrong, string reason)
+    {
+        await using (var old = Raft("old"))
+        {
+            await old.WriteAsync("a", "one", "two");
+            var text = string.Concat((await LinesAsync(old))[..^1].Select(line => $"{line}\n"))
+                .Replace(right, wrong, StringComparison.Ordinal);
+            var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+            await File.WriteAllTextAsync(Export, $$"""{{text}}{"type":"end","sha256":"{{hash}}"}""");
+        }
+
+        await using var moved = Raft();
+
+        await AssertRefusedAsync(reason, JournalImport.FromFileAsync(moved.System, Export));
+    }
+
+    [Fact]
+    public async Task An_interrupted_import_serves_nobody_until_it_is_run_again()
+    {
+        await using (var old = Raft("old"))
+        {
+            await old.WriteAsync("large", new byte[300_000], new byte[300_000]);
+            await FillAsync(old);
+            await new JournalExport(old.System).ToFileAsync(Export);
+        }
+
+        await using (var first = Raft())
+        {
+            var early = first.Open("early");
+            await DiaryApplication.SendAsync(early, new Diary.Show());
+            using var stop = new CancellationTokenSource();
+            var source = During(ExportFile.Read(Export), pass: 2, record: 3, stop.Cancel);
+            await Assert.ThrowsAsync<OperationCanceledException>(() => CopyAsync(source, first, stop.Token));
+            Assert.IsAssignableFrom<Exception>(await DiaryApplication.SendAsync(early, "too early"));
+        }
+
+        await using var moved = Raft();
+        var refusal = await Assert.ThrowsAsync<QueryFailedException>(() => LinesAsync(moved));
+        Assert.Contains("import into this journal is unfinished", refusal.Message, StringComparison.Ordinal);
+
+        Assert.Equal(4, (await JournalImport.FromFileAsync(moved.System, Export)).Events);
+        await AssertFilledAsync(moved);
+    }
+
+    [Theory]
+    [InlineData("event")]
+    [InlineData("delete")]
+    [InlineData("snapshot")]
+    public async Task A_journal_that_changes_during_its_export_leaves_no_file(string kind)
+    {
+        await using var journal = Raft();
+        await FillAsync(journal);
+        object change = kind == "event" ? "new" : kind == "delete" ? new Diary.Forget(1) : new Diary.Save(0);
+        var records = JournalImport.Open(journal.System, RaftPersistence.JournalPluginId).Export();
+        var source = During(records, pass: 2, record: 11, () => journal.WriteAsync("a", change).Wait());
+
+        using (var file = new ExportFile(Export))
+        {
+            await AssertRefusedAsync("Stop all applications",
+                JournalCopy.Start(() => JournalImport.Copy(source, file, default)));
+        }
+
+        Assert.Empty(Directory.GetFiles(Folder.Path));
+    }
+
+    private static Task<JournalImportResult> CopyAsync(
+        IEnumerable<RawRecord> source, DiaryApplication target, CancellationToken token) =>
+        JournalCopy.Start(() => JournalImport.Copy(
+            source, JournalImport.Open(target.System, RaftPersistence.JournalPluginId), token));
+
+    private static IEnumerable<RawRecord> During(
+        IEnumerable<RawRecord> source, int pass, int record, Action act)
+    {
+        var passes = 0;
+        return source.Select((next, index) =>
+        {
+            if (index == 0) passes++;
+            if (passes == pass && index == record) act();
+            return next;
+        });
+    }
+}
