@@ -134,7 +134,7 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
 
         try
         {
-            return _plain.ReadMessage(bytes, type, role);
+            return StateCopy.WithStatics(_plain.ReadMessage(bytes, type, role), ShapeOf(type));
         }
         catch (NotSupportedException)
         {
@@ -180,7 +180,7 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
 
         try
         {
-            return _plain.ReadState(bytes, type);
+            return StateCopy.WithStatics(_plain.ReadState(bytes, type), ShapeOf(type));
         }
         catch (NotSupportedException)
         {

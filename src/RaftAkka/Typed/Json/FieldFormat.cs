@@ -8,7 +8,7 @@ namespace RaftAkka.Typed.Json;
 /// <code>
 /// value   null | text | {"$ref":id} | {header, content}
 /// text    the scalar as a string, or its UTF-16 code units as numbers if they are no valid Unicode
-/// header  "$type":name, "$id":id, "$comparer":name, "$lengths":[n]; each optional, in this order
+/// header  "$type":name, "$id":id, "$static?":name, "$comparer":name, "$lengths":[n]; each optional, in order
 /// content "$static":name | "$value":text | "$json":a converter's JSON | members, "$items":[value]
 /// member  "Name":value, or "Name?":value if that is its default: a reader without the member skips it
 /// </code>
@@ -21,6 +21,7 @@ internal static class FieldFormat
     public const string Comparer = "$comparer";
     public const string Lengths = "$lengths";
     public const string Constant = "$static";
+    public const string Instance = "$static?";
     public const string Value = "$value";
     public const string Json = "$json";
     public const string Items = "$items";

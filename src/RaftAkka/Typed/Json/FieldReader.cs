@@ -50,11 +50,14 @@ internal ref struct FieldReader
     {
         var shape = Take(FieldFormat.Type) ? ReadName(declared.Subtypes, declared, "subtype") : declared;
         int? id = Take(FieldFormat.Id) ? ReadNumber() : null;
-        if (Take(FieldFormat.Constant)) return ReadName(shape.Constants, shape, "static instance");
+        if (Take(FieldFormat.Constant)) return ReadName(shape.Statics.Constants, shape, "static instance");
 
+        var (isRoot, name) = (_json.CurrentDepth <= 1, Take(FieldFormat.Instance) ? ReadText() : null);
         var value = shape switch
         {
-            { Kind: ShapeKind.Composite } => ReadComposite(shape, id),
+            { ByFields: { } fields } when !_json.ValueTextEquals(FieldFormat.Items)
+                && !_json.ValueTextEquals(FieldFormat.Comparer) => shape.Rebuilt(ReadComposite(fields, id)),
+            { Kind: ShapeKind.Composite } => shape.Statics.Resolve(ReadComposite(shape, id), name, isRoot),
             { Scalar: { } scalar } when Take(FieldFormat.Value) => scalar.Parse(ReadText()),
             _ when (shape.Converter is not null || shape.Type == typeof(object)) && Take(FieldFormat.Json) =>
                 ReadJson(shape),

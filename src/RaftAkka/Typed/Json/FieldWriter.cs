@@ -9,25 +9,26 @@ using RaftAkka.Typed.Shapes;
 namespace RaftAkka.Typed.Json;
 
 /// <summary>Writes one value in the <see cref="FieldFormat"/>.</summary>
-internal sealed class FieldWriter(Utf8JsonWriter json, Shape root, ValueRole role)
+internal sealed class FieldWriter(Utf8JsonWriter json, Shape root, ValueRole role, bool byFields)
 {
+    private const int ChainMax = 10_000;
+
     private readonly Dictionary<object, int> _ids = new(ReferenceEqualityComparer.Instance);
+    private int _chainMax = int.MaxValue;
 
     /// <exception cref="NotSupportedException">The format cannot hold a part of the value.</exception>
     /// <exception cref="JsonException">A request has a null that its type forbids.</exception>
-    public static ReadOnlySequence<byte> Write(object? value, Shape shape, ValueRole role)
+    public static ReadOnlySequence<byte> Write(object? value, Shape shape, ValueRole role, bool fields = true)
     {
         var buffer = new ChunkBuffer();
         buffer.Write(FieldFormat.Mark);
-        var options = new JsonWriterOptions
-        {
-            MaxDepth = int.MaxValue,
-            SkipValidation = true,
-            Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-        };
+        var options = new JsonWriterOptions { MaxDepth = int.MaxValue, SkipValidation = true };
+        options.Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping;
         using var json = new Utf8JsonWriter((IBufferWriter<byte>)buffer, options);
-        if (new FieldWriter(json, shape, role).WriteValue(value, shape) is { } loss)
-            throw new NotSupportedException(loss.Describe(value!.GetType()));
+        var writer = new FieldWriter(json, shape, role, fields);
+        if (writer.WriteValue(value, shape) is { } loss)
+            return writer._chainMax == ChainMax ? Write(value, shape, role, fields: false)
+                : throw new NotSupportedException(loss.Describe(value!.GetType()));
 
         json.Flush();
         return buffer.Bytes;
@@ -48,7 +49,7 @@ internal sealed class FieldWriter(Utf8JsonWriter json, Shape root, ValueRole rol
         }
 
         RuntimeHelpers.EnsureSufficientExecutionStack();
-        if (json.CurrentDepth + 2 >= FieldFormat.DepthMax(role))
+        if (json.CurrentDepth + 2 >= Math.Min(FieldFormat.DepthMax(role), _chainMax))
         {
             return new Loss(
                 $"is nested deeper than {FieldFormat.DepthMax(role)} levels. Keep the objects "
@@ -56,25 +57,18 @@ internal sealed class FieldWriter(Utf8JsonWriter json, Shape root, ValueRole rol
         }
 
         json.WriteStartObject();
-        var loss =
-            declared.Kind == ShapeKind.Opaque ? WriteOpaque(value, declared) : WriteObject(value, declared);
+        var isJson = declared is { Kind: ShapeKind.Opaque } && declared.Type == typeof(object)
+            && (value is JsonElement || role == ValueRole.Reply);
+        if (isJson) WriteJson(value, declared);
+        var loss = isJson ? null : WriteObject(value, declared);
         json.WriteEndObject();
         return loss;
     }
 
-    private Loss? WriteOpaque(object value, Shape shape)
-    {
-        if (shape.Type != typeof(object) || (value is not JsonElement && role != ValueRole.Reply))
-            return Loss.OfType(shape.Type);
-
-        WriteJson(value, shape);
-        return null;
-    }
-
     private Loss? WriteObject(object value, Shape declared)
     {
-        var shape = declared.Of(value);
-        var constant = shape.ConstantName(value);
+        var shape = declared.Kind == ShapeKind.Opaque ? declared : declared.Of(value);
+        var constant = shape.Statics.ConstantName(value);
         var isTracked = constant is null && shape.IsTracked(value);
         if (isTracked && _ids.TryGetValue(value, out var id))
         {
@@ -82,7 +76,7 @@ internal sealed class FieldWriter(Utf8JsonWriter json, Shape root, ValueRole rol
             return null;
         }
 
-        if (shape.Kind == ShapeKind.Opaque) return Loss.OfType(shape.Type);
+        if (shape.Kind == ShapeKind.Opaque) return Loss.OfType(shape);
         if (shape != declared)
         {
             if (declared.NameOf(shape) is not { } name) return Loss.OfSubtype(declared.Type, shape.Type);
@@ -90,9 +84,13 @@ internal sealed class FieldWriter(Utf8JsonWriter json, Shape root, ValueRole rol
         }
 
         if (isTracked) json.WriteNumber(FieldFormat.Id, _ids[value] = _ids.Count);
+        if (shape.Statics.NameOf(value) is { } known) json.WriteString(FieldFormat.Instance, known);
+
+        // Release 0.2.0 reads only fields. If they fail, with a comparer or a long chain, the items follow.
+        if (byFields && !shape.HasBuckets && shape.ByFields is { } old) (shape, _chainMax) = (old, ChainMax);
         if (constant is not null) json.WriteString(FieldFormat.Constant, constant);
         else if (shape.Kind == ShapeKind.Converted) WriteJson(value, shape);
-        else if (shape.Scalar is { } scalar) WriteScalar(scalar.Format(value));
+        else if (shape.Scalar is { } scalar) WriteText(scalar.Format(value), FieldFormat.Value);
         else return WriteLayout(value, shape) ?? WriteMembers(value, shape) ?? WriteItems(value, shape);
 
         return null;
@@ -140,7 +138,8 @@ internal sealed class FieldWriter(Utf8JsonWriter json, Shape root, ValueRole rol
 
         // Equal states have equal bytes. A message keeps the order that its sender sees.
         var items = shape.ItemsOf(collection);
-        if (role == ValueRole.State && !shape.Container.IsOrdered && !shape.IsCollectionInterface)
+        if (role == ValueRole.State && !shape.Container.IsOrdered && shape.Container.Type.IsOfDotNet()
+            && !shape.IsCollectionInterface)
             items = Sorted(items, shape.Item);
 
         json.WriteStartArray(FieldFormat.Items);
@@ -169,14 +168,9 @@ internal sealed class FieldWriter(Utf8JsonWriter json, Shape root, ValueRole rol
         json.WriteRawValue(JsonSerializer.SerializeToUtf8Bytes(value, shape.Type, options));
     }
 
-    private void WriteScalar(string text)
+    private void WriteText(string text, string? name = null)
     {
-        json.WritePropertyName(FieldFormat.Value);
-        WriteText(text);
-    }
-
-    private void WriteText(string text)
-    {
+        if (name is not null) json.WritePropertyName(name);
         var isUnicode = !text.AsSpan().ContainsAnyInRange('\uD800', '\uDFFF')
             || Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text)) == text;
         if (isUnicode) json.WriteStringValue(text);

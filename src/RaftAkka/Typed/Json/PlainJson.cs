@@ -50,10 +50,10 @@ internal sealed class PlainJson
         {
             TypeInfoResolver = resolver.WithAddedModifier(OmitComputedProperties).WithAddedModifier(Mark),
         };
-        _statesWritten.Converters.Insert(0, new SortedCollectionConverter());
+        _statesWritten.Converters.Insert(0, new CollectionWriter(isForState: true));
         _repliesWritten = new JsonSerializerOptions(strict);
         if (options.ReferenceHandler != ReferenceHandler.Preserve)
-            _repliesWritten.Converters.Add(new LazySequenceConverter());
+            _repliesWritten.Converters.Add(new CollectionWriter(isForState: false));
 
         // Only here: the log may contain commands from before a type forbade null.
         _requestsWritten = new JsonSerializerOptions(_repliesWritten)

@@ -4,7 +4,7 @@ using System.Runtime.CompilerServices;
 
 namespace RaftAkka.Typed.Shapes;
 
-/// <summary>A collection type of .NET: how to list its items, and how to make one of items.</summary>
+/// <summary>A collection type: how to list its items, and how to make one of items.</summary>
 /// <param name="Type">The collection type.</param>
 /// <param name="Item">The type of its items; pairs for a dictionary.</param>
 /// <param name="IsOrdered">Whether the order of the items is part of the value.</param>
@@ -29,6 +29,9 @@ internal sealed record Container(Type Type, Type Item, bool IsOrdered)
     /// <summary>Whether a hash table finds one of its own items; null for other collections.</summary>
     public Func<object, object?, bool>? Finds { get; init; }
 
+    /// <summary>The fields besides the items. They are not stored, so rebuilding must set them.</summary>
+    public Slot[] Extras { get; init; } = [];
+
     public Type? ComparerType => _comparer?.PropertyType;
 
     /// <summary>The comparer of a collection; null if it behaves like the default one.</summary>
@@ -38,10 +41,8 @@ internal sealed record Container(Type Type, Type Item, bool IsOrdered)
             $"The ValueComparer of {Type.Display()} cannot be stored. Use the default one.");
 
     private static object? Unusual(PropertyInfo? property, object collection) =>
-        property?.GetValue(collection) is { } comparer
-            && !Comparers.IsDefault(comparer, property.PropertyType)
-            ? comparer
-            : null;
+        property?.GetValue(collection) is { } one && !Comparers.IsDefault(one, property.PropertyType)
+            ? one : null;
 
     /// <summary>Creates a collection, or a subclass of it without the items of its constructor.</summary>
     public object CreateEmpty(Type actual, object? comparer)

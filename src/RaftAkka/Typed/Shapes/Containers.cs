@@ -93,10 +93,8 @@ internal static class Containers
             Hashed(Made((items, by) => items.ToFrozenSet((IEqualityComparer<T>?)by))),
             Made((items, by) => items.ToImmutableSortedSet((IComparer<T>?)by)),
             Made((items, _) => new Memory<T>([.. items])) with { Items = all => ((Memory<T>)all).ToArray() },
-            Made((items, _) => new ReadOnlyMemory<T>([.. items])) with
-            {
-                Items = all => ((ReadOnlyMemory<T>)all).ToArray(),
-            },
+            Made((items, _) => new ReadOnlyMemory<T>([.. items]))
+                with { Items = all => ((ReadOnlyMemory<T>)all).ToArray() },
         ];
 
         static Container Made<TAll>(Func<IEnumerable<T>, object?, TAll> build) => Built(build);

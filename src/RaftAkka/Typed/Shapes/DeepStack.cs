@@ -1,5 +1,3 @@
-using System.Runtime.ExceptionServices;
-
 namespace RaftAkka.Typed.Shapes;
 
 /// <summary>Repeats a walk on a large stack if a state, such as a graph of friends, is too deep.</summary>
@@ -19,23 +17,8 @@ internal static class DeepStack
             // A catch block still runs on top of the full stack.
         }
 
-        var (result, failure) = (default(T), default(ExceptionDispatchInfo));
-        var thread = new Thread(Repeat, Bytes) { IsBackground = true };
-        thread.Start();
-        thread.Join();
-        failure?.Throw();
-        return result!;
-
-        void Repeat()
-        {
-            try
-            {
-                result = walk();
-            }
-            catch (Exception e)
-            {
-                failure = ExceptionDispatchInfo.Capture(e);
-            }
-        }
+        var repeat = new Task<T>(walk);
+        new Thread(repeat.RunSynchronously, Bytes) { IsBackground = true }.Start();
+        return repeat.GetAwaiter().GetResult();
     }
 }

@@ -1,6 +1,3 @@
-using System.Collections.Frozen;
-using System.Collections.Immutable;
-using System.Numerics;
 using System.Reflection;
 
 namespace RaftAkka.Typed.Shapes;
@@ -11,26 +8,21 @@ namespace RaftAkka.Typed.Shapes;
 /// </summary>
 internal static class Immutability
 {
-    private static readonly FrozenSet<Type> Simple = FrozenSet.Create<Type>(
-        typeof(string), typeof(decimal), typeof(DateTime), typeof(DateTimeOffset), typeof(TimeSpan), typeof(DateOnly),
-        typeof(TimeOnly), typeof(Guid), typeof(Uri), typeof(Version), typeof(BigInteger), typeof(Int128), typeof(UInt128));
-
     public static bool IsImmutable(Type type) => IsImmutable(type, []);
 
     /// <summary>All instance fields of a type, including those of its base types.</summary>
-    public static IEnumerable<FieldInfo> FieldsOf(Type type)
-    {
-        const BindingFlags own = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
-        for (var at = type; at is not null && at != typeof(object) && at != typeof(ValueType); at = at.BaseType)
-            foreach (var field in at.GetFields(own)) yield return field;
-    }
+    public static IEnumerable<FieldInfo> FieldsOf(Type type) =>
+        type.WithBases().SelectMany(one => one.GetFields(Types.Own));
 
     private static bool IsImmutable(Type type, HashSet<Type> seen)
     {
-        // A type that refers to itself is as immutable as its other parts.
-        if (type.IsPrimitive || type.IsEnum || Simple.Contains(type) || !seen.Add(type)) return true;
+        // Numbers, texts and times have an order. A type that refers to itself is as immutable as its rest.
+        if (Scalar.Of(type) is not null && type.IsAssignableTo(typeof(IComparable))) return true;
+        if (type.IsPrimitive || type == typeof(Uri) || !seen.Add(type)) return true;
         if (Nullable.GetUnderlyingType(type) is { } underlying) return IsImmutable(underlying, seen);
-        if (IsImmutableCollection(type)) return type.GetGenericArguments().All(item => IsImmutable(item, seen));
+        if (type is { IsGenericType: true, IsNested: false }   // Not their builders, which are nested types.
+            and { Namespace: "System.Collections.Immutable" or "System.Collections.Frozen" })
+            return type.GetGenericArguments().All(item => IsImmutable(item, seen));
         if (type.IsInterface || type.IsArray || type.IsPointer || type == typeof(object)) return false;
 
         // The codec only accepts the known subtypes.
@@ -41,9 +33,4 @@ internal static class Immutability
         // The fields of a struct change only with the variable that contains it.
         return FieldsOf(type).All(field => (field.IsInitOnly || type.IsValueType) && IsImmutable(field.FieldType, seen));
     }
-
-    // Not their builders, which are nested types.
-    private static bool IsImmutableCollection(Type type) =>
-        type is { IsGenericType: true, IsNested: false }
-        && (type.Namespace == typeof(ImmutableArray).Namespace || type.Namespace == typeof(FrozenSet).Namespace);
 }

@@ -8,24 +8,28 @@ internal sealed class Loss(string reason)
 
     private string _path = "";
 
-    public static Loss OfType(Type type) => new(type == typeof(object)
+    public static Loss OfType(Shape shape) => new(shape.Type == typeof(object)
         ? "is of type object, so its real type would be lost. Declare the real type, a JsonElement, or an "
             + "abstract record with a subtype for each kind of value."
-        : $"has the type {type.Display()}, which cannot be stored. Keep plain data in its place, give it a "
-            + "JsonConverter, or mark it with [JsonIgnore] if it is not part of the value.");
+        : $"has the type {shape.Type.Display()}, " + (shape.HasBuckets
+            ? "whose hash codes only hold in one process. Use a collection of .NET, give it a JsonConverter, "
+                + "or make it an ICollection<T> with a public Add and a constructor without parameters."
+            : "which cannot be stored. Keep plain data in its place, give it a JsonConverter, or mark it "
+                + "with [JsonIgnore] if it is not part of the value."));
 
     public static Loss OfSubtype(Type declared, Type actual) => new(
-        $"is a {actual.Display()}, which is no known subtype of {declared.Display()}. Declare "
-        + "the member with its real type, put the subtype into the assembly of its base, or "
-        + "name it with [JsonDerivedType].");
+        $"is a {actual.Display()}, which is no known subtype of {declared.Display()}. Declare the member "
+        + $"with its real type, or put [JsonDerivedType(typeof({actual.Display()}), \"name\")] on its base.");
 
-    public static Loss OfView(Type actual) => new(
-        $"is a {actual.Display()}, which may compute its items from other data. Store a list (ToList), or "
-        + "use a computed property.");
+    public static Loss OfStatic(Type type) => new(
+        $"is a {type.Display()} that a static member holds, but it is cached or has changed, so it has no "
+        + "name. Store an id in its place, or give the type an operator == or a JsonConverter.");
 
-    public static Loss OfViewSource() => new(
-        "is also used by a LINQ query or view in the state. Store a list (ToList) there, or use a computed "
-        + "property.");
+    public static Loss OfEvent(string name) => new(
+        $"would lose a subscriber of {name}. Call the subscriber directly, or use a computed property.");
+
+    public static Loss OfView(string what) =>
+        new($"is {what}. Store a list (ToList) in place of the view, or use a computed property.");
 
     /// <summary>Puts a step before the path, on the way from the part back to the whole value.</summary>
     public Loss Under(string step)

@@ -107,7 +107,7 @@ internal static class MethodBodies
             || (member is ConstructorInfo made && type.IsAssignableTo(typeof(IEnumerable))
                 && !made.GetParameters().Any(one => one.ParameterType.IsAssignableTo(typeof(IEnumerable)))));
 
-    private static List<(MemberInfo Member, bool IsStore)> UsesOf(MethodBase? method)
+    public static List<(MemberInfo Member, bool IsStore)> UsesOf(MethodBase? method)
     {
         var uses = new List<(MemberInfo, bool)>();
         try
@@ -123,9 +123,9 @@ internal static class MethodBodies
                 rest = rest[OperandBytes(code.OperandType, rest)..];
             }
         }
-        catch (Exception e) when (e is NotSupportedException or IOException or TypeLoadException)
+        catch (SystemException e) when (e is not OutOfMemoryException)
         {
-            // The program was compiled ahead of time, or lacks an assembly that this method needs.
+            // The program was compiled ahead of time, or the method needs a missing assembly or type.
         }
 
         return uses;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 
@@ -30,12 +31,14 @@ internal sealed class Shape
 {
     private readonly object? _unset;
     private readonly Lazy<bool> _isRecursive;
+    private readonly Lazy<bool> _hasStaticNames;
 
-    public Shape(ShapeCatalog catalog, Type type, JsonSerializerOptions? converter)
+    public Shape(ShapeCatalog catalog, Type type, JsonSerializerOptions? converter, bool isByFields = false)
     {
         (Catalog, Type, Converter) = (catalog, type, converter);
         IsImmutable = Immutability.IsImmutable(type);
         _isRecursive = new(() => HasIdentity && !type.IsOfDotNet() && Parts.Contains(this));
+        _hasStaticNames = new(() => Parts.Append(this).Any(part => part.Statics.HasNames));
         if (converter is not null)
         {
             Kind = ShapeKind.Converted;
@@ -48,11 +51,22 @@ internal sealed class Shape
             : Container is not null || MemberFinder.CanSeeInto(type) ? ShapeKind.Composite
             : ShapeKind.Opaque;
         if (Kind == ShapeKind.Composite) (Members, HasIgnoredFields) = new MemberFinder(this).Find();
+        if (Kind == ShapeKind.Composite && Container is null && !type.IsOfDotNet() && !isByFields)
+        {
+            var finder = new CollectionFinder(type, Members);
+            Container = finder.Find(HasBuckets = finder.HasBuckets());
+            var isNode = HasBuckets && type.DeclaringType?.GetInterface("IEnumerable") is not null;
+            if (Container is not null || isNode) ByFields = new(catalog, type, null, isByFields: true);
+            if (Container is null && HasBuckets) Kind = ShapeKind.Opaque;
+            if (Container is not null || HasBuckets) (Members, HasIgnoredFields) = ([], false);
+        }
+
         if (type.IsMadeFrom(typeof(ImmutableArray<>))) _unset = type.Zero();
 
         EqualsByReference = !type.IsOfDotNet()
             && type.GetMethod(nameof(Equals), [typeof(object)])?.DeclaringType == typeof(object);
-        var isFixed = Container is { Build: not null, Type: { IsNested: false, IsInterface: false } };
+        var isFixed = Container is { Build: not null, Type: { IsNested: false, IsInterface: false } }
+            && (ByFields is null || type.IsOfFSharp());
         HasIdentity = !type.IsValueType && !isFixed && (!IsImmutable || EqualsByReference);
     }
 
@@ -68,6 +82,12 @@ internal sealed class Shape
     public JsonSerializerOptions? Converter { get; }
 
     public Container? Container { get; }
+
+    /// <summary>Whether the fields of the type depend on the hash codes of one process.</summary>
+    public bool HasBuckets { get; }
+
+    /// <summary>A rebuilt collection or one of its nodes by its fields, as release 0.2.0 stores it.</summary>
+    public Shape? ByFields { get; }
 
     public Shape Item => field ??= Catalog.Of(Container!.Item);
 
@@ -98,8 +118,14 @@ internal sealed class Shape
     public (string Name, Shape Shape)[] Subtypes => field ??=
         [.. FindSubtypes().DistinctBy(one => one.Name).Select(one => (one.Name, Catalog.Of(one.Type)))];
 
-    /// <summary>The instances in static fields, such as <c>Status.Open</c>, if they equal no copy.</summary>
-    public (string Name, object? Value)[] Constants => field ??= StaticInstances.Of(this);
+    /// <summary>The fields with subscribers, such as those of events. None of them is stored.</summary>
+    public FieldInfo[] Events => field ??=
+        [.. Immutability.FieldsOf(Type).Where(one => one.FieldType.IsSubclassOf(typeof(MulticastDelegate))
+            && one.FieldType.GetMethod(nameof(Action.Invoke))!.ReturnType == typeof(void))];
+
+    public StaticInstances Statics => field ??= new(this);
+
+    public bool HasStaticNames => _hasStaticNames.Value;
 
     /// <summary>All shapes that a value of this one may contain.</summary>
     public IReadOnlySet<Shape> Parts => field ??= FindParts();
@@ -126,19 +152,7 @@ internal sealed class Shape
         return IsCollectionInterface && !hasMore && NameOf(actual) is null ? this : actual;
     }
 
-    public string? NameOf(Shape subtype)
-    {
-        foreach (var (name, shape) in Subtypes)
-            if (shape == subtype) return name;
-        return null;
-    }
-
-    public string? ConstantName(object value)
-    {
-        foreach (var (name, constant) in Constants)
-            if (constant == value) return name;
-        return null;
-    }
+    public string? NameOf(Shape subtype) => Array.Find(Subtypes, one => one.Shape == subtype).Name;
 
     /// <summary>Whether it matters who else refers to this value. All empty arrays are alike.</summary>
     public bool IsTracked(object value) => HasIdentity && value is not Array { Length: 0 };
@@ -146,11 +160,16 @@ internal sealed class Shape
     /// <summary>Whether a sequence may compute its items from other data, as a LINQ query does.</summary>
     public bool IsView(object value) =>
         Container is not null && value.GetType() is var type && type != Type
-        && Catalog.Of(type).Container is null
+        && Catalog.Of(type) is not { Container: not null, ByFields: null }
         && !type.Name.StartsWith("<>z__", StringComparison.Ordinal)   // A collection expression.
         && !type.Name.StartsWith("RangeIterator", StringComparison.Ordinal);
 
     public IEnumerable<object?> ItemsOf(object value) => Container!.Items(value).Cast<object?>();
+
+    /// <summary>Gives a collection that was read by its fields the buckets of this process.</summary>
+    public object Rebuilt(object read) => !HasBuckets || Container is null ? read
+        : Container.Build!([.. ItemsOf(read)], null) is var all && ValueDiff.AreSame(read, all, this) ? all
+        : throw new JsonException($"The stored {Type.Display()} has data that its items do not bring back.");
 
     /// <summary>A value without members and items; null if it can only be built from its items.</summary>
     public object? CreateEmpty(object? comparer, int[]? lengths) => Container switch
@@ -163,7 +182,8 @@ internal sealed class Shape
 
     private IEnumerable<(Type Type, string Name)> FindSubtypes()
     {
-        if (Kind != ShapeKind.Composite) return [];
+        // A Seq<T> may have a subtype that holds a Seq<Seq<T>>, and so on for ever.
+        if (Kind != ShapeKind.Composite || Type.Display().Contains(">>>>>>>>")) return [];
         if (IsCollectionInterface)
         {
             return Containers.TypesBehind(Type, Container!.Item)

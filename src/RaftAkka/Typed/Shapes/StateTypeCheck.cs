@@ -8,8 +8,9 @@ internal sealed class StateTypeCheck
     public Loss? Find(Shape shape)
     {
         if (!_checked.Add(shape)) return null;
-        if (shape.Kind == ShapeKind.Opaque) return Loss.OfType(shape.Type);
+        if (shape.Kind == ShapeKind.Opaque) return Loss.OfType(shape);
 
+        _ = shape.Statics;   // It notes their values before a command can change them.
         foreach (var member in shape.Members)
             if (Find(member.Shape) is { } loss) return loss.Under($".{member.Name}");
         if (shape.Container is not null) return Find(shape.Item)?.Under("[]");

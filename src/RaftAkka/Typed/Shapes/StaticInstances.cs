@@ -1,42 +1,118 @@
 using System.Reflection;
+using System.Text.Json;
 
 namespace RaftAkka.Typed.Shapes;
 
 /// <summary>
-/// Finds the instances that programs compare by reference, such as <c>Status.Open</c> or
-/// <c>Currencies.Euro</c>. They are stored by name, because no copy equals them.
+/// The instances of a type that static members hand out, such as <c>Status.Open</c>. Programs compare them
+/// by reference, so they are stored by name, or refused. A type with its own <c>==</c> is a plain value.
 /// </summary>
-internal static class StaticInstances
+internal sealed class StaticInstances
 {
-    private const BindingFlags Statics = (Types.Own ^ BindingFlags.Instance) | BindingFlags.Static;
+    private const string Listed = "[]";
 
-    public static (string Name, object? Value)[] Of(Shape shape)
+    private readonly Shape _shape;
+    private readonly List<FieldInfo> _tables = [];
+    private readonly Dictionary<object, (string Name, ulong Hash)> _named = new(Types.ByReference);
+
+    public StaticInstances(Shape shape)
     {
-        if (!shape.HasIdentity || !shape.EqualsByReference) return [];
-        if (!shape.IsImmutable && !IsSetOnce(shape)) return [];
+        var type = (_shape = shape).Type;
+        if (type.IsValueType || type.IsOfDotNet()) return;
 
-        var own = shape.Type.WithBases().SelectMany(FieldsIn).Select(one => (MemberFinder.NameOf(one), one));
-        var listed = DerivedTypes.TypesOf(shape.Type.Assembly)
-            .Where(one => one is { IsAbstract: true, IsSealed: true, ContainsGenericParameters: false })
-            .SelectMany(FieldsIn)
-            .Select(one => ($"{one.DeclaringType!.Name}.{MemberFinder.NameOf(one)}", one));
-        return [.. own.Concat(listed).Select(one => (one.Item1, ValueOf(one.Item2)))];
+        IsFixed = shape.IsImmutable || IsSetOnce(shape);
+        var isValue = shape is not { Kind: ShapeKind.Composite, Container: null }
+            || type.WithBases().Any(one => one.GetMember("op_Equality").Length > 0);
+        var others = DerivedTypes.TypesOf(type.Assembly).Where(one => !one.ContainsGenericParameters
+            && ((one.IsAbstract && one.IsSealed) || (one.DeclaringType == type && one.Name[0] != '<')));
+        foreach (var field in type.WithBases().Concat(others).SelectMany(one => one.GetFields(Types.Statics)))
+        {
+            var (owner, isOne) = (field.DeclaringType!, Fits(field.FieldType));
+            var name = $"{(Fits(owner) ? "" : owner.Name + ".")}{MemberFinder.NameOf(field)}";
+            var isOwn = (Fits(owner) || Fits(owner.DeclaringType)) && Holds(field.FieldType);
 
-        // An ambient instance has another value on each server. A counter of instances does not.
-        IEnumerable<FieldInfo> FieldsIn(Type owner) => owner.GetFields(Statics).Where(one =>
-            one.IsInitOnly && !one.FieldType.IsOfDotNet() && one.FieldType.IsAssignableFrom(shape.Type)
-            && !MethodBodies.IsAmbient(one, counted: shape.Type));
+            // An ambient instance has another value on each server. A counter of instances does not.
+            var isNamed = (isOne || isOwn) && !MethodBodies.IsAmbient(field, type) && !IsCache(field);
+            if (isNamed && isOne && field.IsInitOnly && IsFixed && shape.EqualsByReference)
+                Constants = [.. Constants, (name, InstancesIn(field).FirstOrDefault())];
+            else if (isNamed && !isValue)
+                InstancesIn(field).ForEach(one => _named.TryAdd(one, (isOne ? name : Listed, HashOf(one))));
+
+            // The indexer of a provider, such as one of time zones, hands out the instances of its cache.
+            var isProvider = !field.FieldType.IsOfDotNet() && type.GetConstructors() is []
+                && field.FieldType.GetProperties().Any(one => one.Name == "Item" && Fits(one.PropertyType));
+            if (!isValue && (isProvider || (isOwn && !(isOne && isNamed)))) _tables.Add(field);
+        }
     }
 
-    private static object? ValueOf(FieldInfo field)
+    /// <summary>The instances that are stored by their name alone, because no copy equals them.</summary>
+    public (string Name, object? Value)[] Constants { get; } = [];
+
+    /// <summary>Whether the instances of the type never change.</summary>
+    public bool IsFixed { get; }
+
+    /// <summary>Whether there are instances that a value without a name may stand for.</summary>
+    public bool HasNames => IsFixed && _named.Count > 0;
+
+    /// <summary>Whether a value may be a static instance that is no constant.</summary>
+    public bool MayHold(object value) => _tables.Count > 0 || _named.ContainsKey(value);
+
+    public string? ConstantName(object value) =>
+        Constants.Length == 0 ? null : Array.Find(Constants, one => one.Value == value).Name;
+
+    /// <summary>The name to store beside the members. It is empty if the value only looks static.</summary>
+    public string? NameOf(object value) => _named.TryGetValue(value, out var known)
+        ? known.Hash == HashOf(value) ? known.Name : null
+        : Resolve(value) == value ? null : "";
+
+    /// <summary>The static instance that a value stands for, or the value. Older data has no names.</summary>
+    public object Resolve(object read, string? name = null, bool isRoot = false)
+    {
+        if (name == "" || (name is null && !HasNames)) return read;
+
+        var named = _named.Keys.Where(one => _named[one].Name == name).ToList();
+        var like = named.Concat(IsFixed ? _named.Keys : []).FirstOrDefault(one =>
+            IsFixed && !_shape.EqualsByReference ? one.Equals(read) : ValueDiff.AreSame(read, one, _shape));
+
+        // If the program has changed the instance, only its identity is a reason to prefer it.
+        var needsIdentity = _shape.EqualsByReference && (IsFixed || !isRoot) && name?.Contains('.') == false;
+        return like ?? (!needsIdentity ? read : name != Listed && named is [var only] ? only
+            : throw new JsonException($"{_shape.Type.Display()} has no such static instance '{name}'."));
+    }
+
+    /// <summary>The instances that the type's static members hold now, and that have no name.</summary>
+    public HashSet<object> FindUnnamed() => _tables.SelectMany(InstancesIn)
+        .Concat(_named.Keys.Where(one => !_named[one].Name.Contains('.')))
+        .Where(one => (NameOf(one) ?? ConstantName(one)) is null or "").ToHashSet(Types.ByReference);
+
+    private ulong HashOf(object value) => IsFixed ? 0 : ValueHash.Of(value, _shape);
+
+    private bool Fits(Type? type) => type?.IsOfDotNet() == false && type.IsAssignableFrom(_shape.Type);
+
+    private bool Holds(Type of) => Fits(of.GetElementType() ?? of) || of.GenericTypeArguments.Any(Holds);
+
+    // Code that runs after the static constructor fills it, so another process may lack its instances.
+    private bool IsCache(FieldInfo field) => field.DeclaringType!.GetMembers(Types.Statics | Types.Own)
+        .OfType<MethodBase>().Where(one => one is not { IsStatic: true, IsSpecialName: true })
+        .Any(one => MethodBodies.Writes(one, field) || (!Fits(field.FieldType)
+            && MethodBodies.Reads(one, field) && MethodBodies.UsesOf(one).Exists(
+                use => use.Member.Name is "Add" or "TryAdd" or "GetOrAdd" or "set_Item")));
+
+    private List<object> InstancesIn(FieldInfo field)
     {
         try
         {
-            return field.GetValue(null);
+            // A getter or a Lazy<T> makes its instance at the first use.
+            field.DeclaringType!.GetProperties(Types.Statics)
+                .FirstOrDefault(one => MethodBodies.Writes(one.GetMethod, field))?.GetValue(null);
+            var (held, type) = (field.GetValue(null), field.FieldType);
+            if (type.IsMadeFrom(typeof(Lazy<>))) held = type.GetProperty("Value")!.GetValue(held);
+            return [.. Types.Reach(held, one => one.GetType().IsOfDotNet() || (one == held && !Fits(type)))
+                .Where(one => one.GetType() == _shape.Type)];
         }
         catch (Exception e) when (e is TargetInvocationException or TypeInitializationException)
         {
-            return null;   // The class only works in another process, so no value here is its instance.
+            return [];   // The class only works in another process, so no value here is its instance.
         }
     }
 

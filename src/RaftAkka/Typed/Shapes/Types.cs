@@ -9,9 +9,15 @@ internal static class Types
     public const BindingFlags Own =
         BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
+    public const BindingFlags Statics = (Own ^ BindingFlags.Instance) | BindingFlags.Static;
+
+    public static IEqualityComparer<object> ByReference => ReferenceEqualityComparer.Instance;
+
     /// <summary>Whether the type belongs to .NET, whose private fields change between versions.</summary>
     public static bool IsOfDotNet(this Type type) =>
         type.IsArray || type.Assembly.FullName?.StartsWith("System.", StringComparison.Ordinal) == true;
+
+    public static bool IsOfFSharp(this Type type) => type.Namespace == "Microsoft.FSharp.Collections";
 
     public static IEnumerable<Type> WithBases(this Type type)
     {
@@ -21,11 +27,33 @@ internal static class Types
     public static bool IsMadeFrom(this Type type, params ReadOnlySpan<Type> definitions) =>
         type.IsGenericType && definitions.Contains(type.GetGenericTypeDefinition());
 
+    /// <summary>The type arguments of the first of these interfaces that a type implements.</summary>
+    public static Type[]? ArgumentsAs(this Type type, params Type[] contracts) =>
+        Array.Find([type, .. type.GetInterfaces()], one => one.IsMadeFrom(contracts))?.GenericTypeArguments;
+
     /// <summary>The value of <c>default(T)</c>.</summary>
     public static object? Zero(this Type type) => Array.CreateInstance(type, 1).GetValue(0);
 
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = nameof(MemberwiseClone))]
     public static extern object ShallowCopy(object value);
+
+    /// <summary>An object and all that its fields lead to. No enumerator runs, so they may change.</summary>
+    public static IEnumerable<object> Reach(object? first, Func<object, bool> enters)
+    {
+        var seen = new HashSet<object>(ByReference);
+        for (var open = new Stack<object?>([first]); open.TryPop(out var next);)
+        {
+            if (next is null or MemberInfo or Pointer || next.GetType().IsPrimitive || !seen.Add(next))
+                continue;
+
+            yield return next;
+            var parts = !enters(next) ? []
+                : next is Delegate code ? code.GetInvocationList().Select(one => one.Target)
+                : next is Array array ? array.Cast<object?>()
+                : Immutability.FieldsOf(next.GetType()).Select(one => one.GetValue(next));
+            foreach (var part in parts) open.Push(part);
+        }
+    }
 
     /// <summary>The name for messages, such as <c>List&lt;Seat&gt;</c>.</summary>
     public static string Display(this Type type) => type.IsGenericType

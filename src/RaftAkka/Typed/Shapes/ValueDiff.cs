@@ -1,7 +1,10 @@
 using System.Collections;
+using System.Collections.Concurrent;
+using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using RaftAkka.Protocol;
 
 namespace RaftAkka.Typed.Shapes;
 
@@ -31,18 +34,23 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
 
     private Dictionary<object, object>? _copies;
     private HashSet<object>? _taken;
-    private ViewSources? _viewSources;
+    private HashSet<object>? _sources;
+    private ConcurrentDictionary<Shape, HashSet<object>>? _unnamed;
+    private object? _root;
+    private Shape? _rootShape;
 
+    // A trial only asks whether two values are alike, not whether they can be stored.
     private bool IsTrial { get; init; }
 
     public static bool AreSame(object? a, object? b, Shape shape) =>
         a is not null && b is not null && shape.Scalar is { } scalar
             ? scalar.AreSame(a, b)
-            : a == b || new ValueDiff(ValueRole.Request).Find(a, b, shape) is null;
+            : a == b || new ValueDiff(ValueRole.Request) { IsTrial = true }.Find(a, b, shape) is null;
 
     /// <summary>The first difference; null if there is none.</summary>
     public Loss? Find(object? original, object? copy, Shape declared)
     {
+        if (_rootShape is null) (_root, _rootShape) = (original, declared);
         (original, copy) = (declared.Normalize(original), declared.Normalize(copy));
         if (original is null || copy is null) return original == copy ? null : Changed();
         if (declared is { Scalar: not null, HasIdentity: false })
@@ -57,10 +65,10 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
 
         if (role == ValueRole.State ? shape.IsTracked(original) : shape.IsRecursive)
         {
-            _copies ??= new(ReferenceEqualityComparer.Instance);
+            _copies ??= new(Types.ByReference);
             if (_copies.TryGetValue(original, out var earlier) && earlier == copy) return null;
             if (role == ValueRole.State
-                && (earlier is not null || !(_taken ??= new(ReferenceEqualityComparer.Instance)).Add(copy)))
+                && (earlier is not null || !(_taken ??= new(Types.ByReference)).Add(copy)))
                 return new Loss($"is not shared with the same members when it comes back. {Cure}");
 
             _copies[original] = copy;
@@ -74,7 +82,8 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
                 json.ToJsonString() == ((JsonNode)copy).ToJsonString() ? null : Changed(),
             ShapeKind.Scalar => IsSameScalar(original, copy, shape) ? null : Changed(),
             ShapeKind.Composite => InComposite(original, copy, shape),
-            ShapeKind.Converted => InConverted(original, copy, shape),
+            ShapeKind.Converted => new ValueDiff(role == ValueRole.State ? ValueRole.Request : role)
+                .Find(original, copy, ShapeCatalog.Foreign.Of(shape.Type)),
             _ => InOpaque(original, copy, shape),
         };
     }
@@ -86,28 +95,30 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
         shape.Scalar!.AreSame(original, copy) || (shape.Catalog.IsForeign && (original.Equals(copy)
             || (original is DateTime time && time.ToUniversalTime() == ((DateTime)copy).ToUniversalTime())));
 
+    // A view comes back as a list. That is exact only if no command can change the objects that it uses.
     private Loss? InView(object original, Shape shape)
     {
-        if (_viewSources?.Contains(original) == true) return Loss.OfViewSource();
+        if (_sources?.Contains(original) == true) return Loss.OfView("also used by a LINQ query or view");
         if (!shape.IsView(original)) return null;
 
         // The application's class may add and look up items in its own way.
         var type = original.GetType();
         var hasOnlyItems = type.IsOfDotNet() || shape.Type.IsMadeFrom(
             typeof(IEnumerable<>), typeof(IReadOnlyCollection<>), typeof(IReadOnlyList<>));
-        return hasOnlyItems && (_viewSources ??= new()).TryAdd(original, _copies!.ContainsKey)
+        _sources ??= new(Types.ByReference);
+        var sources = Types.Reach(original, one => one == original || (IsMutable(one) && _sources.Add(one)))
+            .Skip(1).Where(IsMutable);
+        return hasOnlyItems && !sources.Any(one => one is IStateMachine || _copies!.ContainsKey(one))
             ? null
-            : Loss.OfView(type);
-    }
+            : Loss.OfView($"a {type.Display()}, which may compute its items from other data");
 
-    private Loss? InConverted(object original, object copy, Shape shape) =>
-        new ValueDiff(role == ValueRole.State ? ValueRole.Request : role)
-            .Find(original, copy, ShapeCatalog.Foreign.Of(shape.Type));
+        bool IsMutable(object one) => !ShapeCatalog.Foreign.Of(one.GetType()).IsImmutable;
+    }
 
     private Loss? InOpaque(object original, object copy, Shape shape)
     {
         if (shape.Catalog.IsForeign || original.Equals(copy)) return null;
-        if (!shape.Type.IsMadeFrom(typeof(Lazy<>))) return Loss.OfType(shape.Type);
+        if (!shape.Type.IsMadeFrom(typeof(Lazy<>))) return Loss.OfType(shape);
 
         var value = shape.Type.GetProperty(nameof(Lazy<>.Value))!;
         return Find(value.GetValue(original), value.GetValue(copy), shape.Catalog.Of(value.PropertyType));
@@ -117,15 +128,15 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
     {
         RuntimeHelpers.EnsureSufficientExecutionStack();
 
-        // A command with one instance, such as Stop.Instance, is recognized by its type.
-        if (original != copy && !shape.Catalog.IsForeign && shape.ConstantName(original) is not null
-            && (role != ValueRole.Request || shape.Constants.Length > 1))
-            return Changed();
+        if (!shape.Catalog.IsForeign && InIdentity(original, copy, shape) is { } lost) return lost;
 
         foreach (var member in shape.Members)
             if (InMember(original, copy, member) is { } loss) return loss.Under($".{member.Name}");
         if (shape.Container is not { } container) return null;
 
+        foreach (var extra in shape.Catalog.IsForeign ? [] : container.Extras)
+            if (!AreSame(extra.Get(original), extra.Get(copy), extra.Shape))
+                return new Loss($"would lose its {extra.Name}. Keep its items in a collection of .NET.");
         if (original is Array { Rank: > 1 } grid
             && !Container.LengthsOf(grid).SequenceEqual(Container.LengthsOf((Array)copy)))
             return Changed();
@@ -133,6 +144,34 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
         return InComparers(container.ComparerOf(original), container.ComparerOf(copy))
             ?? InItems(original, copy, shape, container.IsOrdered);
     }
+
+    // A copy is no static instance, and has only the subscribers that its constructors add.
+    private Loss? InIdentity(object original, object copy, Shape shape)
+    {
+        var statics = shape.Statics;
+        if (original != copy && statics.ConstantName(original) is not null) return Changed();
+        if (IsTrial) return null;
+        if (isPlain && statics.NameOf(original) is not null) return Changed();
+
+        // A first state in a static field is only the place where the value started.
+        if (statics.MayHold(original) && (statics.IsFixed || original != _root)
+            && (_unnamed ??= new()).GetOrAdd(shape, one => one.Statics.FindUnnamed()).Contains(original))
+            return Loss.OfStatic(shape.Type);
+
+        foreach (var one in role == ValueRole.State ? shape.Events : [])
+            if (!Handlers(one, original).SequenceEqual(Handlers(one, copy))) return Loss.OfEvent(one.Name);
+        return null;
+    }
+
+    // An observer outside the state and its machine, such as a logger, belongs to one process.
+    private IEnumerable<MethodInfo> Handlers(FieldInfo field, object owner) =>
+        from handler in (field.GetValue(owner) as Delegate)?.GetInvocationList() ?? []
+        let code = handler.Target?.GetType() ?? handler.Method.DeclaringType!
+        let captured = Immutability.FieldsOf(code).Select(one => one.FieldType).Append(code.DeclaringType)
+        where (code.Name[0] == '<' ? captured : [code]).Any(type => type?.IsOfDotNet() == false
+            && (type.IsAssignableTo(typeof(IStateMachine))
+                || _rootShape!.Parts.Append(_rootShape).Any(one => one.Type.IsAssignableTo(type))))
+        select handler.Method;
 
     private Loss? InMember(object original, object copy, Slot member)
     {
@@ -230,8 +269,9 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
             }
         }
 
-        // A trial within a trial could follow a cycle for ever.
-        bool MayBeCopy(object item, object? copy) => _taken?.Contains(copy!) != true && (IsTrial
-            || new ValueDiff(ValueRole.Reply) { IsTrial = true }.Find(item, copy, shape) is null);
+        // Pairing within pairing could follow a cycle for ever.
+        bool MayBeCopy(object item, object? copy) => _taken?.Contains(copy!) != true
+            && ((IsTrial && role == ValueRole.Reply)
+                || new ValueDiff(ValueRole.Reply) { IsTrial = true }.Find(item, copy, shape) is null);
     }
 }

@@ -47,7 +47,7 @@ internal sealed class ValueHash
                 .Concat(shape.Type.IsEnum ? Enum.GetNames(shape.Type) : []);
 
             // Static instances are stored by name, so their values belong to the program.
-            foreach (var (_, constant) in shape.Constants)
+            foreach (var (_, constant) in shape.Statics.Constants)
                 if (constant?.GetType() == shape.Type) sum += Of(constant, shape);
 
             // A new build of a converter may write other JSON for the same value.
