@@ -64,7 +64,8 @@ internal sealed class JournalCopy(IEnumerable<RawRecord> source, IRawTarget targ
 
     private static InvalidDataException Changed(string record) => new(
         $"After a second reading, the source differs from the copy in {record}. Stop all applications that "
-        + "use either, and run the copy again.");
+        + "use either, and run the copy again. If it stops at the same record, check that a file has no "
+        + "contradiction there, and that a table can hold it.");
 
     // A counter of the target may be behind the source's. All other records must be equal.
     private static (long Counter, Guid Hash) Summarize(RawRecord record) => record switch

@@ -74,7 +74,7 @@ internal sealed class SqlRecords(SqlPlugin journal)
     public long? ReadCounter() =>
         journal.Run(
             journal.For(
-                journal.Has("sqlite_sequence", "seq")
+                journal.For(true, false, false, false) && journal.Has("sqlite_sequence", "seq")
                     ? "select seq from sqlite_sequence where name = @p1"
                     : "select null",
                 "select pg_sequence_last_value(pg_get_serial_sequence(@p0, @p2)::regclass)",
