@@ -3,7 +3,6 @@ using System.Text.Json;
 using RaftAkka.Persistence.Copying;
 using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Output;
-using RaftAkka.Tool.Verbs;
 
 namespace RaftAkka.Persistence.Server;
 
