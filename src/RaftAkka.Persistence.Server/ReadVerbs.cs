@@ -95,12 +95,14 @@ internal sealed class ReadVerbs(ToolConsole console)
     }
 
     public Verb LastOffset() => new Verb(
-        "last-offset", "Shows the offset of the last event that was stored." + Statuses,
+        "last-offset", "Shows the journal's last offset, and its gaps on standard error." + Statuses,
         "raftakka-journal last-offset --seed 127.0.0.1:4051").WithJournal(console, async run =>
         {
             var lastOffset = (await run.Journal.ReadAsync(Source.All, [], 0, 0, run.Stop)).LastOffset;
             console.Out.WriteLine(
                 run.IsJson ? JsonSerializer.Serialize(new { lastOffset }) : $"{lastOffset}");
+            foreach (var (survived, resumed, _) in (await run.Journal.GapsAsync(run.Stop)).All)
+                console.Error.WriteLine($"a loss took the events after offset {survived}, up to {resumed}");
             return ExitCode.Done;
         });
 

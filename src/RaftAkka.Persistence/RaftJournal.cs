@@ -46,6 +46,10 @@ public sealed class RaftJournal : AsyncWriteJournal
         CancellationToken cancellationToken = default) => _connection.CheckHealthAsync(cancellationToken);
 
     /// <inheritdoc/>
+    protected override bool AroundReceive(Receive receive, object message) =>
+        ActorHistory.Receive(message, Sender, () => base.AroundReceive(receive, message));
+
+    /// <inheritdoc/>
     protected override Task<IImmutableList<Exception?>?> WriteMessagesAsync(
         IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken) =>
         _writer.WriteAsync(messages, cancellationToken);

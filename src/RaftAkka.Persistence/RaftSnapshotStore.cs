@@ -49,6 +49,10 @@ public sealed class RaftSnapshotStore : SnapshotStore
     }
 
     /// <inheritdoc/>
+    protected override bool AroundReceive(Receive receive, object message) =>
+        ActorHistory.Receive(message, Sender, () => base.AroundReceive(receive, message));
+
+    /// <inheritdoc/>
     protected override bool ReceivePluginInternal(object message)
     {
         _failedSave = (message as SaveSnapshotFailure)?.Metadata;

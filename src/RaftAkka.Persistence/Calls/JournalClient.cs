@@ -28,7 +28,12 @@ internal sealed class JournalClient(IRaftClient raft, int callsMax, Func<Excepti
     /// <param name="token">
     /// Only ends the wait for a place: the next call of an id must see the outcome.
     /// </param>
-    public async Task<Result> ExecuteAsync(byte[] command, CancellationToken token)
+    public Task<Result> ExecuteAsync(byte[] command, CancellationToken token) =>
+        ActorHistory.Of(this, JournalCall.Decode(command)) is { } actor
+            ? actor.ExecuteAsync(command, stamped => SendAsync(stamped, token))
+            : SendAsync(command, token);
+
+    private async Task<Result> SendAsync(byte[] command, CancellationToken token)
     {
         var isLarge = command.Length > LargeBytes;
         if (isLarge) await _largePlaces.WaitAsync(token).ConfigureAwait(false);
@@ -56,7 +61,27 @@ internal sealed class JournalClient(IRaftClient raft, int callsMax, Func<Excepti
         }
     }
 
-    public async Task<ReadOnlyMemory<byte>> QueryAsync(byte[] query, CancellationToken token)
+    /// <exception cref="EventsLostException">The query has a position that the journal has lost.</exception>
+    public Task<ReadOnlyMemory<byte>> QueryAsync(byte[] query, CancellationToken token) =>
+        NameLossAsync(query, AskAsync(query, token), token);
+
+    /// <summary>Reads the gaps. Servers of 0.2.0 have none, and do not tell their end.</summary>
+    /// <param name="token">Ends the wait.</param>
+    /// <param name="id">An id that the client may read, if its role is limited to some.</param>
+    public async Task<Gaps> GapsAsync(CancellationToken token, byte[]? id = null)
+    {
+        try
+        {
+            var query = new JournalCall(CallKind.Gaps, id).Encode();
+            return Gaps.Decode((await AskAsync(query, token).ConfigureAwait(false)).Span);
+        }
+        catch (QueryFailedException e) when (e.Message.Contains("has format 2", StringComparison.Ordinal))
+        {
+            return new Gaps(0, 0, []);
+        }
+    }
+
+    private async Task<ReadOnlyMemory<byte>> AskAsync(byte[] query, CancellationToken token)
     {
         await _queryPlaces.WaitAsync(token).ConfigureAwait(false);
         try
@@ -75,10 +100,16 @@ internal sealed class JournalClient(IRaftClient raft, int callsMax, Func<Excepti
     }
 
     public async Task<Page> ReadAsync(
-        Source source, byte[] name, long after, long to, CancellationToken token)
+        Source source, byte[] name, long after, long to, CancellationToken token, long? knownOffset = null)
     {
-        var query = new JournalCall(CallKind.Read, name) { Source = source, From = after, To = to }.Encode();
-        return Page.Decode(await QueryAsync(query, token).ConfigureAwait(false));
+        var read = new JournalCall(CallKind.Read, name) { Source = source, From = after, To = to };
+        var actor = ActorHistory.Of(this, read);
+        var query = (knownOffset ?? actor?.Offset) is { } known
+            ? KnownOffset.Encode(read, known)
+            : read.Encode();
+        var page = Page.Decode(await QueryAsync(query, token).ConfigureAwait(false));
+        actor?.OnRead(this, page);
+        return page;
     }
 
     /// <summary>
@@ -89,12 +120,29 @@ internal sealed class JournalClient(IRaftClient raft, int callsMax, Func<Excepti
         var query = new JournalCall(CallKind.Poll, name) { Source = source, From = after }.Encode();
         try
         {
-            return Page.Decode(
-                await raft.LongPollAsync(query, ReadConsistency.Linearizable, token).ConfigureAwait(false));
+            var poll = raft.LongPollAsync(query, ReadConsistency.Linearizable, token);
+            return Page.Decode(await NameLossAsync(query, poll, token).ConfigureAwait(false));
         }
         catch (RaftClientException e) when (serverFailure?.Invoke() is { } cause)
         {
             throw Explain(e, cause);
+        }
+    }
+
+    // The server fails such a query, so that clients of 0.2.0 get the error, too.
+    private async Task<ReadOnlyMemory<byte>> NameLossAsync(
+        byte[] query, Task<ReadOnlyMemory<byte>> answer, CancellationToken token)
+    {
+        try
+        {
+            return await answer.ConfigureAwait(false);
+        }
+        catch (QueryFailedException e) when (e.Message.Contains(Gap.Cause, StringComparison.Ordinal))
+        {
+            var gaps = await GapsAsync(token, JournalCall.Decode(query).Name.ToArray()).ConfigureAwait(false);
+            if (gaps.SeenBy(JournalCall.Decode(query)) is { } gap) throw new EventsLostException(gap);
+
+            throw;
         }
     }
 

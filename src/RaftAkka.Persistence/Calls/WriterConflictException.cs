@@ -7,16 +7,27 @@ namespace RaftAkka.Persistence.Calls;
 public sealed class WriterConflictException : Exception
 {
     internal WriterConflictException(string persistenceId, long known, long highest)
-        : base(
+        : this(
+            persistenceId, highest,
             $"The journal's highest sequence number of \"{persistenceId}\" is {highest}, and this writer "
             + $"knows {known}, so the write was not stored. " + (highest > known
                 ? "Another writer has stored events. Run only one actor for each persistence id."
-                : "The id was erased, or the journal was restored or replaced. Start the actor again.")) =>
-        (PersistenceId, HighestSequenceNr) = (persistenceId, highest);
+                : "The id was erased, or the journal was restored or replaced. Start the actor again."))
+    {
+    }
+
+    private WriterConflictException(string persistenceId, long highest, string message)
+        : base(message) => (PersistenceId, HighestSequenceNr) = (persistenceId, highest);
 
     /// <summary>The id of the write.</summary>
     public string PersistenceId { get; }
 
-    /// <summary>The id's highest sequence number in the journal.</summary>
+    /// <summary>The id's highest sequence number in the journal, or the last that survived a loss.</summary>
     public long HighestSequenceNr { get; }
+
+    internal static WriterConflictException AfterLoss(string persistenceId, long known, long survived) => new(
+        persistenceId, survived,
+        $"The journal was restored or recovered, and has lost the events of \"{persistenceId}\" after number "
+        + $"{survived}. This actor knows them up to {known}, so the journal has stored and deleted nothing "
+        + "for it. Restart the actor: it then recovers the journal's events.");
 }

@@ -43,35 +43,72 @@ internal sealed class Feed(JournalClient client, Source source, byte[] name, boo
     public async IAsyncEnumerable<(long Position, ReadOnlyMemory<byte> Bytes)> ReadAsync(
         long after, long to, [EnumeratorCancellation] CancellationToken token)
     {
+        // Reads continue from the last item, so only the loss of what the consumer knows fails them. For an
+        // id, this offset stands for that.
+        var known = source == Source.Id ? 0 : (long?)null;
         for (var isFirst = true; after < to; isFirst = false)
         {
-            var page = await AskAsync(() => client.ReadAsync(source, name, after, to, token))
+            var page = await AskAsync(() => client.ReadAsync(source, name, after, to, token, known))
                 .ConfigureAwait(false);
-            if (isFirst) OnHead?.Invoke(page.Head);
+            if (isFirst) await CheckStartAsync(after, page.Head, token).ConfigureAwait(false);
+            if (isFirst && source == Source.Id && (after > 0 || !isLive)) known = page.LastOffset;
             if (!isLive) to = Math.Min(to, page.Head);
-            foreach (var item in page.ReadItems()) yield return item;
+            foreach (var item in page.ReadItems())
+                if (Take(item)) yield return item;
 
-            after = page.Reached;
-            if (after < page.Head) continue;
+            if (page.Reached < page.Head || page.Reached >= to)
+            {
+                after = page.Reached;
+                continue;
+            }
 
             // At the head, servers push events from memory. Polls of an id count in offsets, too.
-            for (var seen = source == Source.Id ? page.LastOffset : after; after < to; seen = page.Reached)
+            for (var seen = source == Source.Id ? page.LastOffset : page.Reached; after < to;)
             {
-                page = await client.PollAsync(source, name, seen, token).ConfigureAwait(false);
-                foreach (var item in page.ReadItems())
-                {
-                    var position = source == Source.Id
-                        ? EventDecoder.SequenceNrOf(item.Bytes.Span)
-                        : item.Position;
-                    if (position > after && position <= to) yield return item;
-                    after = Math.Max(after, position);
-                }
+                if (await PollAsync(seen, token).ConfigureAwait(false) is not { } pushed) break;
 
-                if (source != Source.Id) after = page.Reached;
-                if (page.Items.IsEmpty && page.Reached < page.Head) break;
+                foreach (var item in pushed.ReadItems())
+                    if (Take(item)) yield return item;
+
+                seen = pushed.Reached;
+                if (pushed.Items.IsEmpty && pushed.Reached < pushed.Head) break;
             }
         }
+
+        bool Take((long Position, ReadOnlyMemory<byte> Bytes) item)
+        {
+            var position = source == Source.Id ? EventDecoder.SequenceNrOf(item.Bytes.Span) : item.Position;
+            var isNew = position > after && position <= to;
+            after = Math.Max(after, position);
+            if (known < item.Position) known = item.Position;
+            return isNew;
+        }
     }
+
+    // A server checks offsets itself, but it cannot tell the query of an id from the recovery of an actor.
+    private async Task CheckStartAsync(long after, long head, CancellationToken token)
+    {
+        if (source == Source.Id && after > head
+            && (await AskAsync(() => client.GapsAsync(token, name)).ConfigureAwait(false))
+                .Behind(after, head) is { } gap)
+            throw new EventsLostException(
+                gap, $"The query starts after event {after} of an id whose events end at {head}. ");
+
+        OnHead?.Invoke(head);
+    }
+
+    // Null after a loss, which may have taken only events that the query has passed over.
+    private Task<Page?> PollAsync(long seen, CancellationToken token) => AskAsync<Page?>(async () =>
+    {
+        try
+        {
+            return await client.PollAsync(source, name, seen, token).ConfigureAwait(false);
+        }
+        catch (EventsLostException)
+        {
+            return null;
+        }
+    });
 
     // A live query outlasts every outage. Each try takes the client's whole timeout.
     private async Task<T> AskAsync<T>(Func<Task<T>> ask)

@@ -9,6 +9,9 @@ internal sealed class KnownId(IdRecord record, long highest)
 
     public long Highest { get; set; } = highest;
 
+    /// <summary>The gap for which <see cref="Losses"/> has kept the number that survived.</summary>
+    public long KeptAt { get; set; }
+
     /// <summary>The id has no snapshot below this number. The engine skips deleted ones slowly.</summary>
     public long SnapshotsFrom { get; set; }
 }

@@ -10,13 +10,16 @@ namespace RaftAkka.Persistence.Storage;
 /// deserializes an event or a snapshot, so a server needs none of the application's types.
 /// </summary>
 public sealed class JournalMachine :
-    IDiskStateMachine, ILongPolling, ICommandValidator, IFeatureLevels, IGrowingMachine
+    IDiskStateMachine, ILongPolling, ICommandValidator, IFeatureLevels, ILossAware, IJournalEnd,
+    IGrowingMachine
 {
     private readonly Polls _polls = new();
     private JournalState? _state;
 
     /// <inheritdoc/>
     public byte FeatureLevelMax => JournalCall.FeatureLevelMax;
+
+    long? IJournalEnd.LastOffset => _state?.Counters.LastOffset;
 
     private JournalState State =>
         _state ?? throw new InvalidOperationException("The machine has no state yet.");
@@ -61,6 +64,8 @@ public sealed class JournalMachine :
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> Apply(in CommittedCommand command)
     {
+        if (command.LossTime is { } now) return State.OnLoss(now).Encode();
+
         JournalCall request;
         try
         {
@@ -82,8 +87,14 @@ public sealed class JournalMachine :
     public bool NeedsView(ReadOnlySpan<byte> query) => !JournalCall.IsFromMemory(query);
 
     /// <inheritdoc/>
-    public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query, IStateReader view) =>
-        Reads.Answer(JournalCall.Decode(query.Span), view);
+    public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query, IStateReader view)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        var request = JournalCall.Decode(query.Span);
+        var gaps = Counters.Read(view).Gaps;
+        gaps.Check(request);
+        return request.Kind == CallKind.Gaps ? gaps.Encode() : Reads.Answer(request, view);
+    }
 
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query)
@@ -99,6 +110,9 @@ public sealed class JournalMachine :
     public ILongPoll? BeginPoll(ReadOnlyMemory<byte> query, Action wake)
     {
         var request = JournalCall.Decode(query.Span);
-        return request.Kind == CallKind.Poll ? _polls.Begin(request, wake) : null;
+        if (request.Kind != CallKind.Poll) return null;
+
+        _state?.Counters.Gaps.Check(request);
+        return _polls.Begin(request, wake);
     }
 }

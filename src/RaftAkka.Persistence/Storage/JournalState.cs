@@ -11,6 +11,7 @@ internal sealed class JournalState
     private readonly Counters _counters;
     private readonly EventCommands _events;
     private readonly SnapshotCommands _snapshots;
+    private readonly Losses _losses;
     private readonly Erasures _erasures;
     private readonly ImportCommands _import;
 
@@ -22,14 +23,19 @@ internal sealed class JournalState
         _snapshots = new SnapshotCommands(state, _counters, ids);
         _erasures = new Erasures(state, ids, _events, _snapshots);
         _import = new ImportCommands(state, _counters, ids, _events, polls);
+        _losses = new Losses(state, _counters, ids);
         polls.OnOpened(_counters);
     }
+
+    public Counters Counters => _counters;
 
     /// <param name="command">A valid command.</param>
     /// <param name="now">Its time in the log, in ticks.</param>
     public Result Apply(in JournalCall command, long now)
     {
         _snapshots.Expire(now);
+        if (_losses.Check(command) is { } refusal) return refusal;
+
         var lastId = _counters.LastId;
         var outcome = command.Kind switch
         {
@@ -50,6 +56,14 @@ internal sealed class JournalState
         };
         if (_counters.LastId > lastId) _polls.OnIdAdded();
         return outcome;
+    }
+
+    /// <inheritdoc cref="Losses.AddGap"/>
+    public Result OnLoss(long now)
+    {
+        _polls.OnOpened(_counters);
+        _losses.AddGap(now);
+        return default;
     }
 
     public void EndBatch() => _counters.WriteIfChanged(_state);

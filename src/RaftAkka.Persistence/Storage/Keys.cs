@@ -10,9 +10,10 @@ namespace RaftAkka.Persistence.Storage;
 /// <remarks>
 /// <code>
 /// !                   nothing, while an import is unfinished
-/// #                   format, last offset, last id number, last upload    (Counters)
+/// #                   format, last offset, last id number, last upload, gaps (Counters)
 /// C upload index      a chunk of a snapshot
 /// E number sequence   the event's offset, then its tags
+/// H number offset     the id's highest number that survived the gap up to there (Losses)
 /// I id                the id's number, and what is left of deleted events (IdRecord)
 /// N number            the id
 /// O offset            the id, then the event                              (EventFields)
@@ -47,6 +48,8 @@ internal readonly ref struct Keys(Span<byte> buffer)
     public ReadOnlySpan<byte> Chunk(long upload, long index) => Of('C', upload, index);
 
     public ReadOnlySpan<byte> Sequence(long number, long sequenceNr) => Of('E', number, sequenceNr);
+
+    public ReadOnlySpan<byte> Survivor(long number, long resumed) => Of('H', number, resumed);
 
     public ReadOnlySpan<byte> Number(long number) => Of('N', number);
 

@@ -60,6 +60,9 @@ internal enum CallKind
     /// <summary>Reads nothing.</summary>
     Ping = 21,
 
+    /// <summary>Reads the <see cref="Wire.Gaps"/>. The name only matters to the access rules.</summary>
+    Gaps = 22,
+
     /// <summary>As <see cref="Read"/>, but also while an import is unfinished.</summary>
     ReadImported = 25,
 }

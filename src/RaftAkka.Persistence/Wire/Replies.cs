@@ -13,6 +13,12 @@ internal enum Status
 
     /// <summary>The upload has expired, or the snapshot is deleted or replaced.</summary>
     Gone = 3,
+
+    /// <summary>
+    /// The journal has had a loss since the <see cref="KnownOffset"/>, and nothing was done. The value is the
+    /// id's highest sequence number that survived, and the count is the last offset now.
+    /// </summary>
+    Outdated = 4,
 }
 
 /// <summary>The result of a command, or of a step back.</summary>

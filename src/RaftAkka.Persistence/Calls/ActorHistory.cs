@@ -1,0 +1,101 @@
+using System.Runtime.CompilerServices;
+using System.Text;
+using Akka.Actor;
+using Akka.Persistence;
+using RaftAkka.Persistence.Wire;
+using Status = RaftAkka.Persistence.Wire.Status;
+
+namespace RaftAkka.Persistence.Calls;
+
+/// <summary>
+/// What one persistent actor knows of its events since its recovery. Its requests carry that, so they fail
+/// if a restore or a recovery of the journal has lost any of them, even if another actor has written the same
+/// numbers again. Akka does not tell a plugin's methods the actor, so it flows with the asynchronous call.
+/// </summary>
+internal sealed class ActorHistory(string id)
+{
+    private static readonly ConditionalWeakTable<IActorRef, ActorHistory> ByActor = [];
+    private static readonly AsyncLocal<ActorHistory?> Caller = new();
+
+    private readonly byte[] _name = Encoding.UTF8.GetBytes(id);
+    private readonly Lock _changing = new();
+    private JournalClient? _journal;
+    private long _offset;
+    private long _highest;
+
+    /// <summary>Handles a message of a plugin, on behalf of the actor that has sent it.</summary>
+    public static bool Receive(object message, IActorRef sender, Func<bool> receive)
+    {
+        var actor = message switch
+        {
+            ReplayMessages replay => replay.PersistentActor,
+            WriteMessages write => write.PersistentActor,
+            DeleteMessagesTo delete => delete.PersistentActor,
+            _ => sender,
+        } ?? ActorRefs.Nobody;
+        if (message is ReplayMessages recovery) ByActor.AddOrUpdate(actor, new(recovery.PersistenceId));
+        Caller.Value = ByActor.TryGetValue(actor, out var history) ? history : null;
+        try
+        {
+            return receive();
+        }
+        finally
+        {
+            Caller.Value = null;
+        }
+    }
+
+    /// <summary>The history of the actor whose request this is; null for other requests.</summary>
+    public static ActorHistory? Of(JournalClient journal, in JournalCall call) =>
+        Caller.Value is { } history && (history._journal ?? journal) == journal
+        && KnownOffset.Fits(call) && call.Name.SequenceEqual(history._name)
+            ? history
+            : null;
+
+    /// <summary>The <see cref="KnownOffset"/>; null before the recovery's first page.</summary>
+    public long? Offset
+    {
+        get
+        {
+            lock (_changing) return _journal is null ? null : _offset;
+        }
+    }
+
+    public void OnRead(JournalClient journal, Page page)
+    {
+        lock (_changing)
+            if (_journal is null) (_journal, _offset, _highest) = (journal, page.LastOffset, page.Head);
+    }
+
+    /// <exception cref="WriterConflictException">The actor knows of events that are lost.</exception>
+    public async Task<Result> ExecuteAsync(byte[] command, Func<byte[], Task<Result>> send)
+    {
+        while (Offset is { } offset)
+        {
+            var result = await send(KnownOffset.Encode(JournalCall.Decode(command), offset))
+                .ConfigureAwait(false);
+            lock (_changing)
+            {
+                if (result.Status == Status.Done) OnStored(JournalCall.Decode(command));
+                if (result.Status != Status.Outdated) return result;
+
+                // Unless another call of the actor has settled it meanwhile.
+                if (_offset != offset) continue;
+
+                _offset = _highest <= result.Value
+                    ? result.Count
+                    : throw WriterConflictException.AfterLoss(id, _highest, result.Value);
+            }
+        }
+
+        return await send(command).ConfigureAwait(false);
+    }
+
+    private void OnStored(in JournalCall command)
+    {
+        if (command.Kind != CallKind.Write) return;
+
+        for (var events = new Unpacker(command.Data); events.HasMore;)
+            _highest = EventFields.Read(ref events).SequenceNr;
+    }
+}

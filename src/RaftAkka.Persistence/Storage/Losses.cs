@@ -1,0 +1,80 @@
+using RaftAkka.Persistence.Wire;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Storage;
+
+/// <summary>
+/// Leaves a gap in the offsets after a restore or a recovery, and stops the writers that know of lost events.
+/// </summary>
+internal sealed class Losses(IStateWriter state, Counters counters, IdTable ids)
+{
+    // In 2005. An earlier clock was never set, and may be among the lost offsets.
+    private const long ClockMin = 1L << 50;
+
+    /// <param name="now">The leader's time, in microseconds since 1970.</param>
+    public void AddGap(long now)
+    {
+        // A journal stores less than one event per microsecond, so the time is ahead of all lost offsets, and
+        // differs each time that a backup is restored. Where the journal is ahead of the clock, it takes a
+        // share of the remaining offsets, which never run out that way, plus a hash of the time.
+        var last = Math.Max(counters.LastOffset, Math.Max(counters.LastId, counters.LastUpload));
+        var step = Math.Max((Gaps.Limit - last) >> 12, 1);
+        var hash = unchecked((ulong)(now ^ last) * 0x9E3779B97F4A7C15);
+        var resumed = now > Math.Max(last, ClockMin) && now <= Gaps.OffsetMax
+            ? now
+            : last + step + (long)((hash ^ (hash >> 32)) % (ulong)step);
+        counters.AddGap(new Gap(counters.LastOffset, resumed, counters.LastId));
+        counters.LastId = counters.LastUpload = resumed;
+    }
+
+    /// <summary>Call before each command.</summary>
+    /// <returns>The command's result if it must not be applied.</returns>
+    public Result? Check(in JournalCall command)
+    {
+        if (counters.Gaps.All is not [.., var last] || !KnownOffset.Fits(command)) return null;
+
+        var id = ids.Find(command.Name);
+        if (KnownOffset.Of(command) is { } known && (known < last.Resumed || known > counters.LastOffset))
+        {
+            var first = counters.Gaps.All.FirstOrDefault(gap => gap.Resumed > known, last);
+            return new Result(Status.Outdated, HighestAt(first, id), counters.LastOffset);
+        }
+
+        if (command.Kind != CallKind.Write) return null;
+        if (IsUnknown(command.From, id)) return new Result(Status.Conflict, id?.Highest ?? 0);
+
+        if (id is not null) KeepHighest(id, last);
+        return null;
+    }
+
+    // For clients of 0.2.0, and snapshots in other stores. A snapshot here may be ahead of the events,
+    // because a rejected event uses up its number.
+    private bool IsUnknown(long sequenceNr, KnownId? id)
+    {
+        if (id is null || sequenceNr <= id.Highest) return id is null && sequenceNr > 0;
+
+        using var snapshots = id.Record.ScanSnapshots(state, sequenceNr, long.MaxValue, descending: false);
+        return !snapshots.MoveNext();
+    }
+
+    // The first write after a loss keeps the number that survived, so the loss itself visits no id.
+    private void KeepHighest(KnownId id, Gap gap)
+    {
+        if (id.Record.Number > gap.Resumed || id.KeptAt == gap.Resumed) return;
+
+        var key = new Keys(stackalloc byte[Keys.ShortBytes]).Survivor(id.Record.Number, gap.Resumed);
+        using var value = new Packer();
+        if (state.Find(key) is null) state.Put(key, value.Number(id.Highest).Written);
+        id.KeptAt = gap.Resumed;
+    }
+
+    private long HighestAt(Gap gap, KnownId? id)
+    {
+        if (id is null || id.Record.Number > gap.Resumed) return 0;
+
+        using var kept = state.Scan(
+            new Keys(stackalloc byte[Keys.ShortBytes]).Survivor(id.Record.Number, gap.Resumed),
+            new Keys(stackalloc byte[Keys.ShortBytes]).Survivor(id.Record.Number, long.MaxValue));
+        return kept.MoveNext() ? new Unpacker(kept.Value).Number() : id.Highest;
+    }
+}
