@@ -23,6 +23,9 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
         foreach (var (offset, record) in Items(read, Source.All))
             yield return RawEvent.Decode(offset, record.Span);
 
+        foreach (var gap in Wait(client.GapsAsync(default)).All)
+            yield return new RawGap(gap.Survived, gap.Resumed);
+
         yield return new RawLastOffset(_lastOffset = Wait(ReadAsync(read, Source.All, "", 0, 0)).Head);
         foreach (var (id, page) in ForIds(read, id => ReadAsync(read, Source.Id, id, 0, 0)))
             if (page.Head > 0) yield return new RawId(id, page.Head);

@@ -1,6 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
+using Akka.Persistence.Query;
 using RaftAkka.Client;
+using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Copying;
 using RaftAkka.Persistence.Tests.Plugins;
 using RaftAkka.Persistence.Tests.Tool;
@@ -47,6 +49,30 @@ public sealed class ExportFileTests : Moving
         Assert.Equal((0, """{"events":4,"ids":3,"snapshots":4}"""), (imported.Status, imported.Out.Trim()));
         await using var moved = Raft();
         await AssertFilledAsync(moved);
+    }
+
+    [Fact]
+    public async Task A_projection_that_knows_of_lost_events_fails_after_a_move_too()
+    {
+        const long Resumed = 1L << 51;
+        await using (var restored = Raft("old"))
+        {
+            var survivor = new RawEvent(1, "a", 1, DateTime.UnixEpoch, "", [], "", 1, "", [.. "\"one\""u8]);
+            await CopyAsync(
+                [survivor, new RawGap(1, Resumed), new RawLastOffset(Resumed), new RawId("a", 1)],
+                restored, default);
+            await restored.WriteAsync("a", "two");
+            await new JournalExport(restored.System).ToFileAsync(Export);
+        }
+
+        await using var moved = Raft();
+        await JournalImport.FromFileAsync(moved.System, Export);
+
+        await Assert.ThrowsAsync<EventsLostException>(
+            () => moved.AllAsync(moved.Queries.CurrentAllEvents(Offset.Sequence(2))));
+        var next = Assert.Single(await moved.AllAsync(moved.Queries.CurrentAllEvents(Offset.Sequence(1))));
+        Assert.Equal(Resumed + 1, ((Sequence)next.Offset).Value);
+        Assert.Equal(3L, await moved.WriteAsync("a", "three"));
     }
 
     [Fact]
