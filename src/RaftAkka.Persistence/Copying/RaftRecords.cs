@@ -131,8 +131,8 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
         };
         var result = Wait(client.ExecuteAsync(call.Encode(), default));
         _lastOffset = result.Status == Status.Done ? to : throw new InvalidDataException(
-            $"The target refuses the records from offset {result.Value} on: it has had that offset, or that "
-            + "event's sequence number. Copy into an empty target, while no application uses it.");
+            $"The target refuses the records after offset {result.Value}: it has had a later one, or the "
+            + "next event's sequence number. Copy into an empty target, while no application uses it.");
     }
 
     private async Task<Page> ReadAsync(CallKind read, Source source, string id, long after, long to)

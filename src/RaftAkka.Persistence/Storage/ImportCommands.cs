@@ -20,7 +20,7 @@ internal sealed class ImportCommands(
 
     public Result Import(in JournalCall import)
     {
-        if (counters.LastOffset != import.From) return new Result(Status.Conflict, import.From + 1);
+        if (counters.LastOffset != import.From) return new Result(Status.Conflict, import.From);
 
         if (!IsUnfinished) state.Put(Keys.Importing, []);
         IsUnfinished = true;
@@ -43,7 +43,7 @@ internal sealed class ImportCommands(
             var id = ids.FindOrAdd(name);
             if (next.SequenceNr <= id.Highest && (next.SequenceNr <= id.Record.HighestMin
                 || state.Find(keys.Sequence(id.Record.Number, next.SequenceNr)) is not null))
-                return new Result(Status.Conflict, offset);
+                return new Result(Status.Conflict, offset - 1);
 
             events.Store(name, id, next, offset);
         }
@@ -55,7 +55,7 @@ internal sealed class ImportCommands(
 
     public Result End(in JournalCall end)
     {
-        if (counters.LastOffset != end.From) return new Result(Status.Conflict, end.From + 1);
+        if (counters.LastOffset != end.From) return new Result(Status.Conflict, end.From);
 
         state.Delete(Keys.Importing);
         IsUnfinished = false;

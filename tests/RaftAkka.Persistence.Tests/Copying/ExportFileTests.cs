@@ -123,7 +123,7 @@ public sealed class ExportFileTests : Moving
 
     [Theory]
     [InlineData("\"offset\":2,", "\"offset\":1,", "offsets must rise")]
-    [InlineData("\"sequenceNr\":2,", "\"sequenceNr\":1,", "from offset 2 on")]
+    [InlineData("\"sequenceNr\":2,", "\"sequenceNr\":1,", "after offset 1")]
     [InlineData("\"tags\":[]", "\"tags\":[null]", "is invalid")]
     [InlineData("\"writer\"", "\"author\"", "Line 2")]
     [InlineData("\"version\":1", "\"version\":2", "version 1")]
