@@ -2,7 +2,7 @@ namespace RaftAkka.Server.Leadership;
 
 /// <summary>What a leader regularly does for the state machines of its cluster, beside replication.</summary>
 internal sealed record MachineUpkeep(
-    SessionExpiry Sessions, MemoryLimit Memory, FeatureGate Features,
+    SessionExpiry Sessions, MemoryLimit Memory, FeatureGate Features, DiskGate Disks,
     ReplicaComparisons Comparisons, VerifyRequests Verifications)
 {
     /// <summary>Call with each heartbeat.</summary>
@@ -11,6 +11,7 @@ internal sealed record MachineUpkeep(
         Sessions.Beat();
         Memory.Beat();
         Features.Beat();
+        Disks.Beat();
         Comparisons.Beat();
         Verifications.Beat();
     }

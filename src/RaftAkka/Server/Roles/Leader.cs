@@ -24,7 +24,6 @@ internal sealed class Leader : Role
     private readonly SnapshotInstalls _installs;
     private readonly Replicator _replicator;
     private readonly ProposalQueue _proposals;
-    private readonly DiskGate _diskGate;
     private readonly MachineUpkeep _upkeep;
     private readonly LeaderReads _reads;
     private readonly MembershipChanges _changes;
@@ -43,7 +42,7 @@ internal sealed class Leader : Role
         _installs = new SnapshotInstalls(server, context.Snapshots);
         _replicator = new Replicator(server, members, context.Log, _followers, _installs, rounds);
         _proposals = new ProposalQueue(server, context.Disk, context.Applier.Awaited);
-        _diskGate = new DiskGate(server, members, _followers, context.Snapshots, context.Applier, _proposals);
+        var diskGate = new DiskGate(server, members, _followers, context.Snapshots, context.Applier, _proposals);
         var sessions = new SessionExpiry(server, context.Applier, _proposals);
         var memoryLimit = new MemoryLimit(server, members, _followers, context.Applier, _proposals);
         _reads = new LeaderReads(server, members, context.Reads, lease, rounds, _followers, _replicator);
@@ -57,7 +56,7 @@ internal sealed class Leader : Role
             server, _followers, context.Replica, comparisons,
             follower => new RepairStream(server, context.Applier, context.Snapshots, _proposals, follower));
         _upkeep = new MachineUpkeep(
-            sessions, memoryLimit, new FeatureGate(server, _followers), comparisons, verifications);
+            sessions, memoryLimit, new FeatureGate(server, _followers), diskGate, comparisons, verifications);
     }
 
     public override ServerRole Name => ServerRole.Leader;
@@ -164,7 +163,7 @@ internal sealed class Leader : Role
 
         var busy = propose.IsUrgent ? _proposals.UrgentBusyReason : _proposals.BusyReason;
         if (busy is { } why) Server.Refuse(Sender, propose.Batch, RefusalReason.Busy, why);
-        else if (_diskGate.Admits(propose, Sender))
+        else if (_upkeep.Disks.Admits(propose, Sender))
             _proposals.Add(new Proposal(Sender, propose.Batch, propose.Kind, propose.Payload) { Trace = propose.Trace });
     }
 
@@ -299,7 +298,6 @@ internal sealed class Leader : Role
 
         _reads.RenewRound();
         _upkeep.Beat();
-        _diskGate.Beat();
         _lagging.Beat();
         _replicator.SendDueHeartbeats();
         Context.Frame.StartTimer(Server.Settings.HeartbeatInterval, timer);

@@ -24,10 +24,14 @@ internal sealed class DiskReserve(RaftNodeSettings settings)
     /// <summary>What the operator should know; null while the disk takes new data.</summary>
     public string? Problem { get; private set; }
 
+    /// <summary>The size of the log after which a small disk needs a snapshot.</summary>
+    public long PeriodMax { get; private set; } = long.MaxValue;
+
     /// <param name="usage">The disk.</param>
     /// <param name="stateBytes">The size of the state.</param>
     public DiskRoom RoomIn(DiskUsage usage, long stateBytes)
     {
+        PeriodMax = usage.Step;
         var segment = Math.Min(settings.SegmentBytes, usage.Step);
         var period = Math.Min(settings.SnapshotEveryBytes, usage.Step);
         var logMax = ((settings.SnapshotsKept + 2) * period) + (2 * segment);

@@ -23,7 +23,6 @@ internal sealed class SnapshotKeeper(
     private readonly SnapshotPolicy _policy = new(server.Settings);
     private readonly SnapshotVerification _verification = new();
     private readonly BackupRequests _backups = new();
-    private readonly DiskReserve _reserve = new(server.Settings);
     private readonly List<IActorRef> _requesters = [];   // Waiting for the snapshot in progress.
     private int _restoring;
     private LogIndex _baseWithoutFollowers;
@@ -50,7 +49,7 @@ internal sealed class SnapshotKeeper(
     public string? Problem => _policy.Failure is { } facts ? ServerProblems.SnapshotFailed(facts) : null;
 
     /// <inheritdoc cref="DiskReserve.Problem"/>
-    public string? SpaceProblem => _reserve.Problem;
+    public string? SpaceProblem => _policy.Reserve.Problem;
 
     /// <summary>The new data that this server's disk takes after the applied entries.</summary>
     public DiskRoom MeasureRoom()
@@ -61,9 +60,8 @@ internal sealed class SnapshotKeeper(
             || Newest is { IsCheckpoint: false })
             return default;
 
-        var (before, room) = (_reserve.Problem, _reserve.RoomIn(usage, bytes));
-        if (_reserve.Problem != before) server.Events.DiskRoomChanged(_reserve.Problem);
-        _policy.BytesMax = usage.Step;
+        var (before, room) = (SpaceProblem, _policy.Reserve.RoomIn(usage, bytes));
+        if (SpaceProblem != before) server.Events.DiskRoomChanged(SpaceProblem);
         return room;
     }
 

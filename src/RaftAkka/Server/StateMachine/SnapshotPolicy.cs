@@ -1,4 +1,5 @@
 using RaftAkka.Protocol;
+using RaftAkka.Server.State;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Server.StateMachine;
@@ -27,8 +28,7 @@ internal sealed class SnapshotPolicy(RaftNodeSettings settings)
 
     public CheckpointRetention Retention { get; } = new();
 
-    /// <summary>The size of the log after which a small disk needs a snapshot, whatever the settings.</summary>
-    public long BytesMax { get; set; } = long.MaxValue;
+    public DiskReserve Reserve { get; } = new(settings);
 
     /// <summary>The size of the entries that were applied after the newest snapshot.</summary>
     public long BytesSinceNewest => _logBytes - _bytesAtNewest;
@@ -104,7 +104,7 @@ internal sealed class SnapshotPolicy(RaftNodeSettings settings)
         var stretch = isDefault ? Math.Max(1, snapshotBytes / LargeSnapshotBytes) : 1;
         return !IsTaking && applied > _newest && now >= _notBefore
             && (applied - _newest >= settings.SnapshotEveryEntries * stretch
-                || BytesSinceNewest >= Math.Min(settings.SnapshotEveryBytes * stretch, BytesMax)
+                || BytesSinceNewest >= Math.Min(settings.SnapshotEveryBytes * stretch, Reserve.PeriodMax)
                 || (isWanted && now >= _wishesFrom));
     }
 
