@@ -10,10 +10,16 @@ namespace RaftAkka.Typed;
 /// </summary>
 internal static class CheckedCodec
 {
+    // The client refuses a larger request, so decoding it would only waste memory.
+    private const int BytesMax = Protocol.IStateMachine.ResultBytesMax;
+
     public static byte[] EncodeCheckedRequest(this IStateMachineCodec codec, object request, Type type)
     {
+        if (codec is JsonStateMachineCodec json)
+            return json.Encode(request, type, ValueRole.Request, out _, BytesMax);
+
         var bytes = codec.EncodeRequest(request, type);
-        if (codec is not JsonStateMachineCodec) Check(codec, request, type, ValueRole.Request, bytes);
+        if (bytes.Length <= BytesMax) Check(codec, request, type, ValueRole.Request, bytes);
         return bytes;
     }
 

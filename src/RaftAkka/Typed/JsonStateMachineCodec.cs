@@ -92,7 +92,9 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
         return both.Length + Envelope.HeaderBytes <= IStateMachine.ResultBytesMax ? both.ToArray() : exact;
     }
 
-    private byte[] Encode(object? value, Type type, ValueRole role, out byte[]? lossy)
+    /// <summary>Does not check more than <paramref name="bytesMax"/> bytes.</summary>
+    internal byte[] Encode(
+        object? value, Type type, ValueRole role, out byte[]? lossy, int bytesMax = int.MaxValue)
     {
         var shape = ShapeOf(type);
         lossy = null;
@@ -102,6 +104,8 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
             try
             {
                 var plain = _plain.WriteMessage(value, type, role);
+                if (plain.Length > bytesMax) return plain;
+
                 var copy = _plain.ReadMessage(plain, type, role);
                 if (new ValueDiff(role, isPlain: true).Find(value, copy, shape) is null) return plain;
 
@@ -112,7 +116,7 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
                 // Plain JSON cannot hold the value. If its fields cannot either, that error says why.
             }
 
-            return EncodeFields(value, shape, role);
+            return EncodeFields(value, shape, role, bytesMax);
         }
         finally
         {
@@ -120,10 +124,11 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
         }
     }
 
-    private static byte[] EncodeFields(object? value, Shape shape, ValueRole role)
+    private static byte[] EncodeFields(object? value, Shape shape, ValueRole role, int bytesMax)
     {
         var fields = FieldWriter.Write(value, shape, role);
-        RoundTrip.Require(value, shape, role, () => FieldReader.Read(fields, shape, role));
+        if (fields.Length <= bytesMax)
+            RoundTrip.Require(value, shape, role, () => FieldReader.Read(fields, shape, role));
         return fields.ToArray();
     }
 

@@ -79,6 +79,11 @@ public sealed class ExactValueTests
         "ValueComparer",
         () => Sent(ImmutableDictionary.Create<int, string>(null, StringComparer.OrdinalIgnoreCase)));
 
+    // Decoding it would show that plain JSON loses the value.
+    [Fact]
+    public void A_request_that_no_server_takes_is_not_decoded() =>
+        Assert.Equal((byte)'{', Request(PrivateSetter<string>.Of(new('a', 3_000_000)))[0]);
+
     [Fact]
     public void A_lazy_result_runs_once()
     {
