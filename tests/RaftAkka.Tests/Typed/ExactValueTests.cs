@@ -102,6 +102,14 @@ public sealed class ExactValueTests
     }
 
     [Fact]
+    public void A_private_object_is_refused_in_a_reply()
+    {
+        IsRefused(".hidden is of type object", () => Answered(new PrimaryConstructor<object>(5)));
+        IsRefused(".hidden[] is of type object", () => Answered(new PrimaryConstructor<object[]>([5])));
+        Assert.IsType<JsonElement>(Answered(PrivateSetter<object>.Of(5)).Value);
+    }
+
+    [Fact]
     public void A_converter_is_used_in_both_formats_and_must_not_lose_data()
     {
         var codec = new JsonStateMachineCodec(new() { Converters = { new WholeEuros() } });

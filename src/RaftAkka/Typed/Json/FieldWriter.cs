@@ -1,4 +1,6 @@
 using System.Buffers;
+using System.Collections;
+using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Encodings.Web;
@@ -15,6 +17,7 @@ internal sealed class FieldWriter(Utf8JsonWriter json, Shape root, ValueRole rol
 
     private readonly Dictionary<object, int> _ids = new(ReferenceEqualityComparer.Instance);
     private int _chainMax = int.MaxValue;
+    private bool _isHidden;
 
     /// <exception cref="NotSupportedException">The format cannot hold a part of the value.</exception>
     /// <exception cref="JsonException">A request has a null that its type forbids.</exception>
@@ -58,7 +61,7 @@ internal sealed class FieldWriter(Utf8JsonWriter json, Shape root, ValueRole rol
 
         json.WriteStartObject();
         var isJson = declared is { Kind: ShapeKind.Opaque } && declared.Type == typeof(object)
-            && (value is JsonElement || role == ValueRole.Reply);
+            && (value is JsonElement || (role == ValueRole.Reply && !_isHidden));
         if (isJson) WriteJson(value, declared);
         var loss = isJson ? null : WriteObject(value, declared);
         json.WriteEndObject();
@@ -126,11 +129,21 @@ internal sealed class FieldWriter(Utf8JsonWriter json, Shape root, ValueRole rol
 
             var isUnused = shape.Construction.IsDefault(member, value);
             json.WritePropertyName(isUnused ? member.StoredName + FieldFormat.Unused : member.StoredName);
+
+            // The type's own code casts a private object, so a JsonElement cannot take its place.
+            var wasHidden = _isHidden;
+            if (role == ValueRole.Reply && !shape.Type.IsOfDotNet())
+                _isHidden = member.Json is null && (owner is IEnumerable || !IsPublic(member, shape.Type));
             if (WriteValue(value, member.Shape) is { } loss) return loss.Under($".{member.Name}");
+            _isHidden = wasHidden;
         }
 
         return null;
     }
+
+    private static bool IsPublic(Slot member, Type owner) => owner.GetMember(
+        member.Name.TrimStart('_'), BindingFlags.Instance | BindingFlags.Public | BindingFlags.IgnoreCase)
+        .Any(one => one is not MethodInfo);
 
     private Loss? WriteItems(object collection, Shape shape)
     {
