@@ -95,7 +95,7 @@ internal sealed class SqlRecords(SqlPlugin journal)
             $"The time of row {row[1]} of \"{row[0]}\" is '{value}'. Store it as ticks of DateTime.");
 
     private static int SerializerOf(object[] row, SqlPlugin plugin, string table, string column) =>
-        row[3] is not DBNull && row[5] is byte[] ? (int)Number(row[3]) : throw new InvalidDataException(
+        row[5] is byte[] && row[3] is not DBNull ? (int)Number(row[3]) : throw new InvalidDataException(
             $"Row {row[1]} of \"{row[0]}\" in the {table} table has no serializer id, or a payload that is "
             + "not binary. Convert such payloads, and name the serializer that wrote them (JSON has id 1): "
             + plugin.Expand($"update [{table}] set [{table}.{column}] = ID where [{table}.{column}] is null")
