@@ -89,7 +89,7 @@ internal static class ClientVerb
         {
             throw e.LacksAnswer ? ToolException.Unknown(e.Message) : ToolException.Failed(e.Message);
         }
-        catch (InvalidDataException e)
+        catch (Exception e) when (e is InvalidDataException or EventsLostException)
         {
             throw ToolException.Failed(e.Message);
         }
