@@ -10,11 +10,13 @@ namespace RaftAkka.Persistence.Calls;
 /// <summary>
 /// What one persistent actor knows of its events since its recovery. Its requests carry that, so they fail
 /// if a restore or a recovery of the journal has lost any of them, even if another actor has written the same
-/// numbers again. Akka does not tell a plugin's methods the actor, so it flows with the asynchronous call.
+/// numbers again. Its deletes also fail if its last snapshot is lost, because they rely on that one. Akka
+/// does not tell a plugin's methods the actor, so it flows with the asynchronous call.
 /// </summary>
 internal sealed class ActorHistory(string id)
 {
     private static readonly ConditionalWeakTable<IActorRef, ActorHistory> ByActor = [];
+    private static readonly ConditionalWeakTable<IActorRef, object?> SnapshotUsers = [];
     private static readonly AsyncLocal<ActorHistory?> Caller = new();
 
     private readonly byte[] _name = Encoding.UTF8.GetBytes(id);
@@ -22,6 +24,8 @@ internal sealed class ActorHistory(string id)
     private JournalClient? _journal;
     private long _offset;
     private long _highest;
+    private long _snapshot;
+    private bool _doubtsSnapshot;
 
     /// <summary>Handles a message of a plugin, on behalf of the actor that has sent it.</summary>
     public static bool Receive(object message, IActorRef sender, Func<bool> receive)
@@ -33,7 +37,12 @@ internal sealed class ActorHistory(string id)
             DeleteMessagesTo delete => delete.PersistentActor,
             _ => sender,
         } ?? ActorRefs.Nobody;
-        if (message is ReplayMessages recovery) ByActor.AddOrUpdate(actor, new(recovery.PersistenceId));
+        if (message is LoadSnapshot) SnapshotUsers.TryAdd(actor, null);
+        if (message is ReplayMessages recovery)
+            ByActor.AddOrUpdate(actor, new(recovery.PersistenceId)
+            {
+                _snapshot = SnapshotUsers.Remove(actor) ? recovery.FromSequenceNr - 1 : 0,
+            });
         Caller.Value = ByActor.TryGetValue(actor, out var history) ? history : null;
         try
         {
@@ -72,6 +81,7 @@ internal sealed class ActorHistory(string id)
     {
         while (Offset is { } offset)
         {
+            if (_doubtsSnapshot) await CheckSnapshotAsync(command).ConfigureAwait(false);
             var result = await send(KnownOffset.Encode(JournalCall.Decode(command), offset))
                 .ConfigureAwait(false);
             lock (_changing)
@@ -85,14 +95,33 @@ internal sealed class ActorHistory(string id)
                 _offset = _highest <= result.Value
                     ? result.Count
                     : throw WriterConflictException.AfterLoss(id, _highest, result.Value);
+                _doubtsSnapshot = _snapshot > 0;
             }
         }
 
         return await send(command).ConfigureAwait(false);
     }
 
+    private async Task CheckSnapshotAsync(byte[] command)
+    {
+        if (JournalCall.Decode(command).Kind is not (CallKind.DeleteEvents or CallKind.DeleteSnapshots))
+            return;
+
+        var query = new JournalCall(CallKind.LoadSnapshot, _name)
+        {
+            From = _snapshot,
+            To = long.MaxValue,
+            Latest = DateTime.MaxValue.Ticks,
+        }.Encode();
+        if ((await _journal!.QueryAsync(query, CancellationToken.None).ConfigureAwait(false)).IsEmpty)
+            throw WriterConflictException.AfterLostSnapshot(id, _snapshot, _highest);
+
+        _doubtsSnapshot = false;
+    }
+
     private void OnStored(in JournalCall command)
     {
+        if (command.Kind == CallKind.SaveSnapshot) _snapshot = command.To;
         if (command.Kind != CallKind.Write) return;
 
         for (var events = new Unpacker(command.Data); events.HasMore;)

@@ -30,4 +30,9 @@ public sealed class WriterConflictException : Exception
         $"The journal was restored or recovered, and has lost the events of \"{persistenceId}\" after number "
         + $"{survived}. This actor knows them up to {known}, so the journal has stored and deleted nothing "
         + "for it. Restart the actor: it then recovers the journal's events.");
+
+    internal static WriterConflictException AfterLostSnapshot(string id, long snapshot, long highest) => new(
+        id, highest,
+        $"The journal was restored or recovered, and lacks snapshot {snapshot} of \"{id}\". A delete could "
+        + "remove the only copy of that state, so nothing was deleted. Save a snapshot first.");
 }

@@ -5,6 +5,7 @@ using Akka.Persistence.Query;
 using Akka.Streams.Dsl;
 using RaftAkka.Operations;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Tests.Tool;
 using RaftAkka.Snapshots;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
@@ -67,6 +68,34 @@ public sealed class DisasterTests : IDisposable
     }
 
     [Fact]
+    public async Task An_actor_whose_snapshot_is_lost_deletes_nothing_until_it_has_saved_another()
+    {
+        var members = $"members = [{{ id = n1, address = \"127.0.0.1:{FreePorts.Find(1)[0]}\" }}]";
+        await using var application = Start(members);
+        var saver = application.Open("a");
+        await using (Server("n1", members))
+            await SendAsync(saver, "first", "second");
+
+        Copy(_folder["n1"], _folder["survivor"]);
+        IActorRef loader;
+        await using (Server("n1", members))
+        {
+            await SendAsync(saver, new Diary.Save("lost"));
+            await SendAsync(loader = application.Open("a"), new Diary.Show());
+        }
+
+        LostQuorum.Run(_folder["survivor"], LostQuorum.Plan(_folder["survivor"], address: null));
+        await using var survivor = Server("survivor", members);
+
+        var refused = Assert.IsType<DeleteMessagesFailure>(await SendAsync(loader, new Diary.Forget(2)));
+        Assert.Contains("lacks snapshot 2 of \"a\"", refused.Cause.Message, StringComparison.Ordinal);
+        Assert.IsType<DeleteMessagesFailure>(await SendAsync(saver, "third", new Diary.Forget(2)));
+        Assert.Equal(["first", "second", "third"], await application.RecoverAsync("a"));
+        Assert.IsType<DeleteMessagesSuccess>(
+            await SendAsync(saver, new Diary.Save("new"), new Diary.Forget(3)));
+    }
+
+    [Fact]
     public async Task A_restored_embedded_journal_tells_its_last_offset_and_fails_a_projection_beyond_it()
     {
         await using (var old = Start(At(_folder["old"])))
@@ -90,6 +119,10 @@ public sealed class DisasterTests : IDisposable
         var gauges = GaugesOf("restored");
         Assert.Equal(((Sequence)all[1].Offset).Value, gauges["raft.journal.last_offset"]);
         Assert.InRange(gauges["raft.disk.free"], 1, new DriveInfo(_folder["new"]).TotalSize);
+
+        await application.DisposeAsync();
+        var tool = new JournalTool("--data", _folder["new"]);
+        await tool.FailsAsync(1, $"raftakka-journal: {lost.Message}", "events", "--after", "131");
     }
 
     public void Dispose() => _folder.Dispose();
