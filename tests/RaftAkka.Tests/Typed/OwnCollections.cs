@@ -97,7 +97,7 @@ internal sealed class Words(IEqualityComparer<string>? comparer = null) : IReadO
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 }
 
-internal sealed class Page(int total) : IReadOnlyCollection<string>
+internal sealed class Rows(int total) : IReadOnlyCollection<string>
 {
     private readonly List<string> _rows = [];
 

@@ -71,7 +71,7 @@ public sealed class RebuiltCollectionTests
     {
         var byNumber = new HashTable<int, string> { Name = "n" };
 
-        Assert.All(AllWays(new Page(7) { "a" }), copy => Assert.Equal((7, "a"), (copy.Total, copy.Single())));
+        Assert.All(AllWays(new Rows(7) { "a" }), copy => Assert.Equal((7, "a"), (copy.Total, copy.Single())));
         Assert.All(AllWays(byNumber), copy => Assert.Equal("n", copy.Name));
     }
 

@@ -9,7 +9,7 @@ using static RaftAkka.Tests.Typed.Trips;
 namespace RaftAkka.Tests.Typed;
 
 /// <summary>What no copy can keep: the identity of a static instance, and subscriptions.</summary>
-public sealed class IdentityTests
+public sealed class StaticsAndSubscriptionsTests
 {
     [Fact]
     public void Instances_of_static_members_come_back_as_themselves()
