@@ -52,7 +52,8 @@ public sealed partial class PackageTests(PackedFeed feed) : IClassFixture<Packed
                 .Select(reference => Path.GetFileNameWithoutExtension(reference.Attribute("Include")!.Value)));
 
         // A tool contains what it needs.
-        Assert.Equal(file.Descendants("PackAsTool").Any() ? [] : referenced.Order(StringComparer.Ordinal), needed.Order(StringComparer.Ordinal));
+        Assert.Equal(
+            file.Descendants("PackAsTool").Any() ? [] : referenced.Order(StringComparer.Ordinal), needed.Order(StringComparer.Ordinal));
     }
 
     [Theory, MemberData(nameof(Projects))]

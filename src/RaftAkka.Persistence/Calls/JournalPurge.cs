@@ -60,6 +60,15 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
     private async Task<(string? Problem, bool HasAnswered)> PurgeAsync(
         MemberAddress member, LogIndex through, CancellationToken token)
     {
+        // A connection that fails spares the wait for the timeout.
+        MemberStatus? Of(ClusterStatus all) => all.Servers.FirstOrDefault(one => one.Server == member.Server);
+        var probe = new StatusCall(_timeout)
+        {
+            Until = all => Of(all) is { IsReachable: true } or { DialFailure: not null },
+        };
+        var found = Of(await raft.AskStatusAsync(probe, token).ConfigureAwait(false));
+        if (found is { IsReachable: false }) return ($"{found.Problem}", false);
+
         var (applied, since) = (LogIndex.Zero, TimeProvider.System.GetTimestamp());
         for (var pause = 5; ; pause = Math.Min(pause + 5 + (pause / 4), PauseMillisecondsMax))
         {

@@ -46,12 +46,15 @@ internal sealed class Feed(JournalClient client, Source source, byte[] name, boo
         // Reads continue from the last item, so only the loss of what the consumer knows fails them. For an
         // id, this offset stands for that.
         var known = source == Source.Id ? 0 : (long?)null;
+        var passed = 0L;   // The last position that is known to have had an event.
         for (var isFirst = true; after < to; isFirst = false)
         {
             var page = await AskAsync(() => client.ReadAsync(source, name, after, to, token, known))
                 .ConfigureAwait(false);
             if (isFirst) await CheckStartAsync(after, page.Head, token).ConfigureAwait(false);
             if (isFirst && source == Source.Id && (after > 0 || !isLive)) known = page.LastOffset;
+            if (isFirst) passed = Math.Min(after, page.Head);
+            RequireSameId(passed, page.Head);
             if (!isLive) to = Math.Min(to, page.Head);
             foreach (var item in page.ReadItems())
                 if (Take(item)) yield return item;
@@ -78,11 +81,21 @@ internal sealed class Feed(JournalClient client, Source source, byte[] name, boo
         bool Take((long Position, ReadOnlyMemory<byte> Bytes) item)
         {
             var position = source == Source.Id ? EventDecoder.SequenceNrOf(item.Bytes.Span) : item.Position;
+            RequireSameId(passed, position - 1);
+            passed = position;
             var isNew = position > after && position <= to;
             after = Math.Max(after, position);
             if (known < item.Position) known = item.Position;
             return isNew;
         }
+    }
+
+    // The successor of an erased id counts from 1 again, so the query would skip its first events.
+    private void RequireSameId(long passed, long highest)
+    {
+        if (source == Source.Id && highest < passed)
+            throw new InvalidOperationException(
+                $"The query's id was erased after its event {passed}. Query it again from its start.");
     }
 
     // A server checks offsets itself, but it cannot tell the query of an id from the recovery of an actor.

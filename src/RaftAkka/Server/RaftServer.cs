@@ -12,6 +12,7 @@ using RaftAkka.Server.Membership;
 using RaftAkka.Server.Messages;
 using RaftAkka.Server.Roles;
 using RaftAkka.Server.State;
+using RaftAkka.Server.StateMachine;
 using RaftAkka.Settings;
 using RaftAkka.Snapshots;
 using RaftAkka.Telemetry;
@@ -28,6 +29,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
     private readonly RoleContext _context;
     private readonly PeerAdmission _admission;
     private readonly ServerReading _reading;
+    private readonly Purges _purges;
     private Role _role;
     private ICancelable _timer = Cancelable.CreateCanceled();
 
@@ -41,6 +43,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
         _context = new RoleContext(new ServerContext(settings, parts, events, metrics, Self, scheduler), trusted, this);
         _admission = new PeerAdmission(_context.Server, _context.Members, _context.Identity, trusted);
         _reading = new ServerReading(_context, () => _role!);
+        _purges = new Purges(_context.Server, _context.Applier, _context.Snapshots);
         _role = new Recovering(_context);
         Become(_role.Receive);
     }
@@ -195,9 +198,9 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
                 _role.OnCompacted();
                 snapshots.Prune(_role.SnapshotsInUse);
                 return true;
-            case StatePurging purging: _context.Purges.OnState(purging); return true;
+            case StatePurging purging: _purges.OnState(purging); return true;
             case LogPurging purging:
-                if (_context.Purges.OnLog(purging)) _role.OnCompacted();
+                if (_purges.OnLog(purging)) _role.OnCompacted();
                 return true;
             case SnapshotNotWritten failed: snapshots.OnNotWritten(failed); return true;
             case SnapshotVerified verified: snapshots.OnVerified(verified); return true;
@@ -233,7 +236,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
             case TransferLeadership request: Sender.Tell(new LeadershipNotTransferred(request.Id, "", view)); return true;
             case ConfirmLeadership: Sender.Tell(LeadershipNotConfirmed.Instance); return true;
             case PrepareToStop: Sender.Tell(ReadyToStop.Instance); return true;
-            case TakeSnapshot { PurgesThrough: { } through }: _context.Purges.OnRequest(through, Sender); return true;
+            case TakeSnapshot { PurgesThrough: { } through }: _purges.OnRequest(through, Sender); return true;
             case TakeSnapshot: _context.Snapshots.OnRequest(Sender); return true;
             case VerifyReplicas: return true;   // The client repeats it to the next leader.
             case RequestBackupSnapshot: _context.Snapshots.OnBackupRequest(Sender); return true;

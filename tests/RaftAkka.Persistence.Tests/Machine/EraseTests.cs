@@ -1,5 +1,7 @@
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Queries;
 using RaftAkka.Persistence.Wire;
+using RaftAkka.Testing;
 using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
 
 namespace RaftAkka.Persistence.Tests.Machine;
@@ -45,6 +47,21 @@ public sealed class EraseTests : IDisposable
         await _journal.Client.FinishErasesAsync(Name("a"), default);
 
         Assert.Equal("#EINOTY", _journal.KindsOfKeys());
+    }
+
+    [Fact]
+    public async Task A_live_query_of_an_id_fails_instead_of_skipping_the_events_of_its_successor()
+    {
+        WriteMany("a", 1);
+        await using var events = new Feed(_journal.Client, Source.Id, Name("a"), isLive: true)
+            .ReadAsync(0, long.MaxValue, default).GetAsyncEnumerator();
+        Assert.True(await events.MoveNextAsync());
+        var next = events.MoveNextAsync().AsTask();
+
+        await _journal.Client.EraseAsync(Name("a"), default);
+        WriteMany("a", 2);
+
+        await Assert.ThrowsAsync<InvalidOperationException>(() => next.WaitAsync(Within.Deadline));
     }
 
     public void Dispose() => _journal.Dispose();

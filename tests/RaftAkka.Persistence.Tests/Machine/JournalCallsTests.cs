@@ -164,6 +164,19 @@ public sealed class JournalCallsTests : IDisposable
             new(new Persistent(new Akka.Persistence.Journal.Tagged("e", tags), 1, "id"));
     }
 
+    [Fact]
+    public async Task A_recovery_fails_if_its_id_is_erased_between_two_pages()
+    {
+        await _writer.WriteAsync([Write(1, 50_000), Write(2, 50_000)], default);
+        var highest = await _replays.ReadHighestAsync("id", 0, default);
+        await _journal.Client.EraseAsync(DirectJournal.Name("id"), default);
+
+        var failure = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => _replays.ReplayAsync("id", 1, highest, long.MaxValue, _ => { }));
+
+        Assert.Contains("was erased", failure.Message, StringComparison.Ordinal);
+    }
+
     public void Dispose() => _journal.Dispose();
 
     private static AtomicWrite Write(long sequenceNr, int bytes, string writer = "writer") =>

@@ -61,7 +61,7 @@ public sealed class PurgeTests : IDisposable
                 kinds => kinds.Count > 0);
         await n3.DisposeAsync();
 
-        var (status, output, error) = await tool.RunAsync("purge", "--timeout", "3s");
+        var (status, output, error) = await tool.RunAsync("purge", "--timeout", "1m");
 
         Assert.True(status == 3, error);
         Assert.Contains("\nn3: ", error, StringComparison.Ordinal);

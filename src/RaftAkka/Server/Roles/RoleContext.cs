@@ -37,7 +37,6 @@ internal sealed class RoleContext
         Reads = new WaitingReads(server, Disk);
         Applier = new Applier(server, Reads);
         Snapshots = new SnapshotKeeper(server, Members, Log, Applier, new OwnReplica(server, Applier));
-        Purges = new Purges(server, Applier, Snapshots);
         Elections = new Elections(server, Members, Bootstrap, VoteLease, Disk, Snapshots);
     }
 
@@ -62,8 +61,6 @@ internal sealed class RoleContext
     public OwnReplica Replica => Snapshots.Replica;
 
     public SnapshotKeeper Snapshots { get; }
-
-    public Purges Purges { get; }
 
     public DiskMonitor Disk { get; }
 
