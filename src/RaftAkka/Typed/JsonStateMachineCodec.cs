@@ -22,10 +22,9 @@ namespace RaftAkka.Typed;
 /// keeps the name of a subtype when it is renamed.
 /// </para>
 /// <para>
-/// A new version of the application may add types and members: a member that is missing in older JSON gets
-/// its default value. It must not remove or rename any, or change their meaning, because the log and backups
-/// contain them. In commands, queries and states, unknown types are errors, and so are unknown members unless
-/// they have their default value. In results and answers, unknown members are ignored.
+/// When a new version of the application changes a type, a stored value reaches its field, or the read is
+/// refused. In commands, queries and states, unknown types are errors, and so are unknown members unless they
+/// have their default value. In results and answers, unknown members are ignored.
 /// </para>
 /// </remarks>
 public sealed class JsonStateMachineCodec : IStateMachineCodec
@@ -51,12 +50,11 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
 
     /// <inheritdoc/>
     public object? DecodeRequest(ReadOnlySpan<byte> request, Type type) =>
-        Decode(request, type, ValueRole.Request);
+        Decode(new(request.ToArray()), type, new(ValueRole.Request, Validates: true));
 
     /// <inheritdoc/>
-    public object? DecodeReply(ReadOnlySpan<byte> reply, Type type) => Preamble.Starts(reply)
-        ? FieldReader.Read(Preamble.FieldsOf(new(reply.ToArray())), ShapeOf(type), ValueRole.Reply)
-        : Decode(reply, type, ValueRole.Reply);
+    public object? DecodeReply(ReadOnlySpan<byte> reply, Type type) =>
+        Decode(new(reply.ToArray()), type, new(ValueRole.Reply));
 
     /// <inheritdoc/>
     public void CheckState(Type type)
@@ -77,7 +75,8 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
     {
         ArgumentNullException.ThrowIfNull(snapshot);
         var bytes = ChunkBuffer.ReadAll(snapshot);
-        return DeepStack.Run(() => DecodeState(bytes, type)) ?? throw new JsonException("The state is null.");
+        return DeepStack.Run(() => Decode(bytes, type, new(ValueRole.State)))
+            ?? throw new JsonException("The state is null.");
     }
 
     internal Shape ShapeOf(Type type) => _plain.Shapes.Of(type);
@@ -92,6 +91,15 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
         return both.Length + Envelope.HeaderBytes <= IStateMachine.ResultBytesMax ? both.ToArray() : exact;
     }
 
+    internal object? Decode(ReadOnlySequence<byte> bytes, Type type, Reading reading)
+    {
+        if (reading.Role != ValueRole.Request && Preamble.Starts(bytes.FirstSpan))
+            bytes = Preamble.FieldsOf(bytes);
+        return bytes.FirstSpan.StartsWith(FieldFormat.Mark)
+            ? new FieldReader(bytes, ShapeOf(type), reading).Read(type)
+            : StateCopy.WithStatics(_plain.Read(bytes, type, reading), ShapeOf(type));
+    }
+
     /// <summary>Does not check more than <paramref name="bytesMax"/> bytes.</summary>
     internal byte[] Encode(
         object? value, Type type, ValueRole role, out byte[]? lossy, int bytesMax = int.MaxValue)
@@ -104,10 +112,7 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
             try
             {
                 var plain = _plain.WriteMessage(value, type, role);
-                if (plain.Length > bytesMax) return plain;
-
-                var copy = _plain.ReadMessage(plain, type, role);
-                if (new ValueDiff(role, isPlain: true).Find(value, copy, shape) is null) return plain;
+                if (plain.Length > bytesMax || IsExact(value, new(plain), shape, role, out _)) return plain;
 
                 lossy = plain;
             }
@@ -116,7 +121,10 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
                 // Plain JSON cannot hold the value. If its fields cannot either, that error says why.
             }
 
-            return EncodeFields(value, shape, role, bytesMax);
+            var fields = FieldWriter.Write(value, shape, role);
+            if (fields.Length <= bytesMax)
+                RoundTrip.Require(value, shape, role, () => Decode(fields, type, new(role)));
+            return fields.ToArray();
         }
         finally
         {
@@ -124,27 +132,13 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
         }
     }
 
-    private static byte[] EncodeFields(object? value, Shape shape, ValueRole role, int bytesMax)
+    private bool IsExact(
+        object? value, ReadOnlySequence<byte> json, Shape shape, ValueRole role, out object? copy)
     {
-        var fields = FieldWriter.Write(value, shape, role);
-        if (fields.Length <= bytesMax)
-            RoundTrip.Require(value, shape, role, () => FieldReader.Read(fields, shape, role));
-        return fields.ToArray();
-    }
+        copy = _plain.ReadAsReleased(json, shape.Type, role);
+        return IsSame(copy) && IsSame(_plain.Read(json, shape.Type, new(role)));
 
-    private object? Decode(ReadOnlySpan<byte> bytes, Type type, ValueRole role)
-    {
-        if (bytes.StartsWith(FieldFormat.Mark))
-            return FieldReader.Read(new(bytes.ToArray()), ShapeOf(type), role);
-
-        try
-        {
-            return StateCopy.WithStatics(_plain.ReadMessage(bytes, type, role), ShapeOf(type));
-        }
-        catch (NotSupportedException)
-        {
-            return _plain.ForChangedConstructors.ReadMessage(bytes, type, role);
-        }
+        bool IsSame(object? read) => new ValueDiff(role, isPlain: true).Find(value, read, shape) is null;
     }
 
     private ReadOnlySequence<byte> EncodeState(object state, Shape shape)
@@ -154,7 +148,8 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
 
         var bytes = FieldWriter.Write(state, shape, ValueRole.State);
         if (!plain.IsEmpty) bytes = Preamble.Join(bytes, plain);
-        RoundTrip.Require(state, shape, ValueRole.State, () => DecodeState(bytes, shape.Type));
+        RoundTrip.Require(
+            state, shape, ValueRole.State, () => Decode(bytes, shape.Type, new(ValueRole.State)));
         return bytes;
     }
 
@@ -167,29 +162,12 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
             if (_plain.FillsStaticCollections(shape)) return default;
 
             var json = _plain.WriteState(state, shape.Type);
-            var copy = _plain.ReadState(json, shape.Type);
-            var isExact = new ValueDiff(ValueRole.State, isPlain: true).Find(state, copy, shape) is null;
+            var isExact = IsExact(state, json, shape, ValueRole.State, out var copy);
             return isExact || ValueDiff.AreSame(state, copy, shape) ? (json, isExact) : default;
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             return default;
-        }
-    }
-
-    private object? DecodeState(ReadOnlySequence<byte> bytes, Type type)
-    {
-        if (Preamble.Starts(bytes.FirstSpan)) bytes = Preamble.FieldsOf(bytes);
-        if (bytes.FirstSpan.StartsWith(FieldFormat.Mark))
-            return FieldReader.Read(bytes, ShapeOf(type), ValueRole.State);
-
-        try
-        {
-            return StateCopy.WithStatics(_plain.ReadState(bytes, type), ShapeOf(type));
-        }
-        catch (NotSupportedException)
-        {
-            return _plain.ForChangedConstructors.ReadState(bytes, type);
         }
     }
 }

@@ -173,7 +173,9 @@ public abstract class StateMachine<TState, TCommand, TResult> : IStateMachine, I
     {
         try
         {
-            return (TCommand)_codec.DecodeRequest(body, typeof(TCommand))!;
+            return (TCommand)(_codec is JsonStateMachineCodec json
+                ? json.Decode(new(body.ToArray()), typeof(TCommand), new(ValueRole.Request))
+                : _codec.DecodeRequest(body, typeof(TCommand)))!;
         }
         catch (Exception e)
         {

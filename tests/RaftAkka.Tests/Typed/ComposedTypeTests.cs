@@ -68,6 +68,13 @@ public sealed class ComposedTypeTests
         Assert.Equal(expected, (await answers).Split(Environment.NewLine)[..^1]);
     }
 
+    [Fact]
+    public void A_member_reaches_its_field_in_every_other_version_of_its_type() => Assert.All(Seeds, seed =>
+    {
+        var random = new Random(seed);
+        Scalars[seed % (Scalars.Length - 1)].Wrap(random.Next(Layers)).CheckVersions(random);
+    });
+
     /// <summary>Runs in the other process: answers each line of bytes with what they hold.</summary>
     internal static void ReadAll(TextReader input, TextWriter output)
     {
@@ -98,6 +105,8 @@ internal abstract record Composed
     public abstract (string Shown, byte[][] Stored)? Check(Random random, JsonStateMachineCodec codec);
 
     public abstract string Read(byte[][] stored, JsonStateMachineCodec codec);
+
+    public abstract void CheckVersions(Random random);
 }
 
 internal sealed record Composed<T>(Func<Random, T> Make, Func<T, string> Show, bool IsStorable) : Composed
@@ -143,6 +152,28 @@ internal sealed record Composed<T>(Func<Random, T> Make, Func<T, string> Show, b
             Trips.Restore<T>(stored[2], codec),
         ],
         codec);
+
+    public override void CheckVersions(Random random)
+    {
+        var value = Make(random);
+        Func<IHolds<T>>[] versions =
+        [
+            () => new AsRecord<T>(value), () => new AsStruct<T>(value), () => new InBase<T> { Value = value },
+            () => WithPrivateSetter<T>.Of(value), () => new WithPublicField<T> { Value = value },
+            () => new WithPrivateField<T>(value), () => WithBackingField<T>.Of(value),
+            () => new WithParameter<T>(value), () => WithPrivateConstructor<T>.Of(value),
+        ];
+        var (old, snapshot) = (versions[random.Next(versions.Length)](), new MemoryStream());
+        var request = Trips.Codec.EncodeRequest(old, old.GetType());
+        Trips.Codec.WriteState(snapshot, old, old.GetType());
+
+        Assert.All(random.GetItems(versions, 3).Select(make => make().GetType()), later => Assert.All(
+            [
+                Trips.Codec.DecodeRequest(request, later),
+                Trips.Codec.ReadState(new MemoryStream(snapshot.ToArray()), later),
+            ],
+            read => Assert.Equal(Show(value), Show(((IHolds<T>)read!).Reveal()))));
+    }
 
     // The last value is the state. Escaped, because the consoles of the processes may differ in encoding.
     private string Describe(T[] values, JsonStateMachineCodec codec) =>

@@ -70,10 +70,10 @@ public sealed class TypedUpgradeTests
     }
 
     [Fact]
-    public void Old_entries_and_snapshots_lose_what_they_always_lost()
+    public void Values_that_earlier_releases_stored_but_did_not_read_come_back()
     {
-        Assert.Equal(0, Receive<PrivateSetter<int>>("""{"Value":5}"""u8.ToArray()).Value);
-        Assert.Equal([0, 5], Restore<GetOnlyList<int>>([0xF9, 1, .. """{"Items":[5]}"""u8]).Items);
+        Assert.Equal(5, Receive<PrivateSetter<int>>("""{"Value":5}"""u8.ToArray()).Value);
+        Assert.Equal([5], Restore<GetOnlyList<int>>([0xF9, 1, .. """{"Items":[5]}"""u8]).Items);
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
+using System.Text;
 using System.Text.Json;
 using RaftAkka.Typed.Shapes;
 
@@ -9,30 +10,46 @@ namespace RaftAkka.Typed.Json;
 /// Reads one value in the <see cref="FieldFormat"/>. It only creates the declared types and their known
 /// subtypes. Each method starts at the first token of its part, and ends at the token after it.
 /// </summary>
-internal ref struct FieldReader
+internal ref struct FieldReader(ReadOnlySequence<byte> bytes, Shape root, Reading reading)
 {
     private readonly Dictionary<int, object> _objects = [];
-    private readonly Shape _root;
-    private readonly ValueRole _role;
-    private Utf8JsonReader _json;
+    private Utf8JsonReader _json = new(
+        bytes.Slice(FieldFormat.Mark.Length), new() { MaxDepth = FieldFormat.DepthMax(reading.Role) });
+
+    private (Shape Owner, Slot Member)? _at;
 
     // Each item of an array takes some bytes, so a short request cannot ask for much memory.
-    private long _itemsLeft;
+    private long _itemsLeft = bytes.Length;
 
-    private FieldReader(ReadOnlySequence<byte> bytes, Shape root, ValueRole role)
+    public object? Read(Type type)
     {
-        (_root, _role, _itemsLeft) = (root, role, bytes.Length);
-        _json = new Utf8JsonReader(bytes, new JsonReaderOptions { MaxDepth = FieldFormat.DepthMax(role) });
-        _json.Read();
+        try
+        {
+            _json.Read();
+            return ReadValue(root, type);
+        }
+        catch (JsonException e) when (_at is var (owner, member))
+        {
+            throw new JsonException($"{e.Message} Path: {owner.Type.Display()}.{member.Name}.", e);
+        }
     }
 
-    public static object? Read(ReadOnlySequence<byte> bytes, Shape shape, ValueRole role) =>
-        new FieldReader(bytes.Slice(FieldFormat.Mark.Length), shape, role).ReadValue(shape);
-
-    private object? ReadValue(Shape declared)
+    /// <summary>The text of a string, a name, a number or a truth value.</summary>
+    public static string TextOf(in Utf8JsonReader json) => json.TokenType switch
     {
-        if (Take(JsonTokenType.Null)) return null;
-        if (declared is { Scalar: { } scalar, HasIdentity: false }) return scalar.Parse(ReadText());
+        JsonTokenType.String or JsonTokenType.PropertyName => json.GetString()!,
+        JsonTokenType.Number or JsonTokenType.True or JsonTokenType.False =>
+            Encoding.UTF8.GetString(json.HasValueSequence ? json.ValueSequence.ToArray() : json.ValueSpan),
+        _ => throw new JsonException($"The stored value is no number or text, but {json.TokenType}."),
+    };
+
+    private object? ReadValue(Shape declared, Type type)
+    {
+        var isNull = _json.TokenType == JsonTokenType.Null;
+        if (isNull && declared.Normalize(type.Zero()) is null && Take(JsonTokenType.Null)) return null;
+        if (declared is { Scalar: { } scalar, HasIdentity: false }) return scalar.Read(ReadText());
+        if (declared.Converter is not null && _json.TokenType == JsonTokenType.String)
+            return ReadJson(declared);
 
         RuntimeHelpers.EnsureSufficientExecutionStack();
         Expect(JsonTokenType.StartObject);
@@ -48,32 +65,44 @@ internal ref struct FieldReader
 
     private object? ReadObject(Shape declared)
     {
-        var shape = Take(FieldFormat.Type) ? ReadName(declared.Subtypes, declared, "subtype") : declared;
+        var shape = Take(FieldFormat.Type) ? ReadSubtype(declared) : declared;
         int? id = Take(FieldFormat.Id) ? ReadNumber() : null;
-        if (Take(FieldFormat.Constant)) return ReadName(shape.Statics.Constants, shape, "static instance");
+        if (Take(FieldFormat.Constant)) return ReadConstant(shape);
 
         var (isRoot, name) = (_json.CurrentDepth <= 1, Take(FieldFormat.Instance) ? ReadText() : null);
         var value = shape switch
         {
+            _ when Take(FieldFormat.Json) => ReadJson(shape),
+            { Type.IsAbstract: true, Container: null } => throw new JsonException("The subtype is missing."),
             { ByFields: { } fields } when !_json.ValueTextEquals(FieldFormat.Items)
                 && !_json.ValueTextEquals(FieldFormat.Comparer) => shape.Rebuilt(ReadComposite(fields, id)),
             { Kind: ShapeKind.Composite } => shape.Statics.Resolve(ReadComposite(shape, id), name, isRoot),
-            { Scalar: { } scalar } when Take(FieldFormat.Value) => scalar.Parse(ReadText()),
-            _ when (shape.Converter is not null || shape.Type == typeof(object)) && Take(FieldFormat.Json) =>
-                ReadJson(shape),
+            { Scalar: { } scalar } when Take(FieldFormat.Value) => scalar.Read(ReadText()),
             _ => throw new JsonException($"The bytes contain no {shape.Type.Display()}."),
         };
         Remember(id, value);
         return value;
     }
 
+    // One collection of .NET may stand for another, and for its read-only view.
+    private Shape ReadSubtype(Shape declared)
+    {
+        var name = ReadText();
+        var isAny = declared.Container is not null && (name == "Array" || name.Contains('`'));
+        return Array.Find(declared.Subtypes, one => one.Name == name).Shape
+            ?? (isAny ? declared : throw Unknown(declared, "subtype", name));
+    }
+
     private object ReadComposite(Shape shape, int? id)
     {
+        if (shape is { Container: not null, Members: [] } && Take("Items"))
+            return ReadValue(shape, shape.Type)!;
+
         var comparer = Take(FieldFormat.Comparer) ? ReadComparer(shape) : null;
-        var lengths = Take(FieldFormat.Lengths) ? ReadLengths() : null;
+        var lengths = Take(FieldFormat.Lengths) ? ReadLengths(shape) : null;
 
         // The object exists before its parts, which may refer to it.
-        var target = shape.CreateEmpty(comparer, lengths);
+        var target = shape.Type.IsArray && lengths is null ? null : shape.CreateEmpty(comparer, lengths);
         Remember(id, target);
         var values = ReadMembers(target, shape);
         if (shape.Container is { } container)
@@ -83,42 +112,38 @@ internal ref struct FieldReader
 
             var items = new List<object?>();
             Expect(JsonTokenType.StartArray);
-            while (!Take(JsonTokenType.EndArray)) items.Add(ReadValue(shape.Item));
-            if (target is null) return container.Build!(items, comparer);
-
-            container.Fill(target, items);
+            while (!Take(JsonTokenType.EndArray)) items.Add(ReadValue(shape.Item, container.Item));
+            target = shape.Collect(items, comparer, target);
         }
 
-        shape.Construction.Complete(target!, values);
+        shape.Construction.Complete(target!, values, reading);
         return target!;
     }
 
     private List<(Slot Member, object? Value)> ReadMembers(object? target, Shape shape)
     {
-        var values = new List<(Slot Member, object? Value)>(shape.Members.Length);
+        var (values, outer) = (new List<(Slot Member, object? Value)>(shape.Members.Length), _at);
         while (_json.TokenType == JsonTokenType.PropertyName && !_json.ValueTextEquals(FieldFormat.Items))
         {
             var written = ReadText();
             var name = written.TrimEnd(FieldFormat.Unused);
-            if (Array.Find(shape.Members, one => one.StoredName == name) is not { } member)
+            var isKnown = shape.Construction.Names.TryGetValue(name, out var member);
+            if (member is null || (member.IsComputed && (name != written || !member.IsChecked))
+                || values.Exists(one => one.Member == member))
             {
-                if (name == written && _role != ValueRole.Reply) throw Unknown(shape, "member", name);
+                if (name == written && reading.Role != ValueRole.Reply && (!isKnown || member is not null))
+                    throw Unknown(shape, "member", name);
 
                 _json.Skip();
                 _json.Read();
                 continue;
             }
 
-            var value = ReadValue(member.Shape);
+            _at = (shape, member);
+            var value = ReadValue(member.Shape, member.Type);
             if (!member.IsSurrogate) member.Set!(target!, value);
             values.Add((member, value));
-        }
-
-        foreach (var member in shape.Members)
-        {
-            if (member.Json is { IsRequired: true } && !values.Exists(one => one.Member == member))
-                throw new JsonException(
-                    $"The required member {shape.Type.Display()}.{member.Name} is missing.");
+            _at = outer;
         }
 
         return values;
@@ -132,24 +157,27 @@ internal ref struct FieldReader
         return value;
     }
 
-    private T ReadName<T>(ReadOnlySpan<(string Name, T Value)> known, Shape owner, string kind)
+    private object? ReadConstant(Shape shape)
     {
         var name = ReadText();
-        foreach (var one in known)
-            if (one.Name == name) return one.Value;
-        throw Unknown(owner, kind, name);
+        return Array.Find(shape.Statics.Constants, one => one.Name == name) is (not null, var value)
+            ? value
+            : throw Unknown(shape, "static instance", name);
     }
 
     private object ReadComparer(Shape shape)
     {
         var name = ReadText();
-        return Comparers.Find(name, shape.Container?.ComparerType, _root)
+        return Comparers.Find(name, shape.Container?.ComparerType, root)
             ?? throw Unknown(shape, "comparer", name);
     }
 
-    private int[] ReadLengths()
+    private int[] ReadLengths(Shape shape)
     {
         var lengths = ReadNumbers();
+        if (lengths.Count != (shape.Type.IsArray ? shape.Type.GetArrayRank() : 1))
+            throw new JsonException($"A {shape.Type.Display()} does not have {lengths.Count} dimensions.");
+
         _itemsLeft -= lengths.Aggregate(1L, (items, length) => checked(items * (uint)length));
         return _itemsLeft >= 0 ? [.. lengths] : throw new JsonException("An array is longer than its bytes.");
     }
@@ -159,7 +187,7 @@ internal ref struct FieldReader
         if (_json.TokenType == JsonTokenType.StartArray)
             return string.Concat(ReadNumbers().Select(unit => checked((char)unit)));
 
-        var text = _json.GetString() ?? throw new JsonException("A text is null.");
+        var text = TextOf(_json);
         _json.Read();
         return text;
     }

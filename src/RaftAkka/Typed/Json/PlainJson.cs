@@ -10,19 +10,18 @@ using RaftAkka.Typed.Shapes;
 namespace RaftAkka.Typed.Json;
 
 /// <summary>
-/// Values as System.Text.Json writes and reads them. Logs contain this JSON, and servers of two versions read
-/// the same entries. So what it decodes to must never change, not even where it loses data.
+/// Values as System.Text.Json writes and reads them. Servers of two versions read the same entries, so a
+/// value is only stored this way if the readers of earlier releases bring it back, too.
 /// </summary>
 internal sealed class PlainJson
 {
     private static readonly ConcurrentDictionary<Type, MethodInfo?> Clears = new();
 
-    private readonly Readers _requests;
-    private readonly Readers _states;
+    private readonly ConcurrentDictionary<(Reading, bool Skips), JsonSerializerOptions> _readers = new();
+    private readonly JsonSerializerOptions _releasedStates;
     private readonly JsonSerializerOptions _requestsWritten;
     private readonly JsonSerializerOptions _repliesWritten;
     private readonly JsonSerializerOptions _statesWritten;
-    private readonly Lazy<PlainJson> _changed;
 
     public PlainJson(JsonSerializerOptions options)
     {
@@ -37,14 +36,13 @@ internal sealed class PlainJson
         };
         strict.MakeReadOnly();
         Shapes = new ShapeCatalog(strict);
-        _requests = new Readers(strict);
 
         // Fills the collections of read-only properties, which would otherwise stay empty.
-        _states = new Readers(new JsonSerializerOptions(strict)
+        _releasedStates = new JsonSerializerOptions(strict)
         {
             PreferredObjectCreationHandling = JsonObjectCreationHandling.Populate,
             TypeInfoResolver = resolver.WithAddedModifier(ReplaceInitialValues),
-        });
+        };
 
         _statesWritten = new JsonSerializerOptions(strict)
         {
@@ -61,18 +59,11 @@ internal sealed class PlainJson
             TypeInfoResolver = resolver.WithAddedModifier(Mark),
             RespectNullableAnnotations = true,
         };
-        _changed = new(() => new PlainJson(new(unchanged)
-        {
-            TypeInfoResolver = own.WithAddedModifier(contract => ChangedConstructors.AddTo(contract, Shapes)),
-        }));
 
         void Mark(JsonTypeInfo contract) => UnusedProperties.AddTo(contract, Shapes!);
     }
 
     public ShapeCatalog Shapes { get; }
-
-    /// <summary>Reads what this instance refuses with a <see cref="NotSupportedException"/>.</summary>
-    public PlainJson ForChangedConstructors => _changed.Value;
 
     public byte[] WriteMessage(object? value, Type type, ValueRole role)
     {
@@ -83,21 +74,6 @@ internal sealed class PlainJson
         return json;
     }
 
-    public object? ReadMessage(ReadOnlySpan<byte> json, Type type, ValueRole role)
-    {
-        if (role == ValueRole.Reply) return JsonSerializer.Deserialize(json, type, _requests.Skipping);
-
-        try
-        {
-            return JsonSerializer.Deserialize(json, type, _requests.Strict);
-        }
-        catch (JsonException)
-        {
-            if (!_requests.KnowAllInUse(json.ToArray(), type)) throw;
-            return JsonSerializer.Deserialize(json, type, _requests.Skipping);
-        }
-    }
-
     public ReadOnlySequence<byte> WriteState(object state, Type type)
     {
         var buffer = new ChunkBuffer { Filter = UnusedProperties.Finish };
@@ -106,16 +82,25 @@ internal sealed class PlainJson
         return buffer.Bytes;
     }
 
-    public object? ReadState(ReadOnlySequence<byte> json, Type type)
+    /// <summary>Reads as releases 70fefb1 and 0.2.0 do, which may lose values.</summary>
+    public object? ReadAsReleased(ReadOnlySequence<byte> json, Type type, ValueRole role) =>
+        Read(json, type, role == ValueRole.State ? _releasedStates : Shapes.Options!);
+
+    public object? Read(ReadOnlySequence<byte> json, Type type, Reading reading)
     {
         try
         {
-            return JsonSerializer.Deserialize(ChunkBuffer.Open(json), type, _states.Strict);
+            return Read(json, type, ReaderOf(reading, skips: reading.Role == ValueRole.Reply));
         }
-        catch (JsonException) when (json.Length <= Array.MaxLength)
+        catch (Exception e) when (e is JsonException or NotSupportedException
+            && reading.Role != ValueRole.Reply && json.Length <= Array.MaxLength)
         {
-            if (!_states.KnowAllInUse(json.ToArray(), type)) throw;
-            return JsonSerializer.Deserialize(ChunkBuffer.Open(json), type, _states.Skipping);
+            // Only the properties in use must be known.
+            var used = json.ToArray();
+            if (!UnusedProperties.Erase(used, Shapes.Options!.MaxDepth)) throw;
+
+            Read(new(used), type, ReaderOf(reading with { Validates = false }, skips: false));
+            return Read(json, type, ReaderOf(reading, skips: true));
         }
     }
 
@@ -161,7 +146,7 @@ internal sealed class PlainJson
         };
     }
 
-    private static MethodInfo? Clear(Type type) => Clears.GetOrAdd(
+    public static MethodInfo? Clear(Type type) => Clears.GetOrAdd(
         type, one => Immutability.IsImmutable(one) ? null : one.GetMethod(nameof(IList.Clear), []));
 
     private static void AddDerivedTypes(JsonTypeInfo info, ShapeCatalog unchanged)
@@ -190,17 +175,34 @@ internal sealed class PlainJson
         }
     }
 
-    private sealed class Readers(JsonSerializerOptions strict)
+    private static object? Read(ReadOnlySequence<byte> json, Type type, JsonSerializerOptions options)
     {
-        private readonly JsonSerializerOptions _erased = new(strict) { AllowTrailingCommas = true };
-
-        public JsonSerializerOptions Strict { get; } = strict;
-
-        public JsonSerializerOptions Skipping { get; } =
-            new(strict) { UnmappedMemberHandling = JsonUnmappedMemberHandling.Skip };
-
-        /// <summary>Whether the JSON has unused properties. Throws if another one is unknown.</summary>
-        public bool KnowAllInUse(byte[] json, Type type) => UnusedProperties.Erase(json, Strict.MaxDepth)
-            && JsonSerializer.Deserialize(json, type, _erased) is not null;
+        var isNested = PlainMembers.Open.Count > 0;
+        try
+        {
+            return json.IsSingleSegment
+                ? JsonSerializer.Deserialize(json.FirstSpan, type, options)
+                : JsonSerializer.Deserialize(ChunkBuffer.Open(json), type, options);
+        }
+        catch (JsonException e) when (!e.Message.Contains("Path: ", StringComparison.Ordinal))
+        {
+            throw new JsonException($"{e.Message} Path: {e.Path}.", e);
+        }
+        finally
+        {
+            if (!isNested) PlainMembers.Open.Clear();
+        }
     }
+
+    private JsonSerializerOptions ReaderOf(Reading reading, bool skips) => _readers.GetOrAdd(
+        (reading, skips), _ => new(Shapes.Options!)
+        {
+            AllowTrailingCommas = true,
+            Converters = { new ScalarConverter() },
+            PreferredObjectCreationHandling = JsonObjectCreationHandling.Populate,
+            UnmappedMemberHandling =
+                skips ? JsonUnmappedMemberHandling.Skip : JsonUnmappedMemberHandling.Disallow,
+            TypeInfoResolver = Shapes.Options!.TypeInfoResolver!
+                .WithAddedModifier(new PlainMembers(Shapes, reading, skips).AddTo),
+        });
 }

@@ -1,13 +1,19 @@
+using System.Collections;
 using System.Globalization;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Text.Json;
 using System.Text.Json.Serialization;
+using Values = System.Collections.Generic.List<(RaftAkka.Typed.Shapes.Slot Member, object? Value)>;
 
 namespace RaftAkka.Typed.Shapes;
 
+/// <summary>What is read. Only a new request is subject to the checks in constructors and setters.</summary>
+internal readonly record struct Reading(ValueRole Role, bool Validates = false);
+
 /// <summary>
-/// Runs a constructor of a type for what the bytes do not contain: ignored fields, and members that a later
-/// version has added.
+/// Makes an object of the values that any version of its type has stored. Constructors and setters run first.
+/// A value that its getter does not give back is then written to its field, or refused.
 /// </summary>
 internal sealed class Construction
 {
@@ -40,30 +46,79 @@ internal sealed class Construction
     public bool IsDefault(Slot member, object? value) =>
         _defaults.Value.TryGetValue(member, out var usual) && ValueDiff.AreSame(value, usual, member.Shape);
 
-    /// <summary>Finishes an object that was created without a constructor.</summary>
-    /// <param name="target">The object.</param>
-    /// <param name="values">The members that were read.</param>
-    public void Complete(object target, List<(Slot Member, object? Value)> values)
+    /// <summary>The members by their names in the field format.</summary>
+    public Dictionary<string, Slot?> Names => field ??= StoredNames.Of(_shape, isPlain: false);
+
+    /// <summary>Runs the application's code, whose checks may be newer than a stored value.</summary>
+    public static bool Try(Action run, bool throws = false)
     {
-        if (_shape is { HasIgnoredFields: true, Container: null })
+        try
         {
-            Run(ConstructorFor(values), target, values);
+            run();
+            return true;
         }
-        else if (_shape.HasIgnoredFields || values.Count < _shape.Members.Length)
+        catch (Exception e) when (!throws && e is not (JsonException or OutOfMemoryException))
         {
-            // Without mutable arguments, the constructor cannot change the rest of the state.
-            var model =
-                CreateModel(ConstructorFor(values), values.FindAll(one => one.Member.Shape.IsImmutable));
-            foreach (var field in Immutability.FieldsOf(_shape.Type))
-                if (!field.DeclaringType!.IsOfDotNet()) field.SetValue(target, field.GetValue(model));
+            return false;
         }
+    }
+
+    /// <summary>Finishes an object. Unless it is made, it has not run a constructor yet.</summary>
+    public void Complete(
+        object target, Values values, Reading reading, bool isMade = false, ConstructorInfo? plain = null)
+    {
+        var missing = Array.FindAll(_shape.Members, member => !Has(values, member));
+        isMade = isMade || (plain is not null && Try(() => Run(plain, target, values), reading.Validates));
+        var hasFailed = !isMade && !Initialize(target, values, isWhole: missing.Length == 0);
+        foreach (var (member, value) in values)
+            if (member is { IsSurrogate: true, Set: { } set })
+                Try(() => set(target, value), throws: reading.Validates || !member.IsChecked);
 
         // A setter may change other fields, so the fields come last.
-        foreach (var (member, value) in values)
-            if (member.IsSurrogate) member.Set?.Invoke(target, value);
-        foreach (var (member, value) in values)
-            if (!member.IsSurrogate) member.Set!(target, value);
-        if (_shape.HasIgnoredFields) (target as IJsonOnDeserialized)?.OnDeserialized();
+        var wrong = values.FindAll(one => !one.Member.Shows(target, one.Value) ?? !one.Member.IsPassed);
+        foreach (var (member, value) in wrong)
+            if (member.Holder is { Field: not null } to && (value is null || to.Type.IsInstanceOfType(value)))
+                to.Set!(target, value);
+        foreach (var (member, value) in wrong.Count == 0 ? wrong : values)
+            if (member.Shows(target, value) == false)
+                throw Refused(member, "does not give its stored value back. Keep the value in a field of its "
+                    + "own, or add [JsonIgnore] if it may be dropped");
+
+        foreach (var member in missing)
+        {
+            if (member.Json is { IsRequired: true }) throw Refused(member, "is required, but was not stored");
+            if (reading.Role == ValueRole.Reply || member.Field is null) continue;
+            if (member.Varies)
+                throw Refused(member, "was not stored, and would differ between servers. Give it a constant");
+            if ((hasFailed && member.Sources.Count > 0 && Equals(member.Get(target), member.Type.Zero()))
+                || wrong.Exists(one => member.IsTiedTo(one.Member.Holder)))
+                throw Refused(member, "was not stored, and no constructor derives it. Compute it when used");
+        }
+
+        if (!isMade && plain is null && _shape.HasIgnoredFields)
+            (target as IJsonOnDeserialized)?.OnDeserialized();
+    }
+
+    private static bool Has(Values values, Slot member) => values.Exists(one =>
+        one.Member.Holder == member || (member.IsSurrogate && member.Name == one.Member.Name));
+
+    private JsonException Refused(Slot one, string why) => new($"{_shape.Type.Display()}.{one.Name} {why}.");
+
+    // Sets ignored fields, and members that a later version has added.
+    private bool Initialize(object target, Values values, bool isWhole)
+    {
+        if (isWhole && !_shape.HasIgnoredFields) return true;
+
+        var constructor = ConstructorFor(member => Has(values, member));
+        if (_shape is { HasIgnoredFields: true, Container: null })
+            return Try(() => Run(constructor, target, values), throws: true);
+
+        // Without mutable objects as arguments, the constructor cannot change the rest of the state.
+        var model = CreateModel(constructor, values.FindAll(one => one.Member.Shape.IsImmutable
+            || (one.Member.Shape.Container is not null && !_shape.IsRecursive)), out var hasRun);
+        foreach (var field in Immutability.FieldsOf(_shape.Type))
+            if (!field.DeclaringType!.IsOfDotNet()) field.SetValue(target, field.GetValue(model));
+        return hasRun;
     }
 
     private Slot? MemberOf(ParameterInfo parameter) =>
@@ -79,11 +134,7 @@ internal sealed class Construction
             ? Array.Find(_constructors, one => TakesOnly(one, isPresent)) ?? _constructors[0]
             : _constructors.FirstOrDefault();
 
-    private ConstructorInfo? ConstructorFor(List<(Slot Member, object? Value)> values) =>
-        ConstructorFor(member => values.Exists(one => one.Member == member));
-
-    private static void Run(
-        ConstructorInfo? constructor, object target, List<(Slot Member, object? Value)> values)
+    private void Run(ConstructorInfo? constructor, object target, Values values)
     {
         var arguments = Array.ConvertAll(constructor?.GetParameters() ?? [], parameter =>
         {
@@ -92,25 +143,26 @@ internal sealed class Construction
                 member is not null && (value is null || parameter.ParameterType.IsInstanceOfType(value));
             return fits ? value : parameter.HasDefaultValue ? Type.Missing : null;
         });
+        var lists = values.Where(one => one.Value is IList && one.Member.Shape.Container is not null)
+            .Select(one => (one.Member, one.Value, one.Member.Shape.ItemsOf(one.Value!).ToList())).ToList();
         constructor?.Invoke(target, BindingFlags.DoNotWrapExceptions, null, arguments, null);
+        foreach (var (member, list, items) in lists)
+            if (!member.Shape.ItemsOf(list!).SequenceEqual(items))
+                throw Refused(member, "is changed by the constructor. Change it in a factory method");
     }
 
-    private object CreateModel(ConstructorInfo? constructor, List<(Slot, object?)> values)
+    private object CreateModel(ConstructorInfo? constructor, Values values, out bool hasRun)
     {
         var model = RuntimeHelpers.GetUninitializedObject(_shape.Type);
-        try
+        hasRun = Try(() => Run(constructor, model, values));
+        if (hasRun) return model;
+
+        // The constructor rejects the missing arguments. Initializers run before its body.
+        foreach (var parameter in constructor!.GetParameters().Where(one => one.HasDefaultValue))
         {
-            Run(constructor, model, values);
-        }
-        catch (Exception e) when (e is not OutOfMemoryException)
-        {
-            // The constructor rejects the missing arguments. Initializers run before its body.
-            foreach (var parameter in constructor!.GetParameters().Where(one => one.HasDefaultValue))
-            {
-                if (MemberOf(parameter) is { IsSurrogate: false } member
-                    && member.Type.IsInstanceOfType(parameter.DefaultValue))
-                    member.Set!(model, parameter.DefaultValue);
-            }
+            if (MemberOf(parameter) is { IsSurrogate: false } member
+                && member.Type.IsInstanceOfType(parameter.DefaultValue))
+                member.Set!(model, parameter.DefaultValue);
         }
 
         return model;
@@ -128,7 +180,7 @@ internal sealed class Construction
                 .Where(one => !one.HasDefaultValue && MemberOf(one) is not null)
                 .Select(one => (Member: MemberOf(one)!, Value: SampleOf(one.ParameterType)))
                 .Where(one => one.Value is not null).ToList();
-            var model = CreateModel(members.Key, samples);
+            var model = CreateModel(members.Key, samples, out _);
             foreach (var member in members)
             {
                 var isGiven = member.IsSurrogate || samples.Exists(one => one.Member == member);

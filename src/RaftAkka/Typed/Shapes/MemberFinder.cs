@@ -141,14 +141,18 @@ internal sealed class MemberFinder(Shape shape)
         var name = Containers.IsWrapper(field.DeclaringType!) ? "Items" : NameOf(field);
         var source = IsAutomatic(field) ? PropertiesOf(field).FirstOrDefault<MemberInfo>() : field;
         var lazy = PropertiesOf(field).FirstOrDefault(one => IsLazy(one, field));
+        var sources = MethodBodies.SourcesOf(field, shape.Type);
         return new Slot(shape.Catalog, field.FieldType)
         {
             Name = name,
             StoredName = StoredName(name, source),
+            Field = field,
             Get = field.GetValue,
             Set = field.SetValue,
             Json = JsonOf(field),
-            IsAmbient = MethodBodies.SourcesOf(field, shape.Type).Exists(one => MethodBodies.IsAmbient(one)),
+            Sources = sources,
+            IsAmbient = sources.Exists(one => MethodBodies.IsAmbient(one)),
+            Varies = MethodBodies.Varies(field, sources),
             LazyGetter = lazy is null ? null : lazy.GetValue,
             IsCache = lazy is null
                 ? Array.Exists(_properties, one => MethodBodies.LeadsToWrite(one.GetMethod, field))

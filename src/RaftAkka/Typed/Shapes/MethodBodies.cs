@@ -30,6 +30,30 @@ internal static class MethodBodies
         "NewGuid", "CreateVersion7",
     ];
 
+    private static readonly FrozenSet<string> Varying =
+    [
+        "ToString", "Format", "AppendFormatted", "Join", "ToUpper", "ToLower", "GetHashCode", "CompareTo",
+        "OrderBy", "OrderByDescending", "Min", "Max", "MinBy", "MaxBy", "Dictionary`", "Set`", "DateTime",
+    ];
+
+    /// <summary>Whether a member is wanted, or calls the application's code that uses such a one.</summary>
+    public static bool Reaches(MemberInfo? member, Func<MemberInfo, bool> isWanted, int depth = 0) =>
+        member is not null && (isWanted(member) || (depth < CallDepthMax
+            && member.DeclaringType?.IsOfDotNet() == false
+            && UsesOf(member as MethodBase).Exists(use => Reaches(use.Member, isWanted, depth + 1))));
+
+    /// <summary>Whether a getter may depend on the culture, the zone or the order of a hash table.</summary>
+    public static bool MayVary(MemberInfo? getter) => Reaches(getter, used => Varying.Contains(used.Name)
+        || (used is FieldInfo { FieldType: var type } && type.IsOfDotNet()
+            && Varying.Any((Nullable.GetUnderlyingType(type) ?? type).Name.Contains)));
+
+    /// <summary>Whether a constructor or its helper sets a field to a value of this process.</summary>
+    public static bool Varies(FieldInfo field, List<MemberInfo> sources) =>
+        field.DeclaringType!.GetConstructors(Types.Own).SelectMany(UsesOf).Select(use => use.Member)
+            .Where(used => used is MethodInfo && Reaches(used, one => Writes(one as MethodBase, field)))
+            .Concat(sources).Any(used => IsAmbient(used) || used.DeclaringType == typeof(HashCode)
+                || used is { Name: nameof(GetHashCode), DeclaringType.IsValueType: false });
+
     public static bool Reads(MethodBase? method, MemberInfo member) =>
         UsesOf(method).Exists(use => !use.IsStore && use.Member.HasSameMetadataDefinitionAs(member));
 
@@ -82,9 +106,9 @@ internal static class MethodBodies
     /// <param name="member">The member.</param>
     /// <param name="counted">A type whose own static variables only count its instances.</param>
     /// <param name="depth">The number of calls that lead to the member.</param>
-    public static bool IsAmbient(MemberInfo member, Type? counted = null, int depth = 0)
+    public static bool IsAmbient(MemberInfo? member, Type? counted = null, int depth = 0)
     {
-        if (member.DeclaringType is not { } type || depth > CallDepthMax) return false;
+        if (member?.DeclaringType is not { } type || depth > CallDepthMax) return false;
         if (type.IsOfDotNet())
             return AmbientTypes.Contains(type.Name) || AmbientMethods.Contains(member.Name);
 

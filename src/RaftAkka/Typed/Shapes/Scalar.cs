@@ -6,6 +6,7 @@ using System.Numerics;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 
 namespace RaftAkka.Typed.Shapes;
 
@@ -15,17 +16,22 @@ internal sealed record Scalar(
 {
     private const char Local = 'L';
 
+    private const string Time = "yyyy-MM-ddTHH:mm:ss.FFFFFFF";
+
     private static readonly CultureInfo Culture = CultureInfo.InvariantCulture;
+
+    private static readonly JsonSerializerOptions EnumNames =
+        new() { Converters = { new JsonStringEnumConverter() } };
 
     private static readonly FrozenDictionary<Type, Scalar> All = new[]
     {
-        Parsable<byte>(), Parsable<sbyte>(), Parsable<short>(), Parsable<ushort>(), Parsable<int>(),
-        Parsable<uint>(), Parsable<long>(), Parsable<ulong>(), Parsable<Int128>(), Parsable<UInt128>(),
+        Number<byte>(), Number<sbyte>(), Number<short>(), Number<ushort>(), Number<int>(),
+        Number<uint>(), Number<long>(), Number<ulong>(), Number<Int128>(), Number<UInt128>(),
         Parsable<BigInteger>(), Parsable<char>(), Parsable<Guid>(), Parsable<IPAddress>(),
         Parsable<TimeSpan>("c"), Parsable<DateOnly>("O"), Parsable<TimeOnly>("O"),
         Float<Half>(), Float<float>(), Float<double>(),
-        Parsable<decimal>(null, (a, b) => a == b && a.Scale == b.Scale),
-        Parsable<DateTimeOffset>("O", (a, b) => a.EqualsExact(b)),
+        Number<decimal>((a, b) => a == b && a.Scale == b.Scale),
+        Create(time => time.ToString("O", Culture), ParseOffset, (a, b) => a.EqualsExact(b)),
         Create<DateTime>(FormatTime, ParseTime, (a, b) => a == b && a.Kind == b.Kind),
         Create<IPEndPoint>(endpoint => endpoint.ToString(), IPEndPoint.Parse),
         Create<string>(text => text, text => text, (a, b) => a == b),
@@ -47,8 +53,25 @@ internal sealed record Scalar(
     }.ToFrozenDictionary(scalar => scalar.Type);
 
     public static Scalar? Of(Type type) => type.IsEnum
-        ? new Scalar(type, FormatEnum, text => Enum.Parse(type, text), (a, b) => a.Equals(b))
+        ? new Scalar(type, FormatEnum, text => ParseEnum(type, text), (a, b) => a.Equals(b))
         : All.GetValueOrDefault(type.IsAssignableTo(typeof(JsonNode)) ? typeof(JsonNode) : type);
+
+    /// <summary>Parses a text that another type may have stored, and refuses to round it.</summary>
+    public object Read(string text)
+    {
+        object? value = null;
+        var isRead = Construction.Try(() => value = Parse(text))
+            && (value is string or Enum or DateTime or DateTimeOffset
+                || (Format(value!) is var exact && exact == text)
+                || Digits(exact).Equals(Digits(text), StringComparison.OrdinalIgnoreCase));
+        return isRead ? value! : throw new JsonException($"The stored value is no {Type.Display()}.");
+
+        static string Digits(string number) => number.Split('E', 'e')[0].Replace(".", "").Trim('0', '-');
+    }
+
+    private static object ParseEnum(Type type, string text) => Enum.TryParse(type, text, out var value)
+        ? value
+        : JsonSerializer.Deserialize(JsonSerializer.Serialize(text), type, EnumNames)!;
 
     // A negative number without a name would get the minus sign of the current culture.
     private static string FormatEnum(object value) =>
@@ -64,7 +87,11 @@ internal sealed record Scalar(
 
     private static DateTime ParseTime(string text) => text is [.. var time, Local]
         ? DateTime.SpecifyKind(DateTime.Parse(time, Culture), DateTimeKind.Local)
-        : DateTime.Parse(text, Culture, DateTimeStyles.RoundtripKind);
+        : DateTime.ParseExact(text, [Time + "K", "yyyy-MM-dd"], Culture, DateTimeStyles.RoundtripKind);
+
+    // A time without an offset would get the one of this server.
+    private static DateTimeOffset ParseOffset(string text) => DateTimeOffset.ParseExact(
+        text, [Time + "zzz", Time + "'Z'"], Culture, DateTimeStyles.AssumeUniversal);
 
     // The text of a file's path would come back as a relative URI.
     private static string FormatUri(Uri uri) =>
@@ -78,15 +105,18 @@ internal sealed record Scalar(
         return new(typeof(T), value => format((T)value), text => parse(text), (a, b) => areSame((T)a, (T)b));
     }
 
-    private static Scalar Parsable<T>(string? format = null, Func<T, T, bool>? areSame = null)
-        where T : IParsable<T>, IFormattable =>
-        Create(
-            value => value.ToString(format, Culture), text => T.Parse(text, Culture),
-            areSame ?? EqualityComparer<T>.Default.Equals);
+    private static Scalar Parsable<T>(string? format = null)
+        where T : IParsable<T>, IFormattable => Create(
+            value => value.ToString(format, Culture), text => T.Parse(text, Culture), (a, b) => a.Equals(b));
+
+    private static Scalar Number<T>(Func<T, T, bool>? areSame = null)
+        where T : INumberBase<T> => Create(
+            value => value.ToString(null, Culture), text => T.Parse(text, NumberStyles.Float, Culture),
+            areSame ?? ((a, b) => a == b));
 
     private static Scalar Float<T>()
         where T : IFloatingPointIeee754<T> =>
-        Parsable<T>(null, (a, b) => T.IsNaN(a) ? T.IsNaN(b) : a == b && T.IsNegative(a) == T.IsNegative(b));
+        Number<T>((a, b) => T.IsNaN(a) ? T.IsNaN(b) : a == b && T.IsNegative(a) == T.IsNegative(b));
 
     private static Scalar Bytes<T>(Func<T, ReadOnlyMemory<byte>> read, Func<byte[], T> create)
         where T : notnull =>

@@ -180,6 +180,18 @@ internal sealed class Shape
         _ => null,
     };
 
+    /// <summary>Puts stored items into a collection, or into a new one if there is none.</summary>
+    public object Collect(List<object?> items, object? comparer, object? target)
+    {
+        var all = target is null ? Container! : Catalog.Of(target.GetType()).Container!;
+        target ??= CreateEmpty(comparer, [items.Count]);
+        if (target is null) target = all.Build!(items, comparer);
+        else all.Fill(target, items);
+        return (all.IsOrdered && all.ComparerType is null) || ItemsOf(target).Count() == items.Count
+            ? target
+            : throw new JsonException($"A {Type.Display()} would drop equal items.");
+    }
+
     private IEnumerable<(Type Type, string Name)> FindSubtypes()
     {
         // A Seq<T> may have a subtype that holds a Seq<Seq<T>>, and so on for ever.

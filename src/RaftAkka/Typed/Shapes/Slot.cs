@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Text.Json.Serialization.Metadata;
 
 namespace RaftAkka.Typed.Shapes;
@@ -31,12 +32,57 @@ internal sealed class Slot(ShapeCatalog catalog, Type type)
     /// <summary>Whether a getter computes the field from other data.</summary>
     public bool IsCache { get; init; }
 
+    /// <summary>Null for a property.</summary>
+    public FieldInfo? Field { get; init; }
+
+    /// <summary>The field that holds the value of a property; null if that is not known.</summary>
+    public Slot? Behind { get; init; }
+
+    /// <summary>Whether the getter of a property must give a stored value back.</summary>
+    public bool IsChecked { get; init; }
+
+    /// <summary>What the constructors use to set the field.</summary>
+    public List<MemberInfo> Sources { get; init; } = [];
+
+    /// <summary>Whether a constructor gives the field another value in another process.</summary>
+    public bool Varies { get; init; }
+
+    public Slot Holder => Behind ?? this;
+
+    /// <summary>Whether a setter or a constructor takes the value of a property.</summary>
+    public bool IsPassed => IsSurrogate && (Set is not null || Json?.AssociatedParameter is not null);
+
+    public bool IsComputed => IsSurrogate && !IsPassed && Behind is null;
+
     public Type Type => type;
 
     public Shape Shape => field ??= catalog.Of(type, Json);
 
     /// <summary>Whether plain JSON passes the value to a setter or a constructor.</summary>
     public bool IsSetByJson => Json is { Set: not null } or { AssociatedParameter: not null };
+
+    public bool IsField(MemberInfo used) => Field?.HasSameMetadataDefinitionAs(used) == true;
+
+    /// <summary>Whether a constructor makes one object of the other, such as a view of a list.</summary>
+    public bool IsTiedTo(Slot other) => Shape.HasIdentity && other.Shape.HasIdentity
+        && (Sources.Exists(one => MethodBodies.Reaches(one, other.IsField))
+            || other.Sources.Exists(one => MethodBodies.Reaches(one, IsField)));
+
+    /// <summary>Whether a property of this type can show the value of the field, or its items.</summary>
+    public bool Fits(Type shown) => shown.IsAssignableFrom(type) || (Shape.Container is { } all
+        && shown.IsAssignableTo(typeof(IEnumerable<>).MakeGenericType(all.Item)));
+
+    /// <summary>Whether the getter gives a value back, comparers aside; null if it cannot tell.</summary>
+    public bool? Shows(object owner, object? value)
+    {
+        if (!IsChecked || (IsPassed && Shape.Container is { IsOrdered: true, ComparerType: not null }))
+            return null;
+
+        object? shown = null;
+        return Construction.Try(() => shown = Get(owner)) && (Shape.Scalar is not null
+            ? ValueDiff.AreSame(shown, value, Shape)
+            : Equals(shown, value) || ValueHash.Of(shown!, Shape) == ValueHash.Of(value!, Shape));
+    }
 
     /// <summary>The value that the field has once its getter has run. The owner does not change.</summary>
     public object? GetFilled(object owner)

@@ -1,0 +1,70 @@
+using System.Reflection;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+
+namespace RaftAkka.Typed.Shapes;
+
+/// <summary>Finds the member for each name under which some version of a type may have stored it.</summary>
+internal static class StoredNames
+{
+    /// <summary>Null stands for an ignored member. Plain JSON prefers properties to fields.</summary>
+    public static Dictionary<string, Slot?> Of(Shape shape, bool isPlain)
+    {
+        var byIgnored = shape.Type.WithBases().SelectMany(type => type.GetMembers(Types.Own)).ToLookup(one =>
+            one.GetCustomAttribute<JsonIgnoreAttribute>() is { Condition: JsonIgnoreCondition.Always });
+        var properties = (shape.Catalog.ContractOf(shape.Type)?.Properties ?? [])
+            .Where(json => json is not { Get: null, Set: null })
+            .Select(json => (json.Name, SlotOf(shape, json.AttributeProvider as MemberInfo, json, isPlain)))
+            .Concat(byIgnored[false].OfType<PropertyInfo>()
+                .Select(one => (NameOf(one), SlotOf(shape, one, json: null, isPlain))));
+        var fields = shape.Members.Where(one => !one.IsSurrogate).Select(one => (one.StoredName, one));
+        List<(string Name, Slot? Slot)> all = [.. isPlain ? properties : [], .. fields, .. properties];
+        var alike = all.Concat(byIgnored[true].Select(one => (Name: NameOf(one), Slot: (Slot?)null)))
+            .SelectMany(one => Spellings(one.Name).Select(name => (Name: name, one.Slot)));
+        return all.Concat(alike).DistinctBy(one => one.Name).ToDictionary();
+    }
+
+    private static string[] Spellings(string name) => name.TrimStart('_') is [var first, .. var rest]
+        && char.ToLowerInvariant(first) + rest is var lower
+        ? [name, char.ToUpperInvariant(first) + rest, lower, '_' + lower]
+        : [];
+
+    private static string NameOf(MemberInfo member) =>
+        member.GetCustomAttribute<JsonPropertyNameAttribute>()?.Name ?? member.Name;
+
+    private static Slot SlotOf(Shape owner, MemberInfo? source, JsonPropertyInfo? json, bool isPlain)
+    {
+        var (property, name) = (source as PropertyInfo, source?.Name ?? json!.Name);
+        var (getter, type) = (property?.GetMethod ?? source, json?.PropertyType ?? property!.PropertyType);
+        var set = json is { AssociatedParameter: null, Set: not null } ? json.Set
+            : property?.CanWrite == true && json?.AssociatedParameter?.IsMemberInitializer != false
+                ? property.SetValue
+                : null;
+        var isGetOnly = set is null && json?.AssociatedParameter is null;
+        var read = Array.FindAll(owner.Members, one => MethodBodies.Reaches(getter, one.IsField));
+        var field = Array.Find(read, one => Construction.AreAlike(one.Name, name) && one.Fits(type))
+            ?? Array.Find(read, one => json is not null && one.Json == json && !one.IsCache)
+            ?? (!isGetOnly && read is [{ Json: null, Shape.Scalar: not null } only] ? only : null);
+        if (isGetOnly && field is not null && !type.IsAssignableFrom(field.Type)) return field;
+
+        // Release 70fefb1 did not mark computed properties in plain JSON, so only some can be compared.
+        var isTelling = !isPlain || !isGetOnly || field is not null || read.Any(one => one.Json is null)
+            || (Scalar.Of(Nullable.GetUnderlyingType(type) ?? type) is not null
+                && !MethodBodies.MayVary(getter)
+                && !owner.Parts.Append(owner).Any(one => one.HasIgnoredFields));
+
+        // A getter such as "NextId => ++_last" must not be called, nor a setter that reads a clock.
+        return new(owner.Catalog, isGetOnly ? field?.Type ?? type : type)
+        {
+            Name = name,
+            StoredName = name,
+            Get = one => json is null ? property!.GetValue(one) : json.Get!(one),
+            Set = field is not null && MethodBodies.IsAmbient(property?.SetMethod) ? null : set,
+            Json = json,
+            IsSurrogate = true,
+            Behind = field,
+            IsChecked = isTelling && !read.Any(one => one.IsCache) && !MethodBodies.IsAmbient(getter)
+                && MethodBodies.Reaches(getter, used => used is FieldInfo),
+        };
+    }
+}
