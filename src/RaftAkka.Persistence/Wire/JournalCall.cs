@@ -130,7 +130,9 @@ internal readonly ref struct JournalCall(CallKind kind, ReadOnlySpan<byte> name)
 
     /// <summary>The feature level of a request's kind; 0 for other bytes.</summary>
     public static byte FeatureLevelOf(ReadOnlySpan<byte> bytes) =>
-        bytes is [Mark, _, var kind, ..] && Enum.IsDefined((CallKind)kind) ? LevelOf((CallKind)kind) : default;
+        bytes is [Mark, _, var kind, ..] && Enum.IsDefined((CallKind)kind)
+            ? LevelOf((CallKind)kind)
+            : default;
 
     /// <summary>Decodes all but the events of a write.</summary>
     /// <exception cref="InvalidDataException">The bytes are no request.</exception>
