@@ -1,4 +1,3 @@
-using System.Data.Common;
 using Akka.Actor;
 using RaftAkka.Persistence.Copying;
 
@@ -13,12 +12,8 @@ namespace RaftAkka.Persistence;
 public sealed class JournalExport(ActorSystem system, string sourcePluginId = RaftPersistence.JournalPluginId)
 {
     /// <summary>
-    /// Makes a connection to the database of Akka.Persistence.Sql, given the path of its journal or its
-    /// snapshot store. The copy disposes it. Default: from the section's <c>connection-string</c>.
+    /// Leaves out what the SQL tables cannot hold: adapters' manifests, writer ids, and a restore's gap.
     /// </summary>
-    public Func<string, DbConnection>? Connect { get; init; }
-
-    /// <summary>Leaves out adapters' manifests and writer ids where the SQL tables lack a column.</summary>
     public bool DropMetadata { get; init; }
 
     /// <summary>Writes a new file, as <c>raftakka-journal export</c> does.</summary>
@@ -41,8 +36,8 @@ public sealed class JournalExport(ActorSystem system, string sourcePluginId = Ra
                     + "in this actor system. Nothing was copied. Add that plugin's configuration.");
 
             new PluginRecords(system, journalPluginId).Start(snapshotPluginId);
-            using var journal = new SqlPlugin(system, journalPluginId, Connect, null);
-            using var snapshots = new SqlPlugin(system, snapshotPluginId, Connect, journal);
+            using var journal = new SqlPlugin(system, journalPluginId, null);
+            using var snapshots = new SqlPlugin(system, snapshotPluginId, journal);
             return CopyTo(new SqlTarget(journal, snapshots, DropMetadata), cancellationToken);
         });
 

@@ -1,4 +1,3 @@
-using System.Data.Common;
 using Akka.Actor;
 using Akka.Persistence.Query;
 using RaftAkka.Persistence.Connections;
@@ -43,9 +42,6 @@ public sealed class JournalImport(IReadJournal queries, string journalPluginId, 
 
     /// <summary>An offset that the source has never exceeded, if it cannot show its last one.</summary>
     public long? LastOffset { get; init; }
-
-    /// <inheritdoc cref="JournalExport.Connect"/>
-    public Func<string, DbConnection>? Connect { get; init; }
 
     /// <summary>Copies an export into a journal, as <c>raftakka-journal import</c> does.</summary>
     /// <param name="system">An actor system with the journal's section.</param>
@@ -94,8 +90,8 @@ public sealed class JournalImport(IReadJournal queries, string journalPluginId, 
         return new(events, ids, snapshots);
     }
 
-    private SqlPlugin? OpenSql(ActorSystem system, string? id, SqlPlugin? journal) =>
-        id is not null && SqlPlugin.Owns(system, id) ? new(system, id, Connect, journal) : null;
+    private static SqlPlugin? OpenSql(ActorSystem system, string? id, SqlPlugin? journal) =>
+        id is not null && SqlPlugin.Owns(system, id) ? new(system, id, journal) : null;
 
     private IEnumerable<RawRecord> Read(
         ActorSystem system, PluginRecords plugins, SqlPlugin? journal, SqlPlugin? store)

@@ -113,7 +113,9 @@ internal sealed class JournalCopy(IEnumerable<RawRecord> source, IRawTarget targ
 
     private IEnumerable<RawRecord> Admitted()
     {
-        (var offset, _ids) = (0L, 0);
+        // Each id's events demand a highest number, which its record must then bring.
+        var demands = new Dictionary<string, long>(StringComparer.Ordinal);
+        (var offset, var resumed, var lastOffset, _ids) = (0L, 0L, -1L, 0);
         foreach (var record in source)
         {
             token.ThrowIfCancellationRequested();
@@ -122,9 +124,8 @@ internal sealed class JournalCopy(IEnumerable<RawRecord> source, IRawTarget targ
                 RawEvent next => next.Offset > offset && (offset = next.Offset) <= Gaps.OffsetMax
                     && next is { SequenceNr: > 0, Timestamp.Kind: DateTimeKind.Utc }
                     && next.Tags.All(tag => tag is not null),
-                RawLastOffset last => last.Offset >= offset && last.Offset <= Gaps.OffsetMax,
-                RawGap gap => gap.Survived >= 0 && gap.Resumed > gap.Survived
-                    && gap.Resumed <= Gaps.OffsetMax,
+                RawLastOffset last => lastOffset < 0 && (lastOffset = last.Offset) <= Gaps.OffsetMax,
+                RawGap gap => gap.Survived >= resumed && (resumed = gap.Resumed) > gap.Survived,
                 _ => record is RawId { HighestSequenceNr: > 0 } or RawSnapshot { SequenceNr: >= 0 },
             };
             if (!isValid)
@@ -133,8 +134,23 @@ internal sealed class JournalCopy(IEnumerable<RawRecord> source, IRawTarget targ
                     + "sequence numbers be positive, tags be texts, and the times of events be UTC. Correct "
                     + "it there.");
 
-            if (record is RawId) _ids++;
+            if (record is RawEvent { PersistenceId: var name, SequenceNr: var number })
+                demands[name] = Math.Max(demands.GetValueOrDefault(name), number);
+            if (record is RawId id)
+            {
+                _ids++;
+                if (demands.GetValueOrDefault(id.PersistenceId) <= id.HighestSequenceNr)
+                    demands.Remove(id.PersistenceId);
+            }
+
             if (target.Admit(record) is { } admitted) yield return admitted;
         }
+
+        if (lastOffset < Math.Max(offset, resumed))
+            throw new InvalidDataException("The source's last offset is missing or too low. Correct it.");
+        if (demands.Count > 0)
+            throw new InvalidDataException(
+                $"The source has events of \"{demands.Keys.First()}\" above its highest sequence number. If "
+                + "an erase was interrupted, finish it with 'raftakka-journal purge'; else correct it.");
     }
 }

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Persistence;
+using Akka.Persistence.Journal;
 using Akka.Persistence.Query;
 using Akka.Streams;
 using Akka.Streams.Dsl;
@@ -59,11 +60,15 @@ internal sealed class PluginRecords(ActorSystem system, string journalId, string
                         $"The source has the offset {found.Offset}, which is no Sequence from 1 to "
                         + "2^53 - 2^48. Set Renumber, and run each projection from the start afterwards.");
                 counts[found.PersistenceId] = counts.GetValueOrDefault(found.PersistenceId) + 1;
-                hasTags |= found.Tags is [_, ..];
-                var (id, manifest, bytes) = Serialize(stored.Payload);
+
+                // Some plugins store and replay the wrapper of the tags, which is no part of the event.
+                var (payload, tags) = (stored.Payload, (found.Tags ?? []).AsEnumerable());
+                for (; payload is Tagged tagged; payload = tagged.Payload) tags = tags.Concat(tagged.Tags);
+                hasTags |= tags.Any();
+                var (id, manifest, bytes) = Serialize(payload);
                 yield return new RawEvent(
                     offset, found.PersistenceId, found.SequenceNr, new(found.Timestamp, DateTimeKind.Utc),
-                    stored.WriterGuid ?? "", [.. (TagsOf?.Invoke(found) ?? found.Tags ?? []).Distinct()],
+                    stored.WriterGuid ?? "", [.. (TagsOf?.Invoke(found) ?? tags).Distinct()],
                     stored.Manifest ?? "", id, manifest, bytes);
             }
         }

@@ -1,6 +1,8 @@
 using System.Data.Common;
+using System.Reflection;
 using System.Text.RegularExpressions;
 using Akka.Actor;
+using Akka.Actor.Setup;
 using Akka.Configuration;
 
 namespace RaftAkka.Persistence.Copying;
@@ -19,25 +21,22 @@ internal sealed partial class SqlPlugin : IDisposable
 
     /// <param name="system">The system with the plugin's section.</param>
     /// <param name="id">The path of the section.</param>
-    /// <param name="connect">Makes the connection for a path; null to make it as the section says.</param>
     /// <param name="journal">The journal, whose transaction a snapshot store in its database shares.</param>
-    public SqlPlugin(ActorSystem system, string id, Func<string, DbConnection>? connect, SqlPlugin? journal)
+    public SqlPlugin(ActorSystem system, string id, SqlPlugin? journal)
     {
         // By reflection, so that only applications that use that plugin need it, and a driver.
         var section = system.Settings.Config.GetConfig(id);
         var isJournal = section.GetString("class").Contains(".Journal.", StringComparison.Ordinal);
-        Section = section.WithFallback((Config)Type
-            .GetType("Akka.Persistence.Sql.SqlPersistence, Akka.Persistence.Sql", throwOnError: true)!
+        Section = section.WithFallback((Config)TypeOf("SqlPersistence")!
             .GetField($"Default{(isJournal ? "Journal" : "Snapshot")}Configuration")!.GetValue(null)!);
         var mapping = Section.GetString("table-compatibility-mode") ?? Section.GetString("table-mapping");
         _mapping = Section.GetConfig(mapping).WithFallback(Section.GetConfig("default"));
         Schema = Section.GetConfig(mapping).GetString("schema-name");
 
-        var made = connect?.Invoke(id) ?? Connect(system, id);
+        var made = Connect(system.Settings.Setup);
         _address = made.ConnectionString;
         (_owner, _connection) = journal?._address == _address ? (journal, journal._connection) : (this, made);
         if (_owner != this) made.Dispose();
-        else if (made.State == System.Data.ConnectionState.Closed) made.Open();
     }
 
     public Config Section { get; }
@@ -133,17 +132,29 @@ internal sealed partial class SqlPlugin : IDisposable
     // SQLite would take an unknown name in double quotes for a text.
     private string Quote(string name) => For($"`{name}`", $"\"{name}\"", $"\"{name}\"", $"`{name}`");
 
-    private DbConnection Connect(ActorSystem system, string id)
-    {
-        var address = Section.GetString("connection-string");
-        if (address == "" || $"{system.Settings.Setup}".Contains("DataOptions", StringComparison.Ordinal))
-            throw new InvalidOperationException(
-                $"{id} has no connection-string, or DataOptions may replace it. Nothing was copied. Set "
-                + "Connect to a function that makes a connection to its database.");
+    private static Type? TypeOf(string name) =>
+        Type.GetType($"Akka.Persistence.Sql.{name}, Akka.Persistence.Sql");
 
-        var provider = Type.GetType("LinqToDB.Data.DataConnection, linq2db", throwOnError: true)!
-            .GetMethod("GetDataProvider", [typeof(string), typeof(string)])!
-            .Invoke(null, [Section.GetString("provider-name"), address])!;
-        return (DbConnection)provider.GetType().GetMethod("CreateConnection")!.Invoke(provider, [address])!;
+    private static object? ValueOf(object? owner, string property) => owner?.GetType()
+        .GetProperty(property, BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)!
+        .GetValue(owner);
+
+    // In the plugin's order: the DataOptions of this section, those of all sections, the connection string.
+    private DbConnection Connect(ActorSystemSetup setups)
+    {
+        object?[] own = [Section.GetString("plugin-id") ?? "", null];
+        if (Find("MultiDataOptionsSetup") is { } multi)
+            multi.GetType().GetMethod("TryGetDataOptionsFor")!.Invoke(multi, own);
+        object[] settings = (own[1] ?? ValueOf(Find("DataOptionsSetup"), "DataOptions")) is { } options
+            ? [options]
+            : [Section.GetString("provider-name"), Section.GetString("connection-string")];
+        var type = Type.GetType("LinqToDB.Data.DataConnection, linq2db", throwOnError: true)!;
+        var open = type.GetMethod("OpenDbConnection") ?? type.GetMethod("get_Connection")!;
+        return (DbConnection)open.Invoke(
+            Activator.CreateInstance(type, settings), BindingFlags.DoNotWrapExceptions, null, null, null)!;
+
+        object? Find(string name) => TypeOf($"Config.{name}") is not { } setup ? null : ValueOf(
+            typeof(ActorSystemSetup).GetMethod("Get")!.MakeGenericMethod(setup).Invoke(setups, null),
+            "Value");
     }
 }

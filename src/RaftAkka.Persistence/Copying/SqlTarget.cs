@@ -16,7 +16,12 @@ internal sealed class SqlTarget(SqlPlugin journal, SqlPlugin snapshots, bool dro
     public RawRecord? Admit(RawRecord record)
     {
         if (record is RawSnapshot taken) return taken with { Timestamp = new(taken.Timestamp.Ticks) };
-        if (record is not RawEvent stored) return record is RawGap ? null : record;
+        if (record is RawGap gap)
+            return dropsMetadata ? null : throw new InvalidDataException(
+                $"The journal has lost events after offset {gap.Survived} in a restore or recovery, and SQL "
+                + "cannot stop a projection that knows of them. Reset each one whose offset is above that "
+                + $"and below {gap.Resumed}, and set DropMetadata.");
+        if (record is not RawEvent stored) return record;
 
         if (!_writesTagTable
             && stored.Tags.Any(tag => tag == "" || tag.Contains(_tables.Separator, StringComparison.Ordinal)))

@@ -33,18 +33,21 @@ internal sealed class ImportCommands(
             var offset = items.Number();
             var name = items.Bytes();
             var next = EventFields.Read(ref items);
+            var id = ids.FindOrAdd(name);
             if (offset == 0)
             {
+                if (id.Highest == 0) SetDeletedTo(name, id, next.SequenceNr);
                 events.Advance(new JournalCall(CallKind.Advance, name) { To = next.SequenceNr });
                 continue;
             }
 
             // A source may have committed the events of an id in another order than that of their numbers.
-            var id = ids.FindOrAdd(name);
             if (next.SequenceNr <= id.Highest && (next.SequenceNr <= id.Record.HighestMin
                 || state.Find(keys.Sequence(id.Record.Number, next.SequenceNr)) is not null))
                 return new Result(Status.Conflict, offset - 1);
 
+            if (id.Highest == 0 || next.SequenceNr <= id.Record.DeletedTo)
+                SetDeletedTo(name, id, next.SequenceNr - 1);
             events.Store(name, id, next, offset);
         }
 
@@ -61,4 +64,8 @@ internal sealed class ImportCommands(
         IsUnfinished = false;
         return default;
     }
+
+    // The numbers below an id's lowest event count as deleted. A recovery without its snapshot checks that.
+    private void SetDeletedTo(ReadOnlySpan<byte> name, KnownId id, long sequenceNr) =>
+        (id.Record = id.Record with { DeletedTo = sequenceNr }).Write(state, name);
 }

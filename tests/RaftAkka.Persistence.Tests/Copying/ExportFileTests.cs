@@ -3,9 +3,11 @@ using System.Text;
 using Akka.Persistence.Query;
 using RaftAkka.Client;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Copying;
 using RaftAkka.Persistence.Tests.Plugins;
 using RaftAkka.Persistence.Tests.Tool;
+using RaftAkka.Persistence.Wire;
 
 namespace RaftAkka.Persistence.Tests.Copying;
 
@@ -75,6 +77,25 @@ public sealed class ExportFileTests : Moving
         Assert.Equal(3L, await moved.WriteAsync("a", "three"));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_events_that_an_interrupted_erase_has_left_are_not_exported(bool isUsedAgain)
+    {
+        await using var journal = Raft();
+        var tags = Enumerable.Range(0, JournalLimits.TagsMax).Select(tag => $"{tag}").ToArray();
+        await journal.WriteAsync("a", [.. Enumerable.Repeat(Tag("secret", tags), 30)]);
+        var client = JournalConnection.Of(journal.System, RaftPersistence.JournalPluginId).Client;
+        await client.ExecuteAsync(new JournalCall(CallKind.Erase, "a"u8).Encode(), default);
+        if (isUsedAgain) await journal.WriteAsync("a", "new");
+
+        await AssertRefusedAsync("purge", LinesAsync(journal));
+
+        await client.FinishErasesAsync([.. "a"u8], default);
+        var exported = await new JournalExport(journal.System).ToFileAsync(Export);
+        Assert.Equal(isUsedAgain ? 1 : 0, exported.Events);
+    }
+
     [Fact]
     public async Task Every_cut_and_every_changed_byte_is_refused()
     {
@@ -126,8 +147,9 @@ public sealed class ExportFileTests : Moving
     [InlineData("\"sequenceNr\":2,", "\"sequenceNr\":1,", "after offset 1")]
     [InlineData("\"tags\":[]", "\"tags\":[null]", "is invalid")]
     [InlineData("\"writer\"", "\"author\"", "Line 2")]
+    [InlineData("{\"type\":\"lastOffset\",\"offset\":2}\n", "", "too low. Correct it. Nothing was copied")]
     [InlineData("\"version\":1", "\"version\":2", "version 1")]
-    [InlineData("\"highestSequenceNr\":2", "\"highestSequenceNr\":1", "highest sequence number")]
+    [InlineData("\"highestSequenceNr\":2", "\"highestSequenceNr\":1", "correct it. Nothing was copied")]
     public async Task A_wrong_file_with_a_right_hash_is_refused(string right, string wrong, string reason)
     {
         await using (var old = Raft("old"))

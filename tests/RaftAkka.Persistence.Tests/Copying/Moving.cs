@@ -4,7 +4,6 @@ using Akka.Configuration;
 using Akka.Persistence.Journal;
 using Akka.Persistence.Query;
 using Akka.Persistence.Sql;
-using Akka.Persistence.Sql.Config;
 using Akka.Persistence.Sql.Query;
 using Microsoft.Data.Sqlite;
 using RaftAkka.Persistence.Tests.Plugins;
@@ -78,7 +77,7 @@ public abstract class Moving : IDisposable
 
     /// <summary>An application on Akka.Persistence.Sql, with an embedded journal beside it.</summary>
     private protected DiaryApplication Sql(
-        string settings = "", string name = "old.db", LinqToDB.DataOptions? options = null)
+        string settings = "", string name = "old.db", Setup? options = null)
     {
         var database = $"""
             connection-string = {HoconPath.Quoted(Address(name))}
@@ -106,7 +105,7 @@ public abstract class Moving : IDisposable
             """;
         var setup = ActorSystemSetup.Create(
             BootstrapSetup.Create().WithConfig(config.WithFallback(SqlPersistence.DefaultConfiguration)));
-        if (options is not null) setup = setup.And(new DataOptionsSetup(options));
+        if (options is not null) setup = setup.And(options);
         return new(ActorSystem.Create("old", setup));
     }
 

@@ -71,6 +71,18 @@ public sealed class PluginImportTests : Moving
         Assert.Equal([1, 2], all.Select(next => ((Sequence)next.Offset).Value));
     }
 
+    [Fact]
+    public async Task The_wrapper_of_tags_that_a_plugin_replays_is_no_part_of_the_event()
+    {
+        await using (var old = await InMemoryAsync(Tag(Tag("two", "inner"), "outer")))
+            await Import(Found, tags: false).RunAsync(old.System);
+
+        await using var moved = Raft();
+
+        Assert.Equal(["first", "two"], await moved.RecoverAsync("a"));
+        Assert.Single(await moved.AllAsync(moved.Queries.CurrentEventsByTag("inner")));
+    }
+
     private static EventEnvelope Envelope(long offset, string id, long sequenceNr) =>
         new(Offset.Sequence(offset), id, sequenceNr, "", 1, []);
 
@@ -85,12 +97,12 @@ public sealed class PluginImportTests : Moving
             Renumber = renumber,
         };
 
-    private async Task<DiaryApplication> InMemoryAsync()
+    private async Task<DiaryApplication> InMemoryAsync(object? last = null)
     {
         var old = Start(
             At(Folder["raft"]),
             $"akka.persistence {{ journal.plugin = {Memory}, snapshot-store.plugin = {MemorySnapshots} }}");
-        await old.WriteAsync("a", new Diary.Save("none"), "one", new Diary.Save("first"), "two");
+        await old.WriteAsync("a", new Diary.Save("none"), "one", new Diary.Save("first"), last ?? "two");
         await old.WriteAsync("emptied", "gone", new Diary.Save("all"), new Diary.Forget(1));
         return old;
     }

@@ -1,5 +1,6 @@
 using Akka.Persistence.Query;
 using Akka.Streams.Dsl;
+using RaftAkka.Persistence.Copying;
 using RaftAkka.Persistence.Tests.Plugins;
 
 namespace RaftAkka.Persistence.Tests.Copying;
@@ -64,6 +65,26 @@ public sealed class SqlExportTests : Moving
         await using var copier = Sql();
         await AssertRefusedAsync("DropMetadata", ExportAsync(copier));
         Assert.Equal(2, (await ExportAsync(copier, drops: true)).Events);
+    }
+
+    [Fact]
+    public async Task A_gap_is_only_dropped_on_request()
+    {
+        const long Resumed = 1L << 51;
+        await using (var ours = Raft())
+        {
+            RawRecord[] restored = [new RawGap(0, Resumed), new RawLastOffset(Resumed)];
+            var target = JournalImport.Open(ours.System, RaftPersistence.JournalPluginId);
+            await JournalCopy.Start(() => JournalImport.Copy(restored, target, default));
+            await ours.WriteAsync("a", "one");
+        }
+
+        await using var back = Sql();
+        await AssertRefusedAsync("lost events after offset 0", ExportAsync(back));
+        await ExportAsync(back, drops: true);
+
+        Assert.Equal(2L, await back.WriteAsync("a", "two"));
+        Assert.Equal(["one", "two"], await back.RecoverAsync("a"));
     }
 
     [Fact]

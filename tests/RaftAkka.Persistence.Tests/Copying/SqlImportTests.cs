@@ -1,5 +1,6 @@
 using Akka.Persistence.Query;
-using Microsoft.Data.Sqlite;
+using Akka.Persistence.Sql.Config;
+using Akka.Persistence.Sql.Query;
 using RaftAkka.Persistence.Tests.Plugins;
 
 namespace RaftAkka.Persistence.Tests.Copying;
@@ -161,18 +162,41 @@ public sealed class SqlImportTests : Moving
         Assert.Equal(2L, await own.WriteAsync(id, "next"));
     }
 
-    [Fact]
-    public async Task Data_options_need_a_connection_from_the_caller()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Data_options_replace_the_connection_string(bool areForEachSection)
     {
-        await using (var old = Sql()) await old.WriteAsync("a", "one");
+        await using (var old = Sql()) await old.WriteAsync("a", "one", new Diary.Save(1));
         var options = new LinqToDB.DataOptions(new(ProviderName: "SQLite.MS", ConnectionString: Address()));
-        await using var copier = Sql(name: "unused.db", options: options);
+        var each = new MultiDataOptionsSetup();
+        foreach (var id in new[] { SqlJournal, SqlSnapshots, SqlReadJournal.Identifier })
+            each.AddDataOptions(id, options);
+        await using var copier =
+            Sql(name: "unused.db", options: areForEachSection ? each : new DataOptionsSetup(options));
 
-        await AssertRefusedAsync("Set Connect", ImportAsync(copier));
-        var import = new JournalImport(SqlQueries(copier), SqlJournal, SqlSnapshots)
+        Assert.Equal(new JournalImportResult(1, 1, 1), await ImportAsync(copier));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task An_optional_snapshot_is_still_needed_for_events_that_the_source_deleted(long deletedTo)
+    {
+        await using (var old = Sql())
         {
-            Connect = _ => new SqliteConnection(Address()),
-        };
-        Assert.Equal(1, (await import.RunAsync(copier.System)).Events);
+            await old.WriteAsync("whole", "one", new Diary.Save(1));
+            await old.WriteAsync("id", "one", "two", new Diary.Save(1), new Diary.Forget(deletedTo));
+            Execute("update snapshot set serializer_id = 900");
+            await ImportAsync(old);
+        }
+
+        await using var moved = DiaryApplication.Start(
+            DiaryApplication.At(Folder["raft"]),
+            "akka.persistence.snapshot-store.raft.snapshot-is-optional = on");
+
+        Assert.Equal(["one"], await moved.RecoverAsync("whole"));
+        var failure = await EmbeddedJournalTests.RecoveryFailureAsync(moved);
+        Assert.Contains($"deleted up to {deletedTo}", failure.Message, StringComparison.Ordinal);
     }
 }
