@@ -125,6 +125,11 @@ public sealed record RaftNodeSettings
     /// <summary>The size of one log segment in bytes; the first ones are smaller. Default 64 MiB.</summary>
     public int SegmentBytes { get; init; } = 64 * 1024 * 1024;
 
+    /// <summary>
+    /// Whether a journal refuses new events while this server's disk still has room to compact. Default on.
+    /// </summary>
+    public bool ReservesDiskSpace { get; init; } = true;
+
     /// <summary>The number of applied entries after which a server takes a snapshot. Default 500000.</summary>
     public int SnapshotEveryEntries { get; init; } = DefaultSnapshotEveryEntries;
 

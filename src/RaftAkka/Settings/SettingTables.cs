@@ -53,6 +53,8 @@ internal static class SettingTables
             (reader, key, usual) => reader.Duration(key, usual))
         .Bytes("reads-waiting-bytes-max", s => s.ReadsWaitingBytesMax, (s, x) => s with { ReadsWaitingBytesMax = x }, 64 * KiB, GiB)
         .Bytes("segment-bytes", s => s.SegmentBytes, (s, x) => s with { SegmentBytes = x }, 64 * KiB, GiB)
+        .Add("disk-reserve", s => s.ReservesDiskSpace, (s, x) => s with { ReservesDiskSpace = x },
+            (reader, key, usual) => reader.Boolean(key, usual))
         .Count("snapshots.every-entries", s => s.SnapshotEveryEntries, (s, x) => s with { SnapshotEveryEntries = x })
         .Bytes("snapshots.every-bytes", s => s.SnapshotEveryBytes, (s, x) => s with { SnapshotEveryBytes = x }, 64 * KiB, int.MaxValue)
         .Count("snapshots.keep-entries", s => s.SnapshotKeepEntries, (s, x) => s with { SnapshotKeepEntries = x }, min: 0)

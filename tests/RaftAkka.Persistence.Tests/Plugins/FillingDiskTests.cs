@@ -96,6 +96,21 @@ public sealed class FillingDiskTests
         Assert.Equal(2L, await application.WriteAsync("id", "two"));
     }
 
+    [SkippableFact]
+    public async Task The_setting_that_a_refusal_names_lets_a_journal_grow_on()
+    {
+        const string Off = "disk-reserve = off";
+        using var disk = Disk(megabytes: 64);
+        await using (var reserving = Start(At(disk.Data)))
+            Assert.Contains(Off, (await FillAsync(reserving)).Refusal.Message, StringComparison.Ordinal);
+
+        await using var application = Start(At(disk.Data) + Off);
+
+        for (var count = 0; count < 20; count++)
+            Assert.IsType<long>(await application.WriteAsync($"more-{count}", NoiseOf(count, EventBytes)));
+        await UntilHealthIsAsync(application, PersistenceHealthStatus.Healthy);
+    }
+
     [Theory]
     [InlineData(200, 45, true), InlineData(200, 60, false)]
     [InlineData(10_000, 3_800, true), InlineData(10_000, 4_100, false)]

@@ -32,6 +32,8 @@ internal sealed class DiskReserve(RaftNodeSettings settings)
     public DiskRoom RoomIn(DiskUsage usage, long stateBytes)
     {
         PeriodMax = usage.Step;
+        if (!settings.ReservesDiskSpace) return default;
+
         var segment = Math.Min(settings.SegmentBytes, usage.Step);
         var period = Math.Min(settings.SnapshotEveryBytes, usage.Step);
         var logMax = ((settings.SnapshotsKept + 2) * period) + (2 * segment);
@@ -52,7 +54,7 @@ internal sealed class DiskReserve(RaftNodeSettings settings)
 
         Problem ??= $"Its disk is nearly full: {usage.Free / MiB} MiB were free, which the state of "
             + $"{stateBytes / MiB} MiB needs for deletes and compaction. It takes no new data. Delete data, "
-            + "or give the disk more space.";
+            + "give the disk more space, or set disk-reserve = off to let it fill up.";
         return usage.Free < MiB ? DiskRoom.Full : DiskRoom.Of(0, withSpare);
     }
 }
