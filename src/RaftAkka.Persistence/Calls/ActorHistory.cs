@@ -70,6 +70,15 @@ internal sealed class ActorHistory(string id)
         }
     }
 
+    /// <summary>The number of the actor's last event; null before the recovery's first page.</summary>
+    public long? Highest
+    {
+        get
+        {
+            lock (_changing) return _journal is null ? null : _highest;
+        }
+    }
+
     public void OnRead(JournalClient journal, Page page)
     {
         lock (_changing)

@@ -11,6 +11,12 @@ namespace RaftAkka.Persistence.Calls;
 /// <param name="defaultSerializer">The name of the serializer for types without a binding.</param>
 internal sealed class Payloads(ExtendedActorSystem system, string? defaultSerializer)
 {
+    private readonly bool _isUndeclared = !string.IsNullOrEmpty(defaultSerializer)
+        && system.Settings.Config.GetConfig("akka.actor.serializers").AsEnumerable()
+            .All(declared => declared.Key != defaultSerializer)
+        && system.Settings.Setup.Get<SerializationSetup>().GetOrElse(null!)?.CreateSerializers(system)
+            .Any(declared => declared.Alias == defaultSerializer) != true;
+
     /// <summary>
     /// Every plugin inherits <c>serializer = json</c> from Akka, which would beat the application's binding
     /// of <c>System.Object</c>. So that name only counts in the plugin's own section.
@@ -29,6 +35,12 @@ internal sealed class Payloads(ExtendedActorSystem system, string? defaultSerial
     public byte[] Write(Packer head, object? payload)
     {
         var serializer = system.Serialization.FindSerializerFor(payload, defaultSerializer);
+
+        // For a name that it does not know, Akka silently takes the serializer of System.Object.
+        if (_isUndeclared && serializer == system.Serialization.FindSerializerForType(typeof(object)))
+            throw new ConfigurationException(
+                $"The plugin's setting is serializer = {defaultSerializer}, but akka.actor.serializers has "
+                + $"no such name, so the {payload?.GetType()} was not stored. Correct the setting.");
 
         // References to actors need the system's address.
         var (manifest, bytes) = Serialization.WithTransport(system, (serializer, payload), static state => (

@@ -92,12 +92,35 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
         var name = NameOf(id);
         return criteria.MaxSequenceNr < 0 ? Task.CompletedTask : _turns.RunAsync(id, async () =>
         {
+            var known = await LimitAsync(id, criteria, token).ConfigureAwait(false);
             var step = new Result(Status.More, criteria.MinSequenceNr);
             while (step.Status == Status.More)
                 step = await client()
-                    .ExecuteAsync(Within(CallKind.DeleteSnapshots, name, criteria, step.Value), token)
+                    .ExecuteAsync(Within(CallKind.DeleteSnapshots, name, known, step.Value), token)
                     .ConfigureAwait(false);
         });
+    }
+
+    // The delete of a node that is cut off can arrive after its actor has moved, and must spare the new
+    // snapshots. One beyond the actor's events is its own if the journal has no other events: a rejected
+    // event uses up its number.
+    private async Task<SnapshotSelectionCriteria> LimitAsync(
+        string id, SnapshotSelectionCriteria criteria, CancellationToken token)
+    {
+        var (journal, name) = (client(), NameOf(id));
+        var actor = ActorHistory.Of(journal, new JournalCall(CallKind.DeleteSnapshots, name));
+        if (actor?.Highest is not { } last || criteria.MaxSequenceNr <= last) return criteria;
+
+        var query = Within(CallKind.LoadSnapshot, name, criteria, Math.Max(last + 1, criteria.MinSequenceNr));
+        if (await journal.QueryAsync(query, token).ConfigureAwait(false) is { IsEmpty: false } beyond)
+        {
+            var page = await journal.ReadAsync(Source.Id, name, 0, 0, token).ConfigureAwait(false);
+            if (page.Head > actor.Highest) throw new WriterConflictException(id, last, page.Head);
+
+            last = SnapshotHeader.Read(beyond.Span, out _).SequenceNr;
+        }
+
+        return new(last, criteria.MaxTimeStamp, criteria.MinSequenceNr, criteria.MinTimestamp);
     }
 
     private static byte[] NameOf(string id) => Packer.Name(id, "persistence id", JournalLimits.IdBytesMax);

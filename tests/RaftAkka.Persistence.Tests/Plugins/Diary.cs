@@ -33,6 +33,7 @@ internal sealed class Diary(string id) : UntypedPersistentActor
             case Show: Sender.Tell(_entries.ToArray()); break;
             case Save save: SaveSnapshot(save.State); break;
             case Forget forget: DeleteMessages(forget.To); break;
+            case SnapshotSelectionCriteria criteria: DeleteSnapshots(criteria); break;
             default: Persist(message, OnPersisted); break;
         }
     }

@@ -6,6 +6,7 @@ using Akka.Persistence.Query;
 using Akka.Serialization;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using RaftAkka.Persistence.Calls;
 using RaftAkka.Settings;
 using RaftAkka.Testing.Disks;
 using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
@@ -50,6 +51,34 @@ public sealed class PluginSettingsTests : IDisposable
             options => (options.DataDirectory, options.Serializer) = (_folder.Path, "own")));
 
         await AssertOwnAsync(host);
+    }
+
+    [Fact]
+    public async Task A_serializer_from_code_can_be_named_even_if_it_is_that_of_all_objects()
+    {
+        using var host = Hosted(akka => akka
+            .WithCustomSerializer("own", [typeof(object)], system => new OwnSerializer(system))
+            .WithRaftPersistence(set => (set.DataDirectory, set.Serializer) = (_folder.Path, "own")));
+
+        await AssertOwnAsync(host);
+    }
+
+    [Fact]
+    public async Task A_misspelt_serializer_stores_only_the_types_that_have_a_binding()
+    {
+        await using var application = Start(At(_folder.Path), Own + """
+            akka.persistence { journal.raft.serializer = onw, snapshot-store.raft.serializer = onw }
+            """);
+        var diary = application.Open("id");
+
+        var rejection = Assert.IsAssignableFrom<Exception>(await SendAsync(diary, new Note("one")));
+        var failure =
+            Assert.IsType<SaveSnapshotFailure>(await SendAsync(diary, new Diary.Save(new State("state"))));
+
+        Assert.All([rejection, failure.Cause], error =>
+            Assert.Contains("serializer = onw", error.Message, StringComparison.Ordinal));
+        Assert.IsType<long>(await SendAsync(diary, new byte[] { 1 }));
+        Assert.IsType<byte[]>(Assert.Single(await application.RecoverAsync("id")));
     }
 
     [Fact]
@@ -124,6 +153,35 @@ public sealed class PluginSettingsTests : IDisposable
         await new Contract.PluginCalls(application.System)
             .AskStoreAsync<DeleteSnapshotSuccess>(new DeleteSnapshot(failure.Metadata));
         Assert.Empty(await application.RecoverAsync("id"));
+    }
+
+    [Fact]
+    public async Task Deletes_without_a_bound_spare_what_a_later_incarnation_has_stored()
+    {
+        await using var application = Start(At(_folder.Path));
+        var outdated = application.Open("id");
+        await SendAsync(outdated, "one");
+        await application.WriteAsync("id", "two", new Diary.Save("state"), new Diary.Forget(2), "three");
+
+        await SendAsync(outdated, new Diary.Forget(long.MaxValue));
+        var answer = await SendAsync(outdated, SnapshotSelectionCriteria.Latest);
+
+        Assert.IsType<WriterConflictException>(Assert.IsType<DeleteSnapshotsFailure>(answer).Cause);
+        Assert.Equal(["state", "three"], await application.RecoverAsync("id"));
+    }
+
+    [Fact]
+    public async Task A_delete_without_a_bound_finds_a_snapshot_that_is_ahead_of_the_events()
+    {
+        await using var application = Start(At(_folder.Path), OwnForAll);
+        var diary = application.Open("id");
+        Assert.IsAssignableFrom<Exception>(await SendAsync(diary, new Note("one"), new object()));
+        var saved = Assert.IsType<SaveSnapshotSuccess>(await SendAsync(diary, new Diary.Save(new Note(""))));
+        Assert.Equal(2, saved.Metadata.SequenceNr);
+
+        Assert.IsType<DeleteSnapshotsSuccess>(await SendAsync(diary, SnapshotSelectionCriteria.Latest));
+
+        Assert.Equal([new Note("own one")], await application.RecoverAsync("id"));
     }
 
     public void Dispose() => _folder.Dispose();
