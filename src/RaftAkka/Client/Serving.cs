@@ -66,7 +66,8 @@ internal sealed class Serving(ClientParts parts, Connection leader) : ClientStat
         leader.OnKeepAliveReply(Sender);
         Parts.Readers.OnKeepAliveReply(Sender);
         if (Sender.Equals(leader.Session) && reply.View.Leader == leader.Server)
-            foreach (var request in Requests) request.TryConfirm(reply.InProgress, Context.Now);
+            foreach (var request in Requests)
+                if (request.TryConfirm(reply.InProgress, Context.Now) && reply.Obstacle.Length > 0) Parts.Error.Set(reply.Obstacle);
 
         if (Sender.Equals(leader.Session) && StaysWithoutLeader(reply.View))
         {

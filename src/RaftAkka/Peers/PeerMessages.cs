@@ -4,7 +4,11 @@ using RaftAkka.Protocol.Membership;
 namespace RaftAkka.Peers;
 
 /// <summary>The server tells its sessions that the members or the leader have changed.</summary>
-internal sealed record ViewChanged(ClusterView View);
+internal sealed record ViewChanged(ClusterView View)
+{
+    /// <summary>Why the server cannot finish the writes that it has accepted; empty if it can.</summary>
+    public string Obstacle { get; init; } = "";
+}
 
 /// <summary>
 /// The transport reports a broken connection to a peer, which it does at once when the peer's process dies.

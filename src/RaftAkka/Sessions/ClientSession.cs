@@ -42,6 +42,7 @@ internal sealed class ClientSession : UntypedActor
     private readonly RequestTelemetry _telemetry;
     private IActorRef _clientRef = ActorRefs.Nobody;
     private ClusterView _view = ClusterView.Empty;
+    private string _obstacle = "";
     private bool _isExternal;
     private ICancelable? _idleCheck;
     private TimeSpan _idleTimeout;
@@ -125,7 +126,7 @@ internal sealed class ClientSession : UntypedActor
     {
         ResetIdleTimer();
         if (alive.Session != SessionId.None) Renew(alive.Session);
-        Sender.Tell(new KeepAliveReply(_view) { InProgress = _inFlight.Numbers });
+        Sender.Tell(new KeepAliveReply(_view) { InProgress = _inFlight.Numbers, Obstacle = _obstacle });
     }
 
     private void Renew(SessionId session)
@@ -142,7 +143,7 @@ internal sealed class ClientSession : UntypedActor
     {
         var isNews = changed.View.Leader is not null
             && (changed.View.Leader, changed.View.Term, changed.View.MembersIndex) != (_view.Leader, _view.Term, _view.MembersIndex);
-        _view = Visible(changed.View);
+        (_view, _obstacle) = (Visible(changed.View), changed.Obstacle);
         if (isNews) Notify(new KeepAliveReply(_view));
     }
 

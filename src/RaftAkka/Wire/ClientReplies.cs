@@ -41,11 +41,13 @@ internal static class ClientReplies
 
     public static IMessage ToProto(KeepAliveReply message) => new Proto.KeepAliveReply
     {
-        View = Views.ToProto(message.View), InProgress = { message.InProgress },
+        View = Views.ToProto(message.View), InProgress = { message.InProgress }, Obstacle = Fields.CutText(message.Obstacle),
     };
 
-    public static KeepAliveReply FromProto(string manifest, Proto.KeepAliveReply proto) =>
-        new(Views.FromProto(manifest, proto.View)) { InProgress = proto.InProgress.Count == 0 ? [] : proto.InProgress };
+    public static KeepAliveReply FromProto(string manifest, Proto.KeepAliveReply proto) => new(Views.FromProto(manifest, proto.View))
+    {
+        InProgress = proto.InProgress.Count == 0 ? [] : proto.InProgress, Obstacle = Fields.Text(manifest, "the obstacle", proto.Obstacle),
+    };
 
     public static IMessage ToProto(SessionRegistered message) => new Proto.SessionRegistered
     {

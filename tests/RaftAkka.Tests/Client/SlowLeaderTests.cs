@@ -47,6 +47,19 @@ public sealed class SlowLeaderTests : ClientTest
         AssertResult("a!", call);
     }
 
+    [Theory]
+    [InlineData("n1 cannot write: no space", "Last error: n1 cannot write: no space.")]
+    [InlineData("", "Last error: none.")]
+    public void A_command_that_its_leader_cannot_finish_ends_with_what_is_known(string obstacle, string error)
+    {
+        var (call, sent) = CallsSlowLeader();
+        var reply = new KeepAliveReply(View(1, N1)) { InProgress = [sent.Number], Obstacle = obstacle };
+
+        Every(Milliseconds(500), 30, () => N1.Says(reply));
+
+        Assert.Contains(error, call.Outcome.Exception!.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Questions_do_not_pile_up_on_a_busy_link()
     {

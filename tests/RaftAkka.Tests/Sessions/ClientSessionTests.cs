@@ -40,6 +40,17 @@ public sealed class ClientSessionTests : SessionTest
     }
 
     [Fact]
+    public void A_client_that_asks_learns_why_the_server_cannot_write()
+    {
+        var session = StartSession();
+        session.Tell(new ViewChanged(ClusterView.Empty) { Obstacle = "full" });
+
+        session.Tell(new KeepAlive(), Ann.Ref);
+
+        Assert.Equal("full", Ann.ExpectMsg<KeepAliveReply>().Obstacle);
+    }
+
+    [Fact]
     public void Queries_are_not_proposed()
     {
         var session = StartSession();

@@ -145,6 +145,7 @@ public sealed class RaftSerializerTests
         Assert.True(Decoded(connected).ReportsProgress);
         Assert.Equal([7, 300], Decoded(connected with { InProgress = [7, 300] }).InProgress);
         Assert.Equal([7, 300], Decoded(reply).InProgress);
+        Assert.Equal("full", Decoded(reply with { Obstacle = "full" }).Obstacle);
 
         T Decoded<T>(T message) where T : notnull =>
             (T)_serializer.FromBinary(_serializer.ToBinary(message), _serializer.Manifest(message));

@@ -100,6 +100,9 @@ public sealed record KeepAliveReply(ClusterView View) : IClientReply
     /// send them again.
     /// </summary>
     internal IReadOnlyList<long> InProgress { get; init; } = [];
+
+    /// <summary>Why the server cannot finish these requests now; empty if it knows no reason.</summary>
+    internal string Obstacle { get; init; } = "";
 }
 
 /// <summary>The client disconnects, and its <c>ClientSession</c> actor stops. Not answered.</summary>

@@ -51,7 +51,7 @@ internal sealed class LastError(ClientContext context, KnownServers servers)
         var (error, failures) = (Describe(), context.Failures.Describe(dialed));
         return error is not null && failures is not null
             ? $"{error}; {failures}"
-            : error ?? failures ?? "no server has answered yet";
+            : error ?? failures ?? (servers.IsEmpty ? "no server has answered yet" : "none");
     }
 
     private string? Describe()

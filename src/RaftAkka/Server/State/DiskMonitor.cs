@@ -77,12 +77,16 @@ internal sealed class DiskMonitor(ServerContext server)
 
     public void OnFull(LogOutOfSpace full)
     {
-        if (_health.OnFull(full.Facts)) server.Events.DiskIsFull(full.Facts);
+        if (!_health.OnFull(full.Facts)) return;
+
+        server.Events.DiskIsFull(full.Facts);
+        server.View.PublishObstacle($"{server.Id} cannot write: {full.Facts}");
     }
 
     public void OnSpace()
     {
         if (_health.OnSpace()) server.Events.DiskHasSpace();
+        server.View.PublishObstacle("");
     }
 
     /// <summary>

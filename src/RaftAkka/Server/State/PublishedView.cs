@@ -20,6 +20,7 @@ internal sealed class PublishedView(
 {
     private readonly List<IActorRef> _shutdownWaiters = [];
     private (Term Term, ServerId Leader)? _latestLeader;
+    private string _obstacle = "";
 
     public ClusterView Current { get; private set; } = ClusterView.Empty with { Members = members };
 
@@ -32,7 +33,7 @@ internal sealed class PublishedView(
 
         if (leader is { } known) _latestLeader = (term, known);
         Current = Current with { Term = term, Leader = leader };
-        observer.Tell(new ViewChanged(Current));
+        Notify();
         events.LeaderChanged(leader);
         if (leader is not null) metrics.LeaderChanged();
         if (leader is not null) ReleaseShutdown();   // Also if this server leads again after a failed transfer.
@@ -43,7 +44,16 @@ internal sealed class PublishedView(
     public void PublishMembers(IReadOnlyList<MemberAddress> members, LogIndex index)
     {
         Current = Current with { Members = members, MembersIndex = index };
-        observer.Tell(new ViewChanged(Current));
+        Notify();
+    }
+
+    /// <param name="obstacle">As <see cref="ViewChanged.Obstacle"/>.</param>
+    public void PublishObstacle(string obstacle)
+    {
+        if (_obstacle == obstacle) return;
+
+        _obstacle = obstacle;
+        Notify();
     }
 
     /// <summary>
@@ -57,4 +67,6 @@ internal sealed class PublishedView(
         foreach (var waiter in _shutdownWaiters) waiter.Tell(ReadyToStop.Instance);
         _shutdownWaiters.Clear();
     }
+
+    private void Notify() => observer.Tell(new ViewChanged(Current) { Obstacle = _obstacle });
 }

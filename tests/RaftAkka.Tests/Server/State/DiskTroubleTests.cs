@@ -1,5 +1,6 @@
 using RaftAkka.Log;
 using RaftAkka.Machine;
+using RaftAkka.Peers;
 using RaftAkka.Server.Messages;
 using RaftAkka.Tests.Server.Cast;
 using static RaftAkka.Testing.Logs;
@@ -23,6 +24,18 @@ public sealed class DiskTroubleTests : ServerStory
         var refused = Cora.HearsAll().OfType<ProposalRefused>().First();
         Assert.Equal(RefusalReason.Busy, refused.Reason);
         Assert.Contains("unsynced-bytes-max", refused.Facts, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_sessions_learn_when_the_disk_is_full_and_when_it_has_space()
+    {
+        LeadsInHarmony(term: 5);
+
+        Disk.Says(new LogOutOfSpace("0 bytes are left"));
+        Assert.EndsWith("cannot write: 0 bytes are left", Observer.Hears<ViewChanged>().Obstacle, StringComparison.Ordinal);
+
+        Disk.Says(new LogHasSpace());
+        Assert.Empty(Observer.Hears<ViewChanged>().Obstacle);
     }
 
     [Fact]
