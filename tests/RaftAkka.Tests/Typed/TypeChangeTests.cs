@@ -179,6 +179,22 @@ public sealed class TypeChangeTests
         Assert.Same(read[0], read[1]);
     }
 
+    [Fact]
+    public void A_value_does_not_become_the_static_instance_with_its_id() =>
+        Assert.Equal("Ann", Replayed<Person>("""{"Id":1,"Name":"Ann"}"""u8.ToArray()).Name);
+
+    [Fact]
+    public void A_new_member_that_is_derived_from_the_clock_of_a_stored_one_is_refused() =>
+        Refuses<DateTime, Expiring>(Noon, "Expiring.Expires was not stored");
+
+    [Fact]
+    public void A_sorted_set_stays_when_the_constructor_rejects_it() =>
+        Keeps<List<int>, Sorted>([1, 2], "1,2");
+
+    [Fact]
+    public void Keys_that_a_new_comparer_would_merge_are_refused() => Assert.ThrowsAny<JsonException>(
+        () => Restore<Hall>([.. Envelope.Header, .. """{"Seats":{"a":1,"A":2}}"""u8]));
+
     private static void Keeps<TOld, TNew>(TOld value, string expected) =>
         Assert.All(Reads<TOld, TNew>(value), read => Assert.Equal(expected, Show(read())));
 
@@ -214,6 +230,45 @@ public sealed class TypeChangeTests
         public int Year => DateTime.UtcNow.Year + Count;
 
         public IEnumerable<int> All => [Count];
+    }
+
+    private sealed class Person(int id, string name)
+    {
+        public static readonly Person Admin = new(1, "admin");
+
+        public int Id { get; } = id;
+
+        public string Name { get; } = name;
+
+        public override bool Equals(object? obj) => (obj as Person)?.Id == Id;
+
+        public override int GetHashCode() => Id;
+    }
+
+    private sealed class Expiring
+    {
+        public Expiring()
+        {
+            Value = DateTime.UtcNow;
+            Expires = Value.AddDays(30);
+        }
+
+        public DateTime Value { get; set; }
+
+        public DateTime Expires { get; set; }
+    }
+
+    private sealed class Sorted
+    {
+        public Sorted(SortedSet<int> value)
+        {
+            if (value.Count > 1) throw new ArgumentException("Too many.", nameof(value));
+            Value = value;
+        }
+
+        public SortedSet<int> Value { get; }
+
+        public override string ToString() => string.Join(',', Value);
     }
 
     private sealed class Hall

@@ -198,6 +198,7 @@ internal sealed class PlainJson
         (reading, skips), _ => new(Shapes.Options!)
         {
             AllowTrailingCommas = true,
+            AllowDuplicateProperties = reading.Role != ValueRole.State,   // A new comparer would merge keys.
             Converters = { new ScalarConverter() },
             PreferredObjectCreationHandling = JsonObjectCreationHandling.Populate,
             UnmappedMemberHandling =

@@ -75,7 +75,8 @@ internal sealed class Construction
                 Try(() => set(target, value), throws: reading.Validates || !member.IsChecked);
 
         // A setter may change other fields, so the fields come last.
-        var wrong = values.FindAll(one => !one.Member.Shows(target, one.Value) ?? !one.Member.IsPassed);
+        var wrong = values.FindAll(one => !one.Member.Shows(target, one.Value)
+            ?? (!one.Member.IsPassed || (!isMade && one.Member.Set is null)));
         foreach (var (member, value) in wrong)
             if (member.Holder is { Field: not null } to && (value is null || to.Type.IsInstanceOfType(value)))
                 to.Set!(target, value);
@@ -88,7 +89,7 @@ internal sealed class Construction
         {
             if (member.Json is { IsRequired: true }) throw Refused(member, "is required, but was not stored");
             if (reading.Role == ValueRole.Reply || member.Field is null) continue;
-            if (member.Varies)
+            if (member.Varies || Array.Exists(_shape.Members, one => one.Varies && member.IsMadeOf(one)))
                 throw Refused(member, "was not stored, and would differ between servers. Give it a constant");
             if ((hasFailed && member.Sources.Count > 0 && Equals(member.Get(target), member.Type.Zero()))
                 || wrong.Exists(one => member.IsTiedTo(one.Member.Holder)))

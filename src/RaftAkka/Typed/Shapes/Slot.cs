@@ -64,9 +64,10 @@ internal sealed class Slot(ShapeCatalog catalog, Type type)
     public bool IsField(MemberInfo used) => Field?.HasSameMetadataDefinitionAs(used) == true;
 
     /// <summary>Whether a constructor makes one object of the other, such as a view of a list.</summary>
-    public bool IsTiedTo(Slot other) => Shape.HasIdentity && other.Shape.HasIdentity
-        && (Sources.Exists(one => MethodBodies.Reaches(one, other.IsField))
-            || other.Sources.Exists(one => MethodBodies.Reaches(one, IsField)));
+    public bool IsTiedTo(Slot other) =>
+        Shape.HasIdentity && other.Shape.HasIdentity && (IsMadeOf(other) || other.IsMadeOf(this));
+
+    public bool IsMadeOf(Slot other) => Sources.Exists(one => MethodBodies.Reaches(one, other.IsField));
 
     /// <summary>Whether a property of this type can show the value of the field, or its items.</summary>
     public bool Fits(Type shown) => shown.IsAssignableFrom(type) || (Shape.Container is { } all

@@ -70,9 +70,11 @@ internal sealed class StaticInstances
     {
         if (name == "" || (name is null && !HasNames)) return read;
 
+        // Equals may compare only an id, so it cannot tell that a value without a name is a static instance.
+        var byEquals = name is not null && IsFixed && !_shape.EqualsByReference;
         var named = _named.Keys.Where(one => _named[one].Name == name).ToList();
         var like = named.Concat(IsFixed ? _named.Keys : []).FirstOrDefault(one =>
-            IsFixed && !_shape.EqualsByReference ? one.Equals(read) : ValueDiff.AreSame(read, one, _shape));
+            byEquals ? one.Equals(read) : ValueDiff.AreSame(read, one, _shape));
 
         // If the program has changed the instance, only its identity is a reason to prefer it.
         var needsIdentity = _shape.EqualsByReference && (IsFixed || !isRoot) && name?.Contains('.') == false;
