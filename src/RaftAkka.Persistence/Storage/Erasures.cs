@@ -33,6 +33,10 @@ internal sealed class Erasures(
     public bool IsFromErased(ReadOnlySpan<byte> id, long known) =>
         known > 0 && known > (ids.Find(id)?.Highest ?? 0) && state.Find(Fence(id, known)) is not null;
 
+    /// <summary>Whether a snapshot has events that an erase may have removed.</summary>
+    public bool HasErased(ReadOnlySpan<byte> id, long snapshot) =>
+        snapshot > (ids.Find(id)?.Highest ?? 0) && state.Find(Fence(id, 0)) is not null;
+
     private static byte[] Fence(ReadOnlySpan<byte> id, long sequenceNr)
     {
         using var fields = new Packer();
@@ -48,6 +52,7 @@ internal sealed class Erasures(
         using var newest = id.Record.ScanSnapshots(state, 0, long.MaxValue, descending: true);
         if (id.Highest > 0 && newest.MoveNext()) state.Put(Fence(name, Keys.Position(newest.Key)), []);
         if (id.Highest > 0) state.Put(Fence(name, id.Highest), []);
+        if (id.Highest > 0) state.Put(Fence(name, 0), []);
 
         var erasure = new Keys(stackalloc byte[Keys.ShortBytes]).Erasure(id.Record.Number);
         Continue(erasure, id.Record.DeletedTo, 0);

@@ -40,7 +40,7 @@ internal sealed class JournalState
         var outcome = command.Kind switch
         {
             CallKind.Write when _erasures.IsFromErased(command.Name, command.From) => new(Status.Conflict),
-            CallKind.Stage or CallKind.SaveSnapshot when _erasures.IsFromErased(command.Name, command.To) =>
+            CallKind.Stage or CallKind.SaveSnapshot when _erasures.HasErased(command.Name, command.To) =>
                 new(Status.Gone),
             CallKind.Erase => _erasures.Erase(command),
             CallKind.Import => _import.Import(command),
@@ -55,6 +55,7 @@ internal sealed class JournalState
             _ => throw new ArgumentException($"{command.Kind} is no command.", nameof(command)),
         };
         if (_counters.LastId > lastId) _polls.OnIdAdded();
+        if (command.Kind == CallKind.Erase && outcome.Count > 0) _polls.OnErased();
         return outcome;
     }
 

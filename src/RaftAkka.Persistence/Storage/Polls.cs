@@ -35,6 +35,9 @@ internal sealed class Polls
         for (var tags = new Unpacker(added.Tags); tags.HasMore;) Wake(Source.Tag, tags.Bytes(), offset);
     }
 
+    /// <summary>Forgets the recent events, so that a reader that lags gets no erased one.</summary>
+    public void OnErased() => _tail = _tail is null ? null : new EventTail(_counters.LastOffset);
+
     public void OnIdAdded() => Wake(Source.Ids, [], 0);
 
     public ILongPoll Begin(in JournalCall request, Action wake)

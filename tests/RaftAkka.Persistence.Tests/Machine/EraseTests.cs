@@ -64,6 +64,34 @@ public sealed class EraseTests : IDisposable
         await Assert.ThrowsAsync<InvalidOperationException>(() => next.WaitAsync(Within.Deadline));
     }
 
+    [Theory, InlineData(2), InlineData(3), InlineData(4)]
+    public async Task A_late_snapshot_does_not_bring_an_erased_id_back(long number)
+    {
+        WriteMany("a", 3);
+        await _journal.Client.EraseAsync(Name("a"), default);
+
+        var saved = _journal.Apply(new JournalCall(CallKind.SaveSnapshot, "a"u8) { To = number }.Encode());
+
+        Assert.Equal((Status.Gone, "#Y"), (saved.Status, _journal.KindsOfKeys()));
+    }
+
+    [Fact]
+    public async Task A_live_query_that_lags_gets_no_erased_event()
+    {
+        await using var events = new Feed(_journal.Client, Source.Tag, Name("t"), isLive: true)
+            .ReadAsync(0, long.MaxValue, default).GetAsyncEnumerator();
+        var first = events.MoveNextAsync();
+        WriteMany("before", 1);
+        Assert.True(await first);
+
+        WriteMany("a", 2);
+        await _journal.Client.EraseAsync(Name("a"), default);
+        WriteMany("after", 1);
+
+        Assert.True(await events.MoveNextAsync());
+        Assert.Equal(4, events.Current.Position);
+    }
+
     public void Dispose() => _journal.Dispose();
 
     private void WriteMany(string id, int count) => _journal.Apply(
