@@ -30,14 +30,14 @@ public sealed class JournalExport(ActorSystem system, string sourcePluginId = Ra
         string journalPluginId, string snapshotPluginId, CancellationToken cancellationToken = default) =>
         JournalCopy.Start(() =>
         {
-            if (!SqlPlugin.Owns(system, journalPluginId) || !SqlPlugin.Owns(system, snapshotPluginId))
+            if (!SqlLayout.Owns(system, journalPluginId) || !SqlLayout.Owns(system, snapshotPluginId))
                 throw new InvalidOperationException(
                     $"{journalPluginId} and {snapshotPluginId} are not both sections of Akka.Persistence.Sql "
                     + "in this actor system. Nothing was copied. Add that plugin's configuration.");
 
             new PluginRecords(system, journalPluginId).Start(snapshotPluginId);
-            using var journal = new SqlPlugin(system, journalPluginId, null);
-            using var snapshots = new SqlPlugin(system, snapshotPluginId, journal);
+            using var journal = new SqlLayout(system, journalPluginId, null);
+            using var snapshots = new SqlLayout(system, snapshotPluginId, journal);
             return CopyTo(new SqlTarget(journal, snapshots, DropMetadata), cancellationToken);
         });
 

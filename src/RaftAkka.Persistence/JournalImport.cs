@@ -90,11 +90,11 @@ public sealed class JournalImport(IReadJournal queries, string journalPluginId, 
         return new(events, ids, snapshots);
     }
 
-    private static SqlPlugin? OpenSql(ActorSystem system, string? id, SqlPlugin? journal) =>
-        id is not null && SqlPlugin.Owns(system, id) ? new(system, id, journal) : null;
+    private static SqlLayout? OpenSql(ActorSystem system, string? id, SqlLayout? journal) =>
+        id is not null && SqlLayout.Owns(system, id) ? new(system, id, journal) : null;
 
     private IEnumerable<RawRecord> Read(
-        ActorSystem system, PluginRecords plugins, SqlPlugin? journal, SqlPlugin? store)
+        ActorSystem system, PluginRecords plugins, SqlLayout? journal, SqlLayout? store)
     {
         var (config, ids) = (system.Settings.Config, plugins.MoreIds.ToHashSet());
         var tables = journal is null ? null : new SqlRecords(journal);

@@ -31,7 +31,7 @@ public sealed partial class FolderTests
             Typed.Shapes        :
             Client              : Client.Connections Tls Operations Snapshots Log Settings Dispatch Telemetry Wire
             Tcp                 : Tls Inbound Access Dispatch Telemetry Wire Settings Platform
-            Server              : Server.Roles Server.Membership Server.State Server.Messages Machine Snapshots Peers Log
+            Server              : Server.Roles Server.StateMachine Server.Membership Server.State Server.Messages Machine Snapshots Peers Log
                                   Digests Settings Dispatch Telemetry
             Operations          : Snapshots Log
             Client.Connections  : UserCode Settings Dispatch Telemetry Wire
@@ -136,7 +136,7 @@ public sealed partial class FolderTests
             .       :
             """,
         ["RaftAkka.Tests"] = """
-            .                   : Support
+            .                   : Support Typed
             Access              : Wire
             Client.Connections  : Client
             Client              : Server.Cast Snapshots Log Support
@@ -216,11 +216,11 @@ public sealed partial class FolderTests
     {
         var drawn = Folders(project).Order(StringComparer.Ordinal)
             .Select(folder => $"{folder} : {string.Join(' ', UsedBy(project, folder).Order(StringComparer.Ordinal))}");
+        var planned = Plan(project)
+            .Select(line => $"{line.Folder} : {string.Join(' ', line.Used.Order(StringComparer.Ordinal))}")
+            .Order(StringComparer.Ordinal);
 
-        Assert.Equal(
-            Plan(project).Select(line => $"{line.Folder} : {string.Join(' ', line.Used.Order(StringComparer.Ordinal))}")
-                .Order(StringComparer.Ordinal),
-            drawn);
+        Assert.True(planned.SequenceEqual(drawn), $"The code has: {string.Join("; ", drawn.Except(planned))}");
     }
 
     [Theory, MemberData(nameof(Projects))]

@@ -1,7 +1,7 @@
 namespace RaftAkka.Persistence.Copying;
 
 /// <summary>Reads the raw records in the tables of Akka.Persistence.Sql.</summary>
-internal sealed class SqlRecords(SqlPlugin journal)
+internal sealed class SqlRecords(SqlLayout journal)
 {
     // A table or column that the settings do not use may have data from earlier settings, so it is read too.
     private readonly bool _hasTagTable = !TagModeIs(journal, "Csv") || journal.Has("[tag]", "1");
@@ -16,10 +16,10 @@ internal sealed class SqlRecords(SqlPlugin journal)
 
     public string Separator { get; } = journal.Section.GetString("tag-separator");
 
-    public static bool TagModeIs(SqlPlugin journal, string mode) =>
+    public static bool TagModeIs(SqlLayout journal, string mode) =>
         mode.Equals(journal.Section.GetString("tag-write-mode"), StringComparison.OrdinalIgnoreCase);
 
-    public static IEnumerable<RawRecord> Snapshots(SqlPlugin store) =>
+    public static IEnumerable<RawRecord> Snapshots(SqlLayout store) =>
         from row in store.Rows(
             "select [snapshot.persistence-id], [snapshot.sequence-number], [snapshot.created], "
             + "[snapshot.serializerId], [snapshot.manifest], [snapshot.snapshot] from [snapshot]")
@@ -94,7 +94,7 @@ internal sealed class SqlRecords(SqlPlugin journal)
         : throw new InvalidDataException(
             $"The time of row {row[1]} of \"{row[0]}\" is '{value}'. Store it as ticks of DateTime.");
 
-    private static int SerializerOf(object[] row, SqlPlugin plugin, string table, string column) =>
+    private static int SerializerOf(object[] row, SqlLayout plugin, string table, string column) =>
         row[5] is byte[] && row[3] is not DBNull ? (int)Number(row[3]) : throw new InvalidDataException(
             $"Row {row[1]} of \"{row[0]}\" in the {table} table has no serializer id, or a payload that is "
             + "not binary. Convert such payloads, and name the serializer that wrote them (JSON has id 1): "

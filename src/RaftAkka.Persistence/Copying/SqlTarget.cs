@@ -4,7 +4,7 @@ namespace RaftAkka.Persistence.Copying;
 /// <param name="journal">The journal's database.</param>
 /// <param name="snapshots">The snapshot store's database.</param>
 /// <param name="dropsMetadata">Whether to leave out what the tables have no column for.</param>
-internal sealed class SqlTarget(SqlPlugin journal, SqlPlugin snapshots, bool dropsMetadata) : IRawTarget
+internal sealed class SqlTarget(SqlLayout journal, SqlLayout snapshots, bool dropsMetadata) : IRawTarget
 {
     private readonly SqlRecords _tables = new(journal);
     private readonly bool _writesTagTable = !SqlRecords.TagModeIs(journal, "Csv");

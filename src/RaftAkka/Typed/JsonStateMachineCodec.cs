@@ -91,7 +91,7 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
         return both.Length + Envelope.HeaderBytes <= IStateMachine.ResultBytesMax ? both.ToArray() : exact;
     }
 
-    internal object? Decode(ReadOnlySequence<byte> bytes, Type type, Reading reading)
+    internal object? Decode(ReadOnlySequence<byte> bytes, Type type, ReadGoal reading)
     {
         if (reading.Role != ValueRole.Request && Preamble.Starts(bytes.FirstSpan))
             bytes = Preamble.FieldsOf(bytes);

@@ -10,7 +10,7 @@ namespace RaftAkka.Typed.Json;
 /// Reads one value in the <see cref="FieldFormat"/>. It only creates the declared types and their known
 /// subtypes. Each method starts at the first token of its part, and ends at the token after it.
 /// </summary>
-internal ref struct FieldReader(ReadOnlySequence<byte> bytes, Shape root, Reading reading)
+internal ref struct FieldReader(ReadOnlySequence<byte> bytes, Shape root, ReadGoal reading)
 {
     private readonly Dictionary<int, object> _objects = [];
     private Utf8JsonReader _json = new(

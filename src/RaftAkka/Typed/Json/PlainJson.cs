@@ -17,7 +17,7 @@ internal sealed class PlainJson
 {
     private static readonly ConcurrentDictionary<Type, MethodInfo?> Clears = new();
 
-    private readonly ConcurrentDictionary<(Reading, bool Skips), JsonSerializerOptions> _readers = new();
+    private readonly ConcurrentDictionary<(ReadGoal, bool Skips), JsonSerializerOptions> _readers = new();
     private readonly JsonSerializerOptions _releasedStates;
     private readonly JsonSerializerOptions _requestsWritten;
     private readonly JsonSerializerOptions _repliesWritten;
@@ -86,7 +86,7 @@ internal sealed class PlainJson
     public object? ReadAsReleased(ReadOnlySequence<byte> json, Type type, ValueRole role) =>
         Read(json, type, role == ValueRole.State ? _releasedStates : Shapes.Options!);
 
-    public object? Read(ReadOnlySequence<byte> json, Type type, Reading reading)
+    public object? Read(ReadOnlySequence<byte> json, Type type, ReadGoal reading)
     {
         try
         {
@@ -194,7 +194,7 @@ internal sealed class PlainJson
         }
     }
 
-    private JsonSerializerOptions ReaderOf(Reading reading, bool skips) => _readers.GetOrAdd(
+    private JsonSerializerOptions ReaderOf(ReadGoal reading, bool skips) => _readers.GetOrAdd(
         (reading, skips), _ => new(Shapes.Options!)
         {
             AllowTrailingCommas = true,

@@ -12,7 +12,7 @@ namespace RaftAkka.Typed.Json;
 /// Lets System.Text.Json only collect the values of an object. <see cref="Construction"/> puts them in place,
 /// as it does for the field format, so both formats accept the same changes of a type.
 /// </summary>
-internal sealed class PlainMembers(ShapeCatalog shapes, Reading reading, bool skipsComputed)
+internal sealed class PlainMembers(ShapeCatalog shapes, ReadGoal reading, bool skipsComputed)
 {
     /// <summary>The values of the objects that this thread is reading.</summary>
     [field: ThreadStatic]

@@ -9,7 +9,7 @@ using Values = System.Collections.Generic.List<(RaftAkka.Typed.Shapes.Slot Membe
 namespace RaftAkka.Typed.Shapes;
 
 /// <summary>What is read. Only a new request is subject to the checks in constructors and setters.</summary>
-internal readonly record struct Reading(ValueRole Role, bool Validates = false);
+internal readonly record struct ReadGoal(ValueRole Role, bool Validates = false);
 
 /// <summary>
 /// Makes an object of the values that any version of its type has stored. Constructors and setters run first.
@@ -65,7 +65,7 @@ internal sealed class Construction
 
     /// <summary>Finishes an object. Unless it is made, it has not run a constructor yet.</summary>
     public void Complete(
-        object target, Values values, Reading reading, bool isMade = false, ConstructorInfo? plain = null)
+        object target, Values values, ReadGoal reading, bool isMade = false, ConstructorInfo? plain = null)
     {
         var missing = Array.FindAll(_shape.Members, member => !Has(values, member));
         isMade = isMade || (plain is not null && Try(() => Run(plain, target, values), reading.Validates));

@@ -11,18 +11,18 @@ namespace RaftAkka.Persistence.Copying;
 /// The database of a journal or a snapshot store of Akka.Persistence.Sql. In a statement,
 /// <c>[journal]</c> and <c>[journal.ordering]</c> stand for the names in the plugin's table mapping.
 /// </summary>
-internal sealed partial class SqlPlugin : IDisposable
+internal sealed partial class SqlLayout : IDisposable
 {
     private readonly Config _mapping;
     private readonly string _address;
     private readonly DbConnection _connection;
-    private readonly SqlPlugin _owner;
+    private readonly SqlLayout _owner;
     private DbTransaction? _transaction;
 
     /// <param name="system">The system with the plugin's section.</param>
     /// <param name="id">The path of the section.</param>
     /// <param name="journal">The journal, whose transaction a snapshot store in its database shares.</param>
-    public SqlPlugin(ActorSystem system, string id, SqlPlugin? journal)
+    public SqlLayout(ActorSystem system, string id, SqlLayout? journal)
     {
         // By reflection, so that only applications that use that plugin need it, and a driver.
         var section = system.Settings.Config.GetConfig(id);
