@@ -188,6 +188,10 @@ public sealed class TypeChangeTests
         Refuses<DateTime, Expiring>(Noon, "Expiring.Expires was not stored");
 
     [Fact]
+    public void A_new_member_is_derived_from_a_mutable_argument() =>
+        Keeps<Place, Located>(new() { City = "Oslo" }, "Oslo");
+
+    [Fact]
     public void A_sorted_set_stays_when_the_constructor_rejects_it() =>
         Keeps<List<int>, Sorted>([1, 2], "1,2");
 
@@ -243,6 +247,20 @@ public sealed class TypeChangeTests
         public override bool Equals(object? obj) => (obj as Person)?.Id == Id;
 
         public override int GetHashCode() => Id;
+    }
+
+    private sealed class Place
+    {
+        public string City { get; set; } = "";
+    }
+
+    private sealed class Located(Place? value)
+    {
+        private readonly string? _city = value?.City;
+
+        public Place? Value { get; } = value;
+
+        public override string ToString() => _city ?? "nowhere";
     }
 
     private sealed class Expiring

@@ -114,9 +114,9 @@ internal sealed class Construction
         if (_shape is { HasIgnoredFields: true, Container: null })
             return Try(() => Run(constructor, target, values), throws: true);
 
-        // Without mutable objects as arguments, the constructor cannot change the rest of the state.
-        var model = CreateModel(constructor, values.FindAll(one => one.Member.Shape.IsImmutable
-            || (one.Member.Shape.Container is not null && !_shape.IsRecursive)), out var hasRun);
+        // With mutable arguments, the constructor of a recursive type could link the model into the state.
+        var given = values.FindAll(one => one.Member.Shape.IsImmutable || !_shape.IsRecursive);
+        var model = CreateModel(constructor, given, out var hasRun);
         foreach (var field in Immutability.FieldsOf(_shape.Type))
             if (!field.DeclaringType!.IsOfDotNet()) field.SetValue(target, field.GetValue(model));
         return hasRun;
