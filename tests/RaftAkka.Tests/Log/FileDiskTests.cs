@@ -201,11 +201,13 @@ public sealed class FileDiskTests : IDisposable
     [SkippableFact]
     public void An_allocation_larger_than_the_disk_fails_for_lack_of_space()
     {
-        using var disk = FileDisk.At(_folder.Path);
+        // Not the disk of the other tests: ext4 takes all its free space before it fails.
+        var obstacle = SmallDisk.Obstacle();
+        Skip.If(obstacle is not null, obstacle);
+        using var small = SmallDisk.InFile(megabytes: 16);
+        using var disk = FileDisk.At(small.Data);
         using var file = disk.Create("large");
-        const long Length = 1L << 43;   // 8 TiB: less than the largest file, more than the disk.
-        Skip.IfNot(OperatingSystem.IsLinux(), "other systems may fill the disk first");
-        Skip.If(new DriveInfo(_folder.Path).AvailableFreeSpace >= Length, "this disk has 8 TiB to spare");
+        const long Length = 1L << 30;
 
         var failure = Assert.Throws<DiskException>(() => file.Allocate(Length));
 
