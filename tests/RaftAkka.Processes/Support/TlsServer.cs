@@ -26,6 +26,10 @@ public sealed class TlsServer : IAsyncLifetime, IDisposable
             tls.revoked = {{HoconPath.Quoted(_folder["revoked.crl"])}}
             tls { {{Tls("n1")}}, access = [{ names = ["CN={{Client}}"], roles = [read, write] }] }
             """);
+
+        // Hundreds of handshakes are made by the tests' process, which shares its cores with other clusters.
+        File.AppendAllText(
+            _server.NodeFile, "\nakka.remote.dot-netty.tcp { handshake-timeout = 6 s, connection-timeout = 7 s }\n");
         File.AppendAllText(_server.ClientFile, $"\nraft.tls {{ {Tls(Client)} }}\n");
     }
 
