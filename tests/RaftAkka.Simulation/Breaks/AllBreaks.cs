@@ -60,6 +60,7 @@ internal static class AllBreaks
         ["rolled-back-disk-counts"] = FaultKinds.Rollback,
         ["cut-log-votes"] = FaultKinds.Tail,
         ["hung-leader-stays"] = FaultKinds.Hang | FaultKinds.Greedy,
+        ["stale-ticket"] = FaultKinds.Disk | FaultKinds.Network,
         ["stop-leaves-no-proof"] = FaultKinds.Tail,
     };
 
