@@ -14,7 +14,8 @@ namespace RaftAkka.Repository.Tests;
 /// </summary>
 public sealed partial class DocumentationTests : IDisposable
 {
-    private static readonly string[] Tested = ["sh", "console", "csharp", "hocon", "json", "mermaid"];
+    // The journal's tests import the block of JSON lines.
+    private static readonly string[] Tested = ["sh", "console", "csharp", "hocon", "json", "jsonl", "mermaid"];
 
     private static readonly Lazy<HashSet<string>> NamesInCode = new(() =>
     [

@@ -31,8 +31,8 @@ public sealed partial class FolderTests
             Typed.Shapes        :
             Client              : Client.Connections Tls Operations Snapshots Log Settings Dispatch Telemetry Wire
             Tcp                 : Tls Inbound Access Dispatch Telemetry Wire Settings Platform
-            Server              : Server.Roles Server.StateMachine Server.Membership Server.State Server.Messages Machine Snapshots Peers Log
-                                  Digests Settings Dispatch Telemetry
+            Server              : Server.Roles Server.StateMachine Server.Membership Server.State Server.Messages Machine
+                                  Snapshots Peers Log Digests Settings Dispatch Telemetry
             Operations          : Snapshots Log
             Client.Connections  : UserCode Settings Dispatch Telemetry Wire
             Tls                 : Access Settings Telemetry Hocon

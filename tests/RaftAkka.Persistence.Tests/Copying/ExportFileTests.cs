@@ -36,6 +36,19 @@ public sealed class ExportFileTests : Moving
     }
 
     [Fact]
+    public async Task The_example_in_the_manual_is_imported_once_it_has_its_hash()
+    {
+        var lines = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "journal-moving.md"))
+            .Where(line => line.StartsWith("{\"type\"", StringComparison.Ordinal)).ToArray();
+        var body = string.Concat(lines[..^1].Select(line => line + "\n"));
+        var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(body)));
+        await File.WriteAllTextAsync(Export, body + lines[^1].Replace("…", hash, StringComparison.Ordinal));
+        await using var moved = Raft();
+
+        Assert.Equal(new(1, 1, 1), await JournalImport.FromFileAsync(moved.System, Export));
+    }
+
+    [Fact]
     public async Task The_tool_exports_one_directory_and_imports_into_a_new_one()
     {
         await using (var old = Raft("old")) await FillAsync(old);

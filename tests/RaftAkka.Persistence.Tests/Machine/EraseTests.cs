@@ -46,7 +46,7 @@ public sealed class EraseTests : IDisposable
         Assert.Equal(default, _journal.Apply(WriteOf("a", 0, (1, 1, ["t"]))));
         await _journal.Client.FinishErasesAsync(Name("a"), default);
 
-        Assert.Equal("#EINOTY", _journal.KindsOfKeys());
+        Assert.Equal("#EINOTYY", _journal.KindsOfKeys());
     }
 
     [Fact]
@@ -72,7 +72,7 @@ public sealed class EraseTests : IDisposable
 
         var saved = _journal.Apply(new JournalCall(CallKind.SaveSnapshot, "a"u8) { To = number }.Encode());
 
-        Assert.Equal((Status.Gone, "#Y"), (saved.Status, _journal.KindsOfKeys()));
+        Assert.Equal((Status.Gone, "#YY"), (saved.Status, _journal.KindsOfKeys()));
     }
 
     [Fact]

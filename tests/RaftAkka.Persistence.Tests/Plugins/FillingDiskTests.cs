@@ -35,11 +35,10 @@ public sealed class FillingDiskTests
         var tooLarge = await application.WriteAsync("large", new Diary.Save(NoiseOf(0, 30 * (int)MiB)));
         Assert.IsType<CommandNotAppliedException>(Assert.IsType<SaveSnapshotFailure>(tooLarge).Cause);
 
-        var (stored, refusal) = await FillAsync(application);
+        var (stored, refusal) = await FillUntilUnhealthyAsync(application, judge: application);
 
         Assert.Contains("the disk of n1 has no room", refusal.Message, StringComparison.Ordinal);
         Assert.InRange(stored * EventBytes, 10 * MiB, 32 * MiB);
-        await UntilHealthIsAsync(application, PersistenceHealthStatus.Unhealthy);
         Assert.Equal(stored, (await application.RecoverAsync("id")).Length);
         Assert.Equal(stored, (await application.AllAsync(application.Queries.CurrentAllEvents())).Length);
 
@@ -62,10 +61,9 @@ public sealed class FillingDiskTests
         var admin = new RaftAdminClient(n1.Client);
         await admin.TransferAsync(new ServerId("n1"), Within.Deadline);
 
-        var (stored, refusal) = await FillAsync(n1);
+        var (stored, refusal) = await FillUntilUnhealthyAsync(n1, judge: n3);
 
         Assert.Contains("the disk of n3 has no room", refusal.Message, StringComparison.Ordinal);
-        await UntilHealthIsAsync(n3, PersistenceHealthStatus.Unhealthy);
         Assert.Equal(stored, (await n3.RecoverAsync("id")).Length);
 
         small.Fill();
@@ -166,9 +164,26 @@ public sealed class FillingDiskTests
                 return (stored, Assert.IsType<CommandNotAppliedException>(refusal));
     }
 
+    // The first refusal may rest on an estimate of what the servers have not applied yet, and not last.
+    private static async Task<(int Stored, Exception Refusal)> FillUntilUnhealthyAsync(
+        DiaryApplication writer, DiaryApplication judge)
+    {
+        var (stored, refusal) = await FillAsync(writer);
+        await Within.Eventually(
+            "the journal is Unhealthy",
+            async () =>
+            {
+                stored += (await FillAsync(writer)).Stored;
+                return await HealthOf(judge);
+            },
+            health => health.Status == PersistenceHealthStatus.Unhealthy);
+        return (stored, refusal);
+    }
+
     private static Task<PersistenceHealthCheckResult> UntilHealthIsAsync(
         DiaryApplication application, PersistenceHealthStatus status) => Within.Eventually(
-        $"the journal is {status}",
-        () => Akka.Persistence.Persistence.Instance.Apply(application.System).CheckJournalHealthAsync(""),
-        health => health.Status == status);
+        $"the journal is {status}", () => HealthOf(application), health => health.Status == status);
+
+    private static Task<PersistenceHealthCheckResult> HealthOf(DiaryApplication application) =>
+        Akka.Persistence.Persistence.Instance.Apply(application.System).CheckJournalHealthAsync("");
 }
