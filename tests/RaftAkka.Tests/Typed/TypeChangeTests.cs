@@ -192,6 +192,16 @@ public sealed class TypeChangeTests
         Keeps<Place, Located>(new() { City = "Oslo" }, "Oslo");
 
     [Fact]
+    public void A_constructor_that_changes_stored_fields_for_a_new_member_is_refused()
+    {
+        var stored = Fields(new AsRecord<Place>(new() { City = "Oslo" }));
+
+        var refused = Assert.ThrowsAny<Exception>(() => Restore<Renaming>([.. Envelope.Header, .. stored]));
+
+        Assert.Contains("Renaming.Value is changed", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_sorted_set_stays_when_the_constructor_rejects_it() =>
         Keeps<List<int>, Sorted>([1, 2], "1,2");
 
@@ -261,6 +271,13 @@ public sealed class TypeChangeTests
         public Place? Value { get; } = value;
 
         public override string ToString() => _city ?? "nowhere";
+    }
+
+    private sealed class Renaming(Place value)
+    {
+        public Place Value { get; } = value;
+
+        public string Name { get; } = value.City += "!";
     }
 
     private sealed class Expiring

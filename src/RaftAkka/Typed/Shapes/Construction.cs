@@ -105,6 +105,9 @@ internal sealed class Construction
 
     private JsonException Refused(Slot one, string why) => new($"{_shape.Type.Display()}.{one.Name} {why}.");
 
+    private JsonException Changed(Slot member) =>
+        Refused(member, "is changed by the constructor. Change it in a factory method");
+
     // Sets ignored fields, and members that a later version has added.
     private bool Initialize(object target, Values values, bool isWhole)
     {
@@ -116,7 +119,12 @@ internal sealed class Construction
 
         // With mutable arguments, the constructor of a recursive type could link the model into the state.
         var given = values.FindAll(one => one.Member.Shape.IsImmutable || !_shape.IsRecursive);
+        var mutable = given.Where(one => one is { Value: not null, Member.Shape.IsImmutable: false })
+            .Select(one => (one.Member, one.Value, ValueHash.Of(one.Value!, one.Member.Shape))).ToList();
         var model = CreateModel(constructor, given, out var hasRun);
+        foreach (var (member, value, hash) in mutable)
+            if (ValueHash.Of(value!, member.Shape) != hash) throw Changed(member);
+
         foreach (var field in Immutability.FieldsOf(_shape.Type))
             if (!field.DeclaringType!.IsOfDotNet()) field.SetValue(target, field.GetValue(model));
         return hasRun;
@@ -148,8 +156,7 @@ internal sealed class Construction
             .Select(one => (one.Member, one.Value, one.Member.Shape.ItemsOf(one.Value!).ToList())).ToList();
         constructor?.Invoke(target, BindingFlags.DoNotWrapExceptions, null, arguments, null);
         foreach (var (member, list, items) in lists)
-            if (!member.Shape.ItemsOf(list!).SequenceEqual(items))
-                throw Refused(member, "is changed by the constructor. Change it in a factory method");
+            if (!member.Shape.ItemsOf(list!).SequenceEqual(items)) throw Changed(member);
     }
 
     private object CreateModel(ConstructorInfo? constructor, Values values, out bool hasRun)
