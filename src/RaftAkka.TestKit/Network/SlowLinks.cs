@@ -43,7 +43,10 @@ internal sealed class SlowLinks(EventLoop loop, NetworkModel network)
     {
         var (one, other) = (SpeedOf(from.Name), SpeedOf(to));
         var last = _last.GetValueOrDefault((from.Name, to));
-        if (one == LinkSpeed.Unlimited && other == LinkSpeed.Unlimited && last.Arrived < loop.Now)
+        var isFast = one == LinkSpeed.Unlimited && other == LinkSpeed.Unlimited && last.Arrived < loop.Now;
+
+        // A dead process has no connection, so its successor finds no queue of messages that were sent to it.
+        if (isFast || receiver() is not { IsAlive: true })
         {
             arrived();
             return;
