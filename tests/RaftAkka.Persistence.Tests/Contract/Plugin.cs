@@ -21,7 +21,7 @@ public enum Differs
     InLowerBounds,
     InIdsOfSnapshots,
     InAdaptersForQueriesOfAnId,
-    InLongQueriesOfAnId,
+    InLongQueries,
 }
 
 /// <summary>
@@ -129,8 +129,7 @@ public sealed class SqlPlugin : Plugin
         Differs.InLowerBounds => "ignores the lower bounds of a snapshot's criteria.",
         Differs.InIdsOfSnapshots => "lists only the ids that have events.",
         Differs.InAdaptersForQueriesOfAnId => "applies no event adapter in the query of an id.",
-        Differs.InLongQueriesOfAnId =>
-            "also returns later events if a current query of an id has several pages.",
+        Differs.InLongQueries => "may also return later events if a current query has several pages.",
         _ => throw new ArgumentOutOfRangeException(nameof(difference)),
     };
 

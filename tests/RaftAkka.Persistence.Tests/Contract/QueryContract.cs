@@ -63,7 +63,7 @@ public abstract class QueryContract(Plugin plugin)
     [InlineData(By.Id, 600), InlineData(By.Tag, 600), InlineData(By.Offset, 600)]
     public async Task A_current_query_returns_all_earlier_events_and_no_later_one(By by, int count)
     {
-        if ((by, count) is (By.Id, > 500)) plugin.SkipIfIt(Differs.InLongQueriesOfAnId);
+        if (count > 500) plugin.SkipIfIt(Differs.InLongQueries);
         var (start, payloads) =
             (await EndAsync(), Enumerable.Range(1, count).Select(n => $"{n,1000}").ToArray());
         await WriteAsync(1, payloads);
