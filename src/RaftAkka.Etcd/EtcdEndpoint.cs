@@ -12,6 +12,7 @@ using RaftAkka.Etcd.Calls;
 using RaftAkka.Etcd.Configuration;
 using RaftAkka.Etcd.Http;
 using RaftAkka.Etcd.Services;
+using RaftAkka.Hosts;
 using RaftAkka.Inbound;
 using RaftAkka.Platform;
 using RaftAkka.Protocol.Membership;
@@ -19,7 +20,6 @@ using RaftAkka.Settings;
 using RaftAkka.Tcp;
 using RaftAkka.Telemetry;
 using RaftAkka.Tls;
-using RaftAkka.Wire;
 
 namespace RaftAkka.Etcd;
 
@@ -85,7 +85,7 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
         var connections = new EtcdConnections(
             tls is null
                 ? null
-                : (new(tls, SystemCertificates.Of(system).Load(tls, isForClients: true, log)), tls.Access),
+                : (new(tls, RaftHost.Of(system).Certificates.Load(tls, isForClients: true, log)), tls.Access),
             warnings);
 
         var backend = new Backend(system, server, options, log);
@@ -106,7 +106,7 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
 
         var advertised = options.Advertise ?? Reachable(options.Listen!, addresses, server);
         var url = $"{(tls is null ? "http" : "https")}://{advertised}";
-        LocalGroup.Of(system, server.Group.Value).EtcdUrl = url;
+        RaftHost.Of(system).Groups[server.Group.Value].EtcdUrl = url;
         log.Info(LogId.EtcdListening, "raft {0}: serving etcd's API at {1}", server.Server, url);
         if (tls is null
             && (ofCluster is not null || !addresses.All(one => IPAddress.IsLoopback(one.Address))))

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Options;
+using RaftAkka.Hosts;
 using RaftAkka.Tls;
 
 namespace RaftAkka.Hosting;
@@ -82,7 +83,7 @@ public static class RaftHealth
                     string.Join(' ', problems.Prepend($"Server {name} is not ready: {problem.TrimEnd('.')}.")));
 
             // Only degraded, because the application is served as long as the open connections last.
-            var certificates = SystemCertificates.Of(server.System!);
+            var certificates = RaftHost.Of(server.System!).Certificates;
             var ready = $"Server {name} has applied everything that is committed. {leader} leads.";
             if (certificates.Fault is { } fault) problems = [fault, .. problems];
 

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Remote;
 using RaftAkka.Dispatch;
+using RaftAkka.Hosts;
 using RaftAkka.Machine;
 using RaftAkka.Peers;
 using RaftAkka.Protocol;
@@ -15,7 +16,6 @@ using RaftAkka.Settings;
 using RaftAkka.Snapshots;
 using RaftAkka.Telemetry;
 using RaftAkka.Tls;
-using RaftAkka.Wire;
 
 namespace RaftAkka;
 
@@ -79,14 +79,14 @@ public sealed class RaftNode : UntypedActor
             _settings.Members.FirstOrDefault(member => member.Server == _settings.Server)?.Address ?? "no address",
             _settings.DataDirectory);
         Publish(ClusterView.Empty with { Members = _members });
-        HostedGroups.Of(Context.System).Add(_settings.Group.Value);
+        RaftHost.Of(Context.System).Groups[_settings.Group.Value].Node = Self;
         StartActors();
 
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
         Context.System.EventStream.Subscribe(Self, typeof(AssociationErrorEvent));
         Context.System.EventStream.Subscribe(Self, typeof(TransportStopped));
 
-        var certificates = SystemCertificates.Of(Context.System);
+        var certificates = RaftHost.Of(Context.System).Certificates;
         certificates.OnMembers(_settings, _members.Count);
         var metrics = new ServerMetrics(_settings.Cluster.Value, _settings.Group.Value, _settings.Server.Value);
         ObservedCertificates.Add(this, metrics.Tags, () => certificates.FirstEnd);
@@ -97,7 +97,7 @@ public sealed class RaftNode : UntypedActor
     {
         Context.System.EventStream.Unsubscribe(Self);
         ObservedCertificates.Remove(this);
-        Publish(LocalGroup.Of(Context.System, _settings.Group.Value).View with { Leader = null });
+        Publish(RaftHost.Of(Context.System).Groups[_settings.Group.Value].View with { Leader = null });
         _snapshots.Dispose();   // All actors that used the store have stopped.
         Context.GetLogger().Info(LogId.Stopped, "raft {0}: stopped", _settings.Server);
     }
@@ -181,7 +181,7 @@ public sealed class RaftNode : UntypedActor
 
     private void OnStoppedForRestart()
     {
-        OnViewChanged(new ViewChanged(LocalGroup.Of(Context.System, _settings.Group.Value).View with { Leader = null }));
+        OnViewChanged(new ViewChanged(RaftHost.Of(Context.System).Groups[_settings.Group.Value].View with { Leader = null }));
         if (--_running > 0) return;
 
         _snapshots.Dispose();
@@ -195,7 +195,7 @@ public sealed class RaftNode : UntypedActor
     {
         _members = changed.View.Members;
         Publish(changed.View);
-        if (_members.Count > 0) SystemCertificates.Of(Context.System).OnMembers(_settings, _members.Count);
+        if (_members.Count > 0) RaftHost.Of(Context.System).Certificates.OnMembers(_settings, _members.Count);
         var leader = new RaftLeaderChanged(_settings.Server, changed.View.Term, changed.View.Leader);
         if (leader != _leader) Announce(_leader = leader);
         _machine.Tell(new LeaderKnown(changed.View.Leader is not null));
@@ -206,7 +206,7 @@ public sealed class RaftNode : UntypedActor
     private void Publish(ClusterView view)
     {
         var system = Context.System.Name;
-        LocalGroup.Of(Context.System, _settings.Group.Value).Publish(
+        RaftHost.Of(Context.System).Groups[_settings.Group.Value].Publish(
             view, address => view.Members.Any(member => MemberAddresses.IsAt(address, member.Address, system)));
     }
 
@@ -225,7 +225,7 @@ public sealed class RaftNode : UntypedActor
         {
             if (!MemberAddresses.IsAt(failed.RemoteAddress, member.Address, Context.System.Name)) continue;
 
-            var reason = DialFailures.Of(Context.System).At(member.Address)?.Reason;
+            var reason = RaftHost.Of(Context.System).Dials.At(member.Address)?.Reason;
             var lost = new PeerUnreachable(member.Server, reason ?? PeerLinks.ReasonOf(failed.Cause));
             _server.Actor.Tell(lost);
             _links.Tell(lost);

@@ -22,22 +22,20 @@ public sealed partial class FolderTests
             """,
         ["RaftAkka"] = """
             .                   : Server Sessions Server.State Server.Messages Machine Snapshots Peers Log Settings Dispatch
-                                  Telemetry Tls Wire
+                                  Telemetry Hosts Tls Wire
             Sessions            : Client Server.Messages Machine Snapshots Peers Log UserCode Settings Dispatch Telemetry
-                                  Wire
+                                  Hosts Wire
             Actors              : Typed Client
             Typed               : Client Typed.Json Typed.Shapes UserCode
             Typed.Json          : Typed.Shapes
             Typed.Shapes        :
-            Client              : Client.Connections Tls Operations Snapshots Log Settings Dispatch Telemetry Wire
-            Tcp                 : Tls Inbound Access Dispatch Telemetry Wire Settings Platform
+            Client              : Client.Connections Inbound Hosts Tls Operations Snapshots Log Settings Dispatch Telemetry Wire
+            Tcp                 : Hosts Tls Inbound Access Dispatch Telemetry Wire Settings Platform
             Server              : Server.Roles Server.StateMachine Server.Membership Server.State Server.Messages Machine
                                   Snapshots Peers Log Digests Settings Dispatch Telemetry
             Operations          : Snapshots Log
             Client.Connections  : UserCode Settings Dispatch Telemetry Wire
-            Tls                 : Access Settings Telemetry Hocon
-            Inbound             : Access Settings Wire Telemetry
-            Access              : Hocon
+            Inbound             : Hosts Access Settings Wire Telemetry
             Server.Roles        : Server.Leadership Server.StateMachine Server.Reads Server.Membership Server.State
                                   Server.Messages Machine Snapshots Peers Log Dispatch Wire
             Server.Leadership   : Server.StateMachine Server.Reads Server.Membership Server.State Server.Messages Machine
@@ -50,7 +48,10 @@ public sealed partial class FolderTests
             Machine             : Digests Snapshots Log UserCode Dispatch Wire Telemetry
             Digests             : Snapshots UserCode
             Snapshots           : Peers Log UserCode Dispatch Telemetry Wire
-            Peers               : Settings Dispatch Telemetry Wire
+            Peers               : Hosts Settings Dispatch Telemetry Wire
+            Hosts               : Tls Access Settings Telemetry Wire
+            Tls                 : Access Settings Telemetry Hocon
+            Access              : Hocon
             Log                 : Dispatch Telemetry Platform
             UserCode            :
             Settings            : Wire Hocon

@@ -3,11 +3,11 @@ using Akka.Event;
 using Grpc.Core;
 using RaftAkka.Client;
 using RaftAkka.Etcd.Configuration;
+using RaftAkka.Hosts;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Etcd;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
-using RaftAkka.Wire;
 
 namespace RaftAkka.Etcd.Calls;
 

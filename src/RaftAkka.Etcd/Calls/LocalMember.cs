@@ -5,6 +5,7 @@ using System.Text;
 using Akka.Actor;
 using RaftAkka.Client;
 using RaftAkka.Etcd.Proto;
+using RaftAkka.Hosts;
 using RaftAkka.Machine;
 using RaftAkka.Peers;
 using RaftAkka.Protocol;
@@ -13,7 +14,6 @@ using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Sessions;
 using RaftAkka.Server.Messages;
 using RaftAkka.Settings;
-using RaftAkka.Wire;
 
 namespace RaftAkka.Etcd.Calls;
 
@@ -40,7 +40,7 @@ internal sealed class LocalMember : IRaftClient, IDisposable
         (_settings, _timeout) = (settings, timeout);
         (_clusterId, Id) = (Number(settings.Cluster.Value), IdOf(settings.Server));
         _server = system.ActorSelection($"/user/{settings.Group}/{MemberAddresses.ServerName}");
-        _group = LocalGroup.Of(system, settings.Group.Value);
+        _group = RaftHost.Of(system).Groups[settings.Group.Value];
         _grace = new Timer(_ => OnGraceEnded());
         _group.ViewChanged += OnViewChanged;
         OnViewChanged();

@@ -11,6 +11,7 @@ using RaftAkka.Access;
 using RaftAkka.Inbound;
 using RaftAkka.Tcp;
 using RaftAkka.Tls;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Etcd.Http;
 
@@ -41,7 +42,7 @@ internal sealed class EtcdConnections(
     }
 
     private static IPAddress HostOf(BaseConnectionContext connection) =>
-        ConnectionLimits.HostOf(((IPEndPoint)connection.RemoteEndPoint!).Address);
+        CallerHost.Of(((IPEndPoint)connection.RemoteEndPoint!).Address);
 
     private void Configure(ListenOptions listen)
     {

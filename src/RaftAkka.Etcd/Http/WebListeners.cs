@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 using RaftAkka.Inbound;
 using RaftAkka.Tcp;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Etcd.Http;
 
@@ -39,7 +40,7 @@ internal sealed record WebListeners(
         socket.NoDelay = true;
 
         var (caller, own) = ((IPEndPoint)socket.RemoteEndPoint!, socket.LocalEndPoint);
-        var host = ConnectionLimits.HostOf(caller.Address);
+        var host = CallerHost.Of(caller.Address);
         if ((RefusalOf(socket, host) ?? (Places.TryTake(host) ? null : WhenFull)) is { } refusal)
         {
             Warnings?.Warn(host, $"A connection from {caller} to {own} was refused: {refusal}.");

@@ -1,9 +1,9 @@
 using Akka.Actor;
 using Akka.Event;
 using RaftAkka.Client;
+using RaftAkka.Hosts;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Settings;
-using RaftAkka.Wire;
 
 namespace RaftAkka.Persistence.Connections;
 
@@ -30,7 +30,7 @@ internal static class EmbeddedAddress
     public static void OnNodeEvent(ActorSystem system, RaftNodeSettings settings, object message)
     {
         if (message is RaftLeaderChanged { IsLeader: true }
-            && LocalGroup.Of(system, settings.Group.Value).View.Members.Any(
+            && RaftHost.Of(system).Groups[settings.Group.Value].View.Members.Any(
                 member => member.Server == settings.Server && member.Address == Placeholder))
             _ = ReplaceAsync(system, settings);
     }

@@ -3,11 +3,11 @@ using Akka.Actor.Setup;
 using Akka.Configuration;
 using RaftAkka.Client;
 using RaftAkka.Dispatch;
+using RaftAkka.Hosts;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Persistence.Storage;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
-using RaftAkka.Wire;
 
 namespace RaftAkka.Persistence.Connections;
 
@@ -51,7 +51,7 @@ internal sealed class EmbeddedServer : IJournalSystems
 
     private void OnNodeEvent(object message)
     {
-        var members = LocalGroup.Of(_system, _settings.Group.Value).View.Members;
+        var members = RaftHost.Of(_system).Groups[_settings.Group.Value].View.Members;
         switch (message)
         {
             case RaftNodeFailed failed:

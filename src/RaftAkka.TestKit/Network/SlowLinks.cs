@@ -1,3 +1,4 @@
+using RaftAkka.Hosts;
 using RaftAkka.TestKit.Chance;
 using RaftAkka.TestKit.Engine;
 using RaftAkka.Wire;
@@ -109,5 +110,5 @@ internal sealed class SlowLinks(EventLoop loop, NetworkModel network)
         && !network.IsCut(peer.Name, own.Name);
 
     private LinkProgress ProgressOf(Host own, Host peer) => _progress.GetValueOrDefault((own, peer))
-        ?? (_progress[(own, peer)] = new LinkProgress(BusyLinks.Of(own.System), peer.Address));
+        ?? (_progress[(own, peer)] = new LinkProgress(RaftHost.Of(own.System).BusyLinks, peer.Address));
 }

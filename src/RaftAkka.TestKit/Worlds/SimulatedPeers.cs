@@ -1,11 +1,11 @@
 using Akka.Actor;
 using RaftAkka.Client.Connections;
+using RaftAkka.Hosts;
 using RaftAkka.Peers;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.TestKit.Engine;
 using RaftAkka.TestKit.Network;
-using RaftAkka.Wire;
 
 namespace RaftAkka.TestKit.Worlds;
 
@@ -37,11 +37,11 @@ internal sealed class SimulatedPeers(World world, SimulatedServer server, Host h
         else world.Protocol.OnPeerMessage(server.Id, peer, message);
     }
 
-    public bool IsCongested => host.IsAlive && BusyLinks.Of(host.System).IsCongested;
+    public bool IsCongested => host.IsAlive && RaftHost.Of(host.System).BusyLinks.IsCongested;
 
     public bool IsBusy(ServerId peer) =>
         host.IsAlive && _addresses.TryGetValue(peer, out var address)
-        && BusyLinks.Of(host.System).Contains(MemberAddresses.ToAkka(address, HostConfig.SystemName));
+        && RaftHost.Of(host.System).BusyLinks.Contains(MemberAddresses.ToAkka(address, HostConfig.SystemName));
 
     public TimeSpan RoundTripTo(ServerId peer) => world.Remoting.Slow.RoundTrip(host.Name, peer.Value);
 

@@ -7,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using OpenTelemetry.Metrics;
 using RaftAkka.Etcd;
+using RaftAkka.Hosts;
 using RaftAkka.Hosting;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Inbound;
@@ -111,7 +112,7 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
     {
         var node = $"/user/{settings.Group}";
         var health = new NodeHealth(
-            system.ActorSelection($"{node}/{MemberAddresses.ServerName}"), failed, SystemCertificates.Of(system));
+            system.ActorSelection($"{node}/{MemberAddresses.ServerName}"), failed, RaftHost.Of(system).Certificates);
         var cluster = new LocalCluster(system.ActorSelection($"{node}/{RaftNode.SessionsName}"), () => _store);
         var feed = new LiveFeed(new ClusterHistory(settings.Cluster, settings.Server), cluster.AskAsync, TimeProvider.System)
         {

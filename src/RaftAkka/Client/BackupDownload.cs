@@ -2,13 +2,13 @@ using System.Globalization;
 using Akka.Actor;
 using RaftAkka.Client.Connections;
 using RaftAkka.Dispatch;
+using RaftAkka.Hosts;
 using RaftAkka.Log;
 using RaftAkka.Operations;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Settings;
 using RaftAkka.Snapshots;
-using RaftAkka.Wire;
 
 namespace RaftAkka.Client;
 
@@ -77,7 +77,7 @@ internal sealed class BackupDownload(BackupCall call, RaftClientSettings setting
             case ClientRefused refused: OnRefused(refused); break;
             case Tick:
                 // A chunk is arriving. Another request would make the server send its window again.
-                if (BusyLinks.Of(Context.System).Contains(_sender.Path.Address)) _lastProgress = Now;
+                if (RaftHost.Of(Context.System).BusyLinks.Contains(_sender.Path.Address)) _lastProgress = Now;
                 OnTick(Continue);
                 break;
             default: Unhandled(message); break;
@@ -231,7 +231,7 @@ internal sealed class BackupDownload(BackupCall call, RaftClientSettings setting
         var seconds = call.IdleTimeout.TotalSeconds.ToString("0.###", CultureInfo.InvariantCulture);
         return $"The server at {call.Address} sent nothing for {seconds} s. No backup was made, and no part of it remains. "
             + $"{_lastRefusal}{(_lastRefusal.Length > 0 ? ". " : "")}It is safe to try again, or to ask another server."
-            + DialFailures.Of(Context.System).NoteOn(call.Address);
+            + RaftHost.Of(Context.System).Dials.NoteOn(call.Address);
     }
 
     private static TimeSpan Later(TimeSpan left, TimeSpan right) => left > right ? left : right;

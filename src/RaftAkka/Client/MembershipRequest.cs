@@ -2,6 +2,7 @@ using System.Globalization;
 using Akka.Actor;
 using RaftAkka.Client.Connections;
 using RaftAkka.Dispatch;
+using RaftAkka.Hosts;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
@@ -84,14 +85,14 @@ internal sealed class MembershipRequest(
         if (Now >= _end)
         {
             var seconds = call.Timeout.TotalSeconds.ToString("0.###", CultureInfo.InvariantCulture);
-            var cause = _lastRefusal ?? _hints.Explain(DialFailures.Of(Context.System), settings);
+            var cause = _lastRefusal ?? _hints.Explain(RaftHost.Of(Context.System).Dials, settings);
             EndWithoutAnswer($"No leader answered within {seconds} s ({cause})");
             Context.Stop(Self);
             return;
         }
 
         _try++;
-        var aliases = AddressAliases.Of(Context.System);
+        var aliases = RaftHost.Of(Context.System).Aliases;
         var target = _hints.Addresses is [var only] ? only : _next;
         (_sentTo, _next) = (target is null ? null : aliases.Resolve(target), null);
         object request = OnlyAsks || target is null ? new AskMembers(settings.Cluster, settings.Group)
@@ -219,7 +220,7 @@ internal sealed class MembershipRequest(
     {
         if (timeout.Try != _try) return;
 
-        if (Now < _end && _sentTo is not null && BusyLinks.Of(Context.System).Contains(settings.ServerSystem, _sentTo))
+        if (Now < _end && _sentTo is not null && RaftHost.Of(Context.System).BusyLinks.Contains(settings.ServerSystem, _sentTo))
         {
             StartTimer(WakeTimer.Earlier(settings.ServerTimeout, _end - Now), timeout);
             return;

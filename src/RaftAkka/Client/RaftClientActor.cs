@@ -3,6 +3,7 @@ using Akka.Event;
 using Akka.Remote;
 using RaftAkka.Client.Connections;
 using RaftAkka.Dispatch;
+using RaftAkka.Hosts;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Settings;
@@ -33,9 +34,9 @@ internal sealed class RaftClientActor : UntypedActor, IClientFrame
         var context = new ClientContext(settings, client, servers, events, Self, Context.System.Scheduler)
         {
             FrameBatchBytes = FrameSize.BatchBytesOf(Context.System),
-            Aliases = AddressAliases.Of(Context.System),
-            Failures = DialFailures.Of(Context.System),
-            BusyLinks = BusyLinks.Of(Context.System),
+            Aliases = RaftHost.Of(Context.System).Aliases,
+            Failures = RaftHost.Of(Context.System).Dials,
+            BusyLinks = RaftHost.Of(Context.System).BusyLinks,
         };
         _parts = new ClientParts(context, this, random, drawToken);
         _submissions = submissions;

@@ -2,10 +2,10 @@ using System.Globalization;
 using Akka.Actor;
 using RaftAkka.Client.Connections;
 using RaftAkka.Dispatch;
+using RaftAkka.Hosts;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Settings;
-using RaftAkka.Wire;
 
 namespace RaftAkka.Client;
 
@@ -92,7 +92,7 @@ internal sealed class SnapshotRequest(SnapshotCall call, RaftClientSettings sett
         return $"The server at {call.Address} did not answer within {seconds} s."
             + (call.PurgesThrough is not null ? "" : " It may still take the snapshot: its status shows the "
                 + "snapshot then. It is safe to ask again.")
-            + DialFailures.Of(Context.System).NoteOn(call.Address);
+            + RaftHost.Of(Context.System).Dials.NoteOn(call.Address);
     }
 
     private void End(string problem)

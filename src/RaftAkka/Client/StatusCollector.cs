@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using RaftAkka.Client.Connections;
 using RaftAkka.Dispatch;
+using RaftAkka.Hosts;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
@@ -48,7 +49,7 @@ internal sealed class StatusCollector : UntypedActor
     private readonly StatusCall _call;
     private readonly RaftClientSettings _settings;
     private readonly IServers _servers;
-    private readonly DialFailures _dials = DialFailures.Of(Context.System);
+    private readonly DialFailures _dials = RaftHost.Of(Context.System).Dials;
 
     // Each address with its failure before the call, which says nothing about the server now.
     private readonly Dictionary<string, DialFailure?> _asked = new(StringComparer.Ordinal);
@@ -160,7 +161,7 @@ internal sealed class StatusCollector : UntypedActor
     private void ScheduleRetry() => _retry = Context.System.Scheduler.TellAfter(RetryInterval, Self, new Retry());
 
     private void Send(string address) =>
-        _servers.At(AddressAliases.Of(Context.System).Resolve(address)).Tell(new AskStatus(_settings.Cluster, _settings.Group), Self);
+        _servers.At(RaftHost.Of(Context.System).Aliases.Resolve(address)).Tell(new AskStatus(_settings.Cluster, _settings.Group), Self);
 
     private bool HasAnswered(MemberAddress member) => _statuses.ContainsKey(member.Server) || _refusals.ContainsKey(member.Server);
 

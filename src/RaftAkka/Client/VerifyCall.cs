@@ -1,10 +1,10 @@
 using Akka.Actor;
 using RaftAkka.Client.Connections;
 using RaftAkka.Dispatch;
+using RaftAkka.Hosts;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Settings;
-using RaftAkka.Wire;
 
 namespace RaftAkka.Client;
 
@@ -99,13 +99,13 @@ internal sealed class VerifyRequest(
     private void OnTimeout() => GiveUp(_wasSent
         ? $"The leader did not finish within {Units.Duration(call.Timeout)}, and may still do so."
         : $"No leader answered within {Units.Duration(call.Timeout)} "
-            + $"({_hints.Explain(DialFailures.Of(Context.System), settings)}).");
+            + $"({_hints.Explain(RaftHost.Of(Context.System).Dials, settings)}).");
 
     private void GiveUp(string facts) => call.Outcome.TrySetException(
         new OutcomeUnknownException($"{facts} Check the status of the servers. It is safe to ask again."));
 
     private void Send(string address, object request) =>
-        servers.At(AddressAliases.Of(Context.System).Resolve(address)).Tell(request, Self);
+        servers.At(RaftHost.Of(Context.System).Aliases.Resolve(address)).Tell(request, Self);
 
     private sealed record Retry;
 }

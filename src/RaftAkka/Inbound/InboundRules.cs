@@ -3,7 +3,7 @@ using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Akka.Actor;
-using RaftAkka.Wire;
+using RaftAkka.Hosts;
 
 namespace RaftAkka.Inbound;
 
@@ -43,10 +43,10 @@ internal sealed record InboundRules(bool OnlyRaft, bool ChecksOrigin, Address Ow
     public byte[] OwnPrefix { get; } = PrefixOf(Own);
 
     /// <summary>Whether an actor below <c>/user</c> is that of a group.</summary>
-    public bool IsGroup(ReadOnlySpan<byte> name) => name.SequenceEqual(_group) || Hosted.Contains(name);
+    public bool IsGroup(ReadOnlySpan<byte> name) => name.SequenceEqual(_group) || Hosted.Find(name) is not null;
 
-    /// <summary>Whether the actor system at an address runs a member of the group.</summary>
-    public Predicate<Address> IsMember { get; init; } = _ => false;
+    /// <summary>Whether the actor system at an address runs a member of a group.</summary>
+    public bool IsMember(Address address) => Hosted.IsMember(address);
 
     private readonly byte[] _forwarderPath = Encoding.UTF8.GetBytes($"/user/{LocalGroup.ForwarderName(Group)}");
 

@@ -1,15 +1,14 @@
 using System.Collections.Concurrent;
-using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Remote;
 using Akka.Remote.Transport;
 using RaftAkka.Dispatch;
+using RaftAkka.Hosts;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
-using RaftAkka.Wire;
 
 namespace RaftAkka.Peers;
 
@@ -40,10 +39,7 @@ internal sealed class PeerLinks(
     /// </summary>
     public static readonly TimeSpan DisconnectAfter = LostAfter + (Interval * 2);
 
-    // The groups of an actor system share its connections, so an answer to any of them shows that these work.
-    private static readonly ConditionalWeakTable<ActorSystem, ConcurrentDictionary<string, TimeSpan>> AnswersBySystem = [];
-
-    private readonly ConcurrentDictionary<string, TimeSpan> _answers = AnswersBySystem.GetOrCreateValue(Context.System);
+    private readonly ConcurrentDictionary<string, TimeSpan> _answers = RaftHost.Of(Context.System).PeerAnswers;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Dictionary<ServerId, Link> _links = [];
     private IReadOnlyList<MemberAddress> _members = settings.Members;
@@ -140,7 +136,7 @@ internal sealed class PeerLinks(
             if (member.Server == settings.Server) continue;
 
             // On a slow link, question and answer wait behind other messages.
-            if (BusyLinks.Of(Context.System).Contains(Context.System.Name, member.Address)) OnAnswer(member);
+            if (RaftHost.Of(Context.System).BusyLinks.Contains(Context.System.Name, member.Address)) OnAnswer(member);
 
             var link = LinkOf(member.Server);
             if (Now - link.LastAnswer >= DisconnectAfter && Now - link.LastDisconnect >= DisconnectAfter

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using RaftAkka.Hosts;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Wire;
@@ -14,7 +15,7 @@ internal sealed class RemotePeers(ActorSystem system, GroupName group) : IPeers
 {
     // The server updates this dictionary while the snapshot senders read it.
     private readonly ConcurrentDictionary<ServerId, Place> _servers = [];
-    private readonly BusyLinks _busy = BusyLinks.Of(system);
+    private readonly BusyLinks _busy = RaftHost.Of(system).BusyLinks;
 
     public bool IsCongested => _busy.IsCongested;
 

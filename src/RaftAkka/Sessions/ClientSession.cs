@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using RaftAkka.Dispatch;
+using RaftAkka.Hosts;
 using RaftAkka.Machine;
 using RaftAkka.Peers;
 using RaftAkka.Protocol;
@@ -10,7 +11,6 @@ using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Sessions;
 using RaftAkka.Server.Messages;
 using RaftAkka.Settings;
-using RaftAkka.Wire;
 
 namespace RaftAkka.Sessions;
 
@@ -360,7 +360,7 @@ internal sealed class ClientSession : UntypedActor
 
     private void OnCheckIdle()
     {
-        if (BusyLinks.Of(Context.System).Contains(_clientRef.Path.Address)) _client.LastMessage = Now;
+        if (RaftHost.Of(Context.System).BusyLinks.Contains(_clientRef.Path.Address)) _client.LastMessage = Now;
         var rest = _client.LastMessage + _idleTimeout - Now;
         if (rest > TimeSpan.Zero)
         {

@@ -4,6 +4,7 @@ using Akka.Event;
 using Akka.Remote;
 using RaftAkka.Client;
 using RaftAkka.Dispatch;
+using RaftAkka.Hosts;
 using RaftAkka.Peers;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
@@ -152,7 +153,7 @@ internal sealed class ClientSessions : UntypedActor
             Self);
 
     private void OnAskStatus(AskStatus ask) =>
-        OnRequest(ask with { Clients = _clients.Count, EtcdUrl = LocalGroup.Of(Context.System, _settings.Group.Value).EtcdUrl });
+        OnRequest(ask with { Clients = _clients.Count, EtcdUrl = RaftHost.Of(Context.System).Groups[_settings.Group.Value].EtcdUrl });
 
     // The server answers the client directly.
     private void OnRequest(IClusterRequest request)

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 
 namespace RaftAkka.Tcp;
 
@@ -31,20 +30,6 @@ internal sealed class ConnectionLimits(int connectionsMax, int perHostMax, int h
         {
             lock (_gate) return _handshakes;
         }
-    }
-
-    /// <summary>
-    /// The host that an address counts towards. For IPv6 it is the /64 network, as one host may own all of
-    /// it.
-    /// </summary>
-    public static IPAddress HostOf(IPAddress address)
-    {
-        if (address.IsIPv4MappedToIPv6) return address.MapToIPv4();
-        if (address.AddressFamily != AddressFamily.InterNetworkV6) return address;
-
-        var bytes = address.GetAddressBytes();
-        bytes.AsSpan(8).Clear();
-        return new IPAddress(bytes);
     }
 
     /// <summary>Counts a new connection. Returns the limit that it would exceed, or null if it is accepted.</summary>

@@ -1,6 +1,7 @@
 using System.Net;
 using Akka.Actor;
 using RaftAkka.Inbound;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Tcp;
 
@@ -18,7 +19,7 @@ internal sealed class HostLookups(Func<string, Task<IPAddress[]>> resolve)
 
     /// <summary>Why a connection is not the one of the server in its handshake; null if it is.</summary>
     /// <param name="origin">The server's address in the handshake, with a host name.</param>
-    /// <param name="host">The host that the connection comes from, as in <see cref="ConnectionLimits.HostOf"/>.</param>
+    /// <param name="host">The host that the connection comes from, as in <see cref="CallerHost.Of"/>.</param>
     public async Task<string?> RefusalOfAsync(Address origin, IPAddress host)
     {
         if (!_places.TryTake(host)) return $"claims to be the server at {origin}, while too many host names are being looked up";
@@ -28,7 +29,7 @@ internal sealed class HostLookups(Func<string, Task<IPAddress[]>> resolve)
             var found = await resolve(origin.Host).ConfigureAwait(false);
 
             // On one machine, names can stand for other loopback addresses than connections come from.
-            return found.Any(address => ConnectionLimits.HostOf(address).Equals(host)
+            return found.Any(address => CallerHost.Of(address).Equals(host)
                 || (IPAddress.IsLoopback(address) && IPAddress.IsLoopback(host)))
                     ? null
                     : InboundRules.FromElsewhere(origin, host, found);

@@ -1,10 +1,11 @@
 using System.Net;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Tcp;
 
 /// <summary>A number of places for all hosts, of which one host can take only some. Thread-safe.</summary>
 /// <param name="max">The number of places.</param>
-/// <param name="perHostMax">The maximum for one host, as in <see cref="ConnectionLimits.HostOf"/>.</param>
+/// <param name="perHostMax">The maximum for one host, as in <see cref="CallerHost.Of"/>.</param>
 internal sealed class HostPlaces(int max, int perHostMax)
 {
     private readonly Lock _gate = new();

@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using Akka.Remote.Transport;
 using Google.Protobuf;
 using RaftAkka.Dispatch;
+using RaftAkka.Hosts;
 using RaftAkka.Inbound;
 using RaftAkka.Wire;
 
@@ -255,7 +256,7 @@ internal sealed partial class TcpConnection
         _input.FrameBytesMax = _settings.FrameBytesMax;
         if (_transport.OnHandshake(this) is { } refusal) WarnAndClose($"it {refusal}");
         else if (Origin is { } origin) OnPeerKnown(origin);
-        _progress = new LinkProgress(BusyLinks.Of(_transport.System), Origin ?? RemoteAddress)
+        _progress = new LinkProgress(RaftHost.Of(_transport.System).BusyLinks, Origin ?? RemoteAddress)
         {
             IsGenuine = () => _inbound?.DoubtsOrigin != true,
             RoundTrip = _channel.RoundTrip,

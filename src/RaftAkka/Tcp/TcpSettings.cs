@@ -2,9 +2,9 @@ using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Configuration;
+using RaftAkka.Hosts;
 using RaftAkka.Inbound;
 using RaftAkka.Settings;
-using RaftAkka.Wire;
 
 namespace RaftAkka.Tcp;
 
@@ -208,8 +208,7 @@ internal sealed record TcpSettings
             IsForClients = isForClients,
             OnlyReplies = Accepted == InboundMessages.Replies,
             ServerSystem = system.Settings.Config.GetString("raft.client.server-system", own.System),
-            IsMember = LocalGroup.Of(system, group).IsMember,
-            Hosted = HostedGroups.Of(system),
+            Hosted = RaftHost.Of(system).Groups,
         };
     }
 

@@ -9,6 +9,7 @@ using Akka.Event;
 using Akka.Remote.Transport;
 using RaftAkka.Access;
 using RaftAkka.Dispatch;
+using RaftAkka.Hosts;
 using RaftAkka.Inbound;
 using RaftAkka.Platform;
 using RaftAkka.Telemetry;
@@ -68,7 +69,7 @@ internal class TcpTransport : Transport, IDisposable
     {
         (System, Config, _isForClients) = (system, config, isForClients);
         Log = Logging.GetLogger(system, typeof(TcpTransport));
-        _claims = ClaimedAddresses.Of(system);
+        _claims = RaftHost.Of(system).Claims;
         Settings = TcpSettings.From(config) with { SilenceTimeout = TcpSettings.SilenceTimeoutOf(system.Settings.Config) };
         Warnings = new RemoteWarnings(Log, () => system.Scheduler.MonotonicClock);
         _limits = new ConnectionLimits(Settings.ConnectionsMax, Settings.ConnectionsPerHostMax, Settings.HandshakesMax);
@@ -77,10 +78,10 @@ internal class TcpTransport : Transport, IDisposable
             Displacing = socket => _connections.FirstOrDefault(one => one.Value == socket).Key?.Close(DisassociateInfo.Shutdown),
         };
         if (tls is not null)
-            _tls = new TlsHandshakes(tls, SystemCertificates.Of(system).Load(tls, isForClients, Log));
+            _tls = new TlsHandshakes(tls, RaftHost.Of(system).Certificates.Load(tls, isForClients, Log));
         _access = tls?.Access;
         var ofDials = new RemoteWarnings(Log, () => system.Scheduler.MonotonicClock);
-        _dialer = new Dialer(Settings, _tls, DialFailures.Of(system), ofDials, AfterAsync);
+        _dialer = new Dialer(Settings, _tls, RaftHost.Of(system).Dials, ofDials, AfterAsync);
 
         // The same with TLS, so that a server's address does not depend on the encryption.
         SchemeIdentifier = "tcp";
@@ -101,7 +102,7 @@ internal class TcpTransport : Transport, IDisposable
 
     internal ReadHandoffs Handoffs { get; } = new();
 
-    internal AddressAliases Aliases => AddressAliases.Of(System);
+    internal AddressAliases Aliases => RaftHost.Of(System).Aliases;
 
     internal HostLookups HostLookups { get; init; } = new(Dns.GetHostAddressesAsync);
 
@@ -137,7 +138,7 @@ internal class TcpTransport : Transport, IDisposable
 
     public override async Task<AssociationHandle> Associate(Address remoteAddress)
     {
-        var hasServer = !HostedGroups.Of(System).IsEmpty;
+        var hasServer = RaftHost.Of(System).Groups.HasServer;
         var link = Handoffs.Add(remoteAddress, isIncoming: false, hasServer && _rules?.IsClient(remoteAddress) == true);
 
         // The other side checks where a connection comes from only if it takes this system for a server.
@@ -285,7 +286,7 @@ internal class TcpTransport : Transport, IDisposable
     private void Admit(Socket socket, IAssociationEventListener listener)
     {
         var caller = (IPEndPoint)socket.RemoteEndPoint!;
-        var host = ConnectionLimits.HostOf(caller.Address);
+        var host = CallerHost.Of(caller.Address);
         if ((_files.TryAddGuest(socket, host) ?? _limits.TryAdd(host)) is { } full)
         {
             socket.Dispose();

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Event;
 using RaftAkka.Settings;
@@ -9,8 +8,6 @@ namespace RaftAkka.Tls;
 /// <summary>The certificates of an actor system's transports; none without TLS. Thread-safe.</summary>
 internal sealed class SystemCertificates(ITimeProvider clock)
 {
-    private static readonly ConditionalWeakTable<ActorSystem, SystemCertificates> BySystem = [];
-
     private readonly ConcurrentQueue<(TlsCredentialStore Store, bool IsForClients)> _stores = [];
 
     /// <summary>The earliest end of all certificates; null without TLS.</summary>
@@ -22,9 +19,6 @@ internal sealed class SystemCertificates(ITimeProvider clock)
     /// <summary>A warning for each certificate that is not valid, or expires soon.</summary>
     public IEnumerable<string> ExpiryWarnings =>
         _stores.SelectMany(one => one.Store.Current.Review.ExpiryWarningsAt(clock.Now)).Distinct();
-
-    public static SystemCertificates Of(ActorSystem system) =>
-        BySystem.GetValue(system, static owner => new SystemCertificates(owner.Scheduler));
 
     /// <summary>Loads the files of a transport.</summary>
     /// <exception cref="TlsFileException">A file is invalid; the message names it.</exception>

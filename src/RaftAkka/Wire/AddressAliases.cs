@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Runtime.CompilerServices;
 using Akka.Actor;
 
 namespace RaftAkka.Wire;
@@ -19,14 +18,8 @@ internal sealed class AddressAliases(Action<AliasFound> publish, Func<TimeSpan> 
     // A stale DNS record can lead a member's name to another member, which must not hide the first one for good.
     private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(10);
 
-    private static readonly ConditionalWeakTable<ActorSystem, AddressAliases> BySystem = [];
-
     // Only addresses that clients use, so the application's own connections are not affected.
     private readonly ConcurrentDictionary<string, Target?> _servers = new(StringComparer.OrdinalIgnoreCase);
-
-    /// <summary>The aliases that an actor system's clients and transports share.</summary>
-    public static AddressAliases Of(ActorSystem system) =>
-        BySystem.GetValue(system, static owner => new AddressAliases(owner.EventStream.Publish, () => owner.Scheduler.MonotonicClock));
 
     /// <summary>The address to which a client sends its messages for <c>host:port</c>.</summary>
     public string Resolve(string address) =>

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Runtime.CompilerServices;
 using Akka.Actor;
 
 namespace RaftAkka.Wire;
@@ -11,8 +10,6 @@ namespace RaftAkka.Wire;
 /// <param name="clock">Returns the monotonic time.</param>
 internal sealed class BusyLinks(Func<TimeSpan> clock)
 {
-    private static readonly ConditionalWeakTable<ActorSystem, BusyLinks> BySystem = [];
-
     // Two systems can have two connections. The one that reported last counts.
     private readonly ConcurrentDictionary<(string System, string Host, int? Port), LinkProgress> _links = [];
     private volatile LinkProgress? _latest;
@@ -21,10 +18,6 @@ internal sealed class BusyLinks(Func<TimeSpan> clock)
 
     /// <summary>Whether the connection that reported last is busy, and so may crowd out the others.</summary>
     public bool IsCongested => _latest?.IsBusyAt(Now) == true;
-
-    /// <summary>The object that an actor system's transports, servers and clients share.</summary>
-    public static BusyLinks Of(ActorSystem system) =>
-        BySystem.GetValue(system, static owner => new BusyLinks(() => owner.Scheduler.MonotonicClock));
 
     public bool Contains(Address peer) => Contains(KeyOf(peer));
 

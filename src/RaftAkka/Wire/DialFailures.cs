@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
-using System.Runtime.CompilerServices;
 using Akka.Actor;
 
 namespace RaftAkka.Wire;
@@ -37,19 +36,11 @@ internal sealed class DialFailures
     // A server also dials clients that are gone for good. The addresses that matter fail again soon.
     private const int AddressesMax = 1024;
 
-    private static readonly ConditionalWeakTable<ActorSystem, DialFailures> BySystem = [];
-
     // Null if the last dial succeeded.
     private readonly ConcurrentDictionary<string, DialFailure?> _last = new(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Whether the system has another transport, so that only Akka's events name causes.</summary>
-    public bool NeedsEvents { get; private init; }
-
-    public static DialFailures Of(ActorSystem system) => BySystem.GetValue(system, static owner => new()
-    {
-        NeedsEvents = !owner.Settings.Config.GetString("akka.remote.dot-netty.tcp.transport-class", "")
-            .StartsWith(nameof(RaftAkka), StringComparison.Ordinal),
-    });
+    public bool NeedsEvents { get; init; }
 
     public DialFailure? At(string address) => _last.GetValueOrDefault(address);
 

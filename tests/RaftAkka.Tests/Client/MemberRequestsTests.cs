@@ -1,6 +1,6 @@
 using Akka.Actor;
 using RaftAkka.Client;
-using RaftAkka.Wire;
+using RaftAkka.Hosts;
 
 namespace RaftAkka.Tests.Client;
 
@@ -33,7 +33,7 @@ public sealed class MemberRequestsTests : ClientTest
         Ask(new MembersCall([], Seconds(10)));
         N1.Sessions.ExpectMsg<AskMembers>();
 
-        AddressAliases.Of(Sys).TryLearn(Address.Parse($"akka.tcp://raft@{N1.Address}"), Address.Parse($"akka.tcp://raft@{N2.Address}"));
+        RaftHost.Of(Sys).Aliases.TryLearn(Address.Parse($"akka.tcp://raft@{N1.Address}"), Address.Parse($"akka.tcp://raft@{N2.Address}"));
         Pass(Milliseconds(50));
 
         N2.Sessions.ExpectMsg<AskMembers>();

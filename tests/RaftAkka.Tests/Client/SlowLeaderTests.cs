@@ -1,5 +1,6 @@
 using Akka.Actor;
 using RaftAkka.Client;
+using RaftAkka.Hosts;
 using RaftAkka.Wire;
 
 namespace RaftAkka.Tests.Client;
@@ -101,7 +102,7 @@ public sealed class SlowLeaderTests : ClientTest
 
     private void IsBusyFor(int seconds, params Address[] peers) => Every(Seconds(0.5), 2 * seconds, () =>
     {
-        foreach (var peer in peers) new LinkProgress(BusyLinks.Of(Sys), peer).OnReceipt();
+        foreach (var peer in peers) new LinkProgress(RaftHost.Of(Sys).BusyLinks, peer).OnReceipt();
     });
 
     private (ClientCall Call, Sent Sent) CallsSlowLeader()

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using RaftAkka.Client;
+using RaftAkka.Hosts;
 using RaftAkka.Wire;
 
 namespace RaftAkka.Tests.Client;
@@ -70,7 +71,7 @@ public sealed class UnreachableServersTests : ClientTest
     public void An_address_that_accepts_connections_without_a_server_is_not_called_down()
     {
         var call = AskStatus();
-        DialFailures.Of(Sys).Clear(AddressOf(N1));
+        RaftHost.Of(Sys).Dials.Clear(AddressOf(N1));
         Pass(Seconds(2));
 
         var problem = Done(call.Outcome).Servers[0].Problem;
@@ -109,7 +110,7 @@ public sealed class UnreachableServersTests : ClientTest
         Pass(Milliseconds(50));
         AllIgnoreQuestions();
 
-        Every(Milliseconds(500), 10, new LinkProgress(BusyLinks.Of(Sys), AddressOf(N2)).OnReceipt);
+        Every(Milliseconds(500), 10, new LinkProgress(RaftHost.Of(Sys).BusyLinks, AddressOf(N2)).OnReceipt);
 
         AllHearNothing();
     }
@@ -178,7 +179,7 @@ public sealed class UnreachableServersTests : ClientTest
     }
 
     private void Refuses(PlayedServer server) =>
-        DialFailures.Of(Sys).Record(AddressOf(server), new DialFailure(DialFailure.Refused, IsOfTls: false));
+        RaftHost.Of(Sys).Dials.Record(AddressOf(server), new DialFailure(DialFailure.Refused, IsOfTls: false));
 
     private void NamesLeader(PlayedServer server, PlayedServer leader) => _request.Tell(
         new MembersReport(server.Id, View(term: 5, leader), new(7), true, Voters(Servers), new(9), []));

@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Event;
 using Akka.Remote;
 using Akka.TestKit;
+using RaftAkka.Hosts;
 using RaftAkka.Peers;
 using RaftAkka.Settings;
 using RaftAkka.Tests.Support;
@@ -61,7 +62,7 @@ public sealed class PeerLinksTests : StillTestKit
     [Fact]
     public void A_server_behind_a_busy_link_is_not_disconnected()
     {
-        var link = new LinkProgress(BusyLinks.Of(Sys), NodeOf(Bea).Path.Address);
+        var link = new LinkProgress(RaftHost.Of(Sys).BusyLinks, NodeOf(Bea).Path.Address);
         StartLinks(ActorRefs.Nobody);
 
         Every(TimeSpan.FromSeconds(1), 30, link.OnReceipt);

@@ -1,5 +1,6 @@
 using System.Net;
 using RaftAkka.Tcp;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Tests.Tcp;
 
@@ -55,7 +56,7 @@ public sealed class ConnectionLimitsTests
     [InlineData("2001:db8:1:2:3:4:5:6", "2001:db8:1:2::")]
     [InlineData("10.0.0.1", "10.0.0.1")]
     public void A_host_is_an_IPv4_address_or_an_IPv6_network(string address, string host) =>
-        Assert.Equal(IPAddress.Parse(host), ConnectionLimits.HostOf(IPAddress.Parse(address)));
+        Assert.Equal(IPAddress.Parse(host), CallerHost.Of(IPAddress.Parse(address)));
 
     // A certificate may come from any number of hosts.
     [Fact]

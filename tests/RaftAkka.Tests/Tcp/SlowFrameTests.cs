@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Remote.Transport;
 using Akka.TestKit;
 using Google.Protobuf;
+using RaftAkka.Hosts;
 using RaftAkka.Tcp;
 using RaftAkka.Tests.Tls;
 using RaftAkka.Wire;
@@ -40,13 +41,13 @@ public sealed class SlowFrameTests() : Akka.TestKit.Xunit2.TestKit("akka.test.si
         Assert.Equal(ByteString.CopyFrom(0x12, 2, 8, 3), received.ExpectMsg<InboundPayload>().Payload);
         received.FishForMessage<InboundPayload>(inbound => inbound.Payload == frame);
         Assert.False(sent.HasMessages);
-        var roundTrip = BusyLinks.Of(system).RoundTripTo(sender.RemoteAddress);
+        var roundTrip = RaftHost.Of(system).BusyLinks.RoundTripTo(sender.RemoteAddress);
         Assert.Equal(OperatingSystem.IsLinux(), roundTrip > TimeSpan.Zero);
 
         bool TricklesUntilBusy()
         {
             permits.Release();
-            return BusyLinks.Of(system).Contains(sender.RemoteAddress);
+            return RaftHost.Of(system).BusyLinks.Contains(sender.RemoteAddress);
         }
     }
 

@@ -8,6 +8,7 @@ using Akka.Remote;
 using Akka.Remote.Transport;
 using Akka.TestKit;
 using Google.Protobuf;
+using RaftAkka.Hosts;
 using RaftAkka.Tcp;
 using RaftAkka.Testing;
 
@@ -301,7 +302,7 @@ public sealed class TcpTransportTests() : Akka.TestKit.Xunit2.TestKit(
     [InlineData(false, "127.0.0.1")]   // The kernel's choice.
     public async Task Only_a_server_uses_its_listen_address_as_the_source(bool isServer, string source)
     {
-        if (isServer) RaftAkka.Wire.HostedGroups.Of(Sys).Add("raft");
+        if (isServer) RaftHost.Of(Sys).Groups["raft"].Node = TestActor;
         var here = await ListenAsync("hostname = \"127.0.0.2\"");
         using var listenSocket = OpenListenSocket();
 

@@ -1,6 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using Akka.Configuration;
 using Akka.Event;
+using RaftAkka.Hosts;
 using RaftAkka.Settings;
 using RaftAkka.Tests.Support;
 using RaftAkka.Tls;
@@ -135,7 +136,7 @@ public sealed class CertificateReviewTests : StillTestKit
         using var files = new CertificateFolder(Now, root * Day);
         files.Issuing = files.Authority("issuing", files.Root, issuing * Day);
         files.Issue("n1", [], validity: own * Day);
-        var certificates = SystemCertificates.Of(Sys);
+        var certificates = RaftHost.Of(Sys).Certificates;
         certificates.Load(TlsSettings.From(ConfigOf(files))!, isForClients: false, NoLogger.Instance);
 
         Assert.Equal((Now + Day).ToUnixTimeSeconds(), certificates.FirstEnd?.ToUnixTimeSeconds());
@@ -170,7 +171,7 @@ public sealed class CertificateReviewTests : StillTestKit
     private TlsCredentialStore Start(int members)
     {
         Issue("valid");
-        var certificates = SystemCertificates.Of(Sys);
+        var certificates = RaftHost.Of(Sys).Certificates;
         var store = certificates.Load(TlsSettings.From(ConfigOf(_files))!, isForClients: false, Sys.Log);
         if (members != Client) certificates.OnMembers(Server(members), members);
         Sys.EventStream.Subscribe(TestActor, typeof(Warning));

@@ -2,12 +2,12 @@ using System.Net;
 using Akka.Actor;
 using Akka.Configuration;
 using RaftAkka.Client;
+using RaftAkka.Hosts;
 using RaftAkka.KeyValue;
 using RaftAkka.Settings;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Network;
 using RaftAkka.Tool.Up;
-using RaftAkka.Wire;
 
 namespace RaftAkka.Tests.Tls;
 
@@ -81,7 +81,7 @@ public sealed class TlsClientTests : IAsyncLifetime, IDisposable
         var system = Start("client", mistake == "no TLS" ? "" : _files.Settings("app"));
         await using var client = StartClient(system);
         await Within.Eventually(
-            cause, () => DialFailures.Of(system).NoteOn(Address).Contains(cause, StringComparison.Ordinal));
+            cause, () => RaftHost.Of(system).Dials.NoteOn(Address).Contains(cause, StringComparison.Ordinal));
 
         Task[] calls =
         [
@@ -107,7 +107,7 @@ public sealed class TlsClientTests : IAsyncLifetime, IDisposable
             """);
         var closed = $"127.0.0.1:{_ports[1]}";
         await using var client = RaftClient.Start(system, new() { Cluster = Cluster, Seeds = [closed] });
-        await Within.Eventually("a failed dial", () => DialFailures.Of(system).At(closed) is not null);
+        await Within.Eventually("a failed dial", () => RaftHost.Of(system).Dials.At(closed) is not null);
 
         var error = await Assert.ThrowsAnyAsync<Exception>(() => client.QueryAsync(new byte[1], Briefly));
 

@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using Akka.Actor;
+using RaftAkka.Hosts;
 using RaftAkka.Tls;
 using RaftAkka.Tool.Http;
 using RaftAkka.Tool.Live;
@@ -41,7 +42,7 @@ public sealed class ReleasedNamesTests
         var feed = new LiveFeed(new(new("orders"), new("n1")), () => cluster, TimeProvider.System);
         using var system = ActorSystem.Create("routes");
         var failed = new NodeHealth(
-            ActorRefs.Nobody, Task.FromResult<Exception>(new IOException()), SystemCertificates.Of(system));
+            ActorRefs.Nobody, Task.FromResult<Exception>(new IOException()), RaftHost.Of(system).Certificates);
         using var metrics = HttpEndpoint.CollectMetrics();
         await using var endpoint = await HttpEndpoint.StartAsync([address], metrics, failed, feed);
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });

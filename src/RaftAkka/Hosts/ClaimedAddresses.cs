@@ -1,8 +1,8 @@
 using System.Net;
-using System.Runtime.CompilerServices;
 using Akka.Actor;
+using RaftAkka.Wire;
 
-namespace RaftAkka.Tcp;
+namespace RaftAkka.Hosts;
 
 /// <summary>
 /// The addresses that clients with certificates have stated in their handshakes. Akka sends all messages for an address to the
@@ -11,24 +11,19 @@ namespace RaftAkka.Tcp;
 /// </summary>
 internal sealed class ClaimedAddresses
 {
-    private static readonly ConditionalWeakTable<ActorSystem, ClaimedAddresses> BySystem = [];
-
     private readonly Lock _gate = new();
     private readonly Dictionary<Address, Claim> _claims = [];
-
-    /// <summary>The addresses of an actor system's clients. Its transports share them, as they share Akka's connections.</summary>
-    public static ClaimedAddresses Of(ActorSystem system) => BySystem.GetValue(system, static _ => new ClaimedAddresses());
 
     /// <summary>Claims an address for a connection. Returns why it is refused, or null if it is accepted.</summary>
     /// <param name="address">The address in the client's handshake.</param>
     /// <param name="connection">The connection.</param>
     /// <param name="identity">The client's certificate.</param>
-    /// <param name="host">The host that the connection comes from, as in <see cref="ConnectionLimits.HostOf"/>.</param>
+    /// <param name="host">The host that the connection comes from, as in <see cref="CallerHost.Of"/>.</param>
     public string? TryClaim(Address address, object connection, string identity, IPAddress host)
     {
         // Behind address translation, no client comes from the host in its address. Otherwise the one that does is the owner.
         var comesFromThere = IPAddress.TryParse(address.Host.Trim('[', ']'), out var stated)
-            && ConnectionLimits.HostOf(stated).Equals(host);
+            && CallerHost.Of(stated).Equals(host);
         lock (_gate)
         {
             if (_claims.TryGetValue(KeyOf(address), out var other) && other.Identity != identity

@@ -1,9 +1,7 @@
-using System.Collections.Concurrent;
-using System.Runtime.CompilerServices;
 using Akka.Actor;
 using RaftAkka.Protocol.Membership;
 
-namespace RaftAkka.Wire;
+namespace RaftAkka.Hosts;
 
 /// <summary>
 /// What the transport and the etcd endpoint know about the server of a group in their actor system.
@@ -11,23 +9,20 @@ namespace RaftAkka.Wire;
 /// </summary>
 internal sealed class LocalGroup
 {
-    private static readonly ConditionalWeakTable<ActorSystem, ConcurrentDictionary<string, LocalGroup>>
-        BySystem = [];
-
     private volatile ClusterView _view = ClusterView.Empty;
     private volatile Predicate<Address> _isMember = _ => false;
 
     /// <summary>Raised in the node's actor, so a handler must neither block nor throw.</summary>
     public event Action? ViewChanged;
 
+    /// <summary>The actor of the server's node; null before its start.</summary>
+    public IActorRef? Node { get; set; }
+
     /// <summary>The server's term, leader and members.</summary>
     public ClusterView View => _view;
 
     /// <summary>The URL of the server's etcd endpoint; empty if it has none.</summary>
     public string EtcdUrl { get; set; } = "";
-
-    public static LocalGroup Of(ActorSystem system, string group) =>
-        BySystem.GetOrCreateValue(system).GetOrAdd(group, static _ => new LocalGroup());
 
     /// <summary>The name of the client, below <c>/user</c>, that forwards an endpoint's calls.</summary>
     public static string ForwarderName(string group) => $"{group}-etcd";

@@ -1,0 +1,53 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using RaftAkka.Tls;
+using RaftAkka.Wire;
+
+namespace RaftAkka.Hosts;
+
+/// <summary>
+/// What the servers and clients of one actor system have once: its port, its certificates, and what it knows
+/// about its links to other systems. Thread-safe.
+/// </summary>
+internal sealed class RaftHost : IExtension
+{
+    private RaftHost(ActorSystem system)
+    {
+        System = system;
+        Aliases = new AddressAliases(system.EventStream.Publish, () => system.Scheduler.MonotonicClock);
+        BusyLinks = new BusyLinks(() => system.Scheduler.MonotonicClock);
+        Certificates = new SystemCertificates(system.Scheduler);
+        Dials = new DialFailures
+        {
+            NeedsEvents = !system.Settings.Config.GetString("akka.remote.dot-netty.tcp.transport-class", "")
+                .StartsWith(nameof(RaftAkka), StringComparison.Ordinal),
+        };
+    }
+
+    public ActorSystem System { get; }
+
+    public HostedGroups Groups { get; } = new();
+
+    public SystemCertificates Certificates { get; }
+
+    public AddressAliases Aliases { get; }
+
+    public BusyLinks BusyLinks { get; }
+
+    public DialFailures Dials { get; }
+
+    public ClaimedAddresses Claims { get; } = new();
+
+    /// <summary>
+    /// When each peer last answered, by its address. The groups share the connections, so an answer to any of
+    /// them shows that these work.
+    /// </summary>
+    public ConcurrentDictionary<string, TimeSpan> PeerAnswers { get; } = [];
+
+    public static RaftHost Of(ActorSystem system) => system.WithExtension<RaftHost, Provider>();
+
+    private sealed class Provider : ExtensionIdProvider<RaftHost>
+    {
+        public override RaftHost CreateExtension(ExtendedActorSystem system) => new(system);
+    }
+}
