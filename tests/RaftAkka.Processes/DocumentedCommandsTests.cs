@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Reflection;
 using System.Text.RegularExpressions;
 using RaftAkka.Processes.Support;
 using RaftAkka.Repository.Tests;
@@ -31,6 +32,7 @@ public sealed partial class DocumentedCommandsTests : IDisposable
     public async Task The_commands_of_all_pages_succeed_in_one_shell()
     {
         var pages = MarkdownPage.All.Where(page => Script(page).Contains("raftakka ", StringComparison.Ordinal))
+            .Where(page => page.File != "docs/tutorial.md")   // It has its own servers; PackageTests runs it.
             .OrderBy(page => Script(page).Contains("kill ", StringComparison.Ordinal)).ToList();
         Assert.All(
             pages.Where(page => Script(page).Contains("hocon/", StringComparison.Ordinal)),
@@ -62,20 +64,28 @@ public sealed partial class DocumentedCommandsTests : IDisposable
     }
 
     [FactOn(Systems.Linux)]
-    public async Task The_shell_prints_what_the_readme_shows()
+    public async Task The_quick_start_of_the_readme_prints_what_it_shows()
     {
-        var shown = MarkdownPage.Read("README.md").Blocks("console").Single().TrimEnd().Split('\n');
+        var readme = MarkdownPage.Read("README.md");
+        var shown = readme.Blocks("console").Single().TrimEnd().Split('\n');
 
-        // Both of its streams in one, as in a terminal.
+        // The build of these tests stands in for the reader's, which would take a minute.
+        var built = typeof(FreePorts).Assembly.GetCustomAttribute<AssemblyConfigurationAttribute>()!.Configuration;
+        var command = readme.Commands().First().Replace(
+            "-c Release --project ", $"-c {built} --no-build --project '{Repository.Tests.Repository.Root}'/",
+            StringComparison.Ordinal);
+
+        // 'dotnet test' sets variables that lead another MSBuild astray. Both streams are one, as in a terminal.
         using var up = RunningTool.StartProgram(
-            "bash", "-c", "exec \"$0\" up --dir \"$1\" 2>&1", Built.Executable, _folder.Path);
+            "bash", "-c", $"unset ${{!MSBUILD*}} ${{!MSBuild*}}; cd \"$0\"; exec {command} 2>&1", _folder.Path);
         up.Type(shown.Where(line => line.StartsWith(Prompt, StringComparison.Ordinal)).Select(line => line[Prompt.Length..]));
         up.EndInput();
         var ended = await up.EndedAsync();
 
         var printed = ended.Out.TrimEnd().Split('\n')
             .SkipWhile(line => !line.StartsWith("in other terminals", StringComparison.Ordinal)).Skip(1);
-        Assert.Equal(0, ended.Status);
+        Assert.True(ended.Status == 0, ended.Out);
+        Assert.True(Directory.Exists(_folder["raftakka-data"]));
         Assert.Equal(
             Shape(shown.Where(line => !line.StartsWith(Prompt, StringComparison.Ordinal))), Shape(printed));
     }

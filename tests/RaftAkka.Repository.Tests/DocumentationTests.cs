@@ -27,13 +27,17 @@ public sealed partial class DocumentationTests : IDisposable
 
     public static TheoryData<string> Pages => [.. MarkdownPage.All.Select(page => page.File)];
 
+    // PackageTests builds and runs every block of the tutorial.
+    public static TheoryData<string> PagesButTheTutorial =>
+        [.. MarkdownPage.All.Select(page => page.File).Except([TutorialScript.Page])];
+
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
-    [Theory, MemberData(nameof(Pages))]
+    [Theory, MemberData(nameof(PagesButTheTutorial))]
     public void A_code_block_has_a_language_that_is_tested(string page) =>
         Assert.Empty(MarkdownPage.Read(page).Languages().Except(Tested));
 
-    [Theory, MemberData(nameof(Pages))]
+    [Theory, MemberData(nameof(PagesButTheTutorial))]
     public void A_program_is_compiled_as_an_example(string page)
     {
         var samples = Repository.Files(Repository.PathOf("docs/samples"), ".cs").Select(File.ReadAllText).ToList();

@@ -1,5 +1,4 @@
 using System.IO.Compression;
-using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
 using RaftAkka.Tool.Up;
@@ -84,49 +83,31 @@ public sealed partial class PackageTests(PackedFeed feed) : IClassFixture<Packed
     }
 
     [Fact]
-    public async Task The_quick_start_runs_as_a_single_file_in_three_processes_beside_Akka_Cluster_and_cannot_be_trimmed()
+    public void The_tutorial_runs_word_for_word_as_a_single_file_beside_Akka_Cluster_and_cannot_be_trimmed()
     {
-        var folder = PublishQuickStart();
-        var ports = FreePorts.Find(4);
-        using RunningApplication n1 = Launch("n1"), n2 = Launch("n2"), n3 = Launch("n3");
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        var (folder, ports) = (feed.NewFolder("tutorial/reader"), FreePorts.Find(7));
+        AddAkkaClusterAbove(folder);
+        var steps = new TutorialScript(feed.Packages, ports).Steps();
+        var script = Path.Combine(folder, "../tutorial.sh");
+        File.WriteAllText(script, $"""
+            trap 'kill -9 $(jobs -p) 2>/dev/null; tail -n 40 *.log' EXIT
+            export no_proxy=$no_proxy,127.0.0.1 Raft__Client__Timeout=60s Shop__SeedPort={ports[6]}
+            set -ex
+            {string.Join('\n', steps.Select((step, number) => $"{step}\necho 'step {number} is done'"))}
+            """);
 
-        Assert.All([n1, n2, n3], application => Assert.Equal("A-1", application.WaitFor("Packed order ")));
-        Assert.Equal("true", await PostAsync(n2, "seats/7/ann"));
-        Assert.Equal(3, JsonNode.Parse(await http.GetStringAsync(Url(n2, "status")))!["servers"]!.AsArray().Count);
+        using var reader = feed.Launch(folder, "/bin/bash", script);
+        for (var number = 0; number < steps.Count; number++) reader.WaitFor($"step {number} is done");
 
-        n1.Kill();
-
-        Assert.Equal("false", await PostAsync(n3, "seats/7/bea"));
-        Assert.Equal("ann", await http.GetStringAsync(Url(n2, "seats/7")));
+        Assert.EndsWith("3 of 3 servers answer", reader.WaitFor("leader n"), StringComparison.Ordinal);
+        Assert.Matches("Failed: +0, Passed: +1,", reader.WaitFor("Passed!"));
+        Assert.All(["n1.log", "n2.log", "n3.log"], log => Assert.Contains("Packed order A-1", File.ReadLines(Path.Combine(folder, log))));
+        Assert.Empty(Directory.EnumerateFiles(Path.Combine(folder, "v2"), "*.dll"));
+        Assert.Contains(
+            VersionOf("RaftAkka.Tool"), feed.Run(Path.Combine(folder, "tools/raftakka"), "--version"), StringComparison.Ordinal);
         Assert.Contains(
             "RaftAkka does not work in a trimmed application",
-            feed.FailDotNet("publish", folder, "--no-build", "-p:PublishTrimmed=true"), StringComparison.Ordinal);
-
-        RunningApplication Launch(string id) => feed.Launch(folder, "out/seats",
-        [
-            $"--Raft:Server={id}", $"--Raft:DataDirectory=data/{id}", "--urls=http://127.0.0.1:0", "--Raft:Client:Timeout=60s",
-            .. Enumerable.Range(1, 3).Select(number => $"--Raft:Members:n{number}=127.0.0.1:{ports[number]}"),
-            $"--Shop:SeedPort={ports[0]}", $"--Shop:Port={(id == "n1" ? ports[0] : 0)}",
-        ]);
-
-        async Task<string> PostAsync(RunningApplication application, string path)
-        {
-            using var response = await http.PostAsync(Url(application, path), content: null);
-            return await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync();
-        }
-
-        static Uri Url(RunningApplication application, string path) => new($"{application.WaitFor("Now listening on: ")}/{path}");
-    }
-
-    [Fact]
-    public void The_tool_installs_as_raftakka()
-    {
-        var folder = feed.NewFolder("tools");
-
-        feed.RunDotNet("tool", "install", "RaftAkka.Tool", "--tool-path", folder, "--source", feed.Packages);
-
-        Assert.Contains(VersionOf("RaftAkka.Tool"), feed.Run(Path.Combine(folder, "raftakka"), "--version"), StringComparison.Ordinal);
+            feed.FailDotNet("publish", Path.Combine(folder, "seats"), "--no-build", "-p:PublishTrimmed=true"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -141,25 +122,15 @@ public sealed partial class PackageTests(PackedFeed feed) : IClassFixture<Packed
         Assert.NotEmpty(Directory.EnumerateFiles(folder, "librocksdb.so", SearchOption.AllDirectories));
     }
 
-    private string PublishQuickStart()
-    {
-        var (folder, page) = (feed.NewFolder("seats"), MarkdownPage.Read("docs/embedding.md"));
-        var commands = page.Commands().Select(line => line.Split(' ')).Where(words => words[0] == "dotnet").ToArray();
-        foreach (var command in commands[..^1]) feed.RunDotNet(command[1..]);
-
-        File.WriteAllText(Path.Combine(folder, "Program.cs"), page.Blocks("csharp").First());
-        File.WriteAllText(Path.Combine(folder, "appsettings.json"), page.Blocks("json").First());
-        File.Copy(Repository.PathOf("tests/RaftAkka.Repository.Tests/Examples/ShopCluster.cs"), Path.Combine(folder, "ShopCluster.cs"));
-        File.WriteAllText(Path.Combine(folder, "Directory.Build.props"), $"""
-            <Project>
-              <ItemGroup><PackageReference Include="Akka.Cluster" Version="{PinnedVersionOf("Akka.Cluster")}" /></ItemGroup>
-            </Project>
-            """);
-        feed.RunDotNet(commands[^1][1..]);
-
-        Assert.Empty(Directory.EnumerateFiles(Path.Combine(folder, "out"), "*.dll"));
-        return folder;
-    }
+    // From outside the reader's folder, so that it holds only what the tutorial writes.
+    private static void AddAkkaClusterAbove(string folder) => File.WriteAllText(Path.Combine(folder, "../Directory.Build.props"), $"""
+        <Project>
+          <ItemGroup Condition="'$(MSBuildProjectName)' == 'seats'">
+            <PackageReference Include="Akka.Cluster" Version="{PinnedVersionOf("Akka.Cluster")}" />
+            <Compile Include="{Repository.PathOf("tests/RaftAkka.Repository.Tests/Examples/ShopCluster.cs")}" />
+          </ItemGroup>
+        </Project>
+        """);
 
     private static Predicate<string> IsOf(string project) =>
         file => PackageFile().Match(Path.GetFileName(file)) is { Success: true } name && name.Groups[1].Value == project;

@@ -37,15 +37,10 @@ public sealed class RunningApplication : IDisposable
         }
     }
 
-    public void Kill()
-    {
-        _process.Kill();
-        _process.WaitForExit();
-    }
-
     public void Dispose()
     {
-        Kill();
+        _process.Kill(entireProcessTree: true);
+        _process.WaitForExit();
         _process.Dispose();
     }
 
