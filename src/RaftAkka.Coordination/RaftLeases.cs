@@ -12,7 +12,8 @@ namespace RaftAkka.Coordination;
 
 /// <summary>
 /// The extension behind the <see cref="RaftLease"/>s of an actor system. It tests the cluster when it starts, logs the result, and
-/// releases the leases when the actor system terminates.
+/// releases the leases when the actor system terminates. Only the lease of lease-majority is left to expire,
+/// after at least <c>release-after</c>, because the other side of the split may not have asked for it yet.
 /// </summary>
 public sealed class RaftLeases : IExtension
 {

@@ -28,6 +28,10 @@ public sealed partial class KeyValueClient
     /// Creates a lease. When it expires, the store deletes its keys in one revision. It never expires before its time to live has passed
     /// since this call began, and time without a leader does not count. To have it renewed, use a <see cref="LeaseKeeper"/>.
     /// </summary>
+    /// <remarks>
+    /// While leases exist, the leader logs the time: from once per second to once per heartbeat. Each such
+    /// entry expires about 10,000 leases and keys. Expiry waits while the leader refuses commands as busy.
+    /// </remarks>
     /// <param name="timeToLive">How long the lease lasts without a renewal: 100 ms to 365 days.</param>
     /// <param name="id">The id. Never use one twice: its former holder would renew the new lease. Default: a random one.</param>
     /// <param name="timeout">The time limit; null for the client's default.</param>

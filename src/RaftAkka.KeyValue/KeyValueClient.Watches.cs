@@ -12,7 +12,10 @@ public sealed partial class KeyValueClient
     /// <remarks>
     /// A slow reader misses nothing, because the servers read the changes from the store's history. If the history no longer has
     /// what the reader needs next, the watch ends with a <see cref="KeyValueRefusedException"/>. Then read the current state, and
-    /// begin another watch after its revision.
+    /// begin another watch after its revision. A reader that keeps up also gets a delete that is larger than
+    /// the history: servers keep it for 30 s, within a memory limit. From half of that limit, they leave out
+    /// the deleted values, which ends watches that need them. A watch that resumes before the history also
+    /// ends if its server started from a later snapshot, or has forgotten which keys near it were deleted.
     /// </remarks>
     /// <param name="query">The changes to return.</param>
     /// <param name="cancellationToken">Ends the watch.</param>

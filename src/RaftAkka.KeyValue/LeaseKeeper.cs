@@ -6,6 +6,10 @@ namespace RaftAkka.KeyValue;
 /// Grants leases and keeps them alive. It renews all its leases with one command, three times per time to live, and repeats a failed
 /// renewal until a lease's deadline. So use one keeper for all leases of a client. Thread-safe.
 /// </summary>
+/// <remarks>
+/// Renewals and revocations have room of their own in client and server, so other calls cannot crowd them
+/// out. Behind your own <c>IRaftClient</c>, they are ordinary commands. They need a free thread of the pool.
+/// </remarks>
 public sealed class LeaseKeeper : IAsyncDisposable
 {
     private readonly Lock _lock = new();

@@ -75,6 +75,10 @@ public sealed class RaftPersistenceOptions
     public bool IsDefaultPlugin { get; set; } = true;
 
     /// <summary>Adds event adapters and a health check to the journal. Default: none.</summary>
+    /// <remarks>
+    /// The health check sends a write that changes nothing; without the role <c>write</c>, a read. It is
+    /// degraded once the server in this process has failed.
+    /// </remarks>
     public Action<AkkaPersistenceJournalBuilder>? Journal { get; set; }
 
     /// <summary>Adds a health check to the snapshot store. Default: none.</summary>

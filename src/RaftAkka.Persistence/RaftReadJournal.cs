@@ -22,6 +22,11 @@ namespace RaftAkka.Persistence;
 /// All events have one order. An offset is a <see cref="Sequence"/>: the event's position in that order.
 /// Servers push the events of live queries, which outlast outages and never skip or repeat an event.
 /// </summary>
+/// <remarks>
+/// An envelope has the event's tags, and the writer's time in ticks of UTC. A slow consumer holds one page,
+/// of 64 KiB or one event. A query from beyond the end logs a warning, or fails if the journal has lost
+/// events. No supervision strategy resumes a query after such a loss.
+/// </remarks>
 public sealed class RaftReadJournal :
     IPersistenceIdsQuery, ICurrentPersistenceIdsQuery, IEventsByPersistenceIdQuery,
     ICurrentEventsByPersistenceIdQuery, IEventsByTagQuery, ICurrentEventsByTagQuery, IAllEventsQuery,

@@ -30,6 +30,13 @@ public sealed record KeyValueSettings
     /// cref="KeyValueRefusal.StoreFull"/>, until others have deleted some. With the default, <see cref="long.MaxValue"/>, the
     /// limit is automatic: about a third of the smallest voter's heap. Any other value replaces the automatic limit.
     /// </summary>
+    /// <remarks>
+    /// The automatic limit also counts 112 bytes for a key, 512 for a lease, and for a key with a lease 80
+    /// and the key again. Leases and their keys may exceed it by a sixteenth. The history gets the free room,
+    /// at least 16 MiB. The leader logs the limit once a quarter is used, and again when heaps or members
+    /// change. It waits for members that run a release before 0.2.0, unless they have been down since it and
+    /// its predecessors started: upgrade those before they return.
+    /// </remarks>
     public long StoreBytesMax { get; init; } = long.MaxValue;
 
     internal bool IsValid =>

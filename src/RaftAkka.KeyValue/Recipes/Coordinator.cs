@@ -8,7 +8,8 @@ namespace RaftAkka.KeyValue.Recipes;
 /// </summary>
 /// <remarks>
 /// A name has 1 to 256 bytes of UTF-8, and no <c>#</c>. Its keys begin with the name and <c>#</c>. A call that throws holds nothing:
-/// its keys are deleted at once, or after the time to live if the cluster does not answer.
+/// its keys are deleted at once, or after the time to live if the cluster does not answer. A release wakes
+/// only the next waiter; that of a semaphore, and an item of a queue, wake one waiter of each coordinator.
 /// </remarks>
 public sealed class Coordinator : IAsyncDisposable
 {

@@ -14,8 +14,13 @@ internal sealed class LockVerbs(ToolConsole console, Services services)
     private const string Holding =
         $" The command gets the fencing token in {GuardedCommand.TokenVariable}, and the signals for raftakka. It is killed with its "
         + "children if the hold is lost, or raftakka is killed. A wait outlasts an outage. "
-        + "Without a command, raftakka writes the token, and holds until it is stopped. Exit status: that of the command, or 0: "
-        + "released; 1: not acquired; 2: wrong usage; 3: lost, or no quorum within the timeout; 4: not permitted.";
+        + "HUP, INT, QUIT, TERM, USR1, USR2, ALRM and WINCH reach the command once, and it keeps the hold "
+        + "until it ends. If it ends of a signal, or after one of the first four, its children get TERM, "
+        + "and keep the hold until they end. Children that outlive their parent are only found on Linux, "
+        + "and only if they keep their environment. "
+        + "Without a command, raftakka writes the token, and holds until it is stopped. Exit status: that "
+        + "of the command, or 128 plus its signal; or 0: released; 1: not acquired; 2: wrong usage, or the "
+        + "command cannot start; 3: lost, or no quorum within the timeout; 4: not permitted.";
 
     private readonly ClientOptions _client = new();
     private readonly Argument<string> _name = new("NAME") { Description = "The name: up to 256 bytes, without #." };
