@@ -25,7 +25,7 @@ internal sealed class ServerPair(ComparedServer etcd, ComparedServer ours)
 
     /// <param name="request">The request.</param>
     /// <param name="send">Sends it to one server.</param>
-    /// <param name="allow">Removes from an answer what may differ. docs/etcd.md lists all of that.</param>
+    /// <param name="allow">Removes from an answer what may differ. README.md lists all of that.</param>
     /// <returns>The answer; null for an error.</returns>
     public async Task<TAnswer?> CompareAsync<TAnswer>(
         IMessage request, Func<ComparedServer, CallOptions, Task<TAnswer>> send,
