@@ -18,9 +18,7 @@ namespace RaftAkka.Persistence.Server;
 /// <param name="Stop">A signal cancels it, and also ends the open calls.</param>
 internal sealed record VerbRun(ParseResult Line, RaftClient Raft, bool IsJson, CancellationToken Stop)
 {
-    private const int CallsMax = 256;
-
-    public JournalClient Journal { get; } = new(Raft, CallsMax);
+    public JournalClient Journal { get; } = new(Raft);
 }
 
 /// <summary>Gives a verb the options that name a journal, and the exit statuses of raftakka.</summary>

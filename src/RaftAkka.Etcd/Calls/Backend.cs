@@ -43,9 +43,6 @@ internal sealed class Backend : IAsyncDisposable
         AnswerSlots = new SemaphoreSlim(int.CreateSaturating(pages));
         Member = new LocalMember(system, server, options.Timeout);
         Client = RaftClient.Start(system, settings, LocalGroup.ForwarderName(server.Group.Value));
-
-        // A canceled call frees its slot before the client has withdrawn it.
-        Slots = new SemaphoreSlim(settings.CallsInFlightMax * 3 / 4);
         Opened = OpenAsync();
     }
 
@@ -59,9 +56,6 @@ internal sealed class Backend : IAsyncDisposable
     /// It has all rights, so a caller's requests go through its <see cref="EndpointCall"/>.
     /// </summary>
     public RaftClient Client { get; }
-
-    /// <summary>Calls queue here, because the client would refuse those beyond its limit.</summary>
-    public SemaphoreSlim Slots { get; }
 
     /// <summary>Writes that also read queue here, as many as the memory has room for their results.</summary>
     public SemaphoreSlim AnswerSlots { get; }

@@ -103,21 +103,15 @@ internal sealed class EndpointCall(
         ReadOnlyMemory<byte> command, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         Check(Roles.Command, command);
-        if (!IsAdmittedAtOnce()) await AdmitAsync(ReadConsistency.Linearizable, cancellationToken);
-        try
-        {
-            var result = await backend.Client.ExecuteAsync(command, timeout ?? Timeout, cancellationToken);
-            _hasWritten = true;
+        await backend.Opened.WaitAsync(Timeout, cancellationToken);
+        var result = await Queueing.WithinTimeout.RunAsync(
+            () => backend.Client.ExecuteAsync(command, timeout ?? Timeout, cancellationToken));
+        _hasWritten = true;
 
-            // Even beyond the budget, because a write's result cannot be read again: see QueueForAnswerAsync.
-            memory.Take((long)Copies * result.Length);
-            Hold((long)Copies * result.Length);
-            return result;
-        }
-        finally
-        {
-            backend.Slots.Release();
-        }
+        // Even beyond the budget, because a write's result cannot be read again: see QueueForAnswerAsync.
+        memory.Take((long)Copies * result.Length);
+        Hold((long)Copies * result.Length);
+        return result;
     }
 
     // Renewals do not queue behind other calls, or a busy endpoint would let leases expire.
@@ -143,20 +137,16 @@ internal sealed class EndpointCall(
         ReadOnlyMemory<byte> query, ReadConsistency consistency, bool isPoll, CancellationToken stop)
     {
         Check(Roles.Read, query);
+
+        // Opening needs a leader, and a serializable read is how operators reach the data without one.
+        if (!isPoll && (consistency != ReadConsistency.Stale || backend.Member.View.Leader is not null))
+            await backend.Opened.WaitAsync(Timeout, stop);
         while (true)
         {
-            ReadOnlyMemory<byte> answer;
-            if (!isPoll && !IsAdmittedAtOnce()) await AdmitAsync(consistency, stop);
-            try
-            {
-                answer = await (isPoll
-                    ? backend.Client.LongPollAsync(query, consistency, stop)
-                    : backend.Client.QueryAsync(query, consistency, Timeout, stop));
-            }
-            finally
-            {
-                if (!isPoll) backend.Slots.Release();
-            }
+            var answer = await (isPoll
+                ? backend.Client.LongPollAsync(query, consistency, stop)
+                : Queueing.WithinTimeout.RunAsync(
+                    () => backend.Client.QueryAsync(query, consistency, Timeout, stop)));
 
             // An idle watch gets a small answer every few seconds, and would never return its memory.
             var bytes = (long)Copies * answer.Length;
@@ -198,17 +188,6 @@ internal sealed class EndpointCall(
         if (grant is not null && grant.DependsOnRequest(role)
             && grant.MissingFor(role, request.Span) != Roles.None)
             throw EtcdErrors.PermissionDenied;
-    }
-
-    private bool IsAdmittedAtOnce() => backend.Opened.IsCompletedSuccessfully && backend.Slots.Wait(0);
-
-    private async Task AdmitAsync(ReadConsistency consistency, CancellationToken cancellationToken)
-    {
-        // Opening needs a leader, and a serializable read is how operators reach the data without one.
-        if (consistency != ReadConsistency.Stale || backend.Member.View.Leader is not null)
-            await backend.Opened.WaitAsync(Timeout, cancellationToken);
-        if (!await backend.Slots.WaitAsync(Timeout, cancellationToken))
-            throw EtcdErrors.TimedOut;
     }
 
     private bool TryReserve(long bytes)

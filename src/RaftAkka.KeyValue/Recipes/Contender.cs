@@ -67,7 +67,7 @@ internal sealed class Contender(RecipeStore store, string prefix, AfterOutage af
     {
         var key = $"{below}{Lease.Id}";
         var put = () => store.Client.PutAsync(key, value, Lease.Id, cancellationToken: Stop);
-        return new Hold(Lease, key, (await CallAsync(put, Stop).ConfigureAwait(false)).CreateRevision);
+        return new Hold(Lease, key, (await CallAsync(put).ConfigureAwait(false)).CreateRevision);
     }
 
     /// <summary>Reads a range at a revision in which the caller's own key still exists.</summary>
@@ -75,7 +75,7 @@ internal sealed class Contender(RecipeStore store, string prefix, AfterOutage af
     public async Task<RangeResult> ReadAsync(Hold hold, RangeQuery query)
     {
         var read = () => store.RunAsync(hold, [Operation.Range(query)], Stop);
-        return (RangeResult)(await CallAsync(read, Stop).ConfigureAwait(false)).Results[0];
+        return (RangeResult)(await CallAsync(read).ConfigureAwait(false)).Results[0];
     }
 
     private async Task<T> RepeatAsync<T>(Func<Contender, Task<T>> attempt, CancellationToken end)
@@ -84,7 +84,7 @@ internal sealed class Contender(RecipeStore store, string prefix, AfterOutage af
         {
             try
             {
-                _lease = await CallAsync(() => NextLeaseAsync(end), end).ConfigureAwait(false);
+                _lease = await CallAsync(() => NextLeaseAsync(end)).ConfigureAwait(false);
                 using var stop = CancellationTokenSource.CreateLinkedTokenSource(end, _lease.Lost);
                 Stop = stop.Token;
                 var result = await attempt(this).ConfigureAwait(false);
@@ -136,6 +136,6 @@ internal sealed class Contender(RecipeStore store, string prefix, AfterOutage af
         }
     }
 
-    private Task<T> CallAsync<T>(Func<Task<T>> call, CancellationToken stop) =>
-        afterOutage == AfterOutage.Fail ? call() : store.Gate.RunAsync(call, stop);
+    private Task<T> CallAsync<T>(Func<Task<T>> call) =>
+        afterOutage == AfterOutage.Fail ? call() : Queueing.BeforeTimeout.RunAsync(call);
 }

@@ -6,9 +6,6 @@ namespace RaftAkka.KeyValue.Recipes;
 /// <summary>The steps that all recipes share.</summary>
 internal sealed class RecipeStore(IKeyValueClient store, TimeSpan timeToLive, TimeProvider? time) : IAsyncDisposable
 {
-    // Thousands of callers would otherwise take all of the client's room for calls.
-    private const int CallsMax = 256;
-
     // Not disposed: it has no timer, and callers use its token after the end.
     private readonly CancellationTokenSource _disposed = new();
 
@@ -17,9 +14,6 @@ internal sealed class RecipeStore(IKeyValueClient store, TimeSpan timeToLive, Ti
     public LeaseKeeper Keeper { get; } = new(store, time);
 
     public TimeSpan TimeToLive => timeToLive;
-
-    /// <summary>Limits the calls of the callers that wait for a hold.</summary>
-    public CallGate Gate { get; } = new(CallsMax);
 
     public LocalTurns Turns { get; } = new();
 

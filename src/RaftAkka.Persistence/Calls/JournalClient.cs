@@ -5,29 +5,24 @@ using RaftAkka.Protocol;
 
 namespace RaftAkka.Persistence.Calls;
 
-/// <summary>Sends the journal's requests. Calls beyond the client's limits wait here for a place.</summary>
+/// <summary>Sends the journal's requests. Calls beyond the client's limits queue in the client.</summary>
 /// <param name="raft">The client.</param>
-/// <param name="callsMax">The number of open calls beyond which it refuses more.</param>
 /// <param name="serverFailure">
 /// Why the only server has failed, which is the real cause of later errors.
 /// </param>
-[SuppressMessage("Design", "CA1001", Justification = "The semaphores have no handles, and calls outlast it.")]
-internal sealed class JournalClient(IRaftClient raft, int callsMax, Func<Exception?>? serverFailure = null)
+[SuppressMessage("Design", "CA1001", Justification = "The semaphore has no handle, and calls outlast it.")]
+internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFailure = null)
 {
-    // A command's timeout begins when it has a place. Few large ones keep the wait of all others short.
+    // A command's timeout begins when it is admitted. Few large ones keep the wait of all others short.
     private const int LargeBytes = 64 * 1024;
     private const int LargeCallsMax = 8;
 
-    // A quarter is left for calls that the client counts a moment longer than their callers. Queries have
-    // their own places, because Akka gives a recovery less time than a burst of writes may take.
-    private readonly SemaphoreSlim _commandPlaces = new(Math.Max(1, callsMax / 2));
-    private readonly SemaphoreSlim _queryPlaces = new(Math.Max(1, callsMax / 4));
+    private static readonly Queueing Writes = Queueing.BeforeTimeout with { CancelsOnlyUnsent = true };
+
     private readonly SemaphoreSlim _largePlaces = new(LargeCallsMax);
 
     /// <param name="command">The request.</param>
-    /// <param name="token">
-    /// Only ends the wait for a place: the next call of an id must see the outcome.
-    /// </param>
+    /// <param name="token">Only ends an unsent call: the next call of an id must see the outcome.</param>
     public Task<Result> ExecuteAsync(byte[] command, CancellationToken token) =>
         ActorHistory.Of(this, JournalCall.Decode(command)) is { } actor
             ? actor.ExecuteAsync(command, stamped => SendAsync(stamped, token))
@@ -39,17 +34,8 @@ internal sealed class JournalClient(IRaftClient raft, int callsMax, Func<Excepti
         if (isLarge) await _largePlaces.WaitAsync(token).ConfigureAwait(false);
         try
         {
-            await _commandPlaces.WaitAsync(token).ConfigureAwait(false);
-            try
-            {
-                var result = await raft.ExecuteAsync(command, null, CancellationToken.None)
-                    .ConfigureAwait(false);
-                return Result.Decode(result.Span);
-            }
-            finally
-            {
-                _commandPlaces.Release();
-            }
+            var sent = Writes.RunAsync(() => raft.ExecuteAsync(command, null, token));
+            return Result.Decode((await sent.ConfigureAwait(false)).Span);
         }
         catch (RaftClientException e) when (serverFailure?.Invoke() is { } cause)
         {
@@ -83,19 +69,14 @@ internal sealed class JournalClient(IRaftClient raft, int callsMax, Func<Excepti
 
     private async Task<ReadOnlyMemory<byte>> AskAsync(byte[] query, CancellationToken token)
     {
-        await _queryPlaces.WaitAsync(token).ConfigureAwait(false);
         try
         {
-            // Not the token: the client would count a canceled call after its place is free.
-            return await raft.QueryAsync(query, null, CancellationToken.None).ConfigureAwait(false);
+            return await Queueing.BeforeTimeout.RunAsync(() => raft.QueryAsync(query, null, token))
+                .ConfigureAwait(false);
         }
         catch (RaftClientException e) when (serverFailure?.Invoke() is { } cause)
         {
             throw Explain(e, cause);
-        }
-        finally
-        {
-            _queryPlaces.Release();
         }
     }
 

@@ -146,8 +146,7 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         }
 
         Func<Exception?>? failure = plan.IsEmbedded ? () => systems.Failure : null;
-        var callsMax = plan.Client.Settings.CallsInFlightMax;
-        return new Started(systems, new JournalClient(systems.Client, callsMax, failure));
+        return new Started(systems, new JournalClient(systems.Client, failure));
     }
 
     private sealed record Started(IJournalSystems Systems, JournalClient Client);

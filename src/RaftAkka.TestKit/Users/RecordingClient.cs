@@ -13,8 +13,6 @@ internal sealed class RecordingClient(World world, SimulatedClient client, CallH
 
     public TimeSpan Timeout => DefaultTimeout;
 
-    public int CallsMax => world.Settings.Client.CallsInFlightMax;
-
     public Task<ReadOnlyMemory<byte>> ExecuteAsync(ReadOnlyMemory<byte> command, TimeSpan timeout, CommandOrder order) =>
         CallAsync(new ClientCall(ClientCallKind.Command, command, timeout) { Order = order }, CancellationToken.None);
 

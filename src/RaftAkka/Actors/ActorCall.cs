@@ -41,7 +41,7 @@ internal sealed class ActorCall(IRaftClient raft, object received, TimeSpan arri
             ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(timeout, TimeSpan.Zero);
             _timeLeft = timeout - (now - arrival);
             Outcome = _timeLeft > TimeSpan.Zero
-                ? send(Message, this)
+                ? Queueing.WithinTimeout.RunAsync(() => send(Message, this))
                 : Task.FromException<object?>(new TimeoutException(
                     $"It waited for earlier requests for longer than its timeout of {timeout}. "
                     + "Check that the cluster has a leader, or send fewer requests at a time."));

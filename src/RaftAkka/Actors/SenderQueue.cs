@@ -15,8 +15,12 @@ namespace RaftAkka.Actors;
 internal sealed class SenderQueue(IActorRef sender, IActorRef actor, bool clientOrders)
     : INoSerializationVerificationNeeded, IDeadLetterSuppression
 {
+    // The client's backlog is first come, first served. So one sender's burst must not all be ahead of others.
+    private const int StartedMax = 2048;
+
     // A linked list, because each Ask has a queue of its own.
     private ActorCall? _oldest, _firstWaiting, _newest;
+    private int _started;
 
     public IActorRef Sender => sender;
 
@@ -24,10 +28,7 @@ internal sealed class SenderQueue(IActorRef sender, IActorRef actor, bool client
 
     public bool IsEmpty => _oldest is null;
 
-    /// <summary>Whether the queue is among those that wait for room in the client.</summary>
-    public bool IsInLine { get; set; }
-
-    public bool CanStartNext => _firstWaiting is { } next
+    private bool CanStartNext => _started < StartedMax && _firstWaiting is { } next
         && (next == _oldest || (next.IsQuery == _oldest!.IsQuery && (next.IsQuery || clientOrders)));
 
     public void Add(ActorCall call)
@@ -38,12 +39,15 @@ internal sealed class SenderQueue(IActorRef sender, IActorRef actor, bool client
         _firstWaiting ??= call;
     }
 
-    public void StartNext(TimeSpan now, Func<object, IRaftClient, Task<object?>> send)
+    public void StartWaiting(TimeSpan now, Func<object, IRaftClient, Task<object?>> send)
     {
-        var call = _firstWaiting!;
-        _firstWaiting = call.Next;
-        call.Start(now, send);
-        if (call == _oldest) AwaitOldest();
+        for (; CanStartNext; _started++)
+        {
+            var call = _firstWaiting!;
+            _firstWaiting = call.Next;
+            call.Start(now, send);
+            if (call == _oldest) AwaitOldest();
+        }
     }
 
     /// <summary>Replies to the oldest request if it has ended.</summary>
@@ -54,6 +58,7 @@ internal sealed class SenderQueue(IActorRef sender, IActorRef actor, bool client
 
         var call = _oldest!;
         (_oldest, call.Next) = (call.Next, null);
+        _started--;
 
         // Without a sender, only failures are worth a dead letter.
         if (sender is not DeadLetterActorRef || !outcome.IsCompletedSuccessfully)

@@ -74,7 +74,11 @@ internal sealed class CallExpiry(ClientContext context, OpenCalls calls, OpenBat
 
         var within = $"within {call.Timeout.TotalSeconds.ToString("0.###", CultureInfo.InvariantCulture)} s";
         var asked = string.Join(", ", context.Map.AllAddresses);
-        if (call.Kind == ClientCallKind.Query)
+        if (call.IsInBacklog)
+            call.Refuse(
+                $"The {call.Noun} was not sent {within}: it waited behind earlier calls. Last error: {error}. "
+                + "Check that the cluster has a leader, or send fewer requests at a time.");
+        else if (call.Kind == ClientCallKind.Query)
             call.Refuse($"No server answered the query {within}. Asked: {asked}. Last error: {error}. Asking again is safe.");
         else if (mayBeInLog)
             call.LeaveUnknown(

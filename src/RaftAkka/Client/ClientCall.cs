@@ -75,6 +75,9 @@ public sealed class ClientCall : IFacadeRequest
     /// <summary>Whether the command has room of its own: <see cref="IUrgentClient"/>.</summary>
     internal bool IsUrgent { get; init; }
 
+    /// <summary>How the call waits in a busy client; null if it is refused instead.</summary>
+    internal Queueing? Queueing { get => IsUrgent || IsLongPoll ? null : field; init; } = Queueing.Current;
+
     // Only the client's actor uses the following properties. A wrapper for them would cost one more object per command.
 
     /// <summary>The call's activity; null if it is not traced.</summary>
@@ -82,6 +85,9 @@ public sealed class ClientCall : IFacadeRequest
 
     /// <summary>Whether the actor has accepted the call and not closed it yet.</summary>
     internal bool IsOpen { get; set; }
+
+    /// <summary>Whether the call queues, and was not admitted yet.</summary>
+    internal bool IsInBacklog { get; set; }
 
     /// <summary>When to give up, on the scheduler's clock.</summary>
     internal TimeSpan Deadline { get; set; }
@@ -181,7 +187,10 @@ public sealed class ClientCall : IFacadeRequest
 
     private void Cancel()
     {
-        _wasSent = Interlocked.Exchange(ref _stage, Canceled) == Sent;
+        if (Queueing is not { CancelsOnlyUnsent: true })
+            _wasSent = Interlocked.Exchange(ref _stage, Canceled) == Sent;
+        else if (Interlocked.CompareExchange(ref _stage, Canceled, NotSent) == Sent) return;
+
         if (!_wasSent || _withdraw is null) EndCanceled();
         _withdraw?.Invoke(this);
     }

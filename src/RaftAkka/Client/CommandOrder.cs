@@ -31,9 +31,6 @@ internal interface IOrderingClient
     /// <summary>The default timeout of a call.</summary>
     TimeSpan Timeout { get; }
 
-    /// <summary>The number of open calls beyond which the client refuses new ones.</summary>
-    int CallsMax { get; }
-
     /// <summary>Executes a command after the earlier ones of its order, unless they end as unknown.</summary>
     Task<ReadOnlyMemory<byte>> ExecuteAsync(
         ReadOnlyMemory<byte> command, TimeSpan timeout, CommandOrder order);

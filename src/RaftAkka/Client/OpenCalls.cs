@@ -6,7 +6,7 @@ namespace RaftAkka.Client;
 /// The calls that the client has accepted and that have no outcome yet, with their deadlines. Some of them wait to be sent,
 /// the others are in a batch.
 /// </summary>
-/// <param name="callsMax">The maximum number of open calls.</param>
+/// <param name="callsMax">The maximum number of open calls that are not urgent and do not queue.</param>
 /// <param name="now">The time.</param>
 internal sealed class OpenCalls(int callsMax, TimeSpan now)
 {
@@ -16,7 +16,8 @@ internal sealed class OpenCalls(int callsMax, TimeSpan now)
     private static readonly TimeSpan TimeoutMax = TimeSpan.FromDays(365);
 
     private readonly DeadlineWheel _deadlines = new(now);
-    private int _urgent;
+    private readonly Backlog[] _backlogs = [new(callsMax), new(callsMax), new(callsMax)];
+    private int _urgent, _queued;
 
     public int Count { get; private set; }
 
@@ -32,30 +33,45 @@ internal sealed class OpenCalls(int callsMax, TimeSpan now)
     /// <summary>The stale queries that wait to be sent.</summary>
     public WaitingCalls StaleQueries { get; } = new(2 * callsMax);
 
-    /// <summary>Accepts a call. If too many are open, the call ends at once.</summary>
+    private IEnumerable<WaitingCalls> AllWaiting =>
+        [UrgentCommands, Commands, Queries, StaleQueries, .. _backlogs.Select(backlog => backlog.Calls)];
+
+    /// <summary>Accepts a call. If too many are open, the call ends at once, unless it queues.</summary>
     public bool TryAdd(ClientCall call, TimeSpan now)
     {
         if (call.IsOpen || call.HasEnded) return false;   // A duplicate, or canceled already.
 
-        if (call.IsUrgent ? _urgent >= UrgentMax : Count - _urgent >= callsMax)
+        var ordinary = Count - _urgent - _queued;
+        if (call.IsUrgent ? _urgent >= UrgentMax : call.Queueing is null && ordinary >= callsMax)
         {
             call.Refuse(
                 call.IsUrgent
                     ? $"The client is busy: {_urgent} renewals and revocations wait for their results. This one was not sent. "
                         + "Renew many leases with one call."
-                    : $"The client is busy: {Count - _urgent} calls wait for their results (CallsInFlightMax). This one was not "
+                    : $"The client is busy: {ordinary} calls wait for their results (CallsInFlightMax). This one was not "
                         + "sent. Wait for some of them to end, or raise the limit.",
                 FailureKind.ClientBusy);
             return false;
         }
 
-        call.IsOpen = true;
-        call.Deadline = now + (call.Timeout < TimeoutMax ? call.Timeout : TimeoutMax);
-        _deadlines.Add(call);
+        (call.IsOpen, call.IsInBacklog) = (true, call.Queueing is not null);
+        if (call.Queueing is not { DelaysTimeout: true }) StartTimeout(call, now);
         Count++;
         if (call.IsUrgent) _urgent++;
-        WaitingFor(call).Add(call);
+        if (call.IsInBacklog) _queued++;
+        (call.IsInBacklog ? BacklogOf(call).Calls : WaitingFor(call)).Add(call);
         return true;
+    }
+
+    /// <summary>Admits calls from the backlogs in place of those that have ended.</summary>
+    public void Admit(TimeSpan now)
+    {
+        foreach (var backlog in _backlogs)
+            while (backlog.TryAdmit(out var call))
+            {
+                if (call.Queueing!.DelaysTimeout) StartTimeout(call, now);
+                WaitingFor(call).Add(call);
+            }
     }
 
     /// <summary>Call when a call has its outcome, or is about to get it.</summary>
@@ -66,6 +82,10 @@ internal sealed class OpenCalls(int callsMax, TimeSpan now)
         _deadlines.Remove(call);
         Count--;
         if (call.IsUrgent) _urgent--;
+        if (call.Queueing is null) return;
+
+        _queued--;
+        BacklogOf(call).OnClosed(call);
     }
 
     /// <summary>The same for a call of a batch. Its number in the session is finished: the client does not send it again.</summary>
@@ -79,20 +99,21 @@ internal sealed class OpenCalls(int callsMax, TimeSpan now)
     /// <summary>Refuses every call that waits to be sent.</summary>
     public void RefuseWaiting(string reason)
     {
-        foreach (var waiting in (WaitingCalls[])[UrgentCommands, Commands, Queries, StaleQueries])
+        foreach (var waiting in AllWaiting)
             End(waiting, call => call.Refuse($"The {call.Noun} was not sent. {reason}", FailureKind.Permanent));
     }
 
     /// <summary>Ends every call that waits to be sent, because the servers do not permit it.</summary>
     public void DenyWaiting(string reason)
     {
-        foreach (var waiting in (WaitingCalls[])[UrgentCommands, Commands, Queries, StaleQueries]) End(waiting, call => call.Deny(reason));
+        foreach (var waiting in AllWaiting) End(waiting, call => call.Deny(reason));
     }
 
     /// <summary>The same for commands only.</summary>
     public void DenyWaitingCommands(string reason)
     {
-        foreach (var waiting in (WaitingCalls[])[UrgentCommands, Commands]) End(waiting, call => call.Deny(reason));
+        foreach (var waiting in (WaitingCalls[])[UrgentCommands, Commands, _backlogs[0].Calls])
+            End(waiting, call => call.Deny(reason));
     }
 
     private void End(WaitingCalls waiting, Action<ClientCall> end)
@@ -112,11 +133,26 @@ internal sealed class OpenCalls(int callsMax, TimeSpan now)
     public void TakeExpired(TimeSpan now, List<ClientCall> expired) => _deadlines.TakeDue(now, expired);
 
     /// <summary>Finds all calls, at the end of the client.</summary>
-    public void TakeAll(List<ClientCall> calls) => _deadlines.TakeAll(calls);
+    public void TakeAll(List<ClientCall> calls)
+    {
+        _deadlines.TakeAll(calls);
+        foreach (var backlog in _backlogs)
+            foreach (var call in backlog.Calls)
+                if (call is { IsOpen: true, Queueing.DelaysTimeout: true }) calls.Add(call);
+    }
 
     public WaitingCalls WaitingFor(ClientCall call) =>
         call.IsUrgent ? UrgentCommands
         : call.Kind == ClientCallKind.Command ? Commands
         : call.Consistency == ReadConsistency.Stale ? StaleQueries
         : Queries;
+
+    private Backlog BacklogOf(ClientCall call) =>
+        _backlogs[call.Kind == ClientCallKind.Command ? 0 : call.Consistency == ReadConsistency.Stale ? 1 : 2];
+
+    private void StartTimeout(ClientCall call, TimeSpan now)
+    {
+        call.Deadline = now + (call.Timeout < TimeoutMax ? call.Timeout : TimeoutMax);
+        _deadlines.Add(call);
+    }
 }

@@ -34,7 +34,6 @@ public sealed class RaftClient : IRaftClient, IOrderingClient, IUrgentClient, IA
     private readonly IRequestChannel _channel;
     private readonly Action<ClientCall> _withdraw;
     private CallTelemetry? _telemetry;
-    private int _callsMax = 1;   // Until the settings are known.
 
     /// <summary>
     /// Makes a client over an actor that handles <see cref="ClientCall"/>: in tests, a probe. Stopping this client does not
@@ -161,7 +160,6 @@ public sealed class RaftClient : IRaftClient, IOrderingClient, IUrgentClient, IA
 
         // The actor system of a test may lack RaftAkka's configuration: the client runs on the default dispatcher there.
         if (system.Dispatchers.HasDispatcher(CallerRunsDispatcher.Name)) props = props.WithDispatcher(CallerRunsDispatcher.Name);
-        _callsMax = settings.CallsInFlightMax;
         _telemetry = new CallTelemetry(settings, system.Scheduler);
         channel.Connect(system.ActorOf(props, name));
     }
@@ -344,8 +342,6 @@ public sealed class RaftClient : IRaftClient, IOrderingClient, IUrgentClient, IA
     internal Task Stopped => ((OwnActorChannel)_channel).Submissions.Closed;
 
     TimeSpan IOrderingClient.Timeout => _timeout;
-
-    int IOrderingClient.CallsMax => _channel is OwnActorChannel ? _callsMax : int.MaxValue;
 
     Task<ReadOnlyMemory<byte>> IOrderingClient.ExecuteAsync(
         ReadOnlyMemory<byte> command, TimeSpan timeout, CommandOrder order) =>

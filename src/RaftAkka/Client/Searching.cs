@@ -113,6 +113,7 @@ internal sealed class Searching(ClientParts parts, Connection? left, string why)
     private void OnFlush()
     {
         Context.OnFlush();
+        Parts.Calls.Admit(Context.Now);
         Parts.Readers.Flush();
         Parts.Polls.Flush();
     }
@@ -120,6 +121,7 @@ internal sealed class Searching(ClientParts parts, Connection? left, string why)
     private void OnTick()
     {
         Parts.Expiry.EndExpired();
+        Parts.Calls.Admit(Context.Now);
         Parts.Readers.OnTick();
         Parts.Polls.OnTick();
         if (_search.NextRound <= Context.Now)

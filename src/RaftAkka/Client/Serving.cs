@@ -46,6 +46,7 @@ internal sealed class Serving(ClientParts parts, Connection leader) : ClientStat
     private void OnFlush()
     {
         Context.OnFlush();
+        Parts.Calls.Admit(Context.Now);
         SendCommands(Parts.Calls.UrgentCommands);
         SendCommands(Parts.Calls.Commands);
         if (!Parts.Readers.AnswerAllQueries) Parts.Batches.SendWaiting(leader, Parts.Calls.Queries, session: null);

@@ -7,12 +7,13 @@ namespace RaftAkka.Client;
 internal sealed class WaitingCalls(int sizeMax)
 {
     private readonly Queue<ClientCall> _calls = [];
+    private int _leftOpen;   // By the last removal. A long backlog is not searched for each new call.
 
     public int Count => _calls.Count;
 
     public void Add(ClientCall call)
     {
-        if (_calls.Count >= sizeMax) RemoveEnded();
+        if (_calls.Count >= Math.Max(sizeMax, 2 * _leftOpen)) RemoveEnded();
         _calls.Enqueue(call);
     }
 
@@ -26,7 +27,11 @@ internal sealed class WaitingCalls(int sizeMax)
 
     public bool TryPeek([System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out ClientCall? call) => _calls.TryPeek(out call);
 
-    public void RemoveFirst() => _calls.Dequeue();
+    public void RemoveFirst()
+    {
+        _calls.Dequeue();
+        _leftOpen = Math.Min(_leftOpen, _calls.Count);
+    }
 
     public void Clear() => _calls.Clear();
 
@@ -39,5 +44,7 @@ internal sealed class WaitingCalls(int sizeMax)
             var call = _calls.Dequeue();
             if (call.IsOpen) _calls.Enqueue(call);
         }
+
+        _leftOpen = _calls.Count;
     }
 }

@@ -142,7 +142,7 @@ public sealed class ClientActorTests : Akka.TestKit.Xunit2.TestKit
     private T ExpectFailure<T>(object request) =>
         Assert.IsType<T>(ExpectMsg<Status.Failure>(failure => failure.State == request).Cause);
 
-    private sealed class Decorator(IRaftClient inner) : IRaftClient
+    internal sealed class Decorator(IRaftClient inner) : IRaftClient
     {
         public Task<ReadOnlyMemory<byte>> ExecuteAsync(
             ReadOnlyMemory<byte> command, TimeSpan? timeout, CancellationToken cancellationToken) =>

@@ -1,4 +1,6 @@
 using Akka.Actor;
+using RaftAkka.Actors;
+using RaftAkka.Client;
 using RaftAkka.KeyValue.Actors;
 using RaftAkka.TestKit;
 
@@ -31,6 +33,23 @@ public sealed class StoreActorClusterTests()
 
         var versions = ReceiveN(numbers.Count - 1).Select(Assert.IsType<KeyVersion>);
         Assert.Equal(numbers.Skip(1), versions.Select(version => (int)version.Version));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Ten_busy_actors_on_one_client_are_never_refused(bool throughWrapper)
+    {
+        IRaftClient client = throughWrapper ? new ClientActorTests.Decorator(_cluster.Client) : _cluster.Client;
+        var actors = Enumerable.Range(0, 10).Select(_ => Sys.ActorOf(KeyValueClientActor.Props(client)));
+        object[] requests = [new Put("a", "1"), new Get("a")];
+
+        // Each Ask is a sender of its own, so no request waits for another.
+        var replies = await Task.WhenAll(actors.SelectMany(actor => Enumerable.Range(0, 2000).Select(
+            number => actor.Ask<RaftReply>(
+                new RaftRequest(requests[number % 2]) { Timeout = TimeSpan.FromMinutes(1) }))));
+
+        Assert.Empty(replies.Select(reply => reply.Message).OfType<Status.Failure>().Take(1));
     }
 
     [Fact]

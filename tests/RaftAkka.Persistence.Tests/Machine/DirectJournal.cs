@@ -19,7 +19,7 @@ internal sealed class DirectJournal : IRaftClient, IDisposable
     {
         _state = _engine.Import(new NoPairs());
         Machine.Open(_state);
-        Client = new JournalClient(this, 4096);
+        Client = new JournalClient(this);
     }
 
     public JournalMachine Machine { get; } = new();

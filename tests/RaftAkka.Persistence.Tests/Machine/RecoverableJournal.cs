@@ -12,7 +12,7 @@ internal sealed class RecoverableJournal : IRaftClient, IDisposable
     private readonly List<DirectJournal> _servers = [new()];
     private TaskCompletionSource _replaced = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public RecoverableJournal() => Client = new JournalClient(this, 4096);
+    public RecoverableJournal() => Client = new JournalClient(this);
 
     public JournalClient Client { get; }
 
