@@ -6,6 +6,42 @@ namespace RaftAkka.Repository.Tests;
 /// <summary>Log lines have event ids, and the documentation lists them.</summary>
 public sealed partial class LogIdTests
 {
+    private const string Page = "docs/log-events.md";
+
+    private const string Generate =
+        "dotnet test tests/RaftAkka.Repository.Tests --filter FullyQualifiedName~LogIdTests -e GENERATE=1";
+
+    private const string Introduction = $"""
+        # Log events
+
+        This reference lists the events that servers and clients [log](logs.md). Use it to look up a line, or
+        to write an alert. Ids and names never change, but the wording of a line can. Ids below 100 belong to
+        the host, such as those of leader services, and are unique only within their category.
+
+        The page is generated from `src/RaftAkka/Telemetry/LogId.cs` by this command:
+
+        ```sh
+        {Generate}
+        ```
+
+        | id | name | meaning |
+        |---:|---|---|
+
+        """;
+
+    [Fact]
+    public void The_page_of_events_is_generated_from_the_code()
+    {
+        var source = File.ReadAllText(Repository.PathOf("src", "RaftAkka", "Telemetry", "LogId.cs"));
+        var generated = Introduction + string.Concat(
+            Member().Matches(source).Select(member => member.Result("| ${id} | `${name}` | ${meaning} |\n")));
+        if (Environment.GetEnvironmentVariable("GENERATE") == "1")
+            File.WriteAllText(Repository.PathOf(Page), generated);
+
+        Assert.True(MarkdownPage.Read(Page).Text == generated, $"{Page} is out of date. Run: {Generate}");
+    }
+
+    // A member without a comment is missing from the generated page.
     [Fact]
     public void The_table_of_events_is_that_of_the_code()
     {
@@ -13,7 +49,7 @@ public sealed partial class LogIdTests
 
         Assert.Equal(
             Enum.GetValues(ids).Cast<Enum>().Select(id => $"{id:D} `{id}`"),
-            MarkdownPage.Read("docs/logs.md").Rows("id", "name", "meaning").Select(row => $"{row[0]} {row[1]}"));
+            MarkdownPage.Read(Page).Rows("id", "name", "meaning").Select(row => $"{row[0]} {row[1]}"));
     }
 
     [Fact]
@@ -23,4 +59,7 @@ public sealed partial class LogIdTests
 
     [GeneratedRegex(@"([lL]og|GetLogger\(\))\.(Info|Warning|Error)\((?!\s*(LogId\.|id,))")]
     private static partial Regex LineWithoutId();
+
+    [GeneratedRegex(@"(?<name>\w+) = (?<id>\d+), +// (?<meaning>.+)")]
+    private static partial Regex Member();
 }

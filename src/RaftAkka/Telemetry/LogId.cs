@@ -1,92 +1,93 @@
 namespace RaftAkka.Telemetry;
 
 /// <summary>
-/// The event ids of log lines, which docs/logs.md explains. Operators' alerts depend on the numbers and names, so they never change.
+/// The event ids of log lines. Operators' alerts depend on the numbers and names, so they never change.
+/// LogIdTests generates docs/log-events.md from the members and their comments.
 /// </summary>
 internal enum LogId
 {
-    Starting = 100,
-    Recovered = 101,
-    Stopped = 102,
-    Failed = 103,
-    SettingsMissing = 104,
-    SettingDoubtful = 105,
+    Starting = 100, // The server starts: its version, cluster, address and data directory.
+    Recovered = 101, // The server has read its log.
+    Stopped = 102, // The server has stopped.
+    Failed = 103, // The server stops after a failure.
+    SettingsMissing = 104, // The application's actor system lacks settings that Raft needs.
+    SettingDoubtful = 105, // A setting works, but is probably a mistake.
 
-    Campaigning = 200,
-    Elected = 201,
-    LeaderFound = 202,
-    LeaderLost = 203,
-    SteppingDown = 204,
-    TransferStarted = 205,
-    TransferFailed = 206,
-    TermImpossible = 207,
-    FollowerLags = 210,
-    FollowerCaughtUp = 211,
+    Campaigning = 200, // The server starts an election.
+    Elected = 201, // The server has become the leader.
+    LeaderFound = 202, // Another server leads.
+    LeaderLost = 203, // The server no longer knows a leader.
+    SteppingDown = 204, // The leader has no majority, or its disk hangs.
+    TransferStarted = 205, // The leader transfers leadership.
+    TransferFailed = 206, // A leadership transfer timed out.
+    TermImpossible = 207, // The term on disk is forged or damaged.
+    FollowerLags = 210, // A follower answers, but is stuck, or has been catching up for 5 s.
+    FollowerCaughtUp = 211, // That follower has caught up.
 
-    AwaitingBootstrap = 300,
-    BootstrapRefused = 301,
-    MembersChanging = 302,
-    MembersChanged = 303,
-    MembersLearned = 304,
-    Removed = 305,
-    RemovalWithdrawn = 306,
-    AddressesDiffer = 307,
+    AwaitingBootstrap = 300, // A new cluster waits for servers.
+    BootstrapRefused = 301, // Another server has different members, or a different backup.
+    MembersChanging = 302, // The leader starts a membership change.
+    MembersChanged = 303, // A configuration is committed.
+    MembersLearned = 304, // A peer has sent a newer configuration than the log has.
+    Removed = 305, // The server was removed from the cluster.
+    RemovalWithdrawn = 306, // The notice of a removal was wrong.
+    AddressesDiffer = 307, // The settings and the cluster disagree about an address.
 
-    PeerLost = 400,
-    PeerBack = 401,
-    PeerRefused = 402,
-    WarningsSuppressed = 403,
-    TrafficRefused = 404,
-    TransportFailed = 405,
+    PeerLost = 400, // A peer does not answer.
+    PeerBack = 401, // The peer answers again.
+    PeerRefused = 402, // The server refuses a peer or its message, or a peer refuses the server.
+    WarningsSuppressed = 403, // Further warnings about peers are suppressed.
+    TrafficRefused = 404, // A port refused a connection or a message.
+    TransportFailed = 405, // The transport could not accept or serve a connection.
 
-    DiskFull = 500,
-    DiskHasSpace = 501,
-    DiskSlow = 502,
-    DiskFast = 503,
-    DiskRefused = 504,
-    FileNotOpened = 505,
-    FileNotDeleted = 506,
-    TornWriteRemoved = 507,
-    DirectoryProblem = 508,
-    DiskFilling = 509,
+    DiskFull = 500, // The log cannot be written.
+    DiskHasSpace = 501, // The log can be written again, or the disk takes new events again.
+    DiskSlow = 502, // Syncs are slow, or a write hangs.
+    DiskFast = 503, // The disk is fast again.
+    DiskRefused = 504, // A server's disk was replaced, or has lost acknowledged entries.
+    FileNotOpened = 505, // A file cannot be opened, or a thread cannot start; the server retries.
+    FileNotDeleted = 506, // A file cannot be deleted.
+    TornWriteRemoved = 507, // The server removed an incomplete record from the end of its log.
+    DirectoryProblem = 508, // The server found a problem in its data directory, and continues.
+    DiskFilling = 509, // The disk of a journal's server is nearly full, so new events are refused.
 
-    ControlFileDamaged = 520,
-    LogInDoubt = 521,
-    LogDoubtEnded = 522,
-    ElectionWaits = 523,
+    ControlFileDamaged = 520, // The server replaced the damaged control file of its log.
+    LogInDoubt = 521, // The log may lack acknowledged entries, so an election may need all voters.
+    LogDoubtEnded = 522, // The log is up to date again.
+    ElectionWaits = 523, // Doubtful logs delay an election. The line names the missing voters.
 
-    SnapshotWritten = 600,
-    SnapshotFailed = 601,
-    SnapshotSending = 602,
-    SnapshotNotSent = 603,
-    SnapshotReceiving = 604,
-    SnapshotNotReceived = 605,
-    SnapshotInstalled = 606,
-    SnapshotUnusable = 607,
-    BackupStarted = 608,
-    BackupFailed = 609,
+    SnapshotWritten = 600, // The server has written a snapshot.
+    SnapshotFailed = 601, // A snapshot could not be captured, written or released.
+    SnapshotSending = 602, // The leader sends a snapshot.
+    SnapshotNotSent = 603, // A snapshot could not be sent.
+    SnapshotReceiving = 604, // The server receives a snapshot.
+    SnapshotNotReceived = 605, // A received snapshot is invalid, or does not fit on the disk.
+    SnapshotInstalled = 606, // The server resumes from the leader's snapshot.
+    SnapshotUnusable = 607, // The newest snapshot is damaged, and the server replaces it.
+    BackupStarted = 608, // The server sends a backup.
+    BackupFailed = 609, // A backup ended early.
 
-    Busy = 700,
-    MachineSuspended = 701,
-    QueryFailed = 702,
-    StoreFilling = 710,
-    StateDiverged = 720,
-    StateRepaired = 721,
-    StateNotCompared = 722,
+    Busy = 700, // The server refuses requests as busy.
+    MachineSuspended = 701, // The state machine does not know a committed command.
+    QueryFailed = 702, // A query threw an exception.
+    StoreFilling = 710, // The store has reached 80% of its limit, or of this server's memory for it.
+    StateDiverged = 720, // A server's state differs from the states of the others.
+    StateRepaired = 721, // An outvoted server restores the leader's snapshot.
+    StateNotCompared = 722, // The state machine could not provide its state for a digest.
 
-    ClientConnected = 800,
-    ClientSearching = 801,
-    ClientRefused = 802,
-    SessionLost = 803,
-    ClientFailed = 804,
-    ClientStopping = 805,
+    ClientConnected = 800, // The client has found the leader.
+    ClientSearching = 801, // The client searches for a leader.
+    ClientRefused = 802, // A server refuses the client permanently.
+    SessionLost = 803, // The client's session has expired, or another program used it.
+    ClientFailed = 804, // The client met an unexpected error.
+    ClientStopping = 805, // The client stops with open calls.
 
-    EtcdListening = 850,
-    EtcdWaiting = 851,
-    EtcdCallFailed = 852,
+    EtcdListening = 850, // The etcd endpoint listens.
+    EtcdWaiting = 851, // Calls of the etcd endpoint wait for the cluster's first answer.
+    EtcdCallFailed = 852, // A call of the etcd endpoint met an unexpected error.
 
-    TlsReloaded = 900,
-    TlsFilesUnusable = 901,
-    CertificateExpiry = 902,
-    RevocationListStale = 903,
+    TlsReloaded = 900, // New connections use new TLS files.
+    TlsFilesUnusable = 901, // The TLS files are unusable, or others will probably refuse them.
+    CertificateExpiry = 902, // The certificate or a CA expires soon, or has expired.
+    RevocationListStale = 903, // A revocation list is out of date.
 }
