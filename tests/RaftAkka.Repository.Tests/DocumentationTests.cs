@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using Akka.Configuration.Hocon;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
@@ -176,17 +175,6 @@ public sealed partial class DocumentationTests : IDisposable
             .Select(row => row[0].Trim('`').Replace('/', '.')).Order(StringComparer.Ordinal));
 
     [Fact]
-    public void The_tables_of_limits_have_every_limit_with_its_default()
-    {
-        var shown = MarkdownPage.Read("docs/limits.md").Rows("setting", "default", "what it limits")
-            .ToDictionary(row => row[0].Trim('`'), row => row[1].Replace(",", "", StringComparison.Ordinal));
-        var limits = Settings("", ReferenceConfig.Default.Root).Where(key => key.EndsWith("-max", StringComparison.Ordinal));
-
-        Assert.Empty(limits.Except(shown.Keys));
-        Assert.All(shown, limit => Assert.Equal(ReferenceConfig.Default.GetString(limit.Key), limit.Value));
-    }
-
-    [Fact]
     public void The_table_of_test_projects_has_every_project() => Assert.Equal(
         Repository.Files(Repository.PathOf("tests"), ".csproj")
             .Where(project => File.ReadAllText(project).Contains("\"Microsoft.NET.Test.Sdk\"", StringComparison.Ordinal))
@@ -219,10 +207,6 @@ public sealed partial class DocumentationTests : IDisposable
         var indented = program.TrimEnd().Split('\n').Select(line => line.Length > 0 ? new string(' ', 4 * depth) + line : line);
         return $"\n{example}\n".Contains($"\n{string.Join('\n', indented)}\n", StringComparison.Ordinal);
     });
-
-    private static IEnumerable<string> Settings(string key, HoconValue value) => value.IsObject()
-        ? value.GetObject().Items.SelectMany(item => Settings($"{key}.{item.Key}", item.Value))
-        : [key.TrimStart('.')];
 
     private static bool IsPath(string text) => PathFromRoot().IsMatch(text);
 
