@@ -106,7 +106,7 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
 
         var advertised = options.Advertise ?? Reachable(options.Listen!, addresses, server);
         var url = $"{(tls is null ? "http" : "https")}://{advertised}";
-        RaftHost.Of(system).Groups[server.Group.Value].EtcdUrl = url;
+        RaftHost.Of(system).Groups[server.Group.Value].EndpointUrl = url;
         log.Info(LogId.EtcdListening, "raft {0}: serving etcd's API at {1}", server.Server, url);
         if (tls is null
             && (ofCluster is not null || !addresses.All(one => IPAddress.IsLoopback(one.Address))))

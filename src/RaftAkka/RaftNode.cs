@@ -156,6 +156,7 @@ public sealed class RaftNode : UntypedActor
             Incarnation = (_parts.Incarnation + (_restarts << 40)) % (1L << 59),
             Features = stateMachine,
             Capacity = _parts.Capacity,
+            Release = _parts.Release,
             Meter = _parts.Meter,
         };
         _server.Run(

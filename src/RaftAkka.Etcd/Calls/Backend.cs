@@ -6,6 +6,7 @@ using RaftAkka.Etcd.Configuration;
 using RaftAkka.Hosts;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Etcd;
+using RaftAkka.Protocol;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
 
@@ -108,13 +109,17 @@ internal sealed class Backend : IAsyncDisposable
                 if (!status.HasQuorum) continue;
 
                 // An older server could not apply the command, and there is no way back.
-                if (status.Servers.FirstOrDefault(one => one.Status is { EtcdUrl: null }) is not { } older)
+                var older = status.Servers.FirstOrDefault(one => one.Status?.Release < ReleaseLevel.V020);
+                var leader = status.Servers.FirstOrDefault(one => one.Server == status.Leader)?.Status;
+                if (older is null && leader?.SharedRelease is null or >= ReleaseLevel.V020)
                 {
                     await new EtcdStore(Client).OpenAsync(Stopping).ConfigureAwait(false);
                     return;
                 }
 
-                obstacle = $"Server {older.Server} runs an older version. Upgrade it.";
+                obstacle = older is null
+                    ? "A member that is down may run an older version. Upgrade it, or remove it."
+                    : $"Server {older.Server} runs an older version. Upgrade it.";
             }
             catch (Exception failure) when (!Stopping.IsCancellationRequested)
             {

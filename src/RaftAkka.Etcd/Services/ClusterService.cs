@@ -41,7 +41,7 @@ internal sealed class ClusterService(Backend backend, string peerScheme)
         var timeout = knowsAll ? MembersTimeout : FirstAnswerTimeout;
         var servers = (await backend.Client.StatusAsync(timeout, call.Aborted)).Servers
             .Select(server => server.Status).Where(status => status is not null).ToList();
-        foreach (var status in servers) _urls[status!.Server] = status.EtcdUrl ?? "";
+        foreach (var status in servers) _urls[status!.Server] = status.EndpointUrl;
         var view = servers.Find(status => status!.Role == ServerRole.Leader)?.View ?? Local.View;
         return new() { Header = call.Header(0), Members = { view.Members.Select(ToMember) } };
     }

@@ -83,7 +83,7 @@ internal sealed class VerifyRequest(
         _hints.LearnFrom(status.View);
         if (status.Role != ServerRole.Leader) return;
 
-        if (status.Replica == ReplicaState.Unknown)
+        if (status.Release < ReleaseLevel.V020)
         {
             call.Refuse($"The leader {status.Server} runs a release that does not compare replicas. Upgrade "
                 + "it, or transfer leadership to an upgraded server.");

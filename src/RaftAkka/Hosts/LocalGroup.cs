@@ -22,7 +22,7 @@ internal sealed class LocalGroup
     public ClusterView View => _view;
 
     /// <summary>The URL of the server's etcd endpoint; empty if it has none.</summary>
-    public string EtcdUrl { get; set; } = "";
+    public string EndpointUrl { get; set; } = "";
 
     /// <summary>The name of the client, below <c>/user</c>, that forwards an endpoint's calls.</summary>
     public static string ForwarderName(string group) => $"{group}-etcd";

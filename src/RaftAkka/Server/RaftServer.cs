@@ -241,7 +241,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
             case VerifyReplicas: return true;   // The client repeats it to the next leader.
             case RequestBackupSnapshot: _context.Snapshots.OnBackupRequest(Sender); return true;
             case AskStatus ask:
-                Sender.Tell(ServerReports.Status(_context, _role) with { Clients = ask.Clients, EtcdUrl = ask.EtcdUrl });
+                Sender.Tell(ServerReports.Status(_context, _role) with { Clients = ask.Clients, EndpointUrl = ask.EndpointUrl });
                 return true;
             case AskProblems ask:
                 Sender.Tell(ServerReports.Problems(_context, _role, ofFollowers: ask != AskProblems.Own).ToArray());

@@ -21,6 +21,8 @@ internal static class ServerReports
             Disk = context.Disk.State,
             Replica = context.Replica.State,
             ComparedIndex = context.Replica.ComparedIndex,
+            Release = server.Parts.Release,
+            SharedRelease = server.SharedLevels.Release,
             Version = ProgramVersion.Current,
             CommitDuration = server.Times.CommitDuration,
             Progress = role.Progress,

@@ -18,6 +18,7 @@ internal static class AppendCodec
     private const int LeaderCommit = 4;
     private const int Round = 5;
     private const int IsAnnouncement = 6;
+    private const int Release = 12;
     private const int Level = 13;
     private const int Capacity = 14;
     private const int Entries = 15;
@@ -36,7 +37,8 @@ internal static class AppendCodec
             NestedFieldBytes(headerBytes)
             + NumberFieldBytes(message.Previous.Term.Value) + NumberFieldBytes(message.Previous.Index.Value)
             + NumberFieldBytes(message.LeaderCommit.Value) + NumberFieldBytes(message.Round.Value)
-            + NumberFieldBytes(message.SmallestCapacity) + NumberFieldBytes(message.SharedLevel)
+            + NumberFieldBytes(message.MemoryLimit) + NumberFieldBytes(message.SharedLevel)
+            + NumberFieldBytes((long)message.SharedRelease)
             + NumberFieldBytes(message.IsAnnouncement ? 1 : 0) + BytesFieldBytes(message.Entries.RecordBytes));
 
         var writer = new ProtoWriter(bytes);
@@ -47,8 +49,9 @@ internal static class AppendCodec
         writer.NumberField(LeaderCommit, message.LeaderCommit.Value);
         writer.NumberField(Round, message.Round.Value);
         writer.NumberField(IsAnnouncement, message.IsAnnouncement ? 1 : 0);
+        writer.NumberField(Release, (long)message.SharedRelease);
         writer.NumberField(Level, message.SharedLevel);
-        writer.NumberField(Capacity, message.SmallestCapacity);
+        writer.NumberField(Capacity, message.MemoryLimit);
         if (!message.Entries.IsEmpty)
         {
             writer.StartBytes(Entries, message.Entries.RecordBytes);
@@ -66,7 +69,7 @@ internal static class AppendCodec
         long previousTerm = 0, previousIndex = 0, leaderCommit = 0, round = 0, capacity = 0;
         var isAnnouncement = false;
         var records = ReadOnlyMemory<byte>.Empty;
-        var level = 0UL;
+        ulong level = 0, release = 0;
 
         var reader = new ProtoReader(manifest, bytes);
         while (reader.Next(out var tag))
@@ -80,6 +83,7 @@ internal static class AppendCodec
                 case Round << 3 | ProtoReader.Varint: round = (long)reader.ReadVarint(); break;
                 case IsAnnouncement << 3 | ProtoReader.Varint: isAnnouncement = reader.ReadVarint() != 0; break;
                 case Entries << 3 | ProtoReader.Bytes: records = reader.ReadBytes(); break;
+                case Release << 3 | ProtoReader.Varint: release = reader.ReadVarint(); break;
                 case Level << 3 | ProtoReader.Varint: level = reader.ReadVarint(); break;
                 case Capacity << 3 | ProtoReader.Varint: capacity = (long)reader.ReadVarint(); break;
                 default: reader.Skip(tag); break;
@@ -96,7 +100,8 @@ internal static class AppendCodec
         {
             IsAnnouncement = isAnnouncement,
             SharedLevel = byte.CreateSaturating(level),
-            SmallestCapacity = Fields.Number(manifest, "the capacity", capacity),
+            SharedRelease = ReleaseLevels.OfMembers(release, capacity),
+            MemoryLimit = Fields.Number(manifest, "the memory limit", capacity),
         };
     }
 
@@ -107,6 +112,7 @@ internal static class AppendCodec
             NestedFieldBytes(headerBytes) + NumberFieldBytes(message.Matched.Value)
             + NumberFieldBytes(message.Round.Value) + NumberFieldBytes(message.LeaseMilliseconds)
             + NumberFieldBytes(message.Applied.Value) + NumberFieldBytes(message.FeatureLevel)
+            + NumberFieldBytes((long)message.Release)
             + NumberFieldBytes(message.Room.Bytes) + NumberFieldBytes(message.Room.WithSpare)
             + NumberFieldBytes(message.Capacity) + NumberFieldBytes((long)message.Replica));
 
@@ -120,6 +126,7 @@ internal static class AppendCodec
         writer.NumberField(Replica, (long)message.Replica);
         writer.NumberField(Room, message.Room.Bytes);
         writer.NumberField(RoomWithSpare, message.Room.WithSpare);
+        writer.NumberField(Release, (long)message.Release);
         writer.NumberField(Level, message.FeatureLevel);
         writer.NumberField(Capacity, message.Capacity);
         writer.ExpectFull();
@@ -131,7 +138,7 @@ internal static class AppendCodec
         const string manifest = Manifests.AppendAccepted;
         MessageHeader? header = null;
         long matched = 0, round = 0, capacity = 0, lease = 0, applied = 0, replica = 0, room = 0, spare = 0;
-        var level = 0UL;
+        ulong level = 0, release = 0;
 
         var reader = new ProtoReader(manifest, bytes);
         while (reader.Next(out var tag))
@@ -146,6 +153,7 @@ internal static class AppendCodec
                 case Replica << 3 | ProtoReader.Varint: replica = (long)reader.ReadVarint(); break;
                 case Room << 3 | ProtoReader.Varint: room = (long)reader.ReadVarint(); break;
                 case RoomWithSpare << 3 | ProtoReader.Varint: spare = (long)reader.ReadVarint(); break;
+                case Release << 3 | ProtoReader.Varint: release = reader.ReadVarint(); break;
                 case Level << 3 | ProtoReader.Varint: level = reader.ReadVarint(); break;
                 case Capacity << 3 | ProtoReader.Varint: capacity = (long)reader.ReadVarint(); break;
                 default: reader.Skip(tag); break;
@@ -157,6 +165,7 @@ internal static class AppendCodec
             Fields.Round(manifest, round), Fields.Number(manifest, "the lease", lease))
         {
             Applied = Fields.Index(manifest, "the applied index", applied),
+            Release = ReleaseLevels.OfFollower(release, applied, replica),
             FeatureLevel = byte.CreateSaturating(level),
             Capacity = Fields.Number(manifest, "the capacity", capacity),
             Replica = ReplicaMessages.State(replica),

@@ -100,14 +100,7 @@ internal static class ClientReplies
         IsPurged = proto.HasIsPurged ? proto.IsPurged : null,
     };
 
-    public static IMessage ToProto(ServerStatus message)
-    {
-        var proto = WithoutEtcdUrl(message);
-        if (message.EtcdUrl is { } url) proto.EtcdUrl = url;   // Protobuf has no null.
-        return proto;
-    }
-
-    private static Proto.ServerStatus WithoutEtcdUrl(ServerStatus message) => new()
+    public static IMessage ToProto(ServerStatus message) => new Proto.ServerStatus
     {
         Server = message.Server.Value,
         Role = (Proto.ServerRole)message.Role,
@@ -123,6 +116,9 @@ internal static class ClientReplies
         Problems = { message.Problems.Take(WireLimits.ProblemsMax).Select(Fields.CutText) },
         Version = message.Version,
         Clients = message.Clients,
+        EndpointUrl = message.EndpointUrl,
+        Release = (uint)message.Release,
+        SharedRelease = (uint)message.SharedRelease,
         CommitDuration = int.CreateSaturating(message.CommitDuration.TotalMicroseconds),
         Progress = { message.Progress.Select(MemberMessages.ToProto) },
     };
@@ -143,7 +139,9 @@ internal static class ClientReplies
         Problems = Fields.Texts(manifest, "a problem", "problems", proto.Problems, WireLimits.ProblemsMax),
         Version = Fields.Text(manifest, "the version", proto.Version),
         Clients = Fields.Count(manifest, "the number of clients", proto.Clients),
-        EtcdUrl = proto.HasEtcdUrl ? Fields.Text(manifest, "the URL of the etcd endpoint", proto.EtcdUrl) : null,
+        EndpointUrl = Fields.Text(manifest, "the URL of the endpoint", proto.EndpointUrl),
+        Release = ReleaseLevels.OfServer(proto),
+        SharedRelease = ReleaseLevels.OfMembers(proto),
         CommitDuration = TimeSpan.FromMicroseconds(Fields.Count(manifest, "the commit duration", proto.CommitDuration)),
         Progress = MemberMessages.Progress(manifest, proto.Progress),
     };

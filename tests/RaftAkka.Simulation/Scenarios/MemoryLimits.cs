@@ -18,6 +18,8 @@ public sealed class MemoryLimits
         _story = new Story(servers: 5, machine: RegisterWorkload.Store with
         {
             Capacity = (_, server) => _capacities.GetValueOrDefault(server, Large),
+            Release = server =>
+                _capacities.GetValueOrDefault(server, Large) == OlderRelease ? ReleaseLevel.Second : ReleaseLevel.Current,
         });
         _story.World.StartServers();
         _story.Puts("ann", "first");

@@ -31,8 +31,11 @@ internal static class WireMessages
         new VoteReply(Header, true),
         new RequestPreVote(Header, new(8), Id(6, 41)),
         new PreVoteReply(Header, new(8), true),
-        new AppendEntries(Header, Id(6, 41), Entries(), new(40), new(9)) { IsAnnouncement = true },
-        new AppendAccepted(Header, new(43), new(9), 250) { Applied = new(41) },
+        new AppendEntries(Header, Id(6, 41), Entries(), new(40), new(9))
+        {
+            IsAnnouncement = true, SharedRelease = ReleaseLevel.Unknown,
+        },
+        new AppendAccepted(Header, new(43), new(9), 250) { Applied = new(41), Release = ReleaseLevel.Unknown },
         new AppendRejected(Header, Id(6, 41), Id(0, 12), new(9), 250),
         new InstallSnapshot(Header, Id(6, 41), 123456, 0xfedcba98, 61440, new byte[] { 1, 2, 3 }),
         new SnapshotChunkStored(Header, Id(6, 41), 61443),
@@ -63,6 +66,7 @@ internal static class WireMessages
             SnapshotIndex = new(40), FirstIndex = new(31), Disk = DiskState.Full, Problems = ["no space"],
             Version = "0.1.0", Clients = 3, CommitDuration = TimeSpan.FromMicroseconds(1500),
             Progress = [new(new("node-2"), new(42), 55, 7)],
+            Release = ReleaseLevel.Unknown, SharedRelease = ReleaseLevel.Unknown,
         },
         new TakeSnapshot(new("orders"), new("raft")),
         new SnapshotTaken(new("node-1"), new(41), "no space"),

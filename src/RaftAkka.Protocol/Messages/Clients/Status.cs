@@ -19,8 +19,8 @@ public sealed record AskStatus(ClusterId Cluster, GroupName Group) : IClusterReq
     /// </summary>
     public int Clients { get; init; }
 
-    /// <summary>The URL of the etcd endpoint, which the <c>sessions</c> actor also sets. Not on the wire.</summary>
-    internal string? EtcdUrl { get; init; }
+    /// <summary>The URL of the endpoint, which the <c>sessions</c> actor also sets. Not on the wire.</summary>
+    internal string EndpointUrl { get; init; } = "";
 }
 
 /// <summary>The status of a server.</summary>
@@ -79,8 +79,13 @@ public sealed record ServerStatus(
     /// </summary>
     public IReadOnlyList<string> Problems { get; init; } = [];
 
-    /// <summary>The URL of the server's etcd endpoint; empty if it has none, null from an older release.</summary>
-    internal string? EtcdUrl { get; init; }
+    /// <summary>The URL at which the server speaks another protocol; empty if there is none.</summary>
+    internal string EndpointUrl { get; init; } = "";
+
+    internal ReleaseLevel Release { get; init; } = ReleaseLevel.Current;
+
+    /// <summary>The lowest release level of the members, as the server's latest leader published it.</summary>
+    internal ReleaseLevel SharedRelease { get; init; } = ReleaseLevel.Current;
 }
 
 /// <summary>The state of a server's disk. The numbers are part of the wire format.</summary>

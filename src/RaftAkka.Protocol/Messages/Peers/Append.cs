@@ -26,14 +26,16 @@ public sealed record AppendEntries(
     public bool IsAnnouncement { get; init; }
 
     /// <summary>
-    /// The smallest <see cref="AppendAccepted.Capacity"/> of the voters, which the next leader assumes for
-    /// members that are down. 0 if the release of a member does not tell, and 1 if the leader does not know
-    /// yet. Announcements leave it out.
+    /// The memory limit that the leader plans for the state machine, which the next leader assumes for members
+    /// that are down. 0 for none, and 1 if the leader does not know yet. Announcements leave it out.
     /// </summary>
-    internal long SmallestCapacity { get; init; }
+    internal long MemoryLimit { get; init; }
 
     /// <summary>Likewise the feature level that all members are known to have.</summary>
     internal byte SharedLevel { get; init; }
+
+    /// <summary>Likewise the lowest release level that a member is known to have.</summary>
+    internal ReleaseLevel SharedRelease { get; init; } = ReleaseLevel.Current;
 }
 
 /// <summary>
@@ -57,7 +59,10 @@ public sealed record AppendAccepted(
     /// </summary>
     public LogIndex Applied { get; init; }
 
-    /// <summary>The bytes of memory that the follower has for a store; 0 if its release does not tell.</summary>
+    /// <summary>The follower's release level, which tells which of the other properties it reports.</summary>
+    internal ReleaseLevel Release { get; init; } = ReleaseLevel.Current;
+
+    /// <summary>The bytes of memory that the follower has for its state machine.</summary>
     internal long Capacity { get; init; }
 
     /// <summary>The follower's <see cref="IFeatureLevels.FeatureLevelMax"/>; 0 if it does not tell.</summary>
@@ -66,7 +71,7 @@ public sealed record AppendAccepted(
     /// <summary>The new data that the follower's disk takes after <see cref="Applied"/>.</summary>
     internal DiskRoom Room { get; init; }
 
-    /// <summary>How the follower's state compares; unknown if its release does not compare states.</summary>
+    /// <summary>How the follower's state compares with that of the other servers.</summary>
     internal ReplicaState Replica { get; init; }
 }
 

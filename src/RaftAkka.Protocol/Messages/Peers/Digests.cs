@@ -1,7 +1,7 @@
 namespace RaftAkka.Protocol.Messages.Peers;
 
 /// <summary>
-/// The leader asks a follower for the digest of its state, if <see cref="AppendAccepted.Replica"/> shows that
+/// The leader asks a follower for the digest of its state, if <see cref="AppendAccepted.Release"/> shows that
 /// the follower knows this message. A duplicate gets the same <see cref="DigestReply"/>.
 /// </summary>
 /// <param name="Header">Contains the leader's term.</param>

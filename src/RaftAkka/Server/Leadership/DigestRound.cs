@@ -25,7 +25,7 @@ internal sealed class DigestRound(
 
     /// <summary>Whether a follower knows the messages of a comparison, which older releases refuse.</summary>
     public static bool CanAsk(PeerProgress follower, ServerContext server) =>
-        follower.Replica != ReplicaState.Unknown && IsHeard(follower, server);
+        follower.Release >= ReleaseLevel.V020 && IsHeard(follower, server);
 
     public void Add(ServerId from, Digest digest)
     {
@@ -55,10 +55,8 @@ internal sealed class DigestRound(
         if (id == server.Id) return null;
         if (!followers.TryFind(id, out var follower) || !IsHeard(follower, server))
             return Digest.None("it does not answer the leader") with { IsTemporary = _lastAsked is not null };
-        if (follower.Replica != ReplicaState.Unknown) return null;
+        if (follower.Release == ReleaseLevel.Unknown) return Digest.NotNow("it is catching up");
 
-        return follower.Mode == PeerMode.Pipelining
-            ? Digest.None("it runs an older release")
-            : Digest.NotNow("it is catching up");
+        return follower.Release < ReleaseLevel.V020 ? Digest.None("it runs an older release") : null;
     }
 }

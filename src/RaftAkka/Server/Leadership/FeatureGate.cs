@@ -11,15 +11,25 @@ using RaftAkka.Wire;
 namespace RaftAkka.Server.Leadership;
 
 /// <summary>
-/// Refuses the commands of a feature level until every member has that level, so that a rolling upgrade
-/// suspends no server. See <see cref="IFeatureLevels.FeatureLevelMax"/>.
+/// Publishes the lowest release level and feature level of the members; one that has not reported counts with
+/// the levels published before. Refuses the commands of a feature level until every member has that level, so
+/// that a rolling upgrade suspends no server. See <see cref="IFeatureLevels.FeatureLevelMax"/>.
 /// </summary>
 internal sealed class FeatureGate(ServerContext server, Followers followers)
 {
     /// <summary>Call with each heartbeat.</summary>
-    public void Beat() => server.Capacity.SharedLevel = Lowest() is { } lowest
-        ? Math.Min(LevelOf(lowest), server.Parts.FeatureLevel)
-        : server.Parts.FeatureLevel;
+    public void Beat()
+    {
+        var (release, feature) = (server.Parts.Release, server.Parts.FeatureLevel);
+        foreach (var follower in followers.All)
+        {
+            var its = follower.Release == ReleaseLevel.Unknown ? server.SharedLevels.Release : follower.Release;
+            if (its < release) release = its;
+            if (!follower.IsBeingRemoved) feature = Math.Min(feature, LevelOf(follower));
+        }
+
+        server.SharedLevels = (release, feature);
+    }
 
     /// <returns>Whether the proposal may enter the log. Otherwise its sender has a refusal.</returns>
     public bool Admits(Propose propose, IActorRef sender)
@@ -55,5 +65,5 @@ internal sealed class FeatureGate(ServerContext server, Followers followers)
         .MinBy(follower => (LevelOf(follower), follower.Report is null));
 
     private byte LevelOf(PeerProgress follower) =>
-        follower.Report?.FeatureLevel ?? server.Capacity.SharedLevel;
+        follower.Report?.FeatureLevel ?? server.SharedLevels.Feature;
 }

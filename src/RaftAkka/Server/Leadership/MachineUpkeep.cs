@@ -9,8 +9,8 @@ internal sealed record MachineUpkeep(
     public void Beat()
     {
         Sessions.Beat();
-        Memory.Beat();
         Features.Beat();
+        Memory.Beat();
         Disks.Beat();
         Comparisons.Beat();
         Verifications.Beat();

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using RaftAkka.Protocol;
 using RaftAkka.Protocol.Entries;
 using RaftAkka.Protocol.Rules;
 using RaftAkka.Server.Membership;
@@ -42,20 +43,20 @@ internal sealed class MemoryLimit(
         proposals.Add(new Proposal(ActorRefs.Nobody, Batch: 0, EntryKind.LeaderCommand, command.Encode()));
     }
 
-    // 0 if a member has an older release; null while a member may be about to tell.
+    // 0 for no limit; null while a member may be about to tell.
     private long? Smallest(long logged)
     {
         // No older release gets past a limit in the log, so a silent one must not keep that limit too high.
-        var inherited = _inherited == 0 && logged > 0 ? null : _inherited;
+        if (logged == 0 && server.SharedLevels.Release < ReleaseLevel.V020) return 0;
+
         var smallest = server.Capacity.Own;
         foreach (var follower in followers.All)
         {
             var isSilent = server.Now - follower.LastHeard >= server.Settings.ElectionTimeoutMax;
             if (follower.Capacity is null && !isSilent) return null;
 
-            var capacity = follower.Capacity ?? inherited ?? (logged > 0 ? logged : smallest);
-            if (capacity == 0 || members.Current.IsVoter(follower.Peer))
-                smallest = Math.Min(smallest, capacity);
+            var capacity = follower.Capacity ?? (_inherited > 0 ? _inherited.Value : logged > 0 ? logged : smallest);
+            if (members.Current.IsVoter(follower.Peer)) smallest = Math.Min(smallest, capacity);
         }
 
         return smallest;

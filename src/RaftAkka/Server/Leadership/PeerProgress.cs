@@ -42,13 +42,15 @@ internal sealed class PeerProgress(ServerId peer, LogIndex last, TimeSpan now)
     /// <summary>The follower's latest acceptance, which also describes its state machine.</summary>
     public AppendAccepted? Report { get; set; }
 
-    /// <summary>The last entry that the follower's state machine has applied; 0 if its release does not tell.</summary>
+    /// <summary>The last entry that the follower's state machine is known to have applied.</summary>
     public LogIndex Applied => Report?.Applied ?? LogIndex.Zero;
 
-    /// <summary>The memory that the follower has for a store; null until it accepts an append.</summary>
+    public ReleaseLevel Release => Report?.Release ?? ReleaseLevel.Unknown;
+
+    /// <summary>The follower's memory for its state machine; null until it accepts an append.</summary>
     public long? Capacity => Report?.Capacity;
 
-    /// <summary>How the follower's state compares; unknown if its release does not compare states.</summary>
+    /// <summary>How the follower's state compares with that of the other servers.</summary>
     public ReplicaState Replica => Report?.Replica ?? ReplicaState.Unknown;
 
     public PeerMode Mode { get; private set; } = PeerMode.Probing;

@@ -118,8 +118,9 @@ internal sealed class Replicator(
         server.Tell(follower.Peer, new AppendEntries(
             server.Header, previous, entries, server.State.CommitIndex, rounds.Latest)
         {
-            SmallestCapacity = server.Capacity.Smallest ?? StoreCapacity.Unknown,
-            SharedLevel = server.Capacity.SharedLevel,
+            MemoryLimit = server.Capacity.Smallest ?? StoreCapacity.Unknown,
+            SharedLevel = server.SharedLevels.Feature,
+            SharedRelease = server.SharedLevels.Release,
         });
     }
 }

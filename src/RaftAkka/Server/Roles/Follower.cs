@@ -99,8 +99,8 @@ internal sealed class Follower : Role
         Context.VoteLease.Grant(now);
         Server.View.PublishLeader(State.Term, leader);
         _reads.OnLeaderHeard(leader);
-        if (!append.IsAnnouncement) Server.Capacity.Learn(append.SmallestCapacity);
-        if (!append.IsAnnouncement) Server.Capacity.SharedLevel = append.SharedLevel;
+        if (!append.IsAnnouncement) Server.Capacity.Learn(append.MemoryLimit);
+        if (!append.IsAnnouncement) Server.SharedLevels = (append.SharedRelease, append.SharedLevel);
 
         switch (Server.Rules.Match(State.Log.Terms, append.Previous, append.Entries))
         {
@@ -138,6 +138,7 @@ internal sealed class Follower : Role
             Replica = Context.Replica.State,
             Capacity = Server.Capacity.Own,
             Room = Context.Snapshots.MeasureRoom(),
+            Release = Server.Parts.Release,
             FeatureLevel = Server.Parts.FeatureLevel,
         };
 

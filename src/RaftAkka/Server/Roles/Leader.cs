@@ -202,7 +202,8 @@ internal sealed class Leader : Role
         if (IsOfFutureRound(rejected, rejected.Round) || !TryHear(rejected, out var follower)) return;
 
         // It may have restarted with an older release.
-        if (follower.Report is { } report) follower.Report = report with { Replica = ReplicaState.Unknown };
+        if (follower.Report is { } report)
+            follower.Report = report with { Release = ReleaseLevel.Unknown, Replica = ReplicaState.Unknown };
         _reads.OnRoundAnswered(follower.Peer, rejected.Round, rejected.LeaseMilliseconds);
         _installs.OnRejected(follower);
 

@@ -41,6 +41,9 @@ internal sealed class ServerContext(
 
     public StoreCapacity Capacity => field ??= new StoreCapacity(parts, events);
 
+    /// <summary>The lowest levels among the members, according to the latest leader.</summary>
+    public (ReleaseLevel Release, byte Feature) SharedLevels { get; set; } = (parts.Release, 0);
+
     public ServerId Id => settings.Server;
 
     public TimeSpan Now => clock.MonotonicClock;

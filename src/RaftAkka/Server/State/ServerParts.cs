@@ -32,6 +32,8 @@ internal sealed record ServerParts(
     /// <summary>The state machine; null if it is no store, or does not exist yet.</summary>
     public IManagedStore? Store => Features is { IsValueCreated: true } created ? created.Value.Store : null;
 
+    public ReleaseLevel Release { get; init; } = ReleaseLevel.Current;
+
     /// <summary>The machine's <see cref="IFeatureLevels.FeatureLevelMax"/>; 0 until it exists.</summary>
     public byte FeatureLevel =>
         Features is { IsValueCreated: true, Value.Levels: { } levels } ? levels.FeatureLevelMax : default;

@@ -28,9 +28,6 @@ internal sealed class StoreCapacity(ServerParts parts, ServerEvents events)
     /// <summary>The smallest capacity according to the latest leader; null before a leader tells.</summary>
     public long? Smallest { get; private set; }
 
-    /// <summary>Likewise the feature level that all members have; 0 while it is unknown.</summary>
-    public byte SharedLevel { get; set; }
-
     /// <summary>What the operator should know about the store's size; null while it has room.</summary>
     public string? Problem => ProblemFrom(WarnFrom);
 

@@ -83,6 +83,34 @@ public sealed class FeatureGateTests : ServerStory
     }
 
     [Fact]
+    public void The_leader_publishes_the_lowest_release_until_that_member_is_upgraded()
+    {
+        LeadsInHarmony(term: 5);
+
+        Bea.Says(new AppendAccepted(Bea.Header(5), At(1), default) { Release = ReleaseLevel.Second });
+        Assert.Equal(ReleaseLevel.Second, PublishedRelease());
+
+        Bea.Accepts(term: 5, matched: 1);
+        Assert.Equal(ReleaseLevel.Current, PublishedRelease());
+    }
+
+    [Fact]
+    public void A_new_leader_knows_the_release_of_a_dead_member_from_the_leader_before()
+    {
+        Follows(term: 4);
+        Ann.Says(new AppendEntries(Ann.Header(4), Id(0, 0), LogSlice.Empty, default, default)
+        {
+            SharedRelease = ReleaseLevel.Second,
+        });
+        Ann.Hears<AppendAccepted>();
+        WinsTerm(5);
+
+        Ann.Accepts(term: 5, matched: 0);
+
+        Assert.Equal(ReleaseLevel.Second, PublishedRelease());
+    }
+
+    [Fact]
     public void Both_levels_cross_the_wire()
     {
         var append = new AppendEntries(Ann.Header(4), Id(0, 0), LogSlice.Empty, default, default);
@@ -92,6 +120,12 @@ public sealed class FeatureGateTests : ServerStory
 
         Assert.Equal(3, AppendCodec.DecodeEntries(bytes, new HeaderCache()).SharedLevel);
         Assert.Equal(accepted, AppendCodec.DecodeAccepted(AppendCodec.Encode(accepted), new HeaderCache()));
+    }
+
+    private ReleaseLevel PublishedRelease()
+    {
+        Wait(200);
+        return Ann.HearsAll().OfType<AppendEntries>().Last().SharedRelease;
     }
 
     private static void Reports(Peer peer, byte level) =>

@@ -1,0 +1,23 @@
+namespace RaftAkka.Protocol;
+
+/// <summary>
+/// What a server's release of RaftAkka can do. Each level includes the lower ones. The numbers are part of
+/// the wire format, and a later release may send a higher one.
+/// </summary>
+internal enum ReleaseLevel : byte
+{
+    /// <summary>The server has not reported its level.</summary>
+    Unknown = 0,
+
+    /// <summary>Release aed9852.</summary>
+    First = 1,
+
+    /// <summary>Release 70fefb1, whose followers report what they have applied.</summary>
+    Second = 2,
+
+    /// <summary>Release 0.2.0, which compares states, limits their memory, and has endpoints.</summary>
+    V020 = 3,
+
+    /// <summary>This release, the first that sends its level.</summary>
+    Current = 4,
+}

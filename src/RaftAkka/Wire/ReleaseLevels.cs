@@ -1,0 +1,30 @@
+using RaftAkka.Protocol;
+
+namespace RaftAkka.Wire;
+
+/// <summary>
+/// Reads release levels. Releases up to 0.2.0 send none, so their level follows from the fields that they do
+/// send. No other code may conclude anything from a missing field.
+/// </summary>
+internal static class ReleaseLevels
+{
+    public static ReleaseLevel OfFollower(ulong sent, long applied, long replica) =>
+        Read(sent, hasFieldOfSecond: applied != 0, hasFieldOfV020: replica != 0);
+
+    public static ReleaseLevel OfServer(Proto.ServerStatus status) =>
+        Read(status.Release, hasFieldOfSecond: status.Version.Length > 0, status.HasEndpointUrl);
+
+    /// <summary>A leader of 0.2.0 omits the memory limit while a member has an earlier release.</summary>
+    public static ReleaseLevel OfMembers(ulong sent, long memoryLimit) =>
+        Read(sent, hasFieldOfSecond: false, hasFieldOfV020: memoryLimit != 0);
+
+    /// <summary>The status of an earlier release tells nothing about the other members.</summary>
+    public static ReleaseLevel OfMembers(Proto.ServerStatus status) =>
+        status.SharedRelease > 0 ? (ReleaseLevel)byte.CreateSaturating(status.SharedRelease) : OfServer(status);
+
+    private static ReleaseLevel Read(ulong sent, bool hasFieldOfSecond, bool hasFieldOfV020) =>
+        sent > 0 ? (ReleaseLevel)byte.CreateSaturating(sent)
+        : hasFieldOfV020 ? ReleaseLevel.V020
+        : hasFieldOfSecond ? ReleaseLevel.Second
+        : ReleaseLevel.First;
+}
