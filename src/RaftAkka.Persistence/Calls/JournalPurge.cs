@@ -52,7 +52,7 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
     private async Task<ServerStatus> FindLeaderAsync(CancellationToken token)
     {
         var call = new StatusCall(_timeout) { Until = status => status.HasQuorum };
-        var status = await raft.AskStatusAsync(call, token).ConfigureAwait(false);
+        var status = await raft.AskAsync(call, token).ConfigureAwait(false);
         return status.Servers.FirstOrDefault(server => server.Server == status.Leader)?.Status
             ?? throw new PurgeFailedException($"The purge is incomplete: {status}") { LacksAnswer = true };
     }
@@ -66,17 +66,16 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
         {
             Until = all => Of(all) is { IsReachable: true } or { DialFailure: not null },
         };
-        var found = Of(await raft.AskStatusAsync(probe, token).ConfigureAwait(false));
+        var found = Of(await raft.AskAsync(probe, token).ConfigureAwait(false));
         if (found is { IsReachable: false }) return ($"{found.Problem}", false);
 
         var (applied, since) = (LogIndex.Zero, TimeProvider.System.GetTimestamp());
         for (var pause = 5; ; pause = Math.Min(pause + 5 + (pause / 4), PauseMillisecondsMax))
         {
             var call = new SnapshotCall(member.Address, _timeout) { PurgesThrough = through };
-            raft.Submit(call);
             try
             {
-                if (await call.Outcome.WaitAsync(token).ConfigureAwait(false) is var index && index > applied)
+                if (await raft.AskAsync(call, token).ConfigureAwait(false) is var index && index > applied)
                     (applied, since) = (index, TimeProvider.System.GetTimestamp());
             }
             catch (SnapshotFailedException e)

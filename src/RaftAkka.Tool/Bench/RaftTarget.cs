@@ -42,7 +42,7 @@ internal sealed class RaftTarget : IBenchTarget, IAsyncDisposable
 
     /// <summary>The status of the cluster, as soon as it has a quorum, or after the timeout.</summary>
     public Task<ClusterStatus> StatusAsync() =>
-        _clients[0].AskStatusAsync(new StatusCall(_timeout) { Until = CanServe }, CancellationToken.None);
+        _clients[0].AskAsync(new StatusCall(_timeout) { Until = CanServe }, CancellationToken.None);
 
     public static bool CanServe(ClusterStatus status) => status is { IsServing: true, UnreachableLeader: null };
 

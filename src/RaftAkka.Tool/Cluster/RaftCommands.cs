@@ -113,7 +113,7 @@ internal sealed partial class RaftCommands : IClusterCommands
     public Task<ClusterReport> StatusAsync(CancellationToken stop) =>
         MapErrorsAsync(async () => ClusterReport.Of(await Finder(stop).AllAsync(_statusTimeout)));
 
-    public Task<ClusterStatus> ObserveAsync(StatusCall call, CancellationToken stop) => _raft.AskStatusAsync(call, stop);
+    public Task<ClusterStatus> ObserveAsync(StatusCall call, CancellationToken stop) => _raft.AskAsync(call, stop);
 
     public Task<(long Index, bool WasThere)> SnapshotAsync(string server, CancellationToken stop) =>
         MapErrorsAsync(async () =>
@@ -153,7 +153,7 @@ internal sealed partial class RaftCommands : IClusterCommands
         await _system.Terminate();
     }
 
-    private ServerFinder Finder(CancellationToken stop) => new(call => _raft.AskStatusAsync(call, stop));
+    private ServerFinder Finder(CancellationToken stop) => new(call => _raft.AskAsync(call, stop));
 
     // A client that finds no leader within its timeout reports that the command was not applied. For the user
     // of this tool, the cluster then has no quorum, which has its own exit status.

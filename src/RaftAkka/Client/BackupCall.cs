@@ -20,31 +20,21 @@ public sealed record BackupTaken(ServerId Server, EntryId Last, long Bytes)
 /// <param name="idleTimeout">How long to wait without progress.</param>
 /// <param name="stop">Ends the backup.</param>
 internal sealed class BackupCall(
-    string address, Func<BackupFile> open, TimeSpan idleTimeout, CancellationToken stop) : IFacadeRequest
+    string address, Func<BackupFile> open, TimeSpan idleTimeout, CancellationToken stop)
+    : AdminCall<BackupTaken>(idleTimeout)
 {
-    private readonly TaskCompletionSource<BackupTaken> _outcome = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
     public string Address { get; } = address;
 
-    public TimeSpan IdleTimeout { get; } = idleTimeout;
-
     public CancellationToken Stop { get; } = stop;
-
-    public Task<BackupTaken> Outcome => _outcome.Task;
 
     /// <exception cref="DiskException">The directory cannot be opened.</exception>
     /// <exception cref="OperationRefusedException">The file exists already.</exception>
     public BackupFile OpenFile() => open();
 
-    public void Complete(BackupTaken taken) => _outcome.TrySetResult(taken);
+    public override void Refuse(string reason) => Fail(reason, null);
 
-    public void Refuse(string reason) => Fail(reason, null);
+    public void Fail(string reason, Exception? cause) => Fail(new BackupFailedException(reason, cause));
 
-    public void Fail(string reason, Exception? cause) =>
-        _outcome.TrySetException(new BackupFailedException(reason, cause));
-
-    public void Deny(string reason) => _outcome.TrySetException(new NotPermittedException(reason));
-
-    public void Cancel() => _outcome.TrySetException(
+    public void Cancel() => Fail(
         new CallCanceledException("The backup was canceled; no part of it remains.", outcomeUnknown: false, Stop));
 }

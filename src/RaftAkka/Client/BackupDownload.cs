@@ -1,8 +1,5 @@
-using System.Globalization;
 using Akka.Actor;
 using RaftAkka.Client.Connections;
-using RaftAkka.Dispatch;
-using RaftAkka.Hosts;
 using RaftAkka.Log;
 using RaftAkka.Operations;
 using RaftAkka.Protocol;
@@ -16,7 +13,8 @@ namespace RaftAkka.Client;
 /// Downloads one backup from one server into a file, on a thread of its own. It requests lost chunks again; if the server
 /// dies, the backup fails and leaves no file.
 /// </summary>
-internal sealed class BackupDownload(BackupCall call, RaftClientSettings settings, IServers servers) : UntypedActor
+internal sealed class BackupDownload(BackupCall call, RaftClientSettings settings, IServers servers)
+    : RequestActor(call.Outcome, call.Timeout, servers)
 {
     /// <summary>How often the actor checks whether to repeat its request, or to give up.</summary>
     public static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(250);
@@ -24,22 +22,18 @@ internal sealed class BackupDownload(BackupCall call, RaftClientSettings setting
     private static readonly TimeSpan RetryInterval = 2 * ContinueBackup.ResendInterval;
 
     private BackupFile? _file;
-    private ICancelable _timer = Cancelable.CreateCanceled();
     private IActorRef _sender = ActorRefs.Nobody;
-    private TimeSpan _lastProgress;
-    private TimeSpan _lastRequest;
+    private BackupOpened? _opened;
+    private TimeSpan _lastActivity;   // Progress or a request.
     private string _lastRefusal = "";
 
     public static Props Props(BackupCall call, RaftClientSettings settings, IServers servers) =>
         Akka.Actor.Props.Create(() => new BackupDownload(call, settings, servers))
             .WithDispatcher(SnapshotWriter.Dispatcher);
 
-    private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
-
-    protected override void PreStart()
+    protected override void Begin()
     {
-        _lastProgress = Now;
-        _timer = Context.System.Scheduler.TellEvery(TickInterval, Self, Tick.Instance);
+        RetryAfter(TickInterval, OnTick);
         Attempt(source: null, () =>
         {
             _file = call.OpenFile();
@@ -47,39 +41,26 @@ internal sealed class BackupDownload(BackupCall call, RaftClientSettings setting
         });
     }
 
-    protected override void PostStop()
+    protected override void OnDeadline() => End(
+        $"The server at {call.Address} sent nothing for {Seconds}. No backup was made, and no part of it remains. "
+        + $"{_lastRefusal}{(_lastRefusal.Length > 0 ? ". " : "")}It is safe to try again, or to ask another server."
+        + Host.Dials.NoteOn(call.Address));
+
+    protected override void OnStopped()
     {
-        _timer.Cancel();
         _sender.Tell(new DisconnectClient(), Self);
-        CloseFile();
-
-        // Without effect if the call has ended already.
-        call.Refuse("The client was stopped before the backup was complete; no part of it remains.");
+        End("The client was stopped before the backup was complete; no part of it remains.");
     }
 
-    protected override void OnReceive(object message)
+    protected override void OnAnswer(object message)
     {
         switch (message)
         {
-            case BackupOpened opened: OnOpened(opened); break;
-            case ClientRefused refused: OnRefusedOpening(refused); break;
-            case Tick: OnTick(Open); break;
-            default: Unhandled(message); break;
-        }
-    }
-
-    private void Receiving(BackupOpened opened, object message)
-    {
-        switch (message)
-        {
-            case BackupChunk received: OnChunk(opened, received); break;
+            case BackupOpened opened when _opened is null: OnOpened(opened); break;
+            case ClientRefused refused when _opened is null: OnRefusedOpening(refused); break;
+            case BackupChunk received when _opened is not null: OnChunk(_opened, received); break;
             case BackupOpened another: OnOpenedAgain(another); break;
             case ClientRefused refused: OnRefused(refused); break;
-            case Tick:
-                // A chunk is arriving. Another request would make the server send its window again.
-                if (RaftHost.Of(Context.System).BusyLinks.Contains(_sender.Path.Address)) _lastProgress = Now;
-                OnTick(Continue);
-                break;
             default: Unhandled(message); break;
         }
     }
@@ -92,9 +73,8 @@ internal sealed class BackupDownload(BackupCall call, RaftClientSettings setting
             return;
         }
 
-        _sender = Sender;
-        _lastProgress = Now;
-        Become(message => Receiving(opened, message));
+        (_sender, _opened) = (Sender, opened);
+        OnProgress();
         Continue();
     }
 
@@ -111,7 +91,7 @@ internal sealed class BackupDownload(BackupCall call, RaftClientSettings setting
         Attempt(opened.Server, () =>
         {
             _file.Write(received.Chunk.Span);
-            _lastProgress = Now;
+            OnProgress();
             Continue();
             if (_file.Length == opened.Bytes) Finish(opened);
         });
@@ -124,7 +104,6 @@ internal sealed class BackupDownload(BackupCall call, RaftClientSettings setting
         _file!.Finish(identity, new StoredSnapshot(head, opened.Bytes, opened.Checksum));
         call.Complete(
             new BackupTaken(opened.Server, opened.Last, opened.Bytes) { LastOffset = _file.LastOffset });
-        Context.Stop(Self);
     }
 
     // The request was repeated, and the server has opened two backups. The client needs one.
@@ -137,7 +116,7 @@ internal sealed class BackupDownload(BackupCall call, RaftClientSettings setting
     private void OnRefusedOpening(ClientRefused refused)
     {
         _lastRefusal = refused.Reason;
-        if (refused.IsWorking) _lastProgress = Now;
+        if (refused.IsWorking) OnProgress();
         if (refused.IsNotPermitted)
         {
             CloseFile();
@@ -152,33 +131,39 @@ internal sealed class BackupDownload(BackupCall call, RaftClientSettings setting
         if (Sender.Equals(_sender)) End($"{refused.Reason}. No part of the backup remains.");
     }
 
-    private void OnTick(Action repeatRequest)
+    private void OnTick()
     {
         if (call.Stop.IsCancellationRequested)
         {
             CloseFile();
             call.Cancel();
-            Context.Stop(Self);
+            return;
         }
-        else if (Now - _lastProgress >= call.IdleTimeout)
-        {
-            End(DescribeTimeout());
-        }
-        else if (Now - Later(_lastRequest, _lastProgress) >= RetryInterval)
-        {
-            repeatRequest();
-        }
+
+        // A chunk is arriving. Another request would make the server send its window again.
+        if (_opened is not null && Host.BusyLinks.Contains(_sender.Path.Address)) OnProgress();
+        RetryAfter(TickInterval, OnTick);
+        if (Now - _lastActivity < RetryInterval) return;
+
+        if (_opened is null) Open();
+        else Continue();
+    }
+
+    private void OnProgress()
+    {
+        _lastActivity = Now;
+        ExtendDeadline();
     }
 
     private void Open()
     {
-        _lastRequest = Now;
-        servers.At(call.Address).Tell(new OpenBackup(settings.Cluster, settings.Group), Self);
+        _lastActivity = Now;
+        Servers.At(call.Address).Tell(new OpenBackup(settings.Cluster, settings.Group), Self);
     }
 
     private void Continue()
     {
-        _lastRequest = Now;
+        _lastActivity = Now;
         _sender.Tell(new ContinueBackup(_file!.Length), Self);
     }
 
@@ -201,7 +186,6 @@ internal sealed class BackupDownload(BackupCall call, RaftClientSettings setting
                 _ => e.Message,
             };
             call.Fail($"{facts} No backup was made.", e);
-            Context.Stop(Self);
         }
     }
 
@@ -209,7 +193,6 @@ internal sealed class BackupDownload(BackupCall call, RaftClientSettings setting
     {
         CloseFile();   // First: the caller may look for the file as soon as the call ends.
         call.Refuse(problem);
-        Context.Stop(Self);
     }
 
     private void CloseFile()
@@ -224,20 +207,5 @@ internal sealed class BackupDownload(BackupCall call, RaftClientSettings setting
         }
 
         _file = null;
-    }
-
-    private string DescribeTimeout()
-    {
-        var seconds = call.IdleTimeout.TotalSeconds.ToString("0.###", CultureInfo.InvariantCulture);
-        return $"The server at {call.Address} sent nothing for {seconds} s. No backup was made, and no part of it remains. "
-            + $"{_lastRefusal}{(_lastRefusal.Length > 0 ? ". " : "")}It is safe to try again, or to ask another server."
-            + RaftHost.Of(Context.System).Dials.NoteOn(call.Address);
-    }
-
-    private static TimeSpan Later(TimeSpan left, TimeSpan right) => left > right ? left : right;
-
-    private sealed class Tick
-    {
-        public static readonly Tick Instance = new();
     }
 }

@@ -1,8 +1,5 @@
-using System.Globalization;
 using Akka.Actor;
 using RaftAkka.Client.Connections;
-using RaftAkka.Dispatch;
-using RaftAkka.Hosts;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
@@ -16,15 +13,14 @@ namespace RaftAkka.Client;
 /// answers or the call times out. Without a leader to try, it asks all servers at once, so that a dead one costs no time.
 /// </summary>
 internal sealed class MembershipRequest(
-    MembersCall call, RaftClientSettings settings, IServers servers, IReadOnlyList<string> addresses) : UntypedActor
+    MembersCall call, RaftClientSettings settings, IServers servers, IReadOnlyList<string> addresses)
+    : RequestActor(call.Outcome, call.Timeout, servers)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(200);
 
     private readonly LeaderHints _hints = new(addresses);
     private readonly Dictionary<ServerId, string> _refusals = [];   // Permanent ones.
-    private TimeSpan _end;
-    private ICancelable? _timer;
     private string? _lastRefusal;
     private long _try;
     private string? _next;     // The address for the next try; null if the actor has to search.
@@ -33,29 +29,28 @@ internal sealed class MembershipRequest(
     private MembersChanged? _changed;
     private bool _mayBeUnderWay;   // A try had no answer. If the next try finds a change in progress, it may be this one.
 
-    private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
-
     private bool OnlyAsks => _isTransferred || (call.Changes.Count == 0 && !call.IsTransfer);
 
     public static Props Props(
         MembersCall call, RaftClientSettings settings, IServers servers, IReadOnlyList<string> addresses) =>
         Akka.Actor.Props.Create(() => new MembershipRequest(call, settings, servers, addresses));
 
-    protected override void PreStart()
+    protected override void Begin()
     {
-        _end = Now + call.Timeout;
         Context.System.EventStream.Subscribe(Self, typeof(AliasFound));
         Send();
     }
 
-    protected override void PostStop()
+    protected override void OnStopped()
     {
-        _timer?.Cancel();
         Context.System.EventStream.Unsubscribe(Self);
-        EndWithoutAnswer("The client was stopped before a leader answered");   // Without effect if the call has ended already.
+        EndWithoutAnswer("The client was stopped before a leader answered");
     }
 
-    protected override void OnReceive(object message)
+    protected override void OnDeadline() => EndWithoutAnswer(
+        $"No leader answered within {Seconds} ({_lastRefusal ?? _hints.Explain(Host.Dials, settings)})");
+
+    protected override void OnAnswer(object message)
     {
         switch (message)
         {
@@ -64,11 +59,10 @@ internal sealed class MembershipRequest(
             case MembersNotChanged refused when refused.Id == _try: OnNotChanged(refused); break;
             case LeadershipTransferred: OnTransferred(); break;
             case LeadershipNotTransferred refused when refused.Id == _try: OnNotTransferred(refused); break;
+            case ClientRefused { IsNotPermitted: true } denied: call.Deny(denied.Reason); break;
             case ClientRefused refused: OnRefused(refused); break;
-            case Timeout timeout: OnTimeout(timeout); break;
             case AliasFound found when _sentTo is null || found.Alias == _sentTo: SendLater(); break;   // It reached no server.
             case AliasFound: break;
-            case Retry: Send(); break;
             case MembersNotChanged or LeadershipNotTransferred: break;   // Answers to an earlier try.
             default: Unhandled(message); break;
         }
@@ -76,31 +70,16 @@ internal sealed class MembershipRequest(
 
     private void Send()
     {
-        if (!call.TryBeginSending())
-        {
-            Context.Stop(Self);   // Canceled.
-            return;
-        }
-
-        if (Now >= _end)
-        {
-            var seconds = call.Timeout.TotalSeconds.ToString("0.###", CultureInfo.InvariantCulture);
-            var cause = _lastRefusal ?? _hints.Explain(RaftHost.Of(Context.System).Dials, settings);
-            EndWithoutAnswer($"No leader answered within {seconds} s ({cause})");
-            Context.Stop(Self);
-            return;
-        }
+        if (!call.TryBeginSending()) return;   // Canceled.
 
         _try++;
-        var aliases = RaftHost.Of(Context.System).Aliases;
         var target = _hints.Addresses is [var only] ? only : _next;
-        (_sentTo, _next) = (target is null ? null : aliases.Resolve(target), null);
+        (_sentTo, _next) = (target is null ? null : Host.Aliases.Resolve(target), null);
         object request = OnlyAsks || target is null ? new AskMembers(settings.Cluster, settings.Group)
             : call.IsTransfer ? new TransferLeadership(settings.Cluster, settings.Group, _try, call.Target)
             : new ChangeMembership(settings.Cluster, settings.Group, _try, call.Changes);
-        foreach (var address in target is null ? _hints.Addresses : [target])
-            servers.At(aliases.Resolve(address)).Tell(request, Self);
-        StartTimer(WakeTimer.Earlier(settings.ServerTimeout, _end - Now), new Timeout(_try));
+        foreach (var address in target is null ? _hints.Addresses : [target]) Send(address, request);
+        RetryAfter(settings.ServerTimeout, OnSilence);
     }
 
     private void OnReport(MembersReport report)
@@ -116,24 +95,23 @@ internal sealed class MembershipRequest(
     {
         if (call.Awaited is not { } awaited)
         {
-            End(members);
+            call.Complete(members);
         }
         else if (members.Find(awaited) is not { } member)
         {
             call.Fail(new MembersNotChangedException(
                 MembershipRefusal.NotMember, $"'{awaited}' is not a member of the cluster: it was not added, or was removed."));
-            Context.Stop(Self);
         }
         else if (member.Role == MemberRole.Voter ? members.IsSettled : member is { Role: MemberRole.Replica, Behind: 0 })
         {
-            End(members);
+            call.Complete(members);
         }
         else
         {
             call.Progress?.Report(member);
-            _end = Now + call.Timeout;
+            ExtendDeadline();
             LearnFrom(view);
-            StartTimer(ProgressInterval, Retry.Instance);
+            RetryAfter(ProgressInterval, Send);
         }
     }
 
@@ -142,7 +120,7 @@ internal sealed class MembershipRequest(
     {
         _changed = changed;
         if (changed.Members.Find(changed.Leader) is null) OnTransferred();
-        else End(ClusterMember.Of(changed));
+        else call.Complete(ClusterMember.Of(changed));
     }
 
     private void OnNotChanged(MembersNotChanged refused)
@@ -162,11 +140,9 @@ internal sealed class MembershipRequest(
                 call.Fail(new OutcomeUnknownException(
                     $"The leader answered with a reason that this release does not know ({refused.Facts}): the change may have "
                     + "been made, or may still be made. Look at the members, and update the client."));
-                Context.Stop(Self);
                 break;
             default:
                 call.Fail(new MembersNotChangedException(refused.Reason, $"Nothing was changed: {refused.Facts}."));
-                Context.Stop(Self);
                 break;
         }
     }
@@ -180,49 +156,24 @@ internal sealed class MembershipRequest(
 
     private void OnNotTransferred(LeadershipNotTransferred refused)
     {
-        if (refused.View.Leader is { } leader && leader == call.Target)
-        {
-            OnTransferred();
-        }
-        else if (refused.Facts.Length == 0)
-        {
-            TryLeaderOf(refused.View);
-        }
-        else
-        {
-            call.Refuse($"Leadership was not transferred: {refused.Facts}.");
-            Context.Stop(Self);
-        }
+        if (refused.View.Leader is { } leader && leader == call.Target) OnTransferred();
+        else if (refused.Facts.Length == 0) TryLeaderOf(refused.View);
+        else call.Refuse($"Leadership was not transferred: {refused.Facts}.");
     }
 
     private void OnRefused(ClientRefused refused)
     {
-        if (refused.IsNotPermitted)
-        {
-            call.Fail(new NotPermittedException(refused.Reason));
-            Context.Stop(Self);
-            return;
-        }
-
         _lastRefusal = refused.Reason;
         if (refused.IsFinal) _refusals[refused.Server] = refused.Reason;
-        if (_refusals.Count < _hints.Addresses.Count)
-        {
-            SendLater();
-            return;
-        }
-
-        call.Refuse(refused.Reason);
-        Context.Stop(Self);
+        if (_refusals.Count < _hints.Addresses.Count) SendLater();
+        else call.Refuse(refused.Reason);
     }
 
-    private void OnTimeout(Timeout timeout)
+    private void OnSilence()
     {
-        if (timeout.Try != _try) return;
-
-        if (Now < _end && _sentTo is not null && RaftHost.Of(Context.System).BusyLinks.Contains(settings.ServerSystem, _sentTo))
+        if (_sentTo is not null && Host.BusyLinks.Contains(settings.ServerSystem, _sentTo))
         {
-            StartTimer(WakeTimer.Earlier(settings.ServerTimeout, _end - Now), timeout);
+            RetryAfter(settings.ServerTimeout, OnSilence);
             return;
         }
 
@@ -243,19 +194,7 @@ internal sealed class MembershipRequest(
         (_next, _lastRefusal) = (_hints.Leader?.Address ?? _next, null);
     }
 
-    private void SendLater() => StartTimer(RetryDelay, Retry.Instance);
-
-    private void StartTimer(TimeSpan delay, object message)
-    {
-        _timer?.Cancel();
-        _timer = Context.System.Scheduler.TellAfter(delay, Self, message);
-    }
-
-    private void End(ClusterMembers members)
-    {
-        call.Complete(members);
-        Context.Stop(Self);
-    }
+    private void SendLater() => RetryAfter(RetryDelay, Send);
 
     private void EndWithoutAnswer(string what)
     {
@@ -269,12 +208,5 @@ internal sealed class MembershipRequest(
         else
             call.Fail(new OutcomeUnknownException(
                 $"{what}: the change may have been made, or may still be made. Look at the members; it is safe to ask again."));
-    }
-
-    private sealed record Timeout(long Try);
-
-    private sealed class Retry
-    {
-        public static readonly Retry Instance = new();
     }
 }

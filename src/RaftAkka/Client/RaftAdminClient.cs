@@ -60,7 +60,7 @@ public sealed class RaftAdminClient(RaftClient raft)
     {
         var call = new MembersCall([], DefaultTimeout) { Awaited = server };
         if (progress is not null) call.Progress = new ThreadPoolProgress(progress, call);
-        return raft.AskMembersAsync(call, cancellationToken);
+        return raft.AskAsync(call, cancellationToken);
     }
 
     /// <summary>
@@ -142,7 +142,7 @@ public sealed class RaftAdminClient(RaftClient raft)
     /// <exception cref="OutcomeUnknownException">No leader answered in time: another server may lead now, or soon.</exception>
     public Task<ClusterMembers> TransferAsync(
         ServerId? target = null, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        raft.AskMembersAsync(
+        raft.AskAsync(
             new MembersCall([], timeout ?? DefaultTimeout) { IsTransfer = true, Target = target }, cancellationToken);
 
     /// <summary>
@@ -155,7 +155,7 @@ public sealed class RaftAdminClient(RaftClient raft)
     /// <exception cref="OutcomeUnknownException">No leader finished the comparison in time.</exception>
     public Task<ReplicaComparison> VerifyAsync(
         TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        raft.VerifyAsync(new VerifyCall(null, Force: false, timeout ?? VerifyTimeout, cancellationToken));
+        raft.AskAsync(new VerifyCall(null, force: false, timeout ?? VerifyTimeout), cancellationToken);
 
     /// <summary>
     /// Replaces the state of an outvoted server with a snapshot of the leader. Without effect if its state
@@ -171,7 +171,7 @@ public sealed class RaftAdminClient(RaftClient raft)
     public Task<ReplicaComparison> RepairAsync(
         ServerId server, bool force = false, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
-        raft.VerifyAsync(new VerifyCall(server, force, timeout ?? VerifyTimeout, cancellationToken));
+        raft.AskAsync(new VerifyCall(server, force, timeout ?? VerifyTimeout), cancellationToken);
 
     /// <summary>Creates the change that adds a server, for <see cref="ChangeAsync"/>.</summary>
     /// <param name="server">The new server's id.</param>
@@ -185,7 +185,7 @@ public sealed class RaftAdminClient(RaftClient raft)
 
     private Task<ClusterMembers> AskAsync(
         IReadOnlyList<MemberChange> changes, TimeSpan? timeout, CancellationToken cancellationToken) =>
-        raft.AskMembersAsync(new MembersCall(changes, timeout ?? DefaultTimeout), cancellationToken);
+        raft.AskAsync(new MembersCall(changes, timeout ?? DefaultTimeout), cancellationToken);
 
     private static string? AddressIn(MemberChange change) => change switch
     {

@@ -248,15 +248,14 @@ public sealed class RaftClient : IRaftClient, IOrderingClient, IUrgentClient, IA
     /// <exception cref="QueryFailedException">The client is stopped.</exception>
     public Task<ClusterStatus> StatusAsync(
         TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        AskStatusAsync(new StatusCall(timeout ?? TimeSpan.FromSeconds(2)), cancellationToken);
+        AskAsync(new StatusCall(timeout ?? TimeSpan.FromSeconds(2)), cancellationToken);
 
-    internal void Submit(SnapshotCall call) => _channel.Submit(call, call.Timeout);
-
-    internal Task<ClusterStatus> AskStatusAsync(StatusCall call, CancellationToken cancellationToken)
+    internal Task<T> AskAsync<T>(AdminCall<T> call, CancellationToken cancellationToken)
     {
         ThrowIfNotPositive(call.Timeout, "timeout");
-        _channel.Submit(call, call.Timeout);
-        return call.Outcome.WaitAsync(cancellationToken);
+        call.CancelWith(cancellationToken);
+        if (!call.Outcome.IsCompleted) _channel.Submit(call, call.Timeout);
+        return call.Outcome;
     }
 
     /// <summary>
@@ -273,10 +272,7 @@ public sealed class RaftClient : IRaftClient, IOrderingClient, IUrgentClient, IA
         string address, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(address);
-        var call = new SnapshotCall(address, timeout ?? TimeSpan.FromMinutes(1));
-        ThrowIfNotPositive(call.Timeout, nameof(timeout));
-        _channel.Submit(call, call.Timeout);
-        return call.Outcome.WaitAsync(cancellationToken);
+        return AskAsync(new SnapshotCall(address, timeout ?? TimeSpan.FromMinutes(1)), cancellationToken);
     }
 
     /// <summary>
@@ -306,7 +302,7 @@ public sealed class RaftClient : IRaftClient, IOrderingClient, IUrgentClient, IA
             address,
             () => new BackupFile(FileDisk.Beside(full), Path.GetFileName(full), tag, overwrite),
             idleTimeout ?? TimeSpan.FromMinutes(1), cancellationToken);
-        ThrowIfNotPositive(call.IdleTimeout, nameof(idleTimeout));
+        ThrowIfNotPositive(call.Timeout, nameof(idleTimeout));
         _channel.Submit(call, BackupTimeoutMax);
         return call.Outcome;
     }
@@ -354,21 +350,6 @@ public sealed class RaftClient : IRaftClient, IOrderingClient, IUrgentClient, IA
         CallAsync(
             new(ClientCallKind.Command, command, timeout ?? _timeout, _channel.CompletesInBatches) { IsUrgent = true },
             cancellationToken);
-
-    internal Task<ClusterMembers> AskMembersAsync(MembersCall call, CancellationToken cancellationToken)
-    {
-        ThrowIfNotPositive(call.Timeout, "timeout");
-        call.CancelWith(cancellationToken);
-        if (!call.Outcome.IsCompleted) _channel.Submit(call, call.Timeout);
-        return call.Outcome;
-    }
-
-    internal Task<ReplicaComparison> VerifyAsync(VerifyCall call)
-    {
-        ThrowIfNotPositive(call.Timeout, "timeout");
-        _channel.Submit(call, call.Timeout);
-        return call.Outcome.Task.WaitAsync(call.Canceled);
-    }
 
     private static SessionToken DrawToken()
     {

@@ -1,8 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
 using RaftAkka.Client.Connections;
-using RaftAkka.Dispatch;
-using RaftAkka.Hosts;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
@@ -12,33 +10,24 @@ using RaftAkka.Wire;
 namespace RaftAkka.Client;
 
 /// <summary>A request for the cluster's status.</summary>
-internal sealed class StatusCall(TimeSpan timeout) : IFacadeRequest
+internal sealed class StatusCall(TimeSpan timeout) : AdminCall<ClusterStatus>(timeout)
 {
-    private readonly TaskCompletionSource<ClusterStatus> _outcome =
-        new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-    public TimeSpan Timeout { get; } = timeout;
-
     /// <summary>
     /// Ends the call as soon as the answers so far meet a condition. Until then, all servers are asked again and again.
     /// Null ends it when all have answered once.
     /// </summary>
     public Func<ClusterStatus, bool>? Until { get; init; }
 
-    public Task<ClusterStatus> Outcome => _outcome.Task;
-
-    public void Complete(ClusterStatus status) => _outcome.TrySetResult(status);
-
-    public void Refuse(string reason) => _outcome.TrySetException(new QueryFailedException(reason));
-
-    public void Deny(string reason) => _outcome.TrySetException(new NotPermittedException(reason));
+    public override void Refuse(string reason) => Fail(new QueryFailedException(reason));
 }
 
 /// <summary>
 /// Asks every known server for its status, including those that the answers name. It ends when it has the answers that
 /// the call needs, or when the call times out.
 /// </summary>
-internal sealed class StatusCollector : UntypedActor
+internal sealed class StatusCollector(
+    StatusCall call, RaftClientSettings settings, IServers servers, IReadOnlyList<MemberAddress> members)
+    : RequestActor(call.Outcome, call.Timeout, servers)
 {
     // Akka drops a request if its connection fails, or if its address turns out to be an alias.
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(250);
@@ -46,29 +35,13 @@ internal sealed class StatusCollector : UntypedActor
     // A leader that has heard a follower within this time vouches for it.
     private const long HeardMilliseconds = 1000;
 
-    private readonly StatusCall _call;
-    private readonly RaftClientSettings _settings;
-    private readonly IServers _servers;
-    private readonly DialFailures _dials = RaftHost.Of(Context.System).Dials;
-
     // Each address with its failure before the call, which says nothing about the server now.
     private readonly Dictionary<string, DialFailure?> _asked = new(StringComparer.Ordinal);
     private readonly SortedDictionary<ServerId, ServerStatus> _statuses = [];
     private readonly SortedDictionary<ServerId, string> _refusals = [];
-    private IReadOnlyList<MemberAddress> _members;
+    private IReadOnlyList<MemberAddress> _members = members;
     private Term _membersTerm;
     private LogIndex _membersIndex;
-    private ICancelable? _timer;
-    private ICancelable? _retry;
-
-    public StatusCollector(
-        StatusCall call, RaftClientSettings settings, IServers servers, IReadOnlyList<MemberAddress> members)
-    {
-        _call = call;
-        _settings = settings;
-        _servers = servers;
-        _members = members;
-    }
 
     public static Props Props(
         StatusCall call, RaftClientSettings settings, IServers servers,
@@ -89,32 +62,25 @@ internal sealed class StatusCollector : UntypedActor
         return Props(call, ofClient, new ServersByAddress(servers.At, Logging.GetLogger(system, typeof(StatusCollector))), members);
     }
 
-    protected override void PreStart()
+    protected override void Begin()
     {
-        _timer = Context.System.Scheduler.TellAfter(_call.Timeout, Self, ReceiveTimeout.Instance);
-        ScheduleRetry();
+        RetryAfter(RetryInterval, OnRetry);
 
         // Known members go first, because dialing an alias interrupts the connection to its server.
-        foreach (var address in _members.Count > 0 ? _members.Select(member => member.Address) : _settings.Seeds) Ask(address);
+        foreach (var address in _members.Count > 0 ? _members.Select(member => member.Address) : settings.Seeds) Ask(address);
     }
 
-    protected override void PostStop()
-    {
-        _timer?.Cancel();
-        _retry?.Cancel();
+    protected override void OnDeadline() => End();
 
-        // Without effect if the call has ended already.
-        _call.Refuse("The client was stopped before the servers answered.");
-    }
+    protected override void OnStopped() => call.Refuse("The client was stopped before the servers answered.");
 
-    protected override void OnReceive(object message)
+    protected override void OnAnswer(object message)
     {
         switch (message)
         {
             case ServerStatus status: OnStatus(status); break;
+            case ClientRefused { IsNotPermitted: true } denied: call.Deny(denied.Reason); break;
             case ClientRefused refused: OnRefused(refused); break;
-            case Retry: OnRetry(); break;
-            case ReceiveTimeout: End(); break;
             default: Unhandled(message); break;
         }
     }
@@ -130,38 +96,28 @@ internal sealed class StatusCollector : UntypedActor
 
     private void OnRefused(ClientRefused refused)
     {
-        if (refused.IsNotPermitted)
-        {
-            _call.Deny(refused.Reason);
-            Context.Stop(Self);
-            return;
-        }
-
         _refusals[refused.Server] = refused.Reason;
         EndIfComplete();
     }
 
     private void Ask(string address)
     {
-        if (_asked.TryAdd(address, _dials.At(address))) Send(address);
+        if (_asked.TryAdd(address, Host.Dials.At(address))) Send(address);
     }
 
     private void OnRetry()
     {
         if (_statuses.Values.All(status => status.View.Leader is null))
-            foreach (var seed in _settings.Seeds) _asked.TryAdd(seed, _dials.At(seed));
+            foreach (var seed in settings.Seeds) _asked.TryAdd(seed, Host.Dials.At(seed));
 
         // After a long wait, the first answers would be outdated.
-        var answered = _members.Where(member => _call.Until is null && HasAnswered(member)).Select(member => member.Address);
+        var answered = _members.Where(member => call.Until is null && HasAnswered(member)).Select(member => member.Address);
         foreach (var address in _asked.Keys.Except(answered, StringComparer.Ordinal)) Send(address);
-        ScheduleRetry();
+        RetryAfter(RetryInterval, OnRetry);
         EndIfComplete();
     }
 
-    private void ScheduleRetry() => _retry = Context.System.Scheduler.TellAfter(RetryInterval, Self, new Retry());
-
-    private void Send(string address) =>
-        _servers.At(RaftHost.Of(Context.System).Aliases.Resolve(address)).Tell(new AskStatus(_settings.Cluster, _settings.Group), Self);
+    private void Send(string address) => Send(address, new AskStatus(settings.Cluster, settings.Group));
 
     private bool HasAnswered(MemberAddress member) => _statuses.ContainsKey(member.Server) || _refusals.ContainsKey(member.Server);
 
@@ -181,17 +137,16 @@ internal sealed class StatusCollector : UntypedActor
         var haveAllAnswered = _members.Count > 0
             ? _members.All(HasAnswered)
             : _statuses.Count + _refusals.Count >= _asked.Count;
-        if (_call.Until is { } until && _statuses.Count > 0 ? until(Combine()) : haveAllAnswered) End();
+        if (call.Until is { } until && _statuses.Count > 0 ? until(Combine()) : haveAllAnswered) End();
     }
 
     private void End()
     {
         // For example the name of another cluster. The servers answer, so this is not an outage.
         if (_members.Count == 0 && _statuses.Count == 0 && _refusals.Count > 0)
-            _call.Refuse(string.Join(" ", _refusals.Values.Distinct()));
+            call.Refuse(string.Join(" ", _refusals.Values.Distinct()));
         else
-            _call.Complete(Combine());
-        Context.Stop(Self);
+            call.Complete(Combine());
     }
 
     private ClusterStatus Combine()
@@ -202,10 +157,10 @@ internal sealed class StatusCollector : UntypedActor
             status.View.Term == term && status.View.Leader is { } named && !_statuses.ContainsKey(named));
         var witness = ofUnreachable ?? leader;
         var serving = HasMajority(witness, _ => true) ? witness : null;
-        List<MemberStatus> servers = _members.Count > 0
+        List<MemberStatus> reports = _members.Count > 0
             ? [.. _members.OrderBy(member => member.Server).Select(member => Report(member, serving))]
-            : [.. _settings.Seeds.Select(seed => Silent(null, seed))];
-        return new ClusterStatus(leader?.Server, term, HasMajority(leader, _statuses.ContainsKey), servers)
+            : [.. settings.Seeds.Select(seed => Silent(null, seed))];
+        return new ClusterStatus(leader?.Server, term, HasMajority(leader, _statuses.ContainsKey), reports)
         {
             UnreachableLeader = ofUnreachable?.View.Leader,
             IsServing = serving is not null,
@@ -246,18 +201,16 @@ internal sealed class StatusCollector : UntypedActor
 
     private MemberStatus Silent(ServerId? server, string address)
     {
-        var failure = ReferenceEquals(_dials.At(address), _asked.GetValueOrDefault(address)) ? null : _dials.At(address);
-        var timeout = $"The server did not answer within {Units.Duration(_call.Timeout)}.";
+        var failure = ReferenceEquals(Host.Dials.At(address), _asked.GetValueOrDefault(address)) ? null : Host.Dials.At(address);
+        var timeout = $"The server did not answer within {Units.Duration(call.Timeout)}.";
         var problem = server is { } id && _refusals.TryGetValue(id, out var refusal) ? refusal
             : failure is not null ? $"Cannot connect: {failure.Reason}."
-            : server is null && _dials.HasAccepted(address) ? $"{timeout} {LastError.NoServerAt(address, _settings)}."
-            : timeout + _dials.NoteOn(address);
+            : server is null && Host.Dials.HasAccepted(address) ? $"{timeout} {LastError.NoServerAt(address, settings)}."
+            : timeout + Host.Dials.NoteOn(address);
         return new MemberStatus(server, address, null, problem)
         {
             DialFailure = failure?.Reason,
-            HasAccepted = _dials.HasAccepted(address),
+            HasAccepted = Host.Dials.HasAccepted(address),
         };
     }
-
-    private sealed record Retry;
 }

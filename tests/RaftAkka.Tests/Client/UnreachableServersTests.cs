@@ -131,12 +131,12 @@ public sealed class UnreachableServersTests : ClientTest
     [Fact]
     public void A_comparison_names_the_leader_that_it_cannot_reach()
     {
-        var call = new VerifyCall(null, Force: false, Seconds(1), CancellationToken.None);
+        var call = new VerifyCall(null, force: false, Seconds(1));
         _request = Start(VerifyRequest.Props(call, Settings, this, [.. Settings.Seeds]));
         Reports(N2, leader: N1);
         Pass(Seconds(1));
 
-        Assert.Contains("n1 is said to lead", call.Outcome.Task.Exception!.Message, StringComparison.Ordinal);
+        Assert.Contains("n1 is said to lead", call.Outcome.Exception!.Message, StringComparison.Ordinal);
     }
 
     [Fact]
