@@ -22,7 +22,8 @@ internal sealed class Backend : IAsyncDisposable
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(1);
 
     private readonly CancellationTokenSource _stopping = new();
-    private long _lastFailure;
+    private readonly RateLimit _failures =
+        new(1, TimeSpan.FromSeconds(1), () => TimeSpan.FromMilliseconds(Environment.TickCount64));
 
     public Backend(ActorSystem system, RaftNodeSettings server, EtcdOptions options, ILoggingAdapter log)
     {
@@ -83,8 +84,7 @@ internal sealed class Backend : IAsyncDisposable
     /// <summary>Logs an exception that only a bug or another state machine can cause.</summary>
     public RpcException Unexpected(string method, Exception failure)
     {
-        var now = Environment.TickCount64;
-        if (now - Interlocked.Exchange(ref _lastFailure, now) > 1000)
+        if (_failures.TryTake(null, out _))
             Log.Error(
                 LogId.EtcdCallFailed, failure, "etcd endpoint: {0} failed: {1}", method, failure.Message);
         return EtcdErrors.Of(

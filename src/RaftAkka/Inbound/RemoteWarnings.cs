@@ -19,12 +19,7 @@ internal sealed class RemoteWarnings(ILoggingAdapter log, Func<TimeSpan> now)
     /// <summary>The maximum number of lines per window for all hosts together.</summary>
     public const int LinesMax = 20;
 
-    private readonly Lock _gate = new();
-    private readonly Dictionary<IPAddress, int> _suppressed = [];
-    private TimeSpan _windowStart;
-    private int _lines;
-    private int _suppressedOfOtherHosts;
-    private bool _hasWindow;
+    private readonly RateLimit _limit = new(LinesMax, Interval, now);
 
     /// <summary>
     /// Logs a warning, unless the host has caused one in this window. The text ends with a full stop. It may
@@ -32,41 +27,10 @@ internal sealed class RemoteWarnings(ILoggingAdapter log, Func<TimeSpan> now)
     /// </summary>
     public void Warn(IPAddress host, string text)
     {
-        string? line;
-        lock (_gate) line = TryFormat(host, text);
-        if (line is not null) log.Warning(LogId.TrafficRefused, "{0}", MessageText.Line(line));
-    }
+        if (!_limit.TryTake(host, out var suppressed)) return;
 
-    private string? TryFormat(IPAddress host, string text)
-    {
-        var suppressed = BeginWindow();
-        if (_suppressed.TryGetValue(host, out var before))
-        {
-            _suppressed[host] = before + 1;
-            return null;
-        }
-
-        if (_lines >= LinesMax)
-        {
-            _suppressedOfOtherHosts++;
-            return null;
-        }
-
-        _lines++;
-        _suppressed[host] = 0;
-        if (suppressed == 0) return text;
-        return $"{text} {suppressed} similar warnings were suppressed in the last {Interval.TotalSeconds:0} s.";
-    }
-
-    // Starts a new window if the last one is over, and returns the number of lines that were suppressed in it.
-    private int BeginWindow()
-    {
-        var time = now();
-        if (_hasWindow && time - _windowStart < Interval) return 0;
-
-        var suppressed = _suppressedOfOtherHosts + _suppressed.Values.Sum();
-        _suppressed.Clear();
-        (_hasWindow, _windowStart, _lines, _suppressedOfOtherHosts) = (true, time, 0, 0);
-        return suppressed;
+        if (suppressed > 0)
+            text += $" {suppressed} similar warnings were suppressed in the last {Interval.TotalSeconds:0} s.";
+        log.Warning(LogId.TrafficRefused, "{0}", MessageText.Line(text));
     }
 }

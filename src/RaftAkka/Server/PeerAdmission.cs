@@ -6,6 +6,7 @@ using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Protocol.Rules;
 using RaftAkka.Server.Membership;
 using RaftAkka.Server.State;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Server;
 
@@ -16,7 +17,7 @@ namespace RaftAkka.Server;
 /// </summary>
 internal sealed class PeerAdmission(ServerContext server, Members members, DiskIdentity identity, TrustedPeers trusted)
 {
-    private readonly RateLimit _notices = new(perSecond: 20);
+    private readonly RateLimit _notices = new(20, TimeSpan.FromSeconds(1), () => server.Now);
     private TimeSpan _nextAsk = TimeSpan.MinValue;   // Until then, answers to the last request count.
 
     public bool Admits(IPeerMessage message, IActorRef from)
@@ -116,7 +117,7 @@ internal sealed class PeerAdmission(ServerContext server, Members members, DiskI
 
         // The server's current address is not known, so the answer goes to the sender's. As this could be
         // anyone, the number of answers is limited.
-        if (message is not RemovalNotice && _notices.TryTake(server.Now))
+        if (message is not RemovalNotice && _notices.TryTake(null, out _))
             server.Parts.Peers.Answer(from, new RemovalNotice(server.Header) { View = server.View.Current }, server.Self);
         return true;
     }

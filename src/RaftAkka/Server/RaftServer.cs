@@ -37,7 +37,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
     {
         var scheduler = Context.System.Scheduler;
         var events = new ServerEvents(
-            Context.GetLogger(), settings.Server, () => (_role!.Name, State.Term), new WarningLimit(() => scheduler.MonotonicClock));
+            Context.GetLogger(), settings.Server, () => (_role!.Name, State.Term), () => scheduler.MonotonicClock);
         var trusted = new TrustedPeers(settings, parts.Peers);
         var metrics = new ServerMetrics(settings.Cluster.Value, settings.Group.Value, settings.Server.Value);
         _context = new RoleContext(new ServerContext(settings, parts, events, metrics, Self, scheduler), trusted, this);

@@ -97,7 +97,7 @@ internal sealed class ServerContext(
 
     public void Refuse(IActorRef proposer, long batch, RefusalReason reason, string facts)
     {
-        if (reason == RefusalReason.Busy) events.RefusesAsBusy(facts, Now);
+        if (reason == RefusalReason.Busy) events.RefusesAsBusy(facts);
         proposer.Tell(new ProposalRefused(batch, reason, View.Current, facts));
     }
 

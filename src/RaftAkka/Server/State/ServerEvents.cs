@@ -13,17 +13,18 @@ namespace RaftAkka.Server.State;
 /// <param name="log">The log.</param>
 /// <param name="server">The server.</param>
 /// <param name="state">Returns the current role and term.</param>
-/// <param name="limit">Limits the warnings that other servers can cause.</param>
+/// <param name="now">Returns the monotonic time.</param>
 internal sealed class ServerEvents(
-    ILoggingAdapter log, ServerId server, Func<(ServerRole Role, Term Term)> state, WarningLimit limit)
+    ILoggingAdapter log, ServerId server, Func<(ServerRole Role, Term Term)> state, Func<TimeSpan> now)
 {
     private const int AddressLengthMax = 300;
 
     private static readonly TimeSpan BetweenBusyWarnings = TimeSpan.FromMinutes(10);
 
+    private readonly RateLimit _peerWarnings = new(60, TimeSpan.FromHours(1), now);
+    private readonly RateLimit _busyWarnings = new(1, BetweenBusyWarnings, now);
     private string _snapshotNotSent = "";
     private ServerId? _leader;
-    private TimeSpan? _busyWarned;
 
     private string Prefix
     {
@@ -94,11 +95,10 @@ internal sealed class ServerEvents(
         members.Members.Select(member => $"{member.Id} ({member.Address}{RoleSuffix(member.Role)})")));
 
     /// <summary>Logged at most every ten minutes, because each client repeats its request.</summary>
-    public void RefusesAsBusy(string reason, TimeSpan now)
+    public void RefusesAsBusy(string reason)
     {
-        if (_busyWarned is { } warned && now - warned < BetweenBusyWarnings) return;
+        if (!_busyWarnings.TryTake(null, out _)) return;
 
-        _busyWarned = now;
         log.Warning(
             LogId.Busy,
             "{0}: refusing clients' requests as busy: {1}. The clients retry until their timeout. This warning is "
@@ -239,7 +239,7 @@ internal sealed class ServerEvents(
     /// <summary>Logged once per server and backup, because the server repeats its request.</summary>
     public void RefusesBackup(ServerId candidate, uint restoredFrom, uint own)
     {
-        if (!limit.Allows($"{candidate} restored from {restoredFrom:x8}", out _)) return;
+        if (!_peerWarnings.TryTake($"{candidate} restored from {restoredFrom:x8}", out _)) return;
 
         log.Error(
             LogId.BootstrapRefused,
@@ -316,10 +316,10 @@ internal sealed class ServerEvents(
     // Other servers' messages cause these warnings, so their number is limited.
     private void Warn(string what, string template, params object[] facts)
     {
-        if (!limit.Allows(what, out var isLast)) return;
+        if (!_peerWarnings.TryTake(what, out _)) return;
 
         log.Warning(LogId.PeerRefused, template, facts);
-        if (isLast) log.Warning(
+        if (_peerWarnings.IsExhausted) log.Warning(
             LogId.WarningsSuppressed, "{0}: further warnings about messages from other servers are suppressed for up to "
             + "an hour.", Prefix);
     }

@@ -30,7 +30,7 @@ internal sealed class ServerFixture : ITimeProvider, IPeers
         settings = change?.Invoke(settings) ?? settings;
         var parts = new ServerParts(Log, Machine, Snapshots, Streams, Observer, this, new Random(7), ServerRules.Default);
         var events = new ServerEvents(
-            NoLogger.Instance, settings.Server, () => (ServerRole.Follower, Server!.State.Term), new WarningLimit(() => MonotonicClock));
+            NoLogger.Instance, settings.Server, () => (ServerRole.Follower, Server!.State.Term), () => MonotonicClock);
         Server = new ServerContext(settings, parts, events, new ServerMetrics("story", "raft", settings.Server.Value), Self, this);
         Members = new Members(Server, new TrustedPeers(settings, this));
 

@@ -17,7 +17,7 @@ public sealed class ServerEventsTests
     private TimeSpan _now;
 
     public ServerEventsTests() => _events = new ServerEvents(
-        _log, N1, () => (ServerRole.Follower, new Term(3)), new WarningLimit(() => _now));
+        _log, N1, () => (ServerRole.Follower, new Term(3)), () => _now);
 
     [Fact]
     public void A_leader_is_named_when_it_is_elected_and_when_it_is_lost()
@@ -47,11 +47,14 @@ public sealed class ServerEventsTests
     [Fact]
     public void Throttled_clients_are_one_line_in_ten_minutes()
     {
-        _events.RefusesAsBusy("the disk is slow.", TimeSpan.FromMinutes(1));
-        _events.RefusesAsBusy("the disk is slow.", TimeSpan.FromMinutes(10.9));
+        _now = TimeSpan.FromMinutes(1);
+        _events.RefusesAsBusy("the disk is slow.");
+        _now = TimeSpan.FromMinutes(10.9);
+        _events.RefusesAsBusy("the disk is slow.");
         Assert.Contains("refusing clients' requests as busy: the disk is slow. The", Assert.Single(_log.Written), StringComparison.Ordinal);
 
-        _events.RefusesAsBusy("the disk is slow.", TimeSpan.FromMinutes(11));
+        _now = TimeSpan.FromMinutes(11);
+        _events.RefusesAsBusy("the disk is slow.");
         Assert.Equal(2, _log.Written.Count);
     }
 
