@@ -1,4 +1,4 @@
-using System.Text.Json;
+using System.Text.Json.Nodes;
 using RaftAkka.Protocol;
 
 namespace RaftAkka.Tool.Output;
@@ -25,23 +25,18 @@ internal static class ComparisonTable
             output.WriteLine($"{server.Server} answers again after 'raftakka repair {server.Server}'.");
     }
 
-    public static void Write(ReplicaComparison comparison, Utf8JsonWriter json)
+    public static JsonObject ToJson(ReplicaComparison comparison) => new()
     {
-        json.WriteNumber("index", comparison.Index.Value);
-        json.WriteBoolean("equal", comparison.AreEqual);
-        json.WriteStartArray("servers");
-        foreach (var server in comparison.Servers)
+        ["index"] = comparison.Index.Value,
+        ["equal"] = comparison.AreEqual,
+        ["servers"] = comparison.Servers.ToJson(server => new JsonObject
         {
-            json.WriteStartObject();
-            json.WriteString("id", server.Server.Value);
-            json.WriteString("state", Name(server.State));
-            json.WriteString("digest", server.Digest);
-            json.WriteString("remark", server.Remark);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-    }
+            ["id"] = server.Server.Value,
+            ["state"] = Name(server.State),
+            ["digest"] = server.Digest,
+            ["remark"] = server.Remark,
+        }),
+    };
 
     private static string Summary(ReplicaComparison comparison)
     {

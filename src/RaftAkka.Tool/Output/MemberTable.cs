@@ -1,5 +1,5 @@
 using System.Globalization;
-using System.Text.Json;
+using System.Text.Json.Nodes;
 using RaftAkka.Client;
 using RaftAkka.Protocol.Membership;
 
@@ -28,37 +28,25 @@ internal static class MemberTable
         if (members.Removed.Count > 0) output.WriteLine($"removed: {string.Join(", ", members.Removed)}");
     }
 
-    public static void Write(ClusterMembers members, Utf8JsonWriter json)
+    public static JsonObject ToJson(ClusterMembers members) => new()
     {
-        json.WriteString("leader", members.Leader.Value);
-        json.WriteNumber("index", members.Index.Value);
-        json.WriteBoolean("settled", members.IsSettled);
-        json.WriteStartArray("members");
-        foreach (var member in members.Members)
+        ["leader"] = members.Leader.Value,
+        ["index"] = members.Index.Value,
+        ["settled"] = members.IsSettled,
+        ["members"] = members.Members.ToJson(member => new JsonObject
         {
-            json.WriteStartObject();
-            json.WriteString("id", member.Server.Value);
-            json.WriteString("address", member.Address);
-            json.WriteString("role", Role(member.Role));
-            json.WriteNumber("priority", member.Priority);
-            Number(json, "matchIndex", member.IsProgressKnown ? member.Match.Value : null);
-            Number(json, "behind", member.IsProgressKnown ? member.Behind : null);
-            if (member.SnapshotPercent is { } percent) json.WriteNumber("snapshotPercent", percent);
-            else json.WriteNull("snapshotPercent");
-            json.WriteNumber("silentMilliseconds", (long)member.SilentFor.TotalMilliseconds);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-
-        // Scripts for aed9852 read the second name.
-        foreach (var name in (string[])["removed", "retired"])
-        {
-            json.WriteStartArray(name);
-            foreach (var server in members.Removed) json.WriteStringValue(server.Value);
-            json.WriteEndArray();
-        }
-    }
+            ["id"] = member.Server.Value,
+            ["address"] = member.Address,
+            ["role"] = Role(member.Role),
+            ["priority"] = member.Priority,
+            ["matchIndex"] = member.IsProgressKnown ? member.Match.Value : null,
+            ["behind"] = member.IsProgressKnown ? member.Behind : null,
+            ["snapshotPercent"] = member.SnapshotPercent,
+            ["silentMilliseconds"] = (long)member.SilentFor.TotalMilliseconds,
+        }),
+        ["removed"] = members.Removed.ToJson(server => server.Value),
+        ["retired"] = members.Removed.ToJson(server => server.Value),   // Scripts for aed9852 read this name.
+    };
 
     /// <summary>How far a member has caught up with the leader.</summary>
     public static string Progress(ClusterMember member)
@@ -71,12 +59,6 @@ internal static class MemberTable
         return member.SnapshotPercent is { } percent
             ? $"receiving a snapshot, {percent} %"
             : $"at index {member.Match}, {member.Behind} entries behind";
-    }
-
-    private static void Number(Utf8JsonWriter json, string name, long? number)
-    {
-        if (number is { } known) json.WriteNumber(name, known);
-        else json.WriteNull(name);
     }
 
     private static string Role(MemberRole role) => role switch

@@ -1,49 +1,35 @@
-using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace RaftAkka.Tool.Output;
 
 /// <summary>A cluster's status as JSON. The state of an unreachable server is null.</summary>
 internal static class StatusJson
 {
-    public static void Write(ClusterReport report, Utf8JsonWriter json)
+    public static JsonObject Of(ClusterReport report) => new()
     {
-        json.WriteString("leader", report.Leader);
-        json.WriteNumber("term", report.Term);
-        json.WriteBoolean("quorum", report.Quorum);
-        json.WriteBoolean("quorumKnown", !report.IsUnknown);
-        json.WriteStartArray("servers");
-        foreach (var server in report.Servers) WriteServer(server, report.LagOf(server), json);
-        json.WriteEndArray();
-    }
-
-    private static void WriteServer(ServerReport server, long? lag, Utf8JsonWriter json)
-    {
-        json.WriteStartObject();
-        json.WriteString("id", server.Id);
-        json.WriteString("address", server.Address);
-        json.WriteString("role", server.State?.Role);
-        Number(json, "term", server.State?.Term);
-        Number(json, "lastIndex", server.State?.LastIndex);
-        Number(json, "commitIndex", server.State?.CommitIndex);
-        Number(json, "appliedIndex", server.State?.AppliedIndex);
-        Number(json, "snapshotIndex", server.State?.SnapshotIndex);
-        Number(json, "firstIndex", server.State?.FirstIndex);
-        json.WriteBoolean("reachable", server.State is not null);
-        Number(json, "lag", lag);
-        json.WriteString("disk", server.State?.Disk);
-        json.WriteString("version", server.State?.Version);
-        json.WriteStartArray("problems");
-        foreach (var problem in server.Problems) json.WriteStringValue(problem);
-        json.WriteEndArray();
-        json.WriteString("leader", server.State?.Leader);
-        json.WriteBoolean("refused", server.IsRefused);
-        json.WriteString("error", server.Problem);
-        json.WriteEndObject();
-    }
-
-    private static void Number(Utf8JsonWriter json, string name, long? value)
-    {
-        if (value is { } number) json.WriteNumber(name, number);
-        else json.WriteNull(name);
-    }
+        ["leader"] = report.Leader,
+        ["term"] = report.Term,
+        ["quorum"] = report.Quorum,
+        ["quorumKnown"] = !report.IsUnknown,
+        ["servers"] = report.Servers.ToJson(server => new JsonObject
+        {
+            ["id"] = server.Id,
+            ["address"] = server.Address,
+            ["role"] = server.State?.Role,
+            ["term"] = server.State?.Term,
+            ["lastIndex"] = server.State?.LastIndex,
+            ["commitIndex"] = server.State?.CommitIndex,
+            ["appliedIndex"] = server.State?.AppliedIndex,
+            ["snapshotIndex"] = server.State?.SnapshotIndex,
+            ["firstIndex"] = server.State?.FirstIndex,
+            ["reachable"] = server.State is not null,
+            ["lag"] = report.LagOf(server),
+            ["disk"] = server.State?.Disk,
+            ["version"] = server.State?.Version,
+            ["problems"] = server.Problems.ToJson(problem => problem),
+            ["leader"] = server.State?.Leader,
+            ["refused"] = server.IsRefused,
+            ["error"] = server.Problem,
+        }),
+    };
 }

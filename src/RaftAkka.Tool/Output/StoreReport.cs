@@ -1,5 +1,5 @@
 using System.Globalization;
-using System.Text.Json;
+using System.Text.Json.Nodes;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.Settings;
 
@@ -30,21 +30,20 @@ internal sealed class StoreReport(KeyValueStatus status, (long Used, long? Limit
         output.WriteLine($"history-revisions  {status.Settings.HistoryRevisions}");
     }
 
-    public void Write(Utf8JsonWriter json)
+    public JsonObject ToJson() => new()
     {
-        json.WriteNumber("revision", status.Revision);
-        json.WriteNumber("keys", status.Keys);
-        json.WriteNumber("keyValueBytes", status.Bytes);
-        json.WriteNumber("sizeBytes", Used);
-        if (Limit is { } limit) json.WriteNumber("sizeBytesMax", limit);
-        else json.WriteNull("sizeBytesMax");
-        json.WriteBoolean("automatic", IsAutomatic);
-        json.WriteNumber("historyFrom", status.CompactedRevision);
-        json.WriteNumber("historyBytes", status.HistoryBytes);
-        json.WriteNumber("historyBytesMax", status.Settings.HistoryBytesMax);
-        json.WriteNumber("historyAgeSeconds", status.Settings.HistoryAge.TotalSeconds);
-        json.WriteNumber("historyRevisions", status.Settings.HistoryRevisions);
-    }
+        ["revision"] = status.Revision,
+        ["keys"] = status.Keys,
+        ["keyValueBytes"] = status.Bytes,
+        ["sizeBytes"] = Used,
+        ["sizeBytesMax"] = Limit,
+        ["automatic"] = IsAutomatic,
+        ["historyFrom"] = status.CompactedRevision,
+        ["historyBytes"] = status.HistoryBytes,
+        ["historyBytesMax"] = status.Settings.HistoryBytesMax,
+        ["historyAgeSeconds"] = status.Settings.HistoryAge.TotalSeconds,
+        ["historyRevisions"] = status.Settings.HistoryRevisions,
+    };
 
     private static string Size(long bytes) => bytes < 1 << 20
         ? Units.Bytes(bytes)

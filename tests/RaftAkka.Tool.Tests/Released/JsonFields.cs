@@ -91,7 +91,7 @@ internal static class JsonFields
     private static IEnumerable<string> OfStore()
     {
         var report = new StoreReport(new KeyValueStatus(1, 1, 1, 1, 1, new()), quota: (1, 1));
-        return Printed("store", console => JsonResults.Write(console, report.Write));
+        return Result("store", json => json.Store(report));
     }
 
     private static IEnumerable<string> OfInspection()
