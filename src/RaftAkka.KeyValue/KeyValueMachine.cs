@@ -123,10 +123,7 @@ public sealed partial class KeyValueMachine : IStateMachine, IManagedStore, ITim
         Replace(SnapshotReader.Read(snapshot));
     }
 
-    /// <summary>
-    /// A hash of the whole state, which is equal on all replicas after the same commands.
-    /// </summary>
-    internal string Digest() => StateDigest.Of(_state);
+    internal KeyValueState State => _state;
 
     private byte[] Apply(LeaderCommand command)
     {

@@ -6,6 +6,7 @@ using RaftAkka.Log;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Sessions;
 using RaftAkka.Snapshots;
+using RaftAkka.Testing;
 
 namespace RaftAkka.Benchmarks;
 

@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Security.Cryptography;
+using RaftAkka.Testing;
 
 namespace RaftAkka.KeyValue.Tests;
 

@@ -1,3 +1,5 @@
+using RaftAkka.Testing;
+
 namespace RaftAkka.KeyValue.Tests;
 
 public sealed class KeyValueMachineTests

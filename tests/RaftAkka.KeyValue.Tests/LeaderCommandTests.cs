@@ -1,4 +1,5 @@
 using RaftAkka.Protocol.Entries;
+using RaftAkka.Testing;
 
 namespace RaftAkka.KeyValue.Tests;
 

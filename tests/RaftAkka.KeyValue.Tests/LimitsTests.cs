@@ -1,5 +1,6 @@
 using RaftAkka.Protocol.Entries;
 using RaftAkka.Protocol.Sessions;
+using RaftAkka.Testing;
 
 namespace RaftAkka.KeyValue.Tests;
 

@@ -1,3 +1,5 @@
+using RaftAkka.Testing;
+
 namespace RaftAkka.KeyValue.Tests;
 
 /// <summary>Leases in one machine, whose ticks the test applies.</summary>

@@ -1,3 +1,4 @@
+using RaftAkka.Testing;
 using RaftAkka.Testing.Model;
 
 namespace RaftAkka.KeyValue.Tests;

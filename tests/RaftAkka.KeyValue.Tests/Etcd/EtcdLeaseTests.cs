@@ -1,4 +1,5 @@
 using RaftAkka.KeyValue.Etcd;
+using RaftAkka.Testing;
 
 namespace RaftAkka.KeyValue.Tests.Etcd;
 

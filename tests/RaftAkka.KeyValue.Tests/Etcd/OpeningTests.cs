@@ -1,5 +1,6 @@
 using RaftAkka.KeyValue.Etcd;
 using RaftAkka.Protocol.Entries;
+using RaftAkka.Testing;
 
 namespace RaftAkka.KeyValue.Tests.Etcd;
 
