@@ -41,7 +41,7 @@ public sealed class RaftLeases : IExtension
         (_system, _timeouts) = (system, TimeoutSettings.Create(section));
         var log = Logging.GetLogger(system, typeof(RaftLease));
         var setup = system.Settings.Setup.Get<LeaseClientSetup>();
-        _ownClient = setup.HasValue ? null : new OwnClient(system, system.Settings.Config, "The Raft lease");
+        _ownClient = setup.HasValue ? null : OwnClient.Beside(system, system.Settings.Config, "The Raft lease");
         Store = new LeaseStore(new KeyValueClient(_ownClient?.Client ?? setup.Value.Client), prefix, TimeProvider.System, log);
 
         Resolver = new ResolverLease(system);

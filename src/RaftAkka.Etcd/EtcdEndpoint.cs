@@ -72,8 +72,9 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
     {
         var addresses = await FindFreeAsync(options.Listen!).ConfigureAwait(false);
         var log = Logging.GetLogger(
-            system, $"akka://{system.Name}/user/{LocalGroup.ForwarderName(server.Group.Value)}");
+            system, $"akka://{system.Name}/user/{Backend.ClientName(server)}");
         var ofCluster = TlsSettings.From(system.Settings.Config);
+        var access = RaftHost.Of(system).Groups[server.Group.Value].Access;
         var tls = options.Insecure ? null : ofCluster?.ForClients();
         var warnings = new RemoteWarnings(log, () => system.Scheduler.MonotonicClock);
         var (files, max) = (new FileReserve(LibC.OpenFilesMax, warnings), options.Connections);
@@ -85,7 +86,8 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
         var connections = new EtcdConnections(
             tls is null
                 ? null
-                : (new(tls, RaftHost.Of(system).Certificates.Load(tls, isForClients: true, log)), tls.Access),
+                : (new(tls, RaftHost.Of(system).Certificates.Load(tls, isForClients: true, log)),
+                    access ?? tls.Access),
             warnings);
 
         var backend = new Backend(system, server, options, log);

@@ -41,8 +41,8 @@ public static class EtcdHosting
 
         public async Task StartAsync(CancellationToken cancellationToken)
         {
-            var system = server.System!;
-            if (EtcdOptions.From(system.Settings.Config, configure) is { Listen: not null } options)
+            var (system, config) = (server.Group!.System, server.Plan.Config.WithFallback(ReferenceConfig.Default));
+            if (EtcdOptions.From(config, configure) is { Listen: not null } options)
                 _endpoint =
                     await EtcdEndpoint.StartAsync(system, server.Settings, options).ConfigureAwait(false);
         }

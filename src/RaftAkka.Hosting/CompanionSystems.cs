@@ -7,7 +7,7 @@ using RaftAkka.Hosting.Systems;
 
 namespace RaftAkka.Hosting;
 
-/// <summary>The servers and clients that run beside an application's actor system, each in its own, and end with it.</summary>
+/// <summary>The servers and clients that run beside an application's actor system, and end with it.</summary>
 internal sealed class CompanionSystems : IExtension
 {
     /// <summary>Singletons and shards have stopped before this phase, so they can call the cluster until their end.</summary>
@@ -46,6 +46,7 @@ internal sealed class CompanionSystems : IExtension
 
         var server = new HostedServer(() => plan, _services, () => Task.WhenAll(_clients.Select(client => client.Stopped)))
         {
+            Application = _application,
             OnEvent = message =>
             {
                 // Akka's shutdown would only log an exception, and the process would end with 0.
@@ -68,7 +69,7 @@ internal sealed class CompanionSystems : IExtension
 
         SystemGroups.In(_application).AddClient(plan.Settings.Group, () =>
         {
-            var client = new HostedClient(() => plan, _services);
+            var client = new HostedClient(() => plan, _services) { Application = _application };
             _clients.Enqueue(client);
             client.Start();
             return client.Client;

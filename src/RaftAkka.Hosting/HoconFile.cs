@@ -38,7 +38,7 @@ internal static class HoconFile
     /// <summary>Finds settings that an actor system of our own would ignore, and mistakes in those of TLS.</summary>
     public static void CheckSystem(Config config, List<string> mistakes)
     {
-        mistakes.AddRange(OwnSystem.Decided.Where(set => config.HasPath(set.Key))
+        mistakes.AddRange(ServerHosts.Decided.Where(set => config.HasPath(set.Key))
             .Select(set => $"{set.Key} has no effect here. {set.Value}."));
         mistakes.AddRange(TcpSettings.MistakesIn(config));
         try

@@ -1,5 +1,4 @@
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
+using Akka.Actor;
 using RaftAkka.Client;
 using RaftAkka.Hosting.Configuration;
 using RaftAkka.Hosting.Systems;
@@ -7,10 +6,10 @@ using RaftAkka.Hosting.Systems;
 namespace RaftAkka.Hosting;
 
 /// <summary>
-/// Runs a client in an actor system of its own, as long as the application runs. <see cref="Client"/> exists before that: calls
+/// Runs a client in a host of RaftAkka's, as long as the application runs. <see cref="Client"/> exists before that: calls
 /// made before the start wait for it.
 /// </summary>
-internal sealed class HostedClient(Func<ClientPlan> readPlan, IServiceProvider services) : HostedSystem
+internal sealed class HostedClient(Func<ClientPlan> readPlan, IServiceProvider services) : HostedSystem(services)
 {
     // Not here: the host reports mistakes first, unless another service asks for the client in its constructor.
     private readonly Lazy<(ClientPlan Plan, RaftClient Client)> _made = new(() =>
@@ -20,6 +19,10 @@ internal sealed class HostedClient(Func<ClientPlan> readPlan, IServiceProvider s
     });
 
     private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private OwnClient? _started;
+
+    /// <summary>The client's actor system; null before its start.</summary>
+    public ActorSystem? System => _started?.System;
 
     public RaftClient Client => _made.Value.Client;
 
@@ -30,21 +33,20 @@ internal sealed class HostedClient(Func<ClientPlan> readPlan, IServiceProvider s
 
     public override void Start()
     {
-        System = OwnSystem.StartClient(Plan.ListenOn, Plan.Config, services.GetRequiredService<ILoggerFactory>());
-        SettingWarnings.Log(System, Plan.Warnings);
-        Client.StartIn(System, Plan.Settings, "client");
+        _started = new OwnClient(Client, Plan.Settings, Plan.Config, Plan.ListenOn, HostLogger.OwnerOf(Application, Loggers));
+        SettingWarnings.Log(_started.System, Plan.Warnings);
     }
 
     public override async Task StoppedAsync(CancellationToken cancellationToken)
     {
         if (System is not null) await Client.StopAsync(Plan.DrainTimeout).ConfigureAwait(false);
-        _stopped.TrySetResult();
         await DisposeAsync().ConfigureAwait(false);
+        _stopped.TrySetResult();
     }
 
     public override async ValueTask DisposeAsync()
     {
         if (_made.IsValueCreated) await Client.DisposeAsync().ConfigureAwait(false);
-        await base.DisposeAsync().ConfigureAwait(false);
+        if (_started is not null) await _started.Ended.ConfigureAwait(false);
     }
 }

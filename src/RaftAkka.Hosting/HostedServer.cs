@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -10,11 +9,12 @@ using RaftAkka.Tls;
 
 namespace RaftAkka.Hosting;
 
-/// <summary>Runs a server in an actor system of its own, as long as the application runs.</summary>
+/// <summary>Runs a server in a host of RaftAkka's, as long as the application runs.</summary>
 /// <param name="readPlan">Reads the settings.</param>
 /// <param name="services">The application's services.</param>
 /// <param name="clientStopped">Waits until the client that is hosted with the server has its last results.</param>
-internal sealed class HostedServer(Func<ServerPlan> readPlan, IServiceProvider services, Func<Task> clientStopped) : HostedSystem
+internal sealed class HostedServer(Func<ServerPlan> readPlan, IServiceProvider services, Func<Task> clientStopped)
+    : HostedSystem(services), IRaftServer
 {
     private static readonly Action<ILogger, string, string, string, Exception?> FailedLine =
         LoggerMessage.Define<string, string, string>(
@@ -22,9 +22,6 @@ internal sealed class HostedServer(Func<ServerPlan> readPlan, IServiceProvider s
             "Raft server {Server} has failed, and stays down until this application starts again. {Consequence}. Reason: {Reason}");
 
     private readonly Lazy<ServerPlan> _plan = new(readPlan);   // Not here: the host reports mistakes first.
-    private readonly ILoggerFactory _loggers = services.GetRequiredService<ILoggerFactory>();
-    private IActorRef _node = ActorRefs.Nobody;
-    private volatile Exception? _failure;
 
     /// <summary>Gets the events of the node.</summary>
     public Action<object>? OnEvent { get; init; }
@@ -36,34 +33,44 @@ internal sealed class HostedServer(Func<ServerPlan> readPlan, IServiceProvider s
     /// <summary>The changes of leader that the server learns of.</summary>
     public LeaderFeed Leaders { get; } = new();
 
-    /// <summary>The server; null before its start.</summary>
+    /// <summary>The server's place in its host; null before its start.</summary>
+    public HostedGroup? Group { get; private set; }
+
+    /// <summary>Asks the server; null before its start.</summary>
     public LocalServer? Local { get; private set; }
 
     /// <summary>Why the server has failed; null if it has not.</summary>
-    public Exception? Failure => _failure;
+    public Exception? Failure => Group?.Failure;
+
+    private HostedGroup Started => Group ?? throw new InvalidOperationException(
+        $"Raft server {Settings.Server} starts with the application, which has not started yet.");
 
     public override void Start()
     {
         TlsCheck.Run(Plan.Config, Settings, DateTimeOffset.UtcNow);
-        System = OwnSystem.StartServer(Settings, Plan.Config, _loggers);
-        SettingWarnings.Log(System, Plan.Warnings);
-        NodeEvents.Subscribe(System, OnNodeEvent);
-        _node = System.ActorOf(RaftNode.Props(Settings, () => Plan.Machine(services)), Settings.Group.Value);
-        Local = new LocalServer(System.ActorSelection(_node.Path / "server"));
+        var share = ServerHosts.AtAddress(Settings, Plan.Config, HostLogger.OwnerOf(Application, Loggers));
+        SettingWarnings.Log(share.Host.System, Plan.Warnings);
+        Group = new HostedGroup(share, Plan.Config, () => Plan.Machine(Services), (_, message) => OnNodeEvent(message));
+        Local = new LocalServer(Group.System.ActorSelection($"/user/{Settings.Group}/server"));
     }
 
     public override async Task StoppedAsync(CancellationToken cancellationToken)
     {
         // The host stops its services at once if ServicesStopConcurrently is set.
         await clientStopped().WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!_node.IsNobody() && _failure is null) await NodeShutdown.PrepareAsync(_node, Settings).ConfigureAwait(false);
-        await DisposeAsync().ConfigureAwait(false);
+        if (Group is not null) await Group.LeaveAsync(handsOver: true).ConfigureAwait(false);
 
         // The host passes this on to the program, so that the process ends with an error and is started again.
-        if (Plan.StopsApplicationOnFailure && _failure is { } failure)
+        if (Plan.StopsApplicationOnFailure && Failure is { } failure)
             throw new InvalidOperationException(
                 $"The application stopped because Raft server {Settings.Server} failed: {failure.Message}", failure);
     }
+
+    public override ValueTask DisposeAsync() => new(Group?.LeaveAsync(handsOver: false) ?? Task.CompletedTask);
+
+    Task IRaftServer.StopAsync(CancellationToken cancellationToken) => Started.StopAsync(cancellationToken);
+
+    Task IRaftServer.StartAsync(CancellationToken cancellationToken) => Started.StartAsync(cancellationToken);
 
     private void OnNodeEvent(object message)
     {
@@ -74,12 +81,11 @@ internal sealed class HostedServer(Func<ServerPlan> readPlan, IServiceProvider s
 
     private void OnFailed(RaftNodeFailed failed)
     {
-        _failure = failed.Cause;
         Leaders.Add(Leaders.Current with { Leader = null });   // A node that has stopped publishes nothing more.
         FailedLine(
-            _loggers.CreateLogger<HostedServer>(), failed.Server.Value,
+            Loggers.CreateLogger<HostedServer>(), failed.Server.Value,
             Plan.StopsApplicationOnFailure ? "The application stops" : "The application continues without it",
             failed.Cause.Message, null);
-        if (Plan.StopsApplicationOnFailure) services.GetService<IHostApplicationLifetime>()?.StopApplication();
+        if (Plan.StopsApplicationOnFailure) Services.GetService<IHostApplicationLifetime>()?.StopApplication();
     }
 }

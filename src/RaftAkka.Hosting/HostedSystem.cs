@@ -1,17 +1,23 @@
-using Akka.Actor;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using RaftAkka.Hosting.Systems;
 
 namespace RaftAkka.Hosting;
 
 /// <summary>
-/// A hosted service with an actor system of its own. It starts before all other services, and stops after them, because they
+/// A server or client as a hosted service. It starts before all other services, and stops after them, because they
 /// may call the cluster while they start and until they have stopped.
 /// </summary>
-internal abstract class HostedSystem : IHostedLifecycleService, IAsyncDisposable, IDisposable
+/// <param name="services">The application's services.</param>
+internal abstract class HostedSystem(IServiceProvider services) : IHostedLifecycleService, IAsyncDisposable, IDisposable
 {
-    /// <summary>The actor system; null before its start.</summary>
-    public ActorSystem? System { get; protected set; }
+    /// <summary>What the server and the client of one application have in common. Default: its services.</summary>
+    public object Application { get; init; } = services;
+
+    protected IServiceProvider Services => services;
+
+    protected ILoggerFactory Loggers { get; } = services.GetRequiredService<ILoggerFactory>();
 
     public abstract void Start();
 
@@ -31,10 +37,7 @@ internal abstract class HostedSystem : IHostedLifecycleService, IAsyncDisposable
 
     public abstract Task StoppedAsync(CancellationToken cancellationToken);
 
-    public virtual async ValueTask DisposeAsync()
-    {
-        if (System is not null) await System.Terminate().ConfigureAwait(false);
-    }
+    public abstract ValueTask DisposeAsync();
 
-    public void Dispose() => DisposeAsync().AsTask().Wait(OwnSystem.StopTimeout);
+    public void Dispose() => DisposeAsync().AsTask().Wait(HostedGroup.StopTimeout);
 }

@@ -3,7 +3,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Options;
 using RaftAkka.Hosts;
-using RaftAkka.Tls;
 
 namespace RaftAkka.Hosting;
 
@@ -57,7 +56,8 @@ public static class RaftHealth
                 ? new HealthCheckResult(
                     context.Registration.FailureStatus,
                     $"Server {server.Settings.Server} has failed: {failure.Message} Restart the application.", failure)
-                : HealthCheckResult.Healthy($"Server {server.Settings.Server} runs."));
+                : HealthCheckResult.Healthy(
+                    $"Server {server.Settings.Server} {(server.Group is { IsStopped: true } ? "was stopped by the application" : "runs")}."));
     }
 
     private sealed class ReadyCheck(HostedServer server) : IHealthCheck
@@ -70,11 +70,12 @@ public static class RaftHealth
             var problem = server switch
             {
                 { Failure: not null } => "it has failed",
+                { Group.IsStopped: true } => "the application has stopped it",
                 { Local: null } => "it has not started yet",
                 _ => await server.Local.CatchUpAsync(Timeout, cancellationToken).ConfigureAwait(false),
             };
             var (name, leader) = (server.Settings.Server, server.Leaders.Current.Leader?.Value ?? "no server");
-            var problems = server is { Failure: null, Local: { } local }
+            var problems = server is { Failure: null, Group.IsStopped: false, Local: { } local }
                 ? await local.ProblemsAsync(Timeout, cancellationToken).ConfigureAwait(false)
                 : [];
             if (problem is not null)
@@ -83,7 +84,7 @@ public static class RaftHealth
                     string.Join(' ', problems.Prepend($"Server {name} is not ready: {problem.TrimEnd('.')}.")));
 
             // Only degraded, because the application is served as long as the open connections last.
-            var certificates = RaftHost.Of(server.System!).Certificates;
+            var certificates = RaftHost.Of(server.Group!.System).Certificates;
             var ready = $"Server {name} has applied everything that is committed. {leader} leads.";
             if (certificates.Fault is { } fault) problems = [fault, .. problems];
 

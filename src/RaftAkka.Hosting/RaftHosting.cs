@@ -8,7 +8,7 @@ using RaftAkka.Settings;
 namespace RaftAkka.Hosting;
 
 /// <summary>
-/// Adds Raft servers and clients in <c>AddAkka</c>. Each runs in an actor system of its own, so the application keeps its serializers,
+/// Adds Raft servers and clients in <c>AddAkka</c>. They run in an actor system of their own, so the application keeps its serializers,
 /// transport and dispatchers. They start with the application's actor system, and stop after it has left its Akka cluster.
 /// </summary>
 /// <remarks>
@@ -19,7 +19,7 @@ namespace RaftAkka.Hosting;
 public static class RaftHosting
 {
     /// <summary>
-    /// Hosts a server, which listens on a port of its own. The application's event stream gets its <see cref="RaftNodeReady"/>, <see
+    /// Hosts a server, beside the application's remoting. The application's event stream gets its <see cref="RaftNodeReady"/>, <see
     /// cref="RaftLeaderChanged"/> and <see cref="RaftNodeFailed"/>.
     /// </summary>
     /// <param name="builder">The builder of the application's actor system.</param>
@@ -51,7 +51,7 @@ public static class RaftHosting
 
         var options = new RaftClientOptions();
         configure?.Invoke(options);
-        ShutdownPhases.Allow(builder, CompanionSystems.Phase, options.DrainTimeout + OwnSystem.StopTimeout);
+        ShutdownPhases.Allow(builder, CompanionSystems.Phase, options.DrainTimeout + HostedGroup.StopTimeout);
         return builder.WithActors((system, _) => CompanionSystems.Of(system).StartClient(options));
     }
 
@@ -74,6 +74,19 @@ public static class RaftHosting
         var timeout = LeaderTimes.StopTimeoutOf(stopTimeout);
         ShutdownPhases.Allow(builder, CoordinatedShutdown.PhaseBeforeServiceUnbind, timeout + TimeSpan.FromSeconds(1));
         return builder.WithActors((system, _) => CompanionSystems.Of(system).StartLeaderServiceAsync<TService>(group ?? "", timeout));
+    }
+
+    /// <summary>Returns the server of <c>WithRaft</c>, to stop and start it while the application runs.</summary>
+    /// <param name="system">The application's actor system, after its start.</param>
+    /// <param name="group">The name of the server's Raft group.</param>
+    /// <exception cref="InvalidOperationException">There is no such server.</exception>
+    public static IRaftServer GetRaftServer(this ActorSystem system, string group = "raft")
+    {
+        ArgumentNullException.ThrowIfNull(system);
+        return (system.TryGetExtension<CompanionSystems>(out var companions) ? companions.FindServer(group) : null)
+            ?? throw new InvalidOperationException(
+                $"Actor system {system.Name} has no server of the Raft group \"{group}\": call WithRaft in AddAkka, and request the "
+                + "server after the host has started.");
     }
 
     /// <summary>Returns the client of <c>WithRaftClient</c> or <c>WithRaftClientInSharedSystem</c>.</summary>

@@ -4,12 +4,13 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using RaftAkka.Client;
 using RaftAkka.Hosting.Leadership;
+using RaftAkka.Hosting.Systems;
 using RaftAkka.Protocol;
 
 namespace RaftAkka.Hosting;
 
 /// <summary>
-/// Adds Raft servers and clients to an application. They run in actor systems of their own, so the application needs no
+/// Adds Raft servers and clients to an application. They run in an actor system of their own, so the application needs no
 /// Akka.NET, and if it has an actor system, nothing changes there.
 /// </summary>
 /// <remarks>
@@ -23,7 +24,7 @@ public static class RaftServices
 {
     /// <summary>
     /// Hosts a server and a client of its cluster: <see cref="IRaftClient"/>, <see cref="RaftClient"/> and <see
-    /// cref="RaftAdminClient"/>. <see cref="ILeadership"/> tells which server leads.
+    /// cref="RaftAdminClient"/>. <see cref="ILeadership"/> tells which server leads, and <see cref="IRaftServer"/> stops and starts this one.
     /// </summary>
     /// <param name="services">The application's services.</param>
     /// <param name="configure">Sets the options; null if all come from the configuration.</param>
@@ -32,7 +33,8 @@ public static class RaftServices
 
     /// <summary>
     /// Hosts a server of a named group, and a client. Their services have the name as key, so an application can host several
-    /// groups. Each server listens on an address of its own. The configuration's section is <c>Raft:Groups:NAME</c>.
+    /// groups. Servers with the same address share one port. The configuration's section is
+    /// <c>Raft:Groups:NAME</c>.
     /// </summary>
     /// <param name="services">The application's services.</param>
     /// <param name="name">The name, which is also the default of <see cref="RaftOptions.Group"/>.</param>
@@ -47,6 +49,7 @@ public static class RaftServices
         return AddHosted(builder, (provider, plans) => new HostedServer(
                 () => plans.Server(name), provider, () => provider.GetRequiredKeyedService<HostedClient>(name).Stopped))
             .Add<ILeadership>(provider => provider.GetRequiredKeyedService<HostedServer>(name).Leaders)
+            .Add<IRaftServer>(provider => provider.GetRequiredKeyedService<HostedServer>(name))
             .AddClient();
     }
 

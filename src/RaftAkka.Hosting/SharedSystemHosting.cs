@@ -136,7 +136,7 @@ public static class SharedSystemHosting
             CoordinatedShutdown.Get(system).AddTask(
                 CoordinatedShutdown.PhaseBeforeServiceUnbind, $"raft-transfer-{settings.Group}", async () =>
                 {
-                    await NodeShutdown.PrepareAsync(node, settings).ConfigureAwait(false);
+                    await HostedGroup.HandOverAsync(node, settings).ConfigureAwait(false);
                     return Akka.Done.Instance;
                 });
         });

@@ -16,7 +16,7 @@ internal static class JournalProgram
     {
         var machine = new NodeMachine(() => new JournalMachine(), JournalDefaults.Raft)
         {
-            OnStarting = EmbeddedAddress.Watch,
+            OnEvent = EmbeddedAddress.OnNodeEvent,
         };
         var node = NodeVerb.Make(new NodeRunner(console, stop) { Machine = machine }.RunAsync, Name);
         node.Options.Single(option => option.Name == "--etcd").Hidden = true;

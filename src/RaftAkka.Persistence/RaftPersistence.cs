@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using RaftAkka.Client;
+using RaftAkka.Hosting.Systems;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Wire;
@@ -54,6 +55,18 @@ public sealed class RaftPersistence : IExtension
     {
         ArgumentException.ThrowIfNullOrEmpty(journalPluginId);
         return JournalConnection.Of(_system, journalPluginId).StartAndWait();
+    }
+
+    /// <summary>
+    /// Starts a journal unless it runs, and returns its server in this process, to stop and start it.
+    /// </summary>
+    /// <param name="journalPluginId">The path of the journal's section.</param>
+    /// <exception cref="InvalidOperationException">This process has only a client of the journal.</exception>
+    public IRaftServer GetServer(string journalPluginId = JournalPluginId)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(journalPluginId);
+        return JournalConnection.Of(_system, journalPluginId).Server ?? throw new InvalidOperationException(
+            $"The journal {journalPluginId} has no server in this process, because it has no data-directory.");
     }
 
     /// <summary>

@@ -22,6 +22,11 @@ public sealed class RaftPersistenceOptions
     /// </summary>
     public string Cluster { get; set; } = "";
 
+    /// <summary>
+    /// The name of the Raft group. Groups that share a port need different names. Default <c>raft</c>.
+    /// </summary>
+    public string Group { get; set; } = "";
+
     /// <summary>This server's id, one of <see cref="Members"/>. An embedded server is <c>n1</c>.</summary>
     public string Server { get; set; } = "";
 
@@ -90,6 +95,7 @@ public sealed class RaftPersistenceOptions
         var values = new SettingValues();
         values.AddIfSet("data-directory", nameof(DataDirectory), DataDirectory);
         values.AddIfSet("cluster-id", nameof(Cluster), Cluster);
+        values.AddIfSet("group", nameof(Group), Group);
         values.AddIfSet("id", nameof(Server), Server);
         values.AddIfSet("members", nameof(Members), Members);
         values.AddIfSet("join", nameof(Join), Join ? "on" : null);

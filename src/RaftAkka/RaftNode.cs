@@ -15,7 +15,6 @@ using RaftAkka.Sessions;
 using RaftAkka.Settings;
 using RaftAkka.Snapshots;
 using RaftAkka.Telemetry;
-using RaftAkka.Tls;
 
 namespace RaftAkka;
 
@@ -33,9 +32,10 @@ public sealed class RaftNode : UntypedActor
 {
     internal const string SessionsName = "sessions";
 
-    private readonly RaftNodeSettings _settings;
-    private readonly RaftNodeParts _parts;
     private readonly ServerProducer _server = new();
+    private RaftNodeSettings _settings;
+    private RaftNodeParts _parts;
+    private PauseNode? _pause;
     private SnapshotStore _snapshots;
     private Lazy<MachineFeatures>? _features;
     private IActorRef _machine = ActorRefs.Nobody;
@@ -50,6 +50,8 @@ public sealed class RaftNode : UntypedActor
 
     internal RaftNode(RaftNodeSettings settings, RaftNodeParts parts) =>
         (_settings, _parts, _snapshots, _members) = (settings, parts, parts.Snapshots(), settings.Members);
+
+    private LocalGroup Group => RaftHost.Of(Context.System).Groups[_settings.Group.Value];
 
     /// <summary>The props of a node that uses this machine's disk and Akka.Remote.</summary>
     /// <param name="settings">The settings of the server.</param>
@@ -72,15 +74,7 @@ public sealed class RaftNode : UntypedActor
     /// <inheritdoc/>
     protected override void PreStart()
     {
-        Context.GetLogger().Info(
-            LogId.Starting,
-            "raft {0}: starting RaftAkka {1}: cluster {2}, group {3}, {4}, data {5}", _settings.Server, ProgramVersion.Current,
-            _settings.Cluster, _settings.Group,
-            _settings.Members.FirstOrDefault(member => member.Server == _settings.Server)?.Address ?? "no address",
-            _settings.DataDirectory);
-        Publish(ClusterView.Empty with { Members = _members });
-        RaftHost.Of(Context.System).Groups[_settings.Group.Value].Node = Self;
-        StartActors();
+        Begin();
 
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
         Context.System.EventStream.Subscribe(Self, typeof(AssociationErrorEvent));
@@ -97,9 +91,10 @@ public sealed class RaftNode : UntypedActor
     {
         Context.System.EventStream.Unsubscribe(Self);
         ObservedCertificates.Remove(this);
-        Publish(RaftHost.Of(Context.System).Groups[_settings.Group.Value].View with { Leader = null });
+        Publish(Group.View with { Leader = null });
         _snapshots.Dispose();   // All actors that used the store have stopped.
-        Context.GetLogger().Info(LogId.Stopped, "raft {0}: stopped", _settings.Server);
+        if (!Group.IsPaused) LogStopped();
+        Group.IsPaused = false;   // It cannot be resumed any more.
     }
 
     /// <inheritdoc/>
@@ -127,11 +122,27 @@ public sealed class RaftNode : UntypedActor
             case DisassociatedEvent broken: OnDisassociated(broken); break;
             case AssociationErrorEvent failed: OnAssociationError(failed); break;
             case TransportStopped: OnTransportStopped(); break;
-            case RestartDue: StartActors(); break;
+            case PauseNode pause: OnPause(pause); break;
+            case ResumeNode resume: OnResume(resume); break;
+            case RestartDue due when _pause is null && _isRestarting && due.Restart == _restarts: StartActors(); break;
+            case RestartDue: break;
             case Terminated or ServerProducer.Paused when _isRestarting && !_hasFailed: OnStoppedForRestart(); break;
             case Terminated: Context.Stop(Self); break;
             default: Unhandled(message); break;
         }
+    }
+
+    private void Begin()
+    {
+        Context.GetLogger().Info(
+            LogId.Starting,
+            "raft {0}: starting RaftAkka {1}: cluster {2}, group {3}, {4}, data {5}", _settings.Server, ProgramVersion.Current,
+            _settings.Cluster, _settings.Group,
+            _settings.Members.FirstOrDefault(member => member.Server == _settings.Server)?.Address ?? "no address",
+            _settings.DataDirectory);
+        Publish(ClusterView.Empty with { Members = _members });
+        (Group.Node, Group.IsPaused) = (Self, false);
+        StartActors();
     }
 
     private void StartActors()
@@ -174,20 +185,50 @@ public sealed class RaftNode : UntypedActor
     {
         if (_isRestarting) return;
 
-        _isRestarting = true;
         Context.GetLogger().Warning(LogId.FileNotOpened, "{0}", StateErrors.Reopening(_settings.Server, cause));
+        StopActors();
+    }
+
+    private void OnPause(PauseNode pause)
+    {
+        _pause = pause;
+        if (!_isRestarting) StopActors();
+        else if (_running == 0) OnPaused();
+    }
+
+    private void OnPaused()
+    {
+        (Group.IsPaused, _features) = (true, null);
+        LogStopped();
+        _pause!.Done.TrySetResult();
+    }
+
+    private void OnResume(ResumeNode resume)
+    {
+        _snapshots.Dispose();
+        (_settings, _parts, _pause, _leader) = (resume.Settings, resume.Parts, null, null);
+        (_snapshots, _members, _restarts) = (_parts.Snapshots(), _settings.Members, _restarts + 1);
+        Begin();
+    }
+
+    private void LogStopped() => Context.GetLogger().Info(LogId.Stopped, "raft {0}: stopped", _settings.Server);
+
+    private void StopActors()
+    {
+        _isRestarting = true;
         _server.Run(null);
         foreach (var child in Context.GetChildren().Except([_server.Actor])) Context.Stop(child);
     }
 
     private void OnStoppedForRestart()
     {
-        OnViewChanged(new ViewChanged(RaftHost.Of(Context.System).Groups[_settings.Group.Value].View with { Leader = null }));
+        OnViewChanged(new ViewChanged(Group.View with { Leader = null }));
         if (--_running > 0) return;
 
         _snapshots.Dispose();
         (_snapshots, _restarts) = (_parts.Snapshots(), _restarts + 1);
-        Context.System.Scheduler.TellAfter(SnapshotWriter.ResourcesRetryInterval, Self, new RestartDue());
+        if (_pause is not null) OnPaused();
+        else Context.System.Scheduler.TellAfter(SnapshotWriter.ResourcesRetryInterval, Self, new RestartDue(_restarts));
     }
 
     private static IActorRef Start(Props props, string name) => Context.Watch(Context.ActorOf(props, name));
@@ -207,7 +248,7 @@ public sealed class RaftNode : UntypedActor
     private void Publish(ClusterView view)
     {
         var system = Context.System.Name;
-        RaftHost.Of(Context.System).Groups[_settings.Group.Value].Publish(
+        Group.Publish(
             view, address => view.Members.Any(member => MemberAddresses.IsAt(address, member.Address, system)));
     }
 
@@ -250,9 +291,13 @@ public sealed class RaftNode : UntypedActor
         Announce(new RaftNodeFailed(_settings.Server, cause));
     }
 
-    private static void Announce(object news) => Context.System.EventStream.Publish(news);
+    private void Announce(object news)
+    {
+        _parts.Listener?.Tell(news);
+        Context.System.EventStream.Publish(news);
+    }
 
-    private sealed record RestartDue : INoSerializationVerificationNeeded;
+    private sealed record RestartDue(long Restart) : INoSerializationVerificationNeeded;
 
     // Props only find public constructors, and this one is internal.
     private sealed class Producer(RaftNodeSettings settings, RaftNodeParts parts) : IIndirectActorProducer

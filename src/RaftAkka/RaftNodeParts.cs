@@ -68,6 +68,9 @@ internal sealed record RaftNodeParts
     /// <summary>Measures the data directory; null for a disk without limits.</summary>
     public DiskMeter? Meter { get; init; }
 
+    /// <summary>Gets the node's events. On the event stream they are mixed with those of other groups.</summary>
+    public IActorRef? Listener { get; init; }
+
     /// <summary>The rules of the protocol.</summary>
     public ServerRules Rules { get; init; } = ServerRules.Default;
 

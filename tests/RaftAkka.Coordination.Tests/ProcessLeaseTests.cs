@@ -1,9 +1,8 @@
+using Akka.Actor;
 using Akka.Configuration;
-using Microsoft.Extensions.Logging.Abstractions;
 using RaftAkka.Client;
 using RaftAkka.Coordination.Tests.Contract;
 using RaftAkka.Coordination.Tests.Nodes;
-using RaftAkka.Hosting.Systems;
 using RaftAkka.KeyValue;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;
@@ -45,7 +44,8 @@ public sealed class ProcessLeaseTests
         async Task<RaftLeaseOwner> OwnerAsync(string prefix)
         {
             var host = network.AddHost();
-            var system = OwnSystem.StartClient(host, Config.Empty, NullLoggerFactory.Instance);
+            var system = ActorSystem.Create("raftakka-client", ConfigurationFactory.ParseString("akka.loggers = []")
+                .WithFallback(ClientSystem.ConfigOf(host, Config.Empty)));
             var client = RaftClient.Start(system, settings);
             var owner = new RaftLeaseOwner(client, TimeProvider.System, prefix, isCut => network.Cut([host], servers.Hosts, isCut));
             cleanUp.Add(async () =>

@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.KeyValue;
 using RaftAkka.Settings;
+using RaftAkka.Testing;
 using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Hosting.Tests;

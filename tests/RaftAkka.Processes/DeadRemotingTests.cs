@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Configuration;
 using RaftAkka.Hosting;
 using RaftAkka.Processes.Support;
-using RaftAkka.Tool.Node;
 
 namespace RaftAkka.Processes;
 
@@ -18,14 +17,21 @@ public sealed class DeadRemotingTests
             akka.remote.shutdown-timeout = 100 ms
             """);
         using var system = ActorSystem.Create("raftakka", config.WithFallback(ReferenceConfig.Default));
-        var (ready, failed) = NodeWatch.Start(system);
+        var (ready, failed) = (
+            new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously),
+            new TaskCompletionSource<Exception>(TaskCreationOptions.RunContinuationsAsynchronously));
+        NodeEvents.Subscribe(system, message =>
+        {
+            if (message is RaftNodeReady) ready.TrySetResult();
+            if (message is RaftNodeFailed failure) failed.TrySetResult(failure.Cause);
+        });
         var settings = RaftConfigFile.Load(server.NodeFile).NodeSettings();
         system.ActorOf(RaftNode.Props(settings, () => new KeyValueMachine()), "raft");
-        await ready.WaitAsync(TimeSpan.FromMinutes(1));
+        await ready.Task.WaitAsync(TimeSpan.FromMinutes(1));
 
         system.ActorSelection("/system/endpointManager").Tell(Kill.Instance);
 
-        var cause = await failed.WaitAsync(TimeSpan.FromMinutes(1));
+        var cause = await failed.Task.WaitAsync(TimeSpan.FromMinutes(1));
         Assert.StartsWith("Akka.Remote has stopped", cause.Message, StringComparison.Ordinal);
         await system.Terminate();
     }

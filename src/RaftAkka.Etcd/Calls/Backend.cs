@@ -3,7 +3,6 @@ using Akka.Event;
 using Grpc.Core;
 using RaftAkka.Client;
 using RaftAkka.Etcd.Configuration;
-using RaftAkka.Hosts;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Etcd;
 using RaftAkka.Protocol;
@@ -44,7 +43,7 @@ internal sealed class Backend : IAsyncDisposable
         var pages = options.Memory / (EndpointCall.Copies * KeyValueLimits.PageBytesMax);
         AnswerSlots = new SemaphoreSlim(int.CreateSaturating(pages));
         Member = new LocalMember(system, server, options.Timeout);
-        Client = RaftClient.Start(system, settings, LocalGroup.ForwarderName(server.Group.Value));
+        Client = RaftClient.Start(system, settings, ClientName(server));
         Opened = OpenAsync();
     }
 
@@ -72,6 +71,11 @@ internal sealed class Backend : IAsyncDisposable
 
     /// <summary>For streams of renewals. It is apart, so that no other load lets leases expire.</summary>
     public MemoryBudget Renewals { get; }
+
+    /// <summary>
+    /// The name of the client's actor. By this name, servers know that the endpoint has checked its callers.
+    /// </summary>
+    public static string ClientName(RaftNodeSettings server) => $"{server.Group}-etcd";
 
     /// <summary>Completes when the store has etcd's first revision and its length of history.</summary>
     public Task Opened { get; }

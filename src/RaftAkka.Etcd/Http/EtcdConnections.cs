@@ -9,7 +9,6 @@ using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using RaftAkka.Access;
 using RaftAkka.Inbound;
-using RaftAkka.Tcp;
 using RaftAkka.Tls;
 using RaftAkka.Wire;
 

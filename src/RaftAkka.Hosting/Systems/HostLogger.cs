@@ -1,8 +1,6 @@
-using Akka.Actor;
-using Akka.Actor.Setup;
-using Akka.Dispatch;
 using Akka.Event;
 using Microsoft.Extensions.Logging;
+using RaftAkka.Hosts;
 using RaftAkka.Telemetry;
 using RaftAkka.UserCode;
 using LogLevel = Microsoft.Extensions.Logging.LogLevel;
@@ -13,19 +11,12 @@ namespace RaftAkka.Hosting.Systems;
 /// Passes the log events of Raft's own actor systems to the application's loggers. The category is the class that logs:
 /// <c>Logging:LogLevel:RaftAkka</c> sets the level of all.
 /// </summary>
-internal sealed class HostLogger : UntypedActor, IRequiresMessageQueue<ILoggerMessageQueueSemantics>
+internal static class HostLogger
 {
-    private readonly ILoggerFactory _loggers = Context.System.Settings.Setup.Get<HostLoggerSetup>().Value.Loggers;
-
-    protected override void OnReceive(object message)
-    {
-        switch (message)
-        {
-            case InitializeLogger: Sender.Tell(new LoggerInitialized()); break;
-            case LogEvent logged: Write(_loggers, logged); break;
-            default: Unhandled(message); break;
-        }
-    }
+    /// <summary>An application with services, whose loggers get the log.</summary>
+    /// <param name="application">Its actor system or its services.</param>
+    /// <param name="loggers">Its loggers.</param>
+    public static HostOwner OwnerOf(object application, ILoggerFactory loggers) => new(application, logged => Write(loggers, logged));
 
     /// <summary>Writes an event with its category and its id.</summary>
     public static void Write(ILoggerFactory loggers, LogEvent logged)
@@ -48,10 +39,4 @@ internal sealed class HostLogger : UntypedActor, IRequiresMessageQueue<ILoggerMe
         Akka.Event.LogLevel.WarningLevel => LogLevel.Warning,
         _ => LogLevel.Information,
     };
-}
-
-/// <summary>Hands the application's loggers to <see cref="HostLogger"/>.</summary>
-internal sealed class HostLoggerSetup(ILoggerFactory loggers) : Setup
-{
-    public ILoggerFactory Loggers { get; } = loggers;
 }

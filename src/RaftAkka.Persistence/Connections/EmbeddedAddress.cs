@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
 using RaftAkka.Client;
-using RaftAkka.Hosts;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Settings;
 
@@ -15,24 +14,12 @@ internal static class EmbeddedAddress
 {
     public const string Placeholder = "embedded.invalid:1";
 
-    /// <summary>Leads a client to the server in its own actor system, without a network.</summary>
-    public static Func<string, ICanTell> Local(ActorSystem system, RaftNodeSettings server)
-    {
-        var sessions = system.ActorSelection($"/user/{server.Group}/{RaftNode.SessionsName}");
-        return _ => sessions;
-    }
-
-    /// <summary>Call before a server with an address starts in an actor system.</summary>
-    public static void Watch(ActorSystem system, RaftNodeSettings settings) =>
-        NodeEvents.Subscribe(system, message => OnNodeEvent(system, settings, message));
-
     /// <summary>Call with each event of a server that has an address.</summary>
-    public static void OnNodeEvent(ActorSystem system, RaftNodeSettings settings, object message)
+    public static void OnNodeEvent(HostedGroup server, object message)
     {
-        if (message is RaftLeaderChanged { IsLeader: true }
-            && RaftHost.Of(system).Groups[settings.Group.Value].View.Members.Any(
-                member => member.Server == settings.Server && member.Address == Placeholder))
-            _ = ReplaceAsync(system, settings);
+        if (message is RaftLeaderChanged { IsLeader: true } && server.View.Members.Any(
+                member => member.Server == server.Settings.Server && member.Address == Placeholder))
+            _ = ReplaceAsync(server.System, server.Settings);
     }
 
     private static async Task ReplaceAsync(ActorSystem system, RaftNodeSettings settings)
@@ -40,7 +27,8 @@ internal static class EmbeddedAddress
         var address = settings.Members.Single(member => member.Server == settings.Server).Address;
         var own =
             new RaftClientSettings { Cluster = settings.Cluster, Group = settings.Group, Seeds = [address] };
-        using var client = RaftClient.Start(system, own, Local(system, settings));
+        var sessions = system.ActorSelection($"/user/{settings.Group}/{RaftNode.SessionsName}");
+        using var client = RaftClient.Start(system, own, _ => sessions);
         try
         {
             await new RaftAdminClient(client).UpdateAsync(settings.Server, address).ConfigureAwait(false);

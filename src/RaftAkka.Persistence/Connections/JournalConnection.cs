@@ -3,6 +3,8 @@ using Akka.Event;
 using Akka.Persistence;
 using RaftAkka.Client;
 using RaftAkka.Hosting.Configuration;
+using RaftAkka.Hosting.Systems;
+using RaftAkka.Hosts;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Wire;
 
@@ -28,6 +30,9 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     /// The journal's calls. A start that has failed is tried again, because its cause can pass.
     /// </summary>
     public JournalClient Client => Start().Client;
+
+    /// <summary>The journal's server in this process; null if there is none.</summary>
+    public IRaftServer? Server => Start().Host.Server;
 
     public SkippedSnapshots Skipped { get; } = new();
 
@@ -68,33 +73,33 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     /// <exception cref="InvalidOperationException">The embedded server has failed.</exception>
     public RaftClient StartAndWait()
     {
-        var (systems, client) = Start();
+        var (host, client) = Start();
         try
         {
-            if (systems is EmbeddedServer) client.QueryAsync(Ping, default).GetAwaiter().GetResult();
+            if (host.IsEmbedded) client.QueryAsync(Ping, default).GetAwaiter().GetResult();
         }
         catch (QueryFailedException)
         {
             // It takes long, perhaps to import a backup. Calls wait for it as for any server.
         }
 
-        return systems.Client;
+        return host.Client;
     }
 
     public async Task<PersistenceHealthCheckResult> CheckHealthAsync(CancellationToken token)
     {
         try
         {
-            var systems = Start().Systems;
-            var finding = await ProbeAsync(systems.Client, token).ConfigureAwait(false);
-            return systems.Failure is { } cause
+            var host = Start().Host;
+            var finding = await ProbeAsync(host.Client, token).ConfigureAwait(false);
+            return host.Failure is { } cause
                 ? new(PersistenceHealthStatus.Degraded,
                     $"The server in this process has failed: {cause.Message}", cause)
                 : new(PersistenceHealthStatus.Healthy, finding);
         }
         catch (Exception e)
         {
-            var cause = _started?.Systems.Failure ?? e;
+            var cause = _started?.Host.Failure ?? e;
             return new(
                 PersistenceHealthStatus.Unhealthy, $"The journal cannot write: {cause.Message}", cause);
         }
@@ -118,17 +123,13 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     {
         if (_started is { } started) return started;
 
-        lock (_starting) return _started ??= StartSystems();
+        lock (_starting) return _started ??= StartHost();
     }
 
-    private Started StartSystems()
+    private Started StartHost()
     {
         var plan = JournalPlan.Read(application.Settings.Config, plugin);
-        IJournalSystems systems = plan.IsEmbedded
-            ? new EmbeddedServer(application, plan)
-            : new ClusterSystems(application, plan);
-        if (plan.IsEmbedded)
-            SettingWarnings.Log(application, plan.Server!.Warnings.Union(plan.Client.Warnings));
+        var host = new JournalHost(application, plan);
         if (plan.IsEmbedded && application.Settings.HasCluster)
             SettingWarnings.Log(application, [
                 $"{plugin} is embedded, so no other node of the Akka cluster sees its events. Unless this is "
@@ -136,28 +137,18 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
             ]);
         try
         {
-            // Not RegisterOnTermination: Akka waits only for the last callback, which is the application's.
-            application.SystemActorOf(Props.Create(() => new Keeper(systems)).WithDeploy(Deploy.Local));
+            SystemEnd.Run(application, () => host.StopAsync().Wait(StopTimeout));
         }
         catch (InvalidOperationException e)
         {
-            systems.StopAsync().Wait(StopTimeout);
             throw new ObjectDisposedException("The application's actor system has terminated.", e);
         }
 
-        Func<Exception?>? failure = plan.IsEmbedded ? () => systems.Failure : null;
-        return new Started(systems, new JournalClient(systems.Client, failure));
+        Func<Exception?>? failure = plan.IsEmbedded ? () => host.Failure : null;
+        return new Started(host, new JournalClient(host.Client, failure));
     }
 
-    private sealed record Started(IJournalSystems Systems, JournalClient Client);
-
-    // Akka stops it after the application's actors, and waits for it.
-    private sealed class Keeper(IJournalSystems systems) : UntypedActor
-    {
-        protected override void OnReceive(object message) => Unhandled(message);
-
-        protected override void PostStop() => systems.StopAsync().Wait(StopTimeout);
-    }
+    private sealed record Started(JournalHost Host, JournalClient Client);
 
     private sealed class Connections(ExtendedActorSystem system) : IExtension
     {

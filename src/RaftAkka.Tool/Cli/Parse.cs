@@ -13,6 +13,8 @@ internal static class Parse
 
     public static ClusterId? ClusterId(ArgumentResult result) => Named(result, static name => new ClusterId(name));
 
+    public static GroupName? GroupName(ArgumentResult result) => Named(result, static name => new GroupName(name));
+
     public static int? Port(ArgumentResult result)
     {
         if (PortNumber(result.Tokens[0].Value) is { } port) return port;

@@ -23,6 +23,7 @@ internal sealed record ClientFile(RaftClientSettings Settings, Config Config)
                 new RaftClientSettings
                 {
                     Cluster = target.Cluster ?? target.FallbackCluster ?? ClientTarget.DefaultCluster,
+                    Group = target.Group ?? new("raft"),
                     Seeds = target.Seeds,
                     ReadFrom = target.ReadFrom ?? default,
                 },
@@ -49,6 +50,7 @@ internal sealed record ClientFile(RaftClientSettings Settings, Config Config)
     {
         var given = new List<string>();
         if (target.Cluster is { } cluster) given.Add($"raft.cluster-id = \"{cluster}\"");
+        if (target.Group is { } group) given.Add($"raft.group = \"{group}\"");
         if (target.Seeds.Count > 0)
             given.Add($"raft.client.seeds = [{string.Join(", ", target.Seeds.Select(seed => $"\"{seed}\""))}]");
         return given.Count == 0 ? file : ConfigurationFactory.ParseString(string.Join('\n', given)).WithFallback(file);

@@ -11,6 +11,9 @@ namespace RaftAkka.Tool.Cluster;
 internal sealed record ClientTarget(
     IReadOnlyList<string> Seeds, string? ConfigFile, ClusterId? Cluster, TimeSpan? Timeout)
 {
+    /// <summary>The group's name, which overrides the file; or null.</summary>
+    public GroupName? Group { get; init; }
+
     /// <summary>The consistency of reads.</summary>
     public ReadConsistency Consistency { get; init; }
 

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using RaftAkka.Hosting.Systems;
 using RaftAkka.Log;
 using RaftAkka.Settings;
 using RaftAkka.Tool.Cli;
@@ -16,7 +17,7 @@ internal static class NodeFailures
     public static ToolException? ExplainStart(Exception exception, RaftNodeSettings settings)
     {
         if (exception is ToolException) return null;   // Its message is complete.
-        return Inside(exception).OfType<SocketException>().FirstOrDefault() is { } refused
+        return ServerHosts.SocketErrorIn(exception) is { } refused
             ? new ToolException(ExitCode.Usage, CannotListen(settings, refused), exception)
             : AkkaRefusals.Explain(exception);
     }
@@ -36,13 +37,4 @@ internal static class NodeFailures
             _ => "A server listens on its address in raft.members, or on raft.listen if others reach it through another "
                 + "address (a container, a port mapping). Check that this is an address of this machine.",
         };
-
-    private static IEnumerable<Exception> Inside(Exception exception)
-    {
-        yield return exception;
-        var causes = exception is AggregateException many
-            ? many.InnerExceptions
-            : exception.InnerException is { } one ? [one] : Enumerable.Empty<Exception>();
-        foreach (var inner in causes.SelectMany(Inside)) yield return inner;
-    }
 }

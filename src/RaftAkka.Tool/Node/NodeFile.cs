@@ -1,7 +1,6 @@
 using Akka.Configuration;
 using Akka.Event;
 using RaftAkka.Access;
-using RaftAkka.Client;
 using RaftAkka.Etcd.Configuration;
 using RaftAkka.Hocon;
 using RaftAkka.Hosting;
@@ -63,8 +62,7 @@ internal sealed record NodeFile(RaftNodeSettings Settings, Config Config, bool U
                 + $"{set.Instead}.{HoconTree.Where(file.Config.GetValue(set.Key))}"),
                 .. LevelMistakes(file.Config), .. TcpSettings.MistakesIn(file.Config),
                 .. AkkaRefusals.DispatcherMistakes(file.Config)]);
-        var config = ConfigurationFactory.ParseString(ClientSystem.AnswersOnTheirConnections)
-            .WithFallback(file.Config).WithFallback(KeysOfStore);
+        var config = file.Config.WithFallback(KeysOfStore);
         var tls = TlsSettings.From(config);
         var settings = file.NodeSettings(arguments.Id, arguments.Data);
         TlsCheck.Run(config, settings, DateTimeOffset.UtcNow);   // The server logs the warnings.

@@ -1,8 +1,7 @@
-using Akka.Actor;
 using Akka.Configuration;
+using RaftAkka.Hosting.Systems;
 using RaftAkka.KeyValue;
 using RaftAkka.Protocol;
-using RaftAkka.Settings;
 
 namespace RaftAkka.Tool.Node;
 
@@ -30,6 +29,6 @@ internal sealed record NodeMachine(Func<IStateMachine> Create, Config Defaults)
     /// <summary>The machine's dispatcher, unless the file has one.</summary>
     public string Dispatcher { get; init; } = "raft.machine-dispatcher.type = Dispatcher";
 
-    /// <summary>Runs before the server starts in its actor system.</summary>
-    public Action<ActorSystem, RaftNodeSettings>? OnStarting { get; init; }
+    /// <summary>Gets the events of the server.</summary>
+    public Action<HostedGroup, object>? OnEvent { get; init; }
 }

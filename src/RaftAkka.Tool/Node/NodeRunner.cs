@@ -1,22 +1,17 @@
 using System.Net;
 using System.Runtime.InteropServices;
-using Akka.Actor;
 using Akka.Event;
-using Akka.Hosting;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using OpenTelemetry.Metrics;
 using RaftAkka.Etcd;
 using RaftAkka.Hosts;
-using RaftAkka.Hosting;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Inbound;
 using RaftAkka.KeyValue;
 using RaftAkka.Peers;
 using RaftAkka.Platform;
+using RaftAkka.Protocol;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
-using RaftAkka.Tls;
 using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Http;
 using RaftAkka.Tool.Live;
@@ -29,14 +24,12 @@ namespace RaftAkka.Tool.Node;
 /// <param name="stop">Stops the server. It may be cancelled before the start.</param>
 internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
 {
-    // The default of the clients' setting server-system.
-    private const string SystemName = "raftakka";
+    // Less than the five seconds within which a node has to stop.
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(4);
 
-    // Together less than the five seconds within which a node has to stop.
-    private static readonly TimeSpan HostStopTimeout = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan SystemStopTimeout = TimeSpan.FromSeconds(2);
-
+    private readonly TaskCompletionSource _stopping = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile KeyValueMachine? _store;
+    private volatile Action? _refreshLivePage;
 
     /// <summary>What the server replicates.</summary>
     public NodeMachine Machine { get; init; } = NodeMachine.Store;
@@ -73,9 +66,6 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
     {
         var file = NodeFile.Load(arguments, Machine);
         var settings = file.Settings;
-        var events = new TaskCompletionSource<(Task Ready, Task<Exception> Failed)>();
-        using var host = Build(file, StandardErrorLogger.Hocon(file.LogLevel, format), events);
-
         if (stop.IsCancellationRequested) return ExitCode.Done;
         foreach (var warning in file.Warnings)
             console.Error.WriteLine(LogLine.Write(
@@ -84,104 +74,82 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
         var observers = arguments.Http is { } address ? await HttpEndpoint.FindFreeAsync(address) : null;
         if (file.Etcd?.Listen is { } etcdAddress) await EtcdEndpoint.FindFreeAsync(etcdAddress);
         using var metrics = observers is null ? null : HttpEndpoint.CollectMetrics();
-        var system = await StartAsync(host, settings);
+        var server = await StartAsync(file, format);
         try
         {
-            var lifetime = host.Services.GetRequiredService<IHostApplicationLifetime>();
-            using var stopping = stop.Register(lifetime.StopApplication);
+            using var stopping = stop.Register(() => _stopping.TrySetResult());
             using var debugging = UnixSignals.User1 is not { } signal ? null : PosixSignalRegistration.Create(signal, context =>
             {
                 context.Cancel = true;   // The signal would end the process.
-                StandardErrorLogger.ToggleDebug(system);
+                StandardErrorLogger.ToggleDebug(server.System);
             });
-            if (arguments.StopOnInputEnd) StopOnInputEnd(lifetime);
-            var observed = await events.Task;
-            await using var http = observers is null ? null : await StartHttpAsync(observers, metrics!, system, settings, observed.Failed);
-            await using var etcd = file.Etcd is null ? null : await EtcdEndpoint.StartAsync(system, settings, file.Etcd);
-            return await ServeAsync(host, settings, observed);
+            if (arguments.StopOnInputEnd) StopOnInputEnd();
+            await using var http = observers is null ? null : await StartHttpAsync(observers, metrics!, server);
+            await using var etcd = file.Etcd is null ? null : await EtcdEndpoint.StartAsync(server.System, settings, file.Etcd);
+            return await ServeAsync(server);
         }
         finally
         {
-            // Coordinated shutdown does not terminate the system: see node.conf.
-            await Task.WhenAny(system.Terminate(), Task.Delay(SystemStopTimeout));
+            await Task.WhenAny(server.LeaveAsync(handsOver: false), Task.Delay(StopTimeout / 2));
         }
     }
 
-    private Task<HttpEndpoint> StartHttpAsync(
-        IReadOnlyList<IPEndPoint> addresses, MeterProvider metrics, ActorSystem system, RaftNodeSettings settings, Task<Exception> failed)
+    private Task<HttpEndpoint> StartHttpAsync(IReadOnlyList<IPEndPoint> addresses, MeterProvider metrics, HostedGroup server)
     {
+        var (system, settings) = (server.System, server.Settings);
         var node = $"/user/{settings.Group}";
         var health = new NodeHealth(
-            system.ActorSelection($"{node}/{MemberAddresses.ServerName}"), failed, RaftHost.Of(system).Certificates);
+            system.ActorSelection($"{node}/{MemberAddresses.ServerName}"), server.Failed, RaftHost.Of(system).Certificates);
         var cluster = new LocalCluster(system.ActorSelection($"{node}/{RaftNode.SessionsName}"), () => _store);
         var feed = new LiveFeed(new ClusterHistory(settings.Cluster, settings.Server), cluster.AskAsync, TimeProvider.System)
         {
             AskLocal = cluster.AskLocalAsync,
         };
-        NodeEvents.Subscribe(system, _ => feed.Refresh());
+        _refreshLivePage = feed.Refresh;
         var warnings = new RemoteWarnings(Logging.GetLogger(system, "http"), () => system.Scheduler.MonotonicClock);
         return HttpEndpoint.StartAsync(addresses, metrics, health, feed, warnings);
     }
 
-    private IHost Build(
-        NodeFile file, string logger, TaskCompletionSource<(Task Ready, Task<Exception> Failed)> events)
-    {
-        var builder = Host.CreateEmptyApplicationBuilder(settings: null);
-        builder.Services.Configure<HostOptions>(options => options.ShutdownTimeout = HostStopTimeout);
-        builder.Services.AddSingleton<IHostLifetime, OwnLifetime>();
-        builder.Services.AddAkka(SystemName, akka => akka
-            .AddHocon(logger, HoconAddMode.Prepend)
-            .AddHocon(file.Config, HoconAddMode.Append)
-            .AddHocon(OwnSystem.TrustedPaths(file.Settings.Group), HoconAddMode.Append)
-            .AddHocon(Machine.Dispatcher, HoconAddMode.Append)
-            .AddHocon(ReferenceConfig.Node, HoconAddMode.Append)
-            .WithActors((system, _) =>
-            {
-                Machine.OnStarting?.Invoke(system, file.Settings);
-                events.SetResult(NodeWatch.Start(system));
-            })
-            .WithRaftInSharedSystem(file.Settings, () =>
-            {
-                var machine = Machine.Create();
-                _store = machine as KeyValueMachine;
-                return machine;
-            }));
-        return builder.Build();
-    }
-
-    private static async Task<ActorSystem> StartAsync(IHost host, RaftNodeSettings settings)
+    private async Task<HostedGroup> StartAsync(NodeFile file, LogFormat format)
     {
         try
         {
-            await OwnAddress.EnsureIsFreeAsync(settings);
-            // Created here because the hosted service would write an exception to standard output.
-            var system = host.Services.GetRequiredService<ActorSystem>();
-            await host.StartAsync();
-            return system;
+            await OwnAddress.EnsureIsFreeAsync(file.Settings);
+            var share = ServerHosts.AtAddress(
+                file.Settings, file.Config.WithFallback(Machine.Dispatcher), new HostOwner(this, Log: _ => { }),
+                StandardErrorLogger.Hocon(file.LogLevel, format));
+            ApplicationSystem.WarnOfMissingSettings(share.Host.System);
+            return new HostedGroup(share, file.Config, CreateMachine, (server, message) =>
+            {
+                Machine.OnEvent?.Invoke(server, message);
+                _refreshLivePage?.Invoke();
+            });
         }
-        catch (Exception exception) when (NodeFailures.ExplainStart(exception, settings) is { } failure)
+        catch (Exception exception) when (NodeFailures.ExplainStart(exception, file.Settings) is { } failure)
         {
             throw failure;
         }
     }
 
-    private async Task<int> ServeAsync(IHost host, RaftNodeSettings settings, (Task Ready, Task<Exception> Failed) events)
+    private IStateMachine CreateMachine()
     {
-        var shutdown = host.WaitForShutdownAsync();
-        if (await Task.WhenAny(events.Ready, events.Failed, shutdown) == events.Ready)
-        {
-            SayReady(settings);
-            await Task.WhenAny(events.Failed, shutdown);
-        }
-        if (!events.Failed.IsCompleted)
-        {
-            await shutdown;
-            return ExitCode.Done;
-        }
+        var machine = Machine.Create();
+        _store = machine as KeyValueMachine;
+        return machine;
+    }
 
-        var failure = NodeFailures.Explain(await events.Failed);
-        await host.StopAsync();
-        throw failure;
+    private async Task<int> ServeAsync(HostedGroup server)
+    {
+        if (await Task.WhenAny(server.Ready, server.Failed, _stopping.Task) == server.Ready)
+        {
+            SayReady(server.Settings);
+            await Task.WhenAny(server.Failed, _stopping.Task);
+        }
+        if (server.Failure is { } failure) throw NodeFailures.Explain(failure);
+
+        // The endpoints serve until another server leads.
+        await Task.WhenAny(server.HandOverAsync(), Task.Delay(StopTimeout / 2));
+        return ExitCode.Done;
     }
 
     private void WarnIfOpen(NodeFile file, LogFormat format)
@@ -216,7 +184,7 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
     }
 
     // The input ends when the parent process ends, even if it was killed.
-    private void StopOnInputEnd(IHostApplicationLifetime lifetime) =>
+    private void StopOnInputEnd() =>
         new Thread(() =>
         {
             try
@@ -230,7 +198,7 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
                 // An input that cannot be read has ended, too.
             }
 
-            lifetime.StopApplication();
+            _stopping.TrySetResult();
         })
         { IsBackground = true, Name = "end of input" }.Start();
 }

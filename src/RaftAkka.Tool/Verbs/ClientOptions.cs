@@ -39,6 +39,13 @@ internal sealed class ClientOptions(ClusterId? fallbackCluster = null)
         CustomParser = Parse.ClusterId,
     };
 
+    private readonly Option<GroupName?> _group = new("--group")
+    {
+        Description = "The group's name, if the servers host several. Default: from the file, or raft.",
+        HelpName = "NAME",
+        CustomParser = Parse.GroupName,
+    };
+
     private readonly Option<TimeSpan?> _timeout = new(TimeoutName)
     {
         Description = "The timeout, such as 500ms, 5s or 2m. Default: from the file, or 10s" + (
@@ -69,6 +76,7 @@ internal sealed class ClientOptions(ClusterId? fallbackCluster = null)
         verb.Add(_seeds);
         verb.Add(_config);
         verb.Add(_cluster);
+        verb.Add(_group);
     }
 
     public ClientTarget Target(ParseResult result)
@@ -78,6 +86,7 @@ internal sealed class ClientOptions(ClusterId? fallbackCluster = null)
             result.GetValue(_timeout))
         {
             FallbackCluster = fallbackCluster,
+            Group = result.GetValue(_group),
         };
         if (target.Seeds.Count == 0 && target.ConfigFile is null)
             throw ToolException.Usage(
@@ -93,7 +102,7 @@ internal sealed class ClientOptions(ClusterId? fallbackCluster = null)
     public static TimeSpan? Timeout(ParseResult result) => result.GetValue<TimeSpan?>(TimeoutName);
 
     public bool NamesCluster(ParseResult result) =>
-        (result.GetResult(_seeds) ?? result.GetResult(_config) ?? result.GetResult(_cluster)) is not null;
+        (result.GetResult(_seeds) ?? result.GetResult(_config) ?? result.GetResult(_cluster) ?? result.GetResult(_group)) is not null;
 
     public bool IsJson(ParseResult result) => result.GetValue(_json);
 

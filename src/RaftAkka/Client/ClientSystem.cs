@@ -2,7 +2,6 @@ using System.Net;
 using System.Runtime.Serialization;
 using System.Security.Cryptography;
 using Akka.Actor;
-using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Remote;
 using RaftAkka.Protocol.Messages.Clients;
@@ -13,7 +12,7 @@ using RaftAkka.Wire;
 namespace RaftAkka.Client;
 
 /// <summary>
-/// Starts or checks an actor system with the settings with which a client can reach servers. Without them, no server
+/// Configures or checks an actor system with the settings with which a client can reach servers. Without them, no server
 /// would answer, and no error would name the cause.
 /// </summary>
 internal static class ClientSystem
@@ -29,9 +28,6 @@ internal static class ClientSystem
           dot-netty.tcp.inbound-messages = replies
         }
         """;
-
-    /// <summary>For an actor system that only runs a server. Clients that do not listen get no answer without it.</summary>
-    public const string AnswersOnTheirConnections = "akka.remote.use-passive-connections = on";
 
     private const string Defaults =
         """
@@ -56,23 +52,12 @@ internal static class ClientSystem
             ? $"hostname = \"127.0.0.1\", public-hostname = \"{RandomName()}\", public-port = 1 }}"
             : $"hostname = \"{listenOn}\" }}");
 
-    /// <summary>Starts an actor system for a client.</summary>
+    /// <summary>All settings of an actor system for a client.</summary>
     /// <param name="listenOn">The host to listen on; null for none.</param>
     /// <param name="config">The client's HOCON settings, such as those of TLS.</param>
-    /// <param name="logger">The actor that gets the log.</param>
-    /// <param name="loggerSetup">Tells that actor where to write.</param>
-    public static ActorSystem Start(string? listenOn, Config config, Type logger, Setup loggerSetup)
-    {
-        Config decided =
-            $$"""
-            {{SilentLogger.Beside(logger)}}
-            {{OnlyReplies}}
-            {{AddressHocon(listenOn)}}
-            """;
-        var all = decided.WithFallback(config).WithFallback(Defaults).WithFallback(ReferenceFiles.Default);
-        return ActorSystem.Create(
-            "raftakka-client", ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(all), loggerSetup));
-    }
+    public static Config ConfigOf(string? listenOn, Config config) => ConfigurationFactory
+        .ParseString($"{ForwardingLogger.Hocon}\n{OnlyReplies}\n{AddressHocon(listenOn)}")
+        .WithFallback(config).WithFallback(Defaults).WithFallback(ReferenceFiles.Default);
 
     /// <exception cref="RaftConfigurationException">A setting is missing; the message names it.</exception>
     public static void Check(ActorSystem system) =>

@@ -84,7 +84,7 @@ public sealed class RaftClient : IRaftClient, IOrderingClient, IUrgentClient, IA
     {
         ArgumentNullException.ThrowIfNull(system);
         ArgumentNullException.ThrowIfNull(config);
-        var own = new OwnClient(system, config, "The Raft client");
+        var own = OwnClient.Beside(system, config, "The Raft client");
         own.StopWith(system);
         return own.Client;
     }

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using RaftAkka.Access;
 using RaftAkka.Protocol.Membership;
 
 namespace RaftAkka.Hosts;
@@ -18,14 +19,17 @@ internal sealed class LocalGroup
     /// <summary>The actor of the server's node; null before its start.</summary>
     public IActorRef? Node { get; set; }
 
+    /// <summary>Whether the server is stopped while its host runs. Messages for it are lost.</summary>
+    public bool IsPaused { get; set; }
+
+    /// <summary>The group's own access rules; null if those of the actor system apply.</summary>
+    public AccessRules? Access { get; set; }
+
     /// <summary>The server's term, leader and members.</summary>
     public ClusterView View => _view;
 
     /// <summary>The URL of the server's etcd endpoint; empty if it has none.</summary>
     public string EndpointUrl { get; set; } = "";
-
-    /// <summary>The name of the client, below <c>/user</c>, that forwards an endpoint's calls.</summary>
-    public static string ForwarderName(string group) => $"{group}-etcd";
 
     /// <summary>Whether the actor system at an address runs a member.</summary>
     public bool IsMember(Address address) => _isMember(address);

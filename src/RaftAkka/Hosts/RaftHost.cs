@@ -1,5 +1,8 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Akka.Configuration;
+using Akka.Remote;
+using RaftAkka.Protocol.Membership;
 using RaftAkka.Tls;
 using RaftAkka.Wire;
 
@@ -26,6 +29,15 @@ internal sealed class RaftHost : IExtension
 
     public ActorSystem System { get; }
 
+    /// <summary>Whether the actor system has Akka.Remote. That of an embedded journal has not.</summary>
+    public bool IsRemote => ((ExtendedActorSystem)System).Provider is IRemoteActorRefProvider;
+
+    /// <summary>The address of its servers, <c>host:port</c>, if RaftAkka has started it for one.</summary>
+    public string? Address { get; set; }
+
+    /// <summary>The settings that its first server has asked for, without defaults.</summary>
+    public Config Asked { get; set; } = Config.Empty;
+
     public HostedGroups Groups { get; } = new();
 
     public SystemCertificates Certificates { get; }
@@ -45,6 +57,9 @@ internal sealed class RaftHost : IExtension
     public ConcurrentDictionary<string, TimeSpan> PeerAnswers { get; } = [];
 
     public static RaftHost Of(ActorSystem system) => system.WithExtension<RaftHost, Provider>();
+
+    public bool IsAt(string address) =>
+        string.Equals(Address, Addresses.Canonical(address), StringComparison.OrdinalIgnoreCase);
 
     private sealed class Provider : ExtensionIdProvider<RaftHost>
     {

@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using RaftAkka.Access;
 using RaftAkka.Protocol;
@@ -16,6 +18,11 @@ namespace RaftAkka.Inbound;
 /// <param name="isForClients">Whether the connection came in at the address for clients only.</param>
 internal sealed class AccessCheck(string identity, Grant? grant, bool isForClients = false)
 {
+    private readonly Dictionary<AccessRules, Grant> _grantsOfGroups = [];
+
+    /// <summary>The other side's certificate, for groups with access rules of their own; null without TLS.</summary>
+    public X509Certificate2? Certificate { get; init; }
+
     /// <summary>The message to pass to the actor in place of the last one.</summary>
     public (string Manifest, byte[] Bytes) Replacement { get; private set; }
 
@@ -26,8 +33,10 @@ internal sealed class AccessCheck(string identity, Grant? grant, bool isForClien
     /// <param name="manifest">The manifest of a known message.</param>
     /// <param name="message">The message's bytes.</param>
     /// <param name="required">The role that the message requires.</param>
-    /// <param name="isForwarded">Whether the etcd endpoint of a member sends it, which has checked its own caller.</param>
-    public Verdict Check(ReadOnlySpan<byte> manifest, ReadOnlySpan<byte> message, Roles required, bool isForwarded = false)
+    /// <param name="isForwarded">Whether a member sends it for a caller that it has checked itself.</param>
+    /// <param name="ofGroup">The rules of the receiving group; null for those of the actor system.</param>
+    public Verdict Check(
+        ReadOnlySpan<byte> manifest, ReadOnlySpan<byte> message, Roles required, bool isForwarded = false, AccessRules? ofGroup = null)
     {
         if (isForClients && required == Roles.Peer)
         {
@@ -36,32 +45,45 @@ internal sealed class AccessCheck(string identity, Grant? grant, bool isForClien
         }
 
         // A member has all data, and can write the log as the leader. So this gives it no new rights.
-        var limits = isForwarded && grant?.Has(Roles.Peer) is true ? null : grant;
-        if (limits is not null && !limits.Has(required)) return Deny(manifest, message, required);
-        if (manifest.SequenceEqual("cc1"u8) || manifest.SequenceEqual("ob1"u8)) return AddIdentity(manifest, message);
-        return limits?.DependsOnRequest(required) == true ? CheckEach(limits, manifest, message, required) : Verdict.Pass;
+        var limits = GrantIn(ofGroup);
+        if (isForwarded && limits?.Has(Roles.Peer) is true) limits = null;
+        if (limits is not null && required == Roles.Peer && !limits.Has(required))
+        {
+            Reason = limits.Explain(required);
+            return Verdict.Drop;   // Servers do not wait for answers.
+        }
+
+        if (MayDeny(limits, required) && DenialOf(limits, required, Read(manifest, message)) is { } denied) return Deny(denied);
+        return manifest.SequenceEqual("cc1"u8) || manifest.SequenceEqual("ob1"u8) ? AddIdentity(manifest, message) : Verdict.Pass;
     }
 
-    private Verdict Deny(ReadOnlySpan<byte> manifest, ReadOnlySpan<byte> message, Roles required)
+    /// <summary>The same for the request of a client in this process. Thread-safe.</summary>
+    /// <returns>The message to pass to the actor.</returns>
+    public object Admit(object request)
     {
-        Reason = grant!.Explain(required);
-        if (required == Roles.Peer) return Verdict.Drop;   // Servers do not wait for answers.
-
-        var (batch, _) = Read(manifest, message);
-        return Deny(new RequestDenied(batch, Reason));
+        var required = RequiredRoles.Of(request.GetType());
+        return MayDeny(grant, required) && DenialOf(grant, required, BatchOf(request)) is { } denied ? denied : WithIdentity(request);
     }
+
+    private Grant? GrantIn(AccessRules? rules) => rules is null || Certificate is null
+        ? grant
+        : _grantsOfGroups.GetValueOrDefault(rules) ?? (_grantsOfGroups[rules] = rules.GrantOf(Certificate));
+
+    private static bool MayDeny([NotNullWhen(true)] Grant? limits, Roles required) =>
+        limits is not null && (!limits.Has(required) || limits.DependsOnRequest(required));
 
     private Verdict Deny(RequestDenied denied)
     {
+        Reason = denied.Reason;
         Replacement = (Manifests.RequestDenied, ControlMessages.Write(Manifests.RequestDenied, denied));
         return Verdict.Deny;
     }
 
     // The session also refuses a batch that is invalid here, as it decodes the same bytes.
-    private Verdict CheckEach(Grant limited, ReadOnlySpan<byte> manifest, ReadOnlySpan<byte> message, Roles required)
+    private static RequestDenied? DenialOf(Grant limited, Roles required, (long Number, ReadOnlyMemory<byte> Payload) batch)
     {
-        var (batch, payload) = Read(manifest, message);
-        if (!CommandBatch.TryDecode(payload, out var commands)) return Verdict.Pass;
+        if (!limited.Has(required)) return new RequestDenied(batch.Number, limited.Explain(required));
+        if (!CommandBatch.TryDecode(batch.Payload, out var commands)) return null;
 
         var lacking = Roles.None;
         var denied = new List<SequenceNumber>();
@@ -73,11 +95,23 @@ internal sealed class AccessCheck(string identity, Grant? grant, bool isForClien
             if (missing == lacking) denied.Add(command.Sequence);   // One reason for all. The client repeats the others.
         }
 
-        if (denied.Count == 0) return Verdict.Pass;
-
-        Reason = limited.Explain(lacking);
-        return Deny(new RequestDenied(batch, Reason) { Causes = denied });
+        return denied.Count == 0 ? null : new RequestDenied(batch.Number, limited.Explain(lacking)) { Causes = denied };
     }
+
+    private object WithIdentity(object request) => request switch
+    {
+        ConnectClient connect => connect with { Identity = identity, IsExternal = isForClients },
+        OpenBackup open => open with { Identity = identity },
+        _ => request,
+    };
+
+    private static (long Number, ReadOnlyMemory<byte> Payload) BatchOf(object? request) => request switch
+    {
+        SendCommands commands => (commands.Batch, commands.Payload),
+        SendQueries queries => (queries.Batch, queries.Payload),
+        RegisterSession register => (register.Batch, default),
+        _ => default,
+    };
 
     // Encodes the message again. Fields that are appended to unread bytes could become a part of the client's last field.
     private Verdict AddIdentity(ReadOnlySpan<byte> manifest, ReadOnlySpan<byte> message)
@@ -85,13 +119,7 @@ internal sealed class AccessCheck(string identity, Grant? grant, bool isForClien
         try
         {
             var name = Encoding.ASCII.GetString(manifest);
-            var request = ControlMessages.Read(name, message.ToArray()) switch
-            {
-                ConnectClient connect => connect with { Identity = identity, IsExternal = isForClients },
-                OpenBackup open => open with { Identity = identity },
-                var other => other,
-            };
-            Replacement = (name, ControlMessages.Write(name, request));
+            Replacement = (name, ControlMessages.Write(name, WithIdentity(ControlMessages.Read(name, message.ToArray()))));
             return Verdict.Replace;
         }
         catch (WireFormatException e)
@@ -102,24 +130,18 @@ internal sealed class AccessCheck(string identity, Grant? grant, bool isForClien
     }
 
     // The serializer's own decoders: another one might read the same bytes differently.
-    private static (long Batch, ReadOnlyMemory<byte> Payload) Read(ReadOnlySpan<byte> manifest, ReadOnlySpan<byte> message)
+    private static (long Number, ReadOnlyMemory<byte> Payload) Read(ReadOnlySpan<byte> manifest, ReadOnlySpan<byte> message)
     {
         try
         {
             var bytes = message.ToArray();
-            switch (Encoding.ASCII.GetString(manifest))
+            return BatchOf(Encoding.ASCII.GetString(manifest) switch
             {
-                case Manifests.SendCommands:
-                    var commands = BatchCodec.DecodeCommands(bytes);
-                    return (commands.Batch, commands.Payload);
-                case Manifests.SendQueries:
-                    var queries = BatchCodec.DecodeQueries(bytes);
-                    return (queries.Batch, queries.Payload);
-                case Manifests.RegisterSession:
-                    return (((RegisterSession)ControlMessages.Read(Manifests.RegisterSession, bytes)).Batch, default);
-                default:
-                    return default;
-            }
+                Manifests.SendCommands => BatchCodec.DecodeCommands(bytes),
+                Manifests.SendQueries => BatchCodec.DecodeQueries(bytes),
+                Manifests.RegisterSession => ControlMessages.Read(Manifests.RegisterSession, bytes),
+                _ => null,
+            });
         }
         catch (WireFormatException)
         {

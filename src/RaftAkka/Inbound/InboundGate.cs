@@ -32,7 +32,6 @@ internal sealed class InboundGate(
 
     private byte[]? _origin;
     private bool _isSelection;
-    private bool _isForwarded;
     private volatile bool _isShared;
 
     // Why messages between servers are dropped; empty until the host name is looked up, null if they are accepted.
@@ -236,8 +235,7 @@ internal sealed class InboundGate(
         }
 
         _isSelection = selections == 1;
-        _isForwarded = _peerRefusal is null && !sender.IsEmpty && rules.IsForwarder(Origin!, sender[_origin!.Length..]);
-        var verdict = CheckAccess(payload, required);
+        var verdict = CheckAccess(payload, required, _peerRefusal is null ? sender : default, group: default);
         return verdict is Verdict.Replace or Verdict.Deny ? ReplaceMessage(envelope, verdict) : verdict;
     }
 
@@ -270,60 +268,61 @@ internal sealed class InboundGate(
         if (IsForged(sender)) return Drop($"a message with a forged sender, {Printable(sender)}");
         if (!recipient.StartsWith(rules.OwnPrefix)) return Drop($"a message for {Printable(recipient)} in another "
             + "actor system");
-        _isForwarded = !sender.IsEmpty && rules.IsForwarder(Origin!, sender[_origin!.Length..]);
-        return OnMessage(message, recipient[rules.OwnPrefix.Length..]);
+        return OnMessage(message, recipient[rules.OwnPrefix.Length..], sender);
     }
 
-    private Verdict OnMessage(ReadOnlySpan<byte> message, ReadOnlySpan<byte> path)
+    private Verdict OnMessage(ReadOnlySpan<byte> message, ReadOnlySpan<byte> path, ReadOnlySpan<byte> sender)
     {
         if (!Payload.TryRead(message, out var payload)) return Close("sent an invalid Akka.Remote message");
         _isSelection = payload.Serializer == Payload.Selections;
         if (_isSelection)
-            return path is [] or [(byte)'/'] ? OnSelection(payload.Message) : Drop($"a selection for {Printable(path)}");
+            return path is [] or [(byte)'/'] ? OnSelection(payload.Message, sender) : Drop($"a selection for {Printable(path)}");
         if (!IsAllowed(payload, out var required)) return Drop(payload);
 
-        return IsRecipient(path, required) ? CheckAccess(payload, required) : Drop($"a message for {Printable(path)}");
-    }
-
-    private bool IsRecipient(ReadOnlySpan<byte> path, Roles required)
-    {
         // Akka resolves "..", which leads out of the group.
-        if (!IsBelow(path, "/user"u8) || path.IndexOf("/.."u8) >= 0) return false;
+        if (!IsBelow(path, "/user"u8) || path.IndexOf("/.."u8) >= 0) return Drop($"a message for {Printable(path)}");
 
         // Replies, which need no role, also go to clients in a server's system.
         var names = path["/user/"u8.Length..];
-        return rules.OnlyReplies || required == Roles.None
-            || rules.IsGroup(names.IndexOf((byte)'/') is >= 0 and var end ? names[..end] : names);
+        var group = names.IndexOf((byte)'/') is >= 0 and var end ? names[..end] : names;
+        return rules.OnlyReplies || required == Roles.None || rules.IsGroup(group)
+            ? CheckAccess(payload, required, sender, group)
+            : Drop($"a message for {Printable(path)}");
     }
 
-    private Verdict OnSelection(ReadOnlySpan<byte> selection)
+    private Verdict OnSelection(ReadOnlySpan<byte> selection, ReadOnlySpan<byte> sender)
     {
-        ReadOnlySpan<byte> message = default;
+        ReadOnlySpan<byte> message = default, group = default;
         var names = 0;
         var fields = new ProtoFields(selection) { Repeated = 2 };
         while (fields.Next())
         {
             if (fields.Field == 1) message = fields.ReadBytes();
             else if (fields.Field != 2) continue;
-            else if (!IsName(fields.ReadBytes(), names++))
-                return Drop(names == 2 ? "a message for a group that this server does not have" : "a selection of other actors");
+            else if (NameOf(fields.ReadBytes()) is not { IsEmpty: false } name || (++names == 1 && !name.SequenceEqual("user"u8)))
+                return Drop("a selection of other actors");
+            else if (names == 2 && !rules.IsGroup(group = name)) return Drop("a message for a group that this server does not have");
         }
 
         if (fields.IsMalformed || !Payload.TryRead(message, out var payload)) return Close("sent an invalid "
             + "Akka.Remote message");
         if (names < 2) return Drop("a selection of other actors");
-        return IsAllowed(payload, out var required) ? CheckAccess(payload, required) : Drop(payload);
+        return IsAllowed(payload, out var required) ? CheckAccess(payload, required, sender, group) : Drop(payload);
     }
 
-    private Verdict CheckAccess(in Payload payload, Roles required)
+    private Verdict CheckAccess(in Payload payload, Roles required, ReadOnlySpan<byte> sender, ReadOnlySpan<byte> group)
     {
-        var verdict = access.Check(payload.Manifest, payload.Message, required, _isForwarded);
+        var hosted = rules.Hosted.Find(group);
+        if (hosted is { IsPaused: true }) return Verdict.Ignore;
+
+        var isForwarded = !sender.IsEmpty && rules.IsForwarder(Origin!, sender[_origin!.Length..], group);
+        var verdict = access.Check(payload.Manifest, payload.Message, required, isForwarded, hosted?.Access);
         if (verdict is Verdict.Drop or Verdict.Deny) Reason = $"a message that is not permitted: {access.Reason}";
         return verdict;
     }
 
-    // Whether a path element names a single actor, and the first two elements name a group's actor.
-    private bool IsName(ReadOnlySpan<byte> element, int place)
+    // Empty unless an element of a selection names a single child.
+    private static ReadOnlySpan<byte> NameOf(ReadOnlySpan<byte> element)
     {
         var kind = 0UL;
         ReadOnlySpan<byte> name = default;
@@ -334,13 +333,7 @@ internal sealed class InboundGate(
             else if (fields.Field == 2) name = fields.ReadBytes();
         }
 
-        if (fields.IsMalformed || kind != ChildName || name.SequenceEqual(".."u8)) return false;
-        return place switch
-        {
-            0 => name.SequenceEqual("user"u8),
-            1 => rules.IsGroup(name),
-            _ => true,
-        };
+        return fields.IsMalformed || kind != ChildName || name.SequenceEqual(".."u8) ? default : name;
     }
 
     private bool IsAllowed(in Payload payload, out Roles required)

@@ -43,19 +43,23 @@ internal sealed record InboundRules(bool OnlyRaft, bool ChecksOrigin, Address Ow
     public byte[] OwnPrefix { get; } = PrefixOf(Own);
 
     /// <summary>Whether an actor below <c>/user</c> is that of a group.</summary>
-    public bool IsGroup(ReadOnlySpan<byte> name) => name.SequenceEqual(_group) || Hosted.Find(name) is not null;
+    public bool IsGroup(ReadOnlySpan<byte> name) => name.SequenceEqual(_group) || Hosted.Find(name)?.Node is not null;
 
     /// <summary>Whether the actor system at an address runs a member of a group.</summary>
     public bool IsMember(Address address) => Hosted.IsMember(address);
 
-    private readonly byte[] _forwarderPath = Encoding.UTF8.GetBytes($"/user/{LocalGroup.ForwarderName(Group)}");
-
-    /// <summary>Whether an actor is the client of a member's etcd endpoint, or a child of that client.</summary>
+    /// <summary>
+    /// Whether an actor forwards the calls of others for a member of a group: its path begins with <c>/user/GROUP-</c>.
+    /// </summary>
     /// <param name="origin">The address of the actor's system.</param>
     /// <param name="path">The actor's path, without that address.</param>
-    public bool IsForwarder(Address origin, ReadOnlySpan<byte> path) =>
-        !IsForClients && path.StartsWith(_forwarderPath) && path[_forwarderPath.Length..] is [] or [(byte)'#' or (byte)'/', ..]
-        && IsMember(origin);
+    /// <param name="group">The name of the group; empty for the configured one.</param>
+    public bool IsForwarder(Address origin, ReadOnlySpan<byte> path, ReadOnlySpan<byte> group)
+    {
+        if (group.IsEmpty) group = _group;
+        return !IsForClients && path.StartsWith("/user/"u8) && path["/user/"u8.Length..] is var name && name.StartsWith(group)
+            && name[group.Length..] is [(byte)'-', ..] && Hosted.Find(group)?.IsMember(origin) is true;
+    }
 
     /// <summary>The common prefix of all actor paths at an address: everything before the first slash.</summary>
     public static byte[] PrefixOf(Address address) => Encoding.UTF8.GetBytes(address.ToString());

@@ -371,7 +371,7 @@ internal class TcpTransport : Transport, IDisposable
         var certificate = tls?.RemoteCertificate as X509Certificate2;
         var grant = certificate is null ? null : _access?.GrantOf(certificate);
         var identity = grant?.Certificate ?? host.ToString();
-        var access = new AccessCheck(identity, grant, _isForClients);
+        var access = new AccessCheck(identity, grant, _isForClients) { Certificate = certificate };
         var gate = _rules is null
             ? null
             : new InboundGate(_rules, caller, access, _tls is { ChecksHost: true } ? certificate : null);

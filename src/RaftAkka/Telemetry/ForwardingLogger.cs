@@ -5,25 +5,30 @@ using Akka.Event;
 
 namespace RaftAkka.Telemetry;
 
-/// <summary>Passes the log of a client's own actor system to the application's actor system.</summary>
+/// <summary>Passes the log of an actor system that RaftAkka has started to the application.</summary>
 internal sealed class ForwardingLogger : UntypedActor, IRequiresMessageQueue<ILoggerMessageQueueSemantics>
 {
-    private readonly EventStream _application = Context.System.Settings.Setup.Get<Target>().Value.Events;
+    /// <summary>
+    /// The settings with which this logger gets the whole log, and the console nothing.
+    /// </summary>
+    public const string Hocon =
+        """
+        akka.loggers = ["RaftAkka.Telemetry.ForwardingLogger, RaftAkka"]
+        akka.stdout-loglevel = OFF
+        akka.stdout-logger-class = "RaftAkka.Telemetry.SilentLogger, RaftAkka"
+        """;
+
+    private readonly Target _target = Context.System.Settings.Setup.Get<Target>().Value;
 
     protected override void OnReceive(object message)
     {
         if (message is InitializeLogger) Sender.Tell(new LoggerInitialized());
-        else if (message is LogEvent logged && Matters(logged)) _application.Publish(logged);
+        else if (message is LogEvent logged) _target.Log(logged);
     }
 
-    // Akka's other lines would read as if they were about the application's own remoting.
-    private static bool Matters(LogEvent logged) =>
-        logged.LogClass.Namespace?.StartsWith("Akka", StringComparison.Ordinal) != true
-        || (logged is Error && !RemotingNoise.Includes(logged));
-
-    /// <summary>Hands the application's event stream to the logger.</summary>
-    public sealed class Target(EventStream events) : Setup
+    /// <summary>Tells the logger where to write.</summary>
+    public sealed class Target(Action<LogEvent> log) : Setup
     {
-        public EventStream Events => events;
+        public Action<LogEvent> Log { get; set; } = log;
     }
 }

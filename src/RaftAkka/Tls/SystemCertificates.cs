@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
 using Akka.Event;
 using RaftAkka.Settings;
@@ -19,6 +20,22 @@ internal sealed class SystemCertificates(ITimeProvider clock)
     /// <summary>A warning for each certificate that is not valid, or expires soon.</summary>
     public IEnumerable<string> ExpiryWarnings =>
         _stores.SelectMany(one => one.Store.Current.Review.ExpiryWarningsAt(clock.Now)).Distinct();
+
+    /// <summary>The certificate that the system shows to servers; null without TLS.</summary>
+    public X509Certificate2? Own => Credentials?.Own.TargetCertificate;
+
+    private TlsCredentials? Credentials => _stores.FirstOrDefault(one => !one.IsForClients).Store?.Current;
+
+    /// <summary>Whether a client's handshake with this system would succeed, also if neither has TLS.</summary>
+    /// <param name="client">The certificates of the client's system.</param>
+    /// <param name="host">The host that the client would dial.</param>
+    public bool WouldAccept(SystemCertificates client, string host) => (Credentials, client.Credentials) switch
+    {
+        (null, null) => true,
+        ({ } own, { } other) => CertificateHosts.Include(own.Own.TargetCertificate, host)
+            && own.Trusts(other, isServer: false, clock.Now) && other.Trusts(own, isServer: true, clock.Now),
+        _ => false,
+    };
 
     /// <summary>Loads the files of a transport.</summary>
     /// <exception cref="TlsFileException">A file is invalid; the message names it.</exception>

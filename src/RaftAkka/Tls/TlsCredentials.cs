@@ -1,5 +1,6 @@
 using System.Net.Security;
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Akka.Configuration;
 using RaftAkka.Settings;
 
@@ -19,6 +20,17 @@ internal sealed class TlsCredentials
     public required RevocationList Revoked { get; init; }
 
     public required CertificateReview Review { get; init; }
+
+    /// <summary>Whether a handshake would accept the certificate of the other side.</summary>
+    public bool Trusts(TlsCredentials other, bool isServer, DateTimeOffset now)
+    {
+        var (usage, id) = isServer ? ("serverAuth", "1.3.6.1.5.5.7.3.1") : ("clientAuth", "1.3.6.1.5.5.7.3.2");
+        using var chain = new X509Chain { ChainPolicy = Authorities.Policy() };
+        chain.ChainPolicy.ApplicationPolicy.Add(new Oid(id));
+        chain.ChainPolicy.ExtraStore.AddRange(other.Own.IntermediateCertificates.ToArray());
+        return (chain.Build(other.Own.TargetCertificate) || Authorities.RefusalOf(chain, usage, now) is null)
+            && !chain.ChainElements.Any(element => Revoked.Contains(element.Certificate));
+    }
 
     /// <summary>Checks <c>raft.tls</c> and its files before an actor system starts with them.</summary>
     /// <returns>The settings; null if TLS is off.</returns>

@@ -1,0 +1,153 @@
+using System.Net.Sockets;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Remote;
+using RaftAkka.Hosts;
+using RaftAkka.Peers;
+using RaftAkka.Protocol.Membership;
+using RaftAkka.Settings;
+using RaftAkka.Tcp;
+using RaftAkka.Telemetry;
+
+namespace RaftAkka.Hosting.Systems;
+
+/// <summary>
+/// Gives a server its host: the one that already has its address in this process, or a new one. The
+/// application's own actor system, if it has one, keeps its settings.
+/// </summary>
+internal static class ServerHosts
+{
+    // The default of the clients' setting server-system, so that all servers and clients find each other.
+    private const string SystemName = "raftakka";
+
+    private static readonly Lock Starting = new();
+
+    /// <summary>Akka's settings that a host decides, and where the same is set instead.</summary>
+    public static IReadOnlyDictionary<string, string> Decided { get; } = new Dictionary<string, string>
+    {
+        ["akka.remote.dot-netty.tcp.hostname"] = "Set Listen (raft.listen)",
+        ["akka.remote.dot-netty.tcp.port"] = "Set Listen (raft.listen)",
+        ["akka.remote.dot-netty.tcp.public-hostname"] = "Others use the address in Members (raft.members)",
+        ["akka.remote.dot-netty.tcp.public-port"] = "Others use the address in Members (raft.members)",
+        ["akka.loggers"] = "The application's loggers get the log",
+        ["akka.stdout-loglevel"] = "The application's loggers get the log",
+    };
+
+    /// <summary>Starts a host without remoting, which no other process can reach.</summary>
+    public static HostShare WithoutPort(RaftNodeSettings server, Config config, HostOwner owner) =>
+        Start($"{ForwardingLogger.Hocon}\nakka.actor.provider = local", server, config, owner);
+
+    /// <param name="server">The server's settings.</param>
+    /// <param name="config">Its HOCON settings, such as those of TLS.</param>
+    /// <param name="owner">The application.</param>
+    /// <param name="logger">The settings of the logger of a new host.</param>
+    /// <exception cref="InvalidOperationException">The server cannot listen; the message says why.</exception>
+    public static HostShare AtAddress(
+        RaftNodeSettings server, Config config, HostOwner owner, string logger = ForwardingLogger.Hocon)
+    {
+        var address = server.Members.Single(member => member.Server == server.Server).Address;
+        var cannotListen = $"Raft server {server.Server} cannot listen on {server.Listen ?? address}";
+        try
+        {
+            lock (Starting)
+            {
+                var present = HostShare.All.Where(share => share.Host.IsAt(address)).ToList();
+                if (present.Count > 0 && ConflictWith(present, server, config) is { } conflict)
+                    throw new InvalidOperationException($"{cannotListen}: {conflict}");
+
+                var joined = present.Select(other => other.TryAdd(owner, server)).FirstOrDefault(one => one != null);
+                var share = joined ?? Start($"{logger}\n{Remoting(server, address)}", server, config, owner);
+                share.Host.Address = Addresses.Canonical(address);
+                TrustSelections(share.Host, server);
+                return share;
+            }
+        }
+        catch (Exception e) when (SocketErrorIn(e) is { } refused)
+        {
+            throw new InvalidOperationException(
+                $"{cannotListen}: {refused.Message}. The server did not start. Stop the process that has the "
+                + "port, or correct the address in Members, or Listen.", e);
+        }
+    }
+
+    /// <summary>The error of a socket among the causes of an exception; null if there is none.</summary>
+    public static SocketException? SocketErrorIn(Exception exception) => exception switch
+    {
+        SocketException refused => refused,
+        AggregateException many =>
+            many.InnerExceptions.Select(SocketErrorIn).FirstOrDefault(refused => refused is not null),
+        { InnerException: { } inner } => SocketErrorIn(inner),
+        _ => null,
+    };
+
+    private static HostShare Start(Config decided, RaftNodeSettings server, Config config, HostOwner owner)
+    {
+        var all = decided.WithFallback(config).WithFallback(ReferenceConfig.Node);
+        var share = HostShare.StartHost(SystemName, all, owner, server);
+        share.Host.Asked = config;
+        return share;
+    }
+
+    private static string Remoting(RaftNodeSettings server, string address)
+    {
+        var own = MemberAddresses.ToAkka(address, SystemName);
+        var bound = MemberAddresses.ToAkka(server.Listen ?? address, SystemName);
+        var forClients = server.ListenClients is { } clients
+            ? ClientTransport.Hocon(Addresses.HostOf(clients), Addresses.PortOf(clients))
+            : "";
+
+        // Clients that do not listen get their answers only over passive connections.
+        return $$"""
+            akka.remote.use-passive-connections = on
+            akka.remote.dot-netty.tcp {
+              hostname = "{{bound.Host}}"
+              port = {{bound.Port}}
+              public-hostname = "{{own.Host}}"
+              public-port = {{own.Port}}
+            }
+            raft.group = "{{server.Group}}"
+            {{forClients}}
+            """;
+    }
+
+    // Akka reads the set for each message and without a lock, so it is replaced and not changed.
+    private static void TrustSelections(RaftHost host, RaftNodeSettings server)
+    {
+        if (((ExtendedActorSystem)host.System).Provider is not IRemoteActorRefProvider remote) return;
+
+        remote.RemoteSettings.TrustedSelectionPaths =
+        [
+            .. remote.RemoteSettings.TrustedSelectionPaths,
+            $"/user/{server.Group}/{RaftNode.SessionsName}", $"/user/{server.Group}/{MemberAddresses.ServerName}",
+        ];
+    }
+
+    private static string? ConflictWith(List<HostShare> present, RaftNodeSettings server, Config config)
+    {
+        var host = present[0].Host;
+        var others = present.Select(share => share.Server).OfType<RaftNodeSettings>().ToList();
+        if (others.Exists(other => other.Group == server.Group))
+            return $"another server of a group \"{server.Group}\" has that address in this process. The server did "
+                + "not start. Groups that share a port need different names: set Group (raft.group).";
+        if (others.Find(other => IsSameDirectory(other.DataDirectory, server.DataDirectory)) is { } twin)
+            return $"the group \"{twin.Group}\" there has the same data directory. The server did not start. Give "
+                + $"it a directory of its own, such as {Path.Combine(server.DataDirectory, server.Group.Value)}.";
+
+        var differences = HostSettings.Differences(host.Asked, config).ToList();
+        if (others.Exists(other => other.Listen != server.Listen)) differences.Add("raft.listen");
+        if (others.Exists(other => other.ListenClients != server.ListenClients))
+            differences.Add("raft.listen-clients");
+        if (differences.Count > 0)
+            return $"the group \"{server.Group}\" would share the port with a group in this process that differs "
+                + $"in {string.Join(", ", differences)}. The server did not start. Give both groups the same "
+                + "values, or different ports.";
+
+        // Only that filter knows for which group a message is, and so which access rules apply.
+        return host.System.Settings.Config.GetString("akka.remote.dot-netty.tcp.inbound-messages") == "raft"
+            ? null
+            : "groups only share a port with akka.remote.dot-netty.tcp.inbound-messages = raft, the default. The "
+                + "server did not start. Remove that setting, or give the groups different ports.";
+    }
+
+    private static bool IsSameDirectory(string one, string other) => Path.GetRelativePath(one, other) == ".";
+}

@@ -1,0 +1,91 @@
+using Akka.Actor;
+using RaftAkka.Client;
+using RaftAkka.Hosting.Configuration;
+using RaftAkka.Hosting.Systems;
+using RaftAkka.Hosts;
+using RaftAkka.Persistence.Storage;
+using RaftAkka.Tls;
+
+namespace RaftAkka.Persistence.Connections;
+
+/// <summary>
+/// A journal's client, and perhaps one of its servers. They run in a host beside the application's actor
+/// system, which keeps its serializers and its remoting.
+/// </summary>
+internal sealed class JournalHost
+{
+    private readonly JournalPlan _plan;
+    private readonly HostOwner _owner;
+    private volatile OwnClient? _client;
+    private volatile Exception? _refusal;
+
+    public JournalHost(ActorSystem application, JournalPlan plan)
+    {
+        (_plan, _owner) = (plan, HostOwner.Of(application));
+        Client = new RaftClient(plan.Client.Settings.Timeout);
+        SettingWarnings.Log(application, plan.Client.Warnings.Union(plan.Server?.Warnings ?? []));
+        if (plan.Server is { Settings: var settings, Config: var config })
+        {
+            if (!plan.IsEmbedded) TlsCheck.Run(config, settings, application.Scheduler.Now);
+            Server = new HostedGroup(
+                plan.IsEmbedded
+                    ? ServerHosts.WithoutPort(settings, config, _owner)
+                    : ServerHosts.AtAddress(settings, config, _owner),
+                config, () => new JournalMachine(),
+                plan.IsEmbedded ? OnEmbeddedEvent : EmbeddedAddress.OnNodeEvent);
+        }
+
+        try
+        {
+            if (!plan.IsEmbedded) StartClient();
+        }
+        catch
+        {
+            Server?.LeaveAsync(handsOver: false).Wait(HostedGroup.StopTimeout);
+            throw;
+        }
+    }
+
+    public RaftClient Client { get; }
+
+    /// <summary>The server in this process; null if there is none.</summary>
+    public HostedGroup? Server { get; }
+
+    /// <summary>Whether the server is alone, and has no port.</summary>
+    public bool IsEmbedded => _plan.IsEmbedded;
+
+    /// <summary>Why the server in this process has failed; null if it has not, or if there is none.</summary>
+    public Exception? Failure => _refusal ?? Server?.Failure;
+
+    /// <summary>Ends when the open calls have their results, and the directory is free.</summary>
+    public async Task StopAsync()
+    {
+        await Client.StopAsync(_plan.Client.DrainTimeout).ConfigureAwait(false);
+        if (_client is not null) await _client.Ended.ConfigureAwait(false);
+        if (Server is not null) await Server.LeaveAsync(handsOver: !IsEmbedded).ConfigureAwait(false);
+    }
+
+    private void StartClient() => _client =
+        new OwnClient(Client, _plan.Client.Settings, _plan.Client.Config, _plan.Client.ListenOn, _owner);
+
+    private void OnEmbeddedEvent(HostedGroup server, object message)
+    {
+        switch (message)
+        {
+            case RaftNodeFailed:
+                Client.Dispose();   // No other server will answer.
+                break;
+            case RaftNodeReady when server.View.Members is { Count: > 1 } members:
+                _refusal = new InvalidOperationException(
+                    $"The data in {server.Settings.DataDirectory} belongs to a cluster of the servers "
+                    + $"{string.Join(", ", members.Select(member => member.Server))}. Set id and members.");
+                Client.Dispose();
+                break;
+
+            // Calls wait for this start. An earlier one would be refused, and pause before its next try.
+            case RaftLeaderChanged { IsLeader: true } when _client is null && !Client.Stopped.IsCompleted:
+                StartClient();
+                break;
+        }
+    }
+}

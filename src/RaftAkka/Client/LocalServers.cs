@@ -1,0 +1,41 @@
+using Akka.Actor;
+using RaftAkka.Client.Connections;
+using RaftAkka.Hosts;
+using RaftAkka.Inbound;
+using RaftAkka.Protocol.Membership;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Client;
+
+/// <summary>
+/// Finds a client's servers: one in this process without a socket, the others through Akka.Remote.
+/// </summary>
+/// <param name="own">The client's host.</param>
+/// <param name="settings">The client's settings.</param>
+internal sealed class LocalServers(RaftHost own, RaftClientSettings settings)
+{
+    private readonly RemoteServers _remote = new(own.System, settings.ServerSystem, settings.Group);
+
+    public ICanTell At(string address)
+    {
+        // A host without remoting has one server, whatever address its log names.
+        if (!own.IsRemote) return Sessions(own);
+
+        var host = HostShare.All.Find(share => share.Server?.Group == settings.Group && share.Host.IsAt(address))
+            ?.Host;
+
+        // If a handshake would fail, the client tries it, so that it learns the reason.
+        if (host is null || host.System.Name != settings.ServerSystem
+            || (host != own && !host.Certificates.WouldAccept(own.Certificates, Addresses.HostOf(address))))
+            return _remote.At(address);
+
+        own.Dials.Clear(Address.Parse($"akka.tcp://{settings.ServerSystem}@{address}"));
+        var certificate = own.Certificates.Own;
+        var grant = certificate is null ? null : host.Groups[settings.Group.Value].Access?.GrantOf(certificate);
+        var identity = grant?.Certificate ?? Addresses.HostOf(address);
+        return new LocalLink(Sessions(host), new AccessCheck(identity, grant));
+    }
+
+    private ActorSelection Sessions(RaftHost host) =>
+        host.System.ActorSelection($"/user/{settings.Group}/sessions");
+}
