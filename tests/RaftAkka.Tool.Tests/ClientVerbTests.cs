@@ -264,6 +264,9 @@ public sealed class ClientVerbTests
         Assert.Equal("mine", _call.Target.Cluster?.Value);
         Assert.Equal(TimeSpan.FromMilliseconds(500), _call.Target.Timeout);
 
+        _call.With("get", "k", "--seed", "one:1", "--group", "stock");
+        Assert.Equal("stock", ClientFile.Load(_call.Target).Settings.Group.Value);
+
         _call.With("get", "k", "--config", "client.conf");
         Assert.Equal(("client.conf", null, null), (_call.Target.ConfigFile, _call.Target.Cluster, _call.Target.Timeout));
         Assert.Empty(_call.Target.Seeds);

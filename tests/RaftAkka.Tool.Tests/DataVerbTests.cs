@@ -15,6 +15,16 @@ public sealed class DataVerbTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
+    public void A_restore_can_rename_the_group()
+    {
+        var data = Path.Combine(_folder, "n1");
+
+        _call.With("restore", Backup(), "--data", data, "--cluster", "demo-2", "--id", "n1", "--group", "journal");
+
+        Assert.StartsWith($"VALID  {data}\nserver n1, group journal,", _call.With("inspect", data).Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_restored_directory_is_valid_until_it_is_damaged()
     {
         var (backup, data) = (Backup(), Path.Combine(_folder, "n1"));

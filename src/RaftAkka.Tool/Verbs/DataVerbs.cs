@@ -68,6 +68,12 @@ internal static class DataVerbs
             CustomParser = Parse.ServerId,
             Required = true,
         };
+        var group = new Option<GroupName?>("--group")
+        {
+            Description = "The group's new name, so that it can share a port with another group. Default: the name in the backup.",
+            HelpName = "NAME",
+            CustomParser = Parse.GroupName,
+        };
         var verb = new Verb(
             "restore",
             "Creates the data directory of one server of a new cluster from a backup. Run it for each server of the new "
@@ -82,13 +88,13 @@ internal static class DataVerbs
             "raftakka restore friday.backup --data /var/lib/raft/n1 --cluster orders-2 --id n1",
             "raftakka restore friday.backup --data /var/lib/raft/n2 --cluster orders-2 --id n2")
         {
-            file, data, cluster, id,
+            file, data, cluster, id, group,
         };
         verb.SetAction(result =>
         {
             var (name, server) = (result.GetRequiredValue(cluster)!.Value, result.GetRequiredValue(id)!.Value);
             var restored = Restoration.Run(
-                result.GetRequiredValue(file), result.GetRequiredValue(data), name, server);
+                result.GetRequiredValue(file), result.GetRequiredValue(data), name, server, result.GetValue(group));
             var end = OffsetMarker.Find(ReadOnlyDisk.NamesIn(
                 Path.Combine(result.GetRequiredValue(data), SnapshotFileNames.Directory)));
             console.Error.WriteLine(

@@ -31,7 +31,7 @@ internal static class Restoration
     /// <exception cref="DamagedSnapshotException">The file is damaged, or is not a backup.</exception>
     /// <exception cref="UnusableLogException">The file has an unknown format.</exception>
     /// <exception cref="DiskException">A disk failed.</exception>
-    public static StoredSnapshot Run(string file, string directory, ClusterId cluster, ServerId server)
+    public static StoredSnapshot Run(string file, string directory, ClusterId cluster, ServerId server, GroupName? group = null)
     {
         var full = Path.GetFullPath(file);
         using var place = ReadOnlyDisk.Unlocked(Path.GetDirectoryName(full)!);
@@ -45,17 +45,18 @@ internal static class Restoration
                 + "server's data and replaces nothing. Use an empty directory. Nothing was changed.");
 
         using var data = FileDisk.At(directory);
-        return Run(backup, data, () => FileDisk.Below(directory, SnapshotFileNames.Directory), cluster, server, new LogSettings());
+        return Run(backup, data, () => FileDisk.Below(directory, SnapshotFileNames.Directory), cluster, server, new LogSettings(), group);
     }
 
     /// <summary>
     /// Restores a backup to open disks. The first one must be empty, or contain an unfinished restore.
     /// </summary>
     public static StoredSnapshot Run(
-        Backup backup, IDisk data, Func<IDisk> openSnapshots, ClusterId cluster, ServerId server, LogSettings settings)
+        Backup backup, IDisk data, Func<IDisk> openSnapshots, ClusterId cluster, ServerId server, LogSettings settings,
+        GroupName? group = null)
     {
         RefuseSameName(backup, cluster);
-        var identity = new LogIdentity(cluster, backup.Group, server);
+        var identity = new LogIdentity(cluster, group ?? backup.Group, server);
         Mark(data, openSnapshots, string.Create(CultureInfo.InvariantCulture,
             $"A restore was begun and not ended. Run it again.\n{backup.Snapshot.Checksum:x8} into {cluster} as {server}\n"));
         using var snapshots = openSnapshots();
