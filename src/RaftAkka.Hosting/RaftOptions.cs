@@ -68,6 +68,12 @@ public sealed class RaftOptions
     /// </summary>
     public bool ConfigureRemoting { get; set; } = true;
 
+    /// <summary>
+    /// Whether the server schedules the garbage collections of the whole process, as <c>raftakka node</c> does,
+    /// so that a large heap causes no elections. Default null: <c>raft.schedule-collections</c>, which is off.
+    /// </summary>
+    public bool? ScheduleCollections { get; set; }
+
     /// <summary>Values from the application's configuration for settings without a property here.</summary>
     internal SettingValues Configured { get; } = new();
 
@@ -106,6 +112,7 @@ public sealed class RaftOptions
         if (ConfigFile is { Length: > 0 }) configured.ConfigFile = ConfigFile;
         foreach (var member in Members) configured.Members.Add(member);
         configured.StopApplicationOnFailure |= StopApplicationOnFailure;
+        configured.ScheduleCollections = ScheduleCollections ?? configured.ScheduleCollections;
         (configured.StateMachine, configured._machineFromServices) = (StateMachine, _machineFromServices);
         (configured.Tune, configured.ConfigureRemoting) = (Tune, ConfigureRemoting);
     }
@@ -120,6 +127,8 @@ public sealed class RaftOptions
         values.AddIfSet("members", nameof(Members), Members);
         values.AddIfSet("listen", nameof(Listen), Listen);
         values.AddIfSet("data-directory", nameof(DataDirectory), DataDirectory);
+        if (ScheduleCollections is { } isOn)
+            values.Add("schedule-collections", nameof(ScheduleCollections), isOn ? "on" : "off");
         return values;
     }
 }

@@ -21,7 +21,7 @@ public sealed partial class KeyValueMachine : ILongPolling
     {
         var seen = Revision;
         _state = state;
-        (_state.Watches, _state.Creations) = (_watches, new CreationIndexes(state));
+        (_state.Watches, _state.Creations, _state.Shares) = (_watches, new CreationIndexes(state), _shares);
         _watches.OnReplaced(seen);
     }
 

@@ -1,6 +1,8 @@
 using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Storage;
 using RaftAkka.KeyValue.Wire;
+using RaftAkka.Machine;
+using RaftAkka.Memory;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Entries;
 
@@ -20,6 +22,7 @@ public sealed partial class KeyValueMachine : IStateMachine, IManagedStore, ITim
     private const long RevisionsSkippedWithoutClock = 1L << 40;
 
     private readonly WaitingWatches _watches = new();
+    private readonly StoreShares _shares = new(MemoryPlan.Process.Heap);
     private KeyValueState _state = new();
 
     /// <summary>Creates an empty store.</summary>
@@ -32,6 +35,8 @@ public sealed partial class KeyValueMachine : IStateMachine, IManagedStore, ITim
     public string DigestFormat => CanonicalState.Format;
 
     long IManagedStore.PlannedMemoryLimit { get; set; }
+
+    IReadOnlyList<MemoryShare> IManagedStore.Shares => _shares.All;
 
     StoreUsage IManagedStore.Usage => new(
         Count, _state.Bytes, _state.Settings.StoreBytesMax is < long.MaxValue and var limit ? limit : null,
@@ -124,6 +129,23 @@ public sealed partial class KeyValueMachine : IStateMachine, IManagedStore, ITim
     }
 
     internal KeyValueState State => _state;
+
+    string IManagedStore.DescribeFilling(long? capacity)
+    {
+        IManagedStore store = this;
+        if (capacity is { } own)
+            return $"the store takes {Size(_state.Memory)} of memory, this server has room for {Size(own)}, "
+                + "and no limit stops it there. Delete keys, give the server more memory, or set a lower "
+                + "limit with 'raftakka store set'";
+
+        var (used, limit) = store.Usage.Quota(store.PlannedMemoryLimit);
+        return $"the store has {Size(used)}, and refuses new data at {Size(limit ?? 0)}. "
+            + (store.Usage.BytesMax is null
+                ? "Delete keys, or give every voter more memory"
+                : "Delete keys, or raise the limit with 'raftakka store set'");
+
+        static string Size(long bytes) => bytes < 10 << 20 ? $"{bytes} bytes" : $"{bytes >> 20} MiB";
+    }
 
     private byte[] Apply(LeaderCommand command)
     {

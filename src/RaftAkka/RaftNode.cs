@@ -38,6 +38,7 @@ public sealed class RaftNode : UntypedActor
     private PauseNode? _pause;
     private SnapshotStore _snapshots;
     private Lazy<MachineFeatures>? _features;
+    private GroupMemory? _memory;
     private IActorRef _machine = ActorRefs.Nobody;
     private IActorRef _sessions = ActorRefs.Nobody;
     private IActorRef _links = ActorRefs.Nobody;
@@ -89,6 +90,7 @@ public sealed class RaftNode : UntypedActor
     /// <inheritdoc/>
     protected override void PostStop()
     {
+        _memory?.Release();
         Context.System.EventStream.Unsubscribe(Self);
         ObservedCertificates.Remove(this);
         Publish(Group.View with { Leader = null });
@@ -147,7 +149,8 @@ public sealed class RaftNode : UntypedActor
 
     private void StartActors()
     {
-        var stateMachine = _features = new Lazy<MachineFeatures>(() => new MachineFeatures(_parts.Machine()));
+        var memory = _memory = new GroupMemory(_settings, _parts.Memory);
+        var stateMachine = _features = new Lazy<MachineFeatures>(() => memory.ClaimWith(new(_parts.Machine())));
         _snapshots.State = new StateStorage(() => stateMachine.Value.Disk is { } disk ? _parts.Engine(disk) : null);
         var log = Start(_parts.Log, "log");
         var snapshots = Start(SnapshotWriter.Props(_snapshots), "snapshots");
@@ -169,6 +172,7 @@ public sealed class RaftNode : UntypedActor
             Capacity = _parts.Capacity,
             Release = _parts.Release,
             Meter = _parts.Meter,
+            Memory = memory,
         };
         _server.Run(
             RaftServer.Props(_settings, parts),
@@ -225,6 +229,7 @@ public sealed class RaftNode : UntypedActor
         OnViewChanged(new ViewChanged(Group.View with { Leader = null }));
         if (--_running > 0) return;
 
+        _memory?.Release();
         _snapshots.Dispose();
         (_snapshots, _restarts) = (_parts.Snapshots(), _restarts + 1);
         if (_pause is not null) OnPaused();

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using RaftAkka.Log;
 using RaftAkka.Machine;
+using RaftAkka.Memory;
 using RaftAkka.Peers;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Engines;
@@ -62,8 +63,11 @@ internal sealed record RaftNodeParts
     /// </summary>
     public required long Incarnation { get; init; }
 
-    /// <summary>The memory that the server has for a store, in bytes; 0 for no limit.</summary>
+    /// <summary>The most memory that the server has for a managed state, in bytes; 0 for no limit.</summary>
     public long Capacity { get; init; }
+
+    /// <summary>The plan in which the node claims its memory; null if it shares no heap.</summary>
+    public MemoryPlan? Memory { get; init; }
 
     /// <summary>Measures the data directory; null for a disk without limits.</summary>
     public DiskMeter? Meter { get; init; }
@@ -88,7 +92,8 @@ internal sealed record RaftNodeParts
             () => FileDisk.Below(settings.DataDirectory, SnapshotFileNames.Directory), StateStorage.DirectoryIn(settings.DataDirectory)),
         Machine = machine,
         Engine = disk => disk.CreateEngine(StateStorage.DirectoryIn(settings.DataDirectory)),
-        Capacity = StoreCapacity.OfHeap(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes),
+        Capacity = MemoryPlan.Process.StateBytesMax,
+        Memory = MemoryPlan.Process,
         Peers = system => new RemotePeers(system, settings.Group),
         Links = PeerLinks.Props(settings),
         Sessions = (server, snapshots, validation) => ClientSessions.Props(settings, server, snapshots, validation),

@@ -1,3 +1,4 @@
+using RaftAkka.Machine;
 using RaftAkka.Protocol.Entries;
 using RaftAkka.Testing;
 

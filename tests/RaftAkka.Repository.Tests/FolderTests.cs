@@ -22,7 +22,7 @@ public sealed partial class FolderTests
             """,
         ["RaftAkka"] = """
             .                   : Server Sessions Server.State Server.Messages Machine Snapshots Peers Log Settings Dispatch
-                                  Telemetry Hosts Tls Wire
+                                  Memory Telemetry Hosts Tls Wire
             Sessions            : Client Server.Messages Machine Snapshots Peers Log UserCode Settings Dispatch Telemetry
                                   Hosts Wire
             Actors              : Typed Client
@@ -43,9 +43,9 @@ public sealed partial class FolderTests
             Server.StateMachine : Server.Reads Server.Membership Server.State Machine Digests Snapshots Log Settings
             Server.Reads        : Server.Membership Server.State Machine Settings Dispatch
             Server.Membership   : Server.State Snapshots Peers Log Settings
-            Server.State        : Server.Messages Machine Snapshots Peers Log Settings Telemetry
+            Server.State        : Server.Messages Machine Memory Snapshots Peers Log Settings Telemetry
             Server.Messages     : Machine
-            Machine             : Digests Snapshots Log UserCode Dispatch Wire Telemetry
+            Machine             : Memory Digests Snapshots Log UserCode Dispatch Wire Telemetry
             Digests             : Snapshots UserCode
             Snapshots           : Peers Log UserCode Dispatch Telemetry Wire
             Peers               : Hosts Settings Dispatch Telemetry Wire
@@ -59,6 +59,7 @@ public sealed partial class FolderTests
             Dispatch            :
             Telemetry           : Platform
             Platform            :
+            Memory              :
             Wire                :
             """,
         ["RaftAkka.KeyValue"] = """

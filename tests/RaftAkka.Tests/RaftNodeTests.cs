@@ -1,5 +1,7 @@
 using Akka.Actor;
+using RaftAkka.KeyValue;
 using RaftAkka.Log;
+using RaftAkka.Memory;
 using RaftAkka.Settings;
 using RaftAkka.Snapshots;
 using RaftAkka.TestKit.Disks;
@@ -52,13 +54,27 @@ public sealed class RaftNodeTests() : Akka.TestKit.Xunit2.TestKit(ReferenceConfi
     }
 
     [Fact]
+    public void A_node_claims_memory_for_its_store_and_gives_it_back_when_it_stops()
+    {
+        var (plan, neighbour) = (new MemoryPlan(256 << 20), new StateShare("another store", extra: 0));
+        plan.Claim(this, neighbour);
+        var node = Watch(StartNode(new OpensAtOnce(), () => new KeyValueMachine(), plan));
+        AwaitAssert(() => Assert.Equal(21 << 20, neighbour.Bytes));
+
+        Sys.Stop(node);
+
+        ExpectTerminated(node);
+        Assert.Equal(42 << 20, neighbour.Bytes);
+    }
+
+    [Fact]
     public void A_ticket_prints_as_its_number()
     {
         // Akka prints what it cannot deliver: a message that cannot be printed would end the process.
         Assert.Equal("8", new WriteTicket(7).Next.ToString());
     }
 
-    private IActorRef StartNode(OpensAtOnce log, Func<IStateMachine>? machine = null)
+    private IActorRef StartNode(OpensAtOnce log, Func<IStateMachine>? machine = null, MemoryPlan? memory = null)
     {
         var settings = new RaftNodeSettings
         {
@@ -75,6 +91,7 @@ public sealed class RaftNodeTests() : Akka.TestKit.Xunit2.TestKit(ReferenceConfi
             Peers = _ => new NoPeers(),
             Sessions = (server, snapshots, validation) => RaftAkka.Sessions.ClientSessions.Props(settings, server, snapshots, validation),
             Incarnation = 1,
+            Memory = memory,
             Random = new Random(1),
         }));
     }

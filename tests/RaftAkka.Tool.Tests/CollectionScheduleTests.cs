@@ -1,4 +1,4 @@
-using RaftAkka.Tool.Node;
+using RaftAkka.Memory;
 
 namespace RaftAkka.Tool.Tests;
 

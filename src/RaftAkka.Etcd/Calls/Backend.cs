@@ -5,6 +5,7 @@ using RaftAkka.Client;
 using RaftAkka.Etcd.Configuration;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Etcd;
+using RaftAkka.Memory;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
@@ -36,12 +37,16 @@ internal sealed class Backend : IAsyncDisposable
             WaitsForBusyLinks = true,
         };
         (Options, Log, Stopping) = (options, log, _stopping.Token);
-        Memory = new MemoryBudget(options.Memory);
-        Streams = new MemoryBudget(options.Memory * 3 / 4, Memory);
-        OpenStreams = new MemoryBudget(Streams.Max / 2, Streams);
-        Renewals = new MemoryBudget(options.Memory / 4);
-        var pages = options.Memory / (EndpointCall.Copies * KeyValueLimits.PageBytesMax);
-        AnswerSlots = new SemaphoreSlim(int.CreateSaturating(pages));
+        var (calls, renewals) = options.SharesOf(MemoryPlan.Process.Heap);
+        MemoryPlan.Process.Claim(this, calls, renewals);
+        Memory = new MemoryBudget(() => calls.Bytes);
+        Streams = new MemoryBudget(() => calls.Bytes * 3 / 4, Memory);
+
+        // Streams stay open while the store fills, and their events must still fit then.
+        OpenStreams = new MemoryBudget(() => Math.Min(Streams.Max, calls.Planned) / 2, Streams);
+        Renewals = new MemoryBudget(() => renewals.Planned);
+        var pages = calls.Planned / (EndpointCall.Copies * KeyValueLimits.PageBytesMax);
+        AnswerSlots = new SemaphoreSlim(int.CreateSaturating(Math.Max(1, pages)));
         Member = new LocalMember(system, server, options.Timeout);
         Client = RaftClient.Start(system, settings, ClientName(server));
         Opened = OpenAsync();
@@ -97,6 +102,7 @@ internal sealed class Backend : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        MemoryPlan.Process.Release(this);
         await BeginStopAsync().ConfigureAwait(false);
         await Client.StopAsync().ConfigureAwait(false);
         Member.Dispose();

@@ -1,13 +1,13 @@
 namespace RaftAkka.Etcd.Calls;
 
 /// <summary>A number of bytes that users take and return. Thread-safe.</summary>
-/// <param name="max">The number of bytes.</param>
+/// <param name="max">The number of bytes, which follows the memory plan.</param>
 /// <param name="whole">The budget of which this one is a part; null if there is none.</param>
-internal sealed class MemoryBudget(long max, MemoryBudget? whole = null)
+internal sealed class MemoryBudget(Func<long> max, MemoryBudget? whole = null)
 {
     private long _used;
 
-    public long Max => max;
+    public long Max => max();
 
     public long Used => Interlocked.Read(ref _used);
 
@@ -17,7 +17,7 @@ internal sealed class MemoryBudget(long max, MemoryBudget? whole = null)
     /// <summary>Takes bytes; false if this budget, or the whole one, does not have them.</summary>
     public bool TryTake(long bytes)
     {
-        if (Interlocked.Add(ref _used, bytes) <= max && whole?.TryTake(bytes) is not false) return true;
+        if (Interlocked.Add(ref _used, bytes) <= Max && whole?.TryTake(bytes) is not false) return true;
 
         Interlocked.Add(ref _used, -bytes);
         return false;

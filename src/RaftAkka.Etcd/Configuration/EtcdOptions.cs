@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Akka.Configuration;
 using RaftAkka.Hocon;
+using RaftAkka.Memory;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Etcd.Configuration;
@@ -46,7 +47,7 @@ public sealed partial class EtcdOptions
 
     /// <summary>
     /// The bytes of memory for open calls and watches, at least 32 MiB. One answer can have a fifth of
-    /// them. Default: 0, a quarter of the heap.
+    /// them. Default: 0, a quarter of the heap, and less as the store fills.
     /// </summary>
     public long MemoryMax { get; set; }
 
@@ -55,14 +56,18 @@ public sealed partial class EtcdOptions
     /// </summary>
     public int ConnectionsMax { get; set; }
 
-    internal long Memory => MemoryMax > 0 ? MemoryMax : Math.Max(MemoryMin, Heap / 4);
-
-    internal int Connections => ConnectionsMax > 0 ? ConnectionsMax : (int)Math.Min(10_000, 2 * Heap / MiB);
+    internal int Connections =>
+        ConnectionsMax > 0 ? ConnectionsMax : (int)Math.Min(10_000, 2 * MemoryPlan.Process.Heap / MiB);
 
     // As in etcd, a request that is a little too large is still read, so that it gets etcd's own error.
     internal int MessageBytesMax => RequestBytesMax + (MiB / 2);
 
-    private static long Heap => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+    /// <summary>The endpoint's shares of a heap. Renewals of leases have a quarter in addition.</summary>
+    internal (MemoryShare Calls, MemoryShare Renewals) SharesOf(long heap)
+    {
+        var (bytes, weight) = MemoryMax > 0 ? (MemoryMax, 0) : (Math.Max(MemoryMin, heap / 4), 2);
+        return (new("etcd calls and watches", bytes, 4 * weight), new("etcd renewals", bytes / 4, weight));
+    }
 
     /// <summary>Reads the options from HOCON, and lets the program change them.</summary>
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>

@@ -34,7 +34,7 @@ internal sealed class WatchService : IDisposable
 
         // One watcher needs room for a large revision. A client that does not read must not get it for each.
         var streams = call.Backend.Streams;
-        _events = new MemoryBudget(streams.Max / 2, streams) { OthersMax = streams.Max / 32 };
+        _events = new MemoryBudget(() => streams.Max / 2, streams) { OthersMax = streams.Max / 32 };
         _ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
     }
 

@@ -16,13 +16,11 @@ internal sealed class EtcdStore(IRaftClient raft)
     // A compaction can overtake a read of several pages, which then begins anew.
     private const int AttemptsMax = 3;
 
-    private static readonly long DefaultAnswerBytesMax = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 16;
-
     /// <summary>As in <see cref="KeyValueClient.WithLeasePrefix"/>.</summary>
     public ReadOnlyMemory<byte> LeasePrefix { get; init; }
 
     /// <summary>The memory that an answer of several pages may take, in bytes.</summary>
-    public long AnswerBytesMax { get; init; } = DefaultAnswerBytesMax;
+    public long AnswerBytesMax { get; init; } = long.MaxValue;
 
     /// <summary>The time limit of each request to the cluster; null for the client's default.</summary>
     public TimeSpan? Timeout { get; init; }

@@ -18,8 +18,6 @@ internal sealed class EntryRecycler
 
     private const int ArrayBytesMax = 16 * 1024;
     private const int OverheadBytes = 32;
-    private static readonly long BytesMax =
-        Math.Min(512L << 20, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 16);
 
     private readonly Queue<byte[]> _waiting = new();
     private readonly Dictionary<int, Stack<byte[]>> _sparesByLength = [];
@@ -49,9 +47,10 @@ internal sealed class EntryRecycler
 
     /// <summary>Call at the end of a command, which may read the entries that it has replaced.</summary>
     /// <param name="storeMemory">The store's size. The recycler grows to half of it at most.</param>
-    public void OnCommitted(long storeMemory)
+    /// <param name="share">Its share of the heap, in bytes.</param>
+    public void OnCommitted(long storeMemory, long share)
     {
-        _bytesMax = Math.Min(BytesMax, storeMemory / 2);
+        _bytesMax = Math.Min(share, storeMemory / 2);
         var hasStoreShrunk = _waitingBytes + _spareBytes > (2 * _bytesMax) + ArrayBytesMax;
         if (hasStoreShrunk) DropAll();
         _committed = End;

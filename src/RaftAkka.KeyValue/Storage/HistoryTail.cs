@@ -1,4 +1,5 @@
 using RaftAkka.KeyValue.Data;
+using RaftAkka.Memory;
 
 namespace RaftAkka.KeyValue.Storage;
 
@@ -33,8 +34,10 @@ internal sealed class HistoryTail(History history, EntryTree deleted, long compa
     /// <summary>History and tail together have all changes after this revision.</summary>
     public long KeptAfter { get; private set; } = compacted;
 
-    /// <summary>The memory that history and tail may take when they hold a large revision.</summary>
-    public long MemoryMax { get; set; } = LocalMemory.Share;
+    public MemoryShare Memory { get; set; } = StoreShares.Unclaimed.Watches;
+
+    // What history and tail may take when they hold a large revision. The state's share covers the history.
+    private long MemoryMax => Math.Min(Memory.Wanted, history.Bytes + Memory.Bytes);
 
     /// <summary>Whether a large revision is among the changes after a revision.</summary>
     public bool HasLargeAfter(long revision) => _large > Math.Max(revision, KeptAfter);

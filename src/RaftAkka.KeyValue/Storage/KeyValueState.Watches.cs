@@ -15,6 +15,13 @@ internal sealed partial class KeyValueState
     /// <summary>The revisions that lists are reading.</summary>
     public PinnedRevisions Pins { get; } = new();
 
+    /// <summary>The limits for tail, pins and recycler.</summary>
+    public StoreShares Shares
+    {
+        get => field ?? StoreShares.Unclaimed;
+        set => (field, Tail.Memory, Pins.Memory) = (value, value.Watches, value.Lists);
+    }
+
     /// <summary>Compacts for a client, which also wants the old values removed from tail and lists.</summary>
     public void Erase(long revision)
     {

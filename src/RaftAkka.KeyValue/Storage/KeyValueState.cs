@@ -9,7 +9,7 @@ namespace RaftAkka.KeyValue.Storage;
 internal sealed partial class KeyValueState
 {
     // The history has this much beside the memory limit, so that watches work in a full store.
-    private const long HistoryReserve = 16 * 1024 * 1024;
+    public const long HistoryReserve = 16 * 1024 * 1024;
 
     // A watch that keeps up is at most so many revisions behind.
     private const int RecentRevisions = 100;
@@ -145,7 +145,7 @@ internal sealed partial class KeyValueState
 
         _hasChanged = false;
         Revision++;
-        _recycler?.OnCommitted(Memory);
+        _recycler?.OnCommitted(Memory, Shares.Recycler.Planned);
         Watches?.OnCommitted(this);
         if (CompactedRevision == Revision) Compact(Revision);   // The rest of a revision that was dropped in part.
         DropOldHistory();

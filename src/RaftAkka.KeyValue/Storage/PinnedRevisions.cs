@@ -1,3 +1,5 @@
+using RaftAkka.Memory;
+
 namespace RaftAkka.KeyValue.Storage;
 
 /// <summary>
@@ -22,7 +24,7 @@ internal sealed class PinnedRevisions
     private long _bytes;
 
     /// <summary>The memory that all captures together may keep from being freed.</summary>
-    public long MemoryMax { get; set; } = LocalMemory.Share;
+    public MemoryShare Memory { get; set; } = StoreShares.Unclaimed.Lists;
 
     public int Count => _pins.Count;
 
@@ -42,7 +44,7 @@ internal sealed class PinnedRevisions
         var pin = new Pin(revision, view) { OwnBytes = view.History.BytesWithTail };
         _pins.Add(pin);
         _bytes += pin.OwnBytes;
-        while (_bytes > MemoryMax) Evict();
+        while (_bytes > Memory.Bytes) Evict();
         return pin;
     }
 
@@ -55,7 +57,7 @@ internal sealed class PinnedRevisions
         // The tree copies a shared leaf before it changes it. The newest capture has the original.
         _bytes += _pins[^1].CountCopiedLeaf();
         if (before is { } entry) CountReplaced(entry);
-        while (_bytes > MemoryMax) Evict();
+        while (_bytes > Memory.Bytes) Evict();
     }
 
     /// <summary>Ends the lists that a client's compaction has overtaken.</summary>

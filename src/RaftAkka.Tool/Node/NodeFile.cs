@@ -37,6 +37,9 @@ internal sealed record NodeFile(RaftNodeSettings Settings, Config Config, bool U
     private static readonly Config KeysOfStore = ConfigurationFactory.ParseString(
         $"raft.tls.key-policy = \"{typeof(KeyValuePolicy).FullName}, {typeof(KeyValuePolicy).Assembly.GetName().Name}\"");
 
+    /// <summary>The defaults of a process that only runs a server.</summary>
+    public static Config Defaults => ConfigurationFactory.ParseString("raft.schedule-collections = on");
+
     /// <summary>The options of the etcd endpoint; null if the server has none.</summary>
     public EtcdOptions? Etcd { get; init; }
 
@@ -48,7 +51,7 @@ internal sealed record NodeFile(RaftNodeSettings Settings, Config Config, bool U
     public static NodeFile Load(NodeArguments arguments, NodeMachine? machine = null)
     {
         machine ??= NodeMachine.Store;
-        var file = From(RaftConfigFile.Load(arguments.File, machine.Defaults), arguments);
+        var file = From(RaftConfigFile.Load(arguments.File, machine.Defaults.WithFallback(Defaults)), arguments);
         if (file.Etcd is not null && machine != NodeMachine.Store)
             throw ToolException.Usage("etcd's API needs the key-value store. Remove --etcd and raft.etcd.listen.");
         return file;

@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using RaftAkka.Hocon;
 using RaftAkka.Hosting;
+using RaftAkka.Memory;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;
 using RaftAkka.Tls;
@@ -33,7 +34,8 @@ internal static class CheckVerb
         var verb = new Verb(
             "check",
             "Checks a settings file and its certificates. Writes the effective settings without "
-                + "passwords. Starts nothing. Exit status 0: valid, perhaps with warnings; 2: mistakes.",
+                + "passwords, and a server's memory plan. Starts nothing. Exit status 0: valid, perhaps with "
+                + "warnings; 2: mistakes.",
             "raftakka check hocon/node1.conf",
             "raftakka check hocon/cluster.conf --id n2 --data /var/lib/raft/n2")
         {
@@ -47,7 +49,7 @@ internal static class CheckVerb
     private static int Run(ToolConsole console, NodeArguments arguments)
     {
         // A client's file may include that of the cluster, so members do not make it a server's.
-        var file = RaftConfigFile.Load(arguments.File);
+        var file = RaftConfigFile.Load(arguments.File, NodeFile.Defaults);
         var isClient = file.Config.GetValue("raft.client.seeds") is { } seeds
             && (seeds.IsArray() || !string.IsNullOrEmpty(seeds.GetString()));
         var isServer = !isClient || arguments.Id is not null || arguments.Data is not null
@@ -56,8 +58,8 @@ internal static class CheckVerb
         if (isServer) uses.Add(AsServer(file, arguments));
         if (isClient) uses.Add(AsClient(file));
 
-        foreach (var line in EffectiveSettings.Lines(uses[0].Config, uses.SelectMany(use => use.Keys)))
-            console.Out.WriteLine(line);
+        var settings = EffectiveSettings.Lines(uses[0].Config, uses.SelectMany(use => use.Keys));
+        foreach (var line in settings.Concat(uses[0].Plan)) console.Out.WriteLine(line);
         console.Warn(uses.SelectMany(use => use.Warnings).Distinct());
         console.Error.WriteLine(MessageText.Line(
             $"{file.Path} is valid for {string.Join(" and ", uses.Select(use => use.Name))}. "
@@ -71,10 +73,12 @@ internal static class CheckVerb
         var (id, data) = (node.Settings.Server.Value, Path.GetFullPath(node.Settings.DataDirectory));
         var decided = HoconTree.FromPaths(
             [Decided("raft.id", id, arguments.Id), Decided("raft.data-directory", data, arguments.Data)]);
+        var memory = MemoryReport.Of(MemoryPlan.Process.Heap, node.Settings, node.Etcd);
+        var ofTls = TlsCheck.Run(node.Config, node.Settings, DateTimeOffset.UtcNow);
         return new Use(
             $"server {id}", decided.ToConfig().WithFallback(node.Config),
             SettingTables.Node.Settings.Select(setting => setting.Key),
-            [.. node.Warnings, .. TlsCheck.Run(node.Config, node.Settings, DateTimeOffset.UtcNow)]);
+            [.. node.Warnings, .. ofTls, .. memory.Warnings], memory.Lines);
 
         (string, HoconValue) Decided(string key, string text, object? flag) => (key, HoconTree.FromText(
             text, flag is null ? HoconTree.OriginOf(file.Config.GetValue(key)) : null));
@@ -85,8 +89,9 @@ internal static class CheckVerb
         var client = ClientFile.From(file, new ClientTarget([], file.Path, Cluster: null, Timeout: null));
         return new Use(
             "a client", client.Config, SettingTables.Client.Settings.Select(setting => setting.Key),
-            [.. client.Warnings, .. TlsCheck.Run(client.Config, server: null, DateTimeOffset.UtcNow)]);
+            [.. client.Warnings, .. TlsCheck.Run(client.Config, server: null, DateTimeOffset.UtcNow)], []);
     }
 
-    private sealed record Use(string Name, Config Config, IEnumerable<string> Keys, string[] Warnings);
+    private sealed record Use(
+        string Name, Config Config, IEnumerable<string> Keys, string[] Warnings, string[] Plan);
 }

@@ -10,6 +10,8 @@ namespace RaftAkka.Settings;
 /// </summary>
 public sealed record RaftNodeSettings
 {
+    internal const int DefaultCacheBytesMax = 32 * 1024 * 1024;
+
     internal const int DefaultSnapshotEveryEntries = 500_000;
     internal const int DefaultSnapshotEveryBytes = 256 * 1024 * 1024;
 
@@ -91,7 +93,7 @@ public sealed record RaftNodeSettings
     public int WindowBytesMax { get; init; } = 4 * 1024 * 1024;
 
     /// <summary>The size of the cache for the newest entries, in bytes. Default 32 MiB.</summary>
-    public int CacheBytesMax { get; init; } = 32 * 1024 * 1024;
+    public int CacheBytesMax { get; init; } = DefaultCacheBytesMax;
 
     /// <summary>
     /// The maximum size of entries that are not committed and applied yet, in bytes. Beyond it a leader
@@ -129,6 +131,12 @@ public sealed record RaftNodeSettings
     /// Whether a journal refuses new events while this server's disk still has room to compact. Default on.
     /// </summary>
     public bool ReservesDiskSpace { get; init; } = true;
+
+    /// <summary>
+    /// Whether the server schedules the garbage collections of its whole process, so that a large heap causes
+    /// no elections. Default off.
+    /// </summary>
+    public bool ScheduleCollections { get; init; }
 
     /// <summary>The number of applied entries after which a server takes a snapshot. Default 500000.</summary>
     public int SnapshotEveryEntries { get; init; } = DefaultSnapshotEveryEntries;

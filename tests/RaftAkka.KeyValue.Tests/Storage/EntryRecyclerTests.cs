@@ -9,7 +9,7 @@ public sealed class EntryRecyclerTests
 
     private readonly EntryRecycler _recycler = new();
 
-    public EntryRecyclerTests() => _recycler.OnCommitted(StoreMemory);
+    public EntryRecyclerTests() => _recycler.OnCommitted(StoreMemory, share: long.MaxValue);
 
     [Fact]
     public void An_array_is_reused_only_after_its_command()
@@ -17,7 +17,7 @@ public sealed class EntryRecyclerTests
         _recycler.Exchange(new byte[2], []);
         Assert.False(Reuses(length: 2));
 
-        _recycler.OnCommitted(StoreMemory);
+        _recycler.OnCommitted(StoreMemory, share: long.MaxValue);
 
         Assert.True(Reuses(length: 2));
         Assert.False(Reuses(length: 2));
@@ -84,7 +84,7 @@ public sealed class EntryRecyclerTests
         using (_recycler.Claim())
             for (var at = 0; at < 10; at++) Replace(length: 10_000);
 
-        _recycler.OnCommitted(storeMemory: 10_000);
+        _recycler.OnCommitted(storeMemory: 10_000, share: long.MaxValue);
 
         Assert.False(Reuses(length: 10_000));
     }
@@ -101,7 +101,7 @@ public sealed class EntryRecyclerTests
     private void Replace(int length)
     {
         _recycler.Exchange(new byte[length], []);
-        _recycler.OnCommitted(StoreMemory);
+        _recycler.OnCommitted(StoreMemory, share: long.MaxValue);
     }
 
     private bool Reuses(int length)

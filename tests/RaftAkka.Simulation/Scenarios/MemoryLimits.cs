@@ -1,3 +1,4 @@
+using RaftAkka.Machine;
 using RaftAkka.Simulation.Workloads;
 using RaftAkka.TestKit.Worlds;
 

@@ -9,7 +9,7 @@ internal static class StoreMemory
 {
     /// <summary>The limits last until the store restores a snapshot.</summary>
     public static void Limit(KeyValueMachine store, long bytes) =>
-        StateOf(store).Tail.MemoryMax = StateOf(store).Pins.MemoryMax = bytes;
+        StateOf(store).Tail.Memory = StateOf(store).Pins.Memory = new("old states", bytes);
 
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_state")]
     public static extern ref KeyValueState StateOf(KeyValueMachine store);

@@ -19,13 +19,10 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
     /// </summary>
     public static readonly TimeSpan EntriesTimeout = TimeSpan.FromSeconds(10);
 
-    // For about 100,000 polls. They have a limit of their own, because they wait for long.
-    private const long PollBytesMax = 64 * 1024 * 1024;
-
     // By read index.
     private readonly PriorityQueue<(IReadOnlyList<QueuedRead> Reads, TimeSpan Since), long> _ahead = new();
     private readonly ReadQuota _quota = new(server.Settings.ReadsWaitingBytesMax);
-    private readonly ReadQuota _polls = new(PollBytesMax);
+    private readonly ReadQuota _polls = new(server.Memory.Polls.Wanted);
     private LogIndex _dispatched;   // The last index whose entry was passed to the machine.
     private ReadId _lastRequest = new(server.Parts.Incarnation);
 
@@ -45,10 +42,11 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
         queued = new QueuedRead(from, read.Batch, read.Payload) { Polls = read.IsLongPoll ? _polls : null };
         if (read.IsLongPoll)
         {
-            if (_polls.TryTake(QueuedRead.BytesOfPoll(read.Payload.Length))) return true;
+            var limit = server.Memory.Polls.Bytes;
+            if (_polls.Bytes < limit && _polls.TryTake(QueuedRead.BytesOfPoll(read.Payload.Length))) return true;
 
             server.Refuse(from, read.Batch, RefusalReason.Busy,
-                $"{_polls.Bytes} bytes of queries wait for a change; the limit is {PollBytesMax}");
+                $"{_polls.Bytes} bytes of queries wait for a change; the limit is {limit}");
             return false;
         }
 

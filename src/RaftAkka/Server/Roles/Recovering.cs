@@ -59,7 +59,7 @@ internal sealed class Recovering(RoleContext context) : Role(context)
 
     private void Recover(LogOpened opened, SnapshotsOpened snapshots)
     {
-        State.Recover(opened, Server.Settings.CacheBytesMax);
+        State.Recover(opened, Server.Memory.Cache);
         Members.Recover(opened, snapshots.Newest);
         Context.Snapshots.Recover(snapshots.Newest);
         Server.Events.Recovered(opened, Context.Snapshots.Newest);

@@ -1,3 +1,4 @@
+using RaftAkka.Memory;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Entries;
 
@@ -8,7 +9,7 @@ namespace RaftAkka.Server.State;
 /// not durable remain regardless of their size, because a hanging disk cannot return them, and another server
 /// may need them to take over.
 /// </summary>
-internal sealed class EntryCache(int bytesMax)
+internal sealed class EntryCache(MemoryShare memory)
 {
     /// <summary>The memory of an entry beside its record: its object, an array's header, and its place in the ring.</summary>
     public const int EntryOverheadBytes = 128;
@@ -39,7 +40,7 @@ internal sealed class EntryCache(int bytesMax)
             _bytes += MemoryOf(entry);
         }
 
-        while (_bytes > bytesMax && _count > 1 && First <= durable) DropFirst();
+        while (_bytes > memory.Planned && _count > 1 && First <= durable) DropFirst();
     }
 
     /// <summary>

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using RaftAkka.Log;
+using RaftAkka.Memory;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Entries;
 using RaftAkka.Protocol.Membership;
@@ -27,7 +28,7 @@ internal sealed class RaftState(IActorRef log, ITimeProvider clock)
     /// <summary>The write that makes the latest term and vote durable.</summary>
     public WriteTicket HardStateWrite { get; private set; }
 
-    public ServerLog Log { get; private set; } = new(new LogTerms(), cacheBytesMax: 0);
+    public ServerLog Log { get; private set; } = new(new LogTerms(), new MemoryShare("no cache", 0));
 
     /// <summary>Tracks which writes are durable.</summary>
     public WriteLedger Ledger { get; private set; } = new(LogIndex.Zero);
@@ -44,12 +45,12 @@ internal sealed class RaftState(IActorRef log, ITimeProvider clock)
     public bool HasNextTerm => Headroom.IsPossible(Term.Next);
 
     /// <summary>Sets the state that the log has recovered.</summary>
-    public void Recover(LogOpened opened, int cacheBytesMax)
+    public void Recover(LogOpened opened, MemoryShare cache)
     {
         Invariant.Holds(opened.HardState.Term >= opened.Last.Term, "the term on disk is at least that of the last entry");
 
         (Disk, _hardState) = (opened.Disk, opened.HardState);
-        Log = new ServerLog(new LogTerms(opened.Base, opened.Terms, opened.Last), cacheBytesMax);
+        Log = new ServerLog(new LogTerms(opened.Base, opened.Terms, opened.Last), cache);
         Log.Remember(opened.Tail);
         Ledger = new WriteLedger(opened.Last.Index);
     }

@@ -44,6 +44,8 @@ internal sealed class ServerContext(
     /// <summary>The lowest levels among the members, according to the latest leader.</summary>
     public (ReleaseLevel Release, byte Feature) SharedLevels { get; set; } = (parts.Release, 0);
 
+    public GroupMemory Memory { get; } = parts.Memory ?? new(settings);
+
     public ServerId Id => settings.Server;
 
     public TimeSpan Now => clock.MonotonicClock;

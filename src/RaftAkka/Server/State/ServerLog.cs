@@ -1,3 +1,4 @@
+using RaftAkka.Memory;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Entries;
 using RaftAkka.Protocol.Rules;
@@ -5,9 +6,9 @@ using RaftAkka.Protocol.Rules;
 namespace RaftAkka.Server.State;
 
 /// <summary>The server's view of its log: the terms of all entries, and a cache of the newest entries.</summary>
-internal sealed class ServerLog(LogTerms terms, int cacheBytesMax)
+internal sealed class ServerLog(LogTerms terms, MemoryShare cacheMemory)
 {
-    private readonly EntryCache _cache = new(cacheBytesMax);
+    private readonly EntryCache _cache = new(cacheMemory);
 
     public LogTerms Terms { get; } = terms;
 

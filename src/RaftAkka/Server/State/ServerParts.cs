@@ -44,6 +44,8 @@ internal sealed record ServerParts(
     /// <summary>Measures the data directory; null for a disk without limits.</summary>
     public DiskMeter? Meter { get; init; }
 
-    /// <summary>The memory that this server has for a store, in bytes.</summary>
+    /// <summary>The most memory that this server can have for a managed state, in bytes.</summary>
     public long Capacity { get; init; }
+
+    public GroupMemory? Memory { get; init; }
 }

@@ -35,7 +35,7 @@ internal sealed class ServerFixture : ITimeProvider, IPeers
         Members = new Members(Server, new TrustedPeers(settings, this));
 
         var opened = Disk.Opened(5, vote: null, Logs.Entries(1, log ?? []), cached: int.MaxValue);
-        Server.State.Recover(opened, settings.CacheBytesMax);
+        Server.State.Recover(opened, Server.Memory.Cache);
         Members.Recover(opened, snapshot: null);
         if (commit > 0) Server.State.Commit(Logs.At(commit));
     }

@@ -12,12 +12,12 @@ public sealed class EntryCacheTests
 
     [Fact]
     public void An_empty_cache_has_no_entries() =>
-        Assert.Null(new EntryCache(1_000).Read(At(1), At(1), 1_000));
+        Assert.Null(new EntryCache(new("cache", 1_000)).Read(At(1), At(1), 1_000));
 
     [Fact]
     public void Cached_entries_can_be_read_from_any_index()
     {
-        var cache = new EntryCache(1_000);
+        var cache = new EntryCache(new("cache", 1_000));
         cache.Append(Entries(5, 1, 1, 2), Durable);
 
         Assert.Equal([Id(6, 1), Id(7, 2)], Read(cache, from: 6, through: 9));
@@ -29,7 +29,7 @@ public sealed class EntryCacheTests
     [Fact]
     public void The_oldest_entries_are_evicted_and_the_newest_one_always_stays()
     {
-        var cache = new EntryCache(2 * EntryBytes);
+        var cache = new EntryCache(new("cache", 2 * EntryBytes));
         cache.Append(Entries(1, 1, 1, 1), Durable);
         Assert.Null(cache.Read(At(1), At(3), 1_000));
         Assert.Equal([Id(2, 1), Id(3, 1)], Read(cache, from: 2, through: 3));
@@ -42,7 +42,7 @@ public sealed class EntryCacheTests
     [Fact]
     public void Entries_that_are_not_durable_are_not_evicted()
     {
-        var cache = new EntryCache(EntryBytes);
+        var cache = new EntryCache(new("cache", EntryBytes));
         cache.Append(Entries(1, 1, 1, 1, 1), At(2));
         Assert.Null(cache.Read(At(2), At(4), 1_000));
         Assert.Equal([Id(3, 1), Id(4, 1)], Read(cache, from: 3, through: 4));
@@ -55,7 +55,7 @@ public sealed class EntryCacheTests
     [Fact]
     public void Replaced_entries_are_removed_with_all_entries_after_them()
     {
-        var cache = new EntryCache(1_000);
+        var cache = new EntryCache(new("cache", 1_000));
         cache.Append(Entries(5, 1, 1, 1), Durable);
 
         cache.Append(Entries(6, 2), Durable);
@@ -68,7 +68,7 @@ public sealed class EntryCacheTests
     [Fact]
     public void A_read_stops_at_its_limits_but_returns_at_least_one_entry()
     {
-        var cache = new EntryCache(1_000);
+        var cache = new EntryCache(new("cache", 1_000));
         cache.Append(Entries(1, 1, 1, 1, 1), Durable);
 
         Assert.Equal(2, cache.Read(At(1), At(4), 2 * RecordBytes)!.Count);
@@ -85,7 +85,7 @@ public sealed class EntryCacheTests
     {
         var random = new Random(seed);
         var bytesMax = random.Next(500, 3_000) * EntryBytes;   // Around the ring's first size, so that it grows, and wraps.
-        var cache = new EntryCache(bytesMax);
+        var cache = new EntryCache(new("cache", bytesMax));
         var log = new List<int>();
         var first = 1;   // The oldest index that must be there.
 

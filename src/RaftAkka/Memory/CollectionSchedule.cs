@@ -1,4 +1,4 @@
-namespace RaftAkka.Tool.Node;
+namespace RaftAkka.Memory;
 
 /// <summary>What the garbage collector should do now.</summary>
 [Flags]

@@ -1,21 +1,5 @@
 namespace RaftAkka.Protocol;
 
-/// <summary>
-/// A state machine that reports its size, and applies the leader's own commands (<see
-/// cref="CommittedCommand.IsFromLeader"/>). Any thread may use these members, also while commands run.
-/// </summary>
-internal interface IManagedStore : ILossAware
-{
-    /// <summary>The current size. The numbers may be of different moments.</summary>
-    StoreUsage Usage { get; }
-
-    /// <summary>
-    /// The memory limit that the leader is going to log, in bytes; 0 if none. Only reports may depend on it,
-    /// because it differs between servers.
-    /// </summary>
-    long PlannedMemoryLimit { get; set; }
-}
-
 /// <summary>The size of a store. All sizes are in bytes.</summary>
 /// <param name="Keys">The number of keys.</param>
 /// <param name="Bytes">The size of keys and values.</param>
@@ -27,7 +11,7 @@ internal readonly record struct StoreUsage(
     long Keys, long Bytes, long? BytesMax, long HistoryBytes, long Memory, long MemoryLimit)
 {
     /// <summary>The size that counts, and its limit, which is null if there is none.</summary>
-    /// <param name="planned">The <see cref="IManagedStore.PlannedMemoryLimit"/>.</param>
+    /// <param name="planned">The memory limit that the leader is going to log; 0 if none.</param>
     public (long Used, long? Limit) Quota(long planned) =>
         BytesMax is not null ? (Bytes, BytesMax)
         : MemoryLimit > 0 ? (Memory, MemoryLimit)

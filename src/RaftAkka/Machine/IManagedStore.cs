@@ -1,0 +1,27 @@
+using RaftAkka.Memory;
+using RaftAkka.Protocol;
+
+namespace RaftAkka.Machine;
+
+/// <summary>
+/// A state machine that reports its size, and applies the leader's own commands (<see
+/// cref="CommittedCommand.IsFromLeader"/>). Any thread may use these members, also while commands run.
+/// </summary>
+internal interface IManagedStore : ILossAware
+{
+    /// <summary>The current size. The numbers may be of different moments.</summary>
+    StoreUsage Usage { get; }
+
+    /// <summary>
+    /// The memory limit that the leader is going to log, in bytes; 0 if none. Only reports may depend on it,
+    /// because it differs between servers.
+    /// </summary>
+    long PlannedMemoryLimit { get; set; }
+
+    /// <summary>Its shares of the heap, which its node claims. The first is a <see cref="StateShare"/>.</summary>
+    IReadOnlyList<MemoryShare> Shares { get; }
+
+    /// <summary>Tells the operator that the state is nearly full, and what to do.</summary>
+    /// <param name="capacity">This server's memory for it, if that ends before its limit; else null.</param>
+    string DescribeFilling(long? capacity);
+}

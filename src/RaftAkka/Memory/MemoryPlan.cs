@@ -1,0 +1,83 @@
+namespace RaftAkka.Memory;
+
+/// <summary>
+/// Divides one heap among the parts that claim shares of it. Replicated states come first, and count twice,
+/// because a running snapshot keeps all values that are replaced meanwhile. The other parts divide the rest
+/// by their weights. Thread-safe.
+/// </summary>
+internal sealed class MemoryPlan(long heap)
+{
+    private const long MiB = 1024 * 1024;
+
+    private readonly Lock _lock = new();
+    private readonly List<(object Owner, MemoryShare Share)> _claims = [];
+
+    /// <summary>The plan on which all groups of this process draw.</summary>
+    public static MemoryPlan Process { get; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+
+    public long Heap => heap;
+
+    /// <summary>The bytes that no part gets: for the runtime, connections, queues and garbage.</summary>
+    public long Reserve => (32 * MiB) + (heap / 16);
+
+    /// <summary>The limit of a single state. A lower one would refuse data that 0.2.0 has accepted.</summary>
+    public long StateBytesMax => Math.Max((heap - (128 * MiB)) / 3, heap / 8) / MiB * MiB;
+
+    // Even if settings or a tiny heap leave nothing, the weighted parts get this much, so that they work.
+    private long WeightedMin => heap / 8;
+
+    /// <summary>Adds shares, and sets the limits of all.</summary>
+    public void Claim(object owner, params IEnumerable<MemoryShare> shares) =>
+        Change(() => _claims.AddRange(shares.Select(share => (owner, share))));
+
+    /// <summary>Gives all shares of an owner back. It may be repeated.</summary>
+    public void Release(object owner) => Change(() => _claims.RemoveAll(claim => claim.Owner == owner));
+
+    /// <summary>Call whenever a state may have changed its size. Only larger changes move limits.</summary>
+    public void Report(StateShare state, long data, long total)
+    {
+        var change = Math.Max(Math.Abs(data - state.Used.Data), Math.Abs(total - state.Used.Total));
+        if (change >= heap / 256) Change(() => state.Used = (data, total));
+    }
+
+    private void Change(Action change)
+    {
+        lock (_lock)
+        {
+            change();
+            var states = _claims.Select(claim => claim.Share).OfType<StateShare>().ToList();
+            if (states.Count > 0) DivideAmong(states);
+            DivideRest(states.Sum(state => state.Peak), (share, bytes) => share.Planned = bytes);
+            DivideRest(
+                states.Sum(state => Math.Min(state.Used.Total, state.Peak)),
+                (share, bytes) => share.Bytes = bytes);
+        }
+    }
+
+    // Each state keeps its data, and gets an equal part of the free memory. So the limits never add up to
+    // more than the pool, and yet a large state beside a small one can grow to nearly all of it.
+    private void DivideAmong(List<StateShare> states)
+    {
+        var fitting = (((heap - Reserve - WeightedMin) / 2) - states.Sum(state => state.Extra)) / 17 * 16;
+        var pool = Math.Max(MiB, states.Count == 1 ? StateBytesMax : Math.Min(StateBytesMax, fitting));
+        var free = Math.Max(0, pool - states.Sum(state => state.Used.Data)) / states.Count;
+        foreach (var state in states)
+            state.Planned = state.Bytes = Math.Clamp(state.Used.Data + free, MiB, pool) / MiB * MiB;
+    }
+
+    // The most modest part comes first, and the others divide what it leaves.
+    private void DivideRest(long ofStates, Action<MemoryShare, long> grant)
+    {
+        var parts = _claims.Select(claim => claim.Share).Where(share => share is not StateShare)
+            .ToLookup(share => share.Weight > 0);
+        var chosen = parts[false].Sum(share => share.Wanted);
+        var rest = Math.Max(WeightedMin, heap - Reserve - (2 * ofStates) - chosen);
+        var weights = parts[true].Sum(share => share.Weight);
+        foreach (var share in parts[true].OrderBy(share => share.Wanted / share.Weight))
+        {
+            var bytes = Math.Min(share.Wanted, rest / weights * share.Weight);
+            (rest, weights) = (rest - bytes, weights - share.Weight);
+            grant(share, bytes);
+        }
+    }
+}
