@@ -96,7 +96,8 @@ internal sealed class WatchStream
         var reply = await SendAsync(request).ConfigureAwait(false);
         if (!_isRunning || ReplyReader.Status(reply) != ReplyStatus.Compacted) return reply;
 
-        // Only the second attempt has the flag, because older servers do not know it.
+        // Only the second attempt has the flag, because releases before 0.2.0 refuse it. The release level
+        // cannot decide that: it does not pass through an application's wrapper of the client.
         var second = await SendAsync(request with { IsRunning = true }).ConfigureAwait(false);
         return ReplyReader.Status(second) == ReplyStatus.Malformed ? reply : second;
 

@@ -9,11 +9,11 @@ internal enum ReleaseLevel : byte
     /// <summary>The server has not reported its level.</summary>
     Unknown = 0,
 
-    /// <summary>Release aed9852.</summary>
-    First = 1,
+    /// <summary>Release 0.1.0.</summary>
+    V010 = 1,
 
-    /// <summary>Release 70fefb1, whose followers report what they have applied.</summary>
-    Second = 2,
+    /// <summary>Release 0.1.1, whose followers report what they have applied.</summary>
+    V011 = 2,
 
     /// <summary>Release 0.2.0, which compares states, limits their memory, and has endpoints.</summary>
     V020 = 3,

@@ -1,18 +1,15 @@
 using System.Globalization;
 using System.Text;
-using System.Text.Encodings.Web;
-using System.Text.Json;
+using System.Text.Json.Nodes;
 using Akka.Event;
 using RaftAkka.Telemetry;
+using RaftAkka.Tool.Output;
 
 namespace RaftAkka.Tool.Node;
 
 /// <summary>Formats log lines.</summary>
 internal static class LogLine
 {
-    // Only escapes what JSON requires, so that people can read the lines, too.
-    private static readonly JsonWriterOptions Json = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
-
     /// <param name="format">The form of the line.</param>
     /// <param name="time">The time of the event, in UTC.</param>
     /// <param name="level">The level of the event.</param>
@@ -40,24 +37,9 @@ internal static class LogLine
 
     private static string WriteJson(DateTime time, LogLevel level, string source, string text, LogId? id)
     {
-        using var bytes = new MemoryStream();
-        using (var json = new Utf8JsonWriter(bytes, Json))
-        {
-            json.WriteStartObject();
-            json.WriteString("time", Timestamp(time));
-            json.WriteString("level", Name(level));
-            json.WriteString("source", source);
-            if (id is { } known)
-            {
-                json.WriteNumber("eventId", (int)known);
-                json.WriteString("event", known.ToString());
-            }
-
-            json.WriteString("message", text);
-            json.WriteEndObject();
-        }
-
-        return Encoding.UTF8.GetString(bytes.GetBuffer(), 0, (int)bytes.Length);
+        var json = new JsonObject { ["time"] = Timestamp(time), ["level"] = Name(level), ["source"] = source }
+            .WithKnown("eventId", (int?)id).WithKnown("event", id?.ToString()).With("message", text);
+        return Encoding.UTF8.GetString(JsonLine.Of(json)[..^1]);
     }
 
     // The journal makes an entry of each line, so each needs the priority.

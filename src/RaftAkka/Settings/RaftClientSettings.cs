@@ -65,7 +65,8 @@ public sealed record RaftClientSettings
 
     /// <summary>
     /// The maximum number of unfinished calls; further calls are refused as busy. It also limits the distance
-    /// between the oldest unfinished command and the newest one that is sent. Default 4096.
+    /// between the oldest unfinished command and the newest one that is sent. Calls of client actors, journals
+    /// and coordinators wait instead, and do not count. Default 4096.
     /// </summary>
     public int CallsInFlightMax { get; init; } = 4096;
 

@@ -9,22 +9,22 @@ namespace RaftAkka.Wire;
 internal static class ReleaseLevels
 {
     public static ReleaseLevel OfFollower(ulong sent, long applied, long replica) =>
-        Read(sent, hasFieldOfSecond: applied != 0, hasFieldOfV020: replica != 0);
+        Read(sent, hasFieldOfV011: applied != 0, hasFieldOfV020: replica != 0);
 
     public static ReleaseLevel OfServer(Proto.ServerStatus status) =>
-        Read(status.Release, hasFieldOfSecond: status.Version.Length > 0, status.HasEndpointUrl);
+        Read(status.Release, hasFieldOfV011: status.Version.Length > 0, status.HasEndpointUrl);
 
     /// <summary>A leader of 0.2.0 omits the memory limit while a member has an earlier release.</summary>
     public static ReleaseLevel OfMembers(ulong sent, long memoryLimit) =>
-        Read(sent, hasFieldOfSecond: false, hasFieldOfV020: memoryLimit != 0);
+        Read(sent, hasFieldOfV011: false, hasFieldOfV020: memoryLimit != 0);
 
     /// <summary>The status of an earlier release tells nothing about the other members.</summary>
     public static ReleaseLevel OfMembers(Proto.ServerStatus status) =>
         status.SharedRelease > 0 ? (ReleaseLevel)byte.CreateSaturating(status.SharedRelease) : OfServer(status);
 
-    private static ReleaseLevel Read(ulong sent, bool hasFieldOfSecond, bool hasFieldOfV020) =>
+    private static ReleaseLevel Read(ulong sent, bool hasFieldOfV011, bool hasFieldOfV020) =>
         sent > 0 ? (ReleaseLevel)byte.CreateSaturating(sent)
         : hasFieldOfV020 ? ReleaseLevel.V020
-        : hasFieldOfSecond ? ReleaseLevel.Second
-        : ReleaseLevel.First;
+        : hasFieldOfV011 ? ReleaseLevel.V011
+        : ReleaseLevel.V010;
 }

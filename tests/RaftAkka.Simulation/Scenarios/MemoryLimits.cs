@@ -20,7 +20,7 @@ public sealed class MemoryLimits
         {
             Capacity = (_, server) => _capacities.GetValueOrDefault(server, Large),
             Release = server =>
-                _capacities.GetValueOrDefault(server, Large) == OlderRelease ? ReleaseLevel.Second : ReleaseLevel.Current,
+                _capacities.GetValueOrDefault(server, Large) == OlderRelease ? ReleaseLevel.V011 : ReleaseLevel.Current,
         });
         _story.World.StartServers();
         _story.Puts("ann", "first");

@@ -45,7 +45,7 @@ public sealed class ReleaseLevelsTests
         var accepted = WireMessages.Golden.OfType<AppendAccepted>().Single();
         var append = WireMessages.Golden.OfType<AppendEntries>().Single();
         var status = WireMessages.Golden.OfType<ServerStatus>().Single();
-        var (own, shared) = (ReleaseLevel.Current, ReleaseLevel.Second);
+        var (own, shared) = (ReleaseLevel.Current, ReleaseLevel.V011);
 
         Assert.Equal(own, Sent(accepted with { Release = own }).Release);
         Assert.Equal(shared, Sent(append with { SharedRelease = shared }).SharedRelease);

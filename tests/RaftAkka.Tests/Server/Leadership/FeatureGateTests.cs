@@ -87,8 +87,8 @@ public sealed class FeatureGateTests : ServerStory
     {
         LeadsInHarmony(term: 5);
 
-        Bea.Says(new AppendAccepted(Bea.Header(5), At(1), default) { Release = ReleaseLevel.Second });
-        Assert.Equal(ReleaseLevel.Second, PublishedRelease());
+        Bea.Says(new AppendAccepted(Bea.Header(5), At(1), default) { Release = ReleaseLevel.V011 });
+        Assert.Equal(ReleaseLevel.V011, PublishedRelease());
 
         Bea.Accepts(term: 5, matched: 1);
         Assert.Equal(ReleaseLevel.Current, PublishedRelease());
@@ -100,14 +100,14 @@ public sealed class FeatureGateTests : ServerStory
         Follows(term: 4);
         Ann.Says(new AppendEntries(Ann.Header(4), Id(0, 0), LogSlice.Empty, default, default)
         {
-            SharedRelease = ReleaseLevel.Second,
+            SharedRelease = ReleaseLevel.V011,
         });
         Ann.Hears<AppendAccepted>();
         WinsTerm(5);
 
         Ann.Accepts(term: 5, matched: 0);
 
-        Assert.Equal(ReleaseLevel.Second, PublishedRelease());
+        Assert.Equal(ReleaseLevel.V011, PublishedRelease());
     }
 
     [Fact]

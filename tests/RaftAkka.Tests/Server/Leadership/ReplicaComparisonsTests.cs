@@ -14,7 +14,7 @@ public sealed class ReplicaComparisonsTests : ServerStory
         Every(Milliseconds(50), times: 20, () =>
         {
             Ann.Says(new AppendAccepted(Ann.Header(5), At(1), default) { Replica = ReplicaState.Restored });
-            Bea.Says(new AppendAccepted(Bea.Header(5), At(1), default) { Release = ReleaseLevel.Second });
+            Bea.Says(new AppendAccepted(Bea.Header(5), At(1), default) { Release = ReleaseLevel.V011 });
         });
 
         Assert.Contains(Ann.HearsAll(), message => message is AskDigest { Index.Value: 1 });
