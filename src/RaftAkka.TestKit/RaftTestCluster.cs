@@ -94,7 +94,7 @@ public sealed class RaftTestCluster<TMachine> : IAsyncDisposable
 
     /// <summary>
     /// Cuts the connections between these servers and all others, until <see cref="Heal"/>. Each call makes another partition,
-    /// and the servers leave their former one.
+    /// and the servers leave their former one. The client still reaches all servers.
     /// </summary>
     /// <param name="servers">The servers, which still reach each other.</param>
     public void Partition(params RaftTestServer<TMachine>[] servers)

@@ -2,7 +2,7 @@ namespace RaftAkka.KeyValue.Data;
 
 /// <summary>
 /// Conditions, and the operations that follow from them, as one change: all operations take effect, or none. They get one revision
-/// together.
+/// together; a transaction that changes nothing gets none.
 /// </summary>
 /// <remarks>
 /// The conditions see the state before the transaction, and its reads also the puts and deletes before them. An absent list is an
