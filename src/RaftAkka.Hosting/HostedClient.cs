@@ -33,7 +33,8 @@ internal sealed class HostedClient(Func<ClientPlan> readPlan, IServiceProvider s
 
     public override void Start()
     {
-        _started = new OwnClient(Client, Plan.Settings, Plan.Config, Plan.ListenOn, HostLogger.OwnerOf(Application, Loggers));
+        var share = OwnClient.HostFor(Plan.Settings, Plan.Config, Plan.ListenOn, HostLogger.OwnerOf(Application, Loggers));
+        _started = new OwnClient(Client, Plan.Settings, share);
         SettingWarnings.Log(_started.System, Plan.Warnings);
     }
 

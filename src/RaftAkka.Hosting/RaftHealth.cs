@@ -56,8 +56,9 @@ public static class RaftHealth
                 ? new HealthCheckResult(
                     context.Registration.FailureStatus,
                     $"Server {server.Settings.Server} has failed: {failure.Message} Restart the application.", failure)
-                : HealthCheckResult.Healthy(
-                    $"Server {server.Settings.Server} {(server.Group is { IsStopped: true } ? "was stopped by the application" : "runs")}."));
+                : HealthCheckResult.Healthy(server.Group is { IsStopped: true }
+                    ? $"The application has stopped server {server.Settings.Server}."
+                    : $"Server {server.Settings.Server} runs."));
     }
 
     private sealed class ReadyCheck(HostedServer server) : IHealthCheck

@@ -24,7 +24,8 @@ public static class RaftServices
 {
     /// <summary>
     /// Hosts a server and a client of its cluster: <see cref="IRaftClient"/>, <see cref="RaftClient"/> and <see
-    /// cref="RaftAdminClient"/>. <see cref="ILeadership"/> tells which server leads, and <see cref="IRaftServer"/> stops and starts this one.
+    /// cref="RaftAdminClient"/>. <see cref="ILeadership"/> tells which server leads, and <see cref="IRaftServer"/> stops and
+    /// starts this one.
     /// </summary>
     /// <param name="services">The application's services.</param>
     /// <param name="configure">Sets the options; null if all come from the configuration.</param>

@@ -103,10 +103,12 @@ public sealed class AddRaftTests : HostedApplication
         await store.PutAsync("greeting", "hello");
         var system = (ExtendedActorSystem)host.Services.GetServices<IHostedService>().OfType<HostedClient>().Single().System!;
         var client = system.Provider.DefaultAddress;
+        var actor = await system.ActorSelection("/user/*").ResolveOne(TimeSpan.FromMinutes(1));
 
         using var stranger = await Stranger.WithHandshakeAsync(client.Port!.Value);
         await stranger.SendAsync(AkkaFrames.To(
-            $"{client}/user/client", AkkaFrames.Payload(AkkaFrames.Miscellaneous, manifest), $"{stranger.Address}/user/stranger"));
+            $"{client}/user/{actor.Path.Name}", AkkaFrames.Payload(AkkaFrames.Miscellaneous, manifest),
+            $"{stranger.Address}/user/stranger"));
         await stranger.LeaveAsync();
 
         await store.PutAsync("greeting", "hello again");

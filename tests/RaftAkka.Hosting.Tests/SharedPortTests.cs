@@ -22,6 +22,7 @@ public sealed class SharedPortTests : HostedApplication
     public async Task A_journal_a_store_and_their_clients_use_one_actor_system_and_no_connection()
     {
         using var host = Host(services => services.AddAkka("shop", akka => akka
+            .AddHocon(ClientHocon("hosted", "raft"), HoconAddMode.Append)
             .WithRaft(Server).WithRaftClient()
             .WithRaftPersistence(journal =>
             {
@@ -30,7 +31,7 @@ public sealed class SharedPortTests : HostedApplication
             })));
         await host.StartAsync();
         var system = host.Services.GetRequiredService<ActorSystem>();
-        using var another = RaftClient.StartBeside(system, ClientHocon("hosted", "raft"));
+        var another = RaftClient.For(system);
 
         await new KeyValueClient(system.GetRaftClient()).PutAsync("greeting", "hello", Within.Deadline);
         var existed = await RaftPersistence.Get(system).EraseAsync("nobody");
@@ -43,6 +44,55 @@ public sealed class SharedPortTests : HostedApplication
         await host.StopAsync();
         await system.WhenTerminated;
         await Within.Eventually("the host ends", () => shares[0].Host.System.WhenTerminated.IsCompleted);
+    }
+
+    // All three groups are called raft, and the two journals have the same cluster and the same placeholder.
+    [Fact]
+    public async Task Embedded_journals_keep_their_own_clients_and_take_no_others()
+    {
+        using var server = Host(services => services.AddRaft(Server));
+        await server.StartAsync();
+        using var host = Host(services => services.AddAkka("shop", akka => akka
+            .AddHocon(ClientHocon("hosted", "raft"), HoconAddMode.Append)
+            .WithRaftPersistence(PathOf("one"))
+            .WithRaftPersistence(two =>
+                (two.DataDirectory, two.Identifier, two.IsDefaultPlugin) = (PathOf("two"), "two", false))));
+        await host.StartAsync();
+        var system = host.Services.GetRequiredService<ActorSystem>();
+
+        await RaftPersistence.Get(system).GetServer().StopAsync();
+
+        Assert.False(await RaftPersistence.Get(system).EraseAsync("nobody", "akka.persistence.journal.two"));
+        await new KeyValueClient(RaftClient.For(system)).PutAsync("greeting", "hello", Within.Deadline);
+        await RaftPersistence.Get(system).GetServer().StartAsync();
+        Assert.False(await RaftPersistence.Get(system).EraseAsync("nobody"));
+        await host.StopAsync();
+        await server.StopAsync();
+    }
+
+    [Fact]
+    public async Task The_clients_of_an_application_without_servers_share_one_actor_system()
+    {
+        using var servers = TwoGroups("n1", [Address]);
+        await servers.StartAsync();
+        using var host = Host(services =>
+        {
+            foreach (var group in Groups)
+                services.AddRaftClient(group, options =>
+                {
+                    options.Cluster = "hosted";
+                    options.Seeds.Add(Address);
+                });
+        });
+        await host.StartAsync();
+
+        await Store(host, "orders").PutAsync("key", "1", Within.Deadline);
+
+        Assert.Null(await Store(host, "stock").GetAsync("key", Within.Deadline));
+        var clients = host.Services.GetServices<IHostedService>().OfType<HostedClient>();
+        Assert.Single(clients.Select(client => client.System).Distinct());
+        await host.StopAsync();
+        await servers.StopAsync();
     }
 
     [Fact]

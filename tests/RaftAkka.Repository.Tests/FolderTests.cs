@@ -22,7 +22,7 @@ public sealed partial class FolderTests
             """,
         ["RaftAkka"] = """
             .                   : Server Sessions Server.State Server.Messages Machine Snapshots Peers Log Settings Dispatch
-                                  Memory Telemetry Hosts Tls Wire
+                                  Memory Telemetry Hosts
             Sessions            : Client Server.Messages Machine Snapshots Peers Log UserCode Settings Dispatch Telemetry
                                   Hosts Wire
             Actors              : Typed Client

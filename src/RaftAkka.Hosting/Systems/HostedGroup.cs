@@ -16,7 +16,6 @@ namespace RaftAkka.Hosting.Systems;
 /// </summary>
 internal sealed class HostedGroup : IRaftServer
 {
-    private readonly HostShare _share;
     private readonly RaftNodeParts _parts;
     private readonly IActorRef _node;
     private readonly TaskCompletionSource<Exception> _failed =
@@ -34,7 +33,7 @@ internal sealed class HostedGroup : IRaftServer
     public HostedGroup(
         HostShare share, Config config, Func<IStateMachine> machine, Action<HostedGroup, object> onEvent)
     {
-        _share = share;
+        Share = share;
         try
         {
             ApplicationSystem.RequireTransportForTls(System);
@@ -60,12 +59,14 @@ internal sealed class HostedGroup : IRaftServer
     /// <summary>How long a synchronous end waits for a server or an actor system.</summary>
     public static TimeSpan StopTimeout { get; } = TimeSpan.FromSeconds(5);
 
-    public ActorSystem System => _share.Host.System;
+    public HostShare Share { get; }
 
-    public RaftNodeSettings Settings => _share.Server!;
+    public ActorSystem System => Share.Host.System;
+
+    public RaftNodeSettings Settings => Share.Server!;
 
     /// <summary>The server's term, leader and members.</summary>
-    public ClusterView View => _share.Host.Groups[Settings.Group.Value].View;
+    public ClusterView View => Share.Host.Groups[Settings.Group.Value].View;
 
     /// <summary>Ends when the server takes part in its group, after its latest start; a stop cancels it.</summary>
     public Task Ready => _ready.Task;
@@ -131,7 +132,7 @@ internal sealed class HostedGroup : IRaftServer
                 await PauseAsync(handsOver, isForGood: true)
                     .WaitAsync(StopTimeout + (Settings.ElectionTimeoutMax * 2))
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                await _share.LeaveAsync().ConfigureAwait(false);
+                await Share.LeaveAsync().ConfigureAwait(false);
             });
     }
 
@@ -156,7 +157,7 @@ internal sealed class HostedGroup : IRaftServer
 
         if (handsOver) await HandOverAsync().ConfigureAwait(false);
         _ready.TrySetCanceled();
-        if (isForGood && _share.IsLast) return;   // The node ends with the host.
+        if (isForGood && Share.IsLast) return;   // The node ends with the host.
 
         IsStopped = true;
         var paused = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

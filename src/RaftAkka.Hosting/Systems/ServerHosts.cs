@@ -133,7 +133,7 @@ internal static class ServerHosts
             return $"the group \"{twin.Group}\" there has the same data directory. The server did not start. Give "
                 + $"it a directory of its own, such as {Path.Combine(server.DataDirectory, server.Group.Value)}.";
 
-        var differences = HostSettings.Differences(host.Asked, config).ToList();
+        var differences = HostSettings.Differences(host.Asked!, config).ToList();
         if (others.Exists(other => other.Listen != server.Listen)) differences.Add("raft.listen");
         if (others.Exists(other => other.ListenClients != server.ListenClients))
             differences.Add("raft.listen-clients");

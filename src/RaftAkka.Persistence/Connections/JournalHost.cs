@@ -37,7 +37,9 @@ internal sealed class JournalHost
 
         try
         {
-            if (!plan.IsEmbedded) StartClient();
+            var own = plan.Client;
+            if (!plan.IsEmbedded)
+                _client = new(Client, own.Settings, OwnClient.HostFor(own.Settings, own.Config, own.ListenOn, _owner));
         }
         catch
         {
@@ -65,9 +67,6 @@ internal sealed class JournalHost
         if (Server is not null) await Server.LeaveAsync(handsOver: !IsEmbedded).ConfigureAwait(false);
     }
 
-    private void StartClient() => _client =
-        new OwnClient(Client, _plan.Client.Settings, _plan.Client.Config, _plan.Client.ListenOn, _owner);
-
     private void OnEmbeddedEvent(HostedGroup server, object message)
     {
         switch (message)
@@ -84,7 +83,8 @@ internal sealed class JournalHost
 
             // Calls wait for this start. An earlier one would be refused, and pause before its next try.
             case RaftLeaderChanged { IsLeader: true } when _client is null && !Client.Stopped.IsCompleted:
-                StartClient();
+                if (server.Share.TryAdd(_owner, server: null) is { } share)
+                    _client = new OwnClient(Client, _plan.Client.Settings, share);
                 break;
         }
     }

@@ -14,7 +14,8 @@ internal sealed class DefaultClient(ActorSystem system) : IExtension
     // Akka would keep the exception of a constructor, although a missing certificate can appear later.
     private RaftClient GetOrStart()
     {
-        lock (_starting) return _client ??= RaftClient.StartBeside(system, system.Settings.Config);
+        lock (_starting)
+            return _client ??= OwnClient.Beside(system, system.Settings.Config, "The Raft client").StopWith(system);
     }
 
     private sealed class Provider : ExtensionIdProvider<DefaultClient>

@@ -12,31 +12,21 @@ namespace RaftAkka.Client;
 /// </summary>
 internal sealed class OwnClient
 {
+    private const string SystemName = "raftakka-client";
+
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>
-    /// Starts a client in the host of the application's server of its group. Without such a server, or with
-    /// other settings of TLS or of the transport, the client gets a host of its own.
-    /// </summary>
+    /// <summary>Starts a client in a host. If that throws, it has left the host.</summary>
     /// <param name="client">The client, which has not started.</param>
     /// <param name="settings">Its valid settings.</param>
-    /// <param name="config">Its HOCON settings, such as those of TLS.</param>
-    /// <param name="listenOn">The host name to listen on; null for none.</param>
-    /// <param name="owner">The application.</param>
-    public OwnClient(
-        RaftClient client, RaftClientSettings settings, Config config, string? listenOn, HostOwner owner)
+    /// <param name="share">Its share in the host.</param>
+    public OwnClient(RaftClient client, RaftClientSettings settings, HostShare share)
     {
-        var beside = HostShare.All
-            .Find(share => share.Owner.Application == owner.Application && Fits(share, settings, config, listenOn))
-            ?.TryAdd(owner, server: null);
-        var share = beside
-            ?? HostShare.StartHost("raftakka-client", ClientSystem.ConfigOf(listenOn, config), owner, server: null);
         (Client, System) = (client, share.Host.System);
         try
         {
-            if (beside is null) ClientSystem.Check(System);
-            var servers = new LocalServers(share.Host, settings);
-            client.StartActor(System, settings, servers.At, beside is null ? "client" : null);
+            if (share.Host.IsRemote) ClientSystem.Check(System);
+            client.StartActor(System, settings, new LocalServers(share.Host, settings).At, name: null);
         }
         catch
         {
@@ -54,21 +44,45 @@ internal sealed class OwnClient
     /// <summary>Ends when the client has stopped, and also its host if nothing else uses that.</summary>
     public Task Ended { get; }
 
+    /// <summary>
+    /// Finds a client's host among those of its application that have the same settings of TLS and of the
+    /// transport: that of the group's server, or else one without a port, which is started if it is missing.
+    /// </summary>
+    /// <param name="settings">The client's valid settings.</param>
+    /// <param name="config">Its HOCON settings, such as those of TLS.</param>
+    /// <param name="listenOn">The host name to listen on, in a host of its own; null for none.</param>
+    /// <param name="owner">The application.</param>
+    public static HostShare HostFor(RaftClientSettings settings, Config config, string? listenOn, HostOwner owner)
+    {
+        var shared = HostShare.All
+            .Where(share => listenOn is null && share.Owner.Application == owner.Application)
+            .OrderBy(share => share.Server is null)
+            .FirstOrDefault(share => Fits(share, settings, config))
+            ?.TryAdd(owner, server: null);
+        if (shared is not null) return shared;
+
+        var first = HostShare.StartHost(SystemName, ClientSystem.ConfigOf(listenOn, config), owner, server: null);
+        if (listenOn is null) first.Host.Asked = config;
+        return first;
+    }
+
     /// <summary>Starts the client that the section <c>raft</c> of a configuration describes.</summary>
     /// <param name="application">The actor system that gets the log.</param>
     /// <param name="config">The configuration.</param>
     /// <param name="name">The client's name in error messages.</param>
+    /// <param name="isAlone">Whether the client shares its host with no other.</param>
     /// <exception cref="RaftConfigurationException">A setting is missing or invalid.</exception>
-    public static OwnClient Beside(ActorSystem application, Config config, string name)
+    public static OwnClient Beside(ActorSystem application, Config config, string name, bool isAlone = false)
     {
         var raft = ConfigSections.Raft(config);
         var settings =
             RaftConfiguration.ClientSettings(raft, $"{name} of the actor system '{application.Name}'");
         TlsCheck.Run(raft, server: null, application.Scheduler.Now);
-        return new OwnClient(
-            new RaftClient(settings.Timeout), settings,
-            raft.WithFallback($"akka.loglevel = {application.Settings.LogLevel}"), listenOn: null,
-            HostOwner.Of(application));
+        var owner = HostOwner.Of(application);
+        var share = HostFor(
+            settings, raft.WithFallback($"akka.loglevel = {application.Settings.LogLevel}"), listenOn: null,
+            isAlone ? owner with { Application = new object() } : owner);
+        return new OwnClient(new RaftClient(settings.Timeout), settings, share);
     }
 
     /// <summary>Stops the client, and waits for <see cref="Ended"/>.</summary>
@@ -79,19 +93,27 @@ internal sealed class OwnClient
     }
 
     /// <summary>Stops the client when an actor system terminates, after the actors below /user.</summary>
-    public void StopWith(ActorSystem application)
+    /// <returns>The client.</returns>
+    public RaftClient StopWith(ActorSystem application)
     {
         var keeper = SystemEnd.Run(application, Stop);
         Ended.ContinueWith(_ => ((IInternalActorRef)keeper).Stop(), TaskScheduler.Default);
+        return Client;
     }
 
-    // Seeds that are no members may be addresses for clients only, which refuse a server's actor system.
-    private static bool Fits(HostShare share, RaftClientSettings client, Config config, string? listenOn) =>
-        share.Server is { } server && server.Group == client.Group
-        && (!share.Host.IsRemote
-            || (listenOn is null && share.Host.System.Name == client.ServerSystem
+    private static bool Fits(HostShare share, RaftClientSettings client, Config config)
+    {
+        var (host, system) = (share.Host, share.Host.System);
+        if (!host.IsRemote || host.Asked is not { } asked) return false;
+
+        // Seeds that are no members may be addresses for clients only, which refuse a server's actor system.
+        var reachesServers = share.Server is { } server
+            ? server.Group == client.Group && system.Name == client.ServerSystem
                 && client.Seeds.All(seed => server.Members.Any(member => member.Address == seed))
-                && !HostSettings.Differences(share.Host.Asked, config).Any()));
+            : system.Name == SystemName
+                && system.Settings.Config.GetString("raft.client.server-system") == client.ServerSystem;
+        return reachesServers && !HostSettings.Differences(asked, config).Any();
+    }
 
     private async Task LeaveAsync(HostShare share)
     {

@@ -64,7 +64,7 @@ public sealed class RaftClient : IRaftClient, IOrderingClient, IUrgentClient, IA
 
     /// <summary>
     /// Returns the client of the cluster in the section <c>raft</c> of an actor system's HOCON. The first
-    /// call starts it with <see cref="StartBeside"/>. All callers share it, so do not dispose it.
+    /// call starts it, like <see cref="StartBeside"/>. All callers share it, so do not dispose it.
     /// </summary>
     /// <exception cref="RaftConfigurationException">The message lists the invalid settings.</exception>
     public static RaftClient For(ActorSystem system)
@@ -84,9 +84,7 @@ public sealed class RaftClient : IRaftClient, IOrderingClient, IUrgentClient, IA
     {
         ArgumentNullException.ThrowIfNull(system);
         ArgumentNullException.ThrowIfNull(config);
-        var own = OwnClient.Beside(system, config, "The Raft client");
-        own.StopWith(system);
-        return own.Client;
+        return OwnClient.Beside(system, config, "The Raft client", isAlone: true).StopWith(system);
     }
 
     /// <summary>

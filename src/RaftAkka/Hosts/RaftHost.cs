@@ -35,8 +35,8 @@ internal sealed class RaftHost : IExtension
     /// <summary>The address of its servers, <c>host:port</c>, if RaftAkka has started it for one.</summary>
     public string? Address { get; set; }
 
-    /// <summary>The settings that its first server has asked for, without defaults.</summary>
-    public Config Asked { get; set; } = Config.Empty;
+    /// <summary>What its first server or client has set, without defaults; null if it takes no others.</summary>
+    public Config? Asked { get; set; }
 
     public HostedGroups Groups { get; } = new();
 

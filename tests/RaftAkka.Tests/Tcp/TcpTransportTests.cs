@@ -8,7 +8,6 @@ using Akka.Remote;
 using Akka.Remote.Transport;
 using Akka.TestKit;
 using Google.Protobuf;
-using RaftAkka.Hosts;
 using RaftAkka.Tcp;
 using RaftAkka.Testing;
 
@@ -302,7 +301,7 @@ public sealed class TcpTransportTests() : Akka.TestKit.Xunit2.TestKit(
     [InlineData(false, "127.0.0.1")]   // The kernel's choice.
     public async Task Only_a_server_uses_its_listen_address_as_the_source(bool isServer, string source)
     {
-        if (isServer) RaftHost.Of(Sys).Groups["raft"].Node = TestActor;
+        if (isServer) Hosts.RaftHost.Of(Sys).Groups["raft"].Node = TestActor;
         var here = await ListenAsync("hostname = \"127.0.0.2\"");
         using var listenSocket = OpenListenSocket();
 
