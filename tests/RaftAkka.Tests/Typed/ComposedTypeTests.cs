@@ -12,7 +12,8 @@ namespace RaftAkka.Tests.Typed;
 
 /// <summary>
 /// Composes types of scalars, containers and member styles. Each layer prints its value through its own
-/// public members, so the verdict does not depend on the codec's comparison.
+/// public members, so the verdict does not depend on the codec's comparison. To try more types, set the
+/// variable RAFTAKKA_TYPE_SEEDS, for example to 500.
 /// </summary>
 public sealed class ComposedTypeTests
 {
