@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
 using RaftAkka.Server;
 
@@ -9,7 +10,8 @@ namespace RaftAkka;
 /// </summary>
 internal sealed class ServerProducer : IIndirectActorProducer
 {
-    private volatile Props? _server;
+    // One for each start of the actor, because Run can be called again before the last start has happened.
+    private readonly ConcurrentQueue<Props?> _servers = [];
 
     public Type ActorType => typeof(RaftServer);
 
@@ -21,7 +23,7 @@ internal sealed class ServerProducer : IIndirectActorProducer
     /// <param name="start">Creates the actor, the first time.</param>
     public void Run(Props? server, Func<Props, IActorRef>? start = null)
     {
-        _server = server;
+        _servers.Enqueue(server);
         if (Actor.IsNobody())
         {
             Actor = start!(Props.CreateBy(this));
@@ -32,7 +34,7 @@ internal sealed class ServerProducer : IIndirectActorProducer
         ((IInternalActorRef)Actor).Restart(new OperationCanceledException("the node restarts its server"));
     }
 
-    public ActorBase Produce() => _server?.NewActor() ?? new Pause();
+    public ActorBase Produce() => _servers.TryDequeue(out var server) && server is not null ? server.NewActor() : new Pause();
 
     public void Release(ActorBase actor)
     {

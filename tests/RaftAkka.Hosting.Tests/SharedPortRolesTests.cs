@@ -65,6 +65,36 @@ public sealed class SharedPortRolesTests : HostedApplication
         await host.StopAsync();
     }
 
+    // One of the two clients has its leader in the other host, whose answers need the role peer.
+    [Fact]
+    public async Task A_client_in_a_servers_host_gets_the_answers_of_another_server()
+    {
+        WriteCertificate("own.pem");
+        await File.WriteAllTextAsync(
+            PathOf("all.conf"),
+            $"{Tls("own.pem")}\nraft.tls.access = [{{ names = [\"CN=n1\"], roles = [peer, write] }}]");
+        var second = FreeAddress();
+        using var one = Member("n1");
+        using var other = Member("n2");
+        await Task.WhenAll(one.StartAsync(), other.StartAsync());
+
+        foreach (var host in (IHost[])[one, other])
+        {
+            var store = new KeyValueClient(host.Services.GetRequiredService<IRaftClient>());
+            await store.PutAsync("key", "1", Within.Deadline);
+            await Assert.ThrowsAsync<NotPermittedException>(() => store.GetAsync("key", Within.Deadline));
+        }
+
+        await Task.WhenAll(one.StopAsync(), other.StopAsync());
+
+        IHost Member(string id) => Host(services => services.AddRaft(options =>
+        {
+            Server(options);
+            (options.Server, options.Members["n2"]) = (id, second);
+            (options.DataDirectory, options.ConfigFile) = (PathOf(id), PathOf("all.conf"));
+        }));
+    }
+
     private async Task<IHost> StartAsync()
     {
         WriteCertificate("own.pem");

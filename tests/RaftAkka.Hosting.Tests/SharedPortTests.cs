@@ -146,6 +146,25 @@ public sealed class SharedPortTests : HostedApplication
         await Assert.ThrowsAsync<InvalidOperationException>(() => server.StartAsync());
     }
 
+    [Fact]
+    public async Task A_group_can_be_stopped_before_its_start_has_ended()
+    {
+        using var host = Host(services => services.AddRaft(Server));
+        await host.StartAsync();
+        var server = host.Services.GetRequiredService<IRaftServer>();
+
+        for (var round = 0; round < 20; round++)
+        {
+            await server.StopAsync();
+            _ = server.StartAsync();
+        }
+
+        await server.StartAsync();
+        var store = new KeyValueClient(host.Services.GetRequiredService<IRaftClient>());
+        Assert.Equal(1, (await store.PutAsync("key", "1", Within.Deadline)).ModRevision);
+        await host.StopAsync();
+    }
+
     // Each server in turn is needed for a majority right after its new start.
     [Fact]
     public async Task The_other_servers_reach_a_group_that_has_started_again()

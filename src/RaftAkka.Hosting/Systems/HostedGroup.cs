@@ -126,14 +126,15 @@ internal sealed class HostedGroup : IRaftServer
     /// <param name="handsOver">Whether to transfer the leadership first.</param>
     public Task LeaveAsync(bool handsOver)
     {
-        lock (_changing)
-            return _left ??= InTurn(async () =>
-            {
-                await PauseAsync(handsOver, isForGood: true)
-                    .WaitAsync(StopTimeout + (Settings.ElectionTimeoutMax * 2))
-                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                await Share.LeaveAsync().ConfigureAwait(false);
-            });
+        lock (_changing) return _left ??= LeaveAfterAsync(InTurn(() => PauseAsync(handsOver, isForGood: true)));
+    }
+
+    // A state machine that hangs must not keep the application from ending.
+    private async Task LeaveAfterAsync(Task paused)
+    {
+        await paused.WaitAsync(StopTimeout + (Settings.ElectionTimeoutMax * 2))
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Share.LeaveAsync().ConfigureAwait(false);
     }
 
     // Akka.Remote keeps the reference for a path, so a group that comes back has to use its former actor.
@@ -157,7 +158,7 @@ internal sealed class HostedGroup : IRaftServer
 
         if (handsOver) await HandOverAsync().ConfigureAwait(false);
         _ready.TrySetCanceled();
-        if (isForGood && Share.IsLast) return;   // The node ends with the host.
+        if (isForGood && Share.LeaveIfLast() is not null) return;   // The node ends with the host.
 
         IsStopped = true;
         var paused = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -46,7 +46,7 @@ internal sealed class SlowLinks(EventLoop loop, NetworkModel network)
         var last = _last.GetValueOrDefault((from.Name, to));
         var isFast = one == LinkSpeed.Unlimited && other == LinkSpeed.Unlimited && last.Arrived < loop.Now;
 
-        // A dead process has no connection, so its successor finds no queue of messages that were sent to it.
+        // A dead process has no connection, so later messages to it do not queue up for its successor.
         if (isFast || receiver() is not { IsAlive: true })
         {
             arrived();

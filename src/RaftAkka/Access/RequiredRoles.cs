@@ -27,7 +27,7 @@ internal static class RequiredRoles
 
     /// <summary>
     /// The role that the sender of a message needs; of several, any one. Replies to clients need none: clients have no access
-    /// rules, and servers ignore such messages.
+    /// rules, and servers ignore such messages. Only the host of a server accepts them from its peers alone.
     /// </summary>
     public static Roles Of(Type message) => message.IsAssignableTo(typeof(IClientReply))
         ? Roles.None

@@ -32,6 +32,8 @@ internal sealed class LocalServers(RaftHost own, RaftClientSettings settings)
         own.Dials.Clear(Address.Parse($"akka.tcp://{settings.ServerSystem}@{address}"));
         var certificate = own.Certificates.Own;
         var grant = certificate is null ? null : host.Groups[settings.Group.Value].Access?.GrantOf(certificate);
+        if (certificate is not null && grant is null) return ActorRefs.Nobody;   // The server is still starting.
+
         var identity = grant?.Certificate ?? Addresses.HostOf(address);
         return new LocalLink(Sessions(host), new AccessCheck(identity, grant));
     }

@@ -15,6 +15,7 @@ internal sealed class OwnClient
     private const string SystemName = "raftakka-client";
 
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
+    private static int _clients;
 
     /// <summary>Starts a client in a host. If that throws, it has left the host.</summary>
     /// <param name="client">The client, which has not started.</param>
@@ -26,7 +27,10 @@ internal sealed class OwnClient
         try
         {
             if (share.Host.IsRemote) ClientSystem.Check(System);
-            client.StartActor(System, settings, new LocalServers(share.Host, settings).At, name: null);
+
+            // By this name, the host knows whose servers may answer the client.
+            var name = $"{settings.Group}@client-{Interlocked.Increment(ref _clients)}";
+            client.StartActor(System, settings, new LocalServers(share.Host, settings).At, name);
         }
         catch
         {
@@ -67,7 +71,7 @@ internal sealed class OwnClient
     }
 
     /// <summary>Starts the client that the section <c>raft</c> of a configuration describes.</summary>
-    /// <param name="application">The actor system that gets the log.</param>
+    /// <param name="application">The actor system that gets the log of a new host.</param>
     /// <param name="config">The configuration.</param>
     /// <param name="name">The client's name in error messages.</param>
     /// <param name="isAlone">Whether the client shares its host with no other.</param>

@@ -15,11 +15,11 @@ internal sealed class HostShare
 {
     private static readonly Lock Changing = new();
 
-    private readonly Lazy<Task> _left;
+    private Task? _left;
 
     private HostShare(RaftHost host, HostOwner owner, RaftNodeSettings? server)
     {
-        (Host, Owner, Server, _left) = (host, owner, server, new Lazy<Task>(Leave));
+        (Host, Owner, Server) = (host, owner, server);
         lock (Changing) All = All.Add(this);
     }
 
@@ -32,9 +32,6 @@ internal sealed class HostShare
 
     /// <summary>The settings of the server; null for a client.</summary>
     public RaftNodeSettings? Server { get; }
-
-    /// <summary>Whether no other server or client uses the host.</summary>
-    public bool IsLast => All.All(share => share == this || share.Host != Host);
 
     /// <summary>Starts a host.</summary>
     /// <param name="system">The name of its actor system.</param>
@@ -55,21 +52,24 @@ internal sealed class HostShare
     }
 
     /// <summary>Gives the share up. If it was the last one, the task ends with the actor system.</summary>
-    public Task LeaveAsync() => _left.Value;
+    public Task LeaveAsync()
+    {
+        lock (Changing) return _left ??= Leave();
+    }
+
+    /// <summary>Ends the actor system unless it has other shares; null if it has.</summary>
+    public Task? LeaveIfLast()
+    {
+        lock (Changing) return All.Exists(share => share != this && share.Host == Host) ? null : LeaveAsync();
+    }
 
     private Task Leave()
     {
-        lock (Changing)
-        {
-            All = All.Remove(this);
-            if (All.Find(share => share.Host == Host) is { } oldest)
-            {
-                // The loggers of an application that leaves may end with it.
-                Host.System.Settings.Setup.Get<ForwardingLogger.Target>().Value.Log = oldest.Owner.Log;
-                return Task.CompletedTask;
-            }
-        }
+        All = All.Remove(this);
+        if (All.Find(share => share.Host == Host) is not { } oldest) return Task.Run(Host.System.Terminate);
 
-        return Host.System.Terminate();
+        // The loggers of an application that leaves may end with it.
+        Host.System.Settings.Setup.Get<ForwardingLogger.Target>().Value.Log = oldest.Owner.Log;
+        return Task.CompletedTask;
     }
 }

@@ -13,6 +13,9 @@ internal sealed class HostedGroups
     /// <summary>Whether a server has started.</summary>
     public bool HasServer => _groups.Any(known => known.Group.Node is not null);
 
+    /// <summary>Whether a group has access rules of its own.</summary>
+    public bool HaveAccessRules => _groups.Any(known => known.Group.Access is not null);
+
     /// <summary>The group with this name. It is added if it is new.</summary>
     public LocalGroup this[string name]
     {
@@ -32,6 +35,18 @@ internal sealed class HostedGroups
         foreach (var known in _groups)
             if (name.SequenceEqual(known.Name)) return known.Group;
         return null;
+    }
+
+    /// <summary>The group of an actor below /user: that named GROUP, GROUP@… (a client) or GROUP-….</summary>
+    public LocalGroup? OwnerOf(ReadOnlySpan<byte> actor)
+    {
+        while (true)
+        {
+            if (Find(actor) is { } group) return group;
+            if (actor.LastIndexOfAny("@-"u8) is not (> 0 and var end)) return null;
+
+            actor = actor[..end];
+        }
     }
 
     /// <summary>Whether the actor system at an address runs a member of any group.</summary>

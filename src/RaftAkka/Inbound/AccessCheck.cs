@@ -38,6 +38,8 @@ internal sealed class AccessCheck(string identity, Grant? grant, bool isForClien
     public Verdict Check(
         ReadOnlySpan<byte> manifest, ReadOnlySpan<byte> message, Roles required, bool isForwarded = false, AccessRules? ofGroup = null)
     {
+        // A client beside a server trusts every reply, so only the group's servers may send one.
+        if (required == Roles.None && (isForClients || ofGroup is not null)) required = Roles.Peer;
         if (isForClients && required == Roles.Peer)
         {
             Reason = "this address is only for clients (raft.listen-clients)";

@@ -235,7 +235,7 @@ internal sealed class InboundGate(
         }
 
         _isSelection = selections == 1;
-        var verdict = CheckAccess(payload, required, _peerRefusal is null ? sender : default, group: default);
+        var verdict = CheckAccess(payload, required, _peerRefusal is null ? sender : default, rules.GroupBytes);
         return verdict is Verdict.Replace or Verdict.Deny ? ReplaceMessage(envelope, verdict) : verdict;
     }
 
@@ -312,8 +312,10 @@ internal sealed class InboundGate(
 
     private Verdict CheckAccess(in Payload payload, Roles required, ReadOnlySpan<byte> sender, ReadOnlySpan<byte> group)
     {
-        var hosted = rules.Hosted.Find(group);
-        if (hosted is { IsPaused: true }) return Verdict.Ignore;
+        var isReply = required == Roles.None;
+        var hosted = isReply ? rules.Hosted.OwnerOf(group) : rules.Hosted.Find(group);
+        if (!isReply && hosted is { IsPaused: true }) return Verdict.Ignore;
+        if (isReply && hosted is null && rules.Hosted.HaveAccessRules) return Drop($"a reply for {Printable(group)}");
 
         var isForwarded = !sender.IsEmpty && rules.IsForwarder(Origin!, sender[_origin!.Length..], group);
         var verdict = access.Check(payload.Manifest, payload.Message, required, isForwarded, hosted?.Access);

@@ -18,7 +18,8 @@ namespace RaftAkka.Inbound;
 /// <param name="Group">The configured Raft group, whose actors accept messages.</param>
 internal sealed record InboundRules(bool OnlyRaft, bool ChecksOrigin, Address Own, string Group)
 {
-    private readonly byte[] _group = Encoding.UTF8.GetBytes(Group);
+    /// <summary>The name of the configured group.</summary>
+    public byte[] GroupBytes { get; } = Encoding.UTF8.GetBytes(Group);
 
     /// <summary>Whether only clients may connect, and no servers.</summary>
     public bool IsForClients { get; init; }
@@ -43,7 +44,7 @@ internal sealed record InboundRules(bool OnlyRaft, bool ChecksOrigin, Address Ow
     public byte[] OwnPrefix { get; } = PrefixOf(Own);
 
     /// <summary>Whether an actor below <c>/user</c> is that of a group.</summary>
-    public bool IsGroup(ReadOnlySpan<byte> name) => name.SequenceEqual(_group) || Hosted.Find(name)?.Node is not null;
+    public bool IsGroup(ReadOnlySpan<byte> name) => name.SequenceEqual(GroupBytes) || Hosted.Find(name)?.Node is not null;
 
     /// <summary>Whether the actor system at an address runs a member of a group.</summary>
     public bool IsMember(Address address) => Hosted.IsMember(address);
@@ -53,13 +54,10 @@ internal sealed record InboundRules(bool OnlyRaft, bool ChecksOrigin, Address Ow
     /// </summary>
     /// <param name="origin">The address of the actor's system.</param>
     /// <param name="path">The actor's path, without that address.</param>
-    /// <param name="group">The name of the group; empty for the configured one.</param>
-    public bool IsForwarder(Address origin, ReadOnlySpan<byte> path, ReadOnlySpan<byte> group)
-    {
-        if (group.IsEmpty) group = _group;
-        return !IsForClients && path.StartsWith("/user/"u8) && path["/user/"u8.Length..] is var name && name.StartsWith(group)
-            && name[group.Length..] is [(byte)'-', ..] && Hosted.Find(group)?.IsMember(origin) is true;
-    }
+    /// <param name="group">The name of the group.</param>
+    public bool IsForwarder(Address origin, ReadOnlySpan<byte> path, ReadOnlySpan<byte> group) =>
+        !IsForClients && path.StartsWith("/user/"u8) && path["/user/"u8.Length..] is var name && name.StartsWith(group)
+        && name[group.Length..] is [(byte)'-', ..] && Hosted.Find(group)?.IsMember(origin) is true;
 
     /// <summary>The common prefix of all actor paths at an address: everything before the first slash.</summary>
     public static byte[] PrefixOf(Address address) => Encoding.UTF8.GetBytes(address.ToString());

@@ -176,6 +176,21 @@ public sealed class RolesOfRequestsTests
             Own + "/", AkkaFrames.Selection(AkkaFrames.Selection(AkkaFrames.Payload(99, "m"), "x"), "user"))));
     }
 
+    [Theory]
+    [InlineData("/user/raft@client-1#7", true, false, true), InlineData("/user/raft-etcd/$a", true, false, true)]
+    [InlineData("/user/raft@client-1#7", false, false, false), InlineData("/user/raft-etcd", false, false, false)]
+    [InlineData("/user/raft@client-1", true, true, false), InlineData("/user//raft@client-1", true, false, false)]
+    public void Only_a_peer_may_answer_a_client_in_the_host_of_a_server(string path, bool isPeer, bool isForClients, bool passes)
+    {
+        var rules = new InboundRules(OnlyRaft: true, ChecksOrigin: true, Address.Parse(Own), "raft");
+        rules.Hosted["raft"].Access = new AccessRules([], null);
+        var grant = GrantWith(isPeer ? Roles.Peer : Roles.Admin | Roles.Write | Roles.Read);
+        var gate = new InboundGate(rules, IPAddress.Parse("10.0.0.9"), new AccessCheck("CN=ann", grant, isForClients));
+        gate.Check(AkkaFrames.HandshakeOf("client", "10.0.0.9", 5000));
+
+        Assert.Equal(passes ? Verdict.Pass : Verdict.Drop, gate.Check(Frame(path, new KeepAliveReply(ClusterView.Empty))));
+    }
+
     private static byte[] Frame(string path, object message) => AkkaFrames.To(Own + path, RaftPayload.Of(message));
 
     private static Grant GrantWith(Roles roles) => new("CN=ann", [new AccessRule(["*"], roles, [])], null);
