@@ -14,7 +14,7 @@ namespace RaftAkka.KeyValue;
 /// (<see cref="KeyValueSettings"/>). Use <see cref="KeyValueClient"/> to access it. Invalid requests, and requests beyond <see
 /// cref="KeyValueLimits"/>, get a result that says so.
 /// </summary>
-public sealed partial class KeyValueMachine : IStateMachine, IManagedStore, ITimedMachine, IStateDigest
+public sealed partial class KeyValueMachine : IStateMachine, IManagedState, ITimedMachine, IStateDigest
 {
     // After this many leases and keys, the other overdue leases wait for the next tick, so that requests run in between.
     private const int ExpiredPerTickMax = 10_000;
@@ -34,11 +34,11 @@ public sealed partial class KeyValueMachine : IStateMachine, IManagedStore, ITim
     /// <inheritdoc/>
     public string DigestFormat => CanonicalState.Format;
 
-    long IManagedStore.PlannedMemoryLimit { get; set; }
+    long IManagedState.PlannedMemoryLimit { get; set; }
 
-    IReadOnlyList<MemoryShare> IManagedStore.Shares => _shares.All;
+    IReadOnlyList<MemoryShare> IManagedState.Shares => _shares.All;
 
-    StoreUsage IManagedStore.Usage => new(
+    StateUsage IManagedState.Usage => new(
         Count, _state.Bytes, _state.Settings.StoreBytesMax is < long.MaxValue and var limit ? limit : null,
         _state.HistoryBytes, _state.Memory, _state.MemoryLimit);
 
@@ -130,9 +130,9 @@ public sealed partial class KeyValueMachine : IStateMachine, IManagedStore, ITim
 
     internal KeyValueState State => _state;
 
-    string IManagedStore.DescribeFilling(long? capacity)
+    string IManagedState.DescribeFilling(long? capacity)
     {
-        IManagedStore store = this;
+        IManagedState store = this;
         if (capacity is { } own)
             return $"the store takes {Size(_state.Memory)} of memory, this server has room for {Size(own)}, "
                 + "and no limit stops it there. Delete keys, give the server more memory, or set a lower "
@@ -158,7 +158,7 @@ public sealed partial class KeyValueMachine : IStateMachine, IManagedStore, ITim
 
     private byte[] Quota()
     {
-        IManagedStore store = this;
+        IManagedState store = this;
         return QuotaCodec.Write(Revision, store.Usage.Quota(store.PlannedMemoryLimit));
     }
 

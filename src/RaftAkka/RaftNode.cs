@@ -94,7 +94,7 @@ public sealed class RaftNode : UntypedActor
         Context.System.EventStream.Unsubscribe(Self);
         ObservedCertificates.Remove(this);
         Publish(Group.View with { Leader = null });
-        _snapshots.Dispose();   // All actors that used the store have stopped.
+        _snapshots.Dispose();   // All actors that used it have stopped.
         if (!Group.IsPaused) LogStopped();
         Group.IsPaused = false;   // It cannot be resumed any more.
     }

@@ -10,7 +10,7 @@ namespace RaftAkka;
 public static class ReferenceConfig
 {
     /// <summary>
-    /// <c>reference.conf</c>, <c>tls.conf</c> and <c>etcd.conf</c>: for every actor system with a server or client of RaftAkka.
+    /// <c>reference.conf</c> and the files beside it: for every actor system with a server or client of RaftAkka.
     /// The application's own settings take precedence: <c>own.WithFallback(ReferenceConfig.Default)</c>.
     /// </summary>
     public static Config Default { get; } = ReferenceFiles.Default;

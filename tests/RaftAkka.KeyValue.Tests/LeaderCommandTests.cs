@@ -15,7 +15,7 @@ public sealed class LeaderCommandTests
     {
         _store.PutEach(["a", "b"]);
         _store.Put("leased", "v", _store.Grant(1, seconds: 10));
-        Lead(LeaderCommandKind.LimitMemory, ((IManagedStore)_store.Machine).Usage.Memory);
+        Lead(LeaderCommandKind.LimitMemory, ((IManagedState)_store.Machine).Usage.Memory);
 
         byte[][] growing =
         [

@@ -5,7 +5,7 @@ namespace RaftAkka.Protocol.Entries;
 /// <summary>The kind of a <see cref="LeaderCommand"/>. The numbers are part of the format.</summary>
 internal enum LeaderCommandKind : byte
 {
-    /// <summary>The store may take so many bytes of memory.</summary>
+    /// <summary>The state may take so many bytes of memory.</summary>
     LimitMemory = 1,
 
     /// <summary>

@@ -50,7 +50,7 @@ internal abstract class ClientActor : UntypedActor
     {
         var sender = Sender;
         if (!_senders.TryGetValue(sender, out var queue))
-            _senders.Add(sender, queue = new SenderQueue(sender, Self, clientOrders: Raft is IOrderingClient));
+            _senders.Add(sender, queue = new SenderQueue(sender, Self, Raft is IOrderingClient));
 
         var call = new ActorCall(Raft, message, now, queue.Order);
         call.IsQuery = IsQuery(call.Message);

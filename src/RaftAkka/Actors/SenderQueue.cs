@@ -15,7 +15,7 @@ namespace RaftAkka.Actors;
 internal sealed class SenderQueue(IActorRef sender, IActorRef actor, bool clientOrders)
     : INoSerializationVerificationNeeded, IDeadLetterSuppression
 {
-    // The client's backlog is first come, first served. So one sender's burst must not all be ahead of others.
+    // The client's backlog is first come, first served. Other senders wait behind at most this many.
     private const int StartedMax = 2048;
 
     // A linked list, because each Ask has a queue of its own.

@@ -73,7 +73,8 @@ internal sealed class BackupDownload(BackupCall call, RaftClientSettings setting
             return;
         }
 
-        (_sender, _opened) = (Sender, opened);
+        _sender = Sender;
+        _opened = opened;
         OnProgress();
         Continue();
     }

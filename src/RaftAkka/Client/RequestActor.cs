@@ -23,7 +23,8 @@ internal abstract class RequestActor(Task outcome, TimeSpan timeout, IServers se
     protected static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
     /// <summary>The timeout for a message, such as "2.5 s".</summary>
-    protected string Seconds => string.Create(CultureInfo.InvariantCulture, $"{timeout.TotalSeconds:0.###} s");
+    protected string Seconds =>
+        string.Create(CultureInfo.InvariantCulture, $"{timeout.TotalSeconds:0.###} s");
 
     protected abstract void Begin();
 

@@ -5,7 +5,7 @@ using RaftAkka.Protocol.Membership;
 namespace RaftAkka.Hosts;
 
 /// <summary>
-/// What the transport and the etcd endpoint know about the server of a group in their actor system.
+/// What the transport and an endpoint know about the server of a group in their actor system.
 /// Thread-safe.
 /// </summary>
 internal sealed class LocalGroup
@@ -28,7 +28,7 @@ internal sealed class LocalGroup
     /// <summary>The server's term, leader and members.</summary>
     public ClusterView View => _view;
 
-    /// <summary>The URL of the server's etcd endpoint; empty if it has none.</summary>
+    /// <summary>The URL of the server's endpoint for another protocol; empty if it has none.</summary>
     public string EndpointUrl { get; set; } = "";
 
     /// <summary>Whether the actor system at an address runs a member.</summary>

@@ -29,7 +29,7 @@ internal sealed class MachineFeatures(IStateMachine machine)
 
     public IReadViews? Views { get; } = Find<IReadViews>(machine);
 
-    public IManagedStore? Store { get; } = Find<IManagedStore>(machine);
+    public IManagedState? Managed { get; } = Find<IManagedState>(machine);
 
     public bool IsLossAware { get; } = Find<ILossAware>(machine) is not null;
 

@@ -49,7 +49,7 @@ internal sealed class CollectionSchedule
 
         var isLarge = heap.Bytes >= LargeHeapBytes;
 
-        // Half of what puts allocate in a large store survives, and .NET would copy tens of megabytes in one
+        // Half of what puts allocate in a large state survives, and .NET would copy tens of megabytes in one
         // pause. All followers would do so at the same time, because they apply the same commands.
         var hasGrown = heap.Bytes - _bytesAfterCollection > YoungBytesMax;
         var due = isLarge && hasGrown ? Collection.Young : Collection.None;

@@ -17,7 +17,7 @@ internal sealed class ServerReading(RoleContext context, Func<Role> role) : IObs
     {
         var (server, state, current) = (context.Server, context.Server.State, role());
         var last = state.Log.Last.Index.Value;
-        var store = server.Parts.Store;
+        var managed = server.Parts.Managed;
         return new ServerSample
         {
             Term = state.Term.Value,
@@ -29,8 +29,8 @@ internal sealed class ServerReading(RoleContext context, Func<Role> role) : IObs
             SnapshotBytes = context.Snapshots.Newest?.TotalBytes ?? 0,
             HasDiverged = context.Replica.State is ReplicaState.Differs or ReplicaState.Outvoted,
             ComparedIndex = context.Replica.ComparedIndex.Value,
-            Store = store?.Usage,
-            StoreQuota = store?.Usage.Quota(store.PlannedMemoryLimit),
+            Usage = managed?.Usage,
+            StateQuota = managed?.Usage.Quota(managed.PlannedMemoryLimit),
             LastOffset = server.Parts.Features is { IsValueCreated: true, Value.Journal: { } journal }
                 ? journal.LastOffset
                 : null,

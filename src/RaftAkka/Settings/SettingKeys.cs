@@ -6,10 +6,11 @@ internal static class SettingKeys
     /// <summary>The section that contains all settings.</summary>
     public const string Root = "raft";
 
-    /// <summary>Sections below <c>raft</c> that are read elsewhere: the dispatchers by Akka, TLS and etcd by their users.</summary>
+    /// <summary>Sections below <c>raft</c> that are read elsewhere: the dispatchers by Akka, the rest by their users.</summary>
     public static readonly IReadOnlySet<string> OfAkka = new HashSet<string>
     {
-        "dispatcher", "machine-dispatcher", "log-dispatcher", "snapshot-dispatcher", "tls", "etcd",
+        "dispatcher", "machine-dispatcher", "log-dispatcher", "snapshot-dispatcher", "tls",
+        ReferenceFiles.EndpointSection,
     };
 
     /// <summary>All keys, without <c>raft</c> before them.</summary>

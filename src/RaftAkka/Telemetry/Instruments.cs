@@ -59,10 +59,10 @@ internal static class Instruments
         Observe(
             "raft.state.compared_index", "{entry}", "The index at which the server's state was last compared.",
             sample => sample.ComparedIndex);
-        Observe("raft.store.keys", "{key}", "Keys in the key-value store.", sample => sample.Store?.Keys);
-        Observe("raft.store.size", "By", "The store's size, as its limit counts it.", sample => sample.StoreQuota?.Used);
-        Observe("raft.store.limit", "By", "The size at which the store refuses new data.", sample => sample.StoreQuota?.Limit);
-        Observe("raft.store.history.size", "By", "The size of the store's history.", sample => sample.Store?.HistoryBytes);
+        Observe("raft.store.keys", "{key}", "Keys in the key-value store.", sample => sample.Usage?.Keys);
+        Observe("raft.store.size", "By", "The store's size, as its limit counts it.", sample => sample.StateQuota?.Used);
+        Observe("raft.store.limit", "By", "The size at which the store refuses new data.", sample => sample.StateQuota?.Limit);
+        Observe("raft.store.history.size", "By", "The size of the store's history.", sample => sample.Usage?.HistoryBytes);
         Observe(
             "raft.journal.last_offset", "{offset}", "The journal's last offset.", sample => sample.LastOffset);
         Observe(

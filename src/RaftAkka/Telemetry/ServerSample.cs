@@ -23,10 +23,10 @@ internal sealed record ServerSample
 
     public required long ComparedIndex { get; init; }
 
-    /// <summary>The size of the store; null for other state machines.</summary>
-    public StoreUsage? Store { get; init; }
+    /// <summary>The size of a managed state; null for other state machines.</summary>
+    public StateUsage? Usage { get; init; }
 
-    public (long Used, long? Limit)? StoreQuota { get; init; }
+    public (long Used, long? Limit)? StateQuota { get; init; }
 
     /// <summary>The last offset of a journal; null for other state machines.</summary>
     public long? LastOffset { get; init; }

@@ -15,7 +15,7 @@ namespace RaftAkka.Typed;
 /// snapshot u8 0xF9, u8 1, state
 /// </code>
 /// So a state machine recognizes requests from clients of other state machines, such as <c>raftakka put</c>,
-/// and refuses them instead of stopping. No UTF-8 text and no request of the key-value store starts with 0xF9.
+/// and refuses them instead of stopping. No UTF-8 text and no request of a built-in machine starts with 0xF9.
 /// </summary>
 internal static class Envelope
 {

@@ -20,10 +20,12 @@ internal static class ReleaseLevels
 
     /// <summary>The status of an earlier release tells nothing about the other members.</summary>
     public static ReleaseLevel OfMembers(Proto.ServerStatus status) =>
-        status.SharedRelease > 0 ? (ReleaseLevel)byte.CreateSaturating(status.SharedRelease) : OfServer(status);
+        status.SharedRelease > 0 ? Sent(status.SharedRelease) : OfServer(status);
+
+    private static ReleaseLevel Sent(ulong level) => (ReleaseLevel)byte.CreateSaturating(level);
 
     private static ReleaseLevel Read(ulong sent, bool hasFieldOfV011, bool hasFieldOfV020) =>
-        sent > 0 ? (ReleaseLevel)byte.CreateSaturating(sent)
+        sent > 0 ? Sent(sent)
         : hasFieldOfV020 ? ReleaseLevel.V020
         : hasFieldOfV011 ? ReleaseLevel.V011
         : ReleaseLevel.V010;

@@ -40,7 +40,8 @@ public sealed class StoreActorClusterTests()
     [InlineData(true)]
     public async Task Ten_busy_actors_on_one_client_are_never_refused(bool throughWrapper)
     {
-        IRaftClient client = throughWrapper ? new ClientActorTests.Decorator(_cluster.Client) : _cluster.Client;
+        IRaftClient client = _cluster.Client;
+        if (throughWrapper) client = new ClientActorTests.Decorator(client);
         var actors = Enumerable.Range(0, 10).Select(_ => Sys.ActorOf(KeyValueClientActor.Props(client)));
         object[] requests = [new Put("a", "1"), new Get("a")];
 

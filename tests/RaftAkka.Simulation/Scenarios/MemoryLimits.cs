@@ -19,14 +19,15 @@ public sealed class MemoryLimits
         _story = new Story(servers: 5, machine: RegisterWorkload.Store with
         {
             Capacity = (_, server) => _capacities.GetValueOrDefault(server, Large),
-            Release = server =>
-                _capacities.GetValueOrDefault(server, Large) == OlderRelease ? ReleaseLevel.V011 : ReleaseLevel.Current,
+            Release = server => _capacities.GetValueOrDefault(server, Large) == OlderRelease
+                ? ReleaseLevel.V011
+                : ReleaseLevel.Current,
         });
         _story.World.StartServers();
         _story.Puts("ann", "first");
     }
 
-    private long Limit => ((IManagedStore)_story.Leader.Machine).Usage.MemoryLimit;
+    private long Limit => ((IManagedState)_story.Leader.Machine).Usage.MemoryLimit;
 
     [Fact]
     public void A_small_store_has_nothing_in_its_log_that_an_older_release_cannot_read()

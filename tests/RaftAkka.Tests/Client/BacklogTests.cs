@@ -36,7 +36,11 @@ public sealed class BacklogTests : ClientTest
 
         Together(new ClientCall(ClientCallKind.Query, Bytes("q"), Seconds(10)) { Queueing = Patient });
         N1.Session.ExpectMsg<SendQueries>();
-        Together(new ClientCall(ClientCallKind.Command, default, Seconds(10)) { Queueing = Patient, IsUrgent = true });
+        Together(new ClientCall(ClientCallKind.Command, default, Seconds(10))
+        {
+            Queueing = Patient,
+            IsUrgent = true,
+        });
         Assert.True(N1.Session.ExpectMsg<SendCommands>().IsUrgent);
 
         var ordinary = CallTogether("c", "d", "e");
@@ -47,7 +51,11 @@ public sealed class BacklogTests : ClientTest
     [Fact]
     public void Long_polls_do_not_count_against_calls_that_queue()
     {
-        Together(new ClientCall(ClientCallKind.Query, default, Seconds(10)) { Queueing = Patient, IsLongPoll = true });
+        Together(new ClientCall(ClientCallKind.Query, default, Seconds(10))
+        {
+            Queueing = Patient,
+            IsLongPoll = true,
+        });
         Assert.True(N1.Session.ExpectMsg<SendQueries>().IsLongPoll);
 
         Together(new ClientCall(ClientCallKind.Query, default, Seconds(10)) { Queueing = Patient });
@@ -117,7 +125,8 @@ public sealed class BacklogTests : ClientTest
 
     private ClientCall Queue(string body, Queueing queueing, double seconds = 10)
     {
-        var call = new ClientCall(ClientCallKind.Command, Bytes(body), Seconds(seconds)) { Queueing = queueing };
+        var call =
+            new ClientCall(ClientCallKind.Command, Bytes(body), Seconds(seconds)) { Queueing = queueing };
         Together(call);
         return call;
     }

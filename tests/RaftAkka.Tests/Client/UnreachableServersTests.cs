@@ -179,7 +179,8 @@ public sealed class UnreachableServersTests : ClientTest
     }
 
     private void Refuses(PlayedServer server) =>
-        RaftHost.Of(Sys).Dials.Record(AddressOf(server), new DialFailure(DialFailure.Refused, IsOfTls: false));
+        RaftHost.Of(Sys).Dials.Record(
+            AddressOf(server), new DialFailure(DialFailure.Refused, IsOfTls: false));
 
     private void NamesLeader(PlayedServer server, PlayedServer leader) => _request.Tell(
         new MembersReport(server.Id, View(term: 5, leader), new(7), true, Voters(Servers), new(9), []));

@@ -23,7 +23,8 @@ internal sealed class FeatureGate(ServerContext server, Followers followers)
         var (release, feature) = (server.Parts.Release, server.Parts.FeatureLevel);
         foreach (var follower in followers.All)
         {
-            var its = follower.Release == ReleaseLevel.Unknown ? server.SharedLevels.Release : follower.Release;
+            var its = follower.Release;
+            if (its == ReleaseLevel.Unknown) its = server.SharedLevels.Release;
             if (its < release) release = its;
             if (!follower.IsBeingRemoved) feature = Math.Min(feature, LevelOf(follower));
         }

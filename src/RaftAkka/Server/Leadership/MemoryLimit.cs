@@ -9,23 +9,23 @@ using RaftAkka.Server.StateMachine;
 namespace RaftAkka.Server.Leadership;
 
 /// <summary>
-/// Writes the capacity of the smallest voter to the log, as the store's memory limit. So all servers refuse
+/// Writes the capacity of the smallest voter to the log, as the state's memory limit. So all servers refuse
 /// the same commands, whatever their heaps. It writes nothing while a member's release has no such limit.
 /// </summary>
 internal sealed class MemoryLimit(
     ServerContext server, Members members, Followers followers, Applier applier, ProposalQueue proposals)
 {
-    // Older releases cannot read the entry. Without it, a small store can still go back to one of them.
+    // Older releases cannot read the entry. Without it, a small state can still go back to one of them.
     private const int NeededFromOneIn = 4;
 
     // Stands for the members that do not answer this leader.
-    private readonly long? _inherited = server.Capacity.Smallest;
+    private readonly long? _inherited = server.Capacity.Smallest > 0 ? server.Capacity.Smallest : null;
     private long? _proposed;
 
     /// <summary>Call with each heartbeat.</summary>
     public void Beat()
     {
-        if (server.Parts.Store?.Usage is not { } usage) return;
+        if (server.Parts.Managed?.Usage is not { } usage) return;
 
         // Until this leader's first entry is applied, the usage may be that of an earlier state.
         if (!ReadRule.KnowsCommitted(server.State.Log.Terms, applier.AppliedIndex, server.State.Term)) return;
@@ -37,7 +37,7 @@ internal sealed class MemoryLimit(
         var isNeeded = logged > 0 || usage.Memory + usage.HistoryBytes >= limit / NeededFromOneIn;
         if (limit == 0 || limit == logged || !isNeeded || usage.BytesMax is not null) return;
 
-        // Also when the leader is busy, because that is when the store grows fastest.
+        // Also when the leader is busy, because that is when the state grows fastest.
         _proposed = limit;
         var command = new LeaderCommand(LeaderCommandKind.LimitMemory, limit);
         proposals.Add(new Proposal(ActorRefs.Nobody, Batch: 0, EntryKind.LeaderCommand, command.Encode()));
@@ -55,7 +55,7 @@ internal sealed class MemoryLimit(
             var isSilent = server.Now - follower.LastHeard >= server.Settings.ElectionTimeoutMax;
             if (follower.Capacity is null && !isSilent) return null;
 
-            var capacity = follower.Capacity ?? (_inherited > 0 ? _inherited.Value : logged > 0 ? logged : smallest);
+            var capacity = follower.Capacity ?? _inherited ?? (logged > 0 ? logged : smallest);
             if (members.Current.IsVoter(follower.Peer)) smallest = Math.Min(smallest, capacity);
         }
 

@@ -118,7 +118,7 @@ internal sealed class Replicator(
         server.Tell(follower.Peer, new AppendEntries(
             server.Header, previous, entries, server.State.CommitIndex, rounds.Latest)
         {
-            MemoryLimit = server.Capacity.Smallest ?? StoreCapacity.Unknown,
+            MemoryLimit = server.Capacity.Smallest ?? StateCapacity.Unknown,
             SharedLevel = server.SharedLevels.Feature,
             SharedRelease = server.SharedLevels.Release,
         });

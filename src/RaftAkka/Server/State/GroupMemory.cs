@@ -22,7 +22,7 @@ internal sealed class GroupMemory(RaftNodeSettings settings, MemoryPlan? plan = 
     /// <summary>Claims the server's shares and those of its new state machine, which it returns.</summary>
     public MachineFeatures ClaimWith(MachineFeatures machine)
     {
-        plan?.Claim(this, [.. machine.Store?.Shares ?? [], Cache, Polls]);
+        plan?.Claim(this, [.. machine.Managed?.Shares ?? [], Cache, Polls]);
         if (plan is not null && settings.ScheduleCollections) ScheduledCollector.Start(this);
         return machine;
     }

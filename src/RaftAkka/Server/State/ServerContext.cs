@@ -39,7 +39,7 @@ internal sealed class ServerContext(
 
     public IActorRef Self => self;
 
-    public StoreCapacity Capacity => field ??= new StoreCapacity(parts, events);
+    public StateCapacity Capacity => field ??= new StateCapacity(parts, events);
 
     /// <summary>The lowest levels among the members, according to the latest leader.</summary>
     public (ReleaseLevel Release, byte Feature) SharedLevels { get; set; } = (parts.Release, 0);

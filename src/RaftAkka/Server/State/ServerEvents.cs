@@ -266,7 +266,7 @@ internal sealed class ServerEvents(
             Prefix, failed.Snapshot, failed.To?.Value ?? "a client", failed.Reason);
     }
 
-    public void StoreIsFilling(string problem) => log.Warning(LogId.StoreFilling, "{0}: {1}.", Prefix, problem);
+    public void StateIsFilling(string problem) => log.Warning(LogId.StoreFilling, "{0}: {1}.", Prefix, problem);
 
     public void AwaitsBootstrap(string problem) => log.Warning(LogId.AwaitingBootstrap, "{0}: {1}.", Prefix, problem);
 

@@ -29,8 +29,8 @@ internal sealed record ServerParts(
     /// <summary>The state machine. Reading the value waits for its constructor.</summary>
     public Lazy<MachineFeatures>? Features { get; init; }
 
-    /// <summary>The state machine; null if it is no store, or does not exist yet.</summary>
-    public IManagedStore? Store => Features is { IsValueCreated: true } created ? created.Value.Store : null;
+    /// <summary>The state machine; null if its state is not managed, or does not exist yet.</summary>
+    public IManagedState? Managed => Features is { IsValueCreated: true } created ? created.Value.Managed : null;
 
     public ReleaseLevel Release { get; init; } = ReleaseLevel.Current;
 

@@ -6,9 +6,9 @@ namespace RaftAkka.Server.State;
 
 /// <summary>
 /// Knows how much memory this server and the other voters have for a managed state, and warns before it
-/// is full. A capacity of 0 stands for a server whose release has no memory limit.
+/// is full. A capacity of 0 means no limit.
 /// </summary>
-internal sealed class StoreCapacity(ServerParts parts, ServerEvents events)
+internal sealed class StateCapacity(ServerParts parts, ServerEvents events)
 {
     /// <summary>What a leader tells until it knows the smallest capacity. No server has so little.</summary>
     public const long Unknown = 1;
@@ -20,7 +20,7 @@ internal sealed class StoreCapacity(ServerParts parts, ServerEvents events)
     private bool _hasWarned;
 
     /// <summary>The capacity of this server, in bytes.</summary>
-    public long Own => Math.Min(parts.Capacity, parts.Store?.Shares[0].Bytes ?? long.MaxValue);
+    public long Own => Math.Min(parts.Capacity, parts.Managed?.Shares[0].Bytes ?? long.MaxValue);
 
     /// <summary>The smallest capacity according to the latest leader; null before a leader tells.</summary>
     public long? Smallest { get; private set; }
@@ -33,38 +33,39 @@ internal sealed class StoreCapacity(ServerParts parts, ServerEvents events)
         if (smallest == Unknown) return;
 
         Smallest = smallest;
-        if (parts.Store is { } store) store.PlannedMemoryLimit = smallest;
+        if (parts.Managed is { } managed) managed.PlannedMemoryLimit = smallest;
     }
 
     /// <summary>Call when the machine has applied entries.</summary>
     public void OnApplied()
     {
-        if (parts.Store is not { } store) return;
+        if (parts.Managed is not { } managed) return;
 
-        var usage = store.Usage;
-        parts.Memory?.Plan?.Report((StateShare)store.Shares[0], usage.Memory, usage.Memory + usage.HistoryBytes);
-        var isHigh = ShareOf(store) >= (_hasWarned ? CalmBelow : WarnFrom);
-        if (isHigh && !_hasWarned) events.StoreIsFilling(ProblemFrom(0)!);
+        var usage = managed.Usage;
+        parts.Memory?.Plan?.Report(
+            (StateShare)managed.Shares[0], usage.Memory, usage.Memory + usage.HistoryBytes);
+        var isHigh = ShareOf(managed) >= (_hasWarned ? CalmBelow : WarnFrom);
+        if (isHigh && !_hasWarned) events.StateIsFilling(ProblemFrom(0)!);
         _hasWarned = isHigh;
     }
 
-    private double ShareOf(IManagedStore store)
+    private double ShareOf(IManagedState managed)
     {
-        var usage = store.Usage;
-        return Math.Max(ShareOf(usage.Quota(store.PlannedMemoryLimit)), ShareOfOwn(usage));
+        var usage = managed.Usage;
+        return Math.Max(ShareOf(usage.Quota(managed.PlannedMemoryLimit)), ShareOfOwn(usage));
     }
 
-    private double ShareOfOwn(StoreUsage usage) => Own > 0 ? (double)usage.Memory / Own : 0;
+    private double ShareOfOwn(StateUsage usage) => Own > 0 ? (double)usage.Memory / Own : 0;
 
     private static double ShareOf((long Used, long? Limit) quota) =>
         quota.Limit is { } limit ? (quota.Used + 1.0) / (limit + 1.0) : 0;
 
     private string? ProblemFrom(double share)
     {
-        if (parts.Store is not { } store || ShareOf(store) < share) return null;
+        if (parts.Managed is not { } managed || ShareOf(managed) < share) return null;
 
-        var usage = store.Usage;
-        var isUnlimited = ShareOf(usage.Quota(store.PlannedMemoryLimit)) < Math.Min(WarnFrom, ShareOfOwn(usage));
-        return store.DescribeFilling(isUnlimited ? Own : null);
+        var usage = managed.Usage;
+        var ofLimit = ShareOf(usage.Quota(managed.PlannedMemoryLimit));
+        return managed.DescribeFilling(ofLimit < Math.Min(WarnFrom, ShareOfOwn(usage)) ? Own : null);
     }
 }

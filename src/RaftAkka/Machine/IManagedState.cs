@@ -7,10 +7,10 @@ namespace RaftAkka.Machine;
 /// A state machine that reports its size, and applies the leader's own commands (<see
 /// cref="CommittedCommand.IsFromLeader"/>). Any thread may use these members, also while commands run.
 /// </summary>
-internal interface IManagedStore : ILossAware
+internal interface IManagedState : ILossAware
 {
     /// <summary>The current size. The numbers may be of different moments.</summary>
-    StoreUsage Usage { get; }
+    StateUsage Usage { get; }
 
     /// <summary>
     /// The memory limit that the leader is going to log, in bytes; 0 if none. Only reports may depend on it,
@@ -18,7 +18,7 @@ internal interface IManagedStore : ILossAware
     /// </summary>
     long PlannedMemoryLimit { get; set; }
 
-    /// <summary>Its shares of the heap, which its node claims. The first is a <see cref="StateShare"/>.</summary>
+    /// <summary>The heap shares that its node claims. The first is a <see cref="StateShare"/>.</summary>
     IReadOnlyList<MemoryShare> Shares { get; }
 
     /// <summary>Tells the operator that the state is nearly full, and what to do.</summary>

@@ -1,13 +1,13 @@
 namespace RaftAkka.Protocol;
 
-/// <summary>The size of a store. All sizes are in bytes.</summary>
+/// <summary>The size of a managed state. All sizes are in bytes.</summary>
 /// <param name="Keys">The number of keys.</param>
 /// <param name="Bytes">The size of keys and values.</param>
 /// <param name="BytesMax">The operator's limit for that size, which replaces the memory limit.</param>
 /// <param name="HistoryBytes">The size of the history.</param>
 /// <param name="Memory">The estimated memory of keys, values and leases.</param>
 /// <param name="MemoryLimit">The limit for that memory in the log; 0 if the log has none yet.</param>
-internal readonly record struct StoreUsage(
+internal readonly record struct StateUsage(
     long Keys, long Bytes, long? BytesMax, long HistoryBytes, long Memory, long MemoryLimit)
 {
     /// <summary>The size that counts, and its limit, which is null if there is none.</summary>
