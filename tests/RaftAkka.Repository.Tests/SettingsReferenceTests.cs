@@ -17,7 +17,8 @@ public sealed class SettingsReferenceTests
         folder.Run("bash", Repository.PathOf(".ci/settings-reference"), fresh);
 
         Assert.True(
-            File.ReadAllText(fresh) == Page.Text, $"{Page} is stale. Run .ci/settings-reference, and commit it.");
+            File.ReadAllText(fresh) == Page.Text,
+            $"{Page} is stale. Run .ci/settings-reference, and commit it.");
     }
 
     // The generator reads lines. Akka's parser notices if it misreads a file.

@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 
 namespace RaftAkka.Repository.Tests;
 
-/// <summary>Turns the code blocks of the tutorial into the shell commands that its reader would run.</summary>
-/// <param name="packages">The packages of this build. They stand in for the reader's own 'dotnet pack'.</param>
+/// <summary>Turns the code blocks of the tutorial into the commands that its reader would run.</summary>
+/// <param name="packages">This build's packages, which stand in for the reader's 'dotnet pack'.</param>
 /// <param name="ports">Six free ports, which stand in for those of the page.</param>
 internal sealed partial class TutorialScript(string packages, IReadOnlyList<int> ports)
 {
@@ -15,7 +15,7 @@ internal sealed partial class TutorialScript(string packages, IReadOnlyList<int>
     private readonly Dictionary<string, string> _files = [];
     private readonly List<string> _shownPorts = [];
 
-    /// <summary>The commands for each block. Other blocks than commands are for the file last named.</summary>
+    /// <summary>The commands for each block. The sentence before a file's block ends with its name.</summary>
     public List<string> Steps() =>
     [
         .. Block().Matches(Port().Replace(MarkdownPage.Read(Page).Text, FreePort)).Select(block =>
@@ -57,7 +57,8 @@ internal sealed partial class TutorialScript(string packages, IReadOnlyList<int>
         return ports[_shownPorts.IndexOf(shown.Value)].ToString(CultureInfo.InvariantCulture);
     }
 
-    [GeneratedRegex(@"(`(?<file>[^`\n]+)`:\n\n)?```(?<language>\w+)\n(?<code>.*?)```", RegexOptions.Singleline)]
+    [GeneratedRegex(
+        @"(`(?<file>[^`\n]+)`:\n\n)?```(?<language>\w+)\n(?<code>.*?)```", RegexOptions.Singleline)]
     private static partial Regex Block();
 
     [GeneratedRegex("^(?<command>.*?) +# prints (?<output>.*)$", RegexOptions.Multiline)]
