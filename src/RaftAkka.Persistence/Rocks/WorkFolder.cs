@@ -71,8 +71,12 @@ internal sealed class WorkFolder : IDisposable
     {
         var root = Path.GetDirectoryName(_locked.Location)!;
         DeleteUnused(root);
-        return StorageErrors.Guard(
-            "list", root, () => Directory.GetDirectories(root, $"{Prefix}*").Length == 1);
+        var all = StorageErrors.Guard("list", root, () => Directory.GetDirectories(root, $"{Prefix}*"));
+
+        // Waiting only helps while a view has the directory.
+        foreach (var path in all.Where(path => IsUnused(path) && Directory.Exists(path)))
+            StorageErrors.Guard("delete", path, () => Directory.Delete(path, recursive: true));
+        return all.Length == 1;
     }
 
     public void Dispose()
@@ -88,10 +92,10 @@ internal sealed class WorkFolder : IDisposable
             using var directory = DirectoryHandle.Open(path);
             return directory.TryLock(isExclusive: true);
         }
-        catch (DiskException)
+        catch (DiskException e)
         {
-            // Its owner has just deleted it, or this user may only read.
-            return false;
+            // Its owner has just deleted it, or it belongs to another user, whose engine has stopped.
+            return e.Failure == DiskFailure.Refused;
         }
     }
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
@@ -100,6 +101,31 @@ public sealed class PurgeTests : IDisposable
         Assert.IsType<WriterConflictException>(await SendAsync(older, "four"));
         Assert.Equal(4L, await application.WriteAsync("a", "2", "3", new Diary.Save("at 3"), "4"));
         Assert.Equal(["at 3", "4"], await application.RecoverAsync("a"));
+    }
+
+    [SkippableFact]
+    public async Task A_purge_fails_if_an_old_directory_of_the_engine_cannot_be_deleted()
+    {
+        var obstacle = SmallDisk.Obstacle();
+        Skip.If(obstacle is not null, obstacle);
+        await using var application = Start(At(_folder["n1"]));
+        await WriteSecretsAsync(application);
+
+        // Unlike permissions, a mount also stops root.
+        var old = Directory.CreateDirectory(Path.Combine(_folder["n1"], "state", "work-old")).FullName;
+        await RunAsync("mount", "-t", "tmpfs", "tmpfs", old);
+        var failure = await Record.ExceptionAsync(
+            () => RaftPersistence.Get(application.System).PurgeAsync().WaitAsync(Within.Deadline));
+        await RunAsync("umount", old);
+
+        Assert.Contains(old, Assert.IsType<PurgeFailedException>(failure).Message, StringComparison.Ordinal);
+
+        static async Task RunAsync(string program, params string[] arguments)
+        {
+            using var process = Process.Start(program, arguments);
+            await process.WaitForExitAsync();
+            Assert.Equal(0, process.ExitCode);
+        }
     }
 
     public void Dispose() => _folder.Dispose();
