@@ -9,8 +9,8 @@ namespace RaftAkka.Persistence;
 /// <summary>
 /// Copies the journal of another plugin exactly, or refuses: events with their offsets, highest sequence
 /// numbers, and snapshots. From Akka.Persistence.Sql and from this plugin it copies the stored bytes. Other
-/// plugins show less, and need the options that say so. Nothing else may write to either journal meanwhile.
-/// A copy that was interrupted continues; until then, no actor recovers from the target.
+/// plugins show payloads as today's classes read them, and may need options. Nothing else may write to either
+/// journal meanwhile. A copy that was interrupted continues; until then, no actor recovers from the target.
 /// </summary>
 /// <param name="queries">
 /// The source's read journal. That of another plugin needs <see cref="ICurrentAllEventsQuery"/> and <see
@@ -26,13 +26,10 @@ public sealed class JournalImport(IReadJournal queries, string journalPluginId, 
     public string TargetPluginId { get; init; } = RaftPersistence.JournalPluginId;
 
     /// <summary>
-    /// Other plugins: the ids that their query does not list, usually those without events. It must be set,
-    /// to an empty list if there are none.
+    /// Other plugins: the ids that their query does not list, usually those without events. If offsets show
+    /// that there may be such ids, it must be set, to an empty list if there are none.
     /// </summary>
     public IEnumerable<string> MoreIds { get => _moreIds ?? []; init => _moreIds = value; }
-
-    /// <summary>Other plugins: accepts payloads as today's classes serialize them. It must be set.</summary>
-    public bool Reserialize { get; init; }
 
     /// <summary>Other plugins: returns an event's tags. Default: those of its envelope.</summary>
     public Func<EventEnvelope, IEnumerable<string>>? TagsOf { get; init; }
@@ -66,7 +63,7 @@ public sealed class JournalImport(IReadJournal queries, string journalPluginId, 
             var serializer = system.Settings.Config.GetString($"{TargetPluginId}.serializer");
             var plugins = new PluginRecords(system, journalPluginId, serializer)
             {
-                MoreIds = [.. MoreIds],
+                MoreIds = _moreIds?.ToList(),
                 TagsOf = TagsOf,
                 Renumber = Renumber,
             };
@@ -96,7 +93,7 @@ public sealed class JournalImport(IReadJournal queries, string journalPluginId, 
     private IEnumerable<RawRecord> Read(
         ActorSystem system, PluginRecords plugins, SqlLayout? journal, SqlLayout? store)
     {
-        var (config, ids) = (system.Settings.Config, plugins.MoreIds.ToHashSet());
+        var (config, ids) = (system.Settings.Config, (plugins.MoreIds ?? []).ToHashSet());
         var tables = journal is null ? null : new SqlRecords(journal);
         var events = tables?.Events(() => tables.ReadCounter() ?? RequireLastOffset())
             ?? (Is<RaftJournal>(journalPluginId) ? Open(system, journalPluginId).Events(CallKind.Read)
@@ -122,10 +119,7 @@ public sealed class JournalImport(IReadJournal queries, string journalPluginId, 
                 ? throw new InvalidDataException(
                     $"{id} has event adapters, so the copy would store what they return instead of the "
                     + "stored events. Remove them from the program that copies.")
-                : Reserialize && _moreIds is not null ? records : throw new InvalidDataException(
-                    $"{id} shows neither its stored bytes, nor reliably the ids without events. Set "
-                    + "Reserialize to accept payloads as today's classes read and write them, and set "
-                    + "MoreIds to those ids (its stored snapshots name them), or to an empty list.");
+                : records;
     }
 
     private long RequireLastOffset() => LastOffset ?? throw new InvalidDataException(

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using RaftAkka.Client;
 using RaftAkka.Persistence.Wire;
 
 namespace RaftAkka.Persistence.Copying;
@@ -52,6 +53,10 @@ internal sealed class JournalCopy(IEnumerable<RawRecord> source, IRawTarget targ
         catch (Exception e) when (e is InvalidDataException or ArgumentException)
         {
             throw new InvalidOperationException($"{e.Message} {outcome}", e);
+        }
+        catch (CommandNotAppliedException e)
+        {
+            throw new CommandNotAppliedException($"{e.Message} {outcome} Run it again to continue.", e);
         }
 
         target.Commit();
@@ -114,7 +119,8 @@ internal sealed class JournalCopy(IEnumerable<RawRecord> source, IRawTarget targ
     private IEnumerable<RawRecord> Admitted()
     {
         // Each id's events demand a highest number, which its record must then bring.
-        var demands = new Dictionary<string, long>(StringComparer.Ordinal);
+        var demands = new Dictionary<string, List<(long After, long To)>>(StringComparer.Ordinal);
+        var others = new HashSet<string>(StringComparer.Ordinal);
         (var offset, var resumed, var lastOffset, _ids) = (0L, 0L, -1L, 0);
         foreach (var record in source)
         {
@@ -134,12 +140,12 @@ internal sealed class JournalCopy(IEnumerable<RawRecord> source, IRawTarget targ
                     + "sequence numbers be positive, tags be texts, and the times of events be UTC. Correct "
                     + "it there.");
 
-            if (record is RawEvent { PersistenceId: var name, SequenceNr: var number })
-                demands[name] = Math.Max(demands.GetValueOrDefault(name), number);
+            if (!(record is RawEvent stored ? TryTake(demands, stored) : others.Add($"{record}")))
+                throw new InvalidDataException($"In the source, {record} occurs twice. Correct it there.");
             if (record is RawId id)
             {
                 _ids++;
-                if (demands.GetValueOrDefault(id.PersistenceId) <= id.HighestSequenceNr)
+                if (demands.GetValueOrDefault(id.PersistenceId)?[^1].After <= id.HighestSequenceNr)
                     demands.Remove(id.PersistenceId);
             }
 
@@ -152,5 +158,18 @@ internal sealed class JournalCopy(IEnumerable<RawRecord> source, IRawTarget targ
             throw new InvalidDataException(
                 $"The source has events of \"{demands.Keys.First()}\" above its highest sequence number. If "
                 + "an erase was interrupted, finish it with 'raftakka-journal purge'; else correct it.");
+    }
+
+    // An id has the ranges of its unused numbers, because its events may come in any order.
+    private static bool TryTake(Dictionary<string, List<(long After, long To)>> ids, RawEvent next)
+    {
+        var free = ids.GetValueOrDefault(next.PersistenceId) ?? [(0, long.MaxValue)];
+        var number = next.SequenceNr;
+        var at = free.FindLastIndex(range => range.After < number);
+        if (at < 0 || number > free[at].To) return false;
+
+        if (free[at].After < number - 1) free.Insert(at, (free[at++].After, number - 1));
+        (free[at], ids[next.PersistenceId]) = ((number, free[at].To), free);
+        return true;
     }
 }

@@ -22,7 +22,7 @@ internal sealed class PluginRecords(ActorSystem system, string journalId, string
     private readonly PersistenceExtension _plugins = Akka.Persistence.Persistence.Instance.Apply(system);
     private readonly Payloads _payloads = new((ExtendedActorSystem)system, serializer);
 
-    public IEnumerable<string> MoreIds { get; init; } = [];
+    public IEnumerable<string>? MoreIds { get; init; }
 
     public Func<EventEnvelope, IEnumerable<string>>? TagsOf { get; init; }
 
@@ -43,8 +43,8 @@ internal sealed class PluginRecords(ActorSystem system, string journalId, string
         if (queries is not (ICurrentAllEventsQuery all and ICurrentPersistenceIdsQuery ids))
             throw new InvalidDataException($"{queries} lacks CurrentAllEvents or CurrentPersistenceIds.");
 
-        var counts = Run(ids.CurrentPersistenceIds()).Union(MoreIds).ToDictionary(id => id, _ => 0L);
-        var (offset, hasTags, isEmptied) = (0L, false, false);
+        var counts = Run(ids.CurrentPersistenceIds()).Union(MoreIds ?? []).ToDictionary(id => id, _ => 0L);
+        var (offset, written, hasTags, isEmptied) = (0L, 0L, false, false);
         foreach (var page in Run(all.CurrentAllEvents(Offset.NoOffset())).Chunk(PageEvents))
         {
             var replayed = page.GroupBy(found => found.PersistenceId, found => found.SequenceNr)
@@ -73,7 +73,8 @@ internal sealed class PluginRecords(ActorSystem system, string journalId, string
             }
         }
 
-        if (offset > 0 && !hasTags && TagsOf is null)
+        if (offset > 0 && !hasTags && TagsOf is null
+            && queries is IEventsByTagQuery or ICurrentEventsByTagQuery)
             throw new InvalidDataException(
                 "No envelope of the source has a tag, and some plugins never show tags there. Set TagsOf to "
                 + "a function that returns an event's tags, or none if you use none.");
@@ -86,10 +87,17 @@ internal sealed class PluginRecords(ActorSystem system, string journalId, string
             if (left != 0) throw Disagrees(id);
 
             isEmptied |= replay.Highest > last;
+            written += Math.Max(replay.Highest, last);
             if (Math.Max(replay.Highest, last) is > 0 and var highest) yield return new RawId(id, highest);
         }
 
-        yield return new RawLastOffset(isEmptied && !Renumber ? Math.Max(offset, counter()) : offset);
+        if (MoreIds is null && (Renumber || offset > written))
+            throw new InvalidDataException(
+                "The source's ids do not account for its offsets, so it may not list those whose events are "
+                + "all deleted. Set MoreIds to them (its stored snapshots name them), or to an empty list.");
+
+        var isLast = !isEmptied || Renumber || offset == written;
+        yield return new RawLastOffset(isLast ? offset : Math.Max(offset, counter()));
     }
 
     public IEnumerable<RawRecord> Snapshots(string store, IEnumerable<string> ids)

@@ -157,7 +157,7 @@ public sealed class ExportFileTests : Moving
 
     [Theory]
     [InlineData("\"offset\":2,", "\"offset\":1,", "offsets must rise")]
-    [InlineData("\"sequenceNr\":2,", "\"sequenceNr\":1,", "after offset 1")]
+    [InlineData("\"sequenceNr\":2,", "\"sequenceNr\":1,", "twice. Correct it there. Nothing was copied")]
     [InlineData("\"tags\":[]", "\"tags\":[null]", "is invalid")]
     [InlineData("\"writer\"", "\"author\"", "Line 2")]
     [InlineData("{\"type\":\"lastOffset\",\"offset\":2}\n", "", "too low. Correct it. Nothing was copied")]

@@ -38,8 +38,7 @@ public sealed class PluginImportTests : Moving
     {
         await using (var old = await InMemoryAsync())
         {
-            await NeedsAsync("Set Reserialize", new(new Queries(Found), Memory, MemorySnapshots));
-            await NeedsAsync("set MoreIds", new(new Queries(Found), Memory, null) { Reserialize = true });
+            await NeedsAsync("Set MoreIds", new(new Queries(Found), Memory, MemorySnapshots));
             await NeedsAsync("Set TagsOf", Import(Found, tags: false));
             await NeedsAsync("Set LastOffset", Import(Found, last: null));
             await NeedsAsync("other events of \"a\"", Import(Found[..1]));
@@ -57,6 +56,20 @@ public sealed class PluginImportTests : Moving
         Assert.Equal(2L, await moved.WriteAsync("emptied", Tag("new", "red")));
         var red = await moved.AllAsync(moved.Queries.CurrentEventsByTag("red"));
         Assert.Equal([10, 20, 31], red.Select(found => ((Sequence)found.Offset).Value));
+    }
+
+    [Fact]
+    public async Task A_source_whose_ids_account_for_all_its_offsets_needs_no_option()
+    {
+        await using (var old = await InMemoryAsync())
+        {
+            var queries = new Queries([Envelope(1, "a", 1), Envelope(2, "a", 2)]);
+            await new JournalImport(queries, Memory, MemorySnapshots).RunAsync(old.System);
+        }
+
+        await using var moved = Raft();
+
+        Assert.Equal(["first", "two"], await moved.RecoverAsync("a"));
     }
 
     [Fact]
@@ -88,9 +101,8 @@ public sealed class PluginImportTests : Moving
 
     private static JournalImport Import(
         EventEnvelope[] found, bool tags = true, long? last = 30, bool renumber = false) =>
-        new(new Queries(found), Memory, MemorySnapshots)
+        new(new QueriesWithTags(found), Memory, MemorySnapshots)
         {
-            Reserialize = true,
             MoreIds = ["emptied"],
             TagsOf = tags ? _ => ["red"] : null,
             LastOffset = last,
@@ -107,10 +119,16 @@ public sealed class PluginImportTests : Moving
         return old;
     }
 
-    private sealed class Queries(EventEnvelope[] found) : ICurrentAllEventsQuery, ICurrentPersistenceIdsQuery
+    private class Queries(EventEnvelope[] found) : ICurrentAllEventsQuery, ICurrentPersistenceIdsQuery
     {
         public Source<EventEnvelope, NotUsed> CurrentAllEvents(Offset offset) => Source.From(found);
 
         public Source<string, NotUsed> CurrentPersistenceIds() => Source.Single("a");
+    }
+
+    private sealed class QueriesWithTags(EventEnvelope[] found) : Queries(found), ICurrentEventsByTagQuery
+    {
+        public Source<EventEnvelope, NotUsed> CurrentEventsByTag(string tag, Offset offset) =>
+            CurrentAllEvents(offset);
     }
 }
