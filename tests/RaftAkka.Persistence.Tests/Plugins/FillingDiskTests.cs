@@ -1,6 +1,7 @@
 using Akka.Persistence;
 using RaftAkka.Client;
 using RaftAkka.Log;
+using RaftAkka.Persistence.Copying;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Server.State;
@@ -107,6 +108,38 @@ public sealed class FillingDiskTests
         for (var count = 0; count < 20; count++)
             Assert.IsType<long>(await application.WriteAsync($"more-{count}", NoiseOf(count, EventBytes)));
         await UntilHealthIsAsync(application, PersistenceHealthStatus.Healthy);
+    }
+
+    [SkippableFact]
+    public async Task An_import_that_fills_the_disk_says_that_it_is_unfinished()
+    {
+        using var disk = Disk(megabytes: 32);
+        await using var application = Start(At(disk.Data));
+        var source = Enumerable.Range(1, 100)
+            .Select(RawRecord (at) => new RawEvent(
+                at, "id", at, DateTime.UnixEpoch, "", [], "", 1, "", NoiseOf(at, EventBytes)))
+            .Concat([new RawLastOffset(100), new RawId("id", 100)]);
+        var target = JournalImport.Open(application.System, RaftPersistence.JournalPluginId);
+
+        var refusal = await Assert.ThrowsAsync<CommandNotAppliedException>(
+            () => JournalCopy.Start(() => JournalImport.Copy(source, target, default)));
+
+        Assert.Contains("has no room", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("The copy is unfinished", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(200, 120, 190), InlineData(10_000, 6_000, 9_700), InlineData(1_000_000, 900_000, 999_000)]
+    public void A_journal_that_starts_without_room_for_a_copy_takes_events_until_its_log_needs_the_rest(
+        long disk, long first, long last)
+    {
+        var reserve = new DiskReserve(Defaults);
+
+        long[] states = [first, last, disk / 10, first];
+        var rooms = states.Select(
+            state => reserve.RoomIn(new DiskUsage((disk - state) * MiB, 0, state * MiB), state * MiB));
+
+        Assert.Equal([true, false, true, false], rooms.Select(room => room.Bytes > 0));
     }
 
     [Theory]

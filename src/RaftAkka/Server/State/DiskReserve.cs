@@ -20,6 +20,7 @@ internal sealed class DiskReserve(RaftNodeSettings settings)
     private const long SpareBytesMax = 2048 * MiB;
 
     private bool _hasRoom;
+    private bool? _isOversized;
 
     /// <summary>What the operator should know; null while the disk takes new data.</summary>
     public string? Problem { get; private set; }
@@ -40,9 +41,16 @@ internal sealed class DiskReserve(RaftNodeSettings settings)
         var forState = usage.Free + usage.State - Math.Max(logMax - usage.Log, 0);
         var capacity = Math.Max(forState / 3, (forState - RewrittenBytes) / 2);
 
+        // A server that starts without room for a copy has none to protect, so it only keeps the log's space.
+        // Release 0.2.0 let a state grow that far.
+        if (stateBytes > 0) _isOversized ??= stateBytes > forState / 2;
+        if (_isOversized == true && stateBytes < capacity / 2) _isOversized = false;
+        var spare = Math.Min(capacity / 8, SpareBytesMax);
+        if (_isOversized == true) capacity = forState;
+
         // Whatever will be free later, a new byte needs space in the log and in the state now.
         var withSpare = Math.Min(capacity - stateBytes, (usage.Free - segment - period) / 2);
-        var room = withSpare - Math.Min(capacity / 8, SpareBytesMax);
+        var room = withSpare - spare;
 
         // A checkpoint and a start each change the state's size by up to a period. Neither ends a refusal.
         _hasRoom = room > (_hasRoom ? 0 : 2 * period);
