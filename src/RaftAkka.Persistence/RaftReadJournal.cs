@@ -39,6 +39,7 @@ public sealed class RaftReadJournal :
     private readonly Payloads _payloads;
     private readonly EventAdapters _adapters;
     private readonly ILoggingAdapter _log;
+    private readonly QueryStarts _starts;
 
     internal RaftReadJournal(ExtendedActorSystem system, Config config)
     {
@@ -47,6 +48,7 @@ public sealed class RaftReadJournal :
         _connection = JournalConnection.Of(system, plugin).StartOrLog(waits: true);
         _payloads = new Payloads(system, null);
         _log = Logging.GetLogger(system, typeof(RaftReadJournal));
+        _starts = new QueryStarts(_log);
     }
 
     /// <inheritdoc cref="RaftPersistence.DefaultConfiguration"/>
@@ -141,17 +143,7 @@ public sealed class RaftReadJournal :
         [EnumeratorCancellation] CancellationToken token)
     {
         var after = start is Sequence sequence ? Math.Max(sequence.Value, 0) : 0;
-        var feed = new Feed(_connection.Client, source, name, isLive)
-        {
-            OnHead = head =>
-            {
-                if (source != Of.Id && after > head)
-                    _log.Warning(
-                        "A query starts after offset {0}, but the journal ends at {1}, so it skips the "
-                        + "events in between. Is the offset from another journal?",
-                        after, head);
-            },
-        };
+        var feed = new Feed(_connection.Client, source, name, isLive) { Starts = _starts };
         if (start is FromEnd last)
         {
             (after, var head) = await feed.RewindAsync(last.Count, token).ConfigureAwait(false);

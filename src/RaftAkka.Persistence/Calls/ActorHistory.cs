@@ -9,16 +9,16 @@ namespace RaftAkka.Persistence.Calls;
 
 /// <summary>
 /// What one persistent actor knows of its events since its recovery. Its requests carry that, so they fail
-/// if a restore or a recovery of the journal has lost any of them, even if another actor has written the same
+/// if an erase, a restore or a recovery has removed any of them, even if another actor has written the same
 /// numbers again. Its deletes also fail if its last snapshot is lost, because they rely on that one. Akka
 /// does not tell a plugin's methods the actor, so it flows with the asynchronous call.
 /// </summary>
 internal sealed class ActorHistory(string id)
 {
-    private static readonly ConditionalWeakTable<IActorRef, ActorHistory> ByActor = [];
-    private static readonly ConditionalWeakTable<IActorRef, object?> SnapshotUsers = [];
+    private static readonly ConditionalWeakTable<IActorRef, ActorHistory> ByActor = [], Loading = [];
     private static readonly AsyncLocal<ActorHistory?> Caller = new();
 
+    private readonly string _id = id;
     private readonly byte[] _name = Encoding.UTF8.GetBytes(id);
     private readonly Lock _changing = new();
     private JournalClient? _journal;
@@ -26,6 +26,12 @@ internal sealed class ActorHistory(string id)
     private long _highest;
     private long _snapshot;
     private bool _doubtsSnapshot;
+
+    /// <summary>The journal of the snapshot that the actor has loaded, and its last offset then.</summary>
+    public (JournalClient Journal, long Offset)? Loaded { get; set; }
+
+    /// <summary>A snapshot with a later time is another writer's.</summary>
+    public long SnapshotTicks { get; private set; } = DateTimeOffset.UtcNow.Ticks;
 
     /// <summary>Handles a message of a plugin, on behalf of the actor that has sent it.</summary>
     public static bool Receive(object message, IActorRef sender, Func<bool> receive)
@@ -37,13 +43,16 @@ internal sealed class ActorHistory(string id)
             DeleteMessagesTo delete => delete.PersistentActor,
             _ => sender,
         } ?? ActorRefs.Nobody;
-        if (message is LoadSnapshot) SnapshotUsers.TryAdd(actor, null);
-        if (message is ReplayMessages recovery)
-            ByActor.AddOrUpdate(actor, new(recovery.PersistenceId)
-            {
-                _snapshot = SnapshotUsers.Remove(actor) ? recovery.FromSequenceNr - 1 : 0,
-            });
-        Caller.Value = ByActor.TryGetValue(actor, out var history) ? history : null;
+        ByActor.TryGetValue(actor, out var history);
+        if (message is LoadSnapshot load) Loading.AddOrUpdate(actor, history = new(load.PersistenceId));
+        if (message is ReplayMessages { PersistenceId: var name } recovery)
+        {
+            if (!Loading.Remove(actor, out history) || history._id != name) history = new(name);
+            else history._snapshot = recovery.FromSequenceNr - 1;
+            ByActor.AddOrUpdate(actor, history);
+        }
+
+        Caller.Value = history;
         try
         {
             return receive();
@@ -60,6 +69,9 @@ internal sealed class ActorHistory(string id)
         && KnownOffset.Fits(call) && call.Name.SequenceEqual(history._name)
             ? history
             : null;
+
+    public static ActorHistory? Of(JournalClient journal, byte[] name) =>
+        Of(journal, new JournalCall(CallKind.Read, name));
 
     /// <summary>The <see cref="KnownOffset"/>; null before the recovery's first page.</summary>
     public long? Offset
@@ -79,6 +91,9 @@ internal sealed class ActorHistory(string id)
         }
     }
 
+    /// <summary>Call with each snapshot that the actor loads, or tries to save.</summary>
+    public void OnSnapshot(long ticks) => SnapshotTicks = Math.Max(SnapshotTicks, ticks);
+
     public void OnRead(JournalClient journal, Page page)
     {
         lock (_changing)
@@ -96,14 +111,14 @@ internal sealed class ActorHistory(string id)
             lock (_changing)
             {
                 if (result.Status == Status.Done) OnStored(JournalCall.Decode(command));
-                if (result.Status != Status.Outdated) return result;
+                if (result.Status is not (Status.Outdated or Status.Erased)) return result;
 
                 // Unless another call of the actor has settled it meanwhile.
                 if (_offset != offset) continue;
 
-                _offset = _highest <= result.Value
-                    ? result.Count
-                    : throw WriterConflictException.AfterLoss(id, _highest, result.Value);
+                _offset = _highest <= result.Value ? result.Count : throw (result.Status == Status.Erased
+                    ? WriterConflictException.AfterErase(_id, _highest)
+                    : WriterConflictException.AfterLoss(_id, _highest, result.Value));
                 _doubtsSnapshot = _snapshot > 0;
             }
         }
@@ -123,7 +138,7 @@ internal sealed class ActorHistory(string id)
             Latest = DateTime.MaxValue.Ticks,
         }.Encode();
         if ((await _journal!.QueryAsync(query, CancellationToken.None).ConfigureAwait(false)).IsEmpty)
-            throw WriterConflictException.AfterLostSnapshot(id, _snapshot, _highest);
+            throw WriterConflictException.AfterLostSnapshot(_id, _snapshot, _highest);
 
         _doubtsSnapshot = false;
     }

@@ -20,7 +20,11 @@ internal sealed class EventReplays(
         var name = Packer.Name(id, "persistence id", JournalLimits.IdBytesMax);
         await writer.EndedAsync(id, after).WaitAsync(token).ConfigureAwait(false);
         after = Math.Max(after, 0);
-        var page = await client().ReadAsync(Source.Id, name, after, long.MaxValue, token)
+
+        // The events must be of the same history as the snapshot.
+        var loaded = after > 0 ? ActorHistory.Of(client(), name)?.Loaded : null;
+        var known = loaded?.Journal == client() ? loaded?.Offset : null;
+        var page = await client().ReadAsync(Source.Id, name, after, long.MaxValue, token, known)
             .ConfigureAwait(false);
         skipped?.CheckReplay(id, after, page.DeletedTo);
         lock (_firstPages)

@@ -13,8 +13,10 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
 
     private readonly Turns _writes = new();
     private readonly RejectedNumbers _rejected = new();
-    private readonly StoredNumbers _stored = new();
     private readonly List<(string Id, long To, Task Steps)> _longDeletes = [];
+
+    // A write requires the last acknowledged one, so an actor cannot write behind a hole after a restore.
+    private readonly StoredNumbers<long> _stored = new();
 
     /// <summary>Ends when the id's calls up to now no longer change its events after a number.</summary>
     public async Task EndedAsync(string id, long after)

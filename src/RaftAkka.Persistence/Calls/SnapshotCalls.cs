@@ -37,6 +37,7 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
         JournalClient client, SnapshotMetadata metadata, byte[] bytes, CancellationToken token)
     {
         var name = NameOf(metadata.PersistenceId);
+        ActorHistory.Of(client, name)?.OnSnapshot(metadata.Timestamp.Ticks);
         var (upload, chunks) = (0L, (bytes.Length - 1) / ChunkBytes);
         for (var index = 0; index <= chunks; index++)
         {
@@ -75,12 +76,17 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
 
         while (true)
         {
-            var query = Within(CallKind.LoadSnapshot, name, criteria, criteria.MinSequenceNr);
+            var query = Within(CallKind.LoadSnapshot, name, criteria, criteria.MinSequenceNr, upload: 1);
             var record = await client.QueryAsync(query, token).ConfigureAwait(false);
             if (record.IsEmpty) return null;
 
+            var fields = new Unpacker(record.Span);
+            var offset = ~fields.SignedNumber();
+            var header = SnapshotHeader.Read(offset < 0 ? record.Span : fields.Rest, out var lastBytes);
+            ActorHistory.Of(client, name)?.OnSnapshot(header.Ticks);
+            if (offset >= 0) ActorHistory.Of(client, name)?.Loaded = (client, offset);
+
             // If the snapshot goes while its chunks are read, another one is the newest.
-            var header = SnapshotHeader.Read(record.Span, out var lastBytes);
             var last = record[^lastBytes..];
             if (await ReadAsync(client, name, header, last, token).ConfigureAwait(false) is { } bytes)
                 return (header, bytes);
@@ -92,46 +98,55 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
         var name = NameOf(id);
         return criteria.MaxSequenceNr < 0 ? Task.CompletedTask : _turns.RunAsync(id, async () =>
         {
-            var known = await LimitAsync(id, criteria, token).ConfigureAwait(false);
-            var step = new Result(Status.More, criteria.MinSequenceNr);
-            while (step.Status == Status.More)
-                step = await client()
-                    .ExecuteAsync(Within(CallKind.DeleteSnapshots, name, known, step.Value), token)
-                    .ConfigureAwait(false);
+            foreach (var known in await LimitAsync(id, criteria, token).ConfigureAwait(false))
+                for (var step = new Result(Status.More, known.MinSequenceNr); step.Status == Status.More;)
+                    step = await client()
+                        .ExecuteAsync(Within(CallKind.DeleteSnapshots, name, known, step.Value), token)
+                        .ConfigureAwait(false);
         });
     }
 
     // The delete of a node that is cut off can arrive after its actor has moved, and must spare the new
-    // snapshots. One beyond the actor's events is its own if the journal has no other events: a rejected
-    // event uses up its number.
-    private async Task<SnapshotSelectionCriteria> LimitAsync(
+    // snapshots, which begin at the actor's last event. One beyond it can only be its own if the journal has
+    // no other events: a rejected event uses up its number.
+    private async Task<SnapshotSelectionCriteria[]> LimitAsync(
         string id, SnapshotSelectionCriteria criteria, CancellationToken token)
     {
         var (journal, name) = (client(), NameOf(id));
-        var actor = ActorHistory.Of(journal, new JournalCall(CallKind.DeleteSnapshots, name));
-        if (actor?.Highest is not { } last || criteria.MaxSequenceNr <= last) return criteria;
+        var actor = ActorHistory.Of(journal, name);
+        if (actor?.Highest is not { } last || criteria.MaxSequenceNr < last) return [criteria];
 
-        var query = Within(CallKind.LoadSnapshot, name, criteria, Math.Max(last + 1, criteria.MinSequenceNr));
-        if (await journal.QueryAsync(query, token).ConfigureAwait(false) is { IsEmpty: false } beyond)
-        {
-            var page = await journal.ReadAsync(Source.Id, name, 0, 0, token).ConfigureAwait(false);
-            if (page.Head > actor.Highest) throw new WriterConflictException(id, last, page.Head);
+        var (from, until) = (Math.Max(criteria.MinSequenceNr, 0), criteria.MaxTimeStamp);
+        SnapshotSelectionCriteria[] older =
+            from < last ? [new(last - 1, until, from, criteria.MinTimestamp)] : [];
+        from = Math.Max(from, last);
+        var found = await journal.QueryAsync(Within(CallKind.LoadSnapshot, name, criteria, from), token)
+            .ConfigureAwait(false);
+        if (found.IsEmpty) return older;
 
-            last = SnapshotHeader.Read(beyond.Span, out _).SequenceNr;
-        }
+        var newest = SnapshotHeader.Read(found.Span, out _);
+        if (newest.SequenceNr > last
+            && await journal.ReadAsync(Source.Id, name, 0, 0, token).ConfigureAwait(false) is var page
+            && page.Head > actor.Highest)
+            throw new WriterConflictException(id, last, page.Head);
+        if (newest.Ticks > actor.SnapshotTicks)
+            throw WriterConflictException.AfterOtherSnapshot(id, newest.SequenceNr);
 
-        return new(last, criteria.MaxTimeStamp, criteria.MinSequenceNr, criteria.MinTimestamp);
+        until = new DateTime(Math.Min(until.Ticks, actor.SnapshotTicks));
+        return [.. older, new(newest.SequenceNr, until, from, criteria.MinTimestamp)];
     }
 
     private static byte[] NameOf(string id) => Packer.Name(id, "persistence id", JournalLimits.IdBytesMax);
 
-    private static byte[] Within(CallKind kind, byte[] name, SnapshotSelectionCriteria criteria, long from) =>
+    private static byte[] Within(
+        CallKind kind, byte[] name, SnapshotSelectionCriteria criteria, long from, long upload = 0) =>
         new JournalCall(kind, name)
         {
             From = Math.Max(from, 0),
             To = criteria.MaxSequenceNr,
             Earliest = criteria.MinTimestamp?.Ticks ?? 0,
             Latest = criteria.MaxTimeStamp.Ticks,
+            Upload = upload,
         }.Encode();
 
     private static async Task<ReadOnlyMemory<byte>?> ReadAsync(

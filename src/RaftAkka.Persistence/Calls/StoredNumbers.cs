@@ -1,26 +1,23 @@
 namespace RaftAkka.Persistence.Calls;
 
-/// <summary>
-/// The last acknowledged sequence numbers of the ids in use. A write requires its predecessor, so an actor
-/// that outlives a restore of the journal fails instead of writing behind a hole.
-/// </summary>
-internal sealed class StoredNumbers
+/// <summary>The last numbers of the ids in use.</summary>
+internal sealed class StoredNumbers<T> where T : struct
 {
     private const int EntriesMax = 100_000;
 
-    private readonly Dictionary<string, long> _byId = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, T> _byId = new(StringComparer.Ordinal);
 
-    public void Set(string id, long sequenceNr)
+    public void Set(string id, T numbers)
     {
         lock (_byId)
         {
             if (_byId.Count == EntriesMax) _byId.Clear();
-            _byId[id] = sequenceNr;
+            _byId[id] = numbers;
         }
     }
 
     /// <summary>0 if the number is forgotten.</summary>
-    public long Of(string id)
+    public T Of(string id)
     {
         lock (_byId) return _byId.GetValueOrDefault(id);
     }

@@ -31,6 +31,16 @@ public sealed class WriterConflictException : Exception
         + $"{survived}. This actor knows them up to {known}, so the journal has stored and deleted nothing "
         + "for it. Restart the actor: it then recovers the journal's events.");
 
+    internal static WriterConflictException AfterErase(string id, long known) => new(
+        id, 0,
+        $"The id \"{id}\" was erased. This actor knows its events up to {known}, so the journal has stored "
+        + "and deleted nothing for it. Stop the actor, or restart it as a new one.");
+
+    internal static WriterConflictException AfterOtherSnapshot(string id, long snapshot) => new(
+        id, snapshot,
+        $"Another writer has saved snapshot {snapshot} of \"{id}\" since this actor started, so nothing was "
+        + "deleted. Run only one actor for each persistence id.");
+
     internal static WriterConflictException AfterLostSnapshot(string id, long snapshot, long highest) => new(
         id, highest,
         $"The journal was restored or recovered, and lacks snapshot {snapshot} of \"{id}\". A delete could "

@@ -15,8 +15,7 @@ namespace RaftAkka.Persistence.Queries;
 /// <param name="isLive">Whether to wait for more at the end.</param>
 internal sealed class Feed(JournalClient client, Source source, byte[] name, bool isLive)
 {
-    /// <summary>Gets the head of the first page.</summary>
-    public Action<long>? OnHead { get; init; }
+    public QueryStarts? Starts { get; init; }
 
     /// <summary>The offset before the last events, and the journal's end at that time.</summary>
     public async Task<(long After, long Head)> RewindAsync(long count, CancellationToken token)
@@ -43,18 +42,17 @@ internal sealed class Feed(JournalClient client, Source source, byte[] name, boo
     public async IAsyncEnumerable<(long Position, ReadOnlyMemory<byte> Bytes)> ReadAsync(
         long after, long to, [EnumeratorCancellation] CancellationToken token)
     {
-        // Reads continue from the last item, so only the loss of what the consumer knows fails them. For an
-        // id, this offset stands for that.
-        var known = source == Source.Id ? 0 : (long?)null;
-        var passed = 0L;   // The last position that is known to have had an event.
+        // Reads continue from the last item, so only the loss of what the consumer knows fails them. Where
+        // positions are no offsets, this offset stands for that.
+        var known = source == Source.Id ? Starts?.OffsetOf(name, after) ?? 0 : 0;
         for (var isFirst = true; after < to; isFirst = false)
         {
             var page = await AskAsync(() => client.ReadAsync(source, name, after, to, token, known))
                 .ConfigureAwait(false);
-            if (isFirst) await CheckStartAsync(after, page.Head, token).ConfigureAwait(false);
-            if (isFirst && source == Source.Id && (after > 0 || !isLive)) known = page.LastOffset;
-            if (isFirst) passed = Math.Min(after, page.Head);
-            RequireSameId(passed, page.Head);
+            if (isFirst) await CheckStartAsync(after, page, known, token).ConfigureAwait(false);
+            if (source == Source.Ids && !page.Items.IsEmpty) known = page.LastOffset;
+            if (isFirst && source == Source.Id && page.Head > 0 && (!isLive || (after > 0 && known == 0)))
+                known = page.LastOffset;
             if (!isLive) to = Math.Min(to, page.Head);
             foreach (var item in page.ReadItems())
                 if (Take(item)) yield return item;
@@ -81,33 +79,31 @@ internal sealed class Feed(JournalClient client, Source source, byte[] name, boo
         bool Take((long Position, ReadOnlyMemory<byte> Bytes) item)
         {
             var position = source == Source.Id ? EventDecoder.SequenceNrOf(item.Bytes.Span) : item.Position;
-            RequireSameId(passed, position - 1);
-            passed = position;
             var isNew = position > after && position <= to;
             after = Math.Max(after, position);
-            if (known < item.Position) known = item.Position;
+            if (source == Source.Id) known = Math.Max(known, item.Position);
+            if (source == Source.Id && isNew) Starts?.OnDelivered(name, position, item.Position);
             return isNew;
         }
     }
 
-    // The successor of an erased id counts from 1 again, so the query would skip its first events.
-    private void RequireSameId(long passed, long highest)
-    {
-        if (source == Source.Id && highest < passed)
-            throw new InvalidOperationException(
-                $"The query's id was erased after its event {passed}. Query it again from its start.");
-    }
-
     // A server checks offsets itself, but it cannot tell the query of an id from the recovery of an actor.
-    private async Task CheckStartAsync(long after, long head, CancellationToken token)
+    private async Task CheckStartAsync(long after, Page first, long known, CancellationToken token)
     {
-        if (source == Source.Id && after > head
-            && (await AskAsync(() => client.GapsAsync(token, name)).ConfigureAwait(false))
-                .Behind(after, head) is { } gap)
-            throw new EventsLostException(
-                gap, $"The query starts after event {after} of an id whose events end at {head}. ");
+        if (source != Source.Id && after > first.Head) Starts?.WarnOfEnd(after, first.Head);
+        var isDoubtful =
+            after > 0 && known == 0 && first.LastOffset > Gaps.ResumedMin && Starts?.HasWarned == false;
+        if (source != Source.Id || (after <= first.Head && !isDoubtful)) return;
 
-        OnHead?.Invoke(head);
+        var gaps = await AskAsync(() => client.GapsAsync(token, name)).ConfigureAwait(false);
+        if (gaps.Behind(after, first.Head) is { } gap)
+            throw new EventsLostException(
+                gap, $"The query starts after event {after} of an id whose events end at {first.Head}. ");
+        if (gaps.All is not [var loss, ..]) return;
+
+        var before = await AskAsync(() => client.ReadAsync(source, name, after - 1, after, token))
+            .ConfigureAwait(false);
+        if (!before.ReadItems().Any(item => item.Position <= loss.Survived)) Starts?.WarnOfLoss(name, after);
     }
 
     // Null after a loss, which may have taken only events that the query has passed over.

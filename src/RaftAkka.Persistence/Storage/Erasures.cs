@@ -7,9 +7,10 @@ namespace RaftAkka.Persistence.Storage;
 /// <summary>
 /// Erases persistence ids. The first step removes the id, so a recovery finds all of it or nothing, and a
 /// new actor with that id gets a new number. This step and later ones delete the keys of the old number.
+/// An erase uses up an offset, so a <see cref="KnownOffset"/> tells the id from its successor.
 /// </summary>
 internal sealed class Erasures(
-    IStateWriter state, IdTable ids, EventCommands events, SnapshotCommands snapshots)
+    IStateWriter state, Counters counters, IdTable ids, EventCommands events, SnapshotCommands snapshots)
 {
     private const int KeysMax = JournalLimits.DeleteKeysMax;
 
@@ -27,32 +28,33 @@ internal sealed class Erasures(
         return new Result(Status.More, Count: isRemoved ? 1 : 0);
     }
 
+    /// <summary>The offset of an id's last erase; 0 if there was none.</summary>
+    public static long OffsetOf(IStateReader view, ReadOnlySpan<byte> id) =>
+        view.Find(Fence(id)) is { } offset ? new Unpacker(offset).Number() : 0;
+
+    /// <summary>Whether the sender has read the id before its last erase.</summary>
+    public bool IsOutdated(in JournalCall command) => KnownOffset.Of(command) is { } known
+        && known < (ids.Find(command.Name) is { } id
+            ? id.ErasedAt ??= OffsetOf(state, command.Name)
+            : OffsetOf(state, command.Name));
+
     /// <summary>
-    /// Whether the sender continues from the last number of an erased id. It would write the state back.
+    /// Whether a write follows, or a snapshot has, events that an erase may have removed. This also stops
+    /// senders without a known offset.
     /// </summary>
-    public bool IsFromErased(ReadOnlySpan<byte> id, long known) =>
-        known > 0 && known > (ids.Find(id)?.Highest ?? 0) && state.Find(Fence(id, known)) is not null;
+    public bool HasErased(ReadOnlySpan<byte> id, long sequenceNr) =>
+        sequenceNr > (ids.Find(id)?.Highest ?? 0) && OffsetOf(state, id) > 0;
 
-    /// <summary>Whether a snapshot has events that an erase may have removed.</summary>
-    public bool HasErased(ReadOnlySpan<byte> id, long snapshot) =>
-        snapshot > (ids.Find(id)?.Highest ?? 0) && state.Find(Fence(id, 0)) is not null;
-
-    private static byte[] Fence(ReadOnlySpan<byte> id, long sequenceNr)
-    {
-        using var fields = new Packer();
-        return [(byte)'Y', .. SHA256.HashData(fields.Number(sequenceNr).Raw(id).Written)[..8]];
-    }
+    private static byte[] Fence(ReadOnlySpan<byte> id) => [(byte)'Y', .. SHA256.HashData(id)[..8]];
 
     private bool TryRemove(ReadOnlySpan<byte> name)
     {
         snapshots.DeleteUploads(name);
         if (ids.Remove(name) is not { } id) return false;
 
-        // An actor that is recovering may know only the snapshot. Without events, another journal may count.
-        using var newest = id.Record.ScanSnapshots(state, 0, long.MaxValue, descending: true);
-        if (id.Highest > 0 && newest.MoveNext()) state.Put(Fence(name, Keys.Position(newest.Key)), []);
-        if (id.Highest > 0) state.Put(Fence(name, id.Highest), []);
-        if (id.Highest > 0) state.Put(Fence(name, 0), []);
+        // Without events, another journal may count.
+        using var offset = new Packer();
+        if (id.Highest > 0) state.Put(Fence(name), offset.Number(++counters.LastOffset).Written);
 
         var erasure = new Keys(stackalloc byte[Keys.ShortBytes]).Erasure(id.Record.Number);
         Continue(erasure, id.Record.DeletedTo, 0);

@@ -37,6 +37,20 @@ internal sealed class EventCommands(IStateWriter state, Counters counters, IdTab
         polls.OnEvent(offset, value.Written);
     }
 
+    /// <summary>Gives a stored event the next offset.</summary>
+    /// <returns>Its id; null if an unfinished erase has left the event, which is then only deleted.</returns>
+    public KnownId? Move(ReadOnlySpan<byte> name, EventFields stored, long offset)
+    {
+        DeleteRecord(offset, new Unpacker(stored.Tags));
+        if (ids.Find(name) is not { } id
+            || state.Find(new Keys(_key).Sequence(id.Record.Number, stored.SequenceNr)) is not { } index
+            || new Unpacker(index).Number() != offset)
+            return null;
+
+        Store(name, id, stored, counters.LastOffset + 1);
+        return id;
+    }
+
     /// <summary>
     /// Deletes from the lowest number upwards, so each step leaves the state of a smaller delete.
     /// </summary>
@@ -78,12 +92,16 @@ internal sealed class EventCommands(IStateWriter state, Counters counters, IdTab
     /// <returns>The number of keys.</returns>
     public int DeleteEvent(ReadOnlySpan<byte> indexKey, ReadOnlySpan<byte> indexValue)
     {
-        var keys = new Keys(_key);
-        var fields = new Unpacker(indexValue);
-        var (offset, count) = (fields.Number(), 2);
-        for (; fields.HasMore; count++) state.Delete(keys.Tag(fields.Bytes(), offset));
-        state.Delete(keys.Offset(offset));
         state.Delete(indexKey);
+        var fields = new Unpacker(indexValue);
+        return 1 + DeleteRecord(fields.Number(), fields);
+    }
+
+    private int DeleteRecord(long offset, Unpacker tags)
+    {
+        var count = 1;
+        for (; tags.HasMore; count++) state.Delete(new Keys(_key).Tag(tags.Bytes(), offset));
+        state.Delete(new Keys(_key).Offset(offset));
         return count;
     }
 }

@@ -22,8 +22,12 @@ internal sealed class EventTail(long lastOffset, int bufferBytes = 2 * 1024 * 10
 
         (_older, _newer) = (_newer, _older);
         _newer.Clear(offset - 1);
-        if (_newer.TryAdd(record)) return;
+        if (!_newer.TryAdd(record)) Clear(offset);
+    }
 
+    /// <summary>Forgets all events, and continues after an offset.</summary>
+    public void Clear(long offset)
+    {
         _older.Clear(offset);
         _newer.Clear(offset);
     }

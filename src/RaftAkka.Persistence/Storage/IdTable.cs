@@ -12,6 +12,9 @@ internal sealed class KnownId(IdRecord record, long highest)
     /// <summary>The gap for which <see cref="Losses"/> has kept the number that survived.</summary>
     public long KeptAt { get; set; }
 
+    /// <summary>Caches <see cref="Erasures.OffsetOf"/>.</summary>
+    public long? ErasedAt { get; set; }
+
     /// <summary>The id has no snapshot below this number. The engine skips deleted ones slowly.</summary>
     public long SnapshotsFrom { get; set; }
 }

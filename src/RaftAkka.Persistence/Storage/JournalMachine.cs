@@ -2,6 +2,7 @@ using RaftAkka.Persistence.Rocks;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Engines;
+using RaftAkka.Protocol.Entries;
 
 namespace RaftAkka.Persistence.Storage;
 
@@ -64,7 +65,8 @@ public sealed class JournalMachine :
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> Apply(in CommittedCommand command)
     {
-        if (command.LossTime is { } now) return State.OnLoss(now).Encode();
+        if (command.LossTime is { } now)
+            return State.OnLoss(now, LeaderCommand.Decode(command.Body.Span)?.CommittedOffset).Encode();
 
         JournalCall request;
         try

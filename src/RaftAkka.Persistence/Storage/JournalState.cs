@@ -21,9 +21,9 @@ internal sealed class JournalState
         var ids = new IdTable(state, _counters);
         _events = new EventCommands(state, _counters, ids, polls);
         _snapshots = new SnapshotCommands(state, _counters, ids);
-        _erasures = new Erasures(state, ids, _events, _snapshots);
+        _erasures = new Erasures(state, _counters, ids, _events, _snapshots);
         _import = new ImportCommands(state, _counters, ids, _events, polls);
-        _losses = new Losses(state, _counters, ids);
+        _losses = new Losses(state, _counters, ids, _events);
         polls.OnOpened(_counters);
     }
 
@@ -34,12 +34,13 @@ internal sealed class JournalState
     public Result Apply(in JournalCall command, long now)
     {
         _snapshots.Expire(now);
+        if (_erasures.IsOutdated(command)) return new Result(Status.Erased, 0, _counters.LastOffset);
         if (_losses.Check(command) is { } refusal) return refusal;
 
         var lastId = _counters.LastId;
         var outcome = command.Kind switch
         {
-            CallKind.Write when _erasures.IsFromErased(command.Name, command.From) => new(Status.Conflict),
+            CallKind.Write when _erasures.HasErased(command.Name, command.From) => new(Status.Conflict),
             CallKind.Stage or CallKind.SaveSnapshot when _erasures.HasErased(command.Name, command.To) =>
                 new(Status.Gone),
             CallKind.Erase => _erasures.Erase(command),
@@ -55,15 +56,15 @@ internal sealed class JournalState
             _ => throw new ArgumentException($"{command.Kind} is no command.", nameof(command)),
         };
         if (_counters.LastId > lastId) _polls.OnIdAdded();
-        if (command.Kind == CallKind.Erase && outcome.Count > 0) _polls.OnErased();
+        if (command.Kind == CallKind.Erase && outcome.Count > 0) _polls.OnErased(command.Name);
         return outcome;
     }
 
     /// <inheritdoc cref="Losses.AddGap"/>
-    public Result OnLoss(long now)
+    public Result OnLoss(long now, long? committed)
     {
         _polls.OnOpened(_counters);
-        _losses.AddGap(now);
+        _losses.AddGap(now, committed ?? _counters.LastOffset);
         return default;
     }
 

@@ -21,7 +21,7 @@ namespace RaftAkka.Persistence.Storage;
 /// T length tag offset nothing
 /// U upload            the time of its last chunk, their count, the id
 /// X number            how far the keys of an erased id are deleted        (Erasures)
-/// Y hash              nothing; the hash is of an erased id and its last sequence number
+/// Y hash              the offset of the last erase of the id with that hash
 /// </code>
 /// A method overwrites the key that the same instance returned before.
 /// </remarks>

@@ -6,13 +6,17 @@ namespace RaftAkka.Persistence.Storage;
 /// <summary>
 /// Leaves a gap in the offsets after a restore or a recovery, and stops the writers that know of lost events.
 /// </summary>
-internal sealed class Losses(IStateWriter state, Counters counters, IdTable ids)
+internal sealed class Losses(IStateWriter state, Counters counters, IdTable ids, EventCommands events)
 {
     // In 2005. An earlier clock was never set, and may be among the lost offsets.
     private const long ClockMin = 1L << 50;
 
     /// <param name="now">The leader's time, in microseconds since 1970.</param>
-    public void AddGap(long now)
+    /// <param name="committed">
+    /// The last offset that was surely committed. Another leader may have given the later ones to other
+    /// events, so the events that have them here move behind the gap.
+    /// </param>
+    public void AddGap(long now, long committed)
     {
         // A journal stores less than one event per microsecond, so the time is ahead of all lost offsets, and
         // differs each time that a backup is restored. Where the journal is ahead of the clock, it takes a
@@ -23,8 +27,20 @@ internal sealed class Losses(IStateWriter state, Counters counters, IdTable ids)
         var resumed = now > Math.Max(last, ClockMin) && now <= Gaps.OffsetMax
             ? now
             : last + step + (long)((hash ^ (hash >> 32)) % (ulong)step);
-        counters.AddGap(new Gap(counters.LastOffset, resumed, counters.LastId));
+        var start = counters.Gaps.All is [.., var earlier] ? earlier.Resumed : 0;
+        var gap = new Gap(Math.Clamp(committed, start, counters.LastOffset), resumed, counters.LastId);
+        counters.AddGap(gap);
         counters.LastId = counters.LastUpload = resumed;
+
+        using var doubtful = state.Scan(
+            new Keys(stackalloc byte[Keys.ShortBytes]).Offset(gap.Survived + 1),
+            new Keys(stackalloc byte[Keys.ShortBytes]).Offset(resumed + 1));
+        while (doubtful.MoveNext())
+        {
+            var next = EventFields.OfRecord(doubtful.Value, out var name);
+            if (events.Move(name, next, Keys.Position(doubtful.Key)) is { } id)
+                KeepHighest(id, gap, next.SequenceNr - 1);
+        }
     }
 
     /// <summary>Call before each command.</summary>
@@ -43,7 +59,7 @@ internal sealed class Losses(IStateWriter state, Counters counters, IdTable ids)
         if (command.Kind != CallKind.Write) return null;
         if (IsUnknown(command.From, id)) return new Result(Status.Conflict, id?.Highest ?? 0);
 
-        if (id is not null) KeepHighest(id, last);
+        if (id is not null) KeepHighest(id, last, id.Highest);
         return null;
     }
 
@@ -58,13 +74,13 @@ internal sealed class Losses(IStateWriter state, Counters counters, IdTable ids)
     }
 
     // The first write after a loss keeps the number that survived, so the loss itself visits no id.
-    private void KeepHighest(KnownId id, Gap gap)
+    private void KeepHighest(KnownId id, Gap gap, long highest)
     {
         if (id.Record.Number > gap.Resumed || id.KeptAt == gap.Resumed) return;
 
         var key = new Keys(stackalloc byte[Keys.ShortBytes]).Survivor(id.Record.Number, gap.Resumed);
         using var value = new Packer();
-        if (state.Find(key) is null) state.Put(key, value.Number(id.Highest).Written);
+        if (state.Find(key) is null) state.Put(key, value.Number(highest).Written);
         id.KeptAt = gap.Resumed;
     }
 

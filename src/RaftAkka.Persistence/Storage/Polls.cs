@@ -35,8 +35,12 @@ internal sealed class Polls
         for (var tags = new Unpacker(added.Tags); tags.HasMore;) Wake(Source.Tag, tags.Bytes(), offset);
     }
 
-    /// <summary>Forgets the recent events, so that a reader that lags gets no erased one.</summary>
-    public void OnErased() => _tail = _tail is null ? null : new EventTail(_counters.LastOffset);
+    /// <summary>Forgets the recent events, so that readers of the id or with a lag read the state.</summary>
+    public void OnErased(ReadOnlySpan<byte> id)
+    {
+        _tail?.Clear(_counters.LastOffset);
+        Wake(Source.Id, id, _counters.LastOffset);
+    }
 
     public void OnIdAdded() => Wake(Source.Ids, [], 0);
 

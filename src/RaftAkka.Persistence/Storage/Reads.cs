@@ -21,6 +21,9 @@ internal static class Reads
 
     private static byte[] EventsOfId(in JournalCall query, IStateReader view)
     {
+        if (KnownOffset.Of(query) is > 0 and var known && known < Erasures.OffsetOf(view, query.Name))
+            return [];
+
         var lastOffset = Counters.Read(view).LastOffset;
         if (IdRecord.Find(view, query.Name) is not { } id)
             return Page.Encode(query.From, 0, lastOffset, 0, []);
@@ -93,7 +96,11 @@ internal static class Reads
         while (snapshots.MoveNext())
         {
             var ticks = SnapshotHeader.Read(snapshots.Value, out _).Ticks;
-            if (ticks >= query.Earliest && ticks <= query.Latest) return snapshots.Value.ToArray();
+            if (ticks < query.Earliest || ticks > query.Latest) continue;
+
+            using var end = new Packer();
+            if (query.Upload > 0) end.Number(~Counters.Read(view).LastOffset);
+            return [.. end.Written, .. snapshots.Value];
         }
 
         return [];

@@ -10,9 +10,9 @@ internal readonly record struct Gap(long Survived, long Resumed, long SurvivedId
     public const string Cause = "The journal was restored or recovered";
 
     public string Explanation =>
-        $"{Cause}, and has lost its events after offset {Survived}. This reader had got further, so it "
-        + $"stops. Undo what it took from the lost events and continue after offset {Survived}, or let it "
-        + "start from the beginning";
+        $"{Cause}, and has lost its events after offset {Survived}, or given them new offsets. This reader "
+        + $"had got further, so it stops. Undo what it took from them and continue after offset {Survived}, "
+        + "or let it start from the beginning";
 }
 
 /// <summary>The end of a journal, and its gaps in ascending order.</summary>
@@ -23,6 +23,9 @@ internal sealed record Gaps(long LastOffset, long LastId, IReadOnlyList<Gap> All
 
     /// <summary>The highest offset that a clock or an import may set. The rest is for later gaps.</summary>
     public const long OffsetMax = Limit - (1L << 48);
+
+    /// <summary>Every loss takes the offsets beyond this one.</summary>
+    public const long ResumedMin = 1L << 40;
 
     public static Gaps Read(long lastOffset, long lastId, Unpacker fields)
     {
@@ -56,7 +59,8 @@ internal sealed record Gaps(long LastOffset, long LastId, IReadOnlyList<Gap> All
     public Gap? SeenBy(in JournalCall query) => (query.Kind, query.Source) switch
     {
         (CallKind.Read, Source.Id) => Around(KnownOffset.Of(query) ?? 0, Source.All),
-        (CallKind.Read, var source) => Around(query.From, source) ?? Around(query.To, source, isBound: true),
+        (CallKind.Read, var source) => Around(query.From, source) ?? Around(query.To, source, isBound: true)
+            ?? Around(KnownOffset.Of(query) ?? 0, Source.All),
         (CallKind.Poll, var source) => Around(query.From, source),
         (CallKind.Rewind, var source) => Around(query.To, source, isBound: true),
         _ => null,

@@ -51,7 +51,10 @@ internal enum CallKind
     /// <summary>Steps back over <c>From</c> events of the source, beginning at offset <c>To</c>.</summary>
     Rewind = 18,
 
-    /// <summary>Reads the newest snapshot within the bounds.</summary>
+    /// <summary>
+    /// Reads the newest snapshot within the bounds. With <c>Upload</c> 1, servers after 0.2.0 put the last
+    /// offset before it, with all bits inverted.
+    /// </summary>
     LoadSnapshot = 19,
 
     /// <summary>Reads chunk <c>From</c> of snapshot <c>To</c>, if that is still the upload.</summary>

@@ -19,6 +19,9 @@ internal enum Status
     /// id's highest sequence number that survived, and the count is the last offset now.
     /// </summary>
     Outdated = 4,
+
+    /// <summary>As <see cref="Outdated"/>, but the id was erased.</summary>
+    Erased = 5,
 }
 
 /// <summary>The result of a command, or of a step back.</summary>
@@ -74,8 +77,13 @@ internal readonly record struct Page(
         return [.. fields.Written, .. items];
     }
 
+    /// <exception cref="InvalidOperationException">No bytes: the reader knows an erased id.</exception>
     public static Page Decode(ReadOnlyMemory<byte> bytes)
     {
+        if (bytes.IsEmpty)
+            throw new InvalidOperationException(
+                "The id was erased after this reader had read a part of it. Read it again from its start.");
+
         var fields = new Unpacker(bytes.Span);
         return new(
             fields.Number(), fields.Number(), fields.Number(), fields.Number(), bytes[^fields.Rest.Length..]);

@@ -47,9 +47,4 @@ internal ref struct Unpacker(ReadOnlySpan<byte> bytes)
     }
 
     public string Text() => System.Text.Encoding.UTF8.GetString(Bytes());
-
-    public readonly void End()
-    {
-        if (HasMore) throw new InvalidDataException($"{Rest.Length} bytes follow the last field");
-    }
 }

@@ -26,18 +26,28 @@ internal readonly record struct LeaderCommand(LeaderCommandKind Kind, long Numbe
 
     private const int Bytes = 1 + sizeof(long);
 
+    /// <summary>
+    /// After the recovery of a journal, another i64: its last offset that is known to have been committed.
+    /// </summary>
+    public long? CommittedOffset { get; init; }
+
     public byte[] Encode()
     {
-        var bytes = new byte[Bytes];
+        var bytes = new byte[Bytes + (CommittedOffset is null ? 0 : sizeof(long))];
         bytes[0] = (byte)Kind;
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(1), Math.Clamp(Number, 1, NumberMax));
+        if (CommittedOffset is { } end) BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(Bytes), end);
         return bytes;
     }
 
     /// <returns>Null unless the bytes are exactly one valid command.</returns>
     public static LeaderCommand? Decode(ReadOnlySpan<byte> bytes) =>
-        bytes.Length == Bytes && Enum.IsDefined((LeaderCommandKind)bytes[0])
+        (bytes.Length is Bytes or Bytes + sizeof(long)) && Enum.IsDefined((LeaderCommandKind)bytes[0])
         && BinaryPrimitives.ReadInt64LittleEndian(bytes[1..]) is > 0 and <= NumberMax and var number
             ? new LeaderCommand((LeaderCommandKind)bytes[0], number)
+            {
+                CommittedOffset =
+                    bytes.Length > Bytes ? BinaryPrimitives.ReadInt64LittleEndian(bytes[Bytes..]) : null,
+            }
             : null;
 }

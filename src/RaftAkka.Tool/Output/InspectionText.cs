@@ -42,7 +42,7 @@ internal static class InspectionText
     {
         null => null,
         var (offset, index) when index == report.Last.Index => $"last offset {offset}",
-        var (offset, index) => $"last offset {offset} at entry {index}; later entries may add events",
+        var (offset, index) => $"last offset {offset} at entry {index}; a recovery moves later events",
     };
 
     // A log begins with a term. Without a term, the damage is before everything else in the log.

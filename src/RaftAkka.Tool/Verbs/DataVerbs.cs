@@ -95,8 +95,9 @@ internal static class DataVerbs
             var (name, server) = (result.GetRequiredValue(cluster)!.Value, result.GetRequiredValue(id)!.Value);
             var restored = Restoration.Run(
                 result.GetRequiredValue(file), result.GetRequiredValue(data), name, server, result.GetValue(group));
-            var end = OffsetMarker.Find(ReadOnlyDisk.NamesIn(
-                Path.Combine(result.GetRequiredValue(data), SnapshotFileNames.Directory)));
+            using var snapshots = ReadOnlyDisk.Unlocked(
+                Path.Combine(result.GetRequiredValue(data), SnapshotFileNames.Directory));
+            var end = OffsetMarker.Find(snapshots);
             console.Error.WriteLine(
                 $"ok, {result.GetRequiredValue(data)} contains the data of server {server} of cluster {name}, "
                 + $"up to index {restored.Last.Index}" + (end is null ? "" : $"; last offset {end.Offset}"));

@@ -18,7 +18,6 @@ internal sealed class MachineHost : UntypedActor
     private readonly MachineGate _gate;
     private readonly StateOnDisk? _disk;
     private readonly SnapshotStore _store;
-    private readonly IActorRef _writer;
     private readonly EntryApplier _applier;
     private readonly QueryRunner _queries;
     private readonly ViewReads _views;
@@ -31,8 +30,8 @@ internal sealed class MachineHost : UntypedActor
     public MachineHost(Func<MachineFeatures> create, MachineSnapshots snapshots, IMachineExecutor executor)
     {
         var features = Create(create);
-        (_store, _writer) = (snapshots.Store, snapshots.Writer);
-        _disk = features.Disk is { } disk ? new StateOnDisk(disk, features.Digest, _store.State) : null;
+        _store = snapshots.Store;
+        _disk = features.Disk is { } disk ? new(disk, features.Digest, _store.State, _store.Mark) : null;
         var answers = new QueryAnswers(Self, snapshots.Server, NewFailureLog(), _disk);
         _gate = new MachineGate(Self, executor, executor.SharesThreads(Context.Dispatcher));
         _applier = new EntryApplier(features, Self, _disk);
@@ -98,7 +97,7 @@ internal sealed class MachineHost : UntypedActor
             case AnswersSent: OnAnswersSent(); break;
             case ViewReads.ReadEnded ended: _views.OnReadEnded(ended); break;
             case ViewSweeper.Due: _sweeper.OnDue(); break;
-            case LeaderKnown leader: OnLeaderKnown(leader.IsKnown); break;
+            case LeaderKnown leader: _subscriptions.OnLeaderKnown(leader.IsKnown); break;
             case Subscriptions.AskPolls: _subscriptions.OnAskPolls(); break;
             case Subscriptions.PollsDue: _subscriptions.OnPollsDue(); break;
             case Terminated stopped: _subscriptions.OnSessionStopped(stopped.ActorRef); break;
@@ -157,12 +156,6 @@ internal sealed class MachineHost : UntypedActor
             queries.At <= _applier.Last.Index,
             "a read is answered after all entries that it must reflect are applied");
         _queries.Answer(queries, server);
-    }
-
-    private void OnLeaderKnown(bool isKnown)
-    {
-        _subscriptions.OnLeaderKnown(isKnown);
-        if (!isKnown && _store.State.End is { } end) _writer.Tell(end);
     }
 
     private void OnAnswersSent()

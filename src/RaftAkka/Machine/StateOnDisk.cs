@@ -9,7 +9,9 @@ namespace RaftAkka.Machine;
 /// <param name="machine">The state machine.</param>
 /// <param name="ownDigest">The machine's own digest, which spares a pass over the state.</param>
 /// <param name="storage">The server's engine.</param>
-internal sealed class StateOnDisk(IDiskStateMachine machine, IStateDigest? ownDigest, StateStorage storage)
+/// <param name="mark">Stores a journal's end.</param>
+internal sealed class StateOnDisk(
+    IDiskStateMachine machine, IStateDigest? ownDigest, StateStorage storage, Action<OffsetMarker> mark)
     : IStateDigest
 {
     private volatile StorageException? _failure;
@@ -64,7 +66,7 @@ internal sealed class StateOnDisk(IDiskStateMachine machine, IStateDigest? ownDi
         machine.EndBatch(last);
         _state?.CloseCursors();
         ThrowIfFailed();
-        if (machine is IJournalEnd { LastOffset: { } offset }) storage.End = new(offset, last.Index);
+        if (machine is IJournalEnd { LastOffset: { } offset }) mark(new(offset, last.Index));
     }
 
     /// <summary>Throws the disk's failure, which the machine may have caught. For any thread.</summary>

@@ -69,7 +69,7 @@ internal static class DataDirectory
             Members = MembersIn(journal, store, beyondLog),
             Disk = journal.Disk,
             Snapshots = store.Snapshots,
-            JournalEnd = OffsetMarker.Find(snapshots?.List() ?? []),
+            JournalEnd = snapshots is null ? null : OffsetMarker.Find(snapshots),
             Leftovers = [.. journal.Leftovers, .. store.Leftovers],
             Damages = damages,
             IsUsable = isUsable,

@@ -63,7 +63,10 @@ internal static class Restoration
         CleanUp(data, snapshots);
 
         var restored = WriteSnapshot(backup, snapshots, identity);
-        using (var reader = backup.Read()) OffsetMarker.In(reader)?.WriteTo(snapshots);
+        using (var reader = backup.Read())
+            if (OffsetMarker.In(reader) is { } end)
+                using (var file = snapshots.Create(OffsetMarker.Name))
+                    end.WriteTo(file);
         WriteLog(data, identity, restored.Last, settings);
         data.Delete(Journal.RestoreMarker);
         data.SyncDirectory();

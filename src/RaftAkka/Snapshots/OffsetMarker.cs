@@ -1,18 +1,29 @@
-using System.Globalization;
+using System.Buffers.Binary;
 using RaftAkka.Log;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Entries;
 
 namespace RaftAkka.Snapshots;
 
 /// <summary>
-/// A journal's last offset after one entry. The tool cannot open the journal's engine, so a server leaves the
-/// empty file <c>last-offset-OFFSET-at-INDEX</c> beside its snapshots when it stops or loses its leader.
-/// As a message, it has the <see cref="SnapshotWriter"/> do that.
+/// A journal's last offset after an applied entry. A server keeps it in a file beside its snapshots, because
+/// the tool cannot open the journal's engine, and because a log does not tell which entries are committed.
 /// </summary>
 internal sealed record OffsetMarker(long Offset, LogIndex Index)
 {
-    public static OffsetMarker? Find(IEnumerable<string> names) =>
-        names.Select(Parse).MaxBy(marker => marker?.Index.Value);
+    public const string Name = "last-offset";
+
+    /// <returns>Null if the file is missing or damaged.</returns>
+    public static OffsetMarker? Find(IDisk snapshots)
+    {
+        if (!snapshots.List().Contains(Name)) return null;
+
+        using var file = snapshots.Open(Name);
+        var record = new byte[RecordCodec.HeaderBytes + sizeof(long)];
+        return RecordCodec.TryReadHeader(record.AsSpan(0, file.Read(0, record)), out var header)
+            ? new(BinaryPrimitives.ReadInt64LittleEndian(record.AsSpan(^sizeof(long))), header.Id.Index)
+            : null;
+    }
 
     /// <summary>Reads the first key of a journal's backup: its format and last offset, as varints.</summary>
     /// <returns>Null for another state machine, and for a journal that was never written.</returns>
@@ -33,26 +44,11 @@ internal sealed record OffsetMarker(long Offset, LogIndex Index)
         }
     }
 
-    /// <summary>Replaces the earlier marker. That one remains true, so a failure does no harm.</summary>
-    public void WriteTo(IDisk disk)
+    /// <summary>Overwrites the earlier marker, within one sector.</summary>
+    public void WriteTo(IDiskFile file)
     {
-        try
-        {
-            var names = disk.List().Where(name => Parse(name) is not null).ToList();
-            var own = string.Create(CultureInfo.InvariantCulture, $"last-offset-{Offset}-at-{Index.Value}");
-            if (!names.Remove(own)) disk.Create(own).Dispose();
-            foreach (var name in names) disk.Delete(name);
-        }
-        catch (DiskException)
-        {
-            // The log reports a disk's problems.
-        }
+        Span<byte> offset = stackalloc byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64LittleEndian(offset, Offset);
+        file.Write(0, RecordCodec.Encode(new EntryId(Term.Zero, Index), kind: 0, offset));
     }
-
-    private static OffsetMarker? Parse(string name) =>
-        name.Split('-') is ["last", "offset", var last, "at", var at]
-        && long.TryParse(last, CultureInfo.InvariantCulture, out var offset)
-        && long.TryParse(at, CultureInfo.InvariantCulture, out var index)
-            ? new OffsetMarker(offset, new LogIndex(index))
-            : null;
 }

@@ -16,6 +16,8 @@ internal sealed record SnapshotsOpened(StoredSnapshot? Newest) : INoSerializatio
 {
     /// <summary>The index in the <see cref="OutvotedMarker"/>; null if there is none.</summary>
     public LogIndex? OutvotedAt { get; init; }
+
+    public OffsetMarker? JournalEnd { get; init; }
 }
 
 /// <summary>

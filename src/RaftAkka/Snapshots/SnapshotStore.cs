@@ -23,6 +23,7 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     // The open snapshots. Also the lock that keeps a snapshot from being deleted while it is opened.
     private readonly List<SnapshotFileReader> _readers = [];
     private OpenedStore? _opened;
+    private IDiskFile? _endFile;
 
     /// <summary>The server to which the snapshots belong.</summary>
     public ServerId Server => Identity.Server;
@@ -38,6 +39,9 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
 
     /// <summary>The index in the <see cref="OutvotedMarker"/> that <see cref="Open"/> found.</summary>
     public LogIndex? OutvotedAt { get; private set; }
+
+    /// <summary>The marker on disk; null unless the machine is a journal.</summary>
+    public OffsetMarker? JournalEnd { get; private set; }
 
     /// <summary>
     /// Opens the directory after a clean stop or a crash: deletes incomplete files, and finds the newest
@@ -139,6 +143,7 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     public CheckpointManifest Checkpoint(IWorkingCopy copy, EntryId last)
     {
         DeleteUnnamedCheckpoints();
+        _endFile?.Sync();
 
         // Its snapshot could not be read for a while, and the log may already depend on it.
         if (State.Engine.ListCheckpoints().Contains(last.Index))
@@ -221,14 +226,28 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     /// <summary>Creates the <see cref="OutvotedMarker"/>, or deletes it if the index is null.</summary>
     public void MarkOutvoted(LogIndex? index) => OutvotedMarker.Set(Disk, index);
 
-    public void Mark(OffsetMarker end) => end.WriteTo(Disk);
+    /// <summary>Call after each batch. Only the next checkpoint syncs the file, so this is cheap.</summary>
+    public void Mark(OffsetMarker end)
+    {
+        // A start applies old entries again.
+        if (end.Index <= (JournalEnd?.Index ?? LogIndex.Zero)) return;
+        try
+        {
+            _endFile ??= JournalEnd is null ? Disk.Create(OffsetMarker.Name) : Disk.Open(OffsetMarker.Name);
+            end.WriteTo(_endFile);
+            JournalEnd = end;
+        }
+        catch (DiskException)
+        {
+            // The earlier marker remains true, and the log reports a disk's problems.
+        }
+    }
 
     /// <inheritdoc/>
     public void Dispose()
     {
         State.Dispose();
-        if (_opened is not null && State.End is { } end) Mark(end);
-        State.End = null;
+        _endFile?.Dispose();
         _opened?.Disk.Dispose();
     }
 
@@ -243,6 +262,7 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
         var names = Disk.List();
         foreach (var name in names.Where(SnapshotFileNames.IsUnfinished)) Disk.Delete(name);
         OutvotedAt = OutvotedMarker.Find(names);
+        JournalEnd = OffsetMarker.Find(Disk);
         IsOnDisk = names.Contains(OnDiskMarker);
         var newest = FindNewest(names);
         DeleteReceived(names, through: newest?.Last.Index ?? LogIndex.Zero);

@@ -57,7 +57,6 @@ internal sealed class SnapshotWriter(SnapshotStore store) : UntypedActor
             case PruneSnapshots prune: Prune(server, () => store.Prune(prune.Keep, prune.InUse)); break;
             case DeleteOlder older: Prune(server, () => store.DeleteOlder(older.Than)); break;
             case PurgeState purge: Sender.Tell(purge.Continue(store)); break;
-            case OffsetMarker end: store.Mark(end); break;
             case MarkOutvoted mark: OnMarkOutvoted(server, mark); break;
             default: Unhandled(message); break;
         }
@@ -87,7 +86,8 @@ internal sealed class SnapshotWriter(SnapshotStore store) : UntypedActor
         if (newest is not null) _log.Debug("raft {0}: found the {1}.", server, newest);
 
         Become(message => Writing(server, message));
-        Sender.Tell(new SnapshotsOpened(newest) { OutvotedAt = store.OutvotedAt });
+        Sender.Tell(
+            new SnapshotsOpened(newest) { OutvotedAt = store.OutvotedAt, JournalEnd = store.JournalEnd });
     }
 
     private StoredSnapshot? Open(LogIdentity identity)

@@ -30,9 +30,6 @@ internal sealed class StateStorage(Func<IStorageEngine?> create) : IDisposable
     /// <summary>The state that commands change; null until the machine has one.</summary>
     public IWorkingCopy? Copy { get; private set; }
 
-    /// <summary>A journal's end after the last batch; null for other machines.</summary>
-    public OffsetMarker? End { get; set; }
-
     public void Replace(IWorkingCopy? copy)
     {
         lock (InUse)

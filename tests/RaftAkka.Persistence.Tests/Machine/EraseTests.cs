@@ -46,7 +46,7 @@ public sealed class EraseTests : IDisposable
         Assert.Equal(default, _journal.Apply(WriteOf("a", 0, (1, 1, ["t"]))));
         await _journal.Client.FinishErasesAsync(Name("a"), default);
 
-        Assert.Equal("#EINOTYY", _journal.KindsOfKeys());
+        Assert.Equal("#EINOTY", _journal.KindsOfKeys());
     }
 
     [Fact]
@@ -64,6 +64,34 @@ public sealed class EraseTests : IDisposable
         await Assert.ThrowsAsync<InvalidOperationException>(() => next.WaitAsync(Within.Deadline));
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task The_pages_of_a_query_are_not_from_an_erased_id_and_its_successor(bool isLive)
+    {
+        var write = WriteOf("a", 0, (1, Page.BytesMax, []), (2, 1, []));
+        _journal.Apply(write);
+        await using var events = new Feed(_journal.Client, Source.Id, Name("a"), isLive)
+            .ReadAsync(0, long.MaxValue, default).GetAsyncEnumerator();
+        Assert.True(await events.MoveNextAsync());
+
+        await _journal.Client.EraseAsync(Name("a"), default);
+        _journal.Apply(write);
+
+        await Assert.ThrowsAsync<InvalidOperationException>(() => events.MoveNextAsync().AsTask());
+    }
+
+    [Fact]
+    public void An_erase_keeps_the_buffers_of_the_live_queries()
+    {
+        var query = new JournalCall(CallKind.Poll, []) { Source = Source.All }.Encode();
+        using var poll = _journal.Machine.BeginPoll(query, () => { });
+        WriteMany("a", 1);
+        var before = GC.GetAllocatedBytesForCurrentThread();
+
+        _journal.Apply(new JournalCall(CallKind.Erase, "a"u8).Encode());
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1 << 20);
+    }
+
     [Theory, InlineData(2), InlineData(3), InlineData(4)]
     public async Task A_late_snapshot_does_not_bring_an_erased_id_back(long number)
     {
@@ -72,7 +100,7 @@ public sealed class EraseTests : IDisposable
 
         var saved = _journal.Apply(new JournalCall(CallKind.SaveSnapshot, "a"u8) { To = number }.Encode());
 
-        Assert.Equal((Status.Gone, "#YY"), (saved.Status, _journal.KindsOfKeys()));
+        Assert.Equal((Status.Gone, "#Y"), (saved.Status, _journal.KindsOfKeys()));
     }
 
     [Fact]
@@ -89,7 +117,7 @@ public sealed class EraseTests : IDisposable
         WriteMany("after", 1);
 
         Assert.True(await events.MoveNextAsync());
-        Assert.Equal(4, events.Current.Position);
+        Assert.Equal(5, events.Current.Position);
     }
 
     public void Dispose() => _journal.Dispose();

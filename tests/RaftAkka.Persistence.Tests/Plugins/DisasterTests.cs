@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Akka.Persistence;
+using Akka.Persistence.Journal;
 using Akka.Persistence.Query;
 using Akka.Streams.Dsl;
 using RaftAkka.Operations;
@@ -65,6 +66,88 @@ public sealed class DisasterTests : IDisposable
         var lost = await Assert.ThrowsAsync<EventsLostException>(
             () => ofAll.PullAsync().WaitAsync(Within.Deadline));
         Assert.Equal(4, lost.LastOffset);
+    }
+
+    [Fact]
+    public async Task Events_that_a_survivor_had_not_seen_committed_get_offsets_that_nobody_knows()
+    {
+        var members = $"members = [{{ id = n1, address = \"127.0.0.1:{FreePorts.Find(1)[0]}\" }}]";
+        await using var application = Start(members);
+        var writer = application.Open("a");
+        await using (Server("majority", members))
+            await SendAsync(writer, "kept");
+
+        // A leader that is cut off has more in its log, and has applied none of it.
+        Copy(_folder["majority"], _folder["survivor"]);
+        await using (var cutOff = Server("survivor", members))
+            await cutOff.WriteAsync("a", new Tagged("uncommitted", ["t"]), "next");
+        Copy(Path.Combine(_folder["majority"], "snapshots"), Path.Combine(_folder["survivor"], "snapshots"));
+        await using (Server("majority", members))
+            await SendAsync(writer, "acknowledged");
+
+        LostQuorum.Run(_folder["survivor"], LostQuorum.Plan(_folder["survivor"], address: null));
+        await using var survivor = Server("survivor", members);
+
+        var lost = await Assert.ThrowsAsync<EventsLostException>(
+            () => application.AllAsync(application.Queries.CurrentAllEvents(Offset.Sequence(2))));
+        Assert.Equal(1, lost.LastOffset);
+        var all = await application.AllAsync(application.Queries.CurrentAllEvents(Offset.Sequence(1)));
+        Assert.Equal(["uncommitted", "next"], all.Select(found => found.Event));
+        var tagged = Assert.Single(await application.AllAsync(application.Queries.CurrentEventsByTag("t")));
+        Assert.Equal(all[0].Offset, tagged.Offset);
+        Assert.InRange(((Sequence)tagged.Offset).Value, 1L << 50, 1L << 53);
+        var refused = Assert.IsType<DeleteMessagesFailure>(await SendAsync(writer, new Diary.Forget(2)));
+        Assert.IsType<WriterConflictException>(refused.Cause);
+        Assert.Equal(["kept", "uncommitted", "next"], await application.RecoverAsync("a"));
+    }
+
+    [Fact]
+    public async Task A_reader_of_an_id_that_starts_again_behind_a_lost_event_fails_or_is_warned()
+    {
+        var members = $"members = [{{ id = n1, address = \"127.0.0.1:{FreePorts.Find(1)[0]}\" }}]";
+        await using var application = Start(members);
+        await using (Server("n1", members))
+            await application.WriteAsync("a", "kept");
+
+        Copy(_folder["n1"], _folder["survivor"]);
+        await using (Server("n1", members))
+        {
+            await application.WriteAsync("a", "lost");
+            Assert.Equal(["kept", "lost"], await ReadAsync(application, from: 1));
+        }
+
+        LostQuorum.Run(_folder["survivor"], LostQuorum.Plan(_folder["survivor"], address: null));
+        await using var survivor = Server("survivor", members);
+        await application.WriteAsync("a", "second", "third");
+
+        await Assert.ThrowsAsync<EventsLostException>(() => ReadAsync(application, from: 3));
+        Assert.Equal(["second", "third"], await ReadAsync(application, from: 2));
+        Assert.Equal(["third"], await ReadAsync(application, from: 3));
+
+        await using var other = Start(members, "akka.loglevel = WARNING");
+        using var inbox = Inbox.Create(other.System);
+        other.System.EventStream.Subscribe(inbox.Receiver, typeof(Akka.Event.Warning));
+        await ReadAsync(other, from: 2);
+        Assert.Equal(["third"], await ReadAsync(other, from: 3));
+        var warning = $"{await inbox.ReceiveAsync(Within.Deadline)}";
+        Assert.Contains("after event 2 of \"a\"", warning, StringComparison.Ordinal);
+
+        static async Task<IEnumerable<object>> ReadAsync(DiaryApplication reader, long from) =>
+            (await reader.AllAsync(reader.Queries.CurrentEventsByPersistenceId("a", from, long.MaxValue)))
+            .Select(found => found.Event);
+    }
+
+    [Fact]
+    public async Task The_files_that_a_killed_server_leaves_have_its_last_offset()
+    {
+        await using var application = Start(At(_folder["n1"]));
+        await application.WriteAsync("a", "one", "two", "three");
+        await application.RecoverAsync("a");
+
+        Copy(_folder["n1"], _folder["killed"], SearchOption.TopDirectoryOnly);
+        Copy(Path.Combine(_folder["n1"], "snapshots"), Path.Combine(_folder["killed"], "snapshots"));
+
+        Assert.Equal(3, DataDirectory.Inspect(_folder["killed"]).JournalEnd?.Offset);
     }
 
     [Fact]
@@ -144,13 +227,13 @@ public sealed class DisasterTests : IDisposable
         return gauges;
     }
 
-    private static void Copy(string from, string to)
+    private static void Copy(string from, string to, SearchOption depth = SearchOption.AllDirectories)
     {
-        foreach (var file in Directory.GetFiles(from, "*", SearchOption.AllDirectories))
+        foreach (var file in Directory.GetFiles(from, "*", depth))
         {
             var copy = Path.Combine(to, Path.GetRelativePath(from, file));
             Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
-            File.Copy(file, copy);
+            File.Copy(file, copy, overwrite: true);
         }
     }
 

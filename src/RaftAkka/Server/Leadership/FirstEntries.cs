@@ -3,6 +3,7 @@ using RaftAkka.Protocol.Entries;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Server.Membership;
 using RaftAkka.Server.State;
+using RaftAkka.Snapshots;
 
 namespace RaftAkka.Server.Leadership;
 
@@ -12,7 +13,9 @@ internal static class FirstEntries
     /// <param name="server">The new leader.</param>
     /// <param name="members">Its members.</param>
     /// <param name="founders">The members of a new cluster, with their disks; otherwise null.</param>
-    public static LogSlice Of(ServerContext server, Members members, Configuration? founders)
+    /// <param name="end">A journal's marker, as it was at the server's start.</param>
+    public static LogSlice Of(
+        ServerContext server, Members members, Configuration? founders, OffsetMarker? end)
     {
         var entries = new List<LogEntry>();
 
@@ -21,7 +24,12 @@ internal static class FirstEntries
         if ((isRestored || IsRecovered(server, members)) && server.Parts.Features?.Value.IsLossAware == true)
         {
             var now = (server.CalendarTime - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
-            Add(EntryKind.LeaderCommand, new LeaderCommand(LeaderCommandKind.SkipRevisions, now).Encode());
+            var notice = new LeaderCommand(LeaderCommandKind.SkipRevisions, now);
+
+            // A marker from before the log has missed what release 0.2.0 applied.
+            if (!isRestored && end?.Index >= server.State.Log.Base.Index)
+                notice = notice with { CommittedOffset = end.Offset };
+            Add(EntryKind.LeaderCommand, notice.Encode());
         }
 
         if (founders is null) Add(EntryKind.NoOp, []);

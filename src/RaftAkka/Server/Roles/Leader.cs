@@ -86,7 +86,7 @@ internal sealed class Leader : Role
 
         Context.Doubt.OnElected();
         var founders = Members.AwaitsBootstrap ? Members.Current.WithDisks(_ballot.DiskOf) : null;
-        _replicator.Append(FirstEntries.Of(Server, Members, founders));
+        _replicator.Append(FirstEntries.Of(Server, Members, founders, Context.Applier.EarlierEnd));
     }
 
     public override void Leave()

@@ -65,6 +65,7 @@ internal sealed class Recovering(RoleContext context) : Role(context)
         Server.Events.Recovered(opened, Context.Snapshots.Newest);
         Context.Doubt.Recover(opened);
         Context.Replica.Recover(snapshots.OutvotedAt);
+        Context.Applier.EarlierEnd = snapshots.JournalEnd;
         if (Members.AddressProblem is { } problem) Server.Events.AddressesDiffer(problem);
 
         Context.VoteLease.Grant(Server.Now);

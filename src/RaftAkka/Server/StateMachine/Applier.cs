@@ -7,6 +7,7 @@ using RaftAkka.Protocol.Entries;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Server.Reads;
 using RaftAkka.Server.State;
+using RaftAkka.Snapshots;
 
 namespace RaftAkka.Server.StateMachine;
 
@@ -29,6 +30,9 @@ internal sealed class Applier(ServerContext server, WaitingReads reads)
 
     /// <summary>The last entry that the machine has applied.</summary>
     public LogIndex AppliedIndex { get; private set; }
+
+    /// <summary>How far a journal had been applied before this start.</summary>
+    public OffsetMarker? EarlierEnd { get; set; }
 
     /// <summary>The state of the sessions after that entry.</summary>
     public SessionsNow Sessions { get; private set; }

@@ -1,0 +1,105 @@
+using Akka.Actor;
+using Akka.Persistence;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Tests.Machine;
+using RaftAkka.Persistence.Wire;
+using RaftAkka.Testing;
+using RaftAkka.Testing.Disks;
+using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;
+
+namespace RaftAkka.Persistence.Tests.Plugins;
+
+/// <summary>An actor that lives on beside the next one with its id.</summary>
+public sealed class SuccessorTests : IDisposable
+{
+    private readonly TempFolder _folder = new();
+
+    [Fact]
+    public async Task The_actors_of_an_erased_id_change_nothing_of_a_successor_at_the_same_number()
+    {
+        await using var application = Start(At(_folder.Path));
+        var (writer, empty) = (application.Open("a"), application.Open("a"));
+        await SendAsync(empty, new Diary.Show());
+        await SendAsync(writer, "old");
+        var (saver, deleter) = (application.Open("a"), application.Open("a"));
+        foreach (var actor in new[] { saver, deleter }) await SendAsync(actor, new Diary.Show());
+
+        await RaftPersistence.Get(application.System).EraseAsync("a");
+        Assert.Equal(1L, await SendAsync(empty, "new"));
+
+        var conflict = Assert.IsType<WriterConflictException>(await SendAsync(writer, "old again"));
+        Assert.Contains("was erased", conflict.Message, StringComparison.Ordinal);
+        Assert.IsType<SaveSnapshotFailure>(await SendAsync(saver, new Diary.Save("old")));
+        Assert.IsType<DeleteMessagesFailure>(await SendAsync(deleter, new Diary.Forget(1)));
+        Assert.Equal(["new"], await application.RecoverAsync("a"));
+        Assert.Equal(2L, await application.WriteAsync("a", "newer"));
+    }
+
+    [Fact]
+    public async Task A_recovery_does_not_join_the_snapshot_of_an_erased_id_with_the_events_of_its_successor()
+    {
+        await using var application = Start(At(_folder.Path));
+        await application.WriteAsync("a", "old", new Diary.Save("old"));
+        var plugins = Akka.Persistence.Persistence.Instance.Apply(application.System);
+        using var actor = Inbox.Create(application.System);
+        actor.Send(plugins.SnapshotStoreFor(""), new LoadSnapshot("a", SnapshotSelectionCriteria.Latest, 9));
+        await actor.ReceiveAsync(Within.Deadline);
+
+        await RaftPersistence.Get(application.System).EraseAsync("a");
+        await application.WriteAsync("a", "new", "newer");
+        actor.Send(plugins.JournalFor(""), new ReplayMessages(2, 9, 9, "a", actor.Receiver));
+
+        var failure = Assert.IsType<ReplayMessagesFailure>(await actor.ReceiveAsync(Within.Deadline));
+        Assert.Contains("was erased", failure.Cause.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_delete_of_snapshots_fails_if_a_successor_has_saved_one_at_the_same_number()
+    {
+        await using var application = Start(At(_folder.Path));
+        var old = application.Open("a");
+        await SendAsync(old, "one", new Diary.Save("old"));
+        await application.WriteAsync("a", new Diary.Save("new"), new Diary.Forget(1));
+
+        var answer = await SendAsync(old, SnapshotSelectionCriteria.Latest);
+
+        Assert.IsType<WriterConflictException>(Assert.IsType<DeleteSnapshotsFailure>(answer).Cause);
+        Assert.Equal(["new"], await application.RecoverAsync("a"));
+        Assert.IsType<DeleteSnapshotsSuccess>(
+            await application.WriteAsync("a", SnapshotSelectionCriteria.Latest));
+        Assert.Empty(await application.RecoverAsync("a"));
+    }
+
+    [Fact]
+    public async Task A_delete_of_snapshots_that_arrives_late_spares_a_new_one_at_the_same_number()
+    {
+        using var journal = new DirectJournal();
+        await using var application = Start(At(_folder.Path));
+        var payloads = new Payloads((ExtendedActorSystem)application.System, null);
+        var successor = new SnapshotCalls(() => journal.Client, payloads);
+        journal.Apply(DirectJournal.WriteOf("a", 0, (1, 1, [])));
+        await successor.SaveAsync(new("a", 1, DateTime.UnixEpoch), "old", default);
+        var (actor, delete) = (application.System.DeadLetters, Task.CompletedTask);
+
+        ActorHistory.Receive(
+            new ReplayMessages(1, 1, 1, "a", actor), actor, () => (delete = DeleteAsync()) is not null);
+        await delete;
+
+        Assert.Equal("new", (await successor.LoadAsync("a", new(1), default))?.Snapshot);
+
+        async Task DeleteAsync()
+        {
+            await journal.Client.ReadAsync(Source.Id, [.. "a"u8], 0, 1, default);
+            await new SnapshotCalls(Late, payloads).DeleteAsync("a", new(long.MaxValue), default);
+        }
+
+        // The successor saves after the delete's query.
+        JournalClient Late()
+        {
+            if (journal.Queries > 1) successor.SaveAsync(new("a", 1, DateTime.MaxValue), "new", default);
+            return journal.Client;
+        }
+    }
+
+    public void Dispose() => _folder.Dispose();
+}
