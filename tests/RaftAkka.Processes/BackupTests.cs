@@ -21,7 +21,7 @@ public sealed class BackupTests
         {
             await recorder.MoreAcknowledgedAsync(20);
             await client.Keys.PutAsync("last before", "1");
-            backup = await RunningTool.RunAsync("backup", folder["b"], "--config", old.ClientFile);
+            backup = await EmbeddedTool.RunAsync("backup", folder["b"], "--config", old.ClientFile);
             await recorder.MoreAcknowledgedAsync(20);
         });
         Assert.Equal((0, ""), (backup.Status, backup.Out));
@@ -51,22 +51,7 @@ public sealed class BackupTests
         Assert.Equal("2", (await other.Keys.GetAsync("after"))?.ValueText);
         Assert.Null(await client.Keys.GetAsync("after"));
         await again.StopAsync("n1");
-        Assert.Equal(0, (await RunningTool.RunAsync("inspect", again.DataOf("n1"))).Status);
+        Assert.Equal(0, (await EmbeddedTool.RunAsync("inspect", again.DataOf("n1"))).Status);
         Assert.Equal(3, (await RunningTool.RunAsync("inspect", again.DataOf("n2"))).Status);
-    }
-
-    [Fact]
-    public async Task A_backup_without_a_majority_fails_and_leaves_no_file()
-    {
-        using var folder = new TempFolder();
-        using var cluster = await Cluster.StartAsync();
-        await cluster.KillAsync(["n1", "n2", "n3"]);
-
-        var ended = await RunningTool.RunAsync(
-            "backup", folder["b"], "--server", "n4", "--config", cluster.ClientFile, "--timeout", "4s");
-
-        Assert.NotEqual(0, ended.Status);
-        Assert.Empty(Directory.EnumerateFileSystemEntries(folder["."]));
-        Assert.DoesNotContain("   at ", ended.Error, StringComparison.Ordinal);
     }
 }

@@ -5,7 +5,7 @@ using RaftAkka.Processes.Support;
 namespace RaftAkka.Processes;
 
 /// <summary>What strangers send to a server's port changes nothing.</summary>
-public sealed class ForeignTrafficTests
+public sealed class ForeignTrafficTests(SharedServer shared) : IClassFixture<SharedServer>
 {
     [Fact]
     public async Task Invalid_bytes_on_the_port_neither_stop_a_node_nor_fill_its_log()
@@ -36,13 +36,11 @@ public sealed class ForeignTrafficTests
     [Fact]
     public async Task Silent_connections_do_not_keep_clients_out()
     {
-        using var server = new OneServer();
-        using var node = await server.StartAsync();
         using var silent = new TcpClient();
-        await silent.ConnectAsync("127.0.0.1", server.Port);
+        await silent.ConnectAsync("127.0.0.1", shared.Port);
         await silent.GetStream().WriteAsync(new byte[] { 100, 0 });   // Half of a frame's length.
 
-        await using var client = new TestClient(server.ClientFile);
+        await using var client = new TestClient(shared.ClientFile);
 
         await client.Keys.PutAsync("k", "v");
         Assert.Equal("v", (await client.Keys.GetAsync("k"))?.ValueText);
@@ -51,10 +49,7 @@ public sealed class ForeignTrafficTests
     [Fact]
     public async Task A_client_of_another_cluster_is_refused_by_name()
     {
-        using var server = new OneServer();
-        using var node = await server.StartAsync();
-
-        var ended = await EmbeddedTool.RunAsync("put", "k", "v", "--seed", server.Address, "--cluster", "another");
+        var ended = await EmbeddedTool.RunAsync("put", "k", "v", "--seed", shared.Address, "--cluster", "another");
 
         Assert.Equal((1, ""), (ended.Status, ended.Out));
         Assert.Contains("of cluster 'demo', but the client expects", ended.Error, StringComparison.Ordinal);

@@ -44,7 +44,7 @@ public sealed class HttpTests : IDisposable
     {
         using var node = await _server.StartAsync("--http", _address);
         await EmbeddedTool.RunAsync("member", "add", "n2", "127.0.0.1:1", "--no-wait", "--seed", _server.Address);
-        await RunningTool.RunAsync("snapshot", "n1", "--seed", _server.Address);
+        await EmbeddedTool.RunAsync("snapshot", "n1", "--seed", _server.Address);
 
         var (_, metrics) = await GetAsync("/metrics");
 

@@ -34,15 +34,17 @@ public sealed class LogTests
     [FactOn(Systems.Linux)]
     public async Task A_running_server_logs_debug_messages_after_a_signal_and_stops_at_the_next()
     {
-        using var cluster = await Cluster.StartThreeAsync();
-        var node = cluster["n1"];
+        using var server = new OneServer();
+        using var node = await server.StartAsync();
 
         node.Signal(User1);
         await node.ComplainsAsync("the log level is now debug");
         node.Signal(User1);
         await node.ComplainsAsync("the log level is now info");
 
-        await cluster.StopAsync("n1");
+        node.Signal(RunningTool.Terminate);
+        Assert.Equal(0, (await node.EndedAsync()).Status);
+        Assert.DoesNotContain(" error ", node.Error, StringComparison.Ordinal);
         Assert.Contains("raft n1: stopped", node.Error, StringComparison.Ordinal);
     }
 }

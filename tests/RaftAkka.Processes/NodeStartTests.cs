@@ -52,7 +52,7 @@ public sealed class NodeStartTests
 
         node.Signal(RunningTool.HangUp);
 
-        Assert.Equal(0, (await RunningTool.RunAsync("put", "k", "v", "--config", server.ClientFile)).Status);
+        Assert.Equal(0, (await EmbeddedTool.RunAsync("put", "k", "v", "--config", server.ClientFile)).Status);
         node.Signal(RunningTool.Terminate);
         Assert.Equal(0, (await node.EndedAsync(within: TimeSpan.FromSeconds(5))).Status);
     }

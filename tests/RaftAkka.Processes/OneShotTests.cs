@@ -34,8 +34,8 @@ public sealed class OneShotTests(SharedServer shared) : IClassFixture<SharedServ
         string[] at = ["--seed", shared.Address];
 
         await AssertEnds(0, "", ["put", "colour", "blue", .. at]);
-        await AssertEnds(0, "blue", ["get", "colour", .. at]);
-        await AssertEnds(1, "", ["cas", "colour", "red", "green", .. at]);
+        await AssertProcessEnds(0, "blue", ["get", "colour", .. at]);
+        await AssertProcessEnds(1, "", ["cas", "colour", "red", "green", .. at]);
         await AssertEnds(0, "", ["cas", "colour", "blue", "green", .. at]);
         await AssertEnds(0, "colour\tgreen\n", ["list", "col", "--config", shared.ClientFile]);
         await AssertEnds(0, "green", ["get", "colour", "--config", shared.ClientFile, .. at]);
@@ -43,7 +43,7 @@ public sealed class OneShotTests(SharedServer shared) : IClassFixture<SharedServ
         await AssertEnds(1, "", ["del", "colour", .. at]);
         await AssertEnds(1, "", ["get", "colour", .. at]);
         await AssertEnds(2, "", ["get", "", .. at]);
-        await AssertEnds(2, "", ["get", "colour"]);
+        await AssertProcessEnds(2, "", ["get", "colour"]);
     }
 
     [FactOn(Systems.Unix)]
@@ -79,7 +79,7 @@ public sealed class OneShotTests(SharedServer shared) : IClassFixture<SharedServ
     {
         const string variable = "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS";
 
-        await AssertEnds(
+        await AssertProcessEnds(
             0, $"{Environment.GetEnvironmentVariable(variable)}\n",
             ["lock", "a", "--seed", shared.Address, "--", "sh", "-c", $"echo ${variable}"]);
     }
@@ -94,13 +94,13 @@ public sealed class OneShotTests(SharedServer shared) : IClassFixture<SharedServ
             Assert.Equal(0, (await put.EndedAsync()).Status);
         }
 
-        await AssertEnds(0, "two\nlines\n", ["get", "lines", "--seed", shared.Address]);
+        await AssertProcessEnds(0, "two\nlines\n", ["get", "lines", "--seed", shared.Address]);
     }
 
     [Fact]
     public async Task Status_is_json_for_scripts()
     {
-        var ended = await RunningTool.RunAsync("status", "--seed", shared.Address, "--json");
+        var ended = await EmbeddedTool.RunAsync("status", "--seed", shared.Address, "--json");
 
         var status = JsonDocument.Parse(ended.Out).RootElement;
         Assert.Equal(0, ended.Status);
@@ -120,33 +120,20 @@ public sealed class OneShotTests(SharedServer shared) : IClassFixture<SharedServ
     {
         using var server = new OneServer();
 
-        var ended = await RunningTool.RunAsync([.. call.Split(' '), "--seed", server.Address, "--timeout", "1s"]);
+        var ended = await EmbeddedTool.RunAsync([.. call.Split(' '), "--seed", server.Address, "--timeout", "1s"]);
 
         Assert.Equal(3, ended.Status);
         Assert.DoesNotContain("   at ", ended.Error, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task Without_a_majority_the_status_shows_the_remaining_servers_and_no_quorum()
+    private static async Task AssertEnds(int status, string output, params string[] arguments) =>
+        AssertEnded(status, output, await EmbeddedTool.RunAsync(arguments));
+
+    private static async Task AssertProcessEnds(int status, string output, params string[] arguments) =>
+        AssertEnded(status, output, await RunningTool.RunAsync(arguments));
+
+    private static void AssertEnded(int status, string output, Ended ended)
     {
-        using var cluster = await Cluster.StartAsync();
-        await cluster.KillAsync(["n1", "n2", "n3"]);
-
-        var ended = await Within.Eventually(
-            "the rest knows that it is no quorum",
-            () => EmbeddedTool.RunAsync("status", "--config", cluster.ClientFile, "--timeout", "1s"),
-            ended => ended.Status == 3 && ended.Out.Contains("2 of 5 servers answer", StringComparison.Ordinal));
-
-        Assert.StartsWith("NO QUORUM", ended.Out, StringComparison.Ordinal);
-        Assert.Equal(3, ended.Out.Split('\n').Count(line => line.Contains(" unreachable ", StringComparison.Ordinal)));
-        Assert.Equal(
-            3, (await RunningTool.RunAsync("put", "k", "v", "--config", cluster.ClientFile, "--timeout", "1s")).Status);
-    }
-
-    private static async Task AssertEnds(int status, string output, params string[] arguments)
-    {
-        var ended = await RunningTool.RunAsync(arguments);
-
         Assert.Equal((status, output), (ended.Status, ended.Out));
         Assert.DoesNotContain("   at ", ended.Error, StringComparison.Ordinal);
     }

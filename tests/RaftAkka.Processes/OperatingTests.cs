@@ -11,7 +11,7 @@ public sealed class OperatingTests
     [Fact]
     public async Task A_stopping_leader_transfers_leadership_first()
     {
-        using var cluster = await Cluster.StartWithAsync("", "akka.loglevel = INFO");
+        using var cluster = await Cluster.StartThreeAsync();
         await using var client = new TestClient(cluster.ClientFile);
         var recorder = new Recorder(client.Keys);
         await client.SettledAsync();
@@ -71,7 +71,7 @@ public sealed class OperatingTests
         await cluster.KillAsync(survivor);
         var asked = await RunningTool.RunAsync("recover", "--data", cluster.DataOf(survivor));
         Assert.Equal(2, asked.Status);   // Nobody confirmed.
-        var recovered = await RunningTool.RunAsync("recover", "--data", cluster.DataOf(survivor), "--yes");
+        var recovered = await EmbeddedTool.RunAsync("recover", "--data", cluster.DataOf(survivor), "--yes");
         Assert.Equal(0, recovered.Status);
         await cluster.StartAsync(survivor);
 

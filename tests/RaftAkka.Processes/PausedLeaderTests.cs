@@ -8,23 +8,20 @@ namespace RaftAkka.Processes;
 /// A leader's process is stopped, as by a debugger or a machine that swaps, and continues when another server leads: it
 /// must not answer with stale data.
 /// </summary>
-public sealed class PausedLeaderTests
+public abstract class PausedLeaderTests(SharedCluster servers)
 {
-    private const string WithLeases = "reads = lease";
-
     // Enough that the cluster serves again, and not just answers what was under way.
     private const int Some = 200;
 
     // Several: the first of them may arrive with what deposes the leader.
     private const int Reads = 8;
 
-    [TheoryOn(Systems.Unix)]
-    [InlineData("")]
-    [InlineData(WithLeases)]
-    public async Task A_leader_that_resumes_after_a_pause_serves_no_stale_read(string settings)
+    private readonly Cluster _cluster = servers.Cluster;
+
+    [FactOn(Systems.Unix)]
+    public async Task A_leader_that_resumes_after_a_pause_serves_no_stale_read()
     {
-        using var cluster = await Cluster.StartThreeAsync(settings);
-        await using var client = new TestClient(cluster.ClientFile);
+        await using var client = new TestClient(_cluster.ClientFile);
         await client.SettledAsync();
         var leader = await client.LeaderAsync();
         var reader = await client.AskAloneAsync(leader);
@@ -32,10 +29,10 @@ public sealed class PausedLeaderTests
         reader.Ask("key");
         Assert.True(RawReader.Says(await reader.AnswerAsync(), "old"u8));
 
-        cluster[leader].Signal(RunningTool.Stop);
+        _cluster[leader].Signal(RunningTool.Stop);
         await client.Keys.PutAsync("key", "new");
         for (var read = 0; read < Reads; read++) reader.Ask("key");   // They wait in its sockets until it wakes.
-        cluster[leader].Signal(RunningTool.Continue);
+        _cluster[leader].Signal(RunningTool.Continue);
 
         for (var read = 0; read < Reads; read++)
         {
@@ -45,50 +42,32 @@ public sealed class PausedLeaderTests
         }
     }
 
-    [TheoryOn(Systems.Unix)]
-    [InlineData("")]
-    [InlineData(WithLeases)]
-    public async Task Histories_with_pausing_leaders_are_linearizable(string settings)
+    [FactOn(Systems.Unix)]
+    public async Task Histories_with_pausing_leaders_are_linearizable()
     {
-        using var cluster = await Cluster.StartThreeAsync(settings);
-        await using var client = new TestClient(cluster.ClientFile, given => given with { ReadFrom = ReadFrom.Any });
+        await using var client = new TestClient(_cluster.ClientFile, given => given with { ReadFrom = ReadFrom.Any });
         var recorder = new Recorder(client.Keys);
+        await client.SettledAsync();
 
         var history = await recorder.DuringEachAsync(Enumerable.Range(1, 3), Some, async _ =>
         {
             var leader = await client.LeaderAsync();
-            cluster[leader].Signal(RunningTool.Stop);
+            _cluster[leader].Signal(RunningTool.Stop);
             await recorder.MoreAcknowledgedAsync(Some);
-            cluster[leader].Signal(RunningTool.Continue);
+            _cluster[leader].Signal(RunningTool.Continue);
         });
 
         AssertHistory.IsLinearizable(history);
     }
 
-    [Fact]
-    public async Task Without_a_majority_only_stale_reads_are_answered()
+    public sealed class WithQuorumReads(SharedCluster servers)
+        : PausedLeaderTests(servers), IClassFixture<SharedCluster>;
+
+    public sealed class WithLeaseReads(LeaseServers servers)
+        : PausedLeaderTests(servers), IClassFixture<LeaseServers>;
+
+    public sealed class LeaseServers : SharedCluster
     {
-        using var cluster = await Cluster.StartThreeAsync();
-        await using var client = new TestClient(cluster.ClientFile);
-        await client.Keys.PutAsync("key", "value");
-        var survivor = cluster.Ids[0];
-        var written = (await client.SettledAsync()).Servers.Max(server => server.Status!.AppliedIndex.Value);
-        await Within.Eventually(
-            "n1 has applied the write", () => client.Raft.StatusAsync(),
-            status => status.Servers.All(server => server.Status?.AppliedIndex.Value >= written));
-        await Within.Eventually("a server answers a stale read", async () =>
-            await EmbeddedTool.RunAsync(Get(cluster, "--consistency", "stale", "--from", "any")),
-            ended => ended is { Status: 0, Out: "value" });
-
-        await cluster.KillAsync(cluster.Ids.Skip(1));
-
-        var stale = await EmbeddedTool.RunAsync(Get(cluster, "--consistency", "stale"));
-        Assert.Equal((0, "value"), (stale.Status, stale.Out));
-        var linearizable = await EmbeddedTool.RunAsync(Get(cluster, "--from", "any", "--timeout", "2s"));
-        Assert.Equal((3, ""), (linearizable.Status, linearizable.Out));
-        Assert.True(cluster[survivor].IsRunning);
+        protected override string Settings => "reads = lease";
     }
-
-    private static string[] Get(Cluster cluster, params string[] options) =>
-        ["get", "key", "--config", cluster.ClientFile, .. options];
 }

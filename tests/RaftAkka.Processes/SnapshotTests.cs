@@ -39,7 +39,7 @@ public sealed class SnapshotTests
     [Fact]
     public async Task A_server_that_was_down_for_long_catches_up_from_a_snapshot()
     {
-        using var cluster = await Cluster.StartWithAsync(Often);
+        using var cluster = await Cluster.StartThreeAsync(Often);
         await using var client = new TestClient(cluster.ClientFile);
         await client.Keys.ConfigureAsync(NoHistory);
         await client.Keys.PutAsync("before", "1");
@@ -53,8 +53,8 @@ public sealed class SnapshotTests
         var status = (await client.Raft.StatusAsync()).Servers.Single(server => server.Server?.Value == away).Status!;
         Assert.True(status.FirstIndex.Value > 300, $"its log begins with {status.FirstIndex}, so it was not sent a snapshot");
 
-        // The server counts for the quorum: the cluster serves without two others.
-        await cluster.KillAsync((await NotLeading(cluster, client)).Where(id => id != away).Take(2));
+        // The server counts for the quorum: the cluster serves without the other follower.
+        await cluster.KillAsync((await NotLeading(cluster, client)).First(id => id != away));
         await client.Keys.PutAsync("after", "2");
         Assert.Equal("1", (await client.Keys.GetAsync("before"))?.ValueText);
     }
@@ -71,7 +71,7 @@ public sealed class SnapshotTests
         var history = await recorder.DuringEachAsync(cluster.Ids, Some, async id =>
         {
             await cluster.KillAsync(id);
-            await cluster.StartAsync(id);
+            await recorder.SlowUntilAsync(cluster.StartAsync(id));
         });
 
         AssertHistory.IsLinearizable(history);
@@ -96,9 +96,10 @@ public sealed class SnapshotTests
                 await recorder.MoreAcknowledgedAsync(2 * Some);
 
                 // As soon as it says that it is ready, the leader finds out what it lacks.
-                await cluster.StartAsync(away);
+                await recorder.SlowUntilAsync(cluster.StartAsync(away));
                 await cluster.KillAsync(round % 2 == 0 ? away : await client.LeaderAsync());
-                foreach (var id in cluster.Ids.Where(id => !cluster[id].IsRunning)) await cluster.StartAsync(id);
+                foreach (var id in cluster.Ids.Where(id => !cluster[id].IsRunning))
+                    await recorder.SlowUntilAsync(cluster.StartAsync(id));
             }
 
             await recorder.MoreAcknowledgedAsync(Some);

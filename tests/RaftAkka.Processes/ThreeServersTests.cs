@@ -6,8 +6,7 @@ using RaftAkka.Testing.Network;
 namespace RaftAkka.Processes;
 
 /// <summary>Tests that stop no server, and so share one cluster. Each has its own keys.</summary>
-public sealed class ThreeServersTests(ThreeServersTests.Servers servers)
-    : IClassFixture<ThreeServersTests.Servers>
+public sealed class ThreeServersTests(SharedCluster servers) : IClassFixture<SharedCluster>
 {
     private const int Some = 50;
 
@@ -52,18 +51,5 @@ public sealed class ThreeServersTests(ThreeServersTests.Servers servers)
         await stranger.ClosedAsync();
 
         await _cluster["n1"].ComplainsAsync("but connects from 127.0.0.9");
-    }
-
-    public sealed class Servers : IAsyncLifetime
-    {
-        internal Cluster Cluster { get; private set; } = null!;
-
-        public async Task InitializeAsync() => Cluster = await Cluster.StartThreeAsync();
-
-        public Task DisposeAsync()
-        {
-            Cluster?.Dispose();
-            return Task.CompletedTask;
-        }
     }
 }

@@ -57,7 +57,7 @@ public sealed class TlsTests : IDisposable
         File.WriteAllText(inside, ClientOf(server.Address, clients));
 
         await AssertEndsAsync(0, "put", "--config", outside, "k", "v");
-        var kept = await RunningTool.RunAsync("get", "--config", outside, "k");
+        var kept = await EmbeddedTool.RunAsync("get", "--config", outside, "k");
         var refused = await EmbeddedTool.RunAsync("get", "--config", inside, "--timeout", "2s", "k");
 
         Assert.Equal((0, "v"), (kept.Status, kept.Out));

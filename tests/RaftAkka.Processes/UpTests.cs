@@ -39,9 +39,9 @@ public sealed class UpTests : IDisposable
     [Fact]
     public async Task A_second_run_in_the_same_directory_finds_its_data()
     {
-        Assert.Equal(0, (await RunAsync("put k v")).Status);
+        Assert.Equal(0, (await RunOneServerAsync("put k v")).Status);
 
-        var again = await RunAsync("get k");
+        var again = await RunOneServerAsync("get k");
 
         Assert.Equal(0, again.Status);
         Assert.EndsWith("\nv\n", again.Out, StringComparison.Ordinal);
@@ -51,11 +51,11 @@ public sealed class UpTests : IDisposable
     [Fact]
     public async Task The_first_failed_line_decides_the_exit_status()
     {
-        var ended = await RunAsync("get absent", "kill n9", "put k v", "get k");
+        var ended = await RunAsync(["--nodes", "2"], ["get absent", "kill n9", "put k v", "get k"]);
 
         Assert.Equal(1, ended.Status);
         Assert.EndsWith("\nv\n", ended.Out, StringComparison.Ordinal);
-        Assert.Contains("unknown server 'n9': the servers are n1, n2, n3", ended.Error, StringComparison.Ordinal);
+        Assert.Contains("unknown server 'n9': the servers are n1, n2", ended.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -71,10 +71,7 @@ public sealed class UpTests : IDisposable
     [Fact]
     public async Task The_caller_chooses_the_number_of_servers()
     {
-        using var up = Start("--nodes", "1");
-        up.Type("put k v", "get k");
-        up.EndInput();
-        var ended = await up.EndedAsync();
+        var ended = await RunOneServerAsync("put k v", "get k");
 
         Assert.Equal(0, ended.Status);
         Assert.Contains("1 of 1 servers answer", ended.Out, StringComparison.Ordinal);
@@ -87,7 +84,7 @@ public sealed class UpTests : IDisposable
     [InlineData(RunningTool.Interrupt, 130)]
     public async Task A_signal_ends_the_shell_and_all_servers(int signal, int status)
     {
-        using var up = Start();
+        using var up = Start("--nodes", "2");
         up.Type("put k v", "get k");
         await up.SaysAsync("\nv\n");
 
@@ -117,7 +114,7 @@ public sealed class UpTests : IDisposable
     [Fact]
     public async Task Other_processes_reach_the_cluster_with_the_client_file()
     {
-        using var up = Start();
+        using var up = Start("--nodes", "1");
         up.Type("put k v", "get k");
         await up.SaysAsync("\nv\n");
 
@@ -158,10 +155,10 @@ public sealed class UpTests : IDisposable
     [Fact]
     public async Task A_damaged_file_gives_one_clear_message()
     {
-        Assert.Equal(0, (await RunAsync("put k v")).Status);
+        Assert.Equal(0, (await RunOneServerAsync("put k v")).Status);
         await File.AppendAllTextAsync(_folder["cluster.conf"], "raft.nonsense = 1\n");
 
-        var ended = await RunAsync("get k");
+        var ended = await RunOneServerAsync("get k");
 
         Assert.Equal(2, ended.Status);
         Assert.Contains("raft.nonsense is not a setting", ended.Error, StringComparison.Ordinal);
@@ -171,9 +168,14 @@ public sealed class UpTests : IDisposable
     private RunningTool Start(params IEnumerable<string> options) =>
         RunningTool.Start(["up", "--dir", _folder.Path, .. options]);
 
-    private async Task<Ended> RunAsync(params string[] lines)
+    private Task<Ended> RunAsync(params string[] lines) => RunAsync([], lines);
+
+    // Each server costs a start, so only tests of several servers have several.
+    private Task<Ended> RunOneServerAsync(params string[] lines) => RunAsync(["--nodes", "1"], lines);
+
+    private async Task<Ended> RunAsync(string[] options, string[] lines)
     {
-        using var up = Start();
+        using var up = Start(options);
         up.Type(lines);
         up.EndInput();
         return await up.EndedAsync();

@@ -32,11 +32,7 @@ internal sealed partial class Cluster : IDisposable
     public RunningTool this[string id] => _nodes[id];
 
     /// <summary>Starts all five servers and waits until each says that it is ready.</summary>
-    public static Task<Cluster> StartAsync() => StartWithAsync("");
-
-    /// <summary>The same with something more below <c>raft</c>, or below nothing, on every server.</summary>
-    public static Task<Cluster> StartWithAsync(string settings, string others = "") =>
-        new Cluster(["n1", "n2", "n3", "n4", "n5"]).StartAllAsync(_ => $"raft {{ {settings} }}\n{others}\n");
+    public static Task<Cluster> StartAsync() => new Cluster(["n1", "n2", "n3", "n4", "n5"]).StartAllAsync(_ => "");
 
     /// <summary>The five servers of <c>hocon/tls</c>.</summary>
     /// <param name="certify">Creates the certificates in a directory.</param>

@@ -14,12 +14,16 @@ internal sealed class Recorder(KeyValueClient keys)
 
     // A round of each writer. Without a limit, the writers take the processors from the servers that start.
     private static readonly TimeSpan RoundMin = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan SlowRoundMin = TimeSpan.FromMilliseconds(50);
 
+    // Tests that share a cluster must not read each other's values.
+    private readonly string _prefix = $"{Guid.NewGuid():N}/";
     private readonly List<KeyOperation> _history = [];
     private readonly List<(int Acknowledged, TaskCompletionSource Reached)> _awaited = [];
     private readonly long _start = TimeProvider.System.GetTimestamp();
     private int _acknowledged;
     private volatile bool _stop;
+    private volatile bool _isSlow;
 
     /// <summary>Works until <paramref name="faults"/> are over, then reads everything once more and judges.</summary>
     public async Task<IReadOnlyList<KeyOperation>> DuringAsync(Func<Task> faults)
@@ -68,15 +72,25 @@ internal sealed class Recorder(KeyValueClient keys)
         await reached.WaitAsync(Within.Deadline);
     }
 
+    /// <summary>Waits for a process to start. It takes no part yet, so fast writers would only delay it.</summary>
+    public async Task SlowUntilAsync(Task started)
+    {
+        _isSlow = true;
+        await started;
+        _isSlow = false;
+    }
+
     private async Task WriteAsync(int writer)
     {
         using var rounds = new PeriodicTimer(RoundMin);
         for (var number = 0; !_stop; number++)
         {
-            var shared = $"shared {number % SharedKeys}";
-            await PutAsync(writer, $"own {writer}.{number}", $"{writer}.{number}");
+            var shared = $"{_prefix}shared {number % SharedKeys}";
+            await PutAsync(writer, $"{_prefix}own {writer}.{number}", $"{writer}.{number}");
             await PutAsync(writer, shared, $"{writer}.{number}");
             await GetAsync(writer, shared);
+            var round = _isSlow ? SlowRoundMin : RoundMin;
+            if (rounds.Period != round) rounds.Period = round;
             await rounds.WaitForNextTickAsync();
         }
     }
@@ -118,7 +132,7 @@ internal sealed class Recorder(KeyValueClient keys)
     {
         var call = Now;
         var found = new Dictionary<string, string>(StringComparer.Ordinal);
-        await foreach (var entry in keys.ListAsync("")) found.Add(entry.KeyText, entry.ValueText);
+        await foreach (var entry in keys.ListAsync(_prefix)) found.Add(entry.KeyText, entry.ValueText);
 
         lock (_history)
         {
