@@ -22,8 +22,6 @@ internal sealed class LogModel(bool keepsHistory = false)
     // The base and the entries of every state that the log ever had.
     private HashSet<string> History { get; } = [new State(default, EntryId.Zero, []).Log];
 
-    public static string StateOf(Journal journal) => State.Of(journal).ToString();
-
     public Term TermAt(long index) =>
         index == Base.Index.Value ? Base.Term : Entries[(int)(index - Base.Index.Value) - 1].Term;
 
@@ -53,7 +51,7 @@ internal sealed class LogModel(bool keepsHistory = false)
         _now = _acknowledged.Copy();
         Acknowledge();
         ShouldBe(journal);
-        Assert.Equal(
+        AssertSame(
             Entries.Where(entry => entry.Kind == EntryKind.Configuration)
                 .Select(entry => (entry.Index, Convert.ToHexString(entry.Payload.Span))),
             journal.Contents.Configurations.Select(found => (found.Index, Convert.ToHexString(found.Bytes.Span))));
@@ -72,9 +70,10 @@ internal sealed class LogModel(bool keepsHistory = false)
     /// <summary>A log must hold exactly what was submitted.</summary>
     public void ShouldBe(Journal journal)
     {
-        Assert.Equal(_now.ToString(), StateOf(journal));
+        var found = State.Of(journal);
+        if (!_now.IsSameAs(found)) Assert.Fail($"The log should be\n{_now}\nbut it is\n{found}");
         Assert.Equal(_now.Last, journal.Contents.Last);
-        Assert.Equal(
+        AssertSame(
             Entries.Select(entry => entry.Id).Where((id, i) => i == 0 || Entries[i - 1].Term < id.Term),
             journal.Contents.Terms);
     }
@@ -95,7 +94,7 @@ internal sealed class LogModel(bool keepsHistory = false)
     /// <summary>The log has all acknowledged records and a prefix of the others, and they are durable.</summary>
     public void ShouldBeDurable(Journal journal)
     {
-        var durable = State.Of(journal).ToString();
+        var durable = State.Of(journal);
         for (var taken = 0; ; taken++)
         {
             var state = _acknowledged.Copy();
@@ -106,8 +105,8 @@ internal sealed class LogModel(bool keepsHistory = false)
             if (journal.Doubt == copy.Term && _unacknowledged.Skip(taken).Contains(copy)) state.Apply(copy);
             var isAhead = state.Copy();
             if (_ahead is { } @base) isAhead.Apply(@base);
-            if (isAhead.ToString() == durable) state = isAhead;
-            if (state.ToString() == durable)
+            if (isAhead.IsSameAs(durable)) state = isAhead;
+            if (state.IsSameAs(durable))
             {
                 _acknowledged = state;
                 _unacknowledged.RemoveRange(0, taken);
@@ -119,6 +118,12 @@ internal sealed class LogModel(bool keepsHistory = false)
                 + $"so, or not since {_acknowledged.HardState}, {_acknowledged.Base} to {_acknowledged.Last} "
                 + "was acknowledged");
         }
+    }
+
+    // Xunit compares by reflection, which is too slow for a million starts. It only words the failure.
+    private static void AssertSame<T>(IEnumerable<T> expected, IEnumerable<T> found)
+    {
+        if (!expected.SequenceEqual(found)) Assert.Equal(expected, found);
     }
 
     private void Submit(object record)
@@ -142,6 +147,11 @@ internal sealed class LogModel(bool keepsHistory = false)
             new(journal.Contents.HardState, journal.Contents.Base, ReadAll(journal));
 
         public State Copy() => new(HardState, Base, [.. Entries]);
+
+        public bool IsSameAs(State other) =>
+            HardState == other.HardState && Base == other.Base && Entries.Count == other.Entries.Count
+            && Entries.Zip(other.Entries).All(pair =>
+                pair.First.Id == pair.Second.Id && pair.First.Record.Span.SequenceEqual(pair.Second.Record.Span));
 
         public string Log => string.Join(
             ' ', Entries.Select(entry => $"{entry.Id}:{Crc32C.Compute(entry.Record.Span)}").Prepend($"{Base}"));
