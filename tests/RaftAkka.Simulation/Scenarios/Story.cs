@@ -90,7 +90,7 @@ internal sealed class Story
     {
         var came = World.RunUntil(condition, within ?? 10 * Second);
         NothingIsWrong();
-        Assert.True(came, $"{what}, within {within ?? 10 * Second}\n{LastEvents()}");
+        if (!came) Assert.Fail($"{what}, within {within ?? 10 * Second}\n{LastEvents()}");
     }
 
     public KeyValueUser User(string name)
@@ -234,8 +234,11 @@ internal sealed class Story
             && World.Servers.Select(server => server.Digest).Distinct().Count() == 1;
     }
 
-    private void NothingIsWrong() =>
-        Assert.True(!World.Violations.Any, $"{string.Join('\n', World.Violations.Found)}\n{LastEvents()}");
+    private void NothingIsWrong()
+    {
+        if (World.Violations.Any) Assert.Fail($"{string.Join('\n', World.Violations.Found)}\n{LastEvents()}");
+    }
 
+    // Only for a failure: formatting the events takes longer than most steps of a story.
     private string LastEvents() => string.Join('\n', World.Events.Recent().TakeLast(80));
 }
