@@ -19,7 +19,8 @@ public sealed class NoMajorityTests(NoMajorityTests.Servers servers) : IClassFix
         Assert.StartsWith("NO QUORUM", ended.Out, StringComparison.Ordinal);
         Assert.Equal(
             3, ended.Out.Split('\n').Count(line => line.Contains(" unreachable ", StringComparison.Ordinal)));
-        Assert.Equal(3, (await RunningTool.RunAsync(["put", "k", "v", .. _config, "--timeout", "1s"])).Status);
+        var put = await RunningTool.RunAsync(["put", "k", "v", .. _config, "--timeout", "1s"]);
+        Assert.Equal(3, put.Status);
     }
 
     [Fact]

@@ -32,7 +32,8 @@ internal sealed partial class Cluster : IDisposable
     public RunningTool this[string id] => _nodes[id];
 
     /// <summary>Starts all five servers and waits until each says that it is ready.</summary>
-    public static Task<Cluster> StartAsync() => new Cluster(["n1", "n2", "n3", "n4", "n5"]).StartAllAsync(_ => "");
+    public static Task<Cluster> StartAsync() =>
+        new Cluster(["n1", "n2", "n3", "n4", "n5"]).StartAllAsync(_ => "");
 
     /// <summary>The five servers of <c>hocon/tls</c>.</summary>
     /// <param name="certify">Creates the certificates in a directory.</param>

@@ -72,7 +72,7 @@ internal sealed class Recorder(KeyValueClient keys)
         await reached.WaitAsync(Within.Deadline);
     }
 
-    /// <summary>Waits for a process to start. It takes no part yet, so fast writers would only delay it.</summary>
+    /// <summary>Waits for a process to start, which fast writers would only delay.</summary>
     public async Task SlowUntilAsync(Task started)
     {
         _isSlow = true;

@@ -150,8 +150,8 @@ internal sealed class LogModel(bool keepsHistory = false)
 
         public bool IsSameAs(State other) =>
             HardState == other.HardState && Base == other.Base && Entries.Count == other.Entries.Count
-            && Entries.Zip(other.Entries).All(pair =>
-                pair.First.Id == pair.Second.Id && pair.First.Record.Span.SequenceEqual(pair.Second.Record.Span));
+            && Entries.Zip(other.Entries).All(pair => pair.First.Id == pair.Second.Id
+                && pair.First.Record.Span.SequenceEqual(pair.Second.Record.Span));
 
         public string Log => string.Join(
             ' ', Entries.Select(entry => $"{entry.Id}:{Crc32C.Compute(entry.Record.Span)}").Prepend($"{Base}"));
