@@ -6,12 +6,33 @@ using RaftAkka.Simulation.Workloads;
 using RaftAkka.Telemetry;
 using RaftAkka.TestKit.Faults;
 using RaftAkka.TestKit.Runs;
+using Xunit.Abstractions;
 
 namespace RaftAkka.Simulation.Tests;
 
-public sealed class SeedTests
+public sealed class SeedTests(ITestOutputHelper testOutput)
 {
     private const int SeedsToCatchIn = 200;
+
+    // Where the search for a rare bug begins. An outdated seed only costs time, and the test's output
+    // then names a better one.
+    private static readonly Dictionary<string, ulong> LikelySeeds = new()
+    {
+        ["client-keeps-term"] = 30,
+        ["commit-with-one-majority"] = 6,
+        ["hung-leader-stays"] = 17,
+        ["install-goes-backwards"] = 5,
+        ["learner-counts"] = 7,
+        ["read-without-quorum"] = 25,
+        ["removed-server-campaigns"] = 4,
+        ["session-by-index"] = 13,
+        ["skip-prev-check"] = 4,
+        ["slow-messages-lost"] = 5,
+        ["stale-ticket"] = 10,
+        ["stop-leaves-no-proof"] = 4,
+        ["twin-counts"] = 13,
+        ["wiped-disk-votes"] = 28,
+    };
 
     // ModeledStoreTests catches the others, and also checks which promise they break.
     public static TheoryData<string> EveryBreak => [.. AllBreaks.Names.Except(ModeledStoreTests.Promises.Keys)];
@@ -53,14 +74,14 @@ public sealed class SeedTests
     [Theory, MemberData(nameof(EveryBreak))]
     public void Every_known_bug_is_caught_within_two_hundred_seeds(string name)
     {
-        var campaign = new Campaign(SimulatorArguments.Parse(["--break", name]).Run, 1, SeedsToCatchIn)
-        {
-            Workers = Environment.ProcessorCount,
-        };
+        var likely = LikelySeeds.GetValueOrDefault(name, 1ul);
+        Assert.InRange(likely, 1ul, (ulong)SeedsToCatchIn);
 
-        campaign.Run();
+        var seed = FirstToCatch(name, likely, SeedsToCatchIn)
+            ?? (likely > 1 ? FirstToCatch(name, 1, likely - 1) : null);
 
-        Assert.NotEmpty(campaign.Broken);
+        Assert.NotNull(seed);
+        testOutput.WriteLine($"Seed {seed} catches {name}.");
     }
 
     [Fact]
@@ -149,6 +170,13 @@ public sealed class SeedTests
         public override void Write(string? value) => Write(' ');
 
         public override void WriteLine(string? value) => Write(' ');
+    }
+
+    private static ulong? FirstToCatch(string bug, ulong first, ulong last)
+    {
+        var campaign = new Campaign(SimulatorArguments.Parse(["--break", bug]).Run, first, last);
+        campaign.Run();
+        return campaign.Broken is [var broken, ..] ? broken.Seed : null;
     }
 
     private static ulong Fingerprint(int seed, RunSettings settings) =>
