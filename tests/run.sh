@@ -1,0 +1,125 @@
+#!/usr/bin/env bash
+# Builds the solution and runs all test projects. It ends with the time of each stage, and a line
+# "N passed, N failed, N skipped".
+#
+#   tests/run.sh          needs only the .NET SDK
+#   tests/run.sh --all    also checks lock files, advisories, analyzers and format, and runs etcd's clients
+set -u -o pipefail
+cd "$(dirname "$0")/.."
+
+case $* in
+  '') all=false ;;
+  --all) all=true ;;
+  *) echo "Unknown arguments '$*'. Usage: tests/run.sh [--all]" >&2; exit 2 ;;
+esac
+command -v dotnet >/dev/null || { echo "There is no dotnet on the PATH. Install the .NET 10 SDK." >&2; exit 2; }
+
+# The compiler and the tests end before it pays to compile methods with a profile.
+export DOTNET_TieredPGO=0
+# Mapping compiled code twice takes a tenth of the start of each process, and there are hundreds.
+export DOTNET_EnableWriteXorExecute=0
+
+results=$(mktemp -d)
+trap 'kill $(jobs -p) 2>/dev/null; rm -rf "$results"' EXIT
+
+# A background job inherits an ignored SIGINT, and the tests of Ctrl+C need that signal.
+with_signals='env --default-signal=INT,QUIT'
+$with_signals true 2>/dev/null || with_signals=env
+# Such a job only gets a core while the other jobs leave it idle.
+when_idle='chrt --idle 0'
+$when_idle true 2>/dev/null || when_idle='nice -n 19'
+
+# stage NAME COMMAND...: runs the command, and records its time and its exit status.
+# The CPU time leaves out processes that outlive the command, such as the compiler's server.
+stage() {
+  local name=$1 began=$SECONDS TIMEFORMAT='%0U %0S' status user system
+  shift
+  { time "$@" 2>&3 3>&-; } 3>&2 2>"$results/$name.time"
+  status=$?
+  read -r user system < <(tail -1 "$results/$name.time")
+  printf '%-28s %6d %6d %6d %6d\n' "$name" $began $((SECONDS - began)) $((user + system)) $status \
+    >>"$results/stages"
+  echo "== $name ended with status $status after $((SECONDS - began)) s"
+  return $status
+}
+
+give_up() { echo "0 passed, 1 failed, 0 skipped"; exit 1; }
+
+# Fails if a package's version or content differs from the lock files. A plain restore would rewrite them instead.
+strictly=; $all && strictly='--locked-mode -p:FailOnAdvisories=true'
+stage restore dotnet restore RaftAkka.sln $strictly --nologo -v q || give_up
+# Rare collections save a quarter of the compiler's time.
+stage build env DOTNET_GCgen0size=0x10000000 DOTNET_GCDynamicAdaptationMode=0 DOTNET_gcConcurrent=0 \
+  DOTNET_GCHeapCount=2 dotnet build RaftAkka.sln -c Release --no-restore -p:RunAnalyzers=$all \
+  -nodeReuse:false --nologo -v q || give_up
+
+files=$(dotnet sln RaftAkka.sln list | tr '\\' / | tr -d '\r' | grep 'proj$' | xargs grep -l Microsoft.NET.Test.Sdk)
+projects=$(sed -E 's#.*/(.*)\.csproj#\1#' <<<"$files" | sort)
+[ -n "$projects" ] || { echo "RaftAkka.sln lists no test project."; give_up; }
+
+# The sweeps over damaged logs are half of RaftAkka.Tests, and need no real time. So they are a stage of their own.
+sweeps=RaftAkka.Tests.Log.Journal
+projects="$projects $sweeps"
+
+# run_tests NAME...: runs the projects that no other lane has begun, behind the words in $prefix.
+# Each writes a result file. The output is no source of counts: a failed test may print the summary of another run.
+run_tests() {
+  local name project filter folder
+  for name in "$@"; do
+    mkdir "$results/$name.begun" 2>/dev/null || continue
+    case $name in
+      "$sweeps") project=RaftAkka.Tests filter="--filter FullyQualifiedName~$sweeps" ;;
+      RaftAkka.Tests) project=$name filter="--filter FullyQualifiedName!~$sweeps" ;;
+      *) project=$name filter= ;;
+    esac
+    folder=$(dirname "$(grep -F "/$project.csproj" <<<"$files")")
+    stage "$name" $with_signals ${prefix:-} dotnet test "$folder/bin/Release/net10.0/$project.dll" $filter \
+      --nologo --logger "trx;LogFileName=$name.trx" --results-directory "$results"
+  done
+}
+
+# These do not depend on real time.
+idle="RaftAkka.Simulation $sweeps"
+# These start many servers at once, with time limits. So only the idle jobs run beside them.
+alone='RaftAkka.Processes RaftAkka.Coordination.Tests'
+# The others often wait, so they run in two lanes. Each lane begins with long projects, then takes what is left.
+first='RaftAkka.Repository.Tests RaftAkka.Persistence.Tests'
+second=RaftAkka.Tests
+rest=$(printf '%s\n' $projects | grep -vxFf <(printf '%s\n' $idle $alone $first $second))
+
+# These run long enough that recompiling .NET's own code pays, and need no collections in the background.
+prefix="DOTNET_TieredCompilation=1 DOTNET_gcConcurrent=0 VSTEST_CONNECTION_TIMEOUT=1200 $when_idle" \
+  run_tests $idle &
+$all && stage format $when_idle .ci/format &
+run_tests $alone
+run_tests $second $rest &
+run_tests $first
+# etcd's own clients, and random requests beside a real etcd. The script installs them from Debian.
+# These servers map their code as those of users do, and are the ones that the process tests have published.
+$all && stage etcd env -u DOTNET_EnableWriteXorExecute BUILT=1 \
+  RAFTAKKA="${RAFTAKKA:-$PWD/tests/RaftAkka.Processes/bin/Release/net10.0/published/raftakka}" tests/etcd/run.sh quick
+run_tests $rest
+wait
+
+printf '\n%-28s %6s %6s %6s %6s\n' 'stage (in seconds)' start time CPU status
+sort -s -n -k2,2 "$results/stages"
+printf '%-28s %6d %6d\n\n' all 0 $SECONDS
+
+succeeded() { grep -q "^$1 .* 0$" "$results/stages"; }
+
+passed=0 failed=0 skipped=0
+for name in $projects; do
+  read -r total executed good < <(
+    sed -nE 's/^ *<Counters total="([0-9]+)" executed="([0-9]+)" passed="([0-9]+)".*/\1 \2 \3/p' "$results/$name.trx")
+  ((passed += good, failed += executed - good, skipped += total - executed))
+  if ((executed == good)) && { ((good == 0)) || ! succeeded "$name"; }; then
+    echo "$name has no failed test, but it ran none or did not end well: see above"
+    ((failed += 1))
+  fi
+done
+if $all; then
+  if succeeded etcd; then ((passed += 1)); else ((failed += 1)); fi
+  succeeded format || ((failed += 1))
+fi
+echo "$passed passed, $failed failed, $skipped skipped"
+[ "$failed" = 0 ]
