@@ -17,9 +17,8 @@ internal sealed class CapturedState(Action<Stream> write) : ISnapshotSource
     /// <summary>Writes the state at once.</summary>
     public static CapturedState Written(object state, Action<Stream, object> write)
     {
-        var buffer = new ChunkBuffer();
-        write(buffer, state);
-        return new(destination => ChunkBuffer.Copy(buffer.Bytes, destination));
+        var bytes = ChunkBuffer.Collect(buffer => write(buffer.AsStream(), state));
+        return new(destination => ChunkBuffer.Copy(bytes, destination));
     }
 
     public void WriteTo(Stream destination) => write(destination);

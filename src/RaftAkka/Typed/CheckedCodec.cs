@@ -16,10 +16,11 @@ internal static class CheckedCodec
     public static byte[] EncodeCheckedRequest(this IStateMachineCodec codec, object request, Type type)
     {
         if (codec is JsonStateMachineCodec json)
-            return json.Encode(request, type, ValueRole.Request, out _, BytesMax);
+            return json.Encode(request, type, ValueRole.Request, BytesMax).ToArray();
 
         var bytes = codec.EncodeRequest(request, type);
-        if (bytes.Length <= BytesMax) Check(codec, request, type, ValueRole.Request, bytes);
+        if (bytes.Length <= BytesMax)
+            Check(request, ValueRole.Request, type, () => codec.DecodeRequest(bytes, type));
         return bytes;
     }
 
@@ -30,7 +31,7 @@ internal static class CheckedCodec
         var bytes = codec.Encode(reply, type);
         try
         {
-            Check(codec, reply, type, ValueRole.Reply, bytes);
+            Check(reply, ValueRole.Reply, type, () => codec.DecodeReply(bytes, type));
         }
         catch (ReadBackException e) when (e.InnerException is not null)
         {
@@ -50,21 +51,15 @@ internal static class CheckedCodec
     private static ReadOnlySequence<byte> EncodeState(IStateMachineCodec codec, object state, Type type)
     {
         // A codec may seek while it writes a mutable state. An immutable one may exceed the size of an array.
-        var shape = ShapeCatalog.Foreign.Of(type);
-        using Stream buffer = shape.IsImmutable ? new ChunkBuffer() : new MemoryStream();
-        codec.WriteState(buffer, state, type);
-        var bytes = buffer is ChunkBuffer chunks ? chunks.Bytes : new(((MemoryStream)buffer).ToArray());
+        var seekable = ShapeCatalog.Foreign.Of(type).IsImmutable ? null : new MemoryStream();
+        var bytes = ChunkBuffer.Collect(to => codec.WriteState(seekable ?? to.AsStream(), state, type));
+        if (seekable is not null) bytes = new(seekable.ToArray());
 
         // Compared as a request, because few formats keep which objects are shared.
-        RoundTrip.Require(
-            state, shape, ValueRole.Request, () => codec.ReadState(ChunkBuffer.Open(bytes), type));
+        Check(state, ValueRole.Request, type, () => codec.ReadState(ChunkBuffer.Open(bytes), type));
         return bytes;
     }
 
-    private static void Check(
-        IStateMachineCodec codec, object? value, Type type, ValueRole role, byte[] bytes) =>
-        RoundTrip.Require(
-            value, ShapeCatalog.Foreign.Of(type), role,
-            () => role == ValueRole.Reply ? codec.DecodeReply(bytes, type)
-                : codec.DecodeRequest(bytes, type));
+    private static void Check(object? value, ValueRole role, Type type, Func<object?> decode) =>
+        RoundTrip.Require(value, ShapeCatalog.Foreign.Of(type), role, decode);
 }

@@ -43,10 +43,11 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
     public static JsonStateMachineCodec Default { get; } = new();
 
     /// <inheritdoc/>
-    public byte[] EncodeRequest(object request, Type type) => Encode(request, type, ValueRole.Request, out _);
+    public byte[] EncodeRequest(object request, Type type) =>
+        Encode(request, type, ValueRole.Request).ToArray();
 
     /// <inheritdoc/>
-    public byte[] Encode(object? value, Type type) => Encode(value, type, ValueRole.Reply, out _);
+    public byte[] Encode(object? value, Type type) => Encode(value, type, ValueRole.Reply).ToArray();
 
     /// <inheritdoc/>
     public object? DecodeRequest(ReadOnlySpan<byte> request, Type type) =>
@@ -59,7 +60,7 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
     /// <inheritdoc/>
     public void CheckState(Type type)
     {
-        if (new StateTypeCheck().Find(ShapeOf(type)) is { } loss)
+        if (new StateCheck().Find(ShapeOf(type), first: null) is { } loss)
             throw new NotSupportedException($"A snapshot cannot hold the state: {loss.Describe(type)}");
     }
 
@@ -67,7 +68,8 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
     public void WriteState(Stream destination, object state, Type type)
     {
         ArgumentNullException.ThrowIfNull(destination);
-        ChunkBuffer.Copy(DeepStack.Run(() => EncodeState(state, ShapeOf(type))), destination);
+        ChunkBuffer.Copy(
+            DeepStack.Run(() => Encode(state, type, ValueRole.State, bothMax: long.MaxValue)), destination);
     }
 
     /// <inheritdoc/>
@@ -82,92 +84,58 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
     internal Shape ShapeOf(Type type) => _plain.Shapes.Of(type);
 
     /// <summary>Encodes a reply so that clients that only know plain JSON still get what that has.</summary>
-    internal byte[] EncodeReply(object? value, Type type)
-    {
-        var exact = Encode(value, type, ValueRole.Reply, out var lossy);
-        if (lossy is null) return exact;
-
-        var both = Preamble.Join(new(exact), new(lossy));
-        return both.Length + Envelope.HeaderBytes <= IStateMachine.ResultBytesMax ? both.ToArray() : exact;
-    }
+    internal byte[] EncodeReply(object? value, Type type) => Encode(
+        value, type, ValueRole.Reply, bothMax: IStateMachine.ResultBytesMax - Envelope.HeaderBytes).ToArray();
 
     internal object? Decode(ReadOnlySequence<byte> bytes, Type type, ReadGoal reading)
     {
         if (reading.Role != ValueRole.Request && Preamble.Starts(bytes.FirstSpan))
             bytes = Preamble.FieldsOf(bytes);
-        return bytes.FirstSpan.StartsWith(FieldFormat.Mark)
-            ? new FieldReader(bytes, ShapeOf(type), reading).Read(type)
-            : StateCopy.WithStatics(_plain.Read(bytes, type, reading), ShapeOf(type));
+        return new ValueReader(bytes, ShapeOf(type), reading).Read(type);
     }
 
-    /// <summary>Does not check more than <paramref name="bytesMax"/> bytes.</summary>
-    internal byte[] Encode(
-        object? value, Type type, ValueRole role, out byte[]? lossy, int bytesMax = int.MaxValue)
+    /// <summary>
+    /// Writes plain JSON if that is exact, and otherwise the fields, or both if they fit into <paramref
+    /// name="bothMax"/> bytes. Does not check more than <paramref name="checkedMax"/> bytes.
+    /// </summary>
+    internal ReadOnlySequence<byte> Encode(
+        object? value, Type type, ValueRole role, long checkedMax = long.MaxValue, long bothMax = 0)
     {
+        using var sequences = role == ValueRole.State ? null : new LazySequences();
         var shape = ShapeOf(type);
-        lossy = null;
-        LazySequences.Begin();
-        try
-        {
-            try
-            {
-                var plain = _plain.WriteMessage(value, type, role);
-                if (plain.Length > bytesMax || IsExact(value, new(plain), shape, role, out _)) return plain;
-
-                lossy = plain;
-            }
-            catch (Exception e) when (e is not OutOfMemoryException)
-            {
-                // Plain JSON cannot hold the value. If its fields cannot either, that error says why.
-            }
-
-            var fields = FieldWriter.Write(value, shape, role);
-            if (fields.Length <= bytesMax)
-                RoundTrip.Require(value, shape, role, () => Decode(fields, type, new(role)));
-            return fields.ToArray();
-        }
-        finally
-        {
-            LazySequences.End();
-        }
-    }
-
-    private bool IsExact(
-        object? value, ReadOnlySequence<byte> json, Shape shape, ValueRole role, out object? copy)
-    {
-        copy = _plain.ReadAsReleased(json, shape.Type, role);
-        return IsSame(copy) && IsSame(_plain.Read(json, shape.Type, new(role)));
-
-        bool IsSame(object? read) => new ValueDiff(role, isPlain: true).Find(value, read, shape) is null;
-    }
-
-    private ReadOnlySequence<byte> EncodeState(object state, Shape shape)
-    {
-        var (plain, isExact) = TryPlainState(state, shape);
+        var (plain, isExact) = TryPlain(value, shape, type, role, checkedMax);
         if (isExact) return plain;
 
-        var bytes = FieldWriter.Write(state, shape, ValueRole.State);
-        if (!plain.IsEmpty) bytes = Preamble.Join(bytes, plain);
-        RoundTrip.Require(
-            state, shape, ValueRole.State, () => Decode(bytes, shape.Type, new(ValueRole.State)));
+        var bytes = FieldWriter.Write(value, shape, role);
+        if (plain.Length > 0 && plain.Length < bothMax && Preamble.Join(bytes, plain) is var both)
+            bytes = both.Length <= bothMax ? both : bytes;
+        if (bytes.Length <= checkedMax)
+            RoundTrip.Require(value, shape, role, () => Decode(bytes, type, new(role)));
         return bytes;
     }
 
-    // The JSON is empty if it loses values. It is inexact if it only loses which objects are
+    // The JSON of a state is empty if it loses values. It is inexact if it only loses which objects are
     // shared, for example.
-    private (ReadOnlySequence<byte> Json, bool IsExact) TryPlainState(object state, Shape shape)
+    private (ReadOnlySequence<byte> Json, bool IsExact) TryPlain(
+        object? value, Shape shape, Type type, ValueRole role, long checkedMax)
     {
         try
         {
-            if (_plain.FillsStaticCollections(shape)) return default;
+            if (role == ValueRole.State && _plain.FillsStaticCollections(shape)) return default;
 
-            var json = _plain.WriteState(state, shape.Type);
-            var isExact = IsExact(state, json, shape, ValueRole.State, out var copy);
-            return isExact || ValueDiff.AreSame(state, copy, shape) ? (json, isExact) : default;
+            var json = _plain.Write(value, type, role);
+            if (json.Length > checkedMax) return (json, true);
+
+            var copy = _plain.ReadAsReleased(json, type, role);
+            if (IsSame(copy) && IsSame(Decode(json, type, new(role)))) return (json, true);
+
+            return role != ValueRole.State || ValueDiff.AreSame(value, copy, shape) ? (json, false) : default;
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            return default;
+            return default;   // Plain JSON cannot hold the value. If its fields cannot, that error says why.
         }
+
+        bool IsSame(object? read) => new ValueDiff(role, isPlain: true).Find(value, read, shape) is null;
     }
 }

@@ -143,7 +143,7 @@ public abstract class StateMachine<TState, TCommand, TResult> : IStateMachine, I
 
     private void CheckInitialState()
     {
-        if (!_shape.Catalog.IsForeign && new CultureCheck().Find(State, _shape) is { } loss)
+        if (!_shape.Catalog.IsForeign && new StateCheck().Find(_shape, State) is { } loss)
             throw new NotSupportedException($"Servers could differ: {loss.Describe(typeof(TState))}");
 
         try

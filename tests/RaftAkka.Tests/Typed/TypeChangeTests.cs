@@ -52,6 +52,11 @@ public sealed class TypeChangeTests
     {
         Keeps<int, Later.Computed>(4, "4");
         Refuses<int, Later.Computed>(5, "Computed.Value does not give");
+        Keeps<string, Later.Formatted>("2!", "2!");
+        Refuses<string, Later.Formatted>("ann", "Formatted.Value does not give");
+        Keeps<List<int>, Later.Listed>([2], "2");
+        Refuses<List<int>, Later.Listed>([5], "Listed.Value does not give");
+        Refuses<int, Later.Fixed>(5, "no field or setter for the stored 'Value'");
     }
 
     [Fact]
@@ -59,6 +64,7 @@ public sealed class TypeChangeTests
     {
         Keeps<int, Later.Constant>(5, "5 EUR 7 1");
         Keeps<List<int>, Later.Counting>([1, 2], "2");
+        Keeps<DateTime, Later.BesideClock>(Noon, "12 EUR 1");
     }
 
     [Fact]
@@ -68,6 +74,9 @@ public sealed class TypeChangeTests
         Refuses<int, Later.WithId>(5, "WithId.Id was not stored");
         Refuses<string, Later.WithHash>("ann", "WithHash._bucket was not stored");
         Refuses<int, Later.WithClock>(5, "WithClock._opened was not stored");
+        Refuses<int, Later.ThroughVariable>(5, "ThroughVariable.Year was not stored");
+        Refuses<int, Later.ThroughArgument>(5, "ThroughArgument.Opened was not stored");
+        Refuses<int, Later.ThroughOverload>(5, "ThroughOverload.Opened was not stored");
         Refuses<List<int>, Later.KeptView>([1], "KeptView._items was not stored");
         Refuses<List<int>, Later.Appending>([1], "Appending.Value is changed by the constructor");
     }
@@ -115,6 +124,20 @@ public sealed class TypeChangeTests
         Refuses<DateTime, AsRecord<DateOnly>>(Noon, "Value");
         Refuses<DateTime, AsRecord<DateTimeOffset>>(new(2026, 1, 1), "Value");
         Refuses<TimeOnly, AsRecord<DateTime>>(new(12, 0), "Value");
+        Refuses<DateTimeOffset, AsRecord<DateTime>>(Noon, "Value");
+        Refuses<List<int>, AsRecord<string>>([65], "Value");
+    }
+
+    [Fact]
+    public void The_keys_of_a_dictionary_are_as_strict_as_its_values()
+    {
+        Refuses<Dictionary<DateTime, int>, AsRecord<Dictionary<DateTimeOffset, int>>>(
+            new() { [new(2026, 1, 1)] = 1 }, "is no DateTimeOffset");
+        Refuses<Dictionary<DateTimeOffset, int>, AsRecord<Dictionary<DateTime, int>>>(
+            new() { [Noon] = 1 }, "is no DateTime");
+        Refuses<Dictionary<double, int>, AsRecord<Dictionary<float, int>>>(new() { [Math.PI] = 1 }, "Value");
+        Refuses<Dictionary<string, int>, AsRecord<Dictionary<int, int>>>(
+            new() { ["1"] = 1, ["01"] = 2 }, "Value");
     }
 
     [Fact]
@@ -127,6 +150,8 @@ public sealed class TypeChangeTests
         Converts<List<int>, IReadOnlySet<int>>([1], "1");
         Converts<Dictionary<int, int>, ImmutableDictionary<long, int>>(new() { [1] = 2 }, "[1, 2]");
         Refuses<List<int>, AsRecord<HashSet<int>>>([1, 1], "would drop equal items");
+        Refuses<List<List<int>>, AsRecord<List<ImmutableHashSet<int>>>>([[1, 1]], "would drop equal items");
+        Assert.ThrowsAny<JsonException>(() => Receive<HashSet<int>>(Request<List<int>>([1, 1])));
     }
 
     [Fact]
@@ -192,14 +217,23 @@ public sealed class TypeChangeTests
         Keeps<Place, Located>(new() { City = "Oslo" }, "Oslo");
 
     [Fact]
-    public void A_constructor_that_changes_stored_fields_for_a_new_member_is_refused()
+    public void A_new_member_of_a_tree_is_derived_from_its_children() =>
+        Keeps<List<Earlier.Tree>, Later.Tree>([new([new([])]), new([])], "4");
+
+    [Fact]
+    public void A_new_member_is_not_derived_from_an_incomplete_cycle()
     {
-        var stored = Fields(new AsRecord<Place>(new() { City = "Oslo" }));
+        var root = new Earlier.Tree([]);
+        root.Value.Add(root);
 
-        var refused = Assert.ThrowsAny<Exception>(() => Restore<Renaming>([.. Envelope.Header, .. stored]));
+        var refused = Assert.ThrowsAny<JsonException>(() => Restore<Later.Tree>(Snapshot(root)));
 
-        Assert.Contains("Renaming.Value is changed", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("Tree.Size was not stored", refused.Message, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void A_constructor_that_changes_stored_fields_for_a_new_member_is_refused() =>
+        Refuses<Place, Renaming>(new() { City = "Oslo" }, "Renaming.Value is changed");
 
     [Fact]
     public void A_sorted_set_stays_when_the_constructor_rejects_it() =>

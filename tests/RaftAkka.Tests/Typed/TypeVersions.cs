@@ -225,6 +225,90 @@ internal static class Later
         private void Open() => _opened = DateTime.UtcNow;
     }
 
+    internal sealed class ThroughVariable
+    {
+        public ThroughVariable()
+        {
+            var now = DateTime.UtcNow;
+            Value = now.Day;
+            Year = now.Year;
+        }
+
+        public int Value { get; set; }
+
+        public int Year { get; set; }
+    }
+
+    internal sealed class ThroughArgument
+    {
+        public ThroughArgument(int value, DateTime? opened = null)
+        {
+            opened ??= DateTime.Today;
+            Value = value;
+            Opened = opened;
+        }
+
+        public int Value { get; }
+
+        public DateTime? Opened { get; }
+    }
+
+    internal sealed record ThroughOverload(int Value, DateTime Opened)
+    {
+        public ThroughOverload(int value) : this(value, DateTime.Today)
+        {
+        }
+    }
+
+    internal sealed class BesideClock
+    {
+        public BesideClock()
+        {
+            var now = DateTime.UtcNow;
+            Value = now.AddDays(now.Day);
+            Unit = "EUR";
+            Tags = [1];
+        }
+
+        public DateTime Value { get; set; }
+
+        public string Unit { get; }
+
+        public List<int> Tags { get; }
+
+        public override string ToString() => $"{Value.Hour} {Unit} {Tags.Count}";
+    }
+
+    internal sealed record Formatted(int Half = 2)
+    {
+        public string Value => $"{Half}!";
+
+        public override string ToString() => Value;
+    }
+
+    internal sealed record Listed(int Half = 2)
+    {
+        public List<int> Value => [Half];
+
+        public override string ToString() => $"{Half}";
+    }
+
+    internal sealed record Fixed
+    {
+        public int Value => GetType().Name.Length;
+    }
+
+    internal sealed class Tree(List<Tree> value)
+    {
+        public List<Tree> Value { get; } = value;
+
+        public int Size { get; } = 1 + value.Sum(SizeOf);
+
+        public override string ToString() => $"{Size}";
+
+        private static int SizeOf(Tree tree) => tree.Size;
+    }
+
     internal sealed record Removed;
 
     internal sealed record Ignored([property: JsonIgnore] int Value);
@@ -272,4 +356,9 @@ internal static class Earlier
     internal abstract record Payment;
 
     internal sealed record Card(int Value) : Payment;
+
+    internal sealed class Tree(List<Tree> value)
+    {
+        public List<Tree> Value { get; } = value;
+    }
 }

@@ -65,7 +65,7 @@ public sealed class TypedUpgradeTests
     [Fact]
     public void A_renamed_command_keeps_its_name_and_so_do_the_others()
     {
-        Assert.Equal("""{"$type":"Cancel"}""", Encoding.UTF8.GetString(Request<Command>(new Release())));
+        Assert.Equal("""{"$type":"Cancel"} """, Encoding.UTF8.GetString(Request<Command>(new Release())));
         Assert.IsType<Reserve>(Receive<Command>("""{"$type":"Reserve"}"""u8.ToArray()));
     }
 
@@ -119,7 +119,7 @@ public sealed class TypedUpgradeTests
     [Fact]
     public void Marks_and_fields_have_these_bytes()
     {
-        Assert.Equal("""{"Price":1,"Count" :2}""", Encoding.UTF8.GetString(Request(new Third(1))));
+        Assert.Equal("""{"Price":1,"Count" :2} """, Encoding.UTF8.GetString(Request(new Third(1))));
         Assert.Equal(
             """#2{"$id":0,"$items":[{"key":"a","value":{"Price":"NaN","Count?":"2"}}]}""",
             Encoding.UTF8.GetString(Request(new Dictionary<string, Third> { ["a"] = new(double.NaN) })));

@@ -25,6 +25,7 @@ internal static class FieldFormat
     public const string Value = "$value";
     public const string Json = "$json";
     public const string Items = "$items";
+    public const string Values = "$values";
     public const char Unused = '?';
 
     public static ReadOnlySpan<byte> Mark => "#2"u8;

@@ -23,18 +23,18 @@ internal sealed class FieldWriter(Utf8JsonWriter json, Shape root, ValueRole rol
     /// <exception cref="JsonException">A request has a null that its type forbids.</exception>
     public static ReadOnlySequence<byte> Write(object? value, Shape shape, ValueRole role, bool fields = true)
     {
-        var buffer = new ChunkBuffer();
-        buffer.Write(FieldFormat.Mark);
-        var options = new JsonWriterOptions { MaxDepth = int.MaxValue, SkipValidation = true };
-        options.Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping;
-        using var json = new Utf8JsonWriter((IBufferWriter<byte>)buffer, options);
-        var writer = new FieldWriter(json, shape, role, fields);
-        if (writer.WriteValue(value, shape) is { } loss)
-            return writer._chainMax == ChainMax ? Write(value, shape, role, fields: false)
-                : throw new NotSupportedException(loss.Describe(value!.GetType()));
-
-        json.Flush();
-        return buffer.Bytes;
+        var (loss, hasChain) = (default(Loss), false);
+        var bytes = ChunkBuffer.Collect(buffer =>
+        {
+            buffer.Write(FieldFormat.Mark);
+            var options = new JsonWriterOptions { MaxDepth = int.MaxValue, SkipValidation = true };
+            options.Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping;
+            using var json = new Utf8JsonWriter(buffer, options);
+            var writer = new FieldWriter(json, shape, role, fields);
+            (loss, hasChain) = (writer.WriteValue(value, shape), writer._chainMax == ChainMax);
+        });
+        return loss is null ? bytes : hasChain ? Write(value, shape, role, fields: false)
+            : throw new NotSupportedException(loss.Describe(value!.GetType()));
     }
 
     private Loss? WriteValue(object? value, Shape declared)
@@ -166,19 +166,17 @@ internal sealed class FieldWriter(Utf8JsonWriter json, Shape root, ValueRole rol
     private static IEnumerable<object?> Sorted(IEnumerable<object?> items, Shape shape)
     {
         var key = ValueHash.ScalarKeyOf(shape);
-        if ((key?.Shape ?? shape).Scalar is not { } scalar)
-            return ValueHash.Sort(items, shape).Select(one => one.Item);
-
-        return items.OrderBy(
-            item => (key is null ? item : key.Get(item!)) is { } value ? scalar.Format(value) : null,
-            StringComparer.Ordinal);
+        return (key?.Shape ?? shape).Scalar is not { } scalar
+            ? items.OrderBy(item => ValueHash.Near(item, shape))
+            : items.OrderBy(
+                item => (key is null ? item : key.Get(item!)) is { } value ? scalar.Format(value) : null,
+                StringComparer.Ordinal);
     }
 
     private void WriteJson(object value, Shape shape)
     {
-        var options = shape.Converter ?? shape.Catalog.Options;
         json.WritePropertyName(FieldFormat.Json);
-        json.WriteRawValue(JsonSerializer.SerializeToUtf8Bytes(value, shape.Type, options));
+        json.WriteRawValue(JsonSerializer.SerializeToUtf8Bytes(value, shape.Converter ?? shape.Contract!));
     }
 
     private void WriteText(string text, string? name = null)
@@ -190,10 +188,5 @@ internal sealed class FieldWriter(Utf8JsonWriter json, Shape root, ValueRole rol
         else WriteNumbers(text.Select(unit => (int)unit));
     }
 
-    private void WriteNumbers(IEnumerable<int> numbers)
-    {
-        json.WriteStartArray();
-        foreach (var number in numbers) json.WriteNumberValue(number);
-        json.WriteEndArray();
-    }
+    private void WriteNumbers(IEnumerable<int> all) => json.WriteRawValue($"[{string.Join(',', all)}]");
 }

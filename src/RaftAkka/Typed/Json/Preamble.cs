@@ -19,28 +19,32 @@ internal static class Preamble
 
     public static ReadOnlySequence<byte> Join(ReadOnlySequence<byte> fields, ReadOnlySequence<byte> plain)
     {
-        var (packed, joined) = (new ChunkBuffer(), new ChunkBuffer());
-        using (var brotli = new BrotliStream(packed, CompressionLevel.Fastest, leaveOpen: true))
+        var packed = ChunkBuffer.Collect(to =>
+        {
+            using var brotli = new BrotliStream(to.AsStream(), CompressionLevel.Fastest);
             ChunkBuffer.Copy(fields, brotli);
-
-        joined.Write(Mark);
-        for (var reader = new SequenceReader<byte>(packed.Bytes); reader.TryRead(out var one);)
-            joined.Write([Digits[one >> 6], Digits[(one >> 4) & 3], Digits[(one >> 2) & 3], Digits[one & 3]]);
-        ChunkBuffer.Copy(plain, joined);
-        return joined.Bytes;
+        });
+        return ChunkBuffer.Collect(to =>
+        {
+            to.Write(Mark);
+            for (var reader = new SequenceReader<byte>(packed); reader.TryRead(out var one);)
+                to.Write([Digits[one >> 6], Digits[(one >> 4) & 3], Digits[(one >> 2) & 3], Digits[one & 3]]);
+            ChunkBuffer.Copy(plain, to.AsStream());
+        });
     }
 
     public static ReadOnlySequence<byte> FieldsOf(ReadOnlySequence<byte> joined)
     {
-        var packed = new ChunkBuffer();
-        var reader = new SequenceReader<byte>(joined.Slice(Mark.Length));
-        for (var bits = 0; reader.TryRead(out var one) && Digits.IndexOf(one) is >= 0 and var digit;)
+        var packed = ChunkBuffer.Collect(to =>
         {
-            bits = (bits << 2) | digit;
-            if (reader.Consumed % 4 == 0) packed.Write([(byte)bits]);
-        }
-
-        using var brotli = new BrotliStream(ChunkBuffer.Open(packed.Bytes), CompressionMode.Decompress);
+            var reader = new SequenceReader<byte>(joined.Slice(Mark.Length));
+            for (var bits = 0; reader.TryRead(out var one) && Digits.IndexOf(one) is >= 0 and var digit;)
+            {
+                bits = (bits << 2) | digit;
+                if (reader.Consumed % 4 == 0) to.Write([(byte)bits]);
+            }
+        });
+        using var brotli = new BrotliStream(ChunkBuffer.Open(packed), CompressionMode.Decompress);
         return ChunkBuffer.ReadAll(brotli);
     }
 }

@@ -79,12 +79,8 @@ internal sealed class CollectionFinder(Type type, Slot[] members)
         && method.Name is not (nameof(Equals) or nameof(GetHashCode))
         && (type.IsAssignableTo(method.DeclaringType) || method is { IsStatic: true, IsSpecialName: false });
 
-    private HashSet<(MemberInfo Member, bool IsStore)> UsesOf(MethodBase first)
-    {
-        var (uses, open) = (new HashSet<(MemberInfo, bool)>(), new Queue<MethodBase>([first]));
-        while (uses.Count < UsesMax && open.TryDequeue(out var next))
-            foreach (var (member, _) in MethodBodies.UsesOf(next).Where(uses.Add))
-                if (member is MethodBase called && IsOwnCode(called)) open.Enqueue(called);
-        return uses;
-    }
+    private List<(MemberInfo Member, bool IsStore)> UsesOf(MethodBase first) => Types.Walk(
+        MethodBodies.UsesOf(first),
+        use => use.Member is MethodBase called && IsOwnCode(called) ? MethodBodies.UsesOf(called) : [])
+        .Take(UsesMax).ToList();
 }

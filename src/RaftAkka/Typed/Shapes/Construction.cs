@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Reflection;
 using System.Runtime.CompilerServices;
@@ -11,6 +12,12 @@ namespace RaftAkka.Typed.Shapes;
 /// <summary>What is read. Only a new request is subject to the checks in constructors and setters.</summary>
 internal readonly record struct ReadGoal(ValueRole Role, bool Validates = false);
 
+/// <summary>How an object was read.</summary>
+/// <param name="IsPlain">Whether it comes from plain JSON, whose constructor takes the values.</param>
+/// <param name="IsMade">Whether a constructor has already run.</param>
+/// <param name="IsShared">Whether it refers to an earlier object, which may still be incomplete.</param>
+internal readonly record struct Origin(bool IsPlain, bool IsMade, bool IsShared);
+
 /// <summary>
 /// Makes an object of the values that any version of its type has stored. Constructors and setters run first.
 /// A value that its getter does not give back is then written to its field, or refused.
@@ -19,7 +26,10 @@ internal sealed class Construction
 {
     private readonly Shape _shape;
     private readonly ConstructorInfo[] _constructors;
-    private readonly Lazy<Dictionary<Slot, object?>> _defaults;
+    private readonly ConstructorInfo? _plain;
+    private readonly bool _plainOnlyStores;
+    private readonly ConcurrentDictionary<(Slot, ConstructorInfo?), (List<MemberInfo>, bool)> _inputs = new();
+    private Dictionary<Slot, object?>? _defaults;
 
     public Construction(Shape shape)
     {
@@ -36,7 +46,8 @@ internal sealed class Construction
         _constructors = all is [var marked, ..] && marked.IsDefined(typeof(JsonConstructorAttribute))
             ? [marked]
             : [.. all.Where(one => one == all[0] || (one.IsPublic && TakesOnly(one, _ => true)))];
-        _defaults = new(FindDefaults);
+        _plain = shape.Contract?.ConstructorAttributeProvider as ConstructorInfo;
+        _plainOnlyStores = _plain is null || MethodBodies.OnlyStores(_plain);
     }
 
     public static bool AreAlike(string? a, string? b) =>
@@ -44,10 +55,14 @@ internal sealed class Construction
 
     /// <summary>Whether a member has the value that it gets if the bytes lack it.</summary>
     public bool IsDefault(Slot member, object? value) =>
-        _defaults.Value.TryGetValue(member, out var usual) && ValueDiff.AreSame(value, usual, member.Shape);
+        (_defaults ??= FindDefaults()).TryGetValue(member, out var usual)
+        && ValueDiff.AreSame(value, usual, member.Shape);
 
     /// <summary>The members by their names in the field format.</summary>
     public Dictionary<string, Slot?> Names => field ??= StoredNames.Of(_shape, isPlain: false);
+
+    /// <summary>The members by their names in plain JSON.</summary>
+    public Dictionary<string, Slot?> PlainNames => field ??= StoredNames.Of(_shape, isPlain: true);
 
     /// <summary>Runs the application's code, whose checks may be newer than a stored value.</summary>
     public static bool Try(Action run, bool throws = false)
@@ -63,13 +78,29 @@ internal sealed class Construction
         }
     }
 
-    /// <summary>Finishes an object. Unless it is made, it has not run a constructor yet.</summary>
-    public void Complete(
-        object target, Values values, ReadGoal reading, bool isMade = false, ConstructorInfo? plain = null)
+    /// <summary>Finishes an object whose stored fields are set, but not its stored properties.</summary>
+    public void Complete(object target, Values values, ReadGoal reading, Origin origin)
     {
+        // With no code of the application between the values and the fields, there is nothing to check.
+        if (values.Count == _shape.Members.Length && !_shape.HasIgnoredFields
+            && (!origin.IsPlain || origin.IsMade || _plainOnlyStores)
+            && values.TrueForAll(one => !one.Member.IsSurrogate || one.Member.IsAutomatic))
+        {
+            foreach (var (member, value) in values) member.Holder.Set!(target, value);
+            return;
+        }
+
         var missing = Array.FindAll(_shape.Members, member => !Has(values, member));
-        isMade = isMade || (plain is not null && Try(() => Run(plain, target, values), reading.Validates));
-        var hasFailed = !isMade && !Initialize(target, values, isWhole: missing.Length == 0);
+        var isMade = origin.IsMade || (origin.IsPlain && _plain is not null
+            && Try(() => Run(_plain, target, values), reading.Validates));
+        var constructor = isMade ? _plain : ConstructorFor(member => Has(values, member));
+
+        // An argument within a cycle is not complete yet. Only ignored fields must be set from it anyway.
+        var open = values.FindAll(one => origin.IsShared && _shape.IsRecursive
+            && one is { Value: not null, Member.Shape.IsImmutable: false }).ConvertAll(one => one.Member);
+        var given = _shape.HasIgnoredFields ? values : values.FindAll(one => !open.Contains(one.Member));
+        var hasFailed = !isMade && (missing.Length > 0 || _shape.HasIgnoredFields)
+            && !Initialize(constructor, target, given, origin);
         foreach (var (member, value) in values)
             if (member is { IsSurrogate: true, Set: { } set })
                 Try(() => set(target, value), throws: reading.Validates || !member.IsChecked);
@@ -89,42 +120,44 @@ internal sealed class Construction
         {
             if (member.Json is { IsRequired: true }) throw Refused(member, "is required, but was not stored");
             if (reading.Role == ValueRole.Reply || member.Field is null) continue;
-            if (member.Varies || Array.Exists(_shape.Members, one => one.Varies && member.IsMadeOf(one)))
+
+            var (inputs, varies) = InputsOf(member, constructor);
+            if (varies)
                 throw Refused(member, "was not stored, and would differ between servers. Give it a constant");
-            if ((hasFailed && member.Sources.Count > 0 && Equals(member.Get(target), member.Type.Zero()))
-                || wrong.Exists(one => member.IsTiedTo(one.Member.Holder)))
+
+            if ((hasFailed && inputs.Exists(one => one is not Type)
+                    && Equals(member.Get(target), member.Type.Zero()))
+                || open.Exists(one => inputs.Exists(input => one.Type.IsAssignableTo(input as Type)))
+                || wrong.Exists(one => AreTied(member, one.Member.Holder, constructor)))
                 throw Refused(member, "was not stored, and no constructor derives it. Compute it when used");
         }
-
-        if (!isMade && plain is null && _shape.HasIgnoredFields)
-            (target as IJsonOnDeserialized)?.OnDeserialized();
     }
+
+    private (List<MemberInfo> All, bool Vary) InputsOf(Slot member, ConstructorInfo? constructor) =>
+        _inputs.GetOrAdd((member, constructor), static key => key.Item1.Field is { } field
+            && MethodBodies.InputsOf(field, key.Item2) is var all
+                ? (all, all.Exists(MethodBodies.Varies)) : ([], false));
+
+    // Whether a constructor makes one object of the other, such as a view of a list.
+    private bool AreTied(Slot a, Slot b, ConstructorInfo? constructor) =>
+        a.Shape.HasIdentity && b.Shape.HasIdentity
+        && (InputsOf(a, constructor).All.Exists(b.IsField) || InputsOf(b, constructor).All.Exists(a.IsField));
 
     private static bool Has(Values values, Slot member) => values.Exists(one =>
         one.Member.Holder == member || (member.IsSurrogate && member.Name == one.Member.Name));
 
     private JsonException Refused(Slot one, string why) => new($"{_shape.Type.Display()}.{one.Name} {why}.");
 
-    private JsonException Changed(Slot member) =>
-        Refused(member, "is changed by the constructor. Change it in a factory method");
-
     // Sets ignored fields, and members that a later version has added.
-    private bool Initialize(object target, Values values, bool isWhole)
+    private bool Initialize(ConstructorInfo? constructor, object target, Values values, Origin origin)
     {
-        if (isWhole && !_shape.HasIgnoredFields) return true;
-
-        var constructor = ConstructorFor(member => Has(values, member));
         if (_shape is { HasIgnoredFields: true, Container: null })
-            return Try(() => Run(constructor, target, values), throws: true);
+            return Try(() => Run(constructor, target, values, onlyCounts: origin.IsShared), throws: true);
+        if (_shape.Container is null) return RunOrDefault(constructor, target, values);
 
-        // With mutable arguments, the constructor of a recursive type could link the model into the state.
-        var given = values.FindAll(one => one.Member.Shape.IsImmutable || !_shape.IsRecursive);
-        var mutable = given.Where(one => one is { Value: not null, Member.Shape.IsImmutable: false })
-            .Select(one => (one.Member, one.Value, ValueHash.Of(one.Value!, one.Member.Shape))).ToList();
-        var model = CreateModel(constructor, given, out var hasRun);
-        foreach (var (member, value, hash) in mutable)
-            if (ValueHash.Of(value!, member.Shape) != hash) throw Changed(member);
-
+        // The constructor of a collection would replace its items.
+        var model = RuntimeHelpers.GetUninitializedObject(_shape.Type);
+        var hasRun = RunOrDefault(constructor, model, values);
         foreach (var field in Immutability.FieldsOf(_shape.Type))
             if (!field.DeclaringType!.IsOfDotNet()) field.SetValue(target, field.GetValue(model));
         return hasRun;
@@ -143,7 +176,7 @@ internal sealed class Construction
             ? Array.Find(_constructors, one => TakesOnly(one, isPresent)) ?? _constructors[0]
             : _constructors.FirstOrDefault();
 
-    private void Run(ConstructorInfo? constructor, object target, Values values)
+    private void Run(ConstructorInfo? constructor, object target, Values values, bool onlyCounts = false)
     {
         var arguments = Array.ConvertAll(constructor?.GetParameters() ?? [], parameter =>
         {
@@ -152,28 +185,27 @@ internal sealed class Construction
                 member is not null && (value is null || parameter.ParameterType.IsInstanceOfType(value));
             return fits ? value : parameter.HasDefaultValue ? Type.Missing : null;
         });
-        var lists = values.Where(one => one.Value is IList && one.Member.Shape.Container is not null)
-            .Select(one => (one.Member, one.Value, one.Member.Shape.ItemsOf(one.Value!).ToList())).ToList();
+        var given = values.FindAll(one => !one.Member.Shape.IsImmutable
+            && arguments.Contains(one.Value, ReferenceEqualityComparer.Instance));
+        var hashes = given.ConvertAll(HashOf);
         constructor?.Invoke(target, BindingFlags.DoNotWrapExceptions, null, arguments, null);
-        foreach (var (member, list, items) in lists)
-            if (!member.Shape.ItemsOf(list!).SequenceEqual(items)) throw Changed(member);
+        foreach (var (one, hash) in given.Zip(hashes))
+            if (HashOf(one) != hash)
+                throw Refused(one.Member, "is changed by the constructor. Change it in a factory method");
+
+        ulong? HashOf((Slot Member, object? Value) one) => onlyCounts
+            ? (ulong?)(one.Value as ICollection)?.Count : ValueHash.Near(one.Value, one.Member.Shape);
     }
 
-    private object CreateModel(ConstructorInfo? constructor, Values values, out bool hasRun)
+    private bool RunOrDefault(ConstructorInfo? constructor, object target, Values values)
     {
-        var model = RuntimeHelpers.GetUninitializedObject(_shape.Type);
-        hasRun = Try(() => Run(constructor, model, values));
-        if (hasRun) return model;
+        if (Try(() => Run(constructor, target, values))) return true;
 
         // The constructor rejects the missing arguments. Initializers run before its body.
-        foreach (var parameter in constructor!.GetParameters().Where(one => one.HasDefaultValue))
-        {
-            if (MemberOf(parameter) is { IsSurrogate: false } member
-                && member.Type.IsInstanceOfType(parameter.DefaultValue))
-                member.Set!(model, parameter.DefaultValue);
-        }
-
-        return model;
+        foreach (var one in constructor!.GetParameters().Where(one => one.HasDefaultValue))
+            if (MemberOf(one) is { IsSurrogate: false } to && to.Type.IsInstanceOfType(one.DefaultValue))
+                to.Set!(target, one.DefaultValue);
+        return false;
     }
 
     private Dictionary<Slot, object?> FindDefaults()
@@ -188,7 +220,8 @@ internal sealed class Construction
                 .Where(one => !one.HasDefaultValue && MemberOf(one) is not null)
                 .Select(one => (Member: MemberOf(one)!, Value: SampleOf(one.ParameterType)))
                 .Where(one => one.Value is not null).ToList();
-            var model = CreateModel(members.Key, samples, out _);
+            var model = RuntimeHelpers.GetUninitializedObject(_shape.Type);
+            RunOrDefault(members.Key, model, samples);
             foreach (var member in members)
             {
                 var isGiven = member.IsSurrogate || samples.Exists(one => one.Member == member);

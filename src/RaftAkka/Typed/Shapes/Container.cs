@@ -26,7 +26,7 @@ internal sealed record Container(Type Type, Type Item, bool IsOrdered)
     /// <summary>Makes a collection with the same items at once; null if they must be added.</summary>
     public Func<object, object>? Copy { get; init; }
 
-    /// <summary>Whether a hash table finds one of its own items; null for other collections.</summary>
+    /// <summary>Whether a collection of .NET finds one of its own items; null if it cannot search.</summary>
     public Func<object, object?, bool>? Finds { get; init; }
 
     /// <summary>The fields besides the items. They are not stored, so rebuilding must set them.</summary>
@@ -61,12 +61,12 @@ internal sealed record Container(Type Type, Type Item, bool IsOrdered)
         [.. Enumerable.Range(0, array.Rank).Select(array.GetLength)];
 
     /// <summary>Puts the items into an empty collection, or into an array of the right lengths.</summary>
-    public void Fill(object collection, IEnumerable<object?> items)
+    public object Fill(object collection, List<object?> items)
     {
         if (collection is not Array array)
         {
             foreach (var item in items) Add!(collection, item);
-            return;
+            return collection;
         }
 
         var place = new int[array.Rank];
@@ -75,5 +75,7 @@ internal sealed record Container(Type Type, Type Item, bool IsOrdered)
             array.SetValue(item, place);
             for (var at = place.Length - 1; ++place[at] == array.GetLength(at) && at > 0; at--) place[at] = 0;
         }
+
+        return array;
     }
 }

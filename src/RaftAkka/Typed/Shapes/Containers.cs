@@ -28,12 +28,7 @@ internal static class Containers
         return new Container(type, first.Item, all.TrueForAll(one => one.IsOrdered))
         {
             Items = first.Items,
-            Build = first.Build ?? ((items, _) =>
-            {
-                var collection = first.CreateEmpty(first.Type, comparer: null);
-                first.Fill(collection, items);
-                return collection;
-            }),
+            Build = first.Build ?? ((items, _) => first.Fill(first.CreateEmpty(first.Type, null), items)),
         };
     }
 
@@ -80,7 +75,7 @@ internal static class Containers
             Filled<ObservableCollection<T>, T>(), Hashed(Filled<HashSet<T>, T>()), Filled<SortedSet<T>, T>(),
             Filled<BindingList<T>, T>(), Filled<Queue<T>, T>((queue, item) => queue.Enqueue(item)),
             Filled<ConcurrentQueue<T>, T>((queue, item) => queue.Enqueue(item)),
-            Filled<ConcurrentBag<T>, T>((bag, item) => bag.Add(item)) with { IsOrdered = false },
+            Filled<ConcurrentBag<T>, T>((bag, one) => bag.Add(one)) with { IsOrdered = false, Finds = null },
             BottomFirst(Filled<Stack<T>, T>((stack, item) => stack.Push(item))),
             BottomFirst(Filled<ConcurrentStack<T>, T>((stack, item) => stack.Push(item))),
             BottomFirst(Made((items, _) => ImmutableStack.CreateRange(items))),
@@ -101,12 +96,6 @@ internal static class Containers
 
         static Container BottomFirst(Container stack) =>
             stack with { Items = all => ((IEnumerable<T>)all).Reverse() };
-
-        static Container Hashed(Container set) => set with
-        {
-            IsOrdered = false,
-            Finds = (all, item) => ((ICollection<T>)all).Contains(As<T>(item)),
-        };
     }
 
     private static Container[] OfPairs<TKey, TValue>()
@@ -114,10 +103,8 @@ internal static class Containers
     {
         return
         [
-            Hashed(Filled<Dictionary<TKey, TValue>, KeyValuePair<TKey, TValue>>()) with
-            {
-                Copy = all => CopyOf((Dictionary<TKey, TValue>)all),
-            },
+            Hashed(Filled<Dictionary<TKey, TValue>, KeyValuePair<TKey, TValue>>())
+                with { Copy = all => CopyOf((Dictionary<TKey, TValue>)all) },
             Hashed(Filled<ConcurrentDictionary<TKey, TValue>, KeyValuePair<TKey, TValue>>()),
             Filled<OrderedDictionary<TKey, TValue>, KeyValuePair<TKey, TValue>>(),
             Filled<SortedDictionary<TKey, TValue>, KeyValuePair<TKey, TValue>>(),
@@ -130,27 +117,19 @@ internal static class Containers
 
             // Items added in the order of the heap stay in place, so equal priorities keep their turn.
             Filled<PriorityQueue<TKey, TValue>, (TKey, TValue)>(
-                (queue, item) => queue.Enqueue(item.Item1, item.Item2)) with
-            {
-                Items = queue => ((PriorityQueue<TKey, TValue>)queue).UnorderedItems,
-            },
+                (queue, item) => queue.Enqueue(item.Item1, item.Item2))
+                with { Items = queue => ((PriorityQueue<TKey, TValue>)queue).UnorderedItems },
         ];
 
         static Container Made<TAll>(Func<IEnumerable<KeyValuePair<TKey, TValue>>, object?, TAll> build) =>
             Built(build);
 
         static Dictionary<TKey, TValue> CopyOf(Dictionary<TKey, TValue> map) => new(map, map.Comparer);
-
-        static Container Hashed(Container map) => map with
-        {
-            IsOrdered = false,
-            Finds = (all, pair) =>
-                ((IDictionary<TKey, TValue>)all).ContainsKey(((KeyValuePair<TKey, TValue>)pair!).Key),
-        };
     }
 
     private static Container Filled<TAll, T>()
-        where TAll : ICollection<T> => Filled<TAll, T>((all, item) => all.Add(item));
+        where TAll : ICollection<T> =>
+        Listed<TAll, T>() with { Add = (all, item) => ((ICollection<T>)all).Add(As<T>(item)) };
 
     private static Container Filled<TAll, T>(Action<TAll, T> add) =>
         Listed<TAll, T>() with { Add = (all, item) => add((TAll)all, As<T>(item)) };
@@ -162,7 +141,10 @@ internal static class Containers
     private static Container Listed<TAll, T>() => new(typeof(TAll), typeof(T), IsOrdered: true)
     {
         Items = all => LazySequences.Once((IEnumerable<T>)all).Select(item => (object?)item),
+        Finds = (all, item) => ((ICollection<T>)all).Contains(As<T>(item)),
     };
+
+    private static Container Hashed(Container table) => table with { IsOrdered = false };
 
     private static T As<T>(object? item) => item is null ? default! : (T)item;
 }

@@ -5,30 +5,27 @@ namespace RaftAkka.Typed.Shapes;
 /// <summary>
 /// Runs each lazy sequence of a message once, although the message is encoded and compared. A result such as
 /// <c>ids.Where(State.Remove)</c> has other items the second time.
+/// An instance stands for the message that its thread is encoding.
 /// </summary>
-internal static class LazySequences
+internal sealed class LazySequences : IDisposable
 {
     [ThreadStatic]
-    private static Dictionary<object, object>? _items;
+    private static LazySequences? _current;
 
-    [ThreadStatic]
-    private static int _messages;
+    private readonly LazySequences? _outer = _current;
+    private Dictionary<object, object>? _items;
 
-    /// <summary>Call before a message is encoded on this thread.</summary>
-    public static void Begin() => _messages++;
+    public LazySequences() => _current = _outer ?? this;
 
-    public static void End()
-    {
-        if (--_messages == 0) _items = null;
-    }
+    public void Dispose() => _current = _outer;
 
     /// <summary>The items that a sequence had at its first use in this message.</summary>
     public static IEnumerable<T> Once<T>(IEnumerable<T> sequence)
     {
-        if (_messages == 0 || sequence is IReadOnlyCollection<T> and not IEnumerator) return sequence;
+        if (_current is null || sequence is IReadOnlyCollection<T> and not IEnumerator) return sequence;
 
-        _items ??= new(ReferenceEqualityComparer.Instance);
-        return _items.GetValueOrDefault(sequence) as IEnumerable<T>
-            ?? (IEnumerable<T>)(_items[sequence] = sequence.ToList());
+        var items = _current._items ??= new(Types.ByReference);
+        return items.GetValueOrDefault(sequence) as IEnumerable<T>
+            ?? (IEnumerable<T>)(items[sequence] = sequence.ToList());
     }
 }

@@ -25,8 +25,8 @@ internal sealed class Loss(string reason)
         $"is a {type.Display()} that a static member holds, but it is cached or has changed, so it has no "
         + "name. Store an id in its place, or give the type an operator == or a JsonConverter.");
 
-    public static Loss OfEvent(string name) => new(
-        $"would lose a subscriber of {name}. Call the subscriber directly, or use a computed property.");
+    public static Loss OfTwins(string name) =>
+        new($"has two subtypes with the name {name}. Name them with [JsonDerivedType].");
 
     public static Loss OfView(string what) =>
         new($"is {what}. Store a list (ToList) in place of the view, or use a computed property.");

@@ -10,7 +10,7 @@ namespace RaftAkka.Typed.Shapes;
 internal sealed class MemberFinder(Shape shape)
 {
     private readonly HashSet<string> _names = [];
-    private readonly IList<JsonPropertyInfo> _json = shape.Catalog.ContractOf(shape.Type)?.Properties ?? [];
+    private readonly IList<JsonPropertyInfo> _json = shape.Contract?.Properties ?? [];
 
     private readonly PropertyInfo[] _properties =
     [
@@ -141,7 +141,6 @@ internal sealed class MemberFinder(Shape shape)
         var name = Containers.IsWrapper(field.DeclaringType!) ? "Items" : NameOf(field);
         var source = IsAutomatic(field) ? PropertiesOf(field).FirstOrDefault<MemberInfo>() : field;
         var lazy = PropertiesOf(field).FirstOrDefault(one => IsLazy(one, field));
-        var sources = MethodBodies.SourcesOf(field, shape.Type);
         return new Slot(shape.Catalog, field.FieldType)
         {
             Name = name,
@@ -150,9 +149,7 @@ internal sealed class MemberFinder(Shape shape)
             Get = field.GetValue,
             Set = field.SetValue,
             Json = JsonOf(field),
-            Sources = sources,
-            IsAmbient = sources.Exists(one => MethodBodies.IsAmbient(one)),
-            Varies = MethodBodies.Varies(field, sources),
+            IsAmbient = MethodBodies.SourcesOf(field, shape.Type).Exists(one => MethodBodies.IsAmbient(one)),
             LazyGetter = lazy is null ? null : lazy.GetValue,
             IsCache = lazy is null
                 ? Array.Exists(_properties, one => MethodBodies.LeadsToWrite(one.GetMethod, field))
@@ -160,21 +157,16 @@ internal sealed class MemberFinder(Shape shape)
         };
     }
 
-    private Slot? FromProperty(JsonPropertyInfo json)
-    {
-        if (json is not { Get: { } get, AttributeProvider: PropertyInfo property }) return null;
-        if (json is { Set: null, AssociatedParameter: null }) return null;
-
-        return new Slot(shape.Catalog, json.PropertyType)
+    private Slot? FromProperty(JsonPropertyInfo json) =>
+        json is not { Get: { } get, AttributeProvider: PropertyInfo property }
+        || json is { Set: null, AssociatedParameter: null } ? null : new(shape.Catalog, json.PropertyType)
         {
             Name = property.Name,
             StoredName = StoredName(property.Name, property),
             Get = get,
             Set = property.CanWrite ? property.SetValue : null,
             Json = json,
-            IsSurrogate = true,
         };
-    }
 
     // The field format gives '$' and '?' a meaning.
     private string StoredName(string name, MemberInfo? source)

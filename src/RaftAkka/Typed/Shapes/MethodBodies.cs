@@ -3,6 +3,7 @@ using System.Collections;
 using System.Collections.Frozen;
 using System.Reflection;
 using System.Reflection.Emit;
+using Step = (object Used, bool IsStore);
 
 namespace RaftAkka.Typed.Shapes;
 
@@ -47,18 +48,20 @@ internal static class MethodBodies
         || (used is FieldInfo { FieldType: var type } && type.IsOfDotNet()
             && Varying.Any((Nullable.GetUnderlyingType(type) ?? type).Name.Contains)));
 
-    /// <summary>Whether a constructor or its helper sets a field to a value of this process.</summary>
-    public static bool Varies(FieldInfo field, List<MemberInfo> sources) =>
-        field.DeclaringType!.GetConstructors(Types.Own).SelectMany(UsesOf).Select(use => use.Member)
-            .Where(used => used is MethodInfo && Reaches(used, one => Writes(one as MethodBase, field)))
-            .Concat(sources).Any(used => IsAmbient(used) || used.DeclaringType == typeof(HashCode)
-                || used is { Name: nameof(GetHashCode), DeclaringType.IsValueType: false });
+    /// <summary>Whether a member gives another value in another process.</summary>
+    public static bool Varies(MemberInfo used) => IsAmbient(used) || used.DeclaringType == typeof(HashCode)
+        || used is { Name: nameof(GetHashCode), DeclaringType.IsValueType: false };
 
     public static bool Reads(MethodBase? method, MemberInfo member) =>
         UsesOf(method).Exists(use => !use.IsStore && use.Member.HasSameMetadataDefinitionAs(member));
 
     public static bool Writes(MethodBase? method, FieldInfo field) =>
         UsesOf(method).Exists(use => use.IsStore && use.Member.HasSameMetadataDefinitionAs(field));
+
+    /// <summary>Whether a constructor calls nothing, so it can neither reject nor wrap a value.</summary>
+    public static bool OnlyStores(MethodBase constructor) => UsesOf(constructor).TrueForAll(use => use.IsStore
+        || (use.Member is ConstructorInfo made && made.DeclaringType == constructor.DeclaringType!.BaseType
+            && OnlyStores(made)));
 
     /// <summary>Whether a getter fills its field from nothing else, as <c>_items ??= []</c> does.</summary>
     public static bool UsesOnly(PropertyInfo property, FieldInfo field) =>
@@ -77,26 +80,55 @@ internal static class MethodBodies
         && (field.IsStatic || SourcesOf(field, owner) is [FieldInfo { IsStatic: true }]);
 
     /// <summary>What the statements use that set a field in the constructors of a type.</summary>
-    public static List<MemberInfo> SourcesOf(FieldInfo field, Type owner)
+    /// <remarks>A statement includes the arguments that a subtype passes to its base.</remarks>
+    public static List<MemberInfo> SourcesOf(FieldInfo field, Type owner) => Follow(
+        field, owner, owner.WithBases().SelectMany(one => one.GetConstructors(Types.Own | Types.Statics))
+            .SelectMany(StepsOf).Where(step => step.Used is MemberInfo));
+
+    /// <summary>
+    /// What one constructor makes a field of, also through variables, other fields, other constructors and
+    /// the type's own methods. An argument counts by its type.
+    /// </summary>
+    public static List<MemberInfo> InputsOf(FieldInfo field, ConstructorInfo? constructor) =>
+        constructor?.DeclaringType is { } owner ? Follow(field, owner, Inlined(constructor, owner, 0)) : [];
+
+    // A field is a variable too, and so are all arguments of a call together.
+    private static IEnumerable<Step> Inlined(MethodBase method, Type owner, int depth) =>
+        StepsOf(method).SelectMany(step => step.Used switch
+        {
+            MethodBase { IsStatic: false, DeclaringType: { } type } called
+                when depth < CallDepthMax && !type.IsOfDotNet() && owner.IsAssignableTo(type) =>
+                [(Tuple.Create(called), true), .. Inlined(called, owner, depth + 1)],
+            FieldInfo used => [(used.MetadataToken, step.IsStore), step],
+            ParameterInfo one => [step, (Tuple.Create(method), false), (one.ParameterType, false)],
+            _ => (Step[])[step],
+        });
+
+    private static List<MemberInfo> Follow(FieldInfo field, Type owner, IEnumerable<Step> steps)
     {
         var (sources, statement) = (new List<MemberInfo>(), new List<MemberInfo>());
-        var flags = Types.Own | BindingFlags.Static;
-        foreach (var constructor in owner.WithBases().SelectMany(type => type.GetConstructors(flags)))
+        var stores = new List<(object Variable, List<MemberInfo> Statement)>();
+        foreach (var (used, isStore) in steps)
         {
-            // The statement includes the arguments that a subtype passes to its base.
-            foreach (var (member, isStore) in UsesOf(constructor))
+            if (used is not MemberInfo member)
             {
-                var isSetter = member.Name.StartsWith("set_", StringComparison.Ordinal);
-                if (!(isStore || isSetter) || !owner.IsAssignableTo(member.DeclaringType))
-                {
-                    statement.Add(member);
-                    continue;
-                }
+                var held = stores.Where(one => one.Variable.Equals(used)).SelectMany(one => one.Statement);
+                statement.AddRange([.. held.Except(statement)]);
+                if (isStore) stores.Add((used, statement));
 
+                // A call without a result ends its statement.
+                if (isStore && used is Tuple<MethodBase> { Item1: var called }
+                    && ((called as MethodInfo)?.ReturnType ?? typeof(void)) == typeof(void))
+                    statement = [];
+            }
+            else if ((isStore || member.Name.StartsWith("set_", StringComparison.Ordinal))
+                && owner.IsAssignableTo(member.DeclaringType))
+            {
                 if (member.HasSameMetadataDefinitionAs(field) || Writes(member as MethodBase, field))
                     sources.AddRange(statement);
-                statement.Clear();
+                statement = [];
             }
+            else statement.Add(member);
         }
 
         return sources;
@@ -106,24 +138,19 @@ internal static class MethodBodies
     /// <param name="member">The member.</param>
     /// <param name="counted">A type whose own static variables only count its instances.</param>
     /// <param name="depth">The number of calls that lead to the member.</param>
-    public static bool IsAmbient(MemberInfo? member, Type? counted = null, int depth = 0)
+    public static bool IsAmbient(MemberInfo? member, Type? counted = null, int depth = 0) => member switch
     {
-        if (member?.DeclaringType is not { } type || depth > CallDepthMax) return false;
-        if (type.IsOfDotNet())
-            return AmbientTypes.Contains(type.Name) || AmbientMethods.Contains(member.Name);
+        _ when member?.DeclaringType is null || depth > CallDepthMax => false,
+        { DeclaringType: { } type } when type.IsOfDotNet() =>
+            AmbientTypes.Contains(type.Name) || AmbientMethods.Contains(member.Name),
+        MethodBase method => UsesOf(method).Exists(use => IsAmbient(use.Member, counted, depth + 1)),
 
-        return member switch
-        {
-            MethodBase method => UsesOf(method).Exists(use => IsSo(use.Member)),
-
-            // The compiler keeps delegates and constants in types whose names start with '<'.
-            FieldInfo { IsStatic: true } field when type.Name[0] != '<' =>
-                field.IsInitOnly ? SourcesOf(field, type).Exists(IsSo) : !type.IsAssignableFrom(counted),
-            _ => false,
-        };
-
-        bool IsSo(MemberInfo used) => IsAmbient(used, counted, depth + 1);
-    }
+        // The compiler keeps delegates and constants in types whose names start with '<'.
+        FieldInfo { IsStatic: true, DeclaringType: { Name: not ['<', ..] } type } field => field.IsInitOnly
+            ? SourcesOf(field, type).Exists(used => IsAmbient(used, counted, depth + 1))
+            : !type.IsAssignableFrom(counted),
+        _ => false,
+    };
 
     private static bool MakesEmptyCollection(MemberInfo member) => member.DeclaringType is { } type
         && type.IsOfDotNet()
@@ -131,9 +158,14 @@ internal static class MethodBodies
             || (member is ConstructorInfo made && type.IsAssignableTo(typeof(IEnumerable))
                 && !made.GetParameters().Any(one => one.ParameterType.IsAssignableTo(typeof(IEnumerable)))));
 
-    public static List<(MemberInfo Member, bool IsStore)> UsesOf(MethodBase? method)
+    public static List<(MemberInfo Member, bool IsStore)> UsesOf(MethodBase? method) =>
+        [.. StepsOf(method).Where(at => at.Used is MemberInfo)
+            .Select(at => ((MemberInfo)at.Used, at.IsStore))];
+
+    // A step may also use a parameter or a local variable. Taking its address counts as a store.
+    private static List<Step> StepsOf(MethodBase? method)
     {
-        var uses = new List<(MemberInfo, bool)>();
+        var steps = new List<Step>();
         try
         {
             ReadOnlySpan<byte> rest = method?.GetMethodBody()?.GetILAsByteArray();
@@ -143,7 +175,9 @@ internal static class MethodBodies
                     Codes[rest[0] == TwoByteCode ? BinaryPrimitives.ReadInt16BigEndian(rest) : rest[0]];
                 rest = rest[code.Size..];
                 if (code.OperandType is OperandType.InlineField or OperandType.InlineMethod)
-                    uses.Add((Resolve(method!, rest), code == OpCodes.Stfld || code == OpCodes.Stsfld));
+                    steps.Add((Resolve(method!, rest), code == OpCodes.Stfld || code == OpCodes.Stsfld));
+                else if (VariableOf(method!, code.Name!, rest) is { } variable)
+                    steps.Add((variable, code.Name is ['s', ..] or [_, _, _, _, _, 'a', ..]));
                 rest = rest[OperandBytes(code.OperandType, rest)..];
             }
         }
@@ -152,7 +186,17 @@ internal static class MethodBodies
             // The program was compiled ahead of time, or the method needs a missing assembly or type.
         }
 
-        return uses;
+        return steps;
+    }
+
+    // Such as ldloc.0, stloc.s or ldarga.s.
+    private static object? VariableOf(MethodBase method, string code, ReadOnlySpan<byte> operand)
+    {
+        if (code is not [_, _, 'l', 'o', 'c', ..] and not [_, _, 'a', 'r', 'g', ..]) return null;
+
+        var index = char.IsDigit(code[^1]) ? code[^1] - '0' : operand[0];
+        if (code[2] == 'l') return (method, index);
+        return method.GetParameters().ElementAtOrDefault(index - 1);
     }
 
     private static MemberInfo Resolve(MethodBase method, ReadOnlySpan<byte> token) =>

@@ -18,6 +18,9 @@ internal sealed record Scalar(
 
     private const string Time = "yyyy-MM-ddTHH:mm:ss.FFFFFFF";
 
+    // The eighth digit tells it from a local DateTime, which would keep the instant but not the offset.
+    private const string OffsetTime = "yyyy-MM-ddTHH:mm:ss.fffffff'0'zzz";
+
     private static readonly CultureInfo Culture = CultureInfo.InvariantCulture;
 
     private static readonly JsonSerializerOptions EnumNames =
@@ -31,7 +34,7 @@ internal sealed record Scalar(
         Parsable<TimeSpan>("c"), Parsable<DateOnly>("O"), Parsable<TimeOnly>("O"),
         Float<Half>(), Float<float>(), Float<double>(),
         Number<decimal>((a, b) => a == b && a.Scale == b.Scale),
-        Create(time => time.ToString("O", Culture), ParseOffset, (a, b) => a.EqualsExact(b)),
+        Create(time => time.ToString(OffsetTime, Culture), ParseOffset, (a, b) => a.EqualsExact(b)),
         Create<DateTime>(FormatTime, ParseTime, (a, b) => a == b && a.Kind == b.Kind),
         Create<IPEndPoint>(endpoint => endpoint.ToString(), IPEndPoint.Parse),
         Create<string>(text => text, text => text, (a, b) => a == b),
@@ -51,6 +54,10 @@ internal sealed record Scalar(
         Create<JsonDocument>(json => JsonSerializer.Serialize(json), text => JsonDocument.Parse(text)),
         Create<JsonNode>(json => json.ToJsonString(), text => JsonNode.Parse(text)!, JsonNode.DeepEquals),
     }.ToFrozenDictionary(scalar => scalar.Type);
+
+    /// <summary>Whether plain JSON has the text too. It has its own names for enums.</summary>
+    public bool IsPlainText { get; } = Type == typeof(string) || (Type.IsAssignableTo(typeof(IComparable))
+        && Type is { IsValueType: true, IsEnum: false } && Type != typeof(BigInteger));
 
     public static Scalar? Of(Type type) => type.IsEnum
         ? new Scalar(type, FormatEnum, text => ParseEnum(type, text), (a, b) => a.Equals(b))
@@ -91,7 +98,7 @@ internal sealed record Scalar(
 
     // A time without an offset would get the one of this server.
     private static DateTimeOffset ParseOffset(string text) => DateTimeOffset.ParseExact(
-        text, [Time + "zzz", Time + "'Z'"], Culture, DateTimeStyles.AssumeUniversal);
+        text, [OffsetTime, Time + "zzz", Time + "'Z'"], Culture, DateTimeStyles.AssumeUniversal);
 
     // The text of a file's path would come back as a relative URI.
     private static string FormatUri(Uri uri) =>

@@ -1,7 +1,9 @@
+using System.Collections;
 using System.Collections.Immutable;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 
 namespace RaftAkka.Typed.Shapes;
 
@@ -30,15 +32,12 @@ internal enum ShapeKind
 internal sealed class Shape
 {
     private readonly object? _unset;
-    private readonly Lazy<bool> _isRecursive;
-    private readonly Lazy<bool> _hasStaticNames;
+    private object? _isRecursive;
 
-    public Shape(ShapeCatalog catalog, Type type, JsonSerializerOptions? converter, bool isByFields = false)
+    public Shape(ShapeCatalog catalog, Type type, JsonTypeInfo? converter, bool isByFields = false)
     {
         (Catalog, Type, Converter) = (catalog, type, converter);
         IsImmutable = Immutability.IsImmutable(type);
-        _isRecursive = new(() => HasIdentity && !type.IsOfDotNet() && Parts.Contains(this));
-        _hasStaticNames = new(() => Parts.Append(this).Any(part => part.Statics.HasNames));
         if (converter is not null)
         {
             Kind = ShapeKind.Converted;
@@ -61,6 +60,7 @@ internal sealed class Shape
             if (Container is not null || HasBuckets) (Members, HasIgnoredFields) = ([], false);
         }
 
+        if (type.Namespace == "Microsoft.FSharp.Core") Some = type.GetMethod("Some");
         if (type.IsMadeFrom(typeof(ImmutableArray<>))) _unset = type.Zero();
 
         EqualsByReference = !type.IsOfDotNet()
@@ -78,8 +78,14 @@ internal sealed class Shape
 
     public Scalar? Scalar { get; }
 
-    /// <summary>The options with the application's converter for this type.</summary>
-    public JsonSerializerOptions? Converter { get; }
+    /// <summary>The contract with the application's converter for this type.</summary>
+    public JsonTypeInfo? Converter { get; }
+
+    /// <summary>What System.Text.Json knows of the type; null if it rejects the type.</summary>
+    public JsonTypeInfo? Contract => field ??= Catalog.ContractOf(Type);
+
+    /// <summary>Makes an option of F#, which plain JSON stores as its value; otherwise null.</summary>
+    public MethodInfo? Some { get; }
 
     public Container? Container { get; }
 
@@ -104,13 +110,27 @@ internal sealed class Shape
     public bool HasIdentity { get; }
 
     /// <summary>Whether an instance can be part of a cycle.</summary>
-    public bool IsRecursive => _isRecursive.Value;
+    public bool IsRecursive =>
+        (bool)(_isRecursive ??= HasIdentity && !Type.IsOfDotNet() && Parts.Contains(this));
 
     /// <summary>Whether a value may consist of any number of mutable objects.</summary>
     public bool HasManyMutableParts => Parts.Append(this).Any(part =>
         !part.IsImmutable && (part.IsRecursive || part is { Container: not null, Item.IsImmutable: false }));
 
     public bool IsCollectionInterface => Container is not null && Type.IsInterface;
+
+    /// <summary>Whether System.Text.Json itself reads and writes the plain JSON of the values.</summary>
+    public bool IsLeftToJson => this switch
+    {
+        { Scalar: { } scalar } => !scalar.IsPlainText,
+        { Some: not null } => false,
+        { Kind: not ShapeKind.Composite } or { Contract.Kind: JsonTypeInfoKind.None } => true,
+        { Container: not null } => Contract?.ElementType is null,
+        _ => Contract?.ElementType is not null
+            && (Contract.CreateObject is null || Type.ArgumentsAs(typeof(ICollection<>)) is null),
+    };
+
+    public MethodInfo? Clear => field ??= IsImmutable ? null : Type.GetMethod(nameof(IList.Clear), []);
 
     public Construction Construction => field ??= new Construction(this);
 
@@ -125,10 +145,9 @@ internal sealed class Shape
 
     public StaticInstances Statics => field ??= new(this);
 
-    public bool HasStaticNames => _hasStaticNames.Value;
-
     /// <summary>All shapes that a value of this one may contain.</summary>
-    public IReadOnlySet<Shape> Parts => field ??= FindParts();
+    public IReadOnlySet<Shape> Parts =>
+        field ??= Types.Walk(DirectParts(), one => one.DirectParts()).ToHashSet();
 
     /// <summary>A default <see cref="ImmutableArray{T}"/> counts as null.</summary>
     public object? Normalize(object? value) => _unset?.Equals(value) == true ? null : value;
@@ -176,20 +195,30 @@ internal sealed class Shape
     {
         null => RuntimeHelpers.GetUninitializedObject(Type),
         { Add: not null } => Container.CreateEmpty(Type, comparer),
-        { Build: null } => Array.CreateInstanceFromArrayType(Type, lengths!),
+        { Build: null } when lengths is not null => Array.CreateInstanceFromArrayType(Type, lengths),
         _ => null,
     };
 
     /// <summary>Puts stored items into a collection, or into a new one if there is none.</summary>
     public object Collect(List<object?> items, object? comparer, object? target)
     {
-        var all = target is null ? Container! : Catalog.Of(target.GetType()).Container!;
-        target ??= CreateEmpty(comparer, [items.Count]);
-        if (target is null) target = all.Build!(items, comparer);
-        else all.Fill(target, items);
-        return (all.IsOrdered && all.ComparerType is null) || ItemsOf(target).Count() == items.Count
-            ? target
-            : throw new JsonException($"A {Type.Display()} would drop equal items.");
+        // A list's way to add an item fits every ICollection<T>.
+        var all = target is null or Array ? Container!
+            : Catalog.Of(target.GetType()).Container is { Add: not null } own ? own
+            : Containers.Of(typeof(List<>).MakeGenericType(Type.ArgumentsAs(typeof(IEnumerable<>))!))!;
+        try
+        {
+            target ??= CreateEmpty(comparer, [items.Count]);
+            target = target is null ? all.Build!(items, comparer) : all.Fill(target, items);
+        }
+        catch (ArgumentException e)
+        {
+            throw new JsonException($"A {Type.Display()} rejects a stored item, such as an equal key.", e);
+        }
+
+        var count = (target as ICollection)?.Count ?? all.Items(target).Cast<object?>().Count();
+        return count == items.Count ? target : throw new JsonException(
+            $"A {Type.Display()} would drop equal items, or add its own. Keep the stored collection type.");
     }
 
     private IEnumerable<(Type Type, string Name)> FindSubtypes()
@@ -202,22 +231,12 @@ internal sealed class Shape
                 .Select(one => (one, one.IsArray ? "Array" : one.DeclaringType?.Name + one.Name));
         }
 
-        var configured = Catalog.ContractOf(Type)?.PolymorphismOptions?.DerivedTypes ?? [];
+        var configured = Contract?.PolymorphismOptions?.DerivedTypes ?? [];
         return configured.Select(one => (one.DerivedType, $"{one.TypeDiscriminator ?? one.DerivedType.Name}"))
             .Concat(DerivedTypes.Of(Type));
     }
 
-    private HashSet<Shape> FindParts()
-    {
-        var (parts, open) = (new HashSet<Shape>(), new Stack<Shape>([this]));
-        while (open.TryPop(out var shape))
-        {
-            var next = shape.Members.Select(member => member.Shape);
-            if (shape.Container is not null) next = next.Append(shape.Item);
-            if (!shape.IsCollectionInterface) next = next.Concat(shape.Subtypes.Select(one => one.Shape));
-            foreach (var part in next.Where(parts.Add)) open.Push(part);
-        }
-
-        return parts;
-    }
+    private IEnumerable<Shape> DirectParts() => Members.Select(member => member.Shape)
+        .Concat(Container is null ? [] : [Item])
+        .Concat(IsCollectionInterface ? [] : Subtypes.Select(one => one.Shape));
 }

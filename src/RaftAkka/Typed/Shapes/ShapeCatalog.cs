@@ -20,7 +20,24 @@ internal sealed class ShapeCatalog(JsonSerializerOptions? options)
 
     public JsonSerializerOptions? Options => options;
 
+    /// <summary>The options, but for every type, and with every enum by its number or its name.</summary>
+    public JsonSerializerOptions Lenient => field ??= Frozen(new(options!)
+    {
+        Converters = { new JsonStringEnumConverter() },
+        TypeInfoResolverChain = { new DefaultJsonTypeInfoResolver() },
+    });
+
+    /// <summary>Whether "$id" and "$ref" in plain JSON are references, and no ordinary keys.</summary>
+    public bool PreservesReferences =>
+        options!.ReferenceHandler is { } own && own != ReferenceHandler.IgnoreCycles;
+
     public bool IsForeign => options is null;
+
+    public static JsonSerializerOptions Frozen(JsonSerializerOptions changed)
+    {
+        changed.MakeReadOnly();
+        return changed;
+    }
 
     public Shape Of(Type type) => _shapes.GetOrAdd(type, static (one, catalog) => catalog.Create(one), this);
 
@@ -32,11 +49,22 @@ internal sealed class ShapeCatalog(JsonSerializerOptions? options)
 
         // System.Text.Json wraps the converter of a nullable struct, so the attribute tells whose it is.
         var named = (property.AttributeProvider as MemberInfo)?.GetCustomAttribute<JsonConverterAttribute>();
-        if ((named?.ConverterType ?? converter.GetType()).IsOfDotNet()) return Of(type);
+        return (named?.ConverterType ?? converter.GetType()).IsOfDotNet() ? Of(type)
+            : new Shape(this, type, ContractOf(property, owner: null));
+    }
 
-        var own = new JsonSerializerOptions(options!);
-        own.Converters.Insert(0, converter);
-        return new Shape(this, type, own);
+    /// <summary>The contract of a property's value, with its own converter or number format.</summary>
+    public JsonTypeInfo ContractOf(JsonPropertyInfo property, JsonTypeInfo? owner)
+    {
+        var (type, converter) = (property.PropertyType, property.CustomConverter);
+        if (converter is JsonConverterFactory factory) converter = factory.CreateConverter(type, options!);
+        if (converter is not null)
+            return (JsonTypeInfo)typeof(JsonMetadataServices).GetMethod("CreateValueInfo")!
+                .MakeGenericMethod(type).Invoke(null, [options, converter])!;
+
+        var numbers = property.NumberHandling ?? owner?.NumberHandling;
+        return (numbers is null ? options! : Frozen(new(options!) { NumberHandling = numbers.Value }))
+            .GetTypeInfo(type);
     }
 
     /// <summary>What System.Text.Json knows of a type; null if it rejects the type.</summary>
@@ -55,8 +83,8 @@ internal sealed class ShapeCatalog(JsonSerializerOptions? options)
 
     private Shape Create(Type type)
     {
-        if (ContractOf(type)?.Converter.GetType().IsOfDotNet() == false)
-            return new Shape(this, type, options);
+        if (ContractOf(type) is { } contract && !contract.Converter.GetType().IsOfDotNet())
+            return new Shape(this, type, contract);
         if (Nullable.GetUnderlyingType(type) is { } underlying) return Of(underlying);
 
         // A frozen collection is one of many internal subclasses.

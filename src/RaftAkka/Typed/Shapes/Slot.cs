@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Reflection;
 using System.Text.Json.Serialization.Metadata;
 
@@ -21,7 +22,7 @@ internal sealed class Slot(ShapeCatalog catalog, Type type)
     public required JsonPropertyInfo? Json { get; init; }
 
     /// <summary>Whether this is a property, whose setter may need a constructed object.</summary>
-    public bool IsSurrogate { get; init; }
+    public bool IsSurrogate => Field is null;
 
     /// <summary>Whether the initializer may give another value on another server or day.</summary>
     public bool IsAmbient { get; init; }
@@ -41,11 +42,14 @@ internal sealed class Slot(ShapeCatalog catalog, Type type)
     /// <summary>Whether the getter of a property must give a stored value back.</summary>
     public bool IsChecked { get; init; }
 
-    /// <summary>What the constructors use to set the field.</summary>
-    public List<MemberInfo> Sources { get; init; } = [];
+    /// <summary>Whether the property is computed, and gave release 70fefb1 no value to compare.</summary>
+    public bool MayDiffer { get; init; }
 
-    /// <summary>Whether a constructor gives the field another value in another process.</summary>
-    public bool Varies { get; init; }
+    /// <summary>Whether this is a property whose accessors only read and write its own field.</summary>
+    public bool IsAutomatic { get; init; }
+
+    /// <summary>Whether plain JSON fills the object that the getter returns, having no setter.</summary>
+    public bool IsFilled { get; init; }
 
     public Slot Holder => Behind ?? this;
 
@@ -63,12 +67,6 @@ internal sealed class Slot(ShapeCatalog catalog, Type type)
 
     public bool IsField(MemberInfo used) => Field?.HasSameMetadataDefinitionAs(used) == true;
 
-    /// <summary>Whether a constructor makes one object of the other, such as a view of a list.</summary>
-    public bool IsTiedTo(Slot other) =>
-        Shape.HasIdentity && other.Shape.HasIdentity && (IsMadeOf(other) || other.IsMadeOf(this));
-
-    public bool IsMadeOf(Slot other) => Sources.Exists(one => MethodBodies.Reaches(one, other.IsField));
-
     /// <summary>Whether a property of this type can show the value of the field, or its items.</summary>
     public bool Fits(Type shown) => shown.IsAssignableFrom(type) || (Shape.Container is { } all
         && shown.IsAssignableTo(typeof(IEnumerable<>).MakeGenericType(all.Item)));
@@ -83,6 +81,21 @@ internal sealed class Slot(ShapeCatalog catalog, Type type)
         return Construction.Try(() => shown = Get(owner)) && (Shape.Scalar is not null
             ? ValueDiff.AreSame(shown, value, Shape)
             : Equals(shown, value) || ValueHash.Of(shown!, Shape) == ValueHash.Of(value!, Shape));
+    }
+
+    /// <summary>The object of a get-only property, with its comparer; null if it cannot be filled.</summary>
+    public object? Emptied(object owner)
+    {
+        object? kept = null;
+        var isReadOnly = Shape.IsCollectionInterface && type.ArgumentsAs(typeof(ICollection<>)) is null;
+        if (Shape.Kind != ShapeKind.Composite || isReadOnly) return null;
+
+        Behind?.LazyGetter?.Invoke(owner);
+        Construction.Try(() => kept = Holder.Get(owner));
+        if (kept is null || catalog.Of(kept.GetType()).Contract?.CreateObject is null) return null;
+
+        if (kept is IEnumerable) catalog.Of(kept.GetType()).Clear?.Invoke(kept, null);
+        return kept;
     }
 
     /// <summary>The value that the field has once its getter has run. The owner does not change.</summary>

@@ -51,9 +51,6 @@ internal sealed class StaticInstances
     /// <summary>Whether the instances of the type never change.</summary>
     public bool IsFixed { get; }
 
-    /// <summary>Whether there are instances that a value without a name may stand for.</summary>
-    public bool HasNames => IsFixed && _named.Count > 0;
-
     /// <summary>Whether a value may be a static instance that is no constant.</summary>
     public bool MayHold(object value) => _tables.Count > 0 || _named.ContainsKey(value);
 
@@ -68,7 +65,7 @@ internal sealed class StaticInstances
     /// <summary>The static instance that a value stands for, or the value. Older data has no names.</summary>
     public object Resolve(object read, string? name = null, bool isRoot = false)
     {
-        if (name == "" || (name is null && !HasNames)) return read;
+        if (name == "" || (name is null && !(IsFixed && _named.Count > 0))) return read;
 
         // Equals may compare only an id, so it cannot tell that a value without a name is a static instance.
         var byEquals = name is not null && IsFixed && !_shape.EqualsByReference;
@@ -109,8 +106,8 @@ internal sealed class StaticInstances
                 .FirstOrDefault(one => MethodBodies.Writes(one.GetMethod, field))?.GetValue(null);
             var (held, type) = (field.GetValue(null), field.FieldType);
             if (type.IsMadeFrom(typeof(Lazy<>))) held = type.GetProperty("Value")!.GetValue(held);
-            return [.. Types.Reach(held, one => one.GetType().IsOfDotNet() || (one == held && !Fits(type)))
-                .Where(one => one.GetType() == _shape.Type)];
+            return held is null ? [] : [.. Types.Reach(held, one => one.GetType().IsOfDotNet()
+                || (one == held && !Fits(type))).Where(one => one.GetType() == _shape.Type)];
         }
         catch (Exception e) when (e is TargetInvocationException or TypeInitializationException)
         {

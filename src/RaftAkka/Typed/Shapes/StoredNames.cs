@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
@@ -7,12 +8,15 @@ namespace RaftAkka.Typed.Shapes;
 /// <summary>Finds the member for each name under which some version of a type may have stored it.</summary>
 internal static class StoredNames
 {
+    /// <summary>The key of the member with <see cref="JsonExtensionDataAttribute"/>.</summary>
+    public const string Others = "\0";
+
     /// <summary>Null stands for an ignored member. Plain JSON prefers properties to fields.</summary>
     public static Dictionary<string, Slot?> Of(Shape shape, bool isPlain)
     {
         var byIgnored = shape.Type.WithBases().SelectMany(type => type.GetMembers(Types.Own)).ToLookup(one =>
             one.GetCustomAttribute<JsonIgnoreAttribute>() is { Condition: JsonIgnoreCondition.Always });
-        var properties = (shape.Catalog.ContractOf(shape.Type)?.Properties ?? [])
+        var properties = (shape.Contract?.Properties ?? [])
             .Where(json => json is not { Get: null, Set: null })
             .Select(json => (json.Name, SlotOf(shape, json.AttributeProvider as MemberInfo, json, isPlain)))
             .Concat(byIgnored[false].OfType<PropertyInfo>()
@@ -21,7 +25,16 @@ internal static class StoredNames
         List<(string Name, Slot? Slot)> all = [.. isPlain ? properties : [], .. fields, .. properties];
         var alike = all.Concat(byIgnored[true].Select(one => (Name: NameOf(one), Slot: (Slot?)null)))
             .SelectMany(one => Spellings(one.Name).Select(name => (Name: name, one.Slot)));
-        return all.Concat(alike).DistinctBy(one => one.Name).ToDictionary();
+
+        // The extension data takes every name that System.Text.Json does not know.
+        var others = all.Find(one => isPlain && one.Slot?.Json?.IsExtensionData == true).Slot;
+        var comparer = isPlain && shape.Catalog.Options!.PropertyNameCaseInsensitive
+            ? StringComparer.OrdinalIgnoreCase : null;
+        return all.Concat(alike)
+            .Where(one => !isPlain || one.Slot is null || one.Slot.Json?.Name == one.Name
+                || (others is null && !one.Slot.IsComputed))
+            .Select(one => others is not null && one.Slot == others ? (Name: Others, Slot: others) : one)
+            .DistinctBy(one => one.Name, comparer).ToDictionary(comparer);
     }
 
     private static string[] Spellings(string name) => name.TrimStart('_') is [var first, .. var rest]
@@ -32,7 +45,7 @@ internal static class StoredNames
     private static string NameOf(MemberInfo member) =>
         member.GetCustomAttribute<JsonPropertyNameAttribute>()?.Name ?? member.Name;
 
-    private static Slot SlotOf(Shape owner, MemberInfo? source, JsonPropertyInfo? json, bool isPlain)
+    private static Slot? SlotOf(Shape owner, MemberInfo? source, JsonPropertyInfo? json, bool isPlain)
     {
         var (property, name) = (source as PropertyInfo, source?.Name ?? json!.Name);
         var (getter, type) = (property?.GetMethod ?? source, json?.PropertyType ?? property!.PropertyType);
@@ -47,13 +60,21 @@ internal static class StoredNames
             ?? (!isGetOnly && read is [{ Json: null, Shape.Scalar: not null } only] ? only : null);
         if (isGetOnly && field is not null && !type.IsAssignableFrom(field.Type)) return field;
 
+        // A getter such as "NextId => ++_last" must not be called, nor a setter that reads a clock.
+        var isPure = !read.Any(one => one.IsCache) && !MethodBodies.IsAmbient(getter);
+        var isChecked = isPure && MethodBodies.Reaches(getter, used => used is FieldInfo);
+        var showsHidden = read.Any(one => one.Json is null);
+
         // Release 70fefb1 did not mark computed properties in plain JSON, so only some can be compared.
-        var isTelling = !isPlain || !isGetOnly || field is not null || read.Any(one => one.Json is null)
+        var isTelling = isChecked && (showsHidden
             || (Scalar.Of(Nullable.GetUnderlyingType(type) ?? type) is not null
                 && !MethodBodies.MayVary(getter)
-                && !owner.Parts.Append(owner).Any(one => one.HasIgnoredFields));
+                && !owner.Parts.Append(owner).Any(one => one.HasIgnoredFields)));
+        var mayDiffer = isPlain && json is not null && isGetOnly && field is null && !isTelling;
 
-        // A getter such as "NextId => ++_last" must not be called, nor a setter that reads a clock.
+        // No release marks the property of a cache, or those of .NET's types.
+        if (mayDiffer && (owner.Type.IsOfDotNet() || owner.Members.Any(one => one.Json == json))) return null;
+
         return new(owner.Catalog, isGetOnly ? field?.Type ?? type : type)
         {
             Name = name,
@@ -61,10 +82,15 @@ internal static class StoredNames
             Get = one => json is null ? property!.GetValue(one) : json.Get!(one),
             Set = field is not null && MethodBodies.IsAmbient(property?.SetMethod) ? null : set,
             Json = json,
-            IsSurrogate = true,
             Behind = field,
-            IsChecked = isTelling && !read.Any(one => one.IsCache) && !MethodBodies.IsAmbient(getter)
-                && MethodBodies.Reaches(getter, used => used is FieldInfo),
+            IsChecked = isChecked,
+            MayDiffer = mayDiffer,
+            IsAutomatic = !isGetOnly && field?.Type == type && (source is FieldInfo
+                || property?.GetAccessors(nonPublic: true)
+                    .All(one => one.IsDefined(typeof(CompilerGeneratedAttribute))) == true),
+            IsFilled = set is null && (field is not null ? !field.IsSetByJson
+                : (isPure && showsHidden)
+                    || (owner.HasIgnoredFields && type.ArgumentsAs(typeof(ICollection<>)) is not null)),
         };
     }
 }

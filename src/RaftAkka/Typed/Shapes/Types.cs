@@ -37,23 +37,26 @@ internal static class Types
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = nameof(MemberwiseClone))]
     public static extern object ShallowCopy(object value);
 
-    /// <summary>An object and all that its fields lead to. No enumerator runs, so they may change.</summary>
-    public static IEnumerable<object> Reach(object? first, Func<object, bool> enters)
+    /// <summary>The first nodes of a graph and all that they lead to, each once, nearest first.</summary>
+    public static IEnumerable<T> Walk<T>(
+        IEnumerable<T> first, Func<T, IEnumerable<T>> next, IEqualityComparer<T>? comparer = null)
     {
-        var seen = new HashSet<object>(ByReference);
-        for (var open = new Stack<object?>([first]); open.TryPop(out var next);)
+        var seen = new HashSet<T>(comparer);
+        for (var open = new Queue<T>(first.Where(seen.Add)); open.TryDequeue(out var node);)
         {
-            if (next is null or MemberInfo or Pointer || next.GetType().IsPrimitive || !seen.Add(next))
-                continue;
-
-            yield return next;
-            var parts = !enters(next) ? []
-                : next is Delegate code ? code.GetInvocationList().Select(one => one.Target)
-                : next is Array array ? array.Cast<object?>()
-                : Immutability.FieldsOf(next.GetType()).Select(one => one.GetValue(next));
-            foreach (var part in parts) open.Push(part);
+            yield return node;
+            foreach (var one in next(node).Where(seen.Add)) open.Enqueue(one);
         }
     }
+
+    /// <summary>An object and all that its fields lead to. No enumerator runs, so they may change.</summary>
+    public static IEnumerable<object> Reach(object first, Func<object, bool> enters) => Walk(
+        [first], next => (!enters(next) ? []
+            : next is Delegate code ? code.GetInvocationList().Select(one => one.Target)
+            : next is Array array ? array.Cast<object?>()
+            : Immutability.FieldsOf(next.GetType()).Select(one => one.GetValue(next)))
+            .OfType<object>().Where(one => one is not (MemberInfo or Pointer) && !one.GetType().IsPrimitive),
+        ByReference);
 
     /// <summary>The name for messages, such as <c>List&lt;Seat&gt;</c>.</summary>
     public static string Display(this Type type) => type.IsGenericType

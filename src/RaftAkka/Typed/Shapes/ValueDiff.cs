@@ -1,4 +1,3 @@
-using System.Collections;
 using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.CompilerServices;
@@ -141,8 +140,7 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
             && !Container.LengthsOf(grid).SequenceEqual(Container.LengthsOf((Array)copy)))
             return Changed();
 
-        return InComparers(container.ComparerOf(original), container.ComparerOf(copy))
-            ?? InItems(original, copy, shape, container.IsOrdered);
+        return InItems(original, copy, shape, container.IsOrdered, container.ComparerOf);
     }
 
     // A copy is no static instance, and has only the subscribers that its constructors add.
@@ -159,7 +157,9 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
             return Loss.OfStatic(shape.Type);
 
         foreach (var one in role == ValueRole.State ? shape.Events : [])
-            if (!Handlers(one, original).SequenceEqual(Handlers(one, copy))) return Loss.OfEvent(one.Name);
+            if (!Handlers(one, original).SequenceEqual(Handlers(one, copy)))
+                return new Loss($"would lose a subscriber of {one.Name}. Call the subscriber directly, "
+                    + "or use a computed property.");
         return null;
     }
 
@@ -198,76 +198,65 @@ internal sealed class ValueDiff(ValueRole role, bool isPlain = false)
         var hasLookups = !Array.Exists(declared.Subtypes, one => one.Shape.Type.IsArray);
         var isOrdered = declared.Container!.IsOrdered
             || (!hasLookups && shape.Container?.IsOrdered == true && other.Container?.IsOrdered == true);
-        return (hasLookups ? InComparers(LookupOf(original, shape), LookupOf(copy, other)) : null)
-            ?? InItems(original, copy, declared, isOrdered);
+        return InItems(
+            original, copy, declared, isOrdered, at => hasLookups ? LookupOf(at, declared) : null);
     }
 
     private static object? LookupOf(object collection, Shape shape)
     {
-        if (Containers.IsWrapper(shape.Type) && shape.Members[0].Get(collection) is { } inner)
-            return LookupOf(inner, shape.Members[0].Shape.Of(inner));
+        if (Containers.IsWrapper(collection.GetType()) && shape.Of(collection).Members is [var inner])
+            return LookupOf(inner.Get(collection)!, inner.Shape);
 
         var comparer = shape.Catalog.Of(collection.GetType()).Container?.ComparerOf(collection);
         return StringComparer.Ordinal.Equals(comparer) ? null : comparer;
     }
 
-    private static Loss? InComparers(object? original, object? copy) =>
-        Comparers.AreSame(original, copy) ? null : new Loss("comes back with another comparer. " + Cure);
-
-    private Loss? InItems(object original, object copy, Shape shape, bool isOrdered)
+    private Loss? InItems(object original, object copy, Shape shape, bool isOrdered, Func<object, object?> by)
     {
-        if (original is ICollection these && copy is ICollection those && these.Count != those.Count)
-            return OtherCount();
+        if (!Comparers.AreSame(by(original), by(copy)))
+            return new Loss("comes back with another comparer. " + Cure);
 
-        var (originals, copies) = (shape.ItemsOf(original), shape.ItemsOf(copy));
-        if (!isOrdered)
+        var copies = shape.ItemsOf(copy).ToArray();
+        var originals = shape.ItemsOf(original).Take(copies.Length + 1).ToArray();
+        if (originals.Length != copies.Length)
+            return new Loss("comes back with another number of items. " + Cure);
+        if (!isOrdered) Pair(originals, copies, shape.Item);
+
+        var hasFixedKeys = shape.Item.IsImmutable || ValueHash.ScalarKeyOf(shape.Item) is not null;
+        var finds = isOrdered || hasFixedKeys ? null : shape.Container!.Finds;
+        for (var at = 0; at < copies.Length; at++)
         {
-            var sorted = ValueHash.Sort(copies, shape.Item);
-            var wanted = ValueHash.Sort(originals.Take(sorted.Count + 1), shape.Item);
-            if (wanted.Count != sorted.Count) return OtherCount();
-
-            PairTies(wanted, sorted, shape.Item);
-            (originals, copies) = (wanted.Select(one => one.Item), sorted.Select(one => one.Item));
-        }
-
-        var finds = shape.Item.IsImmutable ? null : shape.Container!.Finds;
-        using var next = copies.GetEnumerator();
-        var index = 0;
-        foreach (var item in originals)
-        {
-            if (!next.MoveNext()) return OtherCount();
-
-            var loss = Find(item, next.Current, shape.Item);
-            if (loss is null && finds is not null && !finds(copy, next.Current))
+            var loss = Find(originals[at], copies[at], shape.Item);
+            if (loss is null && finds is not null && !finds(copy, copies[at]))
                 loss = new Loss("is not found when it comes back. Compute its hash code from a fixed id.");
-            if (loss is not null) return loss.Under(isOrdered ? $"[{index}]" : "[]");
-
-            index++;
+            if (loss is not null) return loss.Under(isOrdered ? $"[{at}]" : "[]");
         }
 
-        return next.MoveNext() ? OtherCount() : null;
-
-        static Loss OtherCount() => new("comes back with another number of items. " + Cure);
+        return null;
     }
 
     // Different items can have one hash, so each of them looks for its own copy.
-    private void PairTies(List<HashedItem> originals, List<HashedItem> copies, Shape shape)
+    private void Pair(object?[] originals, object?[] copies, Shape shape)
     {
-        for (var at = 0; at + 1 < copies.Count; at++)
+        var key = ValueHash.ScalarKeyOf(shape);
+        var (wanted, hashes) = (Array.ConvertAll(originals, HashOf), Array.ConvertAll(copies, HashOf));
+        Array.Sort(wanted, originals);
+        Array.Sort(hashes, copies);
+        for (var at = 0; at + 1 < copies.Length; at++)
         {
-            var (hash, item) = originals[at];
-            if (copies[at + 1].Hash != hash || item is null) continue;
+            if (hashes[at + 1] != wanted[at] || originals[at] is not { } item) continue;
 
             var known = _copies?.GetValueOrDefault(item);
-            for (var other = at; other < copies.Count && copies[other].Hash == hash; other++)
+            for (var other = at; other < copies.Length && hashes[other] == wanted[at]; other++)
             {
-                if (known is null ? !MayBeCopy(item, copies[other].Item) : known != copies[other].Item)
-                    continue;
+                if (known is null ? !MayBeCopy(item, copies[other]) : known != copies[other]) continue;
 
                 (copies[at], copies[other]) = (copies[other], copies[at]);
                 break;
             }
         }
+
+        ulong HashOf(object? one) => ValueHash.Near(key is null ? one : key.Get(one!), key?.Shape ?? shape);
 
         // Pairing within pairing could follow a cycle for ever.
         bool MayBeCopy(object item, object? copy) => _taken?.Contains(copy!) != true

@@ -10,7 +10,7 @@ namespace RaftAkka.Typed.Shapes;
 /// Hashes values alike in every process. The hash does not depend on the order of sets and dictionaries, on
 /// which objects are shared, or on caches that getters fill. It finds accidents, not attacks.
 /// </summary>
-internal sealed class ValueHash
+internal sealed class ValueHash(Dictionary<object, ulong>? labels)
 {
     // Raise it with every change of the hash, or two versions report each other as diverged.
     private const int Version = 1;
@@ -18,10 +18,8 @@ internal sealed class ValueHash
     private static readonly ValueHash Shallow = new(labels: null);
 
     // An object that may be in a cycle counts by its label: its hash without other such objects.
-    private readonly Dictionary<object, ulong>? _labels;
+    private readonly Dictionary<object, ulong>? _labels = labels;
     private readonly Queue<(object Value, Shape Shape)> _open = new();
-
-    private ValueHash(Dictionary<object, ulong>? labels) => _labels = labels;
 
     public static ulong Of(object value, Shape shape)
     {
@@ -51,7 +49,7 @@ internal sealed class ValueHash
                 if (constant?.GetType() == shape.Type) sum += Of(constant, shape);
 
             // A new build of a converter may write other JSON for the same value.
-            var converter = shape.Converter?.GetConverter(shape.Type).GetType().Module.ModuleVersionId;
+            var converter = shape.Converter?.Converter.GetType().Module.ModuleVersionId;
             sum += Text($"{shape.Type.Display()} {converter} {string.Join(',', names)}");
         }
 
@@ -63,15 +61,8 @@ internal sealed class ValueHash
         ? Array.Find(pair.Members, one => one is { Name: "key", Shape.Kind: ShapeKind.Scalar })
         : null;
 
-    /// <summary>Puts the items of a set or dictionary into an order that only depends on the items.</summary>
-    public static List<HashedItem> Sort(IEnumerable<object?> items, Shape shape)
-    {
-        var key = ScalarKeyOf(shape);
-        return [.. items.Select(item => new HashedItem(HashOf(item), item)).OrderBy(one => one.Hash)];
-
-        ulong HashOf(object? item) =>
-            Shallow.Hash(key is null ? item : key.Get(item!), key?.Shape ?? shape, opens: true);
-    }
+    /// <summary>Hashes a value without following its cycles. This orders the items of a set.</summary>
+    public static ulong Near(object? value, Shape shape) => Shallow.Hash(value, shape, opens: true);
 
     // With 'opens', the shallow hash looks into the first object on each path that may be in a cycle.
     private ulong Hash(object? value, Shape declared, bool opens)
@@ -115,8 +106,7 @@ internal sealed class ValueHash
 
     private static ulong HashLeaf(object value, Shape shape) => value switch
     {
-        _ when shape.Converter is { } options =>
-            Tokens(JsonSerializer.SerializeToUtf8Bytes(value, shape.Type, options)),
+        _ when shape.Converter is { } own => Tokens(JsonSerializer.SerializeToUtf8Bytes(value, own)),
         _ when shape.Scalar is null => 1,
         int number => Mix(1, (ulong)number),
         long number => Mix(1, (ulong)number),
@@ -162,6 +152,3 @@ internal sealed class ValueHash
         return mixed ^ (mixed >> 31);
     }
 }
-
-/// <summary>An item of a set or dictionary, with the hash that gives it its place.</summary>
-internal readonly record struct HashedItem(ulong Hash, object? Item);

@@ -1,0 +1,159 @@
+using System.Buffers;
+using System.Collections;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using RaftAkka.Typed.Shapes;
+
+namespace RaftAkka.Typed.Json;
+
+/// <summary>Writes one value as plain JSON, by the contracts of System.Text.Json.</summary>
+/// <remarks>
+/// In a request or state, a property that is computed or has its default value is marked with a space before
+/// the colon: <c>"Note" :null</c>. A version of the application without such a property may skip it. Leaving
+/// it out instead would change old entries whenever a later version changes the default. A space at
+/// the end tells the value from one of release 70fefb1, whose computed properties have no marks.
+/// </remarks>
+internal sealed class PlainWriter(Utf8JsonWriter json, ValueRole role, Dictionary<object, int>? ids)
+{
+    private static readonly ConditionalWeakTable<Shape, Property[]> Properties = [];
+    private static readonly MethodInfo Pairs = typeof(PlainWriter).GetMethod(nameof(WritePairs), Types.Own)!;
+
+    public void Write(object? value, Shape shape, JsonTypeInfo contract)
+    {
+        if (value is DateTimeOffset && role != ValueRole.Reply && shape.Scalar is { } time)
+            json.WriteRawValue($"\"{time.Format(value)}\"", skipInputValidation: true);
+        else if (value is null || shape.Scalar is not null || shape.IsLeftToJson
+            || (shape.Some is not null && value.Equals(shape.Type.Zero())))
+            JsonSerializer.Serialize(json, value, contract);
+        else if (shape.Some is not null && shape.Type.GetProperty("Value") is { PropertyType: var type } some)
+            Write(some.GetValue(value), shape.Catalog.Of(type), contract.Options.GetTypeInfo(type));
+        else WriteComposite(value, shape, contract.Options);
+    }
+
+    private void WriteComposite(object value, Shape declared, JsonSerializerOptions options)
+    {
+        var known = declared.Contract!.PolymorphismOptions;
+        var tag = known?.TypeDiscriminatorPropertyName;
+        var subtype = known is null ? default : value.GetType().WithBases()
+            .SelectMany(type => known.DerivedTypes.Where(one => one.DerivedType == type)).FirstOrDefault();
+        var shape = subtype.DerivedType is null ? declared : declared.Catalog.Of(subtype.DerivedType);
+        var (contract, isList) = (shape.Contract!, shape.Contract!.Kind == JsonTypeInfoKind.Enumerable);
+        var hasId = ids is not null && shape.HasIdentity && contract.CreateObject is not null;
+        var isObject = !isList || hasId || subtype.TypeDiscriminator is not null;
+        var isRepeated = hasId && !ids!.TryAdd(value, ids.Count + 1);
+        if (isObject) json.WriteStartObject();
+        if (hasId) json.WriteString(isRepeated ? FieldFormat.Reference : FieldFormat.Id, $"{ids![value]}");
+        if (!isRepeated)
+        {
+            if (subtype.TypeDiscriminator is int number) json.WriteNumber(tag!, number);
+            if (subtype.TypeDiscriminator is string name) json.WriteString(tag!, name);
+            if (isList && isObject) json.WritePropertyName(FieldFormat.Values);
+
+            contract.OnSerializing?.Invoke(value);
+            if (contract.ElementType is not { } item) WriteProperties(value, shape);
+            else if (isList) WriteItems(value, shape, options.GetTypeInfo(item));
+            else Pairs.MakeGenericMethod(contract.KeyType!, item)
+                .Invoke(this, [value, shape, options.GetTypeInfo(item)]);
+            contract.OnSerialized?.Invoke(value);
+        }
+
+        if (isObject) json.WriteEndObject();
+    }
+
+    private void WriteProperties(object owner, Shape shape)
+    {
+        foreach (var (property, declared, contract, members) in Properties.GetValue(shape, PropertiesOf))
+        {
+            // No reader uses them, and a getter such as "NextId => ++_last" would change the state.
+            var isGetOnly = property is { Set: null, AssociatedParameter: null };
+            if (isGetOnly && role == ValueRole.State && !declared.HasIdentity) continue;
+
+            var value = property.Get!(owner);
+            if (property.IsExtensionData && BytesOf(value, declared, contract) is [(byte)'{', _, _, ..] all)
+                json.WriteRawValue(all.AsSpan(1..^1), skipInputValidation: true);
+            if (property.IsExtensionData || !IsWritten(property, owner, value)) continue;
+
+            // Only when writing: the log may contain commands from before a type forbade null.
+            if (value is null && role == ValueRole.Request && !property.IsGetNullable)
+                throw new JsonException($"{property.Name} is null, which its type forbids.");
+
+            if (role != ValueRole.Reply && !property.IsRequired && !shape.Type.IsOfDotNet() && (members is []
+                ? isGetOnly
+                : Array.TrueForAll(members, one => shape.Construction.IsDefault(one, one.Get(owner)))))
+            {
+                var name = JsonSerializer.SerializeToUtf8Bytes(property.Name);
+                json.WriteRawValue([.. name, .. " :"u8, .. BytesOf(value, declared, contract)], true);
+                continue;
+            }
+
+            json.WritePropertyName(property.Name);
+            Write(value, declared, contract);
+        }
+    }
+
+    // The order of a set or dictionary depends on hash codes, but equal states have equal snapshots.
+    private void WriteItems(object all, Shape shape, JsonTypeInfo contract)
+    {
+        var items = (shape.Container?.Items(all) ?? (IEnumerable)all).Cast<object?>();
+        var declared = shape.Catalog.Of(contract.Type);
+        json.WriteStartArray();
+        if (role == ValueRole.State && shape.Type.ArgumentsAs(typeof(ISet<>), typeof(IReadOnlySet<>)) is [_])
+        {
+            var texts = items.Select(item => BytesOf(item, declared, contract));
+            foreach (var text in texts.Order(Comparer<byte[]>.Create((a, b) => a.SequenceCompareTo(b))))
+                json.WriteRawValue(text, skipInputValidation: true);
+        }
+        else foreach (var item in items) Write(item, declared, contract);
+        json.WriteEndArray();
+    }
+
+    private void WritePairs<TKey, TValue>(object all, Shape shape, JsonTypeInfo contract)
+        where TKey : notnull
+    {
+        var (scalar, declared) = (shape.Catalog.Of(typeof(TKey)).Scalar, shape.Catalog.Of(typeof(TValue)));
+        var pairs = ((IEnumerable<KeyValuePair<TKey, TValue>>)all).Select(at => (NameOf(at.Key), at.Value));
+        if (role == ValueRole.State) pairs = pairs.OrderBy(one => one.Item1, StringComparer.Ordinal);
+        foreach (var (name, value) in pairs)
+        {
+            json.WritePropertyName(name);
+            Write(value, declared, contract);
+        }
+
+        // System.Text.Json only converts any other key within a dictionary.
+        string NameOf(TKey key) => scalar is { IsPlainText: true } ? scalar.Format(key)
+            : JsonSerializer.SerializeToNode(new Dictionary<TKey, int> { [key] = 0 }, shape.Catalog.Lenient)!
+                .AsObject().Single().Key;
+    }
+
+    private byte[] BytesOf(object? value, Shape shape, JsonTypeInfo contract)
+    {
+        if (value is null or string or int) return JsonSerializer.SerializeToUtf8Bytes(value, contract);
+
+        var (buffer, levels) = (new ArrayBufferWriter<byte>(), json.Options.MaxDepth - json.CurrentDepth);
+        if (levels == 0) throw new JsonException("The value is nested too deeply.");
+
+        using (var own = new Utf8JsonWriter(buffer, json.Options with { MaxDepth = levels }))
+            new PlainWriter(own, role, ids).Write(value, shape, contract);
+        return buffer.WrittenSpan.ToArray();
+    }
+
+    private static bool IsWritten(JsonPropertyInfo property, object owner, object? value) =>
+        property.ShouldSerialize?.Invoke(owner, value) ?? property.Options.DefaultIgnoreCondition switch
+        {
+            JsonIgnoreCondition.WhenWritingNull => value is not null,
+            JsonIgnoreCondition.WhenWritingDefault => !Equals(value, property.PropertyType.Zero()),
+            _ => true,
+        };
+
+    private static Property[] PropertiesOf(Shape shape) =>
+    [
+        .. shape.Contract!.Properties.Where(one => one.Get is not null).Select(one => new Property(
+            one, shape.Catalog.Of(one.PropertyType, one), shape.Catalog.ContractOf(one, shape.Contract),
+            Array.FindAll(shape.Members, member => member.Json?.Name == one.Name))),
+    ];
+
+    private sealed record Property(JsonPropertyInfo Json, Shape Shape, JsonTypeInfo Contract, Slot[] Members);
+}

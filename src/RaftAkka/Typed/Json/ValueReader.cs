@@ -1,0 +1,302 @@
+using System.Buffers;
+using System.Collections;
+using System.Runtime.CompilerServices;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using RaftAkka.Typed.Shapes;
+
+namespace RaftAkka.Typed.Json;
+
+/// <summary>
+/// Reads one value in plain JSON or in the <see cref="FieldFormat"/>, so both accept the same changes of a
+/// type. It only creates the declared types and their known subtypes. Each method starts at the first token
+/// of its part, and ends at the token after it.
+/// </summary>
+internal ref struct ValueReader(ReadOnlySequence<byte> bytes, Shape root, ReadGoal reading)
+{
+    private readonly bool _isPlain = !bytes.FirstSpan.StartsWith(FieldFormat.Mark);
+    private readonly Dictionary<string, object> _objects = [];
+    private Utf8JsonReader _json = new(
+        bytes.FirstSpan.StartsWith(FieldFormat.Mark) ? bytes.Slice(FieldFormat.Mark.Length) : bytes,
+        new() { MaxDepth = Math.Max(FieldFormat.DepthMax(reading.Role), root.Catalog.Options!.MaxDepth) });
+
+    private int _references;
+    private bool _hasMarks = !bytes.IsEmpty && bytes.Slice(bytes.Length - 1).FirstSpan is [(byte)' '];
+    private (Shape Owner, Slot Member)? _at;
+
+    // Each item of an array takes some bytes, so a short request cannot ask for much memory.
+    private long _itemsLeft = bytes.Length;
+
+    private readonly bool HasIds => !_isPlain || root.Catalog.PreservesReferences;
+
+    public object? Read(Type type)
+    {
+        try
+        {
+            _json.Read();
+            return ReadValue(root, type);
+        }
+        catch (JsonException e) when (_at is var (owner, member))
+        {
+            throw new JsonException($"{e.Message} Path: {owner.Type.Display()}.{member.Name}.", e);
+        }
+    }
+
+    private object? ReadValue(Shape declared, Type type, object? kept = null)
+    {
+        var isNull = _json.TokenType == JsonTokenType.Null;
+        var isJson = _isPlain && declared.IsLeftToJson;
+        if (isJson && (!isNull || type == declared.Type)) return ReadJson(declared);
+        if (isNull && (declared.Normalize(type.Zero()) is null || declared.Some is not null))
+            return Take(JsonTokenType.Null) && declared.Some is not null ? type.Zero() : null;
+        if (_isPlain && declared is { Some: { } some, Type.GenericTypeArguments: [var held] })
+            return some.Invoke(null, [ReadValue(root.Catalog.Of(held), held)]);
+        if (declared is { Scalar: { } scalar, HasIdentity: false }) return scalar.Read(ReadText());
+        if (declared.Converter is not null && _json.TokenType == JsonTokenType.String)
+            return ReadJson(declared);
+
+        RuntimeHelpers.EnsureSufficientExecutionStack();
+        if (_isPlain && _json.TokenType == JsonTokenType.StartArray
+            && declared.Contract?.Kind == JsonTypeInfoKind.Enumerable)
+            return ReadPlain(declared, kept);
+
+        Expect(JsonTokenType.StartObject);
+        var value = HasIds && Take(FieldFormat.Reference) ? ReadReference(declared)
+            : _isPlain ? ReadPlain(declared, kept)
+            : ReadObject(declared);
+        Expect(JsonTokenType.EndObject);
+        return value;
+    }
+
+    private object ReadReference(Shape declared)
+    {
+        _references++;
+        return _objects.GetValueOrDefault(ReadText()) is { } known && declared.Type.IsInstanceOfType(known)
+            ? known
+            : throw new JsonException($"A shared {declared.Type.Display()} is missing.");
+    }
+
+    private object ReadPlain(Shape declared, object? kept)
+    {
+        var id = HasIds && Take(FieldFormat.Id) ? ReadText() : null;
+        var tag = declared.Contract?.PolymorphismOptions?.TypeDiscriminatorPropertyName;
+        var shape = tag is not null && Take(tag) ? ReadSubtype(declared) : declared;
+        var made = kept ?? (shape.Container?.Build is null ? shape.Contract?.CreateObject?.Invoke() : null);
+        if (shape.Contract is not { ElementType: { } item } contract)
+            return shape.Statics.Resolve(ReadComposite(made is null ? shape : shape.Of(made), id, made));
+
+        Remember(id, made);
+        var items = contract.KeyType is { } key ? ReadPairs(key, item) : ReadItems(FieldFormat.Values, item);
+        return Remember(id, shape.Collect(items, comparer: null, made))!;
+    }
+
+    private object? ReadObject(Shape declared)
+    {
+        var shape = Take(FieldFormat.Type) ? ReadSubtype(declared) : declared;
+        var id = Take(FieldFormat.Id) ? ReadText() : null;
+        if (Take(FieldFormat.Constant)) return ReadConstant(shape);
+
+        var (isRoot, name) = (_json.CurrentDepth <= 1, Take(FieldFormat.Instance) ? ReadText() : null);
+        return Remember(id, shape switch
+        {
+            _ when Take(FieldFormat.Json) => ReadJson(shape),
+            { ByFields: { } fields } when !IsAt(FieldFormat.Items) && !IsAt(FieldFormat.Comparer) =>
+                shape.Rebuilt(ReadComposite(fields, id)),
+            { Kind: ShapeKind.Composite } => shape.Statics.Resolve(ReadComposite(shape, id), name, isRoot),
+            { Scalar: { } scalar } when Take(FieldFormat.Value) => scalar.Read(ReadText()),
+            _ => throw new JsonException($"The bytes contain no {shape.Type.Display()}."),
+        });
+    }
+
+    // One collection of .NET may stand for another, and for its read-only view.
+    private Shape ReadSubtype(Shape declared)
+    {
+        var name = ReadText();
+        var isAny = _isPlain ? declared.Contract!.PolymorphismOptions!.IgnoreUnrecognizedTypeDiscriminators
+            : declared.Container is not null && (name == "Array" || name.Contains('`'));
+        return Array.Find(declared.Subtypes, one => one.Name == name).Shape
+            ?? (isAny ? declared : throw Unknown(declared, "subtype", name));
+    }
+
+    private object ReadComposite(Shape shape, string? id, object? made = null)
+    {
+        if (shape is { Type.IsAbstract: true, Container: null })
+            throw new JsonException($"The subtype of {shape.Type.Display()} is missing.");
+        if (shape is { Container: not null, Members: [] } && Take("Items"))
+            return ReadValue(shape, shape.Type)!;
+
+        var comparer = Take(FieldFormat.Comparer) ? ReadComparer(shape) : null;
+        var lengths = Take(FieldFormat.Lengths) ? ReadLengths(shape) : null;
+
+        // The object exists before its parts, which may refer to it.
+        var target = made ?? shape.CreateEmpty(comparer, lengths);
+        var references = _references;
+        if (_isPlain) shape.Contract?.OnDeserializing?.Invoke(target!);
+        var values = ReadMembers(Remember(id, target), shape, isMade: made is not null);
+        if (shape.Container is { } container)
+            target = shape.Collect(ReadItems(FieldFormat.Items, container.Item), comparer, target);
+
+        var origin = new Origin(_isPlain, made is not null, references != _references);
+        shape.Construction.Complete(target!, values, reading, origin);
+        if (_isPlain) shape.Contract?.OnDeserialized?.Invoke(target!);
+        else if (shape.HasIgnoredFields) (target as IJsonOnDeserialized)?.OnDeserialized();
+        return target!;
+    }
+
+    private List<(Slot Member, object? Value)> ReadMembers(object? target, Shape shape, bool isMade)
+    {
+        var (values, outer) = (new List<(Slot Member, object? Value)>(shape.Members.Length), _at);
+        var names = _isPlain ? shape.Construction.PlainNames : shape.Construction.Names;
+        JsonObject? others = null;
+        while (_json.TokenType == JsonTokenType.PropertyName && (_isPlain || !IsAt(FieldFormat.Items)))
+        {
+            var (name, isUnused) = ReadName();
+            var isKnown = names.TryGetValue(name, out var member);
+            var isNew = member is not null && !values.Exists(one => one.Member == member);
+            var isFilled = isNew && isMade && member!.IsFilled
+                && (reading.Role == ValueRole.State || member.Json?.ObjectCreationHandling is not null);
+            var kept = isFilled ? member!.Emptied(target!) : null;
+            var isNoData = member is null ? isKnown
+                : member.IsComputed && (isUnused || (member.MayDiffer && !_hasMarks));
+            if (kept is not null || (isNew && !isNoData && (member!.IsChecked || !member.IsComputed)))
+            {
+                _at = (shape, member!);
+                var value = ReadValue(member!.Shape, member.Type, kept);
+                if (!member.IsSurrogate) member.Set!(target!, value);
+                if (!isNoData) values.Add((member, value));
+                _at = outer;
+                continue;
+            }
+
+            if (!isKnown && names.ContainsKey(StoredNames.Others))
+                (others ??= [])[name] = JsonNode.Parse(ref _json);
+            else if (isNoData || isUnused || reading.Role == ValueRole.Reply) _json.Skip();
+            else throw Unknown(shape, isNew ? "field or setter for the stored" : "member", name);
+            _json.Read();
+        }
+
+        if (others is not null && names[StoredNames.Others] is { } rest)
+            values.Add((rest, others.Deserialize(rest.Type, root.Catalog.Options)));
+        return values;
+    }
+
+    // Plain JSON marks an unused property with a space before the colon: see PlainWriter.
+    private (string Name, bool IsUnused) ReadName()
+    {
+        var length = _json.HasValueSequence ? _json.ValueSequence.Length : _json.ValueSpan.Length;
+        var isSpaced = _json.BytesConsumed - _json.TokenStartIndex > length + "\"\":".Length;
+        var name = ReadText();
+        _hasMarks |= isSpaced;
+        return _isPlain ? (name, isSpaced)
+            : (name.TrimEnd(FieldFormat.Unused), name.EndsWith(FieldFormat.Unused));
+    }
+
+    private List<object?> ReadItems(string optionalName, Type type)
+    {
+        var (items, shape) = (new List<object?>(), root.Catalog.Of(type));
+        Take(optionalName);
+        Expect(JsonTokenType.StartArray);
+        while (!Take(JsonTokenType.EndArray)) items.Add(ReadValue(shape, type));
+        return items;
+    }
+
+    private List<object?> ReadPairs(Type key, Type type)
+    {
+        var (pairs, shape) = (new List<object?>(), root.Catalog.Of(type));
+        var pair = typeof(KeyValuePair<,>).MakeGenericType(key, type).GetConstructor([key, type])!;
+        var text = root.Catalog.Of(key).Scalar is { IsPlainText: true } scalar ? scalar : null;
+        var single = typeof(Dictionary<,>).MakeGenericType(key, typeof(int));
+        while (_json.TokenType == JsonTokenType.PropertyName)
+        {
+            // System.Text.Json only converts any other key within a dictionary.
+            var name = text?.Read(ReadText()) ?? ((IDictionary)JsonSerializer.Deserialize(
+                $"{{{JsonSerializer.Serialize(ReadText())}:0}}", single, root.Catalog.Lenient)!)
+                .Keys.Cast<object>().Single();
+            pairs.Add(pair.Invoke([name, ReadValue(shape, type)]));
+        }
+
+        return pairs;
+    }
+
+    private object? ReadJson(Shape shape)
+    {
+        var contract = shape.Converter ?? shape.Catalog.Lenient.GetTypeInfo(shape.Type);
+        var value = JsonSerializer.Deserialize(ref _json, contract);
+        _json.Read();
+        return value;
+    }
+
+    private object? ReadConstant(Shape shape)
+    {
+        var name = ReadText();
+        return Array.Find(shape.Statics.Constants, one => one.Name == name) is (not null, var value)
+            ? value
+            : throw Unknown(shape, "static instance", name);
+    }
+
+    private object ReadComparer(Shape shape)
+    {
+        var name = ReadText();
+        return Comparers.Find(name, shape.Container?.ComparerType, root)
+            ?? throw Unknown(shape, "comparer", name);
+    }
+
+    private int[] ReadLengths(Shape shape)
+    {
+        var lengths = ReadNumbers<int>();
+        if (lengths.Length != (shape.Type.IsArray ? shape.Type.GetArrayRank() : 1))
+            throw new JsonException($"A {shape.Type.Display()} does not have {lengths.Length} dimensions.");
+
+        _itemsLeft -= lengths.Aggregate(1L, (items, length) => checked(items * (uint)length));
+        return _itemsLeft >= 0 ? lengths : throw new JsonException("An array is longer than its bytes.");
+    }
+
+    private string ReadText()
+    {
+        if (!_isPlain && _json.TokenType == JsonTokenType.StartArray)
+            return string.Concat(ReadNumbers<ushort>().Select(unit => (char)unit));
+
+        var text = _json.TokenType switch
+        {
+            JsonTokenType.String or JsonTokenType.PropertyName => _json.GetString()!,
+            JsonTokenType.Number or JsonTokenType.True or JsonTokenType.False => Encoding.UTF8.GetString(
+                _json.HasValueSequence ? _json.ValueSequence.ToArray() : _json.ValueSpan),
+            _ => throw new JsonException($"The stored value is no number or text, but {_json.TokenType}."),
+        };
+        _json.Read();
+        return text;
+    }
+
+    private T[] ReadNumbers<T>() => JsonSerializer.Deserialize<T[]>(ref _json) is { } numbers && _json.Read()
+        ? numbers
+        : throw new JsonException("The bytes lack a list of numbers.");
+
+    private readonly object? Remember(string? id, object? value) =>
+        id is null || value is null ? value : _objects[id] = value;
+
+    private readonly bool IsAt(string name) =>
+        _json.TokenType == JsonTokenType.PropertyName && _json.ValueTextEquals(name);
+
+    private bool Take(string name) => IsAt(name) && _json.Read();
+
+    private bool Take(JsonTokenType token)
+    {
+        if (_json.TokenType != token) return false;
+
+        _json.Read();
+        return true;
+    }
+
+    private void Expect(JsonTokenType token)
+    {
+        if (!Take(token))
+            throw new JsonException(
+                $"Expected {token} at byte {_json.TokenStartIndex}, not {_json.TokenType}.");
+    }
+
+    private static JsonException Unknown(Shape owner, string kind, string name) =>
+        new($"{owner.Type.Display()} has no {kind} '{name}'.");
+}
