@@ -149,7 +149,7 @@ public sealed class RaftNode : UntypedActor
 
     private void StartActors()
     {
-        var memory = _memory = new GroupMemory(_settings, _parts.Memory);
+        var memory = _memory = new GroupMemory(_settings, _parts.Memory) { Capacity = _parts.Capacity };
         var stateMachine = _features = new Lazy<MachineFeatures>(() => memory.ClaimWith(new(_parts.Machine())));
         _snapshots.State = new StateStorage(() => stateMachine.Value.Disk is { } disk ? _parts.Engine(disk) : null);
         var log = Start(_parts.Log, "log");
@@ -169,8 +169,6 @@ public sealed class RaftNode : UntypedActor
         {
             Incarnation = (_parts.Incarnation + (_restarts << 40)) % (1L << 59),
             Features = stateMachine,
-            Capacity = _parts.Capacity,
-            Release = _parts.Release,
             Meter = _parts.Meter,
             Memory = memory,
         };

@@ -19,9 +19,6 @@ internal sealed record RaftNodeParts
     /// <summary>The props of the log actor.</summary>
     public required Props Log { get; init; }
 
-    /// <summary>The level that the server reports. Simulations play earlier releases with it.</summary>
-    public ReleaseLevel Release { get; init; } = ReleaseLevel.Current;
-
     /// <summary>Creates the snapshot store, which the node closes.</summary>
     public required Func<SnapshotStore> Snapshots { get; init; }
 

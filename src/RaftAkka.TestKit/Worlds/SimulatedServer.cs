@@ -277,8 +277,7 @@ internal sealed class SimulatedServer
             Incarnation = (long)_dice.Below(int.MaxValue) << 20,
             Random = new Random(_dice.Below(int.MaxValue)),
             Capacity = _world.Machine.Capacity?.Invoke(_world, Id) ?? 0,
-            Release = _world.Machine.Release?.Invoke(Id) ?? ReleaseLevel.Current,
-            Rules = _world.Rules,
+            Rules = _world.Rules with { Release = _world.Machine.Release?.Invoke(Id) ?? ReleaseLevel.Current },
         };
     }
 

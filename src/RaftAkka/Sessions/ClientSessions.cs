@@ -153,7 +153,11 @@ internal sealed class ClientSessions : UntypedActor
             Self);
 
     private void OnAskStatus(AskStatus ask) =>
-        OnRequest(ask with { Clients = _clients.Count, EndpointUrl = RaftHost.Of(Context.System).Groups[_settings.Group.Value].EndpointUrl });
+        OnRequest(ask with
+        {
+            Clients = _clients.Count,
+            EndpointUrl = RaftHost.Of(Context.System).Groups[_settings.Group.Value].EndpointUrl,
+        });
 
     // The server answers the client directly.
     private void OnRequest(IClusterRequest request)

@@ -20,16 +20,16 @@ internal sealed class FeatureGate(ServerContext server, Followers followers)
     /// <summary>Call with each heartbeat.</summary>
     public void Beat()
     {
-        var (release, feature) = (server.Parts.Release, server.Parts.FeatureLevel);
+        var (release, feature) = (server.Rules.Release, server.Parts.FeatureLevel);
         foreach (var follower in followers.All)
         {
             var its = follower.Release;
-            if (its == ReleaseLevel.Unknown) its = server.SharedLevels.Release;
+            if (its == ReleaseLevel.Unknown) its = server.View.SharedLevels.Release;
             if (its < release) release = its;
             if (!follower.IsBeingRemoved) feature = Math.Min(feature, LevelOf(follower));
         }
 
-        server.SharedLevels = (release, feature);
+        server.View.SharedLevels = (release, feature);
     }
 
     /// <returns>Whether the proposal may enter the log. Otherwise its sender has a refusal.</returns>
@@ -66,5 +66,5 @@ internal sealed class FeatureGate(ServerContext server, Followers followers)
         .MinBy(follower => (LevelOf(follower), follower.Report is null));
 
     private byte LevelOf(PeerProgress follower) =>
-        follower.Report?.FeatureLevel ?? server.SharedLevels.Feature;
+        follower.Report?.FeatureLevel ?? server.View.SharedLevels.Feature;
 }

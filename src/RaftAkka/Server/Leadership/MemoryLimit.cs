@@ -47,7 +47,7 @@ internal sealed class MemoryLimit(
     private long? Smallest(long logged)
     {
         // No older release gets past a limit in the log, so a silent one must not keep that limit too high.
-        if (logged == 0 && server.SharedLevels.Release < ReleaseLevel.V020) return 0;
+        if (logged == 0 && server.View.SharedLevels.Release < ReleaseLevel.V020) return 0;
 
         var smallest = server.Capacity.Own;
         foreach (var follower in followers.All)

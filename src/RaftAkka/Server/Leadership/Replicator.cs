@@ -119,8 +119,8 @@ internal sealed class Replicator(
             server.Header, previous, entries, server.State.CommitIndex, rounds.Latest)
         {
             MemoryLimit = server.Capacity.Smallest ?? StateCapacity.Unknown,
-            SharedLevel = server.SharedLevels.Feature,
-            SharedRelease = server.SharedLevels.Release,
+            SharedLevel = server.View.SharedLevels.Feature,
+            SharedRelease = server.View.SharedLevels.Release,
         });
     }
 }

@@ -100,7 +100,7 @@ internal sealed class Follower : Role
         Server.View.PublishLeader(State.Term, leader);
         _reads.OnLeaderHeard(leader);
         if (!append.IsAnnouncement) Server.Capacity.Learn(append.MemoryLimit);
-        if (!append.IsAnnouncement) Server.SharedLevels = (append.SharedRelease, append.SharedLevel);
+        if (!append.IsAnnouncement) Server.View.SharedLevels = (append.SharedRelease, append.SharedLevel);
 
         switch (Server.Rules.Match(State.Log.Terms, append.Previous, append.Entries))
         {
@@ -138,7 +138,7 @@ internal sealed class Follower : Role
             Replica = Context.Replica.State,
             Capacity = Server.Capacity.Own,
             Room = Context.Snapshots.MeasureRoom(),
-            Release = Server.Parts.Release,
+            Release = Server.Rules.Release,
             FeatureLevel = Server.Parts.FeatureLevel,
         };
 

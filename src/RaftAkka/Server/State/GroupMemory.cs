@@ -17,6 +17,9 @@ internal sealed class GroupMemory(RaftNodeSettings settings, MemoryPlan? plan = 
     /// <summary>For about 100,000 polls. They wait for long, so they have a limit of their own.</summary>
     public MemoryShare Polls { get; } = new("queries that wait for a change", 64 * 1024 * 1024, weight: 2);
 
+    /// <summary>The most memory that this server can have for a managed state, in bytes.</summary>
+    public long Capacity { get; init; }
+
     public MemoryPlan? Plan => plan;
 
     /// <summary>Claims the server's shares and those of its new state machine, which it returns.</summary>

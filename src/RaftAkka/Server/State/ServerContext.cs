@@ -39,12 +39,9 @@ internal sealed class ServerContext(
 
     public IActorRef Self => self;
 
-    public StateCapacity Capacity => field ??= new StateCapacity(parts, events);
+    public StateCapacity Capacity => field ??= new StateCapacity(parts, parts.Memory ?? new(settings), events);
 
-    /// <summary>The lowest levels among the members, according to the latest leader.</summary>
-    public (ReleaseLevel Release, byte Feature) SharedLevels { get; set; } = (parts.Release, 0);
-
-    public GroupMemory Memory { get; } = parts.Memory ?? new(settings);
+    public GroupMemory Memory => Capacity.Memory;
 
     public ServerId Id => settings.Server;
 

@@ -32,8 +32,6 @@ internal sealed record ServerParts(
     /// <summary>The state machine; null if its state is not managed, or does not exist yet.</summary>
     public IManagedState? Managed => Features is { IsValueCreated: true } created ? created.Value.Managed : null;
 
-    public ReleaseLevel Release { get; init; } = ReleaseLevel.Current;
-
     /// <summary>The machine's <see cref="IFeatureLevels.FeatureLevelMax"/>; 0 until it exists.</summary>
     public byte FeatureLevel =>
         Features is { IsValueCreated: true, Value.Levels: { } levels } ? levels.FeatureLevelMax : default;
@@ -43,9 +41,6 @@ internal sealed record ServerParts(
 
     /// <summary>Measures the data directory; null for a disk without limits.</summary>
     public DiskMeter? Meter { get; init; }
-
-    /// <summary>The most memory that this server can have for a managed state, in bytes.</summary>
-    public long Capacity { get; init; }
 
     public GroupMemory? Memory { get; init; }
 }

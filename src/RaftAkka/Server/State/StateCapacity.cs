@@ -8,7 +8,7 @@ namespace RaftAkka.Server.State;
 /// Knows how much memory this server and the other voters have for a managed state, and warns before it
 /// is full. A capacity of 0 means no limit.
 /// </summary>
-internal sealed class StateCapacity(ServerParts parts, ServerEvents events)
+internal sealed class StateCapacity(ServerParts parts, GroupMemory memory, ServerEvents events)
 {
     /// <summary>What a leader tells until it knows the smallest capacity. No server has so little.</summary>
     public const long Unknown = 1;
@@ -19,8 +19,10 @@ internal sealed class StateCapacity(ServerParts parts, ServerEvents events)
 
     private bool _hasWarned;
 
+    public GroupMemory Memory => memory;
+
     /// <summary>The capacity of this server, in bytes.</summary>
-    public long Own => Math.Min(parts.Capacity, parts.Managed?.Shares[0].Bytes ?? long.MaxValue);
+    public long Own => Math.Min(memory.Capacity, parts.Managed?.Shares[0].Bytes ?? long.MaxValue);
 
     /// <summary>The smallest capacity according to the latest leader; null before a leader tells.</summary>
     public long? Smallest { get; private set; }
@@ -42,8 +44,7 @@ internal sealed class StateCapacity(ServerParts parts, ServerEvents events)
         if (parts.Managed is not { } managed) return;
 
         var usage = managed.Usage;
-        parts.Memory?.Plan?.Report(
-            (StateShare)managed.Shares[0], usage.Memory, usage.Memory + usage.HistoryBytes);
+        memory.Plan?.Report((StateShare)managed.Shares[0], usage.Memory, usage.Memory + usage.HistoryBytes);
         var isHigh = ShareOf(managed) >= (_hasWarned ? CalmBelow : WarnFrom);
         if (isHigh && !_hasWarned) events.StateIsFilling(ProblemFrom(0)!);
         _hasWarned = isHigh;
