@@ -21,7 +21,8 @@ public sealed partial class CoreNamesTests
     {
         var found =
             from file in Repository.Files(Repository.PathOf("src", project), ".cs", ".proto")
-            let hasOtherStore = Path.GetFileName(Path.GetDirectoryName(file)) is "Snapshots" or "Tls"
+            let folder = Path.GetFileName(Path.GetDirectoryName(file))
+            let hasOtherStore = folder is "Snapshots" or "Tls" or "Shapes"   // Files, certificates, IL.
             from line in File.ReadLines(file).Select(line => line.Trim())
             where Named().IsMatch(line) || (!hasOtherStore && TheStore().IsMatch(line))
             where !Released.Any(name => name.File == Path.GetFileName(file)
