@@ -71,7 +71,7 @@ public sealed class DiskFailureTests
             Assert.NotNull(await client.Keys.GetAsync($"key {number}"));
     }
 
-    private static async Task<bool> CanTraceAsync()
+    internal static async Task<bool> CanTraceAsync()
     {
         try
         {
