@@ -5,7 +5,8 @@
 x-journal: &journal
   entrypoint: ["raftakka-journal"]
   command: ["node", "/etc/raftakka/node.conf", "--http", "0.0.0.0:9101"]
-  environment: { CLUSTER_ID: journal }
+  mem_limit: 1g   # The heap gets 50% (0x32), because RocksDB needs memory beside it.
+  environment: { CLUSTER_ID: journal, DOTNET_GCHeapHardLimitPercent: "0x32" }
 
 services:
   n1: *journal

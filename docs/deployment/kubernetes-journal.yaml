@@ -16,3 +16,8 @@ spec:
           command: ["raftakka-journal"]
           env:
             - { name: CLUSTER_ID, value: journal }
+            # The heap gets 50% of the limit, because RocksDB needs memory beside it.
+            - { name: DOTNET_GCHeapHardLimitPercent, value: "0x32" }
+          resources:
+            requests: { memory: 2Gi }
+            limits: { memory: 2Gi }

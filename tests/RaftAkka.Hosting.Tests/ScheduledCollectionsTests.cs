@@ -6,7 +6,7 @@ using RaftAkka.KeyValue;
 
 namespace RaftAkka.Hosting.Tests;
 
-/// <summary>The collector belongs to the process, so no other class of tests may ask for the schedule.</summary>
+/// <summary>The collector belongs to the process, so no other tests may ask for the schedule.</summary>
 public sealed class ScheduledCollectionsTests : HostedApplication
 {
     [Theory]
@@ -31,7 +31,10 @@ public sealed class ScheduledCollectionsTests : HostedApplication
     {
         using var first = await StartAsync(raft => raft.ScheduleCollections = true);
         using var second = await StartAsync(raft =>
-            (raft.ScheduleCollections, raft.Members["n1"], raft.DataDirectory) = (true, FreeAddress(), PathOf("2")));
+        {
+            (raft.Members["n1"], raft.DataDirectory) = (FreeAddress(), PathOf("second"));
+            raft.ScheduleCollections = true;
+        });
 
         await first.StopAsync();
         Assert.Equal(GCLatencyMode.SustainedLowLatency, GCSettings.LatencyMode);

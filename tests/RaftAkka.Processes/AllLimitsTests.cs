@@ -53,7 +53,7 @@ public sealed class AllLimitsTests : IAsyncLifetime, IDisposable
         using var node = StartWithStuckSnapshot(server.NodeFile, snapshots);
         await node.SaysAsync("is ready");
         await using var client = new TestClient(server.ClientFile);
-        _watching.AddRange(Enumerable.Range(0, WatchingClients).Select(_ => new TestClient(server.ClientFile)));
+        for (var n = 0; n < WatchingClients; n++) _watching.Add(new TestClient(server.ClientFile));
         using var end = new CancellationTokenSource();
 
         var load = LoadAsync(client.Keys, end.Token);
@@ -85,7 +85,7 @@ public sealed class AllLimitsTests : IAsyncLifetime, IDisposable
     private async Task<HttpStatusCode[]> LoadAsync(KeyValueClient store, CancellationToken end)
     {
         var keys = await FillAsync(store);
-        for (var key = keys; key < SnapshotAt; key++) await store.PutAsync($"k{key % keys}", Value);
+        for (var key = keys; key < SnapshotAt; key++) await ReplaceAsync(key);
         await StallAsync("watch", string.Concat(Enumerable.Repeat(Watch(""" "key": "aWRsZQ==" """), 3_000)));
         var idle = new WatchQuery(KeyRange.Prefix(new string('i', KeyValueLimits.KeyBytesMax)));
         foreach (var client in _watching.SelectMany(client => Enumerable.Repeat(client, WatchesOfClient)))
@@ -98,11 +98,12 @@ public sealed class AllLimitsTests : IAsyncLifetime, IDisposable
             await StallAsync("watch", Watch($"{AllKeys}, \"prev_kv\": true"));
             await StallAsync("kv/range", $"{{ {AllKeys}, \"limit\": 60 }}");
             ranges.AddRange(ReadRangeAsync(limit: 20), ReadRangeAsync(limit: 200));
-            await Task.WhenAll(
-                Enumerable.Range(first, KeysPerStep).Select(key => store.PutAsync($"k{key % keys}", Value)));
+            await Task.WhenAll(Enumerable.Range(first, KeysPerStep).Select(ReplaceAsync));
         }
 
         return await Task.WhenAll(ranges);
+
+        Task ReplaceAsync(int key) => store.PutAsync($"k{key % keys}", Value, cancellationToken: end);
     }
 
     private static async Task<int> FillAsync(KeyValueClient store)

@@ -48,7 +48,8 @@ public sealed class MemoryPlanTests
     [InlineData(768, 213)]
     [InlineData(1536, 469)]
     public void A_store_keeps_its_released_limit_beside_etcd_and_other_groups(int heapMiB, int limitMiB) =>
-        Assert.Equal(limitMiB * MiB, new Process(heapMiB * MiB, 1, others: 5, hasEtcd: true).Stores[0].State.Bytes);
+        Assert.Equal(
+            limitMiB * MiB, new Process(heapMiB * MiB, 1, others: 5, hasEtcd: true).Stores[0].State.Bytes);
 
     [Theory]
     [InlineData(256)]
@@ -143,8 +144,8 @@ public sealed class MemoryPlanTests
         public long PlannedBytes =>
             Plan.Reserve + Shares.Sum(share => share is StateShare state ? 2 * state.Peak : share.Planned);
 
-        public long BytesNow =>
-            Plan.Reserve + Shares.Sum(share => share is StateShare state ? 2 * state.Used.Total : share.Bytes);
+        public long BytesNow => Plan.Reserve
+            + Shares.Sum(share => share is StateShare state ? 2 * state.Used.Total : share.Bytes);
 
         public void Fill(StoreShares store, long data) => Plan.Report(store.State, data, data + (16 * MiB));
     }

@@ -28,7 +28,8 @@ public sealed record KeyValueSettings
     /// <summary>
     /// The maximum size of all keys, values and history, in bytes. Beyond it, requests that add data fail with <see
     /// cref="KeyValueRefusal.StoreFull"/>, until others have deleted some. With the default, <see cref="long.MaxValue"/>, the
-    /// limit is automatic: about a third of the smallest voter's heap. Any other value replaces the automatic limit.
+    /// limit is automatic: about a third of the smallest voter's heap, for all stores of its process.
+    /// Any other value replaces the automatic limit.
     /// </summary>
     /// <remarks>
     /// The automatic limit also counts 112 bytes for a key, 512 for a lease, and for a key with a lease 80

@@ -14,7 +14,7 @@ internal sealed class StoreShares(long heap)
 
     public MemoryShare Watches { get; } = new("old changes for watches", heap / 8, weight: 2);
 
-    public MemoryShare Recycler { get; } = new("arrays for reuse", Math.Min(512L << 20, heap / 16), weight: 1);
+    public MemoryShare Recycler { get; } = new("reused arrays", Math.Min(512L << 20, heap / 16), weight: 1);
 
     public IReadOnlyList<MemoryShare> All => field ??= [State, Lists, Watches, Recycler];
 }

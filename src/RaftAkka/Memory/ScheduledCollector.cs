@@ -22,7 +22,8 @@ internal static class ScheduledCollector
 
             // Compacting a large heap stops all threads for longer than an election timeout. In this mode,
             // .NET does so only when memory is short.
-            (_modeBefore, GCSettings.LatencyMode) = (GCSettings.LatencyMode, GCLatencyMode.SustainedLowLatency);
+            _modeBefore = GCSettings.LatencyMode;
+            GCSettings.LatencyMode = GCLatencyMode.SustainedLowLatency;
             (_thread = new Thread(Run) { IsBackground = true, Name = "gc schedule" }).Start();
         }
     }
