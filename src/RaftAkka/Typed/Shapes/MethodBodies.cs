@@ -162,7 +162,7 @@ internal static class MethodBodies
         [.. StepsOf(method).Where(at => at.Used is MemberInfo)
             .Select(at => ((MemberInfo)at.Used, at.IsStore))];
 
-    // A step may also use a parameter or a local variable. Taking its address counts as a store.
+    // A step may also use a parameter or a local variable. Taking its address counts as writing it.
     private static List<Step> StepsOf(MethodBase? method)
     {
         var steps = new List<Step>();
