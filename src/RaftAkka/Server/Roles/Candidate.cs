@@ -54,10 +54,16 @@ internal sealed class Candidate : Role
 
         // Only now do the voters hear of the election, so its timeout starts here.
         _askedAt = Server.Now;
-        var timeout = Context.Elections.Timeouts.Draw() + Context.Elections.DrawBackoff();
-        Context.Frame.StartTimer(timeout, new CampaignTimer(this) { HasAsked = true });
+        AwaitVotes(Context.Elections.Timeouts.Draw() + Context.Elections.DrawBackoff());
         _ballot.Grant(Server.Id, State.Disk, Context.Doubt.Term);
         if (_ballot.HasQuorum) BecomeLeader();
+    }
+
+    // A long timeout is for slow voters. One lost message must not cost all of it, so the candidate asks again meanwhile.
+    private void AwaitVotes(TimeSpan timeout)
+    {
+        var step = timeout > 2 * Server.Settings.ElectionTimeoutMax ? Server.Settings.ElectionTimeoutMax : timeout;
+        Context.Frame.StartTimer(step, new CampaignTimer(this) { HasAsked = true, Rest = timeout - step });
     }
 
     private void OnVoteReply(VoteReply reply)
@@ -75,7 +81,12 @@ internal sealed class Candidate : Role
     private void OnTimer(CampaignTimer timer)
     {
         CheckWaiting();
-        if (timer.HasAsked) BecomePreCandidate(election: this);   // The election has timed out.
+        if (timer.Rest > TimeSpan.Zero)
+        {
+            Context.Elections.AskForVotes(_ballot.Missing, _ownVote, _isTransfer);
+            AwaitVotes(timer.Rest);
+        }
+        else if (timer.HasAsked) BecomePreCandidate(election: this);   // The election has timed out.
         else if (_askedAt is not null) return;
         else if (Disk.State == DiskState.Full || Disk.Hangs) BecomeFollower(leader: null);
         else Context.Frame.StartTimer(Server.Settings.ElectionTimeoutMax, timer);
@@ -91,5 +102,8 @@ internal sealed class Candidate : Role
     {
         /// <summary>Whether it is the election's timeout. Before that, the timer only watches the disk.</summary>
         public bool HasAsked { get; init; }
+
+        /// <summary>The part of the election's timeout that follows this timer.</summary>
+        public TimeSpan Rest { get; init; }
     }
 }

@@ -47,11 +47,17 @@ internal sealed class Elections(
     public void RequestVotes(WriteTicket ownVote, bool isTransfer)
     {
         Timeouts.OnElection(server.State.CommitIndex);
+        AskForVotes(members.OtherVoters, ownVote, isTransfer);
+    }
+
+    /// <summary>Sends the requests of a running election, for the first time or again.</summary>
+    public void AskForVotes(IEnumerable<ServerId> voters, WriteTicket ownVote, bool isTransfer)
+    {
         var request = new RequestVote(server.Header, server.State.Log.Last)
         {
             IsTransfer = isTransfer, Bootstrap = bootstrap.List, RestoredFrom = RestoredFrom,
         };
-        foreach (var peer in members.OtherVoters) server.TellOnceDurable(ownVote, peer, request);
+        foreach (var peer in voters) server.TellOnceDurable(ownVote, peer, request);
     }
 
     /// <returns>Whether this server has granted the pre-vote.</returns>

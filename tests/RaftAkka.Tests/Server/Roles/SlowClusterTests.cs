@@ -66,6 +66,22 @@ public sealed class SlowClusterTests : ServerStory
     }
 
     [Fact]
+    public void A_candidate_with_a_long_timeout_asks_again_for_a_missing_vote()
+    {
+        Follows(term: 1);
+        VotesForAnn(2, 3, 4, 5);
+        Wait(5000);
+        Bea.PreVotes(6);
+        Disk.CatchesUp();
+        ForgetAllThatWasSaid();
+
+        Wait(510);
+
+        Assert.Equal(6, Bea.Hears<RequestVote>().Header.Term.Value);
+        Assert.Equal((ServerRole.Candidate, 6), Role());
+    }
+
+    [Fact]
     public void A_follower_stays_and_refuses_pre_votes_while_the_leaders_bytes_arrive()
     {
         FollowsAnn(term: 5);
