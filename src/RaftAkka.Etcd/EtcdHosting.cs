@@ -41,7 +41,8 @@ public static class EtcdHosting
 
         public async Task StartAsync(CancellationToken cancellationToken)
         {
-            var (system, config) = (server.Group!.System, server.Plan.Config.WithFallback(ReferenceConfig.Default));
+            var (system, config) =
+                (server.Group!.System, server.Plan.Config.WithFallback(ReferenceConfig.Default));
             if (EtcdOptions.From(config, configure) is { Listen: not null } options)
                 _endpoint =
                     await EtcdEndpoint.StartAsync(system, server.Settings, options).ConfigureAwait(false);

@@ -66,7 +66,7 @@ public sealed class RaftPersistence : IExtension
     {
         ArgumentException.ThrowIfNullOrEmpty(journalPluginId);
         return JournalConnection.Of(_system, journalPluginId).Server ?? throw new InvalidOperationException(
-            $"The journal {journalPluginId} has no server in this process, because it has no data-directory.");
+            $"The journal {journalPluginId} has no data-directory, and so no server in this process.");
     }
 
     /// <summary>

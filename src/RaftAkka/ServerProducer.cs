@@ -34,7 +34,8 @@ internal sealed class ServerProducer : IIndirectActorProducer
         ((IInternalActorRef)Actor).Restart(new OperationCanceledException("the node restarts its server"));
     }
 
-    public ActorBase Produce() => _servers.TryDequeue(out var server) && server is not null ? server.NewActor() : new Pause();
+    public ActorBase Produce() =>
+        _servers.TryDequeue(out var server) && server is not null ? server.NewActor() : new Pause();
 
     public void Release(ActorBase actor)
     {

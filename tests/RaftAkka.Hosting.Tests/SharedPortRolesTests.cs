@@ -9,7 +9,9 @@ using RaftAkka.Testing;
 
 namespace RaftAkka.Hosting.Tests;
 
-/// <summary>Each group on a port has its own access rules, and they apply with and without a socket.</summary>
+/// <summary>
+/// Each group on a port has its own access rules, and they apply with and without a socket.
+/// </summary>
 public sealed class SharedPortRolesTests : HostedApplication
 {
     public enum Route
@@ -30,10 +32,13 @@ public sealed class SharedPortRolesTests : HostedApplication
 
         await new KeyValueClient(orders).PutAsync("mine/key", "1", Within.Deadline);
         Assert.Null(await new KeyValueClient(stock).GetAsync("mine/key", Within.Deadline));
-        await Assert.ThrowsAsync<NotPermittedException>(() => new KeyValueClient(orders).PutAsync("theirs", "1"));
+        await Assert.ThrowsAsync<NotPermittedException>(
+            () => new KeyValueClient(orders).PutAsync("theirs", "1"));
         await Assert.ThrowsAsync<NotPermittedException>(() => new KeyValueClient(orders).GetAsync("theirs"));
-        await Assert.ThrowsAsync<NotPermittedException>(() => new KeyValueClient(stock).PutAsync("mine/key", "1"));
-        var backup = await Assert.ThrowsAnyAsync<Exception>(() => orders.BackupAsync(Address, PathOf("backup")));
+        await Assert.ThrowsAsync<NotPermittedException>(
+            () => new KeyValueClient(stock).PutAsync("mine/key", "1"));
+        var backup =
+            await Assert.ThrowsAnyAsync<Exception>(() => orders.BackupAsync(Address, PathOf("backup")));
         Assert.Contains("needs the role admin", backup.Message, StringComparison.Ordinal);
         await stock.BackupAsync(Address, PathOf("backup"));
 
@@ -44,7 +49,8 @@ public sealed class SharedPortRolesTests : HostedApplication
         {
             Route.SameHost => host.Services.GetRequiredKeyedService<RaftClient>(group),
             Route.OtherHostInProcess => RaftClient.StartBeside(system, ClientHocon(group, "own.pem")),
-            _ => RaftClient.Start(system, RaftConfiguration.ClientSettings(ClientHocon(group, "own.pem"), "")),
+            _ =>
+                RaftClient.Start(system, RaftConfiguration.ClientSettings(ClientHocon(group, "own.pem"), "")),
         };
     }
 

@@ -71,7 +71,7 @@ internal sealed class Backend : IAsyncDisposable
     /// <summary>The part of the memory for calls without an end, so that others always find room.</summary>
     public MemoryBudget Streams { get; }
 
-    /// <summary>The part of that for the streams and watchers themselves, so that events find room.</summary>
+    /// <summary>What open streams and watchers may take of that. The rest is for their events.</summary>
     public MemoryBudget OpenStreams { get; }
 
     /// <summary>For streams of renewals. It is apart, so that no other load lets leases expire.</summary>

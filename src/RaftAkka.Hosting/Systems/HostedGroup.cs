@@ -68,7 +68,9 @@ internal sealed class HostedGroup : IRaftServer
     /// <summary>The server's term, leader and members.</summary>
     public ClusterView View => Share.Host.Groups[Settings.Group.Value].View;
 
-    /// <summary>Ends when the server takes part in its group, after its latest start; a stop cancels it.</summary>
+    /// <summary>
+    /// Ends when the server takes part in its group, after its latest start; a stop cancels it.
+    /// </summary>
     public Task Ready => _ready.Task;
 
     /// <summary>Ends with the cause if the server fails.</summary>
@@ -119,14 +121,16 @@ internal sealed class HostedGroup : IRaftServer
                 $"Raft server {Settings.Server} has failed, and only starts again with the application: "
                 + cause.Message, cause);
         if (ready.IsCanceled)
-            throw new InvalidOperationException($"Raft server {Settings.Server} was stopped before it was ready.");
+            throw new InvalidOperationException(
+                $"Raft server {Settings.Server} was stopped before it was ready.");
     }
 
     /// <summary>Stops the server for good, and its host too if nothing else uses that.</summary>
     /// <param name="handsOver">Whether to transfer the leadership first.</param>
     public Task LeaveAsync(bool handsOver)
     {
-        lock (_changing) return _left ??= LeaveAfterAsync(InTurn(() => PauseAsync(handsOver, isForGood: true)));
+        lock (_changing)
+            return _left ??= LeaveAfterAsync(InTurn(() => PauseAsync(handsOver, isForGood: true)));
     }
 
     // A state machine that hangs must not keep the application from ending.
@@ -144,9 +148,9 @@ internal sealed class HostedGroup : IRaftServer
             return group.Node = System.ActorOf(RaftNode.Props(Settings, _parts), Settings.Group.Value);
         if (!group.IsPaused)
             throw new InvalidOperationException(
-                $"An earlier server of the Raft group \"{Settings.Group}\" has failed or hangs in this process, and "
-                + $"other groups or clients still use its port. Server {Settings.Server} did not start. Restart the "
-                + "process.");
+                $"An earlier server of the Raft group \"{Settings.Group}\" has failed or hangs in this "
+                + $"process, and other groups or clients still use its port. Server {Settings.Server} did "
+                + "not start. Restart the process.");
 
         former.Tell(new ResumeNode(Settings, _parts));
         return former;
@@ -171,7 +175,8 @@ internal sealed class HostedGroup : IRaftServer
         lock (_changing)
         {
             if (_left is not null)
-                throw new InvalidOperationException($"Raft server {Settings.Server} has ended with its application.");
+                throw new InvalidOperationException(
+                    $"Raft server {Settings.Server} has ended with its application.");
             return _lastChange = _lastChange.ContinueWith(_ => change(), TaskScheduler.Default).Unwrap();
         }
     }

@@ -41,7 +41,9 @@ internal static class ServerHosts
     /// <param name="config">Its HOCON settings, such as those of TLS.</param>
     /// <param name="owner">The application.</param>
     /// <param name="logger">The settings of the logger of a new host.</param>
-    /// <exception cref="InvalidOperationException">The server cannot listen; the message says why.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The server cannot listen; the message says why.
+    /// </exception>
     public static HostShare AtAddress(
         RaftNodeSettings server, Config config, HostOwner owner, string logger = ForwardingLogger.Hocon)
     {
@@ -55,7 +57,8 @@ internal static class ServerHosts
                 if (present.Count > 0 && ConflictWith(present, server, config) is { } conflict)
                     throw new InvalidOperationException($"{cannotListen}: {conflict}");
 
-                var joined = present.Select(other => other.TryAdd(owner, server)).FirstOrDefault(one => one != null);
+                var joined =
+                    present.Select(other => other.TryAdd(owner, server)).FirstOrDefault(one => one != null);
                 var share = joined ?? Start($"{logger}\n{Remoting(server, address)}", server, config, owner);
                 share.Host.Address = Addresses.Canonical(address);
                 TrustSelections(share.Host, server);
@@ -118,7 +121,8 @@ internal static class ServerHosts
         remote.RemoteSettings.TrustedSelectionPaths =
         [
             .. remote.RemoteSettings.TrustedSelectionPaths,
-            $"/user/{server.Group}/{RaftNode.SessionsName}", $"/user/{server.Group}/{MemberAddresses.ServerName}",
+            $"/user/{server.Group}/{RaftNode.SessionsName}",
+            $"/user/{server.Group}/{MemberAddresses.ServerName}",
         ];
     }
 
@@ -127,26 +131,28 @@ internal static class ServerHosts
         var host = present[0].Host;
         var others = present.Select(share => share.Server).OfType<RaftNodeSettings>().ToList();
         if (others.Exists(other => other.Group == server.Group))
-            return $"another server of a group \"{server.Group}\" has that address in this process. The server did "
-                + "not start. Groups that share a port need different names: set Group (raft.group).";
+            return $"another server of a group \"{server.Group}\" has that address in this process. The "
+                + "server did not start. Groups that share a port need different names: set Group "
+                + "(raft.group).";
         if (others.Find(other => IsSameDirectory(other.DataDirectory, server.DataDirectory)) is { } twin)
-            return $"the group \"{twin.Group}\" there has the same data directory. The server did not start. Give "
-                + $"it a directory of its own, such as {Path.Combine(server.DataDirectory, server.Group.Value)}.";
+            return $"the group \"{twin.Group}\" there has the same data directory. The server did not "
+                + "start. Give it a directory of its own, such as "
+                + $"{Path.Combine(server.DataDirectory, server.Group.Value)}.";
 
         var differences = HostSettings.Differences(host.Asked!, config).ToList();
         if (others.Exists(other => other.Listen != server.Listen)) differences.Add("raft.listen");
         if (others.Exists(other => other.ListenClients != server.ListenClients))
             differences.Add("raft.listen-clients");
         if (differences.Count > 0)
-            return $"the group \"{server.Group}\" would share the port with a group in this process that differs "
-                + $"in {string.Join(", ", differences)}. The server did not start. Give both groups the same "
-                + "values, or different ports.";
+            return $"the group \"{server.Group}\" would share the port with a group in this process that "
+                + $"differs in {string.Join(", ", differences)}. The server did not start. Give both groups "
+                + "the same values, or different ports.";
 
         // Only that filter knows for which group a message is, and so which access rules apply.
         return host.System.Settings.Config.GetString("akka.remote.dot-netty.tcp.inbound-messages") == "raft"
             ? null
-            : "groups only share a port with akka.remote.dot-netty.tcp.inbound-messages = raft, the default. The "
-                + "server did not start. Remove that setting, or give the groups different ports.";
+            : "groups only share a port with akka.remote.dot-netty.tcp.inbound-messages = raft, the default. "
+                + "The server did not start. Remove that setting, or give the groups different ports.";
     }
 
     private static bool IsSameDirectory(string one, string other) => Path.GetRelativePath(one, other) == ".";

@@ -14,7 +14,7 @@ internal sealed class Turns
         lock (_last) return _last.GetValueOrDefault(id, Task.CompletedTask);
     }
 
-    /// <summary>Takes the next turn at once, and runs the call when it has come.</summary>
+    /// <summary>Runs a call after all earlier calls for the same id have ended.</summary>
     public async Task RunAsync(string id, Func<Task> call)
     {
         var own = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

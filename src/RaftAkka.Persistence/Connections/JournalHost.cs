@@ -39,7 +39,8 @@ internal sealed class JournalHost
         {
             var own = plan.Client;
             if (!plan.IsEmbedded)
-                _client = new(Client, own.Settings, OwnClient.HostFor(own.Settings, own.Config, own.ListenOn, _owner));
+                _client = new(
+                    Client, own.Settings, OwnClient.HostFor(own.Settings, own.Config, own.ListenOn, _owner));
         }
         catch
         {

@@ -98,8 +98,8 @@ internal sealed record JournalPlan(ServerPlan? Server, ClientPlan Client, bool I
             (false, _) when raft.Text("id") is not null =>
                 "id is set, but data-directory is not. Set it for a server, or remove id for a client.",
             (false, false) when !hasSeeds =>
-                "The journal has no place. Set data-directory for an embedded server, or client.seeds for "
-                + "the servers of a cluster.",
+                "No setting says where the journal is. Set data-directory for an embedded server, or "
+                + "client.seeds for the servers of a cluster.",
             (true, false) when raft.Text("id") is not (null or EmbeddedId) =>
                 "id is set, but members is not. Set the members of the cluster, or remove id for an "
                 + $"embedded server, which is {EmbeddedId}.",

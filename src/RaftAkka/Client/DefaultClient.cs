@@ -15,7 +15,8 @@ internal sealed class DefaultClient(ActorSystem system) : IExtension
     private RaftClient GetOrStart()
     {
         lock (_starting)
-            return _client ??= OwnClient.Beside(system, system.Settings.Config, "The Raft client").StopWith(system);
+            return _client ??=
+                OwnClient.Beside(system, system.Settings.Config, "The Raft client").StopWith(system);
     }
 
     private sealed class Provider : ExtensionIdProvider<DefaultClient>

@@ -21,8 +21,8 @@ internal sealed class LocalServers(RaftHost own, RaftClientSettings settings)
         // A host without remoting has one server, whatever address its log names.
         if (!own.IsRemote) return Sessions(own);
 
-        var host = HostShare.All.Find(share => share.Server?.Group == settings.Group && share.Host.IsAt(address))
-            ?.Host;
+        var host = HostShare.All
+            .Find(share => share.Server?.Group == settings.Group && share.Host.IsAt(address))?.Host;
 
         // If a handshake would fail, the client tries it, so that it learns the reason.
         if (host is null || host.System.Name != settings.ServerSystem
@@ -31,8 +31,9 @@ internal sealed class LocalServers(RaftHost own, RaftClientSettings settings)
 
         own.Dials.Clear(Address.Parse($"akka.tcp://{settings.ServerSystem}@{address}"));
         var certificate = own.Certificates.Own;
-        var grant = certificate is null ? null : host.Groups[settings.Group.Value].Access?.GrantOf(certificate);
-        if (certificate is not null && grant is null) return ActorRefs.Nobody;   // The server is still starting.
+        var grant =
+            certificate is null ? null : host.Groups[settings.Group.Value].Access?.GrantOf(certificate);
+        if (certificate is not null && grant is null) return ActorRefs.Nobody;   // The server is starting.
 
         var identity = grant?.Certificate ?? Addresses.HostOf(address);
         return new LocalLink(Sessions(host), new AccessCheck(identity, grant));

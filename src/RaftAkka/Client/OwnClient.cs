@@ -56,7 +56,8 @@ internal sealed class OwnClient
     /// <param name="config">Its HOCON settings, such as those of TLS.</param>
     /// <param name="listenOn">The host name to listen on, in a host of its own; null for none.</param>
     /// <param name="owner">The application.</param>
-    public static HostShare HostFor(RaftClientSettings settings, Config config, string? listenOn, HostOwner owner)
+    public static HostShare HostFor(
+        RaftClientSettings settings, Config config, string? listenOn, HostOwner owner)
     {
         var shared = HostShare.All
             .Where(share => listenOn is null && share.Owner.Application == owner.Application)
@@ -65,7 +66,8 @@ internal sealed class OwnClient
             ?.TryAdd(owner, server: null);
         if (shared is not null) return shared;
 
-        var first = HostShare.StartHost(SystemName, ClientSystem.ConfigOf(listenOn, config), owner, server: null);
+        var first =
+            HostShare.StartHost(SystemName, ClientSystem.ConfigOf(listenOn, config), owner, server: null);
         if (listenOn is null) first.Host.Asked = config;
         return first;
     }

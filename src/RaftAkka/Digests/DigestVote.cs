@@ -40,7 +40,8 @@ internal sealed class DigestVote(Configuration members, IReadOnlyDictionary<Serv
             : (ReplicaState.NotCompared, "no other server has sent a digest of this program version");
     }
 
-    // A copy is no witness: a wrong leader that has sent its snapshot would outvote the server that is right.
+    // A state that came as a snapshot does not count. Otherwise a wrong leader and the follower that has its
+    // snapshot would outvote the server that is right.
     private bool IsProven(Digest digest) =>
         members.HasMajority(voter => Has(voter, digest) && !digests[voter].IsCopy);
 

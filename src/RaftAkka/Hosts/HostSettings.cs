@@ -5,7 +5,9 @@ using RaftAkka.Tls;
 
 namespace RaftAkka.Hosts;
 
-/// <summary>The settings that a host has once, and that all of its servers and clients must agree on.</summary>
+/// <summary>
+/// The settings that a host has once, and that all of its servers and clients must agree on.
+/// </summary>
 internal static class HostSettings
 {
     private static readonly string[] Sections =
@@ -36,7 +38,7 @@ internal static class HostSettings
         ];
     }
 
-    private static IEnumerable<(string Key, string Text)> Leaves(string key, HoconValue? value) => value switch
+    private static IEnumerable<(string, string)> Leaves(string key, HoconValue? value) => value switch
     {
         null => [],
         _ when value.IsObject() =>

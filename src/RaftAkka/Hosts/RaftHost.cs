@@ -35,7 +35,9 @@ internal sealed class RaftHost : IExtension
     /// <summary>The address of its servers, <c>host:port</c>, if RaftAkka has started it for one.</summary>
     public string? Address { get; set; }
 
-    /// <summary>What its first server or client has set, without defaults; null if it takes no others.</summary>
+    /// <summary>
+    /// What its first server or client has set, without defaults; null if it takes no others.
+    /// </summary>
     public Config? Asked { get; set; }
 
     public HostedGroups Groups { get; } = new();

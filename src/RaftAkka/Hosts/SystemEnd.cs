@@ -10,7 +10,9 @@ namespace RaftAkka.Hosts;
 internal sealed class SystemEnd(Action action) : UntypedActor
 {
     /// <returns>The actor, which runs the action when it stops.</returns>
-    /// <exception cref="InvalidOperationException">The system has terminated, and the action has run.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The system has terminated, and the action has run.
+    /// </exception>
     public static IActorRef Run(ActorSystem application, Action action)
     {
         try

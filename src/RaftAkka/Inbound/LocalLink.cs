@@ -19,7 +19,8 @@ internal sealed class LocalLink(ICanTell sessions, AccessCheck access) : ICanTel
             : ActorRefs.NoSender;
 
     // It equals its actor, because references compare their paths.
-    private sealed class LinkedRef(IInternalActorRef actor, AccessCheck access, bool isServer) : MinimalActorRef
+    private sealed class LinkedRef(IInternalActorRef actor, AccessCheck access, bool isServer)
+        : MinimalActorRef
     {
         public override ActorPath Path => actor.Path;
 

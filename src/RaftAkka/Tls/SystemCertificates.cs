@@ -22,14 +22,16 @@ internal sealed class SystemCertificates(ITimeProvider clock)
         _stores.SelectMany(one => one.Store.Current.Review.ExpiryWarningsAt(clock.Now)).Distinct();
 
     /// <summary>The certificate that the system shows to servers; null without TLS.</summary>
-    public X509Certificate2? Own => Credentials?.Own.TargetCertificate;
+    public X509Certificate2? Own => Current?.Own.TargetCertificate;
 
-    private TlsCredentials? Credentials => _stores.FirstOrDefault(one => !one.IsForClients).Store?.Current;
+    private TlsCredentials? Current => _stores.FirstOrDefault(one => !one.IsForClients).Store?.Current;
 
-    /// <summary>Whether a client's handshake with this system would succeed, also if neither has TLS.</summary>
+    /// <summary>
+    /// Whether a client's handshake with this system would succeed, also if neither has TLS.
+    /// </summary>
     /// <param name="client">The certificates of the client's system.</param>
     /// <param name="host">The host that the client would dial.</param>
-    public bool WouldAccept(SystemCertificates client, string host) => (Credentials, client.Credentials) switch
+    public bool WouldAccept(SystemCertificates client, string host) => (Current, client.Current) switch
     {
         (null, null) => true,
         ({ } own, { } other) => CertificateHosts.Include(own.Own.TargetCertificate, host)

@@ -42,7 +42,8 @@ public sealed class ReleasedNamesTests
         var feed = new LiveFeed(new(new("orders"), new("n1")), () => cluster, TimeProvider.System);
         using var system = ActorSystem.Create("routes");
         var failed = new NodeHealth(
-            ActorRefs.Nobody, Task.FromResult<Exception>(new IOException()), RaftHost.Of(system).Certificates);
+            ActorRefs.Nobody, Task.FromResult<Exception>(new IOException()),
+            RaftHost.Of(system).Certificates);
         using var metrics = HttpEndpoint.CollectMetrics();
         await using var endpoint = await HttpEndpoint.StartAsync([address], metrics, failed, feed);
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
