@@ -66,7 +66,7 @@ internal sealed class HostShare
     private Task Leave()
     {
         All = All.Remove(this);
-        if (All.Find(share => share.Host == Host) is not { } oldest) return Task.Run(Host.System.Terminate);
+        if (All.Find(share => share.Host == Host) is not { } oldest) return Host.System.Terminate();
 
         // The loggers of an application that leaves may end with it.
         Host.System.Settings.Setup.Get<ForwardingLogger.Target>().Value.Log = oldest.Owner.Log;

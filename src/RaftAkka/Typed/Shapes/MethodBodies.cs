@@ -195,8 +195,8 @@ internal static class MethodBodies
         if (code is not [_, _, 'l', 'o', 'c', ..] and not [_, _, 'a', 'r', 'g', ..]) return null;
 
         var index = char.IsDigit(code[^1]) ? code[^1] - '0' : operand[0];
-        if (code[2] == 'l') return Tuple.Create(method, index);
-        return method.GetParameters().ElementAtOrDefault(index - 1);
+        object? parameter = method.GetParameters().ElementAtOrDefault(index - 1);
+        return code[2] == 'l' ? Tuple.Create(method, index) : parameter;
     }
 
     private static MemberInfo Resolve(MethodBase method, ReadOnlySpan<byte> token) =>
