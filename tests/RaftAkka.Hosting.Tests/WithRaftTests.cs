@@ -2,7 +2,6 @@ using System.Net;
 using Akka.Actor;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
-using RaftAkka.Hosting.Systems;
 using RaftAkka.KeyValue;
 using RaftAkka.Settings;
 using RaftAkka.Testing;

@@ -1,5 +1,4 @@
 using RaftAkka.Client;
-using RaftAkka.Protocol.Sessions;
 
 namespace RaftAkka.Tests.Client;
 

@@ -1,7 +1,6 @@
 using System.Net;
 using Akka.Actor;
 using RaftAkka.Hosts;
-using RaftAkka.Tcp;
 
 namespace RaftAkka.Tests.Tcp;
 

@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Akka.Actor;
 using RaftAkka.Hosts;
-using RaftAkka.Tls;
 using RaftAkka.Tool.Http;
 using RaftAkka.Tool.Live;
 using RaftAkka.Tool.Tests.Live;
