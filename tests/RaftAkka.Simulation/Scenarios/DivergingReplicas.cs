@@ -138,6 +138,40 @@ public sealed class DivergingReplicas
         _story.RunUntil(() => !wrong.Memory!.IsCorrupt, "it is repaired");
     }
 
+    // Only the old voters have the right state, and a transfer of leadership can only go to a new one.
+    [Fact]
+    public void An_outvoted_leader_steps_down_if_all_new_voters_wait_for_a_snapshot()
+    {
+        var (wrong, old) = (_story.Leader, _story.Followers);
+        _story.Puts("ann", "k", times: 130);
+        SimulatedServer[] joiners = [World.AddServer(), World.AddServer()];
+        foreach (var joiner in joiners)
+        {
+            joiner.Start();
+            _story.RunFor(Story.Second / 10);
+            joiner.SnapshotDisk.Faults.IsFull = true;
+            var joins = new MemberChange.Add(new Member(joiner.Id, joiner.Addresses[0], MemberRole.Learner));
+            Ask<MembersChanged>(wrong, new ChangeMembership(World.Cluster, World.Group, 1, [joins]));
+            _story.RunFor(Story.Second);
+        }
+
+        MemberChange[] replace =
+        [
+            .. joiners.Select(one => new MemberChange.SetRole(one.Id, MemberRole.Voter)),
+            .. old.Select(one => new MemberChange.Remove(one.Id)),
+        ];
+        wrong.Corrupt();
+        wrong.Ask(Request(null), _ => { });
+        _story.RunUntil(() => wrong.IsOutvoted, "it is outvoted", within: 31 * Story.Second);
+
+        wrong.Ask(new ChangeMembership(World.Cluster, World.Group, 1, replace), _ => { });
+        _story.RunFor(Story.Second / 10);
+        foreach (var joiner in joiners) joiner.SnapshotDisk.Faults.Heal();
+
+        _story.RunUntil(() => joiners.Contains(World.Leader), "a new voter leads");
+        _story.Puts("ann", "k");
+    }
+
     private SimulatedServer Outvoted(SimulatedServer server)
     {
         server.Corrupt();

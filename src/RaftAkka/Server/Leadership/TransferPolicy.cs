@@ -39,8 +39,9 @@ internal sealed class TransferPolicy(
         if (server.MachineHealth.IsImpaired)
         {
             var needed = _appliedBySuccessor ??= applier.DispatchedIndex;
-            TryTransfer(follower => follower.Applied >= needed, "state machine does not apply entries");
-            return true;   // Without a successor, nobody could answer clients earlier.
+
+            // Without a successor, nobody could answer clients earlier.
+            return TryTransfer(follower => follower.Applied >= needed, "state machine does not apply entries") || !WithholdsSnapshot();
         }
 
         _appliedBySuccessor = null;
@@ -81,6 +82,21 @@ internal sealed class TransferPolicy(
         if (waiting is not { } voter || !successor) return false;
 
         server.Events.StepsDownOverItsDisk(voter);
+        return true;
+    }
+
+    // A diverged leader sends no snapshots. If all new voters of a joint configuration wait for one, the change cannot commit,
+    // and no transfer has a target. An old voter with the whole log can still win an election, and finish the change.
+    private bool WithholdsSnapshot()
+    {
+        if (server.MachineHealth.Divergence is null || !members.Current.IsJoint) return false;
+
+        var voters = followers.All.ToArray().Where(one => members.Current.IsVoter(one.Peer) && transfer.IsHeard(one)).ToList();
+        if (voters.Find(voter => voter.Mode == PeerMode.Installing) is not { } waiting
+            || !voters.Exists(voter => voter.Match >= server.State.Log.Last.Index))
+            return false;
+
+        server.Events.StepsDownOverItsState(waiting.Peer);
         return true;
     }
 

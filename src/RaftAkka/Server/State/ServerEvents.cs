@@ -184,6 +184,12 @@ internal sealed class ServerEvents(
             "{0}: stepping down: this server's disk hangs, and {1} is waiting for entries that are only on it. "
             + "Another leader does not need them.", Prefix, follower);
 
+    public void StepsDownOverItsState(ServerId follower) =>
+        log.Warning(
+            LogId.SteppingDown,
+            "{0}: stepping down: this server's state has diverged, and {1} is waiting for a snapshot. Another leader can send one.",
+            Prefix, follower);
+
     /// <summary>Logged once per disk, because every message of the server would cause this line.</summary>
     public void RefusesDisk(MessageHeader header, DiskId known)
     {
