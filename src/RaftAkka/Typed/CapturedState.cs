@@ -7,16 +7,12 @@ namespace RaftAkka.Typed;
 /// <summary>A state as it was between two commands, for a snapshot or a digest.</summary>
 internal sealed class CapturedState(Action<Stream> write) : ISnapshotSource
 {
-    /// <summary>Leaves the writing to the background if the state is immutable or can be copied.</summary>
-    public static CapturedState Of(object state, Shape shape, Action<Stream, object> write)
+    /// <summary>Leaves the writing to the background if the state is immutable or is copied.</summary>
+    public static CapturedState Of(object state, Shape shape, Action<Stream, object> write, bool mayCopy)
     {
-        var kept = shape.IsImmutable ? state : shape.Catalog.IsForeign ? null : StateCopy.Of(state, shape);
-        return kept is null ? Written(state, write) : new(destination => write(destination, kept));
-    }
+        var kept = shape.IsImmutable ? state : mayCopy ? StateCopy.Of(state, shape) : null;
+        if (kept is not null) return new(destination => write(destination, kept));
 
-    /// <summary>Writes the state at once.</summary>
-    public static CapturedState Written(object state, Action<Stream, object> write)
-    {
         var bytes = ChunkBuffer.Collect(buffer => write(buffer.AsStream(), state));
         return new(destination => ChunkBuffer.Copy(bytes, destination));
     }

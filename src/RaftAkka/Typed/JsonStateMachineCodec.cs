@@ -89,7 +89,7 @@ public sealed class JsonStateMachineCodec : IStateMachineCodec
 
     internal object? Decode(ReadOnlySequence<byte> bytes, Type type, ReadGoal reading)
     {
-        if (reading.Role != ValueRole.Request && Preamble.Starts(bytes.FirstSpan))
+        if (reading.Role != ValueRole.Request && bytes.FirstSpan.StartsWith(Preamble.Mark))
             bytes = Preamble.FieldsOf(bytes);
         return new ValueReader(bytes, ShapeOf(type), reading).Read(type);
     }

@@ -111,12 +111,11 @@ public abstract class StateMachine<TState, TCommand, TResult> : IStateMachine, I
         return Envelope.Wrap(call.Answer(_codec, body));
     }
 
-    ISnapshotSource IStateMachine.CaptureSnapshot() => CapturedState.Of(State, _shape, WriteSnapshot);
+    ISnapshotSource IStateMachine.CaptureSnapshot() => CapturedState.Of(State, _shape, WriteSnapshot, !_shape.Catalog.IsForeign);
 
     // Hashing a mutable object is several times faster than copying it.
-    ISnapshotSource IStateDigest.CaptureDigest() => _shape.HasManyMutableParts
-        ? CapturedState.Written(State, WriteDigest)
-        : CapturedState.Of(State, _shape, WriteDigest);
+    ISnapshotSource IStateDigest.CaptureDigest() =>
+        CapturedState.Of(State, _shape, WriteDigest, mayCopy: !_shape.Catalog.IsForeign && !_shape.HasManyMutableParts);
 
     void IStateMachine.Restore(Stream snapshot)
     {

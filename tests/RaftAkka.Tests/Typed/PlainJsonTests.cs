@@ -45,6 +45,48 @@ public sealed class PlainJsonTests
     }
 
     [Fact]
+    public void A_collection_gets_its_callbacks_and_loses_the_keys_of_its_constructor()
+    {
+        Assert.Equal(3, Restored(new Summed { 1, 2 }).Sum);
+        Assert.Equal([KeyValuePair.Create("bank", 5)], Receive<Seeded>("""{"bank":5}"""u8.ToArray()));
+    }
+
+    [Fact]
+    public void An_older_client_reads_a_reply_whose_computed_property_has_changed() =>
+        Assert.Equal(new Bill(10), Codec.DecodeReply("""{"Net":10,"Off":1,"Total":9}"""u8, typeof(Bill)));
+
+    [Fact]
+    public void An_enum_keeps_the_names_of_its_own_converter()
+    {
+        var (codec, json) = (new JsonStateMachineCodec(new()), """{"in_progress":"in_progress"}""");
+
+        var read = Receive<Dictionary<Phase, Phase>>(Encoding.UTF8.GetBytes(json), codec);
+
+        Assert.Equal([KeyValuePair.Create(Phase.InProgress, Phase.InProgress)], read);
+        Assert.Equal($"{json} ", Encoding.UTF8.GetString(Request(read, codec)));
+    }
+
+    [Fact]
+    public void Read_only_properties_that_the_options_exclude_are_not_written()
+    {
+        var codec = new JsonStateMachineCodec(new() { IgnoreReadOnlyProperties = true });
+
+        Assert.Equal("""{"Net":10} """, Encoding.UTF8.GetString(Request(new Bill(10), codec)));
+    }
+
+    [Fact]
+    public void A_reply_with_a_cycle_still_has_plain_JSON_if_the_options_ignore_cycles()
+    {
+        var options = new JsonSerializerOptions { ReferenceHandler = ReferenceHandler.IgnoreCycles };
+        var ring = new Ring();
+        ring.Next = [ring, new(), new()];
+
+        var reply = new JsonStateMachineCodec(options).EncodeReply(ring, typeof(Ring));
+
+        Assert.Equal(JsonSerializer.Serialize(ring, options), Encoding.UTF8.GetString(reply).TrimStart());
+    }
+
+    [Fact]
     public void Preserved_references_are_written_as_plain_JSON()
     {
         var options = new JsonSerializerOptions { ReferenceHandler = ReferenceHandler.Preserve };
@@ -172,5 +214,36 @@ public sealed class PlainJsonTests
         public IEnumerator<T> GetEnumerator() => _items.GetEnumerator();
 
         IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+    }
+
+    [JsonConverter(typeof(SnakeCase))]
+    public enum Phase
+    {
+        InProgress = 1,
+    }
+
+    public sealed class SnakeCase() : JsonStringEnumConverter(JsonNamingPolicy.SnakeCaseLower);
+
+    public sealed record Bill(decimal Net)
+    {
+        public decimal Total => Net;
+    }
+
+    public sealed class Ring
+    {
+        public List<Ring> Next { get; set; } = [];
+    }
+
+    public sealed class Seeded : Dictionary<string, int>
+    {
+        public Seeded() => this["bank"] = 0;
+    }
+
+    public sealed class Summed : List<int>, IJsonOnDeserialized
+    {
+        [JsonIgnore]
+        public int Sum { get; private set; }
+
+        public void OnDeserialized() => Sum = Enumerable.Sum(this);
     }
 }

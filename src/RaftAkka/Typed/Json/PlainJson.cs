@@ -13,8 +13,6 @@ namespace RaftAkka.Typed.Json;
 /// </summary>
 internal sealed class PlainJson
 {
-    private const int DepthMaxOfJson = 64;
-
     private readonly JsonSerializerOptions _releasedStates;
 
     public PlainJson(JsonSerializerOptions options)
@@ -50,10 +48,10 @@ internal sealed class PlainJson
         void WriteTo(IBufferWriter<byte> bytes)
         {
             var options = Shapes.Options!;
-            var depthMax = options.MaxDepth > 0 ? options.MaxDepth : DepthMaxOfJson;
+            var depthMax = options.MaxDepth > 0 ? options.MaxDepth : 64;   // System.Text.Json's default.
             using var json = new Utf8JsonWriter(
                 bytes, new() { Encoder = options.Encoder, MaxDepth = depthMax, SkipValidation = true });
-            new PlainWriter(json, role, Shapes.PreservesReferences ? new(Types.ByReference) : null)
+            new PlainWriter(json, role, options.ReferenceHandler is null ? null : new(Types.ByReference))
                 .Write(value, Shapes.Of(type), options.GetTypeInfo(type));
             json.Flush();
             if (role != ValueRole.Reply) bytes.Write(" "u8);

@@ -13,8 +13,8 @@ namespace RaftAkka.Typed.Json;
 /// <remarks>
 /// In a request or state, a property that is computed or has its default value is marked with a space before
 /// the colon: <c>"Note" :null</c>. A version of the application without such a property may skip it. Leaving
-/// it out instead would change old entries whenever a later version changes the default. A space at
-/// the end tells the value from one of release 70fefb1, whose computed properties have no marks.
+/// it out instead would change old entries whenever a later version changes the default. A space at the end
+/// tells the value from one of release 70fefb1, whose computed properties have no marks.
 /// </remarks>
 internal sealed class PlainWriter(Utf8JsonWriter json, ValueRole role, Dictionary<object, int>? ids)
 {
@@ -30,6 +30,7 @@ internal sealed class PlainWriter(Utf8JsonWriter json, ValueRole role, Dictionar
             JsonSerializer.Serialize(json, value, contract);
         else if (shape.Some is not null && shape.Type.GetProperty("Value") is { PropertyType: var type } some)
             Write(some.GetValue(value), shape.Catalog.Of(type), contract.Options.GetTypeInfo(type));
+        else if (!shape.Catalog.PreservesReferences && ids?.TryAdd(value, 0) is false) json.WriteNullValue();
         else WriteComposite(value, shape, contract.Options);
     }
 
@@ -41,7 +42,7 @@ internal sealed class PlainWriter(Utf8JsonWriter json, ValueRole role, Dictionar
             .SelectMany(type => known.DerivedTypes.Where(one => one.DerivedType == type)).FirstOrDefault();
         var shape = subtype.DerivedType is null ? declared : declared.Catalog.Of(subtype.DerivedType);
         var (contract, isList) = (shape.Contract!, shape.Contract!.Kind == JsonTypeInfoKind.Enumerable);
-        var hasId = ids is not null && shape.HasIdentity && contract.CreateObject is not null;
+        var hasId = shape.Catalog.PreservesReferences && shape.HasIdentity && contract.CreateObject != null;
         var isObject = !isList || hasId || subtype.TypeDiscriminator is not null;
         var isRepeated = hasId && !ids!.TryAdd(value, ids.Count + 1);
         if (isObject) json.WriteStartObject();
@@ -53,7 +54,7 @@ internal sealed class PlainWriter(Utf8JsonWriter json, ValueRole role, Dictionar
             if (isList && isObject) json.WritePropertyName(FieldFormat.Values);
 
             contract.OnSerializing?.Invoke(value);
-            if (contract.ElementType is not { } item) WriteProperties(value, shape);
+            if (contract.ElementType is not { } item) WriteProperties(value, shape, options);
             else if (isList) WriteItems(value, shape, options.GetTypeInfo(item));
             else Pairs.MakeGenericMethod(contract.KeyType!, item)
                 .Invoke(this, [value, shape, options.GetTypeInfo(item)]);
@@ -61,15 +62,18 @@ internal sealed class PlainWriter(Utf8JsonWriter json, ValueRole role, Dictionar
         }
 
         if (isObject) json.WriteEndObject();
+        if (!shape.Catalog.PreservesReferences) ids?.Remove(value);   // With IgnoreCycles, it is the path.
     }
 
-    private void WriteProperties(object owner, Shape shape)
+    private void WriteProperties(object owner, Shape shape, JsonSerializerOptions options)
     {
         foreach (var (property, declared, contract, members) in Properties.GetValue(shape, PropertiesOf))
         {
             // No reader uses them, and a getter such as "NextId => ++_last" would change the state.
             var isGetOnly = property is { Set: null, AssociatedParameter: null };
-            if (isGetOnly && role == ValueRole.State && !declared.HasIdentity) continue;
+            var isExcluded = isGetOnly && contract.ElementType is null && (property.AttributeProvider
+                is FieldInfo ? options.IgnoreReadOnlyFields : options.IgnoreReadOnlyProperties);
+            if (isExcluded || (isGetOnly && role == ValueRole.State && !declared.HasIdentity)) continue;
 
             var value = property.Get!(owner);
             if (property.IsExtensionData && BytesOf(value, declared, contract) is [(byte)'{', _, _, ..] all)
@@ -124,8 +128,8 @@ internal sealed class PlainWriter(Utf8JsonWriter json, ValueRole role, Dictionar
 
         // System.Text.Json only converts any other key within a dictionary.
         string NameOf(TKey key) => scalar is { IsPlainText: true } ? scalar.Format(key)
-            : JsonSerializer.SerializeToNode(new Dictionary<TKey, int> { [key] = 0 }, shape.Catalog.Lenient)!
-                .AsObject().Single().Key;
+            : JsonSerializer.SerializeToNode(new Dictionary<TKey, int> { [key] = 0 },
+                shape.Catalog.LenientFor(typeof(TKey)))!.AsObject().Single().Key;
     }
 
     private byte[] BytesOf(object? value, Shape shape, JsonTypeInfo contract)

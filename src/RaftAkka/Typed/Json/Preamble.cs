@@ -11,11 +11,9 @@ namespace RaftAkka.Typed.Json;
 /// </summary>
 internal static class Preamble
 {
-    private static ReadOnlySpan<byte> Mark => "\t\r\t\r"u8;
+    public static ReadOnlySpan<byte> Mark => "\t\r\t\r"u8;
 
     private static ReadOnlySpan<byte> Digits => " \t\n\r"u8;
-
-    public static bool Starts(ReadOnlySpan<byte> bytes) => bytes.StartsWith(Mark);
 
     public static ReadOnlySequence<byte> Join(ReadOnlySequence<byte> fields, ReadOnlySequence<byte> plain)
     {

@@ -36,12 +36,12 @@ internal ref struct ValueReader(ReadOnlySequence<byte> bytes, Shape root, ReadGo
     {
         try
         {
-            _json.Read();
-            return ReadValue(root, type);
+            return _json.Read() ? ReadValue(root, type) : throw new JsonException("The bytes hold no value.");
         }
-        catch (JsonException e) when (_at is var (owner, member))
+        catch (JsonException e)
         {
-            throw new JsonException($"{e.Message} Path: {owner.Type.Display()}.{member.Name}.", e);
+            var path = _at is var (owner, member) ? $" Path: {owner.Type.Display()}.{member.Name}." : "";
+            throw new JsonException(e.Message + path, e);
         }
     }
 
@@ -88,9 +88,12 @@ internal ref struct ValueReader(ReadOnlySequence<byte> bytes, Shape root, ReadGo
         if (shape.Contract is not { ElementType: { } item } contract)
             return shape.Statics.Resolve(ReadComposite(made is null ? shape : shape.Of(made), id, made));
 
-        Remember(id, made);
+        if (Remember(id, made) is IDictionary seeded) seeded.Clear();   // Its constructor may add keys.
+        contract.OnDeserializing?.Invoke(made!);
         var items = contract.KeyType is { } key ? ReadPairs(key, item) : ReadItems(FieldFormat.Values, item);
-        return Remember(id, shape.Collect(items, comparer: null, made))!;
+        var all = Remember(id, shape.Collect(items, comparer: null, made))!;
+        contract.OnDeserialized?.Invoke(all);
+        return all;
     }
 
     private object? ReadObject(Shape declared)
@@ -159,8 +162,8 @@ internal ref struct ValueReader(ReadOnlySequence<byte> bytes, Shape root, ReadGo
             var isFilled = isNew && isMade && member!.IsFilled
                 && (reading.Role == ValueRole.State || member.Json?.ObjectCreationHandling is not null);
             var kept = isFilled ? member!.Emptied(target!) : null;
-            var isNoData = member is null ? isKnown
-                : member.IsComputed && (isUnused || (member.MayDiffer && !_hasMarks));
+            var isNoData = member is null ? isKnown : member.IsComputed
+                && (isUnused || reading.Role == ValueRole.Reply || (member.MayDiffer && !_hasMarks));
             if (kept is not null || (isNew && !isNoData && (member!.IsChecked || !member.IsComputed)))
             {
                 _at = (shape, member!);
@@ -213,7 +216,7 @@ internal ref struct ValueReader(ReadOnlySequence<byte> bytes, Shape root, ReadGo
         {
             // System.Text.Json only converts any other key within a dictionary.
             var name = text?.Read(ReadText()) ?? ((IDictionary)JsonSerializer.Deserialize(
-                $"{{{JsonSerializer.Serialize(ReadText())}:0}}", single, root.Catalog.Lenient)!)
+                $"{{{JsonSerializer.Serialize(ReadText())}:0}}", single, root.Catalog.LenientFor(key))!)
                 .Keys.Cast<object>().Single();
             pairs.Add(pair.Invoke([name, ReadValue(shape, type)]));
         }
@@ -223,7 +226,7 @@ internal ref struct ValueReader(ReadOnlySequence<byte> bytes, Shape root, ReadGo
 
     private object? ReadJson(Shape shape)
     {
-        var contract = shape.Converter ?? shape.Catalog.Lenient.GetTypeInfo(shape.Type);
+        var contract = shape.Converter ?? shape.Catalog.LenientFor(shape.Type).GetTypeInfo(shape.Type);
         var value = JsonSerializer.Deserialize(ref _json, contract);
         _json.Read();
         return value;

@@ -8,17 +8,15 @@ namespace RaftAkka.Typed.Shapes;
 /// </summary>
 internal static class Immutability
 {
-    public static bool IsImmutable(Type type) => IsImmutable(type, []);
-
     /// <summary>All instance fields of a type, including those of its base types.</summary>
     public static IEnumerable<FieldInfo> FieldsOf(Type type) =>
         type.WithBases().SelectMany(one => one.GetFields(Types.Own));
 
-    private static bool IsImmutable(Type type, HashSet<Type> seen)
+    public static bool IsImmutable(Type type, HashSet<Type>? seen = null)
     {
         // Numbers, texts and times have an order. A type that refers to itself is as immutable as its rest.
         if (Scalar.Of(type) is not null && type.IsAssignableTo(typeof(IComparable))) return true;
-        if (type.IsPrimitive || type == typeof(Uri) || !seen.Add(type)) return true;
+        if (type.IsPrimitive || type == typeof(Uri) || !(seen ??= []).Add(type)) return true;
         if (Nullable.GetUnderlyingType(type) is { } underlying) return IsImmutable(underlying, seen);
         if (type is { IsGenericType: true, IsNested: false }   // Not their builders, which are nested types.
             and { Namespace: "System.Collections.Immutable" or "System.Collections.Frozen" })
@@ -27,8 +25,7 @@ internal static class Immutability
 
         // The codec only accepts the known subtypes.
         var subtypes = DerivedTypes.Of(type);
-        if (type.IsAbstract && subtypes.Count == 0) return false;
-        if (!subtypes.All(one => IsImmutable(one.Type, seen))) return false;
+        if ((type.IsAbstract && subtypes.Count == 0) || !subtypes.All(one => IsImmutable(one.Type, seen))) return false;
 
         // The fields of a struct change only with the variable that contains it.
         return FieldsOf(type).All(field => (field.IsInitOnly || type.IsValueType) && IsImmutable(field.FieldType, seen));

@@ -21,7 +21,7 @@ internal sealed class ShapeCatalog(JsonSerializerOptions? options)
     public JsonSerializerOptions? Options => options;
 
     /// <summary>The options, but for every type, and with every enum by its number or its name.</summary>
-    public JsonSerializerOptions Lenient => field ??= Frozen(new(options!)
+    private JsonSerializerOptions Lenient => field ??= Frozen(new(options!)
     {
         Converters = { new JsonStringEnumConverter() },
         TypeInfoResolverChain = { new DefaultJsonTypeInfoResolver() },
@@ -38,6 +38,10 @@ internal sealed class ShapeCatalog(JsonSerializerOptions? options)
         changed.MakeReadOnly();
         return changed;
     }
+
+    /// <summary>The lenient options, unless they would override the converter that the type names.</summary>
+    public JsonSerializerOptions LenientFor(Type type) =>
+        type.IsDefined(typeof(JsonConverterAttribute)) ? options! : Lenient;
 
     public Shape Of(Type type) => _shapes.GetOrAdd(type, static (one, catalog) => catalog.Create(one), this);
 
