@@ -32,7 +32,7 @@ internal sealed class ActorCall(IRaftClient raft, object received, TimeSpan arri
     public ActorCall? Next { get; set; }
 
     /// <summary>Passes the request to a typed client, unless its time is over.</summary>
-    public void Start(TimeSpan now, Func<object, IRaftClient, Task<object?>> send)
+    public void Start(TimeSpan now, Queueing queueing, Func<object, IRaftClient, Task<object?>> send)
     {
         var timeout = (received as RaftRequest)?.Timeout
             ?? (raft as IOrderingClient)?.Timeout ?? DefaultTimeout;
@@ -41,7 +41,7 @@ internal sealed class ActorCall(IRaftClient raft, object received, TimeSpan arri
             ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(timeout, TimeSpan.Zero);
             _timeLeft = timeout - (now - arrival);
             Outcome = _timeLeft > TimeSpan.Zero
-                ? Queueing.WithinTimeout.RunAsync(() => send(Message, this))
+                ? queueing.RunAsync(() => send(Message, this))
                 : Task.FromException<object?>(new TimeoutException(
                     $"It waited for earlier requests for longer than its timeout of {timeout}. "
                     + "Check that the cluster has a leader, or send fewer requests at a time."));

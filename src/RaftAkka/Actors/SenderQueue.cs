@@ -15,12 +15,13 @@ namespace RaftAkka.Actors;
 internal sealed class SenderQueue(IActorRef sender, IActorRef actor, bool clientOrders)
     : INoSerializationVerificationNeeded, IDeadLetterSuppression
 {
-    // The client's backlog is first come, first served. Other senders wait behind at most this many.
+    // Enough for full batches. Further requests are not even encoded yet.
     private const int StartedMax = 2048;
 
     // A linked list, because each Ask has a queue of its own.
     private ActorCall? _oldest, _firstWaiting, _newest;
     private int _started;
+    private readonly Queueing _queueing = Queueing.WithinTimeout with { Lane = new() };
 
     public IActorRef Sender => sender;
 
@@ -45,7 +46,7 @@ internal sealed class SenderQueue(IActorRef sender, IActorRef actor, bool client
         {
             var call = _firstWaiting!;
             _firstWaiting = call.Next;
-            call.Start(now, send);
+            call.Start(now, _queueing, send);
             if (call == _oldest) AwaitOldest();
         }
     }

@@ -13,7 +13,8 @@ internal sealed class OpenCalls(int callsMax, TimeSpan now)
     /// <summary>The maximum number of open urgent commands, beside the other calls.</summary>
     public const int UrgentMax = 65_536;
 
-    private static readonly TimeSpan TimeoutMax = TimeSpan.FromDays(365);
+    /// <summary>Longer timeouts count as this one, so that deadlines do not overflow.</summary>
+    public static readonly TimeSpan TimeoutMax = TimeSpan.FromDays(365);
 
     private readonly DeadlineWheel _deadlines = new(now);
     private readonly Backlog[] _backlogs = [new(callsMax), new(callsMax), new(callsMax)];
@@ -33,8 +34,7 @@ internal sealed class OpenCalls(int callsMax, TimeSpan now)
     /// <summary>The stale queries that wait to be sent.</summary>
     public WaitingCalls StaleQueries { get; } = new(2 * callsMax);
 
-    private IEnumerable<WaitingCalls> AllWaiting =>
-        [UrgentCommands, Commands, Queries, StaleQueries, .. _backlogs.Select(backlog => backlog.Calls)];
+    private IEnumerable<ICallQueue> AllWaiting => [UrgentCommands, Commands, Queries, StaleQueries, .. _backlogs];
 
     /// <summary>Accepts a call. If too many are open, the call ends at once, unless it queues.</summary>
     public bool TryAdd(ClientCall call, TimeSpan now)
@@ -59,7 +59,8 @@ internal sealed class OpenCalls(int callsMax, TimeSpan now)
         Count++;
         if (call.IsUrgent) _urgent++;
         if (call.IsInBacklog) _queued++;
-        (call.IsInBacklog ? BacklogOf(call).Calls : WaitingFor(call)).Add(call);
+        if (call.IsInBacklog) BacklogOf(call).Add(call);
+        else WaitingFor(call).Add(call);
         return true;
     }
 
@@ -112,13 +113,13 @@ internal sealed class OpenCalls(int callsMax, TimeSpan now)
     /// <summary>The same for commands only.</summary>
     public void DenyWaitingCommands(string reason)
     {
-        foreach (var waiting in (WaitingCalls[])[UrgentCommands, Commands, _backlogs[0].Calls])
+        foreach (var waiting in (ICallQueue[])[UrgentCommands, Commands, _backlogs[0]])
             End(waiting, call => call.Deny(reason));
     }
 
-    private void End(WaitingCalls waiting, Action<ClientCall> end)
+    private void End(ICallQueue waiting, Action<ClientCall> end)
     {
-        foreach (var call in waiting)
+        foreach (var call in waiting.Calls)
         {
             if (!call.IsOpen) continue;
 

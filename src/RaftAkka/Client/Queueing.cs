@@ -20,6 +20,9 @@ internal sealed record Queueing
     /// <summary>How a call that is made now queues; null if it does not.</summary>
     public static Queueing? Current => Ambient.Value;
 
+    /// <summary>The lane of the calls' sender; null if they have none.</summary>
+    public Backlog.Lane? Lane { get; init; }
+
     public bool DelaysTimeout { get; private init; }
 
     /// <summary>Whether a call that was sent ignores its token, so its caller learns the outcome.</summary>

@@ -38,7 +38,8 @@ internal abstract class RequestActor(Task outcome, TimeSpan timeout, IServers se
     protected abstract void OnStopped();
 
     /// <summary>Lets the timeout begin again, because the call makes progress.</summary>
-    protected void ExtendDeadline() => _deadline = Now + timeout;
+    protected void ExtendDeadline() =>
+        _deadline = Now + (timeout < OpenCalls.TimeoutMax ? timeout : OpenCalls.TimeoutMax);
 
     /// <summary>Runs an action after a delay, in place of the one that was scheduled before.</summary>
     protected void RetryAfter(TimeSpan delay, Action action)

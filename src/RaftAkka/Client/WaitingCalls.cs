@@ -4,12 +4,14 @@ namespace RaftAkka.Client;
 /// Calls that wait to be sent, the oldest first. A call that ends while it waits stays until its turn, when it is skipped.
 /// </summary>
 /// <param name="sizeMax">At this size, calls that have ended are removed: without a leader their turn may never come.</param>
-internal sealed class WaitingCalls(int sizeMax)
+internal sealed class WaitingCalls(int sizeMax) : ICallQueue
 {
     private readonly Queue<ClientCall> _calls = [];
-    private int _leftOpen;   // By the last removal. A long backlog is not searched for each new call.
+    private int _leftOpen;   // By the last removal. A long queue is not searched for each new call.
 
     public int Count => _calls.Count;
+
+    public IEnumerable<ClientCall> Calls => _calls;
 
     public void Add(ClientCall call)
     {
@@ -47,4 +49,12 @@ internal sealed class WaitingCalls(int sizeMax)
 
         _leftOpen = _calls.Count;
     }
+}
+
+/// <summary>Calls that are not sent yet, and some that have ended meanwhile.</summary>
+internal interface ICallQueue
+{
+    IEnumerable<ClientCall> Calls { get; }
+
+    void Clear();
 }

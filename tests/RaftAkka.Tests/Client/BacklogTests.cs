@@ -27,6 +27,21 @@ public sealed class BacklogTests : ClientTest
     }
 
     [Fact]
+    public void Senders_take_turns_and_each_keeps_its_order()
+    {
+        var ann = Queueing.WithinTimeout with { Lane = new() };
+        var bea = Queueing.WithinTimeout with { Lane = new() };
+        var calls = "abcd".Select(body => Queue($"{body}", ann))
+            .Concat("xy".Select(body => Queue($"{body}", bea))).ToDictionary(call => Text(call.Body)[0]);
+
+        Assert.All("abxcyd", body =>
+        {
+            N1.AnswersDone(N1.ExpectCommands());
+            AssertResult($"{body}!", calls[body]);
+        });
+    }
+
+    [Fact]
     public void Queued_commands_delay_no_query_no_renewal_and_no_call_that_does_not_queue()
     {
         Queue("a", Queueing.WithinTimeout);
