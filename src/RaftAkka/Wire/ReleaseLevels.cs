@@ -14,9 +14,13 @@ internal static class ReleaseLevels
     public static ReleaseLevel OfServer(Proto.ServerStatus status) =>
         Read(status.Release, hasFieldOfV011: status.Version.Length > 0, status.HasEndpointUrl);
 
-    /// <summary>A leader of 0.2.0 omits the memory limit while a member has an earlier release.</summary>
-    public static ReleaseLevel OfMembers(ulong sent, long memoryLimit) =>
-        Read(sent, hasFieldOfV011: false, hasFieldOfV020: memoryLimit != 0);
+    /// <summary>
+    /// A leader of 0.2.0 omits the memory limit while a member has an earlier release. It sends 1 until it
+    /// knows.
+    /// </summary>
+    public static ReleaseLevel OfMembers(ulong sent, long memoryLimit) => (sent, memoryLimit) is (0, 1)
+        ? ReleaseLevel.Unknown
+        : Read(sent, hasFieldOfV011: false, hasFieldOfV020: memoryLimit != 0);
 
     /// <summary>The status of an earlier release tells nothing about the other members.</summary>
     public static ReleaseLevel OfMembers(Proto.ServerStatus status) =>

@@ -21,7 +21,7 @@ public sealed class ReleaseLevelsTests
 
     [Theory]
     [InlineData("", 1)]
-    [InlineData("7001", 3)]   // A leader of 0.2.0 that knows no memory limit yet.
+    [InlineData("7001", 0)]   // A leader of 0.2.0 that knows no memory limit yet.
     [InlineData("7064", 3)]
     [InlineData("60027064", 2)]
     public void A_leader_publishes_the_level_of_its_fields(string fields, byte level) => Assert.Equal(

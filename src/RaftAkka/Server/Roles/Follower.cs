@@ -100,7 +100,8 @@ internal sealed class Follower : Role
         Server.View.PublishLeader(State.Term, leader);
         _reads.OnLeaderHeard(leader);
         if (!append.IsAnnouncement) Server.Capacity.Learn(append.MemoryLimit);
-        if (!append.IsAnnouncement) Server.View.SharedLevels = (append.SharedRelease, append.SharedLevel);
+        if (!append.IsAnnouncement && append.SharedRelease != ReleaseLevel.Unknown)
+            Server.View.SharedLevels = (append.SharedRelease, append.SharedLevel);
 
         switch (Server.Rules.Match(State.Log.Terms, append.Previous, append.Entries))
         {
