@@ -71,11 +71,24 @@ public sealed class MemoryPlanTests
     {
         var process = new Process(768 * MiB, stores: 2);
         var (large, small) = (process.Stores[0], process.Stores[1]);
-        Assert.Equal((106 * MiB, 106 * MiB), (large.State.Bytes, small.State.Bytes));
+        Assert.Equal((212 * MiB, 212 * MiB), (large.State.Bytes, small.State.Bytes));
 
         process.Fill(large, 201 * MiB);
 
-        Assert.Equal((207 * MiB, 6 * MiB), (large.State.Bytes, small.State.Bytes));
+        Assert.Equal((212 * MiB, 12 * MiB), (large.State.Bytes, small.State.Bytes));
+    }
+
+    // Otherwise a follower that starts again would lower the cluster's limit below the store's size.
+    [Fact]
+    public void The_limit_of_a_store_does_not_depend_on_its_own_size()
+    {
+        var process = new Process(2048 * MiB, stores: 2);
+        process.Fill(process.Stores[1], 10 * MiB);
+        var whileEmpty = process.Stores[0].State.Bytes;
+
+        process.Fill(process.Stores[0], whileEmpty + (whileEmpty / 16));
+
+        Assert.Equal((630 * MiB, 630 * MiB), (whileEmpty, process.Stores[0].State.Bytes));
     }
 
     [Fact]
@@ -141,8 +154,12 @@ public sealed class MemoryPlanTests
 
         public MemoryShare[] Shares { get; }
 
-        public long PlannedBytes =>
-            Plan.Reserve + Shares.Sum(share => share is StateShare state ? 2 * state.Peak : share.Planned);
+        // Any one store may fill up, while the others keep what they have.
+        public long PlannedBytes => Plan.Reserve
+            + Shares.Sum(share => share is StateShare ? 0 : share.Planned)
+            + (2 * Stores.Select(full => full.State.Peak
+                + Stores.Except([full]).Sum(other => other.State.Used.Data + other.State.Extra))
+                .DefaultIfEmpty().Max());
 
         public long BytesNow => Plan.Reserve
             + Shares.Sum(share => share is StateShare state ? 2 * state.Used.Total : share.Bytes);

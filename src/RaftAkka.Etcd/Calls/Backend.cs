@@ -37,6 +37,8 @@ internal sealed class Backend : IAsyncDisposable
             WaitsForBusyLinks = true,
         };
         (Options, Log, Stopping) = (options, log, _stopping.Token);
+        Member = new LocalMember(system, server, options.Timeout);
+        Client = RaftClient.Start(system, settings, ClientName(server));
         var (calls, renewals) = options.SharesOf(MemoryPlan.Process.Heap);
         MemoryPlan.Process.Claim(this, calls, renewals);
         Memory = new MemoryBudget(() => calls.Bytes);
@@ -47,8 +49,6 @@ internal sealed class Backend : IAsyncDisposable
         Renewals = new MemoryBudget(() => renewals.Planned);
         var pages = calls.Planned / (EndpointCall.Copies * KeyValueLimits.PageBytesMax);
         AnswerSlots = new SemaphoreSlim(int.CreateSaturating(Math.Max(1, pages)));
-        Member = new LocalMember(system, server, options.Timeout);
-        Client = RaftClient.Start(system, settings, ClientName(server));
         Opened = OpenAsync();
     }
 

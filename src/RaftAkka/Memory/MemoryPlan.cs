@@ -46,23 +46,28 @@ internal sealed class MemoryPlan(long heap)
         {
             change();
             var states = _claims.Select(claim => claim.Share).OfType<StateShare>().ToList();
-            if (states.Count > 0) DivideAmong(states);
-            DivideRest(states.Sum(state => state.Peak), (share, bytes) => share.Planned = bytes);
-            DivideRest(
-                states.Sum(state => Math.Min(state.Used.Total, state.Peak)),
-                (share, bytes) => share.Bytes = bytes);
+            var peak = states.Count > 0 ? DivideAmong(states) : 0;
+            DivideRest(peak, (share, bytes) => share.Planned = bytes);
+            var used = states.Sum(state => state.Used.Total);
+            DivideRest(Math.Min(used, peak), (share, bytes) => share.Bytes = bytes);
         }
     }
 
-    // Each state keeps its data, and gets an equal part of the free memory. So the limits never add up to
-    // more than the pool, and yet a large state beside a small one can grow to nearly all of it.
-    private void DivideAmong(List<StateShare> states)
+    // Each state may take what the others leave of one pool. Its limit must not depend on its own size, which
+    // is too low on a server that is catching up. Returns the memory of all states when the pool is full.
+    private long DivideAmong(List<StateShare> states)
     {
-        var fitting = (((heap - Reserve - WeightedMin) / 2) - states.Sum(state => state.Extra)) / 17 * 16;
+        var extra = states.Sum(state => state.Extra);
+        var fitting = (((heap - Reserve - WeightedMin) / 2) - extra) / 17 * 16;
         var pool = Math.Max(MiB, states.Count == 1 ? StateBytesMax : Math.Min(StateBytesMax, fitting));
-        var free = Math.Max(0, pool - states.Sum(state => state.Used.Data)) / states.Count;
+        var held = states.Sum(Held);
         foreach (var state in states)
-            state.Planned = state.Bytes = Math.Clamp(state.Used.Data + free, MiB, pool) / MiB * MiB;
+            state.Planned = state.Bytes = Math.Max(MiB, pool - (held - Held(state))) / MiB * MiB;
+        return pool + (pool / 16) + extra;
+
+        // A large history gives way to the data of others, down to an equal part of the pool.
+        long Held(StateShare state) => Math.Max(
+            Math.Max(MiB, state.Used.Data), Math.Min(state.Used.Total - state.Extra, pool / states.Count));
     }
 
     // The most modest part comes first, and the others divide what it leaves.
