@@ -17,6 +17,9 @@ namespace RaftAkka.Hosting.Systems;
 /// </summary>
 internal static class ServerHosts
 {
+    /// <summary>Clients that do not listen get no answer without it.</summary>
+    public const string AnswersOnTheirConnections = "akka.remote.use-passive-connections = on";
+
     // The default of the clients' setting server-system, so that all servers and clients find each other.
     private const string SystemName = "raftakka";
 
@@ -98,10 +101,8 @@ internal static class ServerHosts
         var forClients = server.ListenClients is { } clients
             ? ClientTransport.Hocon(Addresses.HostOf(clients), Addresses.PortOf(clients))
             : "";
-
-        // Clients that do not listen get their answers only over passive connections.
         return $$"""
-            akka.remote.use-passive-connections = on
+            {{AnswersOnTheirConnections}}
             akka.remote.dot-netty.tcp {
               hostname = "{{bound.Host}}"
               port = {{bound.Port}}

@@ -5,6 +5,7 @@ using RaftAkka.Etcd.Configuration;
 using RaftAkka.Hocon;
 using RaftAkka.Hosting;
 using RaftAkka.Hosting.Configuration;
+using RaftAkka.Hosting.Systems;
 using RaftAkka.KeyValue;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Settings;
@@ -65,7 +66,8 @@ internal sealed record NodeFile(RaftNodeSettings Settings, Config Config, bool U
                 + $"{set.Instead}.{HoconTree.Where(file.Config.GetValue(set.Key))}"),
                 .. LevelMistakes(file.Config), .. TcpSettings.MistakesIn(file.Config),
                 .. AkkaRefusals.DispatcherMistakes(file.Config)]);
-        var config = file.Config.WithFallback(KeysOfStore);
+        var config = ConfigurationFactory.ParseString(ServerHosts.AnswersOnTheirConnections)
+            .WithFallback(file.Config).WithFallback(KeysOfStore);
         var tls = TlsSettings.From(config);
         var settings = file.NodeSettings(arguments.Id, arguments.Data);
         TlsCheck.Run(config, settings, DateTimeOffset.UtcNow);   // The server logs the warnings.
