@@ -61,6 +61,8 @@ projects=$(sed -E 's#.*/(.*)\.csproj#\1#' <<<"$files" | sort)
 sweeps=RaftAkka.Tests.Log.Journal
 projects="$projects $sweeps"
 
+prefix=
+
 # run_tests NAME...: runs the projects that no other lane has begun, behind the words in $prefix.
 # Each writes a result file. The output is no source of counts: a failed test may print the summary of another run.
 run_tests() {

@@ -39,9 +39,9 @@ public sealed class UpTests : IDisposable
     [Fact]
     public async Task A_second_run_in_the_same_directory_finds_its_data()
     {
-        Assert.Equal(0, (await RunOneServerAsync("put k v")).Status);
+        Assert.Equal(0, (await RunAsync("put k v")).Status);
 
-        var again = await RunOneServerAsync("get k");
+        var again = await RunAsync("get k");
 
         Assert.Equal(0, again.Status);
         Assert.EndsWith("\nv\n", again.Out, StringComparison.Ordinal);

@@ -82,7 +82,7 @@ public sealed partial class PackageTests(PackedFeed feed) : IClassFixture<Packed
         Assert.Matches(@" passed=""[1-9]", File.ReadAllText(Path.Combine(folder, "TestResults", "all.trx")));
     }
 
-    [Fact]
+    [FactWith("curl")]
     public void The_tutorial_runs_word_for_word_as_a_single_file_beside_Akka_Cluster_and_cannot_be_trimmed()
     {
         var (folder, ports) = (feed.NewFolder("tutorial/reader"), FreePorts.Find(7));

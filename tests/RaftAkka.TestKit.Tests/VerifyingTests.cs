@@ -22,7 +22,15 @@ public sealed class VerifyingTests
     [Fact]
     public async Task A_machine_without_a_canonical_format_is_reported_and_repaired_only_by_force()
     {
-        await using var cluster = await RaftTestCluster.StartAsync(() => new Cell());
+        // A leader cannot be repaired, so a stall of this machine must not cause an election.
+        await using var cluster = await RaftTestCluster.StartAsync(() => new Cell(), new RaftTestOptions
+        {
+            Tune = usual => usual with
+            {
+                ElectionTimeoutMin = TimeSpan.FromSeconds(2),
+                ElectionTimeoutMax = TimeSpan.FromSeconds(4),
+            },
+        });
         var (admin, leader) = (new RaftAdminClient(cluster.Client), await cluster.WaitForLeaderAsync());
         var wrong = cluster.Servers.First(server => server != leader);
         wrong.Read(cell => cell.Value = 7);
