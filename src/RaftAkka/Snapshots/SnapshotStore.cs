@@ -24,6 +24,7 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     private readonly List<SnapshotFileReader> _readers = [];
     private OpenedStore? _opened;
     private IDiskFile? _endFile;
+    private volatile DiskException? _endFailure;
 
     /// <summary>The server to which the snapshots belong.</summary>
     public ServerId Server => Identity.Server;
@@ -143,7 +144,6 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     public CheckpointManifest Checkpoint(IWorkingCopy copy, EntryId last)
     {
         DeleteUnnamedCheckpoints();
-        _endFile?.Sync();
 
         // Its snapshot could not be read for a while, and the log may already depend on it.
         if (State.Engine.ListCheckpoints().Contains(last.Index))
@@ -235,13 +235,16 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
         {
             _endFile ??= JournalEnd is null ? Disk.Create(OffsetMarker.Name) : Disk.Open(OffsetMarker.Name);
             end.WriteTo(_endFile);
-            JournalEnd = end;
+            (JournalEnd, _endFailure) = (end, null);
         }
-        catch (DiskException)
+        catch (DiskException e)
         {
-            // The earlier marker remains true, and the log reports a disk's problems.
+            _endFailure = e;   // The earlier marker serves until the log is compacted.
         }
     }
+
+    /// <summary>Call after a checkpoint. Also throws if the last marker was not written.</summary>
+    public void SyncMarker() => (_endFailure is { } failure ? throw failure : _endFile)?.Sync();
 
     /// <inheritdoc/>
     public void Dispose()

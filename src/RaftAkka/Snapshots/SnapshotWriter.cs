@@ -222,6 +222,17 @@ internal sealed class SnapshotWriter(SnapshotStore store) : UntypedActor
         }
 
         Sender.Tell(CheckpointEnded.Instance);
+        try
+        {
+            store.SyncMarker();
+        }
+        catch (DiskException e)
+        {
+            _log.Warning(
+                LogId.DirectoryProblem, "raft {0}: the journal's last offset could not be stored: {1}. Until "
+                + "it is, 'recover' on this server may give out offsets twice.", server, e.Message);
+        }
+
         OnWriteSnapshot(
             server, new WriteSnapshot(write.Head with { CheckpointBytes = manifest.Bytes }, write.Sessions, manifest));
     }

@@ -138,6 +138,32 @@ public sealed class DisasterTests : IDisposable
     }
 
     [Fact]
+    public async Task A_recovery_without_a_usable_marker_says_that_offsets_may_repeat()
+    {
+        var members = $"members = [{{ id = n1, address = \"127.0.0.1:{FreePorts.Find(1)[0]}\" }}]";
+        await using (var server = Server("n1", members))
+            await server.WriteAsync("a", "kept");
+
+        var stale = DataDirectory.Inspect(_folder["n1"]) with
+        {
+            Base = new(new(1), new(9)),
+            JournalEnd = new(1, new(2)),
+        };
+        Assert.EndsWith("offsets twice", InspectionText.LastOffset(stale), StringComparison.Ordinal);
+
+        File.Delete(Path.Combine(_folder["n1"], "snapshots", OffsetMarker.Name));
+        LostQuorum.Run(_folder["n1"], LostQuorum.Plan(_folder["n1"], address: null));
+        await using var survivor = Start($"{At(_folder["n1"])}id = n1\n{members}", "akka.loglevel = WARNING");
+        using var inbox = Inbox.Create(survivor.System);
+        survivor.System.EventStream.Subscribe(inbox.Receiver, typeof(Akka.Event.Warning));
+        Assert.Equal(["kept"], await survivor.RecoverAsync("a"));
+        var warning = "";
+        while (!warning.Contains("last offset", StringComparison.Ordinal))
+            warning = $"{await inbox.ReceiveAsync(Within.Deadline)}";
+        Assert.Contains("uncommitted events keep their offsets", warning, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_files_that_a_killed_server_leaves_have_its_last_offset()
     {
         await using var application = Start(At(_folder["n1"]));

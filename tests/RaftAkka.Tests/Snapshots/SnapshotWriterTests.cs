@@ -14,6 +14,7 @@ public sealed class SnapshotWriterTests : StillTestKit
     private readonly SnapshotRig _rig = new();
     private readonly TestProbe _server;
     private readonly TestProbe _log;
+    private readonly SnapshotStore _store;
     private readonly IActorRef _writer;
     private Exception? _failure;
 
@@ -21,8 +22,8 @@ public sealed class SnapshotWriterTests : StillTestKit
     {
         (_server, _log) = (CreateTestProbe(), CreateTestProbe());
         Sys.EventStream.Subscribe(_log.Ref, typeof(Warning));
-        var store = new SnapshotStore(() => _rig.Disk);
-        _writer = StartSupervised(SnapshotWriter.Props(store), cause => _failure = cause);
+        _store = new SnapshotStore(() => _rig.Disk);
+        _writer = StartSupervised(SnapshotWriter.Props(_store), cause => _failure = cause);
     }
 
     [Fact]
@@ -240,6 +241,27 @@ public sealed class SnapshotWriterTests : StillTestKit
         Assert.Equal([SnapshotRig.NameOf(10) + ".damaged"], _rig.Disk.List());
         Tell(new VerifySnapshot(snapshot));
         Assert.Contains("there is no", Assert.IsType<SnapshotVerified>(Heard()).Problem, StringComparison.Ordinal);
+        Assert.Null(_failure);
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public void A_marker_that_is_not_written_or_synced_costs_only_a_warning(bool isWritten)
+    {
+        using var none = new NoPairs();
+        using var engine = new SimulatedEngine(new MemoryDisk());
+        using var copy = engine.Import(none);
+        _store.State = new StateStorage(() => engine);
+        Tell(new OpenSnapshots(SnapshotRig.Ann));
+        Heard();
+        var (failing, count) = (isWritten ? DiskOperation.Sync : DiskOperation.Write, 0);
+        _rig.Disk.FaultAt = (_, kind) => kind == failing && count++ == 0 ? DiskFault.Fail : DiskFault.None;
+        _store.Mark(new OffsetMarker(5, SnapshotRig.Last(20).Index));
+
+        Tell(new WriteCheckpoint(SnapshotRig.Head(20, [1, 2]), new Source("sessions"), copy));
+
+        Assert.IsType<CheckpointEnded>(Heard());
+        Assert.IsType<SnapshotWritten>(Heard());
+        Assert.Contains("last offset could not be stored", Warned(), StringComparison.Ordinal);
         Assert.Null(_failure);
     }
 

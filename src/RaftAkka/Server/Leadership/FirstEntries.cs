@@ -29,6 +29,7 @@ internal static class FirstEntries
             // A marker from before the log has missed what release 0.2.0 applied.
             if (!isRestored && end?.Index >= server.State.Log.Base.Index)
                 notice = notice with { CommittedOffset = end.Offset };
+            else if (!isRestored && server.Parts.Features.Value.Journal is not null) server.Events.LacksEnd();
             Add(EntryKind.LeaderCommand, notice.Encode());
         }
 

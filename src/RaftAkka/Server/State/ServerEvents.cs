@@ -284,6 +284,10 @@ internal sealed class ServerEvents(
 
     public void AddressesDiffer(string problem) => log.Warning(LogId.AddressesDiffer, "{0}: {1}.", Prefix, problem);
 
+    public void LacksEnd() => log.Warning(
+        LogId.DirectoryProblem, "{0}: the journal's last offset was not on record, so uncommitted events "
+        + "keep their offsets, which readers may know for other events. Rebuild the projections.", Prefix);
+
     /// <summary>A server of another cluster or group, or one with this server's own id.</summary>
     public void IgnoresStranger(MessageHeader header, Address from)
     {
