@@ -56,7 +56,9 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
         var others = Task.CompletedTask;
         await _writes.RunAsync(id, async () =>
         {
-            var first = await StepAsync(to, token).ConfigureAwait(false);
+            // A rejected event uses up a number, which a successor may have stored when the delete arrives.
+            var own = Math.Min(to, ActorHistory.Of(client(), name)?.Highest ?? to);
+            var first = await StepAsync(own, token).ConfigureAwait(false);
             if (first.Status != Status.More) return;
 
             others = FinishAsync(first);

@@ -37,15 +37,23 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
         JournalClient client, SnapshotMetadata metadata, byte[] bytes, CancellationToken token)
     {
         var name = NameOf(metadata.PersistenceId);
-        ActorHistory.Of(client, name)?.OnSnapshot(metadata.Timestamp.Ticks);
+        var (actor, number) = (ActorHistory.Of(client, name), metadata.SequenceNr);
+        actor?.OnSnapshot(metadata.Timestamp.Ticks);
         var (upload, chunks) = (0L, (bytes.Length - 1) / ChunkBytes);
         for (var index = 0; index <= chunks; index++)
         {
-            var start = index * ChunkBytes;
+            // After a rejected event, the snapshot would hide a successor's event with that number.
+            var (start, last) = (index * ChunkBytes, Math.Min(number, actor?.Highest ?? number));
+            if (index == chunks && last < number
+                && await client.ReadAsync(Source.Id, name, last, number, token, knownOffset: 0)
+                    .ConfigureAwait(false) is var page
+                && (!page.Items.IsEmpty || page.DeletedTo > last) && actor?.Highest == last)
+                throw new WriterConflictException(metadata.PersistenceId, last, page.Head);
+
             var command = new JournalCall(index == chunks ? CallKind.SaveSnapshot : CallKind.Stage, name)
             {
                 From = index,
-                To = metadata.SequenceNr,
+                To = index == chunks ? number : last,
                 Earliest = index == chunks ? 0 : bytes.Length - start,
                 Latest = metadata.Timestamp.Ticks,
                 Upload = upload,

@@ -49,7 +49,7 @@ internal sealed class Feed(JournalClient client, Source source, byte[] name, boo
         {
             var page = await AskAsync(() => client.ReadAsync(source, name, after, to, token, known))
                 .ConfigureAwait(false);
-            if (isFirst) await CheckStartAsync(after, page, known, token).ConfigureAwait(false);
+            if (isFirst) await CheckStartAsync(after, page, token).ConfigureAwait(false);
             if (source == Source.Ids && !page.Items.IsEmpty) known = page.LastOffset;
             if (isFirst && source == Source.Id && page.Head > 0 && (!isLive || (after > 0 && known == 0)))
                 known = page.LastOffset;
@@ -88,22 +88,23 @@ internal sealed class Feed(JournalClient client, Source source, byte[] name, boo
     }
 
     // A server checks offsets itself, but it cannot tell the query of an id from the recovery of an actor.
-    private async Task CheckStartAsync(long after, Page first, long known, CancellationToken token)
+    private async Task CheckStartAsync(long after, Page first, CancellationToken token)
     {
         if (source != Source.Id && after > first.Head) Starts?.WarnOfEnd(after, first.Head);
-        var isDoubtful =
-            after > 0 && known == 0 && first.LastOffset > Gaps.ResumedMin && Starts?.HasWarned == false;
+        var isDoubtful = after > 0 && Starts?.HasWarned == false;
         if (source != Source.Id || (after <= first.Head && !isDoubtful)) return;
 
         var gaps = await AskAsync(() => client.GapsAsync(token, name)).ConfigureAwait(false);
-        if (gaps.Behind(after, first.Head) is { } gap)
-            throw new EventsLostException(
-                gap, $"The query starts after event {after} of an id whose events end at {first.Head}. ");
-        if (gaps.All is not [var loss, ..]) return;
+        var facts = $"The query starts after event {after} of an id whose events end at {first.Head}. ";
+        if (gaps.Behind(after, first.Head) is { } gap) throw new EventsLostException(gap, facts);
+        if (gaps.ErasedAt > 0 && after > first.Head)
+            throw new InvalidOperationException($"{facts}The id was erased. Read it again from its start.");
+        if (gaps.ErasedAt > 0) Starts?.WarnOfReuse(name, after);
+        if (gaps.ErasedAt > 0 || gaps.All is not [var loss, ..]) return;
 
         var before = await AskAsync(() => client.ReadAsync(source, name, after - 1, after, token))
             .ConfigureAwait(false);
-        if (!before.ReadItems().Any(item => item.Position <= loss.Survived)) Starts?.WarnOfLoss(name, after);
+        if (!before.ReadItems().Any(item => item.Position <= loss.Survived)) Starts?.WarnOfReuse(name, after);
     }
 
     // Null after a loss, which may have taken only events that the query has passed over.

@@ -43,7 +43,7 @@ internal sealed class Erasures(
     /// senders without a known offset.
     /// </summary>
     public bool HasErased(ReadOnlySpan<byte> id, long sequenceNr) =>
-        sequenceNr > (ids.Find(id)?.Highest ?? 0) && OffsetOf(state, id) > 0;
+        sequenceNr > (ids.Find(id)?.Highest ?? 0) && OffsetOf(state, id) > 0 && ids.Lacks(id, sequenceNr);
 
     private static byte[] Fence(ReadOnlySpan<byte> id) => [(byte)'Y', .. SHA256.HashData(id)[..8]];
 

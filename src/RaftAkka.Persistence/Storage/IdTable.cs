@@ -51,6 +51,16 @@ internal sealed class IdTable(IStateWriter state, Counters counters, int generat
         return Remember(id, new KnownId(record, 0));
     }
 
+    /// <summary>Whether neither the events reach a number, nor a snapshot after a rejected event.</summary>
+    public bool Lacks(ReadOnlySpan<byte> name, long sequenceNr)
+    {
+        var id = Find(name);
+        if (id is null || sequenceNr <= id.Highest) return id is null && sequenceNr > 0;
+
+        using var snapshots = id.Record.ScanSnapshots(state, sequenceNr, long.MaxValue, descending: false);
+        return !snapshots.MoveNext();
+    }
+
     /// <summary>Removes an id, but not the keys of its number.</summary>
     public KnownId? Remove(ReadOnlySpan<byte> id)
     {

@@ -95,7 +95,9 @@ public sealed class JournalMachine :
         var request = JournalCall.Decode(query.Span);
         var gaps = Counters.Read(view).Gaps;
         gaps.Check(request);
-        return request.Kind == CallKind.Gaps ? gaps.Encode() : Reads.Answer(request, view);
+        return request.Kind == CallKind.Gaps
+            ? (gaps with { ErasedAt = Erasures.OffsetOf(view, request.Name) }).Encode()
+            : Reads.Answer(request, view);
     }
 
     /// <inheritdoc/>

@@ -41,8 +41,8 @@ internal sealed class JournalState
         var outcome = command.Kind switch
         {
             CallKind.Write when _erasures.HasErased(command.Name, command.From) => new(Status.Conflict),
-            CallKind.Stage or CallKind.SaveSnapshot when _erasures.HasErased(command.Name, command.To) =>
-                new(Status.Gone),
+            CallKind.Stage or CallKind.SaveSnapshot when KnownOffset.Of(command) is null
+                && _erasures.HasErased(command.Name, command.To) => new(Status.Gone),
             CallKind.Erase => _erasures.Erase(command),
             CallKind.Import => _import.Import(command),
             CallKind.EndImport => _import.End(command),

@@ -57,20 +57,12 @@ internal sealed class Losses(IStateWriter state, Counters counters, IdTable ids,
         }
 
         if (command.Kind != CallKind.Write) return null;
-        if (IsUnknown(command.From, id)) return new Result(Status.Conflict, id?.Highest ?? 0);
+
+        // For clients of 0.2.0, and snapshots in other stores.
+        if (ids.Lacks(command.Name, command.From)) return new Result(Status.Conflict, id?.Highest ?? 0);
 
         if (id is not null) KeepHighest(id, last, id.Highest);
         return null;
-    }
-
-    // For clients of 0.2.0, and snapshots in other stores. A snapshot here may be ahead of the events,
-    // because a rejected event uses up its number.
-    private bool IsUnknown(long sequenceNr, KnownId? id)
-    {
-        if (id is null || sequenceNr <= id.Highest) return id is null && sequenceNr > 0;
-
-        using var snapshots = id.Record.ScanSnapshots(state, sequenceNr, long.MaxValue, descending: false);
-        return !snapshots.MoveNext();
     }
 
     // The first write after a loss keeps the number that survived, so the loss itself visits no id.

@@ -15,17 +15,14 @@ internal readonly record struct Gap(long Survived, long Resumed, long SurvivedId
         + "or let it start from the beginning";
 }
 
-/// <summary>The end of a journal, and its gaps in ascending order.</summary>
-internal sealed record Gaps(long LastOffset, long LastId, IReadOnlyList<Gap> All)
+/// <summary>The end of a journal, its gaps in ascending order, and the offset of an id's erase.</summary>
+internal sealed record Gaps(long LastOffset, long LastId, IReadOnlyList<Gap> All, long ErasedAt = 0)
 {
     /// <summary>No offset reaches this one, so JSON numbers and doubles hold them exactly.</summary>
     public const long Limit = 1L << 53;
 
     /// <summary>The highest offset that a clock or an import may set. The rest is for later gaps.</summary>
     public const long OffsetMax = Limit - (1L << 48);
-
-    /// <summary>Every loss takes the offsets beyond this one.</summary>
-    public const long ResumedMin = 1L << 40;
 
     public static Gaps Read(long lastOffset, long lastId, Unpacker fields)
     {
@@ -37,7 +34,8 @@ internal sealed record Gaps(long LastOffset, long LastId, IReadOnlyList<Gap> All
     public static Gaps Decode(ReadOnlySpan<byte> bytes)
     {
         var fields = new Unpacker(bytes);
-        return Read(fields.Number(), fields.Number(), fields);
+        var erasedAt = fields.Number();
+        return Read(fields.Number(), fields.Number(), fields) with { ErasedAt = erasedAt };
     }
 
     public Packer WriteAll(Packer fields) => All.Aggregate(
@@ -46,7 +44,7 @@ internal sealed record Gaps(long LastOffset, long LastId, IReadOnlyList<Gap> All
     public byte[] Encode()
     {
         using var fields = new Packer();
-        return WriteAll(fields.Number(LastOffset).Number(LastId)).ToArray();
+        return WriteAll(fields.Number(ErasedAt).Number(LastOffset).Number(LastId)).ToArray();
     }
 
     /// <exception cref="InvalidDataException">The sender of the query has seen lost events.</exception>

@@ -63,7 +63,7 @@ internal enum CallKind
     /// <summary>Reads nothing.</summary>
     Ping = 21,
 
-    /// <summary>Reads the <see cref="Wire.Gaps"/>. The name only matters to the access rules.</summary>
+    /// <summary>Reads the <see cref="Wire.Gaps"/>, with the last erase of the named id.</summary>
     Gaps = 22,
 
     /// <summary>As <see cref="Read"/>, but also while an import is unfinished.</summary>

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Persistence;
 using RaftAkka.Persistence.Calls;
@@ -175,6 +176,18 @@ public sealed class JournalCallsTests : IDisposable
             () => _replays.ReplayAsync("id", 1, highest, long.MaxValue, _ => { }));
 
         Assert.Contains("was erased", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_smallest_events_of_an_actor_reach_the_limit_of_bytes_before_that_of_events()
+    {
+        var writer = Guid.Empty.ToString();
+        IEnumerable<IPersistentRepresentation> events = Enumerable.Range(1, JournalLimits.WriteEventsMax)
+            .Select(at => new Persistent(Array.Empty<byte>(), at, "id", writerGuid: writer));
+
+        var rejections = await _writer.WriteAsync([new AtomicWrite(events.ToImmutableList())], default);
+
+        Assert.Contains("2 MiB", rejections![0]!.Message, StringComparison.Ordinal);
     }
 
     public void Dispose() => _journal.Dispose();

@@ -12,6 +12,8 @@ namespace RaftAkka.Persistence.Tests.Plugins;
 /// <summary>An actor that lives on beside the next one with its id.</summary>
 public sealed class SuccessorTests : IDisposable
 {
+    private static readonly object Rejected = new byte[JournalLimits.WriteBytesMax];
+
     private readonly TempFolder _folder = new();
 
     [Fact]
@@ -101,5 +103,87 @@ public sealed class SuccessorTests : IDisposable
         }
     }
 
+    [Fact]
+    public async Task A_delete_spares_a_successors_event_at_a_rejected_number()
+    {
+        await using var application = Start(At(_folder.Path));
+        var old = application.Open("a");
+        await SendAsync(old, "one", Rejected);
+        await application.WriteAsync("a", "two");
+
+        Assert.IsType<DeleteMessagesSuccess>(await SendAsync(old, new Diary.Forget(long.MaxValue)));
+
+        Assert.Equal(["two"], await application.RecoverAsync("a"));
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task A_snapshot_at_a_rejected_number_fails_if_a_successor_has_used_it(bool isDeleted)
+    {
+        await using var application = Start(At(_folder.Path));
+        var old = application.Open("a");
+        await SendAsync(old, "one", Rejected);
+        var successor = application.Open("a");
+        await SendAsync(successor, "two");
+        if (isDeleted) await SendAsync(successor, new Diary.Save("both"), new Diary.Forget(2));
+
+        var answer = await SendAsync(old, new Diary.Save("old"));
+
+        Assert.IsType<WriterConflictException>(Assert.IsType<SaveSnapshotFailure>(answer).Cause);
+        Assert.Equal(isDeleted ? ["both"] : ["one", "two"], await application.RecoverAsync("a"));
+    }
+
+    [Theory, InlineData(1), InlineData(2 * JournalLimits.ChunkBytesMax)]
+    public async Task The_successor_of_an_erased_id_continues_from_a_snapshot_at_a_rejected_number(int bytes)
+    {
+        await using var application = Start(At(_folder.Path));
+        await application.WriteAsync("a", "old");
+        await RaftPersistence.Get(application.System).EraseAsync("a");
+
+        var answer = await application.WriteAsync("a", "new", Rejected, new Diary.Save(new byte[bytes]));
+
+        Assert.IsType<SaveSnapshotSuccess>(answer);
+        Assert.Equal(3L, await application.WriteAsync("a", "newer"));
+    }
+
+    [Fact]
+    public async Task A_query_that_resumes_after_an_erase_in_another_process_fails_or_is_warned()
+    {
+        await using var application = Start(At(_folder.Path), "akka.loglevel = WARNING");
+        await application.WriteAsync("a", "old", "old");
+        await RaftPersistence.Get(application.System).EraseAsync("a");
+        await application.WriteAsync("a", "one");
+
+        var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => ReadAsync(application, 3));
+        Assert.Contains("was erased", failure.Message, StringComparison.Ordinal);
+
+        await application.WriteAsync("a", "two", "three");
+        using var inbox = Inbox.Create(application.System);
+        application.System.EventStream.Subscribe(inbox.Receiver, typeof(Akka.Event.Warning));
+        Assert.Equal(["three"], await ReadAsync(application, 3));
+        var warning = $"{await inbox.ReceiveAsync(Within.Deadline)}";
+        Assert.Contains("after event 2 of \"a\"", warning, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_second_reader_does_not_make_the_process_forget_what_the_first_one_knows()
+    {
+        await using var application = Start(At(_folder.Path));
+        await application.WriteAsync("a", "old", "old");
+        await ReadAsync(application, 1);
+        await RaftPersistence.Get(application.System).EraseAsync("a");
+        await application.WriteAsync("a", "one", "two", "three");
+
+        Assert.Equal(["one"], await ReadAsync(application, 1, to: 1));
+
+        await Assert.ThrowsAsync<InvalidOperationException>(() => ReadAsync(application, 3));
+        Assert.Equal(["two", "three"], await ReadAsync(application, 2));
+        Assert.Equal(["three"], await ReadAsync(application, 3));
+    }
+
     public void Dispose() => _folder.Dispose();
+
+    private static async Task<IEnumerable<object>> ReadAsync(
+        DiaryApplication reader, long from, long to = long.MaxValue) =>
+        (await reader.AllAsync(reader.Queries.CurrentEventsByPersistenceId("a", from, to)))
+        .Select(found => found.Event);
 }
