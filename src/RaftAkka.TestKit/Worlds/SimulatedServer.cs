@@ -93,8 +93,8 @@ internal sealed class SimulatedServer
     /// <summary>Whether the log has been doubtful since the last start.</summary>
     public bool IsDoubtful { get; private set; }
 
-    /// <summary>Whether it runs, and its log is doubtful or not open yet.</summary>
-    public bool MayBeDoubtful => IsUp && (IsDoubtful || !_hasOpenedLog);
+    /// <summary>Whether its log is doubtful, or not open: a failed write makes it doubtful at the next start.</summary>
+    public bool MayBeDoubtful => !IsUp || IsDoubtful || !_hasOpenedLog;
 
     /// <summary>The state machine of the latest process.</summary>
     public IStateMachine Machine => _machine ?? throw new InvalidOperationException($"{Id} has never started");
