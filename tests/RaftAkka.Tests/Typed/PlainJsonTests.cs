@@ -17,6 +17,7 @@ public sealed class PlainJsonTests
         ["bare"] = new(),
         ["web"] = new(JsonSerializerOptions.Web),
         ["omitting"] = new() { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault },
+        ["without cycles"] = new() { ReferenceHandler = ReferenceHandler.IgnoreCycles },
         ["quoted"] = new()
         {
             NumberHandling = JsonNumberHandling.WriteAsString | JsonNumberHandling.AllowReadingFromString,
@@ -45,10 +46,11 @@ public sealed class PlainJsonTests
     }
 
     [Fact]
-    public void A_collection_gets_its_callbacks_and_loses_the_keys_of_its_constructor()
+    public void A_collection_gets_its_callbacks_and_a_stored_key_replaces_that_of_its_constructor()
     {
         Assert.Equal(3, Restored(new Summed { 1, 2 }).Sum);
         Assert.Equal([KeyValuePair.Create("bank", 5)], Receive<Seeded>("""{"bank":5}"""u8.ToArray()));
+        Assert.Equal(["ann", "bank"], Receive<Seeded>("""{"ann":5}"""u8.ToArray()).Keys.Order());
     }
 
     [Fact]
@@ -77,8 +79,7 @@ public sealed class PlainJsonTests
     [Fact]
     public void A_reply_with_a_cycle_still_has_plain_JSON_if_the_options_ignore_cycles()
     {
-        var options = new JsonSerializerOptions { ReferenceHandler = ReferenceHandler.IgnoreCycles };
-        var ring = new Ring();
+        var (ring, options) = (new Ring(), Settings["without cycles"]);
         ring.Next = [ring, new(), new()];
 
         var reply = new JsonStateMachineCodec(options).EncodeReply(ring, typeof(Ring));

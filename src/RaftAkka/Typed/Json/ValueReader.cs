@@ -85,12 +85,12 @@ internal ref struct ValueReader(ReadOnlySequence<byte> bytes, Shape root, ReadGo
         var tag = declared.Contract?.PolymorphismOptions?.TypeDiscriminatorPropertyName;
         var shape = tag is not null && Take(tag) ? ReadSubtype(declared) : declared;
         var made = kept ?? (shape.Container?.Build is null ? shape.Contract?.CreateObject?.Invoke() : null);
-        if (shape.Contract is not { ElementType: { } item } contract)
+        if (shape.Contract is not { ElementType: { } item, KeyType: var key } contract)
             return shape.Statics.Resolve(ReadComposite(made is null ? shape : shape.Of(made), id, made));
 
-        if (Remember(id, made) is IDictionary seeded) seeded.Clear();   // Its constructor may add keys.
+        var own = Remember(id, made) as IDictionary;
         contract.OnDeserializing?.Invoke(made!);
-        var items = contract.KeyType is { } key ? ReadPairs(key, item) : ReadItems(FieldFormat.Values, item);
+        var items = key is null ? ReadItems(FieldFormat.Values, item) : ReadPairs(key, item, own);
         var all = Remember(id, shape.Collect(items, comparer: null, made))!;
         contract.OnDeserialized?.Invoke(all);
         return all;
@@ -206,7 +206,7 @@ internal ref struct ValueReader(ReadOnlySequence<byte> bytes, Shape root, ReadGo
         return items;
     }
 
-    private List<object?> ReadPairs(Type key, Type type)
+    private List<object?> ReadPairs(Type key, Type type, IDictionary? target)
     {
         var (pairs, shape) = (new List<object?>(), root.Catalog.Of(type));
         var pair = typeof(KeyValuePair<,>).MakeGenericType(key, type).GetConstructor([key, type])!;
@@ -218,6 +218,7 @@ internal ref struct ValueReader(ReadOnlySequence<byte> bytes, Shape root, ReadGo
             var name = text?.Read(ReadText()) ?? ((IDictionary)JsonSerializer.Deserialize(
                 $"{{{JsonSerializer.Serialize(ReadText())}:0}}", single, root.Catalog.LenientFor(key))!)
                 .Keys.Cast<object>().Single();
+            target?.Remove(name);   // A stored key replaces one that the constructor has added.
             pairs.Add(pair.Invoke([name, ReadValue(shape, type)]));
         }
 
