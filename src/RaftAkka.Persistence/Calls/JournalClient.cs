@@ -65,6 +65,11 @@ internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFa
         {
             return new Gaps(0, 0, []);
         }
+        catch (NotPermittedException) when (id is not null)
+        {
+            // A server of 0.2.0 cannot see that this query stays within the ids of the client's role.
+            return new Gaps(0, 0, []);
+        }
     }
 
     private async Task<ReadOnlyMemory<byte>> AskAsync(byte[] query, CancellationToken token)
