@@ -50,7 +50,9 @@ public sealed class PlainJsonTests
     {
         Assert.Equal(3, Restored(new Summed { 1, 2 }).Sum);
         Assert.Equal([KeyValuePair.Create("bank", 5)], Receive<Seeded>("""{"bank":5}"""u8.ToArray()));
-        Assert.Equal(["ann", "bank"], Receive<Seeded>("""{"ann":5}"""u8.ToArray()).Keys.Order());
+        Assert.Contains(
+            "add its own",
+            Assert.Throws<JsonException>(() => Receive<Seeded>("""{"ann":5}"""u8.ToArray())).Message);
     }
 
     [Fact]
