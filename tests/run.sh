@@ -90,8 +90,10 @@ second=RaftAkka.Tests
 rest=$(printf '%s\n' $projects | grep -vxFf <(printf '%s\n' $idle $alone $first $second))
 
 # These run long enough that recompiling .NET's own code pays, and need no collections in the background.
-prefix="DOTNET_TieredCompilation=1 DOTNET_gcConcurrent=0 VSTEST_CONNECTION_TIMEOUT=1200 $when_idle" \
-  run_tests $idle &
+for name in $idle; do
+  prefix="DOTNET_TieredCompilation=1 DOTNET_gcConcurrent=0 VSTEST_CONNECTION_TIMEOUT=1200 $when_idle" \
+    run_tests "$name" &
+done
 $all && stage format $when_idle .ci/format &
 run_tests $alone
 run_tests $second $rest &

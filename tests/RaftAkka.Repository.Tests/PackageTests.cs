@@ -82,9 +82,11 @@ public sealed partial class PackageTests(PackedFeed feed) : IClassFixture<Packed
         Assert.Matches(@" passed=""[1-9]", File.ReadAllText(Path.Combine(folder, "TestResults", "all.trx")));
     }
 
-    [FactWith("curl")]
+    [SkippableFact]
     public void The_tutorial_runs_word_for_word_as_a_single_file_beside_Akka_Cluster_and_cannot_be_trimmed()
     {
+        var path = Environment.GetEnvironmentVariable("PATH")!.Split(Path.PathSeparator);
+        Skip.IfNot(path.Any(place => File.Exists(Path.Combine(place, "curl"))), "curl is missing; the tutorial uses it");
         var (folder, ports) = (feed.NewFolder("tutorial/reader"), FreePorts.Find(7));
         AddAkkaClusterAbove(folder);
         var steps = new TutorialScript(feed.Packages, ports).Steps();

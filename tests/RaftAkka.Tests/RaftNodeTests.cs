@@ -59,7 +59,7 @@ public sealed class RaftNodeTests() : Akka.TestKit.Xunit2.TestKit(ReferenceConfi
         var (plan, neighbour) = (new MemoryPlan(256 << 20), new StateShare("another store", extra: 0));
         plan.Claim(this, neighbour);
         var node = Watch(StartNode(new OpensAtOnce(), () => new KeyValueMachine(), plan));
-        AwaitAssert(() => Assert.Equal(21 << 20, neighbour.Bytes));
+        AwaitAssert(() => Assert.Equal(41 << 20, neighbour.Bytes));   // An empty store keeps 1 MiB.
 
         Sys.Stop(node);
 
