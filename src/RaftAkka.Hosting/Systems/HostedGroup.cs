@@ -48,6 +48,9 @@ internal sealed class HostedGroup : IRaftServer
                 Links = share.Host.IsRemote ? parts.Links : null,
             };
             _node = StartNode(group);
+
+            // Endpoints and clients select the node's actors by path. Before these exist, a request is lost.
+            Task.WaitAny(_node.Ask<ActorIdentity>(new Identify(null), StopTimeout));
         }
         catch
         {
