@@ -15,6 +15,12 @@ public readonly record struct ServerId : IComparable<ServerId>
     /// <summary>The id's text; empty for a default value.</summary>
     public string Value => _value ?? "";
 
+    /// <summary>
+    /// The id with which the server began: <c>n2</c> for <c>n2.gen3</c>. A server that has lost its log rejoins
+    /// under the next generation of its id.
+    /// </summary>
+    public ServerId WithoutGeneration() => Generations.Split(this).Name;
+
     /// <summary>Compares ids by their character codes, independently of the culture.</summary>
     public int CompareTo(ServerId other) => string.CompareOrdinal(Value, other.Value);
 
@@ -70,7 +76,7 @@ public readonly record struct GroupName
 
 internal static class Names
 {
-    private const int LengthMax = 64;
+    public const int LengthMax = 64;
 
     public static string Checked(string value, string what)
     {

@@ -30,6 +30,15 @@ public sealed record RaftNodeSettings
     public required IReadOnlyList<MemberAddress> Members { get; init; }
 
     /// <summary>
+    /// Where the servers are, in place of <see cref="Members"/>: addresses, a pattern or a DNS name. Such servers
+    /// join the cluster that they find, and only <c>raftakka init</c> founds one. Default: none.
+    /// </summary>
+    public IReadOnlyList<string> Servers { get; init; } = [];
+
+    /// <summary>Whether <see cref="Server"/> comes from the address, so that an id in the log takes precedence.</summary>
+    internal bool HasDerivedId { get; init; }
+
+    /// <summary>
     /// Whether this server joins an existing cluster. <see cref="Members"/> then only says where to find the
     /// cluster, and the server has no vote before it has been added. False for the initial members of a new
     /// cluster. Has no effect once the server has a log. Default off.
@@ -160,6 +169,21 @@ public sealed record RaftNodeSettings
     /// longer. Zero compares only on request. Default 30 s.
     /// </summary>
     public TimeSpan VerifyInterval { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>Whether the server repairs damage, and as the leader lets others do so. Default on.</summary>
+    public bool Heals { get; init; } = true;
+
+    /// <summary>Whether an empty server replaces the voter at its address. Default off.</summary>
+    public bool ReplacesEmpty { get; init; }
+
+    /// <summary>The ids or addresses of the replicas that may take over from a silent voter. Default: none.</summary>
+    public IReadOnlyList<string> Spares { get; init; } = [];
+
+    /// <summary>The silence of a voter after which a spare takes over. Default 5 m.</summary>
+    public TimeSpan SpareAfter { get; init; } = TimeSpan.FromMinutes(5);
+
+    /// <summary>This server's address in <see cref="Members"/>; null if it is not among them.</summary>
+    internal string? OwnAddress => Members.FirstOrDefault(member => member.Server == Server)?.Address;
 
     /// <summary>
     /// The maximum size of a client's batch of commands, in bytes. Default 2112 KiB, which is also the upper

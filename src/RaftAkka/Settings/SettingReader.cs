@@ -176,6 +176,7 @@ internal sealed class SettingReader
     {
         if (Find(key) is not { IsEmpty: false } value) return [];
         var items = value.IsArray() ? value.GetArray() : [value];
+        if (items.Count == 0) return [];
         return items.All(IsText)
             ? [.. items.Select(Trimmed).Where(text => text.Length > 0)]
             : Wrong<IReadOnlyList<string>>(key, HoconTree.Describe(value), "a list of texts", []);

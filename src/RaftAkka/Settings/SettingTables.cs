@@ -27,6 +27,7 @@ internal static class SettingTables
             (server, name) => SettingRules.NotEmpty(server.Value, name))
         .Add("members", s => s.Members, (s, x) => s with { Members = x },
             (reader, key, _) => reader.RequiredMembers(key, MemberExample), SettingRules.Members)
+        .Add("servers", s => s.Servers, (s, x) => s with { Servers = x }, (reader, key, _) => reader.Texts(key))
         .Add("listen", s => s.Listen, (s, x) => s with { Listen = x },
             (reader, key, _) => reader.Text(key), SettingRules.Listen)
         .Add("listen-clients", s => s.ListenClients, (s, x) => s with { ListenClients = x },
@@ -64,6 +65,12 @@ internal static class SettingTables
         .Add("verify-interval", s => s.VerifyInterval, (s, x) => s with { VerifyInterval = x },
             (reader, key, usual) => reader.Duration(key, usual),
             (interval, name) => interval == TimeSpan.Zero ? [] : SettingRules.Duration(interval, name))
+        .Add("healing.enabled", s => s.Heals, (s, x) => s with { Heals = x },
+            (reader, key, usual) => reader.Boolean(key, usual))
+        .Add("healing.replace-empty", s => s.ReplacesEmpty, (s, x) => s with { ReplacesEmpty = x },
+            (reader, key, usual) => reader.Boolean(key, usual))
+        .Add("healing.spares", s => s.Spares, (s, x) => s with { Spares = x }, (reader, key, _) => reader.Texts(key))
+        .Duration("healing.spare-after", s => s.SpareAfter, (s, x) => s with { SpareAfter = x })
         .Bytes("batch-bytes-max", s => s.BatchBytesMax, (s, x) => s with { BatchBytesMax = x }, KiB, PayloadMax)
         .Count("batches-in-flight-max", s => s.BatchesInFlightMax, (s, x) => s with { BatchesInFlightMax = x })
         .Count("clients-max", s => s.ClientsMax, (s, x) => s with { ClientsMax = x })

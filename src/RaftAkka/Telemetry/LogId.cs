@@ -32,6 +32,11 @@ internal enum LogId
     Removed = 305, // The server was removed from the cluster.
     RemovalWithdrawn = 306, // The notice of a removal was wrong.
     AddressesDiffer = 307, // The settings and the cluster disagree about an address.
+    AwaitingCluster = 310, // The server waits to join or rejoin a cluster, and says what for.
+    Rejoining = 311, // The cluster has admitted the server under a new identity. Its old data is set aside.
+    Rejoined = 312, // The server is a full member, and deletes the data that it had set aside.
+    ReplacingMember = 313, // The leader replaces a member that has lost its log, or a silent one by a spare.
+    LogDamaged = 314, // The log is damaged, so the server asks the cluster for a new identity.
 
     PeerLost = 400, // A peer does not answer.
     PeerBack = 401, // The peer answers again.

@@ -9,12 +9,12 @@ namespace RaftAkka.Tests.Settings;
 internal sealed record ReferenceEntry(string Key, string Value, bool HasComment)
 {
     /// <summary>All entries except those that Akka reads.</summary>
-    public static IReadOnlyList<ReferenceEntry> All { get; } = [.. Read()];
+    public static IReadOnlyList<ReferenceEntry> All { get; } = [.. Read("reference.conf"), .. Read("healing.conf")];
 
-    private static IEnumerable<ReferenceEntry> Read()
+    private static IEnumerable<ReferenceEntry> Read(string file)
     {
         using var reader = new StreamReader(
-            typeof(ReferenceConfig).Assembly.GetManifestResourceStream("RaftAkka.reference.conf")!);
+            typeof(ReferenceConfig).Assembly.GetManifestResourceStream($"RaftAkka.{file}")!);
         var sections = new Stack<string>();
         var hasComment = false;
         while (reader.ReadLine()?.Trim() is { } line)
