@@ -8,7 +8,7 @@ namespace RaftAkka.Processes;
 /// A leader's process is stopped, as by a debugger or a machine that swaps, and continues when another server leads: it
 /// must not answer with stale data.
 /// </summary>
-public abstract class PausedLeaderTests(SharedCluster servers)
+public abstract class PausedLeaderTests(string settings)
 {
     // Enough that the cluster serves again, and not just answers what was under way.
     private const int Some = 200;
@@ -16,12 +16,11 @@ public abstract class PausedLeaderTests(SharedCluster servers)
     // Several: the first of them may arrive with what deposes the leader.
     private const int Reads = 8;
 
-    private readonly Cluster _cluster = servers.Cluster;
-
     [FactOn(Systems.Unix)]
     public async Task A_leader_that_resumes_after_a_pause_serves_no_stale_read()
     {
-        await using var client = new TestClient(_cluster.ClientFile);
+        using var cluster = await Cluster.StartThreeAsync(settings);
+        await using var client = new TestClient(cluster.ClientFile);
         await client.SettledAsync();
         var leader = await client.LeaderAsync();
         var reader = await client.AskAloneAsync(leader);
@@ -29,10 +28,10 @@ public abstract class PausedLeaderTests(SharedCluster servers)
         reader.Ask("key");
         Assert.True(RawReader.Says(await reader.AnswerAsync(), "old"u8));
 
-        _cluster[leader].Signal(RunningTool.Stop);
+        cluster[leader].Signal(RunningTool.Stop);
         await client.Keys.PutAsync("key", "new");
         for (var read = 0; read < Reads; read++) reader.Ask("key");   // They wait in its sockets until it wakes.
-        _cluster[leader].Signal(RunningTool.Continue);
+        cluster[leader].Signal(RunningTool.Continue);
 
         for (var read = 0; read < Reads; read++)
         {
@@ -45,29 +44,23 @@ public abstract class PausedLeaderTests(SharedCluster servers)
     [FactOn(Systems.Unix)]
     public async Task Histories_with_pausing_leaders_are_linearizable()
     {
-        await using var client = new TestClient(_cluster.ClientFile, given => given with { ReadFrom = ReadFrom.Any });
+        using var cluster = await Cluster.StartThreeAsync(settings);
+        await using var client = new TestClient(cluster.ClientFile, given => given with { ReadFrom = ReadFrom.Any });
         var recorder = new Recorder(client.Keys);
         await client.SettledAsync();
 
         var history = await recorder.DuringEachAsync(Enumerable.Range(1, 3), Some, async _ =>
         {
             var leader = await client.LeaderAsync();
-            _cluster[leader].Signal(RunningTool.Stop);
+            cluster[leader].Signal(RunningTool.Stop);
             await recorder.MoreAcknowledgedAsync(Some);
-            _cluster[leader].Signal(RunningTool.Continue);
+            cluster[leader].Signal(RunningTool.Continue);
         });
 
         AssertHistory.IsLinearizable(history);
     }
 
-    public sealed class WithQuorumReads(SharedCluster servers)
-        : PausedLeaderTests(servers), IClassFixture<SharedCluster>;
+    public sealed class WithQuorumReads() : PausedLeaderTests("");
 
-    public sealed class WithLeaseReads(LeaseServers servers)
-        : PausedLeaderTests(servers), IClassFixture<LeaseServers>;
-
-    public sealed class LeaseServers : SharedCluster
-    {
-        protected override string Settings => "reads = lease";
-    }
+    public sealed class WithLeaseReads() : PausedLeaderTests("reads = lease");
 }
