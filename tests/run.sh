@@ -18,9 +18,22 @@ command -v dotnet >/dev/null || { echo "There is no dotnet on the PATH. Install 
 export DOTNET_TieredPGO=0
 # Mapping compiled code twice takes a tenth of the start of each process, and there are hundreds.
 export DOTNET_EnableWriteXorExecute=0
+# Only methods that are called very often repay a second compilation. Hexadecimal; the default is 30 calls.
+export DOTNET_TC_CallCountThreshold=1000
+# A thread that spins for work takes a core from another process.
+export DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
+
+# One compiler serves the build and the tests that build applications. Some CI images turn that off, and a new
+# compiler for each project takes three times as long. This one has a pipe of its own, and ends with the script.
+export UseSharedCompilation=true SharedCompilationId=raftakka-tests-$$
+stop_compiler() {
+  local sdk
+  sdk=$(dotnet msbuild src/RaftAkka.Protocol -getProperty:MSBuildToolsPath)
+  dotnet "$sdk/Roslyn/bincore/VBCSCompiler.dll" -shutdown "-pipename:$SharedCompilationId"
+}
 
 results=$(mktemp -d)
-trap 'kill $(jobs -p) 2>/dev/null; rm -rf "$results"' EXIT
+trap 'kill $(jobs -p) 2>/dev/null; stop_compiler >/dev/null 2>&1; rm -rf "$results"' EXIT
 
 # A background job inherits an ignored SIGINT, and the tests of Ctrl+C need that signal.
 with_signals='env --default-signal=INT,QUIT'
@@ -99,8 +112,8 @@ run_tests $alone
 run_tests $second $rest &
 run_tests $first
 # etcd's own clients, and random requests beside a real etcd. The script installs them from Debian.
-# These servers map their code as those of users do, and are the ones that the process tests have published.
-$all && stage etcd env -u DOTNET_EnableWriteXorExecute BUILT=1 \
+# These servers map and recompile their code as those of users do. The process tests have published them.
+$all && stage etcd env -u DOTNET_EnableWriteXorExecute -u DOTNET_TC_CallCountThreshold BUILT=1 \
   RAFTAKKA="${RAFTAKKA:-$PWD/tests/RaftAkka.Processes/bin/Release/net10.0/published/raftakka}" tests/etcd/run.sh quick
 run_tests $rest
 wait
