@@ -178,7 +178,7 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
             + "this machine that no other process uses."]);
 
     // The default lifetime would take the process's signals from its application.
-    private sealed class NoSignals : IHostLifetime
+    internal sealed class NoSignals : IHostLifetime
     {
         public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

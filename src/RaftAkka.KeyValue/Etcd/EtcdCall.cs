@@ -6,21 +6,20 @@ using RaftAkka.Protocol;
 namespace RaftAkka.KeyValue.Etcd;
 
 /// <summary>Sends the requests to the cluster that one call of an etcd client needs.</summary>
-internal readonly record struct EtcdCall(
-    IRaftClient Raft, ReadConsistency Reads, TimeSpan? Timeout, CancellationToken Stop)
+internal readonly record struct EtcdCall(IRaftClient Raft, ReadConsistency Reads, CancellationToken Stop)
 {
     public async ValueTask<ReadOnlyMemory<byte>> ExecuteAsync(byte[] command, string name) =>
         EtcdStoreException.ThrowIfRefused(
-            await Raft.ExecuteAsync(command, Timeout, Stop).ConfigureAwait(false), name);
+            await Raft.ExecuteAsync(command, timeout: null, Stop).ConfigureAwait(false), name);
 
     /// <summary>Sends a command that a busy client or leader must not delay.</summary>
     public async ValueTask<ReadOnlyMemory<byte>> ExecuteUrgentlyAsync(byte[] command, string name) =>
         EtcdStoreException.ThrowIfRefused(
-            await Raft.ExecuteUrgentlyAsync(command, Timeout, Stop).ConfigureAwait(false), name);
+            await Raft.ExecuteUrgentlyAsync(command, timeout: null, Stop).ConfigureAwait(false), name);
 
     public async ValueTask<ReadOnlyMemory<byte>> QueryAsync(byte[] query, string name) =>
         EtcdStoreException.ThrowIfRefused(
-            await Raft.QueryAsync(query, Reads, Timeout, Stop).ConfigureAwait(false), name);
+            await Raft.QueryAsync(query, Reads, timeout: null, Stop).ConfigureAwait(false), name);
 
     /// <summary>Reads as much of a range as fits into one answer of the store.</summary>
     public async ValueTask<RangeResult> ReadPageAsync(RangeQuery query)

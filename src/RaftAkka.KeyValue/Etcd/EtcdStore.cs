@@ -22,9 +22,6 @@ internal sealed class EtcdStore(IRaftClient raft)
     /// <summary>The memory that an answer of several pages may take, in bytes.</summary>
     public long AnswerBytesMax { get; init; } = long.MaxValue;
 
-    /// <summary>The time limit of each request to the cluster; null for the client's default.</summary>
-    public TimeSpan? Timeout { get; init; }
-
     /// <summary>Opens the store for clients of etcd. Call it before all else; it may be repeated.</summary>
     public async Task OpenAsync(CancellationToken stop) =>
         await Call(stop).ExecuteAsync(Request.Transact(new Transaction(), Dialect.Etcd), "etcd's rules")
@@ -213,7 +210,7 @@ internal sealed class EtcdStore(IRaftClient raft)
 
     private EtcdCall Call(CancellationToken stop) => Call(ReadConsistency.Linearizable, stop);
 
-    private EtcdCall Call(ReadConsistency reads, CancellationToken stop) => new(raft, reads, Timeout, stop);
+    private EtcdCall Call(ReadConsistency reads, CancellationToken stop) => new(raft, reads, stop);
 
     private WholeRanges Ranges(ReadConsistency reads, CancellationToken stop) =>
         new(Call(reads, stop), AnswerBytesMax);

@@ -66,9 +66,6 @@ internal sealed partial class KeyValueState
     /// <summary>The size of the history, in bytes.</summary>
     public long HistoryBytes => _history.Bytes;
 
-    /// <summary>The number of changes in the history.</summary>
-    public int HistoryCount => _history.Count;
-
     private bool IsLimitedByMemory => MemoryLimit > 0 && Settings.StoreBytesMax == long.MaxValue;
 
     private long NextRevision => Revision + 1;

@@ -12,9 +12,6 @@ internal sealed class Ledger
 
     public Ledger(int keys) => _last = new Acknowledged[keys];
 
-    /// <summary>The number of keys with an acknowledged write.</summary>
-    public int Count => _last.Count(write => write.Revision > 0);
-
     /// <summary>The keys with an acknowledged write.</summary>
     public IEnumerable<int> Keys => Enumerable.Range(0, _last.Length).Where(key => _last[key].Revision > 0);
 

@@ -80,7 +80,7 @@ internal sealed class HttpEndpoint : IAsyncDisposable
         IReadOnlyList<IPEndPoint> addresses, LiveFeed feed, RemoteWarnings? warnings, Action<WebApplication> others)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.Services.AddSingleton<IHostLifetime, OwnLifetime>();
+        builder.Services.AddSingleton<IHostLifetime, EtcdEndpoint.NoSignals>();
         var listeners = new WebListeners(
             new HostPlaces(ConnectionsMax, ConnectionsPerHostMax),
             $"the limit is {ConnectionsMax} HTTP connections, and {ConnectionsPerHostMax} for one host",

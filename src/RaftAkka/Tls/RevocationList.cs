@@ -14,9 +14,6 @@ internal sealed class RevocationList
 
     private readonly HashSet<(string Issuer, string Serial)> _revoked = [];
 
-    /// <summary>The number of revoked certificates.</summary>
-    public int Count => _revoked.Count;
-
     /// <summary>When the first of the lists should have been replaced; null if no list says so.</summary>
     public DateTimeOffset? NextUpdate { get; private set; }
 
