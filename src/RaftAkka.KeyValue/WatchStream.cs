@@ -96,8 +96,9 @@ internal sealed class WatchStream
         var reply = await SendAsync(request).ConfigureAwait(false);
         if (!_isRunning || ReplyReader.Status(reply) != ReplyStatus.Compacted) return reply;
 
-        // Only the second attempt has the flag, because releases before 0.2.0 refuse it. The release level
-        // cannot decide that: it does not pass through an application's wrapper of the client.
+        // Only the second attempt has the flag: 0.1.1 refuses it, and without it 0.2.0 ends a watch that it
+        // could continue. The release level cannot decide this. Those releases tell it only in their status,
+        // which IRaftClient lacks, and the client may send a poll again to a server of another release.
         var second = await SendAsync(request with { IsRunning = true }).ConfigureAwait(false);
         return ReplyReader.Status(second) == ReplyStatus.Malformed ? reply : second;
 
