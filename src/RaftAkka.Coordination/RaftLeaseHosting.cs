@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Coordination;
 using Akka.Hosting;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using RaftAkka.Hosting.Systems;
 
 namespace RaftAkka.Coordination;
 
@@ -20,7 +21,7 @@ public static class RaftLeaseHosting
         ArgumentNullException.ThrowIfNull(option);
         option.Apply(builder);
         return builder
-            .WithActors((system, _) => RaftLeases.Get(system))
+            .WithStart((system, _) => RaftLeases.Get(system))
             .WithHealthCheck("raft-lease", (system, _, stop) => CheckAsync(system).WaitAsync(stop));
     }
 

@@ -26,7 +26,7 @@ public static class ClientActorHosting
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(props);
-        return builder.WithActors((system, registry) =>
+        return builder.WithStart((system, registry) =>
             registry.Register<TKey>(system.ActorOf(props(ClientOf(system, group)))));
     }
 
@@ -36,7 +36,7 @@ public static class ClientActorHosting
         var configured = config.GetString("raft.group", "raft");
         var isDefault = group is null || group == configured;
         var services = ApplicationSystem.ServicesOf(system);
-        var client = SystemGroups.In(system).FindClient(group ?? configured)
+        var client = SystemGroups.Of(system).FindClient(group ?? configured)
             ?? services.GetKeyedService<IRaftClient>(group)
             ?? (isDefault ? services.GetService<IRaftClient>() : null);
         if (client is not null) return client;

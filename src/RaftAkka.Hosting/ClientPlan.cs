@@ -2,7 +2,6 @@ using Akka.Configuration;
 using RaftAkka.Hosting.Configuration;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;
-using RaftAkka.Tls;
 
 namespace RaftAkka.Hosting;
 
@@ -11,10 +10,12 @@ namespace RaftAkka.Hosting;
 /// <param name="Config">The HOCON of all sources.</param>
 /// <param name="DrainTimeout">How long a stopping client waits for results.</param>
 /// <param name="ListenOn">The host to listen on; null for none.</param>
-internal sealed record ClientPlan(RaftClientSettings Settings, Config Config, TimeSpan DrainTimeout, string? ListenOn)
+/// <param name="File">Its own file.</param>
+internal sealed record ClientPlan(
+    RaftClientSettings Settings, Config Config, TimeSpan DrainTimeout, string? ListenOn, HoconFile File)
 {
     /// <summary>What is suspicious in the settings, but may be meant.</summary>
-    public IReadOnlyList<string> Warnings { get; init; } = [];
+    public IEnumerable<string> Warnings => File.Warnings.Concat(SettingWarnings.Of(Config));
 
     /// <summary>Reads the options of a client in an actor system of its own.</summary>
     /// <param name="options">The options.</param>
@@ -26,20 +27,10 @@ internal sealed record ClientPlan(RaftClientSettings Settings, Config Config, Ti
     public static ClientPlan? ForOwnSystem(
         RaftClientOptions options, string group, ServerPlan? server, List<string> mistakes, Config? raftSection = null)
     {
-        var warnings = new List<string>();
-        var file = HoconFile.Load(options.ConfigFile, mistakes, warnings);
-        var hocon = (file.IsEmpty, server) switch
-        {
-            (_, null) => file,
-            (true, _) => server.Config,
-            _ => file.WithFallback(server.Config),
-        };
-        var layers = SettingLayers.OverApplication(options.ToValues(), hocon, raftSection);
-        var settings = layers.Read(SettingTables.Client, Defaults(group, server), options.Tune);
-        mistakes.AddRange([.. MistakesIn(options), .. layers.Mistakes]);
-        HoconFile.CheckSystem(layers.Config, mistakes);
-        if (server is null && mistakes.Count == 0) CheckCertificate(layers.Config, mistakes);
-        return mistakes.Count == 0 ? Create(settings, layers.Config, options, warnings) : null;
+        var file = HoconFile.Load(options.ConfigFile, mistakes);
+        var plan = Create(options, file, server?.Config, raftSection, Defaults(group, server), mistakes);
+        HoconFile.CheckSystem(plan.Config, mistakes, isLoneClient: server is null);
+        return mistakes.Count == 0 ? plan : null;
     }
 
     /// <summary>Reads the options of a client in the application's actor system.</summary>
@@ -49,48 +40,29 @@ internal sealed record ClientPlan(RaftClientSettings Settings, Config Config, Ti
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
     public static ClientPlan ForApplicationSystem(RaftClientOptions options, Config application, string? system)
     {
-        var mistakes = MistakesIn(options);
-        var warnings = new List<string>();
-        var file = HoconFile.LoadForApplicationSystem(options.ConfigFile, mistakes, warnings);
-        var layers = SettingLayers.OverApplication(options.ToValues(), file, application);
+        var mistakes = new List<string>();
+        var file = HoconFile.Load(options.ConfigFile, mistakes, isForApplicationSystem: true);
         var defaults = Defaults("raft", server: null);
         if (system is not null) defaults = defaults with { ServerSystem = system };
-        var settings = layers.Read(SettingTables.Client, defaults, options.Tune);
-        SettingRules.Require(nameof(RaftClientOptions), [.. mistakes, .. layers.Mistakes]);
-        return Create(settings, layers.Config, options, warnings);
+        var plan = Create(options, file, server: null, application, defaults, mistakes);
+        SettingRules.Require(nameof(RaftClientOptions), mistakes);
+        return plan;
     }
 
     /// <summary>The group that a client's own sources name. Their mistakes are reported when the whole plan is read.</summary>
-    public static string GroupOf(RaftClientOptions options, Config raftSection, string usual)
-    {
-        var layers = SettingLayers.OverApplication(options.ToValues(), HoconFile.Load(options.ConfigFile, [], []), raftSection);
-        return layers.Read(SettingTables.Client, Defaults(usual, server: null), tune: null).Group.Value ?? usual;
-    }
+    public static string GroupOf(RaftClientOptions options, Config raftSection, string usual) =>
+        new SettingLayers(options.ToValues(), HoconFile.Load(options.ConfigFile, []).Config, null, raftSection, [])
+            .Read(SettingTables.Client, Defaults(usual, server: null), tune: null).Group.Value ?? usual;
 
     private static ClientPlan Create(
-        RaftClientSettings settings, Config config, RaftClientOptions options, List<string> warnings) =>
-        new(settings, config, options.DrainTimeout, options.ListenOn)
-        {
-            Warnings = [.. warnings, .. SettingWarnings.Of(config)],
-        };
-
-    private static void CheckCertificate(Config config, List<string> mistakes)
+        RaftClientOptions options, HoconFile file, Config? server, Config? application,
+        RaftClientSettings defaults, List<string> mistakes)
     {
-        try
-        {
-            TlsCheck.Run(config, server: null, DateTimeOffset.UtcNow);
-        }
-        catch (RaftConfigurationException e)
-        {
-            mistakes.AddRange(e.Mistakes);
-        }
-    }
-
-    private static List<string> MistakesIn(RaftClientOptions options)
-    {
-        var mistakes = new List<string>(options.Mistakes);
+        mistakes.AddRange(options.Mistakes);
         if (options.DrainTimeout < TimeSpan.Zero) mistakes.Add($"DrainTimeout is {options.DrainTimeout}; expected 0 or more.");
-        return mistakes;
+        var layers = new SettingLayers(options.ToValues(), file.Config, server, application, mistakes);
+        var settings = layers.Read(SettingTables.Client, defaults, options.Tune);
+        return new(settings, layers.Config, options.DrainTimeout, options.ListenOn, file);
     }
 
     private static RaftClientSettings Defaults(string group, ServerPlan? server) => server is null

@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using RaftAkka.Hosting.Systems;
+using RaftAkka.Hosts;
 using RaftAkka.Settings;
 using RaftAkka.Tcp;
 using RaftAkka.Tls;
@@ -7,36 +8,37 @@ using RaftAkka.Tls;
 namespace RaftAkka.Hosting;
 
 /// <summary>The HOCON file of a hosted server or client.</summary>
-internal static class HoconFile
+/// <param name="Config">Its content.</param>
+/// <param name="Warnings">What is suspicious in it, but may be meant.</param>
+internal sealed record HoconFile(Config Config, IReadOnlyList<string> Warnings)
 {
-    /// <summary>Loads a file; an empty configuration without one, or after a mistake.</summary>
-    public static Config Load(string? file, List<string> mistakes, List<string> warnings)
+    /// <summary>Loads a file; an empty one without a path, or after a mistake.</summary>
+    /// <param name="path">The path, or null.</param>
+    /// <param name="mistakes">Gets the mistakes.</param>
+    /// <param name="isForApplicationSystem">That actor system takes none of its own settings from there.</param>
+    public static HoconFile Load(string? path, List<string> mistakes, bool isForApplicationSystem = false)
     {
-        if (string.IsNullOrEmpty(file)) return Config.Empty;
+        if (string.IsNullOrEmpty(path)) return new(Config.Empty, []);
         try
         {
-            var loaded = RaftConfigFile.Load(file);
-            warnings.AddRange(loaded.Warnings);
-            return loaded.Config;
+            var file = RaftConfigFile.Load(path);
+            if (isForApplicationSystem)
+                mistakes.AddRange(HostSettings.Dispatchers.Prepend("akka").Where(file.Config.HasPath).Select(section =>
+                    $"{path}: the section {section} has no effect in the application's actor system. Add it there with AddHocon."));
+            return new(file.Config, file.Warnings);
         }
         catch (RaftConfigurationException e)
         {
-            mistakes.AddRange(MessageText.Lines(e.Mistakes).Select(mistake => $"{file}: {mistake}"));
-            return Config.Empty;
+            mistakes.AddRange(MessageText.Lines(e.Mistakes).Select(mistake => $"{path}: {mistake}"));
+            return new(Config.Empty, []);
         }
     }
 
-    /// <summary>Loads a file for the application's actor system, which takes none of its own settings from there.</summary>
-    public static Config LoadForApplicationSystem(string? file, List<string> mistakes, List<string> warnings)
-    {
-        var config = Load(file, mistakes, warnings);
-        mistakes.AddRange(ApplicationSystem.Dispatchers.Prepend("akka").Where(config.HasPath).Select(section =>
-            $"{file}: the section {section} has no effect in the application's actor system. Add it there with AddHocon."));
-        return config;
-    }
-
     /// <summary>Finds settings that an actor system of our own would ignore, and mistakes in those of TLS.</summary>
-    public static void CheckSystem(Config config, List<string> mistakes)
+    /// <param name="config">The HOCON of all sources.</param>
+    /// <param name="mistakes">Gets the mistakes.</param>
+    /// <param name="isLoneClient">Whether to check the certificate, too. A server does that at its start.</param>
+    public static void CheckSystem(Config config, List<string> mistakes, bool isLoneClient = false)
     {
         mistakes.AddRange(ServerHosts.Decided.Where(set => config.HasPath(set.Key))
             .Select(set => $"{set.Key} has no effect here. {set.Value}."));
@@ -44,6 +46,7 @@ internal static class HoconFile
         try
         {
             TlsCredentials.Require(config);
+            if (isLoneClient && mistakes.Count == 0) TlsCheck.Run(config, server: null, DateTimeOffset.UtcNow);
         }
         catch (RaftConfigurationException e)
         {

@@ -50,7 +50,7 @@ internal sealed class HostedServer(Func<ServerPlan> readPlan, IServiceProvider s
         TlsCheck.Run(Plan.Config, Settings, DateTimeOffset.UtcNow);
         var share = ServerHosts.AtAddress(Settings, Plan.Config, HostLogger.OwnerOf(Application, Loggers));
         SettingWarnings.Log(share.Host.System, Plan.Warnings);
-        Group = new HostedGroup(share, Plan.Config, () => Plan.Machine(Services), (_, message) => OnNodeEvent(message));
+        Group = HostedGroup.Start(share, Plan.Config, () => Plan.Machine(Services), (_, message) => OnNodeEvent(message));
         Local = new LocalServer(Group.System.ActorSelection($"/user/{Settings.Group}/server"));
     }
 

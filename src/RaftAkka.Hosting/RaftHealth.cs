@@ -37,9 +37,7 @@ public static class RaftHealth
 
     private static HostedServer? FindServer(IServiceProvider provider, string group) =>
         provider.GetKeyedService<HostedServer>(group)
-        ?? (provider.GetService<ActorSystem>() is { } system && system.TryGetExtension<CompanionSystems>(out var companions)
-            ? companions.FindServer(group)
-            : null);
+        ?? (provider.GetService<ActorSystem>() is { } system ? SystemGroups.Of(system).FindHosted(group) : null);
 
     private sealed class NoServerCheck(string group) : IHealthCheck
     {

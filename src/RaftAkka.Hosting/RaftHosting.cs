@@ -33,7 +33,7 @@ public static class RaftHosting
 
         var options = new RaftOptions();
         configure(options);
-        return builder.WithActors((system, _) => CompanionSystems.Of(system).StartServer(options));
+        return builder.WithStart((system, _) => SystemGroups.Of(system).StartBeside(options));
     }
 
     /// <summary>
@@ -51,8 +51,8 @@ public static class RaftHosting
 
         var options = new RaftClientOptions();
         configure?.Invoke(options);
-        ShutdownPhases.Allow(builder, CompanionSystems.Phase, options.DrainTimeout + HostedGroup.StopTimeout);
-        return builder.WithActors((system, _) => CompanionSystems.Of(system).StartClient(options));
+        ShutdownPhases.Allow(builder, SystemGroups.Phase, options.DrainTimeout + HostedGroup.StopTimeout);
+        return builder.WithStart((system, _) => SystemGroups.Of(system).StartBeside(options));
     }
 
     /// <summary>
@@ -73,20 +73,19 @@ public static class RaftHosting
         ArgumentNullException.ThrowIfNull(builder);
         var timeout = LeaderTimes.StopTimeoutOf(stopTimeout);
         ShutdownPhases.Allow(builder, CoordinatedShutdown.PhaseBeforeServiceUnbind, timeout + TimeSpan.FromSeconds(1));
-        return builder.WithActors((system, _) => CompanionSystems.Of(system).StartLeaderServiceAsync<TService>(group ?? "", timeout));
+        return builder.WithStart((system, _) => SystemGroups.Of(system).StartLeaderService<TService>(group ?? "", timeout));
     }
 
-    /// <summary>Returns the server of <c>WithRaft</c>, to stop and start it while the application runs.</summary>
+    /// <summary>Returns the server of <c>WithRaft</c> or <c>WithRaftInSharedSystem</c>, to stop and start it.</summary>
     /// <param name="system">The application's actor system, after its start.</param>
     /// <param name="group">The name of the server's Raft group.</param>
     /// <exception cref="InvalidOperationException">There is no such server.</exception>
     public static IRaftServer GetRaftServer(this ActorSystem system, string group = "raft")
     {
         ArgumentNullException.ThrowIfNull(system);
-        return (system.TryGetExtension<CompanionSystems>(out var companions) ? companions.FindServer(group) : null)
-            ?? throw new InvalidOperationException(
-                $"Actor system {system.Name} has no server of the Raft group \"{group}\": call WithRaft in AddAkka, and request the "
-                + "server after the host has started.");
+        return SystemGroups.Of(system).FindServer(group) ?? throw new InvalidOperationException(
+            $"Actor system {system.Name} has no server of the Raft group \"{group}\": call WithRaft in AddAkka, and request the "
+            + "server after the host has started.");
     }
 
     /// <summary>Returns the client of <c>WithRaftClient</c> or <c>WithRaftClientInSharedSystem</c>.</summary>
@@ -96,7 +95,7 @@ public static class RaftHosting
     public static RaftClient GetRaftClient(this ActorSystem system, string group = "raft")
     {
         ArgumentNullException.ThrowIfNull(system);
-        return SystemGroups.In(system).FindClient(group) ?? throw new InvalidOperationException(
+        return SystemGroups.Of(system).FindClient(group) ?? throw new InvalidOperationException(
             $"Actor system {system.Name} has no client of the Raft group \"{group}\": call WithRaftClient in AddAkka, and "
             + "request the client after the host has started. A client of services.AddRaftClient exists before that.");
     }

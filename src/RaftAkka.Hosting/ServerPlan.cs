@@ -10,11 +10,13 @@ namespace RaftAkka.Hosting;
 /// <param name="Machine">Creates its state machine.</param>
 /// <param name="Config">The HOCON of all sources, for an actor system of its own.</param>
 /// <param name="StopsApplicationOnFailure">Whether the application stops when the server fails.</param>
+/// <param name="File">Its own file.</param>
 internal sealed record ServerPlan(
-    RaftNodeSettings Settings, Func<IServiceProvider, IStateMachine> Machine, Config Config, bool StopsApplicationOnFailure)
+    RaftNodeSettings Settings, Func<IServiceProvider, IStateMachine> Machine, Config Config,
+    bool StopsApplicationOnFailure, HoconFile File)
 {
     /// <summary>What is suspicious in the settings, but may be meant.</summary>
-    public IReadOnlyList<string> Warnings { get; init; } = [];
+    public IEnumerable<string> Warnings => File.Warnings.Concat(SettingWarnings.Of(Config, Settings));
 
     /// <summary>Reads the options of a server in an actor system of its own.</summary>
     /// <param name="options">The options.</param>
@@ -26,11 +28,9 @@ internal sealed record ServerPlan(
     {
         if (!options.ConfigureRemoting)
             mistakes.Add("ConfigureRemoting is false without effect: this server has an actor system of its own.");
-        var warnings = new List<string>();
-        var file = HoconFile.Load(options.ConfigFile, mistakes, warnings);
-        var plan = Create(options, SettingLayers.OverApplication(options.ToValues(), file, raftSection), group, mistakes);
+        var plan = Create(options, HoconFile.Load(options.ConfigFile, mistakes), raftSection, group, mistakes);
         HoconFile.CheckSystem(plan.Config, mistakes);
-        return mistakes.Count == 0 ? plan.WithWarnings(warnings) : null;
+        return mistakes.Count == 0 ? plan : null;
     }
 
     /// <summary>Reads the options of a server in the application's actor system.</summary>
@@ -42,36 +42,33 @@ internal sealed record ServerPlan(
         var mistakes = new List<string>();
         if (options.StopApplicationOnFailure)
             mistakes.Add("StopApplicationOnFailure needs services.AddRaft or WithRaft. Here, subscribe to RaftNodeFailed instead.");
-        var warnings = new List<string>();
-        var file = HoconFile.LoadForApplicationSystem(options.ConfigFile, mistakes, warnings);
-        var layers = SettingLayers.OverApplication(options.ToValues(), file, application);
-        var plan = Create(options, layers, "raft", mistakes);
+        var file = HoconFile.Load(options.ConfigFile, mistakes, isForApplicationSystem: true);
+        var plan = Create(options, file, application, "raft", mistakes);
         if (!options.ConfigureRemoting && (plan.Settings.Listen ?? plan.Settings.ListenClients) is not null)
             mistakes.Add("Listen and ListenClients have no effect while ConfigureRemoting is false. Configure Akka.Remote instead.");
         SettingRules.Require(nameof(RaftOptions), mistakes);
-        return plan.WithWarnings(warnings);
+        return plan;
     }
 
-    private ServerPlan WithWarnings(List<string> ofFile) =>
-        this with { Warnings = [.. ofFile, .. SettingWarnings.Of(Config, Settings)] };
-
-    private static ServerPlan Create(RaftOptions options, SettingLayers layers, string group, List<string> mistakes)
+    private static ServerPlan Create(
+        RaftOptions options, HoconFile file, Config? application, string group, List<string> mistakes)
     {
+        mistakes.AddRange(options.Mistakes);
+        var layers = new SettingLayers(options.ToValues(), file.Config, server: null, application, mistakes);
         var defaults = new RaftNodeSettings
         {
             Cluster = default, Group = new GroupName(group), Server = default, Members = [], DataDirectory = "",
         };
         var settings = layers.Read(SettingTables.Node, defaults, options.Tune);
-        var home = layers.IsFromFile("data-directory") && options.ConfigFile is { Length: > 0 } file
-            ? RaftConfigFile.HomeOf(file)
+        var home = layers.IsFromFile("data-directory") && options.ConfigFile is { Length: > 0 }
+            ? RaftConfigFile.HomeOf(options.ConfigFile)
             : "";
         if (settings.DataDirectory is { Length: > 0 } path && PathRules.Mistake(path, home) is { } mistake)
             mistakes.Add($"The data directory \"{path}\" {mistake}");
         else if (home.Length > 0)
             settings = settings with { DataDirectory = Path.GetFullPath(settings.DataDirectory, home) };
 
-        mistakes.AddRange([.. options.Mistakes, .. layers.Mistakes]);
         if (options.Machine is null) mistakes.Add("StateMachine is missing: say what the cluster replicates.");
-        return new ServerPlan(settings, options.Machine!, layers.Config, options.StopApplicationOnFailure);
+        return new(settings, options.Machine!, layers.Config, options.StopApplicationOnFailure, file);
     }
 }

@@ -26,7 +26,7 @@ public static class SharedSystemHosting
 {
     /// <summary>
     /// Hosts a server in this actor system. Its actor is <c>/user/GROUP</c>, and that of the first server is available as <see
-    /// cref="IRequiredActor{TActor}"/> of <see cref="RaftNode"/>.
+    /// cref="IRequiredActor{TActor}"/> of <see cref="RaftNode"/>. <see cref="RaftHosting.GetRaftServer"/> stops and starts it.
     /// </summary>
     /// <param name="builder">The builder of the actor system.</param>
     /// <param name="configure">Sets the options.</param>
@@ -122,23 +122,21 @@ public static class SharedSystemHosting
             builder.AddHocon(ClientTransport.Hocon(Addresses.HostOf(clients), Addresses.PortOf(clients)), HoconAddMode.Prepend);
 
         builder.AddHocon(ApplicationSystem.Additions, HoconAddMode.Append);
-        return builder.WithActors((system, registry) =>
+        return builder.WithStart((system, registry) =>
         {
             var settings = atStart(system);
             if ((settings.Listen, settings.ListenClients) != (early.Listen, early.ListenClients))
                 throw new RaftConfigurationException(nameof(RaftOptions),
                     ["raft.listen and raft.listen-clients have no effect in HOCON that is added after the server. Add it before."]);
 
-            var node = SystemGroups.In(system).StartServer(settings, () => machine(ApplicationSystem.ServicesOf(system)));
-            registry.TryRegister<RaftNode>(node);
+            var server = SystemGroups.Of(system)
+                .StartInside(settings, () => machine(ApplicationSystem.ServicesOf(system)));
+            registry.TryRegister<RaftNode>(server.Node);
 
             // In this phase the clients are still served.
-            CoordinatedShutdown.Get(system).AddTask(
-                CoordinatedShutdown.PhaseBeforeServiceUnbind, $"raft-transfer-{settings.Group}", async () =>
-                {
-                    await HostedGroup.HandOverAsync(node, settings).ConfigureAwait(false);
-                    return Akka.Done.Instance;
-                });
+            ShutdownPhases.Add(
+                system, CoordinatedShutdown.PhaseBeforeServiceUnbind, $"raft-transfer-{settings.Group}",
+                server.HandOverAsync);
         });
     }
 
@@ -149,18 +147,15 @@ public static class SharedSystemHosting
         if (listenOn is not null) builder.WithRemoting(new RemoteOptions { HostName = listenOn, Port = 0 });
         builder.AddHocon(ApplicationSystem.Additions, HoconAddMode.Append);
         ShutdownPhases.Allow(builder, CoordinatedShutdown.PhaseServiceRequestsDone, drainTimeout + TimeSpan.FromSeconds(1));
-        return builder.WithActors((system, _) =>
+        return builder.WithStart((system, _) =>
         {
             var own = settings(system);
-            var client = SystemGroups.In(system).StartClient(own);
+            var client = SystemGroups.Of(system).StartInside(own);
 
             // The application has stopped taking requests, and the actors that answer the open calls still run.
-            CoordinatedShutdown.Get(system).AddTask(
-                CoordinatedShutdown.PhaseServiceRequestsDone, $"stop-raft-client-{own.Group}", async () =>
-                {
-                    await client.StopAsync(drainTimeout).ConfigureAwait(false);
-                    return Akka.Done.Instance;
-                });
+            ShutdownPhases.Add(
+                system, CoordinatedShutdown.PhaseServiceRequestsDone, $"stop-raft-client-{own.Group}",
+                () => client.StopAsync(drainTimeout));
         });
     }
 

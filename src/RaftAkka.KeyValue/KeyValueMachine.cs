@@ -22,7 +22,7 @@ public sealed partial class KeyValueMachine : IStateMachine, IManagedState, ITim
     private const long RevisionsSkippedWithoutClock = 1L << 40;
 
     private readonly WaitingWatches _watches = new();
-    private readonly StoreShares _shares = new(MemoryPlan.Process.Heap);
+    private readonly StoreShares _shares = new(MemoryPlan.ProcessHeap);
     private KeyValueState _state = new();
 
     /// <summary>Creates an empty store.</summary>

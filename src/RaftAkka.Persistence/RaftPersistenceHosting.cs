@@ -4,6 +4,7 @@ using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Persistence.Hosting;
 using RaftAkka.Hocon;
+using RaftAkka.Hosting.Systems;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Settings;
 
@@ -57,7 +58,7 @@ public static partial class RaftPersistenceHosting
                 """,
                 HoconAddMode.Prepend)
             .AddHocon(defaults.ToConfig(), HoconAddMode.Append)
-            .WithActors((system, _) => RaftPersistence.Get(system).GetClient(journal.PluginId));
+            .WithStart((system, _) => RaftPersistence.Get(system).GetClient(journal.PluginId));
     }
 
     [GeneratedRegex(@"\A[A-Za-z0-9_-]+\z")]

@@ -49,7 +49,7 @@ public sealed partial class FolderTests
             Digests             : Snapshots UserCode
             Snapshots           : Peers Log UserCode Dispatch Telemetry Wire
             Peers               : Hosts Settings Dispatch Telemetry Wire
-            Hosts               : Tls Access Settings Telemetry Wire
+            Hosts               : Tls Access Memory Settings Telemetry Wire
             Tls                 : Access Settings Telemetry Hocon
             Access              : Hocon
             Log                 : Dispatch Telemetry Platform

@@ -3,6 +3,7 @@ using Akka.Event;
 using Grpc.Core;
 using RaftAkka.Client;
 using RaftAkka.Etcd.Configuration;
+using RaftAkka.Hosts;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Etcd;
 using RaftAkka.Memory;
@@ -21,6 +22,7 @@ internal sealed class Backend : IAsyncDisposable
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(1);
 
+    private readonly MemoryPlan _plan;
     private readonly CancellationTokenSource _stopping = new();
     private readonly RateLimit _failures =
         new(1, TimeSpan.FromSeconds(1), () => TimeSpan.FromMilliseconds(Environment.TickCount64));
@@ -39,8 +41,9 @@ internal sealed class Backend : IAsyncDisposable
         (Options, Log, Stopping) = (options, log, _stopping.Token);
         Member = new LocalMember(system, server, options.Timeout);
         Client = RaftClient.Start(system, settings, ClientName(server));
-        var (calls, renewals) = options.SharesOf(MemoryPlan.Process.Heap);
-        MemoryPlan.Process.Claim(this, calls, renewals);
+        _plan = RaftHost.Of(system).Memory;
+        var (calls, renewals) = options.SharesOf(_plan.Heap);
+        _plan.Claim(this, calls, renewals);
         Memory = new MemoryBudget(() => calls.Bytes);
         Streams = new MemoryBudget(() => calls.Bytes * 3 / 4, Memory);
 
@@ -102,7 +105,7 @@ internal sealed class Backend : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        MemoryPlan.Process.Release(this);
+        _plan.Release(this);
         await BeginStopAsync().ConfigureAwait(false);
         await Client.StopAsync().ConfigureAwait(false);
         Member.Dispose();

@@ -57,7 +57,7 @@ public sealed partial class EtcdOptions
     public int ConnectionsMax { get; set; }
 
     internal int Connections =>
-        ConnectionsMax > 0 ? ConnectionsMax : (int)Math.Min(10_000, 2 * MemoryPlan.Process.Heap / MiB);
+        ConnectionsMax > 0 ? ConnectionsMax : (int)Math.Min(10_000, 2 * MemoryPlan.ProcessHeap / MiB);
 
     // As in etcd, a request that is a little too large is still read, so that it gets etcd's own error.
     internal int MessageBytesMax => RequestBytesMax + (MiB / 2);

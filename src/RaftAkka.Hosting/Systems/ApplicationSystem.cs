@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.DependencyInjection;
 using Akka.Event;
 using Akka.Remote;
+using RaftAkka.Hosts;
 using RaftAkka.Peers;
 using RaftAkka.Settings;
 using RaftAkka.Tcp;
@@ -40,12 +41,9 @@ internal static class ApplicationSystem
             "everybody who can connect can speak for any server, and each client that leaves takes memory for days"),
     ];
 
-    /// <summary>The sections of Raft's dispatchers.</summary>
-    public static IReadOnlyList<string> Dispatchers { get; } =
-        ["raft.dispatcher", "raft.machine-dispatcher", "raft.log-dispatcher", "raft.snapshot-dispatcher"];
-
     /// <summary>The fallback for the application's settings.</summary>
-    public static Config Additions { get; } = Dispatchers.Concat(["akka.actor.serializers.raft", "akka.actor.serialization-bindings"])
+    public static Config Additions { get; } = HostSettings.Dispatchers
+        .Concat(["akka.actor.serializers.raft", "akka.actor.serialization-bindings"])
         .Select(path => ConfigSections.Part(ReferenceConfig.Default, path)).Aggregate((one, other) => one.WithFallback(other));
 
     /// <summary>The services of the application that an actor system of Akka.Hosting belongs to.</summary>

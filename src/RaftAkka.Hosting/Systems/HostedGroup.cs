@@ -2,22 +2,25 @@ using Akka.Actor;
 using Akka.Configuration;
 using RaftAkka.Dispatch;
 using RaftAkka.Hosts;
+using RaftAkka.Memory;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Server.Messages;
 using RaftAkka.Settings;
 using RaftAkka.Tls;
+using RaftAkka.UserCode;
 
 namespace RaftAkka.Hosting.Systems;
 
 /// <summary>
-/// The server of one group in a host of RaftAkka's. Node processes, <c>AddRaft</c>, <c>WithRaft</c> and the
-/// journal all start their servers here.
+/// The server of one group in a host. Node processes, <c>AddRaft</c>, <c>WithRaft</c>,
+/// <c>WithRaftInSharedSystem</c> and the journal all start their servers here.
 /// </summary>
 internal sealed class HostedGroup : IRaftServer
 {
+    private readonly RaftHost _host;
     private readonly RaftNodeParts _parts;
-    private readonly IActorRef _node;
+    private readonly Task _nodeEnded;
     private readonly TaskCompletionSource<Exception> _failed =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _changing = new();
@@ -25,51 +28,47 @@ internal sealed class HostedGroup : IRaftServer
     private Task _lastChange = Task.CompletedTask;
     private Task? _left;
 
-    /// <summary>Starts the server. If that throws, it has left the host.</summary>
-    /// <param name="share">The server's share in its host.</param>
-    /// <param name="config">Its HOCON settings, for the access rules.</param>
+    /// <summary>Starts the server.</summary>
+    /// <param name="host">Its host.</param>
+    /// <param name="settings">Its valid settings.</param>
     /// <param name="machine">Creates a new, empty state machine.</param>
     /// <param name="onEvent">Gets the node's events, one at a time.</param>
+    /// <param name="share">Its share in the host; null in the application's own actor system.</param>
     public HostedGroup(
-        HostShare share, Config config, Func<IStateMachine> machine, Action<HostedGroup, object> onEvent)
+        RaftHost host, RaftNodeSettings settings, Func<IStateMachine> machine,
+        Action<HostedGroup, object>? onEvent = null, HostShare? share = null)
     {
-        Share = share;
-        try
+        (_host, Settings, Share) = (host, settings, share);
+        SpareThreads.Start();
+        Action<object> listen = message => OnEvent(message, onEvent);
+        var parts = RaftNodeParts.OfProduction(settings, machine);
+        _parts = parts with
         {
-            ApplicationSystem.RequireTransportForTls(System);
-            SpareThreads.Start();
-            var group = share.Host.Groups[Settings.Group.Value];
-            group.Access = TlsSettings.From(config)?.Access;
-            Action<object> listen = message => OnEvent(message, onEvent);
-            var parts = RaftNodeParts.OfProduction(Settings, machine);
-            _parts = parts with
-            {
-                Listener = System.ActorOf(Props.Create(() => new Listener(listen))),
-                Links = share.Host.IsRemote ? parts.Links : null,
-            };
-            _node = StartNode(group);
+            Listener = ((ExtendedActorSystem)System).SystemActorOf(
+                Props.Create(() => new Listener(listen)).WithDeploy(Deploy.Local)),
+            Links = host.IsRemote ? parts.Links : null,
+            Memory = host.Memory,
+        };
+        Node = StartNode(host.Groups[settings.Group.Value]);
+        _nodeEnded = Node.WatchAsync();
 
-            // Endpoints and clients select the node's actors by path. Before these exist, a request is lost.
-            Task.WaitAny(_node.Ask<ActorIdentity>(new Identify(null), StopTimeout));
-        }
-        catch
-        {
-            share.LeaveAsync().Wait(StopTimeout);
-            throw;
-        }
+        // Endpoints and clients select the node's actors by path. Before these exist, a request is lost.
+        AskAsync(new Identify(null), StopTimeout).Wait();
     }
 
     /// <summary>How long a synchronous end waits for a server or an actor system.</summary>
     public static TimeSpan StopTimeout { get; } = TimeSpan.FromSeconds(5);
 
-    public HostShare Share { get; }
+    public HostShare? Share { get; }
 
-    public ActorSystem System => Share.Host.System;
+    public ActorSystem System => _host.System;
 
-    public RaftNodeSettings Settings => Share.Server!;
+    public RaftNodeSettings Settings { get; }
+
+    public IActorRef Node { get; }
 
     /// <summary>The server's term, leader and members.</summary>
-    public ClusterView View => Share.Host.Groups[Settings.Group.Value].View;
+    public ClusterView View => _host.Groups[Settings.Group.Value].View;
 
     /// <summary>
     /// Ends when the server takes part in its group, after its latest start; a stop cancels it.
@@ -85,22 +84,34 @@ internal sealed class HostedGroup : IRaftServer
     /// <summary>Whether <see cref="StopAsync"/> has stopped the server.</summary>
     public bool IsStopped { get; private set; }
 
-    /// <summary>Transfers the leadership if the node leads. Meanwhile it serves its clients.</summary>
-    public static async Task HandOverAsync(IActorRef node, RaftNodeSettings settings)
+    /// <summary>Starts a server in a host of RaftAkka's. If that throws, it has left the host.</summary>
+    /// <param name="share">The server's share in its host.</param>
+    /// <param name="config">Its HOCON settings, for the access rules.</param>
+    /// <param name="machine">Creates a new, empty state machine.</param>
+    /// <param name="onEvent">Gets the node's events, one at a time.</param>
+    /// <param name="memory">The heap that the machine needs, if it claims none itself.</param>
+    public static HostedGroup Start(
+        HostShare share, Config config, Func<IStateMachine> machine, Action<HostedGroup, object> onEvent,
+        MemoryShare? memory = null)
     {
         try
         {
-            await node.Ask<ReadyToStop>(PrepareToStop.Instance, settings.ElectionTimeoutMax * 2)
-                .ConfigureAwait(false);
+            ApplicationSystem.RequireTransportForTls(share.Host.System);
+            share.Host.Groups[share.Server!.Group.Value].Access = TlsSettings.From(config)?.Access;
+            var group = new HostedGroup(share.Host, share.Server, machine, onEvent, share);
+            if (memory is not null) share.Host.Memory.Claim(group, memory);
+            return group;
         }
-        catch (AskTimeoutException)
+        catch
         {
-            // The node has stopped or hangs. Nothing is lost, because the others elect a new leader.
+            share.LeaveAsync().Wait(StopTimeout);
+            throw;
         }
     }
 
-    /// <inheritdoc cref="HandOverAsync(IActorRef, RaftNodeSettings)"/>
-    public Task HandOverAsync() => HandOverAsync(_node, Settings);
+    /// <summary>Transfers the leadership if the node leads. Meanwhile it serves its clients.</summary>
+    /// <remarks>Without an answer, the node has stopped or hangs, and the others elect a new leader.</remarks>
+    public Task HandOverAsync() => AskAsync(PrepareToStop.Instance, Settings.ElectionTimeoutMax * 2);
 
     /// <inheritdoc/>
     public Task StopAsync(CancellationToken cancellationToken = default) =>
@@ -114,16 +125,17 @@ internal sealed class HostedGroup : IRaftServer
             if (!IsStopped || Failure is not null) return Task.CompletedTask;
 
             (_ready, IsStopped) = (new(TaskCreationOptions.RunContinuationsAsynchronously), false);
-            _node.Tell(new ResumeNode(Settings, _parts));
+            Node.Tell(new ResumeNode(Settings, _parts));
             return Task.CompletedTask;
         }).WaitAsync(cancellationToken).ConfigureAwait(false);
         var ready = _ready.Task;
-        await Task.WhenAny(ready, Failed).WaitAsync(cancellationToken).ConfigureAwait(false);
+        await Task.WhenAny(ready, Failed, System.WhenTerminated).WaitAsync(cancellationToken)
+            .ConfigureAwait(false);
         if (Failure is { } cause)
             throw new InvalidOperationException(
                 $"Raft server {Settings.Server} has failed, and only starts again with the application: "
                 + cause.Message, cause);
-        if (ready.IsCanceled)
+        if (!ready.IsCompletedSuccessfully)
             throw new InvalidOperationException(
                 $"Raft server {Settings.Server} was stopped before it was ready.");
     }
@@ -133,7 +145,7 @@ internal sealed class HostedGroup : IRaftServer
     public Task LeaveAsync(bool handsOver)
     {
         lock (_changing)
-            return _left ??= LeaveAfterAsync(InTurn(() => PauseAsync(handsOver, isForGood: true)));
+            return _left ??= LeaveAfterAsync(Enqueue(() => PauseAsync(handsOver, isForGood: true)));
     }
 
     // A state machine that hangs must not keep the application from ending.
@@ -141,8 +153,13 @@ internal sealed class HostedGroup : IRaftServer
     {
         await paused.WaitAsync(StopTimeout + (Settings.ElectionTimeoutMax * 2))
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await Share.LeaveAsync().ConfigureAwait(false);
+        _host.Memory.Release(this);
+        _parts.Listener.Tell(PoisonPill.Instance);
+        await Share!.LeaveAsync().ConfigureAwait(false);
     }
+
+    private async Task AskAsync(object question, TimeSpan timeout) =>
+        await ((Task)Node.Ask(question, timeout)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     // Akka.Remote keeps the reference for a path, so a group that comes back has to use its former actor.
     private IActorRef StartNode(LocalGroup group)
@@ -161,34 +178,43 @@ internal sealed class HostedGroup : IRaftServer
 
     private async Task PauseAsync(bool handsOver, bool isForGood = false)
     {
-        if (IsStopped || Failure is not null) return;
+        if (IsStopped) return;
 
-        if (handsOver) await HandOverAsync().ConfigureAwait(false);
+        if (handsOver && Failure is null) await HandOverAsync().ConfigureAwait(false);
         _ready.TrySetCanceled();
-        if (isForGood && Share.LeaveIfLast() is not null) return;   // The node ends with the host.
+        if (isForGood && Share!.LeaveIfLast() is not null) return;   // The node ends with the host.
 
-        IsStopped = true;
+        // A node that has failed ends instead, and has closed its files only then.
         var paused = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        _node.Tell(new PauseNode(paused));
-        await Task.WhenAny(paused.Task, Failed).ConfigureAwait(false);
+        IsStopped = Failure is null;
+        if (IsStopped) Node.Tell(new PauseNode(paused));
+        await Task.WhenAny(paused.Task, _nodeEnded).ConfigureAwait(false);
     }
 
     private Task InTurn(Func<Task> change)
     {
         lock (_changing)
-        {
-            if (_left is not null)
-                throw new InvalidOperationException(
+            return _left is null && !System.WhenTerminated.IsCompleted
+                ? Enqueue(change)
+                : throw new InvalidOperationException(
                     $"Raft server {Settings.Server} has ended with its application.");
-            return _lastChange = _lastChange.ContinueWith(_ => change(), TaskScheduler.Default).Unwrap();
-        }
     }
 
-    private void OnEvent(object message, Action<HostedGroup, object> onEvent)
+    private Task Enqueue(Func<Task> change) =>
+        _lastChange = _lastChange.ContinueWith(_ => change(), TaskScheduler.Default).Unwrap();
+
+    private void OnEvent(object message, Action<HostedGroup, object>? onEvent)
     {
+        // Akka's own text is only "Exception during creation".
+        if (message is RaftNodeFailed { Cause: ActorInitializationException wrapper } unborn)
+            message = unborn with
+            {
+                Cause = new InvalidOperationException(
+                    $"its start threw {UserFailure.Describe(wrapper.GetBaseException())}", wrapper),
+            };
         if (message is RaftNodeReady) _ready.TrySetResult();
         if (message is RaftNodeFailed failed) _failed.TrySetResult(failed.Cause);
-        onEvent(this, message);
+        onEvent?.Invoke(this, message);
     }
 
     // The application's handlers must not run in the node's actor.

@@ -6,7 +6,7 @@ namespace RaftAkka.KeyValue.Storage;
 internal sealed class StoreShares(long heap)
 {
     /// <summary>For captures, and states that no machine has yet.</summary>
-    public static StoreShares Unclaimed { get; } = new(MemoryPlan.Process.Heap);
+    public static StoreShares Unclaimed { get; } = new(MemoryPlan.ProcessHeap);
 
     public StateShare State { get; } = new("keys and values", KeyValueState.HistoryReserve);
 

@@ -27,12 +27,12 @@ internal sealed class JournalHost
         if (plan.Server is { Settings: var settings, Config: var config })
         {
             if (!plan.IsEmbedded) TlsCheck.Run(config, settings, application.Scheduler.Now);
-            Server = new HostedGroup(
+            Server = HostedGroup.Start(
                 plan.IsEmbedded
                     ? ServerHosts.WithoutPort(settings, config, _owner)
                     : ServerHosts.AtAddress(settings, config, _owner),
                 config, () => new JournalMachine(),
-                plan.IsEmbedded ? OnEmbeddedEvent : EmbeddedAddress.OnNodeEvent);
+                plan.IsEmbedded ? OnEmbeddedEvent : EmbeddedAddress.OnNodeEvent, JournalMemory.Share);
         }
 
         try
@@ -84,7 +84,7 @@ internal sealed class JournalHost
 
             // Calls wait for this start. An earlier one would be refused, and pause before its next try.
             case RaftLeaderChanged { IsLeader: true } when _client is null && !Client.Stopped.IsCompleted:
-                if (server.Share.TryAdd(_owner, server: null) is { } share)
+                if (server.Share!.TryAdd(_owner, server: null) is { } share)
                     _client = new OwnClient(Client, _plan.Client.Settings, share);
                 break;
         }

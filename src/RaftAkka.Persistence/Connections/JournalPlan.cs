@@ -35,12 +35,12 @@ internal sealed record JournalPlan(ServerPlan? Server, ClientPlan Client, bool I
     public static JournalPlan Read(Config application, string plugin)
     {
         var owner = $"The section {plugin} (here called raft)";
-        var (mistakes, warnings) = (new List<string>(), new List<string>());
+        var mistakes = new List<string>();
         var section = application.GetValue(plugin);
         var own = new SettingReader(section, "raft", mistakes);
         var path = own.Text("config-file");
-        var config = RaftSection(section).WithFallback(HoconFile.Load(path, mistakes, warnings))
-            .WithFallback(JournalDefaults.Raft)
+        var file = HoconFile.Load(path, mistakes);
+        var config = RaftSection(section).WithFallback(file.Config).WithFallback(JournalDefaults.Raft)
             .WithFallback($"akka.loglevel = {application.GetString("akka.loglevel")}");
         var options = new RaftClientOptions { ListenOn = own.Text("client-host") };
         var raft = new SettingReader(config.GetValue("raft"), "raft", mistakes);
@@ -64,9 +64,7 @@ internal sealed record JournalPlan(ServerPlan? Server, ClientPlan Client, bool I
         SettingRules.Require(owner, mistakes);
 
         var isEmbedded = directory is not null && members.Count == 0;
-        var server = directory is null
-            ? null
-            : ReadServer(config, directory, isEmbedded, mistakes);
+        var server = directory is null ? null : ReadServer(config, directory, isEmbedded, mistakes);
         SettingRules.Require(owner, mistakes);
 
         if (!HasValue(raft.Find("client.seeds")))
@@ -75,7 +73,7 @@ internal sealed record JournalPlan(ServerPlan? Server, ClientPlan Client, bool I
             ? ClientPlan.ForOwnSystem(options, "raft", server: null, mistakes, config)
             : ClientPlan.ForOwnSystem(options, server.Settings.Group.Value, server, mistakes);
         SettingRules.Require(owner, mistakes);
-        return new(server, client! with { Warnings = [.. warnings, .. client.Warnings] }, isEmbedded);
+        return new(server, client! with { File = file }, isEmbedded);
     }
 
     private static ServerPlan? ReadServer(

@@ -1,3 +1,5 @@
+using RaftAkka.Hosting.Systems;
+
 namespace RaftAkka.Persistence.Storage;
 
 /// <summary>
@@ -5,7 +7,7 @@ namespace RaftAkka.Persistence.Storage;
 /// </summary>
 /// <param name="lastOffset">The offset before the first event that will be added.</param>
 /// <param name="bufferBytes">The size of each buffer.</param>
-internal sealed class EventTail(long lastOffset, int bufferBytes = 2 * 1024 * 1024)
+internal sealed class EventTail(long lastOffset, int bufferBytes = JournalMemory.TailBufferBytes)
 {
     private Run _older = new(bufferBytes) { Before = lastOffset };
     private Run _newer = new(bufferBytes) { Before = lastOffset };

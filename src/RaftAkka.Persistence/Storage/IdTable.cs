@@ -1,3 +1,4 @@
+using RaftAkka.Hosting.Systems;
 using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Persistence.Storage;
@@ -20,7 +21,8 @@ internal sealed class KnownId(IdRecord record, long highest)
 }
 
 /// <summary>The persistence ids, with a cache, so that the write of an active id reads nothing.</summary>
-internal sealed class IdTable(IStateWriter state, Counters counters, int generationBytes = 16 * 1024 * 1024)
+internal sealed class IdTable(
+    IStateWriter state, Counters counters, int generationBytes = JournalMemory.IdGenerationBytes)
 {
     private const int EntryBytes = 112;
 

@@ -66,7 +66,7 @@ internal sealed class HeapWatch : IDisposable
     private void Run()
     {
         var failure = "The server has run out of memory: its heap may have "
-            + $"{MemoryPlan.Process.Heap >> 20} MiB. It stops; no acknowledged write "
+            + $"{MemoryPlan.ProcessHeap >> 20} MiB. It stops; no acknowledged write "
             + "is lost. Start it with more memory, and compare the store's size and limit with "
             + "'raftakka store show'.";
         try

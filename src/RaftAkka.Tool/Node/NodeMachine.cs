@@ -1,6 +1,7 @@
 using Akka.Configuration;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.KeyValue;
+using RaftAkka.Memory;
 using RaftAkka.Protocol;
 
 namespace RaftAkka.Tool.Node;
@@ -28,6 +29,9 @@ internal sealed record NodeMachine(Func<IStateMachine> Create, Config Defaults)
 
     /// <summary>The machine's dispatcher, unless the file has one.</summary>
     public string Dispatcher { get; init; } = "raft.machine-dispatcher.type = Dispatcher";
+
+    /// <summary>The heap that the machine needs; null for the store, which claims its own.</summary>
+    public MemoryShare? Memory { get; init; }
 
     /// <summary>Gets the events of the server.</summary>
     public Action<HostedGroup, object>? OnEvent { get; init; }

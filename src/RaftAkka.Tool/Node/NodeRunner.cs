@@ -38,21 +38,22 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
     public async Task<int> RunAsync(NodeArguments arguments)
     {
         var format = arguments.LogFormat ?? SystemdJournal.FormatOfProcess();
-        using var heap = new HeapWatch(failure => LogFailure(format, failure), warning => console.Error.WriteLine(
-            LogLine.Write(format, DateTime.UtcNow, LogLevel.WarningLevel, "raftakka", warning, LogId.FileNotOpened)));
+        using var heap = new HeapWatch(
+            failure => Log(format, LogLevel.ErrorLevel, failure, LogId.Failed),
+            warning => Log(format, LogLevel.WarningLevel, warning, LogId.FileNotOpened));
         try
         {
             return await RunAsync(arguments, format);
         }
         catch (Exception failure) when (format != LogFormat.Text && StatusOf(failure) is { } status)
         {
-            LogFailure(format, failure.Message);
+            Log(format, LogLevel.ErrorLevel, failure.Message, LogId.Failed);
             return status;
         }
     }
 
-    private void LogFailure(LogFormat format, string failure) => console.Error.WriteLine(
-        LogLine.Write(format, DateTime.UtcNow, LogLevel.ErrorLevel, "raftakka", failure, LogId.Failed));
+    private void Log(LogFormat format, LogLevel level, string text, LogId? id = null) =>
+        console.Error.WriteLine(LogLine.Write(format, DateTime.UtcNow, level, "raftakka", text, id));
 
     // Null for a bug, which must not be hidden.
     private static int? StatusOf(Exception failure) => failure switch
@@ -67,9 +68,7 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
         var file = NodeFile.Load(arguments, Machine);
         var settings = file.Settings;
         if (stop.IsCancellationRequested) return ExitCode.Done;
-        foreach (var warning in file.Warnings)
-            console.Error.WriteLine(LogLine.Write(
-                format, DateTime.UtcNow, LogLevel.WarningLevel, "raftakka", warning, LogId.SettingDoubtful));
+        foreach (var warning in file.Warnings) Log(format, LogLevel.WarningLevel, warning, LogId.SettingDoubtful);
         WarnIfOpen(file, format);
         var observers = arguments.Http is { } address ? await HttpEndpoint.FindFreeAsync(address) : null;
         if (file.Etcd?.Listen is { } etcdAddress) await EtcdEndpoint.FindFreeAsync(etcdAddress);
@@ -119,11 +118,11 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
                 file.Settings, file.Config.WithFallback(Machine.Dispatcher), new HostOwner(this, Log: _ => { }),
                 StandardErrorLogger.Hocon(file.LogLevel, format));
             ApplicationSystem.WarnOfMissingSettings(share.Host.System);
-            return new HostedGroup(share, file.Config, CreateMachine, (server, message) =>
+            return HostedGroup.Start(share, file.Config, CreateMachine, (server, message) =>
             {
                 Machine.OnEvent?.Invoke(server, message);
                 _refreshLivePage?.Invoke();
-            });
+            }, Machine.Memory);
         }
         catch (Exception exception) when (NodeFailures.ExplainStart(exception, file.Settings) is { } failure)
         {
@@ -158,10 +157,9 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
         var open = string.Join(" and ", addresses.Where(address => address is not null && !OwnAddress.IsLoopback(address)));
         if (file.UsesTls || open.Length == 0) return;
 
-        console.Error.WriteLine(LogLine.Write(
-            format, DateTime.UtcNow, LogLevel.WarningLevel, "raftakka",
+        Log(format, LogLevel.WarningLevel,
             $"Server {file.Settings.Server} listens on {open} without TLS, so everyone who can connect may read and change all data. "
-            + "Turn on raft.tls, or let only trusted machines reach the port."));
+            + "Turn on raft.tls, or let only trusted machines reach the port.");
     }
 
     private void SayReady(RaftNodeSettings settings)

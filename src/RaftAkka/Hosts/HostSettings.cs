@@ -10,11 +10,9 @@ namespace RaftAkka.Hosts;
 /// </summary>
 internal static class HostSettings
 {
-    private static readonly string[] Sections =
-    [
-        "akka.remote", "raft.dispatcher", "raft.machine-dispatcher", "raft.log-dispatcher",
-        "raft.snapshot-dispatcher",
-    ];
+    /// <summary>The sections of Raft's dispatchers.</summary>
+    public static IReadOnlyList<string> Dispatchers { get; } =
+        ["raft.dispatcher", "raft.machine-dispatcher", "raft.log-dispatcher", "raft.snapshot-dispatcher"];
 
     /// <summary>The keys in which two configurations ask for different hosts.</summary>
     public static IEnumerable<string> Differences(Config one, Config other)
@@ -26,7 +24,8 @@ internal static class HostSettings
     private static List<(string Key, string Text)> Values(Config asked)
     {
         var config = asked.WithFallback(ReferenceFiles.Default);
-        var values = Sections.SelectMany(key => Leaves(key, config.GetConfig(key)?.Root)).ToList();
+        var values = Dispatchers.Prepend("akka.remote")
+            .SelectMany(key => Leaves(key, config.GetConfig(key)?.Root)).ToList();
         if (TlsSettings.From(config) is not { } tls) return values;
 
         // The access rules and the key policy belong to each group.

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Remote;
+using RaftAkka.Memory;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Tls;
 using RaftAkka.Wire;
@@ -39,6 +40,9 @@ internal sealed class RaftHost : IExtension
     /// What its first server or client has set, without defaults; null if it takes no others.
     /// </summary>
     public Config? Asked { get; set; }
+
+    /// <summary>The plan of its groups and endpoints. All hosts of a process share the heap, and so the plan.</summary>
+    public MemoryPlan Memory { get; } = MemoryPlan.Process;
 
     public HostedGroups Groups { get; } = new();
 

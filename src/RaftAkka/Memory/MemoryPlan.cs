@@ -12,8 +12,11 @@ internal sealed class MemoryPlan(long heap)
     private readonly Lock _lock = new();
     private readonly List<(object Owner, MemoryShare Share)> _claims = [];
 
-    /// <summary>The plan on which all groups of this process draw.</summary>
-    public static MemoryPlan Process { get; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+    /// <summary>The size that the heap of this process may reach, in bytes.</summary>
+    public static long ProcessHeap { get; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+
+    /// <summary>The plan on which all groups of this process draw. Parts get it from their host.</summary>
+    public static MemoryPlan Process { get; } = new(ProcessHeap);
 
     public long Heap => heap;
 

@@ -1,0 +1,158 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using RaftAkka.Client;
+using RaftAkka.Hosting.Configuration;
+using RaftAkka.Hosting.Leadership;
+using RaftAkka.Hosting.Systems;
+using RaftAkka.Hosts;
+using RaftAkka.Protocol;
+using RaftAkka.Settings;
+using RaftAkka.Tls;
+
+namespace RaftAkka.Hosting;
+
+/// <summary>
+/// The servers and clients of an application's actor system: at most one of each for a group. They run in it
+/// or beside it, and end with it.
+/// </summary>
+internal sealed class SystemGroups(ActorSystem application) : IExtension
+{
+    /// <summary>Singletons and shards have stopped before this phase, so they can call the cluster until their end.</summary>
+    public const string Phase = CoordinatedShutdown.PhaseBeforeActorSystemTerminate;
+
+    // Only the start adds to these, and Akka.Hosting starts actors one after the other.
+    private readonly ConcurrentDictionary<string, IRaftServer> _servers = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, RaftClient> _clients = new(StringComparer.Ordinal);
+    private readonly ConcurrentQueue<HostedSystem> _beside = new();
+    private bool _isChecked;
+
+    public RaftClient? OnlyClient => _clients.Values.ToArray() is [var only] ? only : null;
+
+    private IServiceProvider Services => ApplicationSystem.ServicesOf(application);
+
+    public static SystemGroups Of(ActorSystem application) => (SystemGroups)application.RegisterExtension(new Provider());
+
+    public RaftClient? FindClient(string group) => _clients.GetValueOrDefault(group);
+
+    public IRaftServer? FindServer(string group) => _servers.GetValueOrDefault(group);
+
+    /// <summary>
+    /// A server beside the actor system; for an empty name, that of the default group or else the only one.
+    /// </summary>
+    public HostedServer? FindHosted(string group) => FindServer(group is "" ? "raft" : group) as HostedServer
+        ?? (group is "" && _beside.OfType<HostedServer>().ToArray() is [var only] ? only : null);
+
+    /// <summary>Starts a server in the actor system.</summary>
+    public HostedGroup StartInside(RaftNodeSettings settings, Func<IStateMachine> machine)
+    {
+        CheckSystemOnce();
+        RequireFirstServer(settings.Group);
+        ApplicationSystem.RequireAddressOf(application, settings);
+        TlsCheck.Run(application.Settings.Config, settings, application.Scheduler.Now);
+        var server = new HostedGroup(RaftHost.Of(application), settings, machine);
+        _servers[settings.Group.Value] = server;
+        return server;
+    }
+
+    /// <summary>Starts a client in the actor system.</summary>
+    public RaftClient StartInside(RaftClientSettings settings)
+    {
+        CheckSystemOnce();
+        RequireFirstClient(settings.Group);
+        return _clients[settings.Group.Value] = RaftClient.Start(application, settings);
+    }
+
+    public void StartBeside(RaftOptions options)
+    {
+        var plan = new CompanionOptions(application).Server(options);
+        RequireFirstServer(plan.Settings.Group);
+
+        var server = new HostedServer(() => plan, Services,
+            () => Task.WhenAll(_beside.OfType<HostedClient>().Select(client => client.Stopped)))
+        {
+            Application = application,
+            OnEvent = message =>
+            {
+                // Akka's shutdown would only log an exception, and the process would end with 0.
+                if (message is RaftNodeFailed && plan.StopsApplicationOnFailure) Environment.ExitCode = 1;
+                application.EventStream.Publish(message);
+            },
+        };
+        Start(server);
+        _servers[plan.Settings.Group.Value] = server;
+    }
+
+    public void StartBeside(RaftClientOptions options)
+    {
+        var plan = new CompanionOptions(application).Client(options, group => FindHosted(group)?.Plan);
+        if (CoordinatedShutdown.Get(application).Timeout(Phase) < plan.DrainTimeout)
+            SettingWarnings.Log(application, [
+                $"DrainTimeout is {plan.DrainTimeout}, but Akka ends the shutdown phase {Phase} earlier. Set DrainTimeout in "
+                    + "WithRaftClient, which extends the phase.",
+            ]);
+
+        RequireFirstClient(plan.Settings.Group);
+        var client = new HostedClient(() => plan, Services) { Application = application };
+        Start(client);
+        _clients[plan.Settings.Group.Value] = client.Client;
+    }
+
+    public void StartLeaderService<TService>(string group, TimeSpan stopTimeout)
+        where TService : class, ILeaderService
+    {
+        var server = FindHosted(group) ?? throw new InvalidOperationException(
+            $"The leader service {typeof(TService).Name} finds no server of the Raft group \"{(group is "" ? "raft" : group)}\", so "
+            + "the application does not start. Call WithRaft before it; after services.AddRaft, use AddLeaderService.");
+        var host = new LeaderServiceHost<TService>(server, Services, stopTimeout);
+        SystemEnd.Run(application, host.Dispose);
+
+        // In the first phase, the application's actors and the client still work.
+        ShutdownPhases.Add(
+            application, CoordinatedShutdown.PhaseBeforeServiceUnbind, "stop-leader-service",
+            () => host.StopAsync(CancellationToken.None));
+        _ = host.StartAsync(CancellationToken.None);   // It does not wait.
+    }
+
+    private void Start(HostedSystem hosted)
+    {
+        if (_beside.IsEmpty)
+            ShutdownPhases.Add(application, Phase, "stop-raft", () =>
+                Task.WhenAll(_beside.Select(one => one.StoppedAsync(CancellationToken.None))));
+
+        hosted.Start();
+        _beside.Enqueue(hosted);
+
+        // The application can turn the coordinated shutdown off, or that has passed the phase during this start.
+        SystemEnd.Run(application, hosted.Dispose);
+    }
+
+    private void RequireFirstServer(GroupName group)
+    {
+        if (_servers.ContainsKey(group.Value))
+            throw new InvalidOperationException(
+                $"The actor system {application.Name} has two servers of the Raft group \"{group}\", so the application does not start. "
+                + "Remove one, or give it another Group and DataDirectory.");
+    }
+
+    private void RequireFirstClient(GroupName group)
+    {
+        if (_clients.ContainsKey(group.Value))
+            throw new InvalidOperationException(
+                $"The actor system {application.Name} has two clients of the Raft group \"{group}\", so the application does not start. "
+                + "One client serves the whole process: remove the other.");
+    }
+
+    private void CheckSystemOnce()
+    {
+        if (_isChecked) return;
+
+        _isChecked = true;
+        ApplicationSystem.RequireTransportForTls(application);
+        ApplicationSystem.WarnOfMissingSettings(application);
+    }
+
+    private sealed class Provider : ExtensionIdProvider<SystemGroups>
+    {
+        public override SystemGroups CreateExtension(ExtendedActorSystem system) => new(system);
+    }
+}

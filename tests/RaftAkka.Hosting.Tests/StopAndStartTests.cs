@@ -1,0 +1,106 @@
+using Akka.Actor;
+using Akka.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using RaftAkka.Hosts;
+using RaftAkka.KeyValue;
+using RaftAkka.KeyValue.Actors;
+using RaftAkka.Persistence;
+using RaftAkka.Testing;
+
+namespace RaftAkka.Hosting.Tests;
+
+/// <summary>Groups of an application's actor system that stop, fail, or start while it ends.</summary>
+public sealed class StopAndStartTests : HostedApplication
+{
+    [Fact]
+    public async Task A_group_in_a_shared_system_stops_and_starts_while_its_client_waits()
+    {
+        using var host = Host(services => services.AddAkka("app", akka => akka
+            .WithRaftInSharedSystem(Server).WithRaftClientInSharedSystem(Client)));
+        await host.StartAsync();
+        var system = host.Services.GetRequiredService<ActorSystem>();
+        var (server, store) = (system.GetRaftServer(), new KeyValueClient(system.GetRaftClient()));
+        await store.PutAsync("before", "1", Within.Deadline);
+
+        await server.StopAsync();
+        var waiting = store.PutAsync("meanwhile", "2", Within.Deadline);
+        await system.ActorSelection("/user/raft").ResolveOne(Within.Deadline);
+        Assert.False(waiting.IsCompleted);
+        await server.StartAsync();
+
+        Assert.Equal(2, (await waiting).ModRevision);
+        await host.StopAsync();
+        await system.WhenTerminated;
+        await Assert.ThrowsAsync<InvalidOperationException>(() => server.StartAsync());
+    }
+
+    [Fact]
+    public async Task A_store_whose_machine_throws_names_the_cause_and_the_journal_on_its_port_serves()
+    {
+        var starts = 0;
+        using var host = Host(services => services.AddAkka("app", akka => akka
+            .WithRaft(store =>
+            {
+                Server(store);
+                store.StateMachine =
+                    () => ++starts == 1 ? new KeyValueMachine() : throw new IOException("no licence file");
+            })
+            .WithRaftPersistence(Journal)));
+        await host.StartAsync();
+        var system = host.Services.GetRequiredService<ActorSystem>();
+        var server = (HostedServer)system.GetRaftServer();
+        await server.Group!.Ready;
+
+        await server.Group.StopAsync();
+        _ = server.Group.StartAsync();
+        await server.Group.Failed.WaitAsync(Within.Deadline);
+
+        var refused = await Assert.ThrowsAsync<InvalidOperationException>(() => server.Group.StartAsync());
+        Assert.EndsWith("IOException: no licence file", refused.Message, StringComparison.Ordinal);
+        Assert.False(await RaftPersistence.Get(system).EraseAsync("nobody"));
+        await host.StopAsync();
+    }
+
+    // Akka begins its shutdown at a signal, also while Akka.Hosting still starts actors.
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public async Task A_shutdown_during_the_start_is_no_error_and_leaves_nothing_running(int before)
+    {
+        Action<AkkaConfigurationBuilder>[] steps =
+        [
+            akka => akka.WithRaft(Server),
+            akka => akka.WithRaftClient(Client),
+            akka => akka.WithRaftPersistence(Journal),
+            akka => akka.WithRaftClientActor<KeyValueMachine>(KeyValueClientActor.Props),
+        ];
+        using var host = Host(services => services.AddAkka("app", akka =>
+        {
+            foreach (var (at, step) in steps.Index())
+            {
+                if (at == before) akka.WithActors((system, _) => system.Terminate());
+                step(akka);
+            }
+        }));
+
+        await host.StartAsync();
+        await host.StopAsync();
+
+        var system = host.Services.GetRequiredService<ActorSystem>();
+        Assert.DoesNotContain(HostShare.All, share => share.Owner.Application == system);
+    }
+
+    private void Client(RaftClientOptions options)
+    {
+        options.Cluster = "hosted";
+        options.Seeds.Add(Address);
+    }
+
+    private void Journal(RaftPersistenceOptions journal)
+    {
+        (journal.Group, journal.Server, journal.Members["n1"]) = ("journal", "n1", Address);
+        journal.DataDirectory = PathOf("journal");
+    }
+}
