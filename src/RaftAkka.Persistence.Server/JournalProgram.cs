@@ -1,3 +1,4 @@
+using RaftAkka.Hosting.Systems;
 using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Storage;
 using RaftAkka.Tool;
@@ -17,6 +18,7 @@ internal static class JournalProgram
         var machine = new NodeMachine(() => new JournalMachine(), JournalDefaults.Raft)
         {
             OnEvent = EmbeddedAddress.OnNodeEvent,
+            Memory = JournalMemory.Share,
         };
         var node = NodeVerb.Make(new NodeRunner(console, stop) { Machine = machine }.RunAsync, Name);
         node.Options.Single(option => option.Name == "--etcd").Hidden = true;
@@ -27,7 +29,8 @@ internal static class JournalProgram
             "Runs a server of a journal for Akka.Persistence, and works with its events. Administer its "
                 + "cluster with raftakka.",
             [
-                node, read.Ids(), read.Events(), read.Snapshots(), read.LastOffset(),
+                node, CheckVerb.Make(console, machine, Name),
+                read.Ids(), read.Events(), read.Snapshots(), read.LastOffset(),
                 EraseVerbs.Erase(console), EraseVerbs.Purge(console),
                 CopyVerbs.Export(console), CopyVerbs.Import(console),
             ],

@@ -47,7 +47,7 @@ internal sealed class CommandLine
         _root.Add(new VerifyVerbs(console, services).Verify());
         _root.Add(new VerifyVerbs(console, services).Repair());
         _root.Add(PageVerb.Make(console, services));
-        _root.Add(CheckVerb.Make(console));
+        _root.Add(CheckVerb.Make(console, Node.NodeMachine.Store, "raftakka"));
         _root.Add(DataVerbs.Inspect(console));
         _root.Add(DataVerbs.Restore(console));
         _root.Add(RecoverVerb.Make(console));

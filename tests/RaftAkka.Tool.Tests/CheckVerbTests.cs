@@ -128,6 +128,41 @@ public sealed class CheckVerbTests : IDisposable
         StringComparison.Ordinal);
 
     [Fact]
+    public void The_memory_plan_has_every_group_that_the_file_starts()
+    {
+        var other = Path.Combine(_folder, "audit.conf");
+        File.WriteAllText(other, "raft { data-directory = audit, cache-bytes-max = 3 MiB }");
+
+        var called = Check($$"""
+            akka.persistence.journal {
+              plugin = akka.persistence.journal.raft
+              raft { data-directory = events, cache-bytes-max = 5 MiB }
+              audit.config-file = "{{other.Replace('\\', '/')}}"
+              remote.client.seeds = ["h:1"]
+              foreign { class = "Other.Journal, Other", data-directory = files }
+            }
+            """);
+
+        Assert.Equal(0, called.Status);
+        Assert.Equal(
+            ["# group raft:", "# akka.persistence.journal.raft:", "# akka.persistence.journal.audit:"],
+            called.Out.Split('\n').Where(line => line.EndsWith(':')).Skip(1));
+        Assert.Matches(@"(?s)keys and values.* 5 MiB  the log's cache.* 3 MiB  the log's cache", called.Out);
+    }
+
+    [Fact]
+    public void A_file_with_only_a_journal_gets_a_plan_and_no_verdict()
+    {
+        File.WriteAllText(FilePath, "akka.persistence.journal.raft.data-directory = events");
+
+        var called = new Calling().With("check", FilePath);
+
+        Assert.Equal(0, called.Status);
+        Assert.Contains(" 36 MiB  recent ids and events\n", called.Out, StringComparison.Ordinal);
+        Assert.StartsWith("Only the memory of", called.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Only_the_first_mistakes_are_listed() => Assert.EndsWith(
         "… and 980 more.\n",
         Check(string.Join('\n', Enumerable.Range(0, 1_000).Select(n => $"raft.key{n} = 1"))).Error,

@@ -122,7 +122,8 @@ public sealed class MemoryPlanTests
     {
         var etcd = EtcdOptions.From(Config.Empty, options => options.MemoryMax = 100 * MiB);
 
-        var report = MemoryReport.Of(256 * MiB, Settings with { CacheBytesMax = 40 << 20 }, etcd);
+        var report = MemoryReport.Of(
+            256 * MiB, new PlannedGroup("store", Settings with { CacheBytesMax = 40 << 20 }, Etcd: etcd));
 
         Assert.Contains("#      100 MiB  etcd calls and watches", report.Lines);
         Assert.Contains("#       40 MiB  the log's cache", report.Lines);

@@ -38,9 +38,6 @@ internal sealed record NodeFile(RaftNodeSettings Settings, Config Config, bool U
     private static readonly Config KeysOfStore = ConfigurationFactory.ParseString(
         $"raft.tls.key-policy = \"{typeof(KeyValuePolicy).FullName}, {typeof(KeyValuePolicy).Assembly.GetName().Name}\"");
 
-    /// <summary>The defaults of a process that only runs a server.</summary>
-    public static Config Defaults => ConfigurationFactory.ParseString("raft.schedule-collections = on");
-
     /// <summary>The options of the etcd endpoint; null if the server has none.</summary>
     public EtcdOptions? Etcd { get; init; }
 
@@ -49,16 +46,14 @@ internal sealed record NodeFile(RaftNodeSettings Settings, Config Config, bool U
 
     /// <exception cref="RaftAkka.Settings.RaftConfigurationException">The file has mistakes.</exception>
     /// <exception cref="ToolException">Another server has the port.</exception>
-    public static NodeFile Load(NodeArguments arguments, NodeMachine? machine = null)
-    {
-        machine ??= NodeMachine.Store;
-        var file = From(RaftConfigFile.Load(arguments.File, machine.Defaults.WithFallback(Defaults)), arguments);
-        if (file.Etcd is not null && machine != NodeMachine.Store)
-            throw ToolException.Usage("etcd's API needs the key-value store. Remove --etcd and raft.etcd.listen.");
-        return file;
-    }
+    public static NodeFile Load(NodeArguments arguments, NodeMachine? machine = null) =>
+        From(Open(arguments.File, machine ??= NodeMachine.Store), arguments, machine);
 
-    public static NodeFile From(RaftConfigFile file, NodeArguments arguments)
+    /// <summary>Loads a file over the defaults of a process that only runs a server of this machine.</summary>
+    public static RaftConfigFile Open(string path, NodeMachine machine) =>
+        RaftConfigFile.Load(path, machine.Defaults.WithFallback("raft.schedule-collections = on"));
+
+    public static NodeFile From(RaftConfigFile file, NodeArguments arguments, NodeMachine machine)
     {
         SettingRules.Require(
             arguments.File,
@@ -77,6 +72,8 @@ internal sealed record NodeFile(RaftNodeSettings Settings, Config Config, bool U
         if (arguments.Listen is not null) settings = settings with { Listen = arguments.Listen };
         if (arguments.Port is { } port) settings = settings with { Members = OnPort(settings, port) };
         var etcd = EtcdOptions.From(config, options => options.Listen = arguments.Etcd ?? options.Listen);
+        if (etcd.Listen is not null && machine != NodeMachine.Store)
+            throw ToolException.Usage("etcd's API needs the key-value store. Remove --etcd and raft.etcd.listen.");
         return new NodeFile(
             settings, config, tls is not null, arguments.LogLevel ?? LevelOf(file.Config) ?? LogLevel.InfoLevel)
         {

@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using RaftAkka.Hocon;
 using RaftAkka.Hosting;
+using RaftAkka.Hosting.Systems;
 using RaftAkka.Memory;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;
@@ -17,7 +18,7 @@ namespace RaftAkka.Tool.Verbs;
 /// <summary><c>raftakka check</c>: reads a file as a server or client would, and starts nothing.</summary>
 internal static class CheckVerb
 {
-    public static Verb Make(ToolConsole console)
+    public static Verb Make(ToolConsole console, NodeMachine machine, string program)
     {
         var file = new Argument<string>("FILE") { Description = "The HOCON file of a server or a client." };
         var id = new Option<ServerId?>("--id")
@@ -34,51 +35,83 @@ internal static class CheckVerb
         var verb = new Verb(
             "check",
             "Checks a settings file and its certificates. Writes the effective settings without "
-                + "passwords, and a server's memory plan. Starts nothing. Exit status 0: valid, perhaps with "
-                + "warnings; 2: mistakes.",
-            "raftakka check hocon/node1.conf",
-            "raftakka check hocon/cluster.conf --id n2 --data /var/lib/raft/n2")
+                + "passwords, and the memory plan of its servers. Starts nothing. Exit status 0: valid, "
+                + "perhaps with warnings; 2: mistakes.",
+            $"{program} check hocon/node1.conf",
+            $"{program} check hocon/cluster.conf --id n2 --data /var/lib/raft/n2")
         {
             file, id, data,
         };
-        verb.SetAction(result => Run(console, new NodeArguments(
+        verb.SetAction(result => Run(console, machine, new NodeArguments(
             result.GetRequiredValue(file), result.GetValue(id), Port: null, result.GetValue(data), false)));
         return verb;
     }
 
-    private static int Run(ToolConsole console, NodeArguments arguments)
+    private static int Run(ToolConsole console, NodeMachine machine, NodeArguments arguments)
     {
         // A client's file may include that of the cluster, so members do not make it a server's.
-        var file = RaftConfigFile.Load(arguments.File, NodeFile.Defaults);
+        var file = NodeFile.Open(arguments.File, machine);
+        var journals = JournalsIn(file);
         var isClient = file.Config.GetValue("raft.client.seeds") is { } seeds
             && (seeds.IsArray() || !string.IsNullOrEmpty(seeds.GetString()));
-        var isServer = !isClient || arguments.Id is not null || arguments.Data is not null
+        var isServer = (!isClient && (journals.Count == 0 || file.Config.HasPath("raft.members")))
+            || arguments.Id is not null || arguments.Data is not null
             || !string.IsNullOrEmpty(file.Config.GetString("raft.id"));
         var uses = new List<Use>();
-        if (isServer) uses.Add(AsServer(file, arguments));
+        if (isServer) uses.Add(AsServer(file, arguments, machine));
         if (isClient) uses.Add(AsClient(file));
 
-        var settings = EffectiveSettings.Lines(uses[0].Config, uses.SelectMany(use => use.Keys));
-        foreach (var line in settings.Concat(uses[0].Plan)) console.Out.WriteLine(line);
-        console.Warn(uses.SelectMany(use => use.Warnings).Distinct());
-        console.Error.WriteLine(MessageText.Line(
-            $"{file.Path} is valid for {string.Join(" and ", uses.Select(use => use.Name))}. "
-            + $"TLS is {(TlsSettings.IsOn(file.Config) ? "on" : "off")}."));
+        var memory = MemoryReport.Of(MemoryPlan.ProcessHeap, [.. uses.SelectMany(use => use.Groups), .. journals]);
+        var settings = uses.Count == 0 ? [] : EffectiveSettings.Lines(uses[0].Config, uses.SelectMany(use => use.Keys));
+        foreach (var line in settings.Concat(memory.Lines)) console.Out.WriteLine(line);
+        console.Warn(uses.SelectMany(use => use.Warnings).Union([.. file.Warnings, .. memory.Warnings]));
+        if (uses.Count > 0)
+            console.Error.WriteLine(MessageText.Line(
+                $"{file.Path} is valid for {string.Join(" and ", uses.Select(use => use.Name))}. "
+                + $"TLS is {(TlsSettings.IsOn(file.Config) ? "on" : "off")}."));
+        foreach (var journal in journals)
+            console.Error.WriteLine(
+                $"Only the memory of {journal.Name} was planned. The application checks its settings when it starts.");
         return ExitCode.Done;
     }
 
-    private static Use AsServer(RaftConfigFile file, NodeArguments arguments)
+    // An application's file starts a server for each section of our plugin that has a data directory.
+    private static List<PlannedGroup> JournalsIn(RaftConfigFile file)
     {
-        var node = NodeFile.From(file, arguments);
+        const string Plugins = "akka.persistence.journal";
+        var (journals, mistakes) = (new List<PlannedGroup>(), new List<string>());
+        foreach (var (name, section) in HoconTree.Find(file.Config.Root, Plugins)?.GetObject()?.Items ?? [])
+        {
+            var path = $"{Plugins}.{HoconWriter.Word(name)}";
+            var plugin = section.GetChildObject("class")?.GetString() ?? nameof(RaftAkka);
+            if (!section.IsObject() || !plugin.StartsWith(nameof(RaftAkka), StringComparison.Ordinal)) continue;
+
+            var own = new SettingReader(section, path, mistakes);
+            var below = new SettingReader(
+                HoconFile.Load(own.Text("config-file"), mistakes).Config.GetValue("raft"), "raft", mistakes);
+            if ((own.Text("data-directory") ?? below.Text("data-directory")) is not { } data) continue;
+
+            var settings = new RaftNodeSettings { Cluster = default, Server = default, Members = [], DataDirectory = data };
+            var cache = own.Bytes("cache-bytes-max", below.Bytes("cache-bytes-max", settings.CacheBytesMax));
+            journals.Add(new(path, settings with { CacheBytesMax = cache }, JournalMemory.Share));
+        }
+
+        SettingRules.Require(file.Path, mistakes);
+        return journals;
+    }
+
+    private static Use AsServer(RaftConfigFile file, NodeArguments arguments, NodeMachine machine)
+    {
+        var node = NodeFile.From(file, arguments, machine);
         var (id, data) = (node.Settings.Server.Value, Path.GetFullPath(node.Settings.DataDirectory));
         var decided = HoconTree.FromPaths(
             [Decided("raft.id", id, arguments.Id), Decided("raft.data-directory", data, arguments.Data)]);
-        var memory = MemoryReport.Of(MemoryPlan.Process.Heap, node.Settings, node.Etcd);
         var ofTls = TlsCheck.Run(node.Config, node.Settings, DateTimeOffset.UtcNow);
         return new Use(
             $"server {id}", decided.ToConfig().WithFallback(node.Config),
             SettingTables.Node.Settings.Select(setting => setting.Key),
-            [.. node.Warnings, .. ofTls, .. memory.Warnings], memory.Lines);
+            [.. node.Warnings, .. ofTls],
+            [new($"group {node.Settings.Group}", node.Settings, machine.Memory, node.Etcd)]);
 
         (string, HoconValue) Decided(string key, string text, object? flag) => (key, HoconTree.FromText(
             text, flag is null ? HoconTree.OriginOf(file.Config.GetValue(key)) : null));
@@ -93,5 +126,5 @@ internal static class CheckVerb
     }
 
     private sealed record Use(
-        string Name, Config Config, IEnumerable<string> Keys, string[] Warnings, string[] Plan);
+        string Name, Config Config, IEnumerable<string> Keys, string[] Warnings, PlannedGroup[] Groups);
 }
