@@ -81,12 +81,14 @@ internal static class Names
     public static string Checked(string value, string what)
     {
         ArgumentNullException.ThrowIfNull(value);
-        if (value.Length is 0 or > LengthMax || !value.All(IsAllowed))
+        if (!IsValid(value))
             throw new ArgumentException(
                 $"'{value}' is not {what}: expected 1 to {LengthMax} letters, digits, dots, dashes or underscores.",
                 nameof(value));
         return value;
     }
+
+    public static bool IsValid(string value) => value.Length is > 0 and <= LengthMax && value.All(IsAllowed);
 
     private static bool IsAllowed(char c) => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or '_';
 }

@@ -115,7 +115,7 @@ internal sealed class OwnClient
         // Seeds that are no members may be addresses for clients only, which refuse a server's actor system.
         var reachesServers = share.Server is { } server
             ? server.Group == client.Group && system.Name == client.ServerSystem
-                && client.Seeds.All(seed => server.Members.Any(member => member.Address == seed))
+                && !client.Seeds.Except(server.Seeds).Any()
             : system.Name == SystemName
                 && system.Settings.Config.GetString("raft.client.server-system") == client.ServerSystem;
         return reachesServers && !HostSettings.Differences(asked, config).Any();

@@ -11,6 +11,9 @@ namespace RaftAkka.Settings;
 public static class RaftConfiguration
 {
     /// <summary>Reads the settings of a server.</summary>
+    /// <remarks>
+    /// With <c>raft.servers</c>, the result has this server's id and address. The call may wait a minute for its DNS record.
+    /// </remarks>
     /// <param name="config">
     /// The configuration. A key that it does not contain has its default, with or without reference.conf.
     /// </param>
@@ -19,7 +22,11 @@ public static class RaftConfiguration
     /// <param name="dataDirectory">The directory, which replaces <c>raft.data-directory</c>; null to read that.</param>
     /// <exception cref="RaftConfigurationException">The settings have mistakes; the message lists them.</exception>
     public static RaftNodeSettings NodeSettings(
-        Config config, string source, ServerId? server = null, string? dataDirectory = null)
+        Config config, string source, ServerId? server = null, string? dataDirectory = null) =>
+        new AddressSearch().Resolve(AsWritten(config, source, server, dataDirectory), source);
+
+    /// <summary>Reads the settings of a server, without looking for it in <c>raft.servers</c>.</summary>
+    internal static RaftNodeSettings AsWritten(Config config, string source, ServerId? server, string? dataDirectory)
     {
         ArgumentNullException.ThrowIfNull(config);
         var reader = new SettingReader(config);

@@ -21,11 +21,15 @@ public sealed record RaftNodeSettings
     /// <summary>The name of the Raft group and of its actor below <c>/user</c>. Default <c>raft</c>.</summary>
     public GroupName Group { get; init; } = new("raft");
 
-    /// <summary>This server's permanent id, one of <see cref="Members"/>. Required.</summary>
+    /// <summary>
+    /// This server's permanent id, one of <see cref="Members"/>. Required. With <see cref="Servers"/>, leave it
+    /// <c>default</c> to derive it from the address.
+    /// </summary>
     public required ServerId Server { get; init; }
 
     /// <summary>
     /// All servers of the cluster, including this one, with their addresses (<c>host:port</c>). Required.
+    /// With <see cref="Servers"/>, leave it empty; settings from a configuration then have only this server here.
     /// </summary>
     public required IReadOnlyList<MemberAddress> Members { get; init; }
 
@@ -33,7 +37,20 @@ public sealed record RaftNodeSettings
     /// Where the servers are, in place of <see cref="Members"/>: addresses, a pattern or a DNS name. Such servers
     /// join the cluster that they find, and only <c>raftakka init</c> founds one. Default: none.
     /// </summary>
-    public IReadOnlyList<string> Servers { get; init; } = [];
+    public IReadOnlyList<string> Servers { get; init => field = ServerList.Split(value); } = [];
+
+    /// <summary>
+    /// With <see cref="Servers"/>: the address (<c>host:port</c>) at which the others reach this server. It need
+    /// not be among them. Default: the entry whose host is this machine.
+    /// </summary>
+    public string? Address { get; init; }
+
+    /// <summary>Whether <see cref="AddressSearch"/> has found this server among <see cref="Servers"/>.</summary>
+    internal bool IsResolved { get; init; }
+
+    /// <summary>The seeds of a client in this server's process.</summary>
+    internal IReadOnlyList<string> Seeds =>
+        [.. Members.Select(member => member.Address).Union(new ServerList(Servers).Seeds)];
 
     /// <summary>Whether <see cref="Server"/> comes from the address, so that an id in the log takes precedence.</summary>
     internal bool HasDerivedId { get; init; }
@@ -177,7 +194,7 @@ public sealed record RaftNodeSettings
     public bool ReplacesEmpty { get; init; }
 
     /// <summary>The ids or addresses of the replicas that may take over from a silent voter. Default: none.</summary>
-    public IReadOnlyList<string> Spares { get; init; } = [];
+    public IReadOnlyList<string> Spares { get; init => field = ServerList.Split(value); } = [];
 
     /// <summary>The silence of a voter after which a spare takes over. Default 5 m.</summary>
     public TimeSpan SpareAfter { get; init; } = TimeSpan.FromMinutes(5);

@@ -65,6 +65,14 @@ internal sealed class SettingReader
     /// <summary>The value of a key; null if the section does not have the key.</summary>
     public HoconValue? Find(string key) => HoconTree.Find(_section, key);
 
+    /// <summary>Whether a key is set. A value of the wrong type counts, so that its reader reports it.</summary>
+    public bool Has(string key) => Find(key) switch
+    {
+        null => false,
+        var value when value.IsString() => !IsEmpty(value),
+        var value => value.IsObject() || value.GetArray().Count > 0,
+    };
+
     /// <summary>The end of a message about a key: its file and line, if it has them.</summary>
     public string Where(string key) => HoconTree.Where(Find(key));
 
@@ -189,6 +197,20 @@ internal sealed class SettingReader
         if (items.Count == 0) return Missing<IReadOnlyList<string>>(key, example, []);
         if (items.All(IsText)) return [.. items.Select(Trimmed)];
         return Wrong<IReadOnlyList<string>>(key, "a list of other values", $"a list of texts, like {example}", []);
+    }
+
+    /// <summary>The seeds that a client takes from <c>servers</c>; null if it has its own, or there are none.</summary>
+    public IReadOnlyList<string>? SeedsOfServers()
+    {
+        if (Has("client.seeds") || !Has("servers")) return null;
+
+        var entries = ServerList.Split(Texts("servers"));
+        var mistakes = ServerList.Mistakes(entries, NameOf("servers")).Select(mistake => mistake + Where("servers")).ToList();
+        if (mistakes.Count == 0 && IsValid("servers")) return new ServerList(entries).Seeds;
+
+        _mistakes.AddRange(mistakes);
+        _invalid.Add("client.seeds");
+        return [];
     }
 
     public IReadOnlyList<MemberAddress> RequiredMembers(string key, string example)

@@ -1,3 +1,4 @@
+using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Wire;
 
@@ -41,7 +42,7 @@ internal static class SettingRules
             yield return $"{name}: the address \"{address}\" {mistake}";
     }
 
-    public static IEnumerable<string> ListenClients(string? address, string name)
+    public static IEnumerable<string> Address(string? address, string name)
     {
         if (address is not null && AddressRules.Mistake(address) is { } mistake)
             yield return $"{name}: the address \"{address}\" {mistake}";
@@ -71,6 +72,10 @@ internal static class SettingRules
         foreach (var same in Repeated(seeds, seed => seed))
             yield return $"{name} has the address \"{same.Key}\" {same.Count()} times. Remove the duplicates.";
     }
+
+    public static IEnumerable<string> Spares(IReadOnlyList<string> spares, string name) =>
+        spares.SelectMany(spare => spare.Contains(':') ? Address(spare, name) : If(
+            !Names.IsValid(spare), () => $"{name}: \"{spare}\" is neither a server's id nor host:port."));
 
     private static IEnumerable<IGrouping<string, T>> Repeated<T>(IEnumerable<T> items, Func<T, string> by) =>
         items.GroupBy(by, StringComparer.Ordinal).Where(same => same.Count() > 1);

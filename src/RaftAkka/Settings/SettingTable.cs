@@ -74,6 +74,14 @@ internal sealed class SettingTable<TSettings>
         return this;
     }
 
+    /// <summary>Does not check the last setting in records that need no value for it.</summary>
+    public SettingTable<TSettings> Unless(Predicate<TSettings> isOptional)
+    {
+        var last = _settings[^1];
+        _settings[^1] = last with { Mistakes = (all, name) => isOptional(all) ? [] : last.Mistakes(all, name) };
+        return this;
+    }
+
     /// <summary>Adds a duration of more than 0 and at most 24 hours.</summary>
     public SettingTable<TSettings> Duration(
         string key, Func<TSettings, TimeSpan> get, Func<TSettings, TimeSpan, TSettings> set,

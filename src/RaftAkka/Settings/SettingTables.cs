@@ -23,15 +23,20 @@ internal static class SettingTables
             (reader, key, usual) => reader.Name(key, usual, text => new GroupName(text)),
             (group, name) => SettingRules.NotEmpty(group.Value, name))
         .Add("id", s => s.Server, (s, x) => s with { Server = x },
-            (reader, key, _) => reader.RequiredName(key, "n1", text => new ServerId(text)),
+            (reader, key, usual) => reader.Has("servers")
+                ? reader.Name(key, usual, text => new ServerId(text))
+                : reader.RequiredName(key, "n1", text => new ServerId(text)),
             (server, name) => SettingRules.NotEmpty(server.Value, name))
+        .Unless(s => s.Servers.Count > 0)
         .Add("members", s => s.Members, (s, x) => s with { Members = x },
-            (reader, key, _) => reader.RequiredMembers(key, MemberExample), SettingRules.Members)
-        .Add("servers", s => s.Servers, (s, x) => s with { Servers = x }, (reader, key, _) => reader.Texts(key))
+            (reader, key, _) => reader.Has("servers") && !reader.Has(key) ? [] : reader.RequiredMembers(key, MemberExample),
+            SettingRules.Members)
+        .Add("servers", s => s.Servers, (s, x) => s with { Servers = x }, (reader, key, _) => reader.Texts(key), ServerList.Mistakes)
+        .Add("address", s => s.Address, (s, x) => s with { Address = x }, (reader, key, _) => reader.Text(key), SettingRules.Address)
         .Add("listen", s => s.Listen, (s, x) => s with { Listen = x },
             (reader, key, _) => reader.Text(key), SettingRules.Listen)
         .Add("listen-clients", s => s.ListenClients, (s, x) => s with { ListenClients = x },
-            (reader, key, _) => reader.Text(key), SettingRules.ListenClients)
+            (reader, key, _) => reader.Text(key), SettingRules.Address)
         .Add("join", s => s.Joins, (s, x) => s with { Joins = x },
             (reader, key, usual) => reader.Boolean(key, usual))
         .Add("member-addresses", s => s.PrefersMembersAddresses, (s, x) => s with { PrefersMembersAddresses = x },
@@ -69,7 +74,7 @@ internal static class SettingTables
             (reader, key, usual) => reader.Boolean(key, usual))
         .Add("healing.replace-empty", s => s.ReplacesEmpty, (s, x) => s with { ReplacesEmpty = x },
             (reader, key, usual) => reader.Boolean(key, usual))
-        .Add("healing.spares", s => s.Spares, (s, x) => s with { Spares = x }, (reader, key, _) => reader.Texts(key))
+        .Add("healing.spares", s => s.Spares, (s, x) => s with { Spares = x }, (reader, key, _) => reader.Texts(key), SettingRules.Spares)
         .Duration("healing.spare-after", s => s.SpareAfter, (s, x) => s with { SpareAfter = x })
         .Bytes("batch-bytes-max", s => s.BatchBytesMax, (s, x) => s with { BatchBytesMax = x }, KiB, PayloadMax)
         .Count("batches-in-flight-max", s => s.BatchesInFlightMax, (s, x) => s with { BatchesInFlightMax = x })
@@ -80,9 +85,17 @@ internal static class SettingTables
         .Duration("session-timeout", s => s.SessionTimeout, (s, x) => s with { SessionTimeout = x })
         .Relate(
             nameof(RaftNodeSettings.Server), nameof(RaftNodeSettings.Members),
-            s => s.Members.Any(member => member.Server == s.Server),
+            s => (s.Servers.Count > 0 && !s.IsResolved) || s.Members.Any(member => member.Server == s.Server),
             (s, id, members) => $"{id} is {s.Server}, which is not in {members} "
                 + $"({string.Join(", ", s.Members.Select(member => member.Server))}). Correct the id or add the server.")
+        .Relate(
+            nameof(RaftNodeSettings.Servers), nameof(RaftNodeSettings.Members),
+            s => s.Servers.Count == 0 || s.Members.Count == 0 || s.IsResolved,
+            (_, servers, members) => $"{servers} and {members} are both set, but one replaces the other. Remove one.")
+        .Relate(
+            nameof(RaftNodeSettings.Address), nameof(RaftNodeSettings.Servers),
+            s => s.Address is null || s.Servers.Count > 0,
+            (_, address, servers) => $"{address} has no effect without {servers}. Remove it: the members have their addresses.")
         .Relate(
             nameof(RaftNodeSettings.ElectionTimeoutMin), nameof(RaftNodeSettings.ElectionTimeoutMax),
             s => s.ElectionTimeoutMin < s.ElectionTimeoutMax,
@@ -122,7 +135,9 @@ internal static class SettingTables
             (reader, key, usual) => reader.Name(key, usual, text => new GroupName(text)),
             (group, name) => SettingRules.NotEmpty(group.Value, name))
         .Add("client.seeds", s => s.Seeds, (s, x) => s with { Seeds = x },
-            (reader, key, _) => reader.RequiredTexts(key, "[\"192.0.2.1:4051\", \"192.0.2.2:4051\"]"), SettingRules.Seeds)
+            (reader, key, _) => reader.SeedsOfServers()
+                ?? reader.RequiredTexts(key, "[\"192.0.2.1:4051\", \"192.0.2.2:4051\"]"),
+            SettingRules.Seeds)
         .Add("client.server-system", s => s.ServerSystem, (s, x) => s with { ServerSystem = x },
             (reader, key, usual) => reader.Text(key) ?? usual, SettingRules.ActorSystem)
         .Duration("client.timeout", s => s.Timeout, (s, x) => s with { Timeout = x })

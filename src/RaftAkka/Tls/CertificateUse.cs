@@ -20,6 +20,7 @@ internal sealed record CertificateUse(bool Dials, bool Accepts, string? Host = n
     public static CertificateUse OfServer(RaftNodeSettings settings, int members)
     {
         var own = settings.Members.FirstOrDefault(member => member.Server == settings.Server);
+        if (settings.Servers.Count > 0) members = Math.Max(members, 2);   // It dials to find its cluster.
         var accepts = members > 1 || settings.ListenClients is null;
         return new(
             members > 1, accepts,

@@ -1,0 +1,35 @@
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Entries;
+
+namespace RaftAkka.Log;
+
+/// <summary>Reads whose log a directory has, without locking or changing it.</summary>
+internal static class StoredIdentity
+{
+    /// <summary>The id in the first valid segment header; null without one. A start reports why.</summary>
+    public static ServerId? ServerIn(string directory) => OrDefault(() =>
+    {
+        using var disk = ReadOnlyDisk.Unlocked(directory);
+        return disk.List().Where(name => SegmentHeader.TryParseName(name, out _))
+            .Select(name => OrDefault(() => ServerIn(disk, name))).FirstOrDefault(id => id is not null);
+    });
+
+    private static ServerId ServerIn(ReadOnlyDisk disk, string segment)
+    {
+        using var file = disk.Open(segment);
+        var (bytes, errors) = (new byte[SegmentHeader.Bytes], new LogErrors(LogIdentity.Unknown, disk.Location));
+        return SegmentHeader.Decode(bytes.AsSpan(0, file.Read(0, bytes)), segment, errors).Identity.Server;
+    }
+
+    private static ServerId? OrDefault(Func<ServerId?> read)
+    {
+        try
+        {
+            return read();
+        }
+        catch (Exception e) when (e is DiskException or UnusableLogException)
+        {
+            return null;
+        }
+    }
+}
