@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using RaftAkka.Hocon;
 using RaftAkka.Hosting.Configuration;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;
@@ -61,6 +62,8 @@ internal sealed record ClientPlan(
         mistakes.AddRange(options.Mistakes);
         if (options.DrainTimeout < TimeSpan.Zero) mistakes.Add($"DrainTimeout is {options.DrainTimeout}; expected 0 or more.");
         var layers = new SettingLayers(options.ToValues(), file.Config, server, application, mistakes);
+        var raft = new SettingReader(HoconTree.Find(layers.Config.Root, SettingKeys.Root), SettingKeys.Root, mistakes);
+        if (defaults.Seeds.Count == 0) defaults = defaults with { Seeds = raft.SeedsOfServers() ?? [] };
         var settings = layers.Read(SettingTables.Client, defaults, options.Tune);
         return new(settings, layers.Config, options.DrainTimeout, options.ListenOn, file);
     }
@@ -71,6 +74,6 @@ internal sealed record ClientPlan(
         {
             Cluster = server.Settings.Cluster,
             Group = server.Settings.Group,
-            Seeds = [.. server.Settings.Members.Select(member => member.Address)],
+            Seeds = server.Settings.Seeds,
         };
 }

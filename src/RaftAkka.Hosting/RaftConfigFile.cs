@@ -68,9 +68,13 @@ public sealed class RaftConfigFile
     /// <exception cref="RaftConfigurationException">
     /// The settings have mistakes; the message lists them.
     /// </exception>
-    public RaftNodeSettings NodeSettings(ServerId? server = null, string? dataDirectory = null)
+    public RaftNodeSettings NodeSettings(ServerId? server = null, string? dataDirectory = null) =>
+        new AddressSearch().Resolve(AsWritten(server, dataDirectory), Path);
+
+    /// <summary>The settings of a server, without looking for it in <c>raft.servers</c>.</summary>
+    internal RaftNodeSettings AsWritten(ServerId? server, string? dataDirectory)
     {
-        var settings = RaftConfiguration.NodeSettings(Config, Path, server, dataDirectory);
+        var settings = RaftConfiguration.AsWritten(Config, Path, server, dataDirectory);
         if (dataDirectory is not null) return settings;
 
         const string Key = "raft.data-directory";

@@ -21,13 +21,21 @@ public sealed class RaftOptions
     /// </summary>
     public string Group { get; set; } = "";
 
-    /// <summary>This server's id, one of <see cref="Members"/>. Required.</summary>
+    /// <summary>This server's id, one of <see cref="Members"/>. Required without <see cref="Servers"/>.</summary>
     public string Server { get; set; } = "";
 
     /// <summary>
-    /// The ids and addresses (<c>host:port</c>) of all servers of the cluster, including this one. Required.
+    /// The ids and addresses (<c>host:port</c>) of all servers of the cluster, including this one. Required without <see cref="Servers"/>.
     /// </summary>
     public IDictionary<string, string> Members { get; } = new Dictionary<string, string>(StringComparer.Ordinal);
+
+    /// <summary>
+    /// In place of <see cref="Members"/> and <see cref="Server"/>: see <see cref="RaftNodeSettings.Servers"/>.
+    /// </summary>
+    public IList<string> Servers { get; } = [];
+
+    /// <summary>This server's address: see <see cref="RaftNodeSettings.Address"/>.</summary>
+    public string? Address { get; set; }
 
     /// <summary>
     /// The address (<c>host:port</c>) to listen on, if it differs from this server's address in <see
@@ -111,6 +119,8 @@ public sealed class RaftOptions
         if (DataDirectory is { Length: > 0 }) configured.DataDirectory = DataDirectory;
         if (ConfigFile is { Length: > 0 }) configured.ConfigFile = ConfigFile;
         foreach (var member in Members) configured.Members.Add(member);
+        foreach (var server in Servers) configured.Servers.Add(server);
+        if (Address is { Length: > 0 }) configured.Address = Address;
         configured.StopApplicationOnFailure |= StopApplicationOnFailure;
         configured.ScheduleCollections = ScheduleCollections ?? configured.ScheduleCollections;
         (configured.StateMachine, configured._machineFromServices) = (StateMachine, _machineFromServices);
@@ -125,6 +135,8 @@ public sealed class RaftOptions
         values.AddIfSet("group", nameof(Group), Group);
         values.AddIfSet("id", nameof(Server), Server);
         values.AddIfSet("members", nameof(Members), Members);
+        values.AddIfSet("servers", nameof(Servers), Servers);
+        values.AddIfSet("address", nameof(Address), Address);
         values.AddIfSet("listen", nameof(Listen), Listen);
         values.AddIfSet("data-directory", nameof(DataDirectory), DataDirectory);
         if (ScheduleCollections is { } isOn)

@@ -69,6 +69,15 @@ internal sealed record ServerPlan(
             settings = settings with { DataDirectory = Path.GetFullPath(settings.DataDirectory, home) };
 
         if (options.Machine is null) mistakes.Add("StateMachine is missing: say what the cluster replicates.");
+        try
+        {
+            if (mistakes.Count == 0) settings = new AddressSearch().Resolve(settings, nameof(RaftOptions));
+        }
+        catch (RaftConfigurationException e)
+        {
+            mistakes.AddRange(e.Mistakes);
+        }
+
         return new(settings, options.Machine!, layers.Config, options.StopApplicationOnFailure, file);
     }
 }

@@ -67,6 +67,7 @@ public static class SharedSystemHosting
         ArgumentNullException.ThrowIfNull(machine);
 
         settings.Validate();
+        settings = new AddressSearch().Resolve(settings, nameof(RaftNodeSettings));
         return builder.StartServer(settings, _ => settings, _ => machine(), configureRemoting);
     }
 

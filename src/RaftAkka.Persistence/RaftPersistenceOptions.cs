@@ -2,6 +2,7 @@ using Akka.Configuration;
 using Akka.Persistence.Hosting;
 using RaftAkka.Hocon;
 using RaftAkka.Hosting.Configuration;
+using RaftAkka.Settings;
 
 namespace RaftAkka.Persistence;
 
@@ -12,8 +13,8 @@ namespace RaftAkka.Persistence;
 public sealed class RaftPersistenceOptions
 {
     /// <summary>
-    /// The directory of the server in this process; empty for a client. Without <see cref="Members"/>, the
-    /// server is embedded: it is alone, and has no port.
+    /// The directory of the server in this process; empty for a client. Without <see cref="Members"/> or
+    /// <see cref="Servers"/>, the server is embedded: it is alone, and has no port.
     /// </summary>
     public string DataDirectory { get; set; } = "";
 
@@ -35,6 +36,14 @@ public sealed class RaftPersistenceOptions
         new Dictionary<string, string>(StringComparer.Ordinal);
 
     /// <summary>
+    /// In place of <see cref="Members"/> and <see cref="Server"/>: see <see cref="RaftNodeSettings.Servers"/>.
+    /// </summary>
+    public IList<string> Servers { get; } = [];
+
+    /// <summary>This server's address: see <see cref="RaftNodeSettings.Address"/>.</summary>
+    public string? Address { get; set; }
+
+    /// <summary>
     /// Whether this server joins an existing cluster, and waits until it is added. Default false.
     /// </summary>
     public bool Join { get; set; }
@@ -45,7 +54,7 @@ public sealed class RaftPersistenceOptions
     public string? Listen { get; set; }
 
     /// <summary>
-    /// For a client: the addresses of the servers. Default: those in <see cref="Members"/>.
+    /// For a client: the addresses of the servers. Default: <see cref="Members"/> or <see cref="Servers"/>.
     /// </summary>
     public IList<string> Seeds { get; } = [];
 
@@ -98,6 +107,8 @@ public sealed class RaftPersistenceOptions
         values.AddIfSet("group", nameof(Group), Group);
         values.AddIfSet("id", nameof(Server), Server);
         values.AddIfSet("members", nameof(Members), Members);
+        values.AddIfSet("servers", nameof(Servers), Servers);
+        values.AddIfSet("address", nameof(Address), Address);
         values.AddIfSet("join", nameof(Join), Join ? "on" : null);
         values.AddIfSet("listen", nameof(Listen), Listen);
         values.AddIfSet("client.seeds", nameof(Seeds), Seeds);

@@ -33,7 +33,7 @@ internal sealed class Backend : IAsyncDisposable
         {
             Cluster = server.Cluster,
             Group = server.Group,
-            Seeds = [.. server.Members.Select(member => member.Address)],
+            Seeds = server.Seeds,
             ServerSystem = system.Name,
             Timeout = options.Timeout,
             WaitsForBusyLinks = true,

@@ -26,8 +26,8 @@ internal sealed record JournalPlan(ServerPlan? Server, ClientPlan Client, bool I
 
     /// <summary>Whether a section says where the journal is.</summary>
     public static bool IsSet(Config? section) =>
-        ((string[])["data-directory", "config-file", "members", "client.seeds"])
-        .Any(key => HasValue(section?.GetValue(key)));
+        ((string[])["data-directory", "config-file", "members", "servers", "client.seeds"])
+        .Any(new SettingReader(section?.Root, "raft", []).Has);
 
     /// <param name="application">The application's configuration.</param>
     /// <param name="plugin">The path of the journal's section.</param>
@@ -47,27 +47,27 @@ internal sealed record JournalPlan(ServerPlan? Server, ClientPlan Client, bool I
         var directory = raft.Text("data-directory");
         if (directory is not null && own.Text("data-directory") is null)
             directory = Path.Combine(RaftConfigFile.HomeOf(path!), directory);
-        var members = HasValue(raft.Find("members"))
+        var members = raft.Has("members")
             ? raft.RequiredMembers("members", "{ id = n1, address = \"192.0.2.1:4051\" }")
             : [];
-        if (mistakes.Count == 0
-            && MistakeOfKind(raft, directory is not null, members.Count > 0) is { } mistake)
+        var hasPeers = members.Count > 0 || raft.Has("servers");
+        if (mistakes.Count == 0 && MistakeOfKind(raft, directory is not null, hasPeers) is { } mistake)
             mistakes.Add(mistake);
         var snapshotStore = plugin.Replace(".journal.", ".snapshot-store.", StringComparison.Ordinal);
         var mayBegin = own.Boolean("auto-initialize", true)
             && application.GetBoolean($"{snapshotStore}.auto-initialize", true);
-        if (directory is not null && !mayBegin && !raft.Boolean("join", false)
+        if (directory is not null && !mayBegin && !raft.Boolean("join", false) && !raft.Has("servers")
             && !ReadOnlyDisk.NamesIn(directory).Any(name => SegmentHeader.TryParseName(name, out _)))
             mistakes.Add(
                 $"auto-initialize is off, and {Path.GetFullPath(directory)} has no journal. Check the path "
                 + "and its volume, or set auto-initialize = on to begin an empty journal.");
         SettingRules.Require(owner, mistakes);
 
-        var isEmbedded = directory is not null && members.Count == 0;
+        var isEmbedded = directory is not null && !hasPeers;
         var server = directory is null ? null : ReadServer(config, directory, isEmbedded, mistakes);
         SettingRules.Require(owner, mistakes);
 
-        if (!HasValue(raft.Find("client.seeds")))
+        if (!raft.Has("client.seeds"))
             foreach (var member in members) options.Seeds.Add(member.Address);
         var client = server is null
             ? ClientPlan.ForOwnSystem(options, "raft", server: null, mistakes, config)
@@ -89,7 +89,7 @@ internal sealed record JournalPlan(ServerPlan? Server, ClientPlan Client, bool I
     // A node that was meant to use a cluster must not start a journal of its own.
     private static string? MistakeOfKind(SettingReader raft, bool hasDirectory, bool hasMembers)
     {
-        var hasSeeds = HasValue(raft.Find("client.seeds"));
+        var hasSeeds = raft.Has("client.seeds");
         var listens = raft.Text("listen") is not null || raft.Text("listen-clients") is not null;
         return (hasDirectory, hasMembers) switch
         {
@@ -117,12 +117,4 @@ internal sealed record JournalPlan(ServerPlan? Server, ClientPlan Client, bool I
             if (!PluginKeys.Contains(key)) raft.GetObject().Items[key] = value;
         return raft.AtKey("raft");
     }
-
-    // A value of the wrong type counts, so that its reader reports it.
-    private static bool HasValue(HoconValue? value) => value switch
-    {
-        null => false,
-        _ when value.IsString() => value.GetString() is { Length: > 0 },
-        _ => value.IsObject() || value.GetArray().Count > 0,
-    };
 }

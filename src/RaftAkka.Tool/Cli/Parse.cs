@@ -85,6 +85,8 @@ internal static class Parse
         return [.. result.Tokens.Select(token => Protocol.Membership.Addresses.Canonical(token.Value))];
     }
 
+    public static string? Address(ArgumentResult result) => Addresses(result)[0];
+
     /// <summary>An address to listen on; it may be a wildcard.</summary>
     public static string? ListenAddress(ArgumentResult result)
     {

@@ -1,5 +1,6 @@
 using Akka.Event;
 using RaftAkka.Protocol;
+using RaftAkka.Settings;
 
 namespace RaftAkka.Tool.Node;
 
@@ -12,6 +13,12 @@ namespace RaftAkka.Tool.Node;
 internal sealed record NodeArguments(
     string File, ServerId? Id, int? Port, string? Data, bool StopOnInputEnd)
 {
+    /// <summary>The server's address, which overrides <c>raft.address</c> in the file; or null.</summary>
+    public string? Address { get; init; }
+
+    /// <summary>Finds the server among <c>raft.servers</c>. By default it waits for no DNS record.</summary>
+    public AddressSearch Search { get; init; } = new() { Timeout = TimeSpan.Zero };
+
     /// <summary>The listen address, which overrides <c>raft.listen</c> in the file; or null.</summary>
     public string? Listen { get; init; }
 

@@ -64,12 +64,18 @@ internal sealed record NodeFile(RaftNodeSettings Settings, Config Config, bool U
         var config = ConfigurationFactory.ParseString(ServerHosts.AnswersOnTheirConnections)
             .WithFallback(file.Config).WithFallback(KeysOfStore);
         var tls = TlsSettings.From(config);
-        var settings = file.NodeSettings(arguments.Id, arguments.Data);
+        var settings = file.AsWritten(arguments.Id, arguments.Data);
+        var discovers = settings.Servers.Count > 0;
+        if (arguments.Address is not null && !discovers)
+            throw ToolException.Usage("--address has no effect without raft.servers: raft.members has this server's address.");
+
+        settings = (arguments.Search with { Port = arguments.Port }).Resolve(
+            settings with { Address = arguments.Address ?? settings.Address, Listen = arguments.Listen ?? settings.Listen },
+            arguments.File);
         TlsCheck.Run(config, settings, DateTimeOffset.UtcNow);   // The server logs the warnings.
-        if (settings.Members.Count > 1 && tls?.Access.Give(Roles.Peer) is false)
+        if ((discovers || settings.Members.Count > 1) && tls?.Access.Give(Roles.Peer) is false)
             SettingRules.Require(arguments.File, ["raft.tls.access gives no certificate the role peer, so the servers could not connect to "
                 + "each other. Add a rule with the names of the servers' certificates; src/RaftAkka/tls.conf has an example."]);
-        if (arguments.Listen is not null) settings = settings with { Listen = arguments.Listen };
         if (arguments.Port is { } port) settings = settings with { Members = OnPort(settings, port) };
         var etcd = EtcdOptions.From(config, options => options.Listen = arguments.Etcd ?? options.Listen);
         if (etcd.Listen is not null && machine != NodeMachine.Store)

@@ -45,6 +45,10 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
         {
             return await RunAsync(arguments, format);
         }
+        catch (OperationCanceledException stopped) when (stopped.CancellationToken == stop && stop.IsCancellationRequested)
+        {
+            return ExitCode.Done;   // It was waiting for its DNS record.
+        }
         catch (Exception failure) when (format != LogFormat.Text && StatusOf(failure) is { } status)
         {
             Log(format, LogLevel.ErrorLevel, failure.Message, LogId.Failed);
@@ -65,7 +69,8 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
 
     private async Task<int> RunAsync(NodeArguments arguments, LogFormat format)
     {
-        var file = NodeFile.Load(arguments, Machine);
+        var search = new AddressSearch { Stop = stop, Log = text => Log(format, LogLevel.WarningLevel, text, LogId.AwaitingCluster) };
+        var file = NodeFile.Load(arguments with { Search = search }, Machine);
         var settings = file.Settings;
         if (stop.IsCancellationRequested) return ExitCode.Done;
         foreach (var warning in file.Warnings) Log(format, LogLevel.WarningLevel, warning, LogId.SettingDoubtful);

@@ -69,7 +69,9 @@ internal static class OwnAddress
     }
 
     private static string NameOfSetting(RaftNodeSettings settings) =>
-        settings.Listen is null ? "raft.members, in the files of all servers" : "raft.listen";
+        settings.Listen is not null ? "raft.listen"
+        : settings.IsResolved ? "raft.servers or raft.address"
+        : "raft.members, in the files of all servers";
 
     private static string ReasonOf(SocketException unknown) => unknown.SocketErrorCode switch
     {

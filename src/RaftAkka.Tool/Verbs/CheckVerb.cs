@@ -32,6 +32,14 @@ internal static class CheckVerb
             Description = "The data directory, as for 'node'.",
             HelpName = "DIR",
         };
+        var port = new Option<int?>("--port")
+        {
+            Description = "The server's port, as for 'node'.", HelpName = "PORT", CustomParser = Parse.Port,
+        };
+        var address = new Option<string?>("--address")
+        {
+            Description = "The server's address, as for 'node'.", HelpName = "HOST:PORT", CustomParser = Parse.Address,
+        };
         var verb = new Verb(
             "check",
             "Checks a settings file and its certificates. Writes the effective settings without "
@@ -40,10 +48,13 @@ internal static class CheckVerb
             $"{program} check hocon/node1.conf",
             $"{program} check hocon/cluster.conf --id n2 --data /var/lib/raft/n2")
         {
-            file, id, data,
+            file, id, port, address, data,
         };
         verb.SetAction(result => Run(console, machine, new NodeArguments(
-            result.GetRequiredValue(file), result.GetValue(id), Port: null, result.GetValue(data), false)));
+            result.GetRequiredValue(file), result.GetValue(id), result.GetValue(port), result.GetValue(data), false)
+        {
+            Address = result.GetValue(address),
+        }));
         return verb;
     }
 
@@ -52,10 +63,13 @@ internal static class CheckVerb
         // A client's file may include that of the cluster, so members do not make it a server's.
         var file = NodeFile.Open(arguments.File, machine);
         var journals = JournalsIn(file);
-        var isClient = file.Config.GetValue("raft.client.seeds") is { } seeds
+        var raft = new SettingReader(file.Config);
+        var hasSeeds = file.Config.GetValue("raft.client.seeds") is { } seeds
             && (seeds.IsArray() || !string.IsNullOrEmpty(seeds.GetString()));
+        var isClient = hasSeeds || raft.Has("servers");
         var isServer = (!isClient && (journals.Count == 0 || file.Config.HasPath("raft.members")))
-            || arguments.Id is not null || arguments.Data is not null
+            || (!hasSeeds && raft.Has("servers") && raft.Has("data-directory"))
+            || arguments.Id is not null || arguments.Port is not null || (arguments.Data ?? arguments.Address) is not null
             || !string.IsNullOrEmpty(file.Config.GetString("raft.id"));
         var uses = new List<Use>();
         if (isServer) uses.Add(AsServer(file, arguments, machine));
@@ -104,8 +118,10 @@ internal static class CheckVerb
     {
         var node = NodeFile.From(file, arguments, machine);
         var (id, data) = (node.Settings.Server.Value, Path.GetFullPath(node.Settings.DataDirectory));
-        var decided = HoconTree.FromPaths(
-            [Decided("raft.id", id, arguments.Id), Decided("raft.data-directory", data, arguments.Data)]);
+        var decided = HoconTree.FromPaths([
+            Decided("raft.id", id, arguments.Id), Decided("raft.data-directory", data, arguments.Data),
+            Decided("raft.address", node.Settings.Address ?? "", (object?)arguments.Port ?? arguments.Address),
+        ]);
         var ofTls = TlsCheck.Run(node.Config, node.Settings, DateTimeOffset.UtcNow);
         return new Use(
             $"server {id}", decided.ToConfig().WithFallback(node.Config),

@@ -20,10 +20,18 @@ internal sealed class NodeVerb
 
     private readonly Option<int?> _port = new("--port")
     {
-        Description = "The server's port, instead of that in the file. The other servers' files must contain "
-            + "the same port.",
+        Description = "The server's port. With raft.servers, it chooses among the servers on this machine, or adds one. With "
+            + "raft.members, it replaces that in the file, and the other servers' files must contain the same port.",
         HelpName = "PORT",
         CustomParser = Parse.Port,
+    };
+
+    private readonly Option<string?> _address = new("--address")
+    {
+        Description = "With raft.servers: the address at which others reach the server. Default: raft.address in the file, or "
+            + "the entry whose host is this machine.",
+        HelpName = "HOST:PORT",
+        CustomParser = Parse.Address,
     };
 
     private readonly Option<string?> _listen = new("--listen")
@@ -97,14 +105,16 @@ internal sealed class NodeVerb
                 + "SIGHUP is ignored. The file is only read at the start. Exit status 1: the server failed, with the reason on "
                 + "standard error; 2: it cannot start with this configuration.",
             $"{program} node hocon/node1.conf",
+            $"{program} node hocon/local.conf --port 4051 --data hocon/data/4051",
             $"{program} node hocon/cluster.conf --id n2 --data /var/lib/raft/n2")
         {
-            _file, _id, _port, _listen, _data, _level, _format, _http, _etcd, _stopOnInputEnd, _verbose,
+            _file, _id, _port, _address, _listen, _data, _level, _format, _http, _etcd, _stopOnInputEnd, _verbose,
         };
         verb.SetAction(result => run(new NodeArguments(
             result.GetRequiredValue(_file), result.GetValue(_id), result.GetValue(_port), result.GetValue(_data),
             result.GetValue(_stopOnInputEnd))
         {
+            Address = result.GetValue(_address),
             Listen = result.GetValue(_listen),
             LogLevel = result.GetValue(_level),
             LogFormat = result.GetValue(_format),
