@@ -20,8 +20,8 @@ namespace RaftAkka;
 
 /// <summary>
 /// One server of one Raft group: the actor that starts and supervises all others of the server. Start it as
-/// <c>/user/GROUP</c>, where peers and clients expect it. It never restarts after a broken invariant, a disk
-/// failure or a damaged log, only when a state on disk has lacked file descriptors.
+/// <c>/user/GROUP</c>, where peers and clients expect it. It stops after a broken invariant or a disk
+/// failure. After damage to its log it rejoins its cluster under a new identity, if healing is on.
 /// </summary>
 /// <remarks>
 /// It publishes on the event stream: <see cref="RaftNodeReady"/> when it takes part, <see
@@ -33,7 +33,7 @@ public sealed class RaftNode : UntypedActor
     internal const string SessionsName = "sessions";
 
     private readonly ServerProducer _server = new();
-    private RaftNodeSettings _settings;
+    private NodeIdentity _identity;
     private RaftNodeParts _parts;
     private PauseNode? _pause;
     private SnapshotStore _snapshots;
@@ -44,15 +44,22 @@ public sealed class RaftNode : UntypedActor
     private IActorRef _links = ActorRefs.Nobody;
     private IReadOnlyList<MemberAddress> _members;
     private RaftLeaderChanged? _leader;
+    private IStateMachine? _usedMachine;
+    private TimeSpan _restartDelay;
+    private bool _isReady;
     private bool _hasFailed;
     private bool _isRestarting;
     private long _restarts;
     private int _running;
 
     internal RaftNode(RaftNodeSettings settings, RaftNodeParts parts) =>
-        (_settings, _parts, _snapshots, _members) = (settings, parts, parts.Snapshots(), settings.Members);
+        (_identity, _parts, _snapshots, _members) = (new(settings, parts.Discover), parts, parts.Snapshots(), settings.Members);
 
-    private LocalGroup Group => RaftHost.Of(Context.System).Groups[_settings.Group.Value];
+    private RaftNodeSettings Settings => _identity.Settings;
+
+    private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
+
+    private LocalGroup Group => RaftHost.Of(Context.System).Groups[Settings.Group.Value];
 
     /// <summary>The props of a node that uses this machine's disk and Akka.Remote.</summary>
     /// <param name="settings">The settings of the server.</param>
@@ -82,8 +89,8 @@ public sealed class RaftNode : UntypedActor
         Context.System.EventStream.Subscribe(Self, typeof(TransportStopped));
 
         var certificates = RaftHost.Of(Context.System).Certificates;
-        certificates.OnMembers(_settings, _members.Count);
-        var metrics = new ServerMetrics(_settings.Cluster.Value, _settings.Group.Value, _settings.Server.Value);
+        certificates.OnMembers(Settings, _members.Count);
+        var metrics = new ServerMetrics(Settings.Cluster.Value, Settings.Group.Value, Settings.Server.Value);
         ObservedCertificates.Add(this, metrics.Tags, () => certificates.FirstEnd);
     }
 
@@ -108,7 +115,13 @@ public sealed class RaftNode : UntypedActor
             return Directive.Resume;   // The actor stops with the others, and Akka logs no error.
         }
 
-        Fail(cause is StorageException storage ? StateErrors.Fatal(_settings.Server, storage) : cause);
+        if (_identity.TryHeal(cause, _members))
+        {
+            OnDamage();
+            return Directive.Resume;
+        }
+
+        Fail(cause is StorageException storage ? StateErrors.Fatal(Settings.Server, storage) : cause);
         return Directive.Stop;
     });
 
@@ -120,8 +133,11 @@ public sealed class RaftNode : UntypedActor
             case ViewChanged view: OnViewChanged(view); break;
             case PrepareToStop when _isRestarting: Sender.Tell(ReadyToStop.Instance); break;
             case PrepareToStop: _server.Actor.Forward(message); break;
-            case ServerReady: Announce(new RaftNodeReady(_settings.Server)); break;
-            case DisassociatedEvent broken: OnDisassociated(broken); break;
+            case ServerReady: OnReady(); break;
+            case RestartAs restart: OnRestartAs(restart); break;
+            case DisassociatedEvent broken:
+                foreach (var lost in TransportEvents.Lost(broken, _members, Context.System)) _server.Actor.Tell(lost);
+                break;
             case AssociationErrorEvent failed: OnAssociationError(failed); break;
             case TransportStopped: OnTransportStopped(); break;
             case PauseNode pause: OnPause(pause); break;
@@ -138,46 +154,48 @@ public sealed class RaftNode : UntypedActor
     {
         Context.GetLogger().Info(
             LogId.Starting,
-            "raft {0}: starting RaftAkka {1}: cluster {2}, group {3}, {4}, data {5}", _settings.Server, ProgramVersion.Current,
-            _settings.Cluster, _settings.Group,
-            _settings.Members.FirstOrDefault(member => member.Server == _settings.Server)?.Address ?? "no address",
-            _settings.DataDirectory);
+            "raft {0}: starting RaftAkka {1}: cluster {2}, group {3}, {4}, data {5}", Settings.Server, ProgramVersion.Current,
+            Settings.Cluster, Settings.Group,
+            Settings.OwnAddress ?? "no address", Settings.DataDirectory);
         Publish(ClusterView.Empty with { Members = _members });
-        (Group.Node, Group.IsPaused) = (Self, false);
+        (Group.Node, Group.IsPaused, _isReady) = (Self, false, false);
         StartActors();
     }
 
     private void StartActors()
     {
-        var memory = _memory = new GroupMemory(_settings, _parts.Memory) { Capacity = _parts.Capacity };
+        var memory = _memory = new GroupMemory(Settings, _parts.Memory) { Capacity = _parts.Capacity };
         var stateMachine = _features = new Lazy<MachineFeatures>(() => memory.ClaimWith(new(_parts.Machine())));
         _snapshots.State = new StateStorage(() => stateMachine.Value.Disk is { } disk ? _parts.Engine(disk) : null);
         var log = Start(_parts.Log, "log");
         var snapshots = Start(SnapshotWriter.Props(_snapshots), "snapshots");
         _machine = Start(
-            MachineHost.Props(() => stateMachine.Value, new MachineSnapshots(_snapshots, snapshots, _settings.Server), _parts.Executor)
+            MachineHost.Props(() => stateMachine.Value, new MachineSnapshots(_snapshots, snapshots, Settings.Server), _parts.Executor)
                 .WithDispatcher(CallerRunsDispatcher.MachineName),
             "machine");
         _machine.Tell(new LeaderKnown(false));
         var peers = _parts.Peers(Context.System);
         var streams = Start(
             SnapshotStreams.Props(
-                _settings.Server, _snapshots, peers, new SendingPace(_settings.ElectionTimeoutMax, _parts.SnapshotChunkBytes),
-                (server, client) => BackupSender.Props(_settings.Server, _snapshots, server, client, _parts.SnapshotChunkBytes)),
+                Settings.Server, _snapshots, peers, new SendingPace(Settings.ElectionTimeoutMax, _parts.SnapshotChunkBytes),
+                (server, client) => BackupSender.Props(Settings.Server, _snapshots, server, client, _parts.SnapshotChunkBytes)),
             "streams");
         var parts = new ServerParts(log, _machine, snapshots, streams, Self, peers, _parts.Random, _parts.Rules)
         {
             Incarnation = (_parts.Incarnation + (_restarts << 40)) % (1L << 59),
+            NewFounding = _parts.Founding ?? new(_parts.Incarnation),
+            Start = _identity.NextStart(Now),
             Features = stateMachine,
             Meter = _parts.Meter,
             Memory = memory,
         };
         _server.Run(
-            RaftServer.Props(_settings, parts),
+            RaftServer.Props(Settings, parts),
             start: props => Start(props.WithDispatcher(CallerRunsDispatcher.Name), MemberAddresses.ServerName));
         var validation = new CommandValidation(() => stateMachine.Value.Validator, () => stateMachine.Value.Levels);
-        _sessions = Start(_parts.Sessions(_server.Actor, streams, validation).WithDispatcher(CallerRunsDispatcher.Name), SessionsName);
-        if (_parts.Links is { } links) _links = Start(links, "links");
+        _sessions = Start(
+            _parts.Sessions(Settings, _server.Actor, streams, validation).WithDispatcher(CallerRunsDispatcher.Name), SessionsName);
+        if (_parts.Links is { } links) _links = Start(links(Settings), "links");
         (_isRestarting, _running) = (false, Context.GetChildren().Count());
     }
 
@@ -187,8 +205,55 @@ public sealed class RaftNode : UntypedActor
     {
         if (_isRestarting) return;
 
-        Context.GetLogger().Warning(LogId.FileNotOpened, "{0}", StateErrors.Reopening(_settings.Server, cause));
+        Context.GetLogger().Warning(LogId.FileNotOpened, "{0}", StateErrors.Reopening(Settings.Server, cause));
+        Restart(SnapshotWriter.ResourcesRetryInterval, isMachineUsed: false);
+    }
+
+    private void OnDamage()
+    {
+        var (facts, isProven) = _identity.Damage;
+        if (isProven)
+            Context.GetLogger().Error(
+                LogId.LogDamaged, "raft {0}: {1} The server asks the cluster for a new identity, and leaves its "
+                + "data as it is until then. Check the disk.", Settings.Server, facts);
+        else Context.GetLogger().Warning(LogId.LogDamaged, "raft {0}: {1} Reading it again.", Settings.Server, facts);
+        Restart(isProven ? TimeSpan.Zero : Settings.HeartbeatInterval, isMachineUsed: _isReady);
+    }
+
+    private void Restart(TimeSpan delay, bool isMachineUsed)
+    {
+        if (_isRestarting) return;
+
+        if (isMachineUsed && _features is { IsValueCreated: true, Value.Disk: null }) _usedMachine = _features.Value.Machine;
+        _restartDelay = delay;
         StopActors();
+    }
+
+    private void OnRestartAs(RestartAs restart)
+    {
+        if (_isRestarting) return;
+
+        if (restart.NewDisk is not null)
+            Context.GetLogger().Warning(
+                LogId.Rejoining, "raft {0}: the cluster has admitted this server as {1}. It sets its data aside, and "
+                + "gets the cluster's.", Settings.Server, restart.Id);
+        _identity.Change(restart, _members, Now);
+        Restart(TimeSpan.Zero, restart.IsMachineUsed);
+    }
+
+    private void OnReady()
+    {
+        if (_usedMachine is not null && !_isRestarting && ReferenceEquals(_usedMachine, _features!.Value.Machine))
+        {
+            Fail(new InvalidOperationException(
+                "a repair needs an empty state machine, but the application's function has returned the used one "
+                + "again. Restart the application, and let that function create a new machine each time."));
+            Context.Stop(Self);
+            return;
+        }
+
+        if (!_isReady) Announce(new RaftNodeReady(_identity.Configured.Server));
+        (_isReady, _usedMachine) = (true, _isRestarting ? _usedMachine : null);
     }
 
     private void OnPause(PauseNode pause)
@@ -208,12 +273,12 @@ public sealed class RaftNode : UntypedActor
     private void OnResume(ResumeNode resume)
     {
         _snapshots.Dispose();
-        (_settings, _parts, _pause, _leader) = (resume.Settings, resume.Parts, null, null);
-        (_snapshots, _members, _restarts) = (_parts.Snapshots(), _settings.Members, _restarts + 1);
+        (_identity, _parts, _pause, _leader) = (new(resume.Settings, resume.Parts.Discover), resume.Parts, null, null);
+        (_snapshots, _members, _restarts) = (_parts.Snapshots(), Settings.Members, _restarts + 1);
         Begin();
     }
 
-    private void LogStopped() => Context.GetLogger().Info(LogId.Stopped, "raft {0}: stopped", _settings.Server);
+    private void LogStopped() => Context.GetLogger().Info(LogId.Stopped, "raft {0}: stopped", Settings.Server);
 
     private void StopActors()
     {
@@ -231,7 +296,8 @@ public sealed class RaftNode : UntypedActor
         _snapshots.Dispose();
         (_snapshots, _restarts) = (_parts.Snapshots(), _restarts + 1);
         if (_pause is not null) OnPaused();
-        else Context.System.Scheduler.TellAfter(SnapshotWriter.ResourcesRetryInterval, Self, new RestartDue(_restarts));
+        else if (_restartDelay == TimeSpan.Zero) Self.Tell(new RestartDue(_restarts));
+        else Context.System.Scheduler.TellAfter(_restartDelay, Self, new RestartDue(_restarts));
     }
 
     private static IActorRef Start(Props props, string name) => Context.Watch(Context.ActorOf(props, name));
@@ -240,8 +306,9 @@ public sealed class RaftNode : UntypedActor
     {
         _members = changed.View.Members;
         Publish(changed.View);
-        if (_members.Count > 0) RaftHost.Of(Context.System).Certificates.OnMembers(_settings, _members.Count);
-        var leader = new RaftLeaderChanged(_settings.Server, changed.View.Term, changed.View.Leader);
+        if (_members.Count > 0) RaftHost.Of(Context.System).Certificates.OnMembers(Settings, _members.Count);
+        var leader = new RaftLeaderChanged(
+            _identity.Configured.Server, changed.View.Term, changed.View.Leader is { } id ? _identity.NameOf(id) : null);
         if (leader != _leader) Announce(_leader = leader);
         _machine.Tell(new LeaderKnown(changed.View.Leader is not null));
         _sessions.Tell(changed);
@@ -255,23 +322,10 @@ public sealed class RaftNode : UntypedActor
             view, address => view.Members.Any(member => MemberAddresses.IsAt(address, member.Address, system)));
     }
 
-    // When a peer's process dies, its sockets close long before its heartbeats are missed.
-    private void OnDisassociated(DisassociatedEvent broken)
-    {
-        foreach (var member in _members)
-            if (MemberAddresses.IsAt(broken.RemoteAddress, member.Address, Context.System.Name))
-                _server.Actor.Tell(new PeerConnectionLost(member.Server));
-    }
-
     private void OnAssociationError(AssociationErrorEvent failed)
     {
-        if (failed.IsInbound) return;
-        foreach (var member in _members)
+        foreach (var lost in TransportEvents.Unreachable(failed, _members, Context.System))
         {
-            if (!MemberAddresses.IsAt(failed.RemoteAddress, member.Address, Context.System.Name)) continue;
-
-            var reason = RaftHost.Of(Context.System).Dials.At(member.Address)?.Reason;
-            var lost = new PeerUnreachable(member.Server, reason ?? PeerLinks.ReasonOf(failed.Cause));
             _server.Actor.Tell(lost);
             _links.Tell(lost);
         }
@@ -290,8 +344,8 @@ public sealed class RaftNode : UntypedActor
         if (_hasFailed) return;
 
         _hasFailed = true;
-        Context.GetLogger().Error(LogId.Failed, cause, "raft {0}: the node stops: {1}", _settings.Server, cause.Message);
-        Announce(new RaftNodeFailed(_settings.Server, cause));
+        Context.GetLogger().Error(LogId.Failed, cause, "raft {0}: the node stops: {1}", Settings.Server, cause.Message);
+        Announce(new RaftNodeFailed(_identity.Configured.Server, cause));
     }
 
     private void Announce(object news)
@@ -313,31 +367,4 @@ public sealed class RaftNode : UntypedActor
         {
         }
     }
-}
-
-/// <summary>Published on the event stream when a node has recovered its log and takes part in its group.</summary>
-/// <param name="Server">The node's server.</param>
-public sealed record RaftNodeReady(ServerId Server);
-
-/// <summary>
-/// Published on the event stream when a node stops because of an error. Its data remains unchanged.
-/// </summary>
-/// <param name="Server">The node's server.</param>
-/// <param name="Cause">The error, with a message for the operator.</param>
-public sealed record RaftNodeFailed(ServerId Server, Exception Cause);
-
-/// <summary>
-/// Published on the event stream when a server learns of another leader, when it becomes the leader, and when it no longer
-/// knows one.
-/// </summary>
-/// <param name="Server">The server that publishes the event.</param>
-/// <param name="Term">The server's term.</param>
-/// <param name="Leader">The leader of this term; null if the server knows none.</param>
-public sealed record RaftLeaderChanged(ServerId Server, Term Term, ServerId? Leader)
-{
-    /// <summary>
-    /// Whether the server leads. It may learn late that another one does: to change anything outside the cluster, use a leader
-    /// service or a fencing token.
-    /// </summary>
-    public bool IsLeader => Leader == Server;
 }

@@ -5,6 +5,7 @@ using RaftAkka.Memory;
 using RaftAkka.Peers;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Engines;
+using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Server.State;
 using RaftAkka.Sessions;
@@ -42,13 +43,16 @@ internal sealed record RaftNodeParts
     /// The props of the actor that keeps connections to the other servers open; null if there are no
     /// connections.
     /// </summary>
-    public Props? Links { get; init; }
+    public Func<RaftNodeSettings, Props>? Links { get; init; }
 
     /// <summary>
-    /// The props of the actor to which clients connect, for the server, the actor that sends snapshots, and the check of
-    /// commands.
+    /// The props of the actor to which clients connect, for the settings with the present id, the server, the actor that
+    /// sends snapshots, and the check of commands.
     /// </summary>
-    public required Func<IActorRef, IActorRef, CommandValidation, Props> Sessions { get; init; }
+    public required Func<RaftNodeSettings, IActorRef, IActorRef, CommandValidation, Props> Sessions { get; init; }
+
+    /// <inheritdoc cref="ServerStart.Discover"/>
+    public Func<Task<IReadOnlyList<string>>>? Discover { get; init; }
 
     /// <summary>The source of the server's random numbers.</summary>
     public required Random Random { get; init; }
@@ -59,6 +63,9 @@ internal sealed record RaftNodeParts
     /// may be constant.
     /// </summary>
     public required long Incarnation { get; init; }
+
+    /// <summary>The founding id for a cluster that has none; null for a random one.</summary>
+    public FoundingId? Founding { get; init; }
 
     /// <summary>The most memory that the server has for a managed state, in bytes; 0 for no limit.</summary>
     public long Capacity { get; init; }
@@ -83,7 +90,11 @@ internal sealed record RaftNodeParts
         Meter = meter,
         Log = DurableLog.Props(
             () => FileDisk.At(settings.DataDirectory),
-            new LogSettings { SegmentBytes = settings.SegmentBytes, TailBytesMax = settings.CacheBytesMax, Meter = meter },
+            new LogSettings
+            {
+                SegmentBytes = settings.SegmentBytes, TailBytesMax = settings.CacheBytesMax, Meter = meter,
+                OldData = new OldDataFolder(settings.DataDirectory, [SnapshotFileNames.Directory, StateStorage.Directory]),
+            },
             () => ReadOnlyDisk.NamesIn(Path.Combine(settings.DataDirectory, SnapshotFileNames.Directory)).Any(SnapshotFileNames.IsAny)),
         Snapshots = () => new SnapshotStore(
             () => FileDisk.Below(settings.DataDirectory, SnapshotFileNames.Directory), StateStorage.DirectoryIn(settings.DataDirectory)),
@@ -92,8 +103,10 @@ internal sealed record RaftNodeParts
         Capacity = MemoryPlan.Process.StateBytesMax,
         Memory = MemoryPlan.Process,
         Peers = system => new RemotePeers(system, settings.Group),
-        Links = PeerLinks.Props(settings),
-        Sessions = (server, snapshots, validation) => ClientSessions.Props(settings, server, snapshots, validation),
+        Links = PeerLinks.Props,
+        Sessions = ClientSessions.Props,
+        Discover = () => Task.FromResult<IReadOnlyList<string>>(
+            [.. settings.Servers.Concat(settings.Members.Select(member => member.Address))]),
         Incarnation = Incarnations.Draw(),
         Random = settings.RandomSeed is { } seed ? new Random(seed) : new Random(),
     };

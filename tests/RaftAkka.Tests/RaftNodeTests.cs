@@ -89,7 +89,7 @@ public sealed class RaftNodeTests() : Akka.TestKit.Xunit2.TestKit(ReferenceConfi
             Snapshots = () => new SnapshotStore(() => new MemoryDisk()),
             Machine = machine ?? (() => new Nothing()),
             Peers = _ => new NoPeers(),
-            Sessions = (server, snapshots, validation) => RaftAkka.Sessions.ClientSessions.Props(settings, server, snapshots, validation),
+            Sessions = RaftAkka.Sessions.ClientSessions.Props,
             Incarnation = 1,
             Memory = memory,
             Random = new Random(1),

@@ -46,7 +46,7 @@ public abstract class SlowMachineTests : Akka.TestKit.Xunit2.TestKit
             Snapshots = () => new SnapshotStore(() => new MemoryDisk()),
             Machine = () => new Slow(this),
             Peers = _ => new Probed(_peers),
-            Sessions = (server, snapshots, validation) => RaftAkka.Sessions.ClientSessions.Props(_settings, server, snapshots, validation),
+            Sessions = RaftAkka.Sessions.ClientSessions.Props,
             Incarnation = 1,
             Random = new Random(1),
         }), "raft");

@@ -155,7 +155,7 @@ public sealed class TelemetryTests : Akka.TestKit.Xunit2.TestKit
             Snapshots = () => new SnapshotStore(() => new MemoryDisk()),
             Machine = () => new Echo(),
             Peers = _ => new NoPeers(),
-            Sessions = (server, snapshots, validation) => RaftAkka.Sessions.ClientSessions.Props(settings, server, snapshots, validation),
+            Sessions = RaftAkka.Sessions.ClientSessions.Props,
             Incarnation = 1,
             Random = new Random(1),
         }), "raft");

@@ -17,4 +17,7 @@ public sealed record ClusterView(Term Term, ServerId? Leader, IReadOnlyList<Memb
     /// more recent.
     /// </summary>
     public LogIndex MembersIndex { get; init; }
+
+    /// <summary>The cluster's founding id, as far as the server knows it; null from releases up to 0.2.0.</summary>
+    internal FoundingId? Founding { get; init; }
 }

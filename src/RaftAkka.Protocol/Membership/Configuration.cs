@@ -17,9 +17,10 @@ public sealed class Configuration
     public const int RemovedMax = 10_000;
 
     private Configuration(
-        ImmutableArray<Member> members, ImmutableArray<Member> outgoing, ImmutableArray<ServerId> removed)
+        ImmutableArray<Member> members, ImmutableArray<Member> outgoing, ImmutableArray<ServerId> removed,
+        FoundingId founding = default)
     {
-        (Members, Outgoing, Removed) = (members, outgoing, removed);
+        (Members, Outgoing, Removed, Founding) = (members, outgoing, removed, founding);
         Incoming = Voters(members);
         OutgoingVoters = Voters(outgoing);
         Servers = [.. members.Concat(outgoing.Where(old => members.All(member => member.Id != old.Id)))
@@ -48,6 +49,9 @@ public sealed class Configuration
 
     /// <summary>Whether there are no voters.</summary>
     public bool IsEmpty => Incoming is null;
+
+    /// <summary>The cluster's founding id, which all later configurations keep.</summary>
+    internal FoundingId Founding { get; }
 
     /// <summary>The sets of voters that each need a majority: two in a joint configuration.</summary>
     internal IEnumerable<VoterSet> VoterSets => new[] { Incoming, OutgoingVoters }.OfType<VoterSet>();
@@ -128,7 +132,7 @@ public sealed class Configuration
     {
         Invariant.Holds(IsJoint, "the configuration must be joint");
         var gone = Outgoing.Select(member => member.Id).Where(id => Members.All(member => member.Id != id));
-        return new Configuration(Members, [], [.. Removed.Union(gone).Order()]);
+        return new Configuration(Members, [], [.. Removed.Union(gone).Order()], Founding);
     }
 
     /// <summary>Returns a copy with the disks of members whose disk was unknown.</summary>
@@ -136,7 +140,7 @@ public sealed class Configuration
     public Configuration WithDisks(Func<ServerId, DiskId> diskOf)
     {
         ArgumentNullException.ThrowIfNull(diskOf);
-        return new Configuration([.. Members.Select(Named)], [.. Outgoing.Select(Named)], Removed);
+        return new Configuration([.. Members.Select(Named)], [.. Outgoing.Select(Named)], Removed, Founding);
 
         Member Named(Member member) =>
             member.Disk == DiskId.Unknown ? member with { Disk = diskOf(member.Id) } : member;
@@ -151,6 +155,7 @@ public sealed class Configuration
     {
         ArgumentNullException.ThrowIfNull(earlier);
         if (earlier.Removed.Length > Removed.Length) return false;
+        if (earlier.Founding != FoundingId.None && earlier.Founding != Founding) return false;
 
         var removed = Removed.ToHashSet();
         return removed.IsSupersetOf(earlier.Removed) && earlier.Servers.All(server => Find(server.Id) is { } member
@@ -161,14 +166,14 @@ public sealed class Configuration
     /// <summary>Returns a copy with a limited number of removed servers, for display.</summary>
     /// <param name="most">The maximum number of removed servers.</param>
     public Configuration WithRemovedAtMost(int most) =>
-        Removed.Length <= most ? this : new Configuration(Members, Outgoing, Removed[^most..]);
+        Removed.Length <= most ? this : new Configuration(Members, Outgoing, Removed[^most..], Founding);
 
     /// <summary>Returns a copy with another disk for one member.</summary>
     /// <param name="server">The member.</param>
     /// <param name="disk">The member's new disk.</param>
     public Configuration WithDisk(ServerId server, DiskId disk)
     {
-        return new Configuration([.. Members.Select(Named)], [.. Outgoing.Select(Named)], Removed);
+        return new Configuration([.. Members.Select(Named)], [.. Outgoing.Select(Named)], Removed, Founding);
 
         Member Named(Member member) => member.Id == server ? member with { Disk = disk } : member;
     }
@@ -185,17 +190,20 @@ public sealed class Configuration
         var gone = Members.Select(member => member.Id).Where(id => next.Find(id) is null).ToArray();
 
         // Removed voters keep voting until the end of the joint configuration. Removed non-voters leave at once.
-        return keepsVoters
+        next = keepsVoters
             ? Of(next.Members, [], Removed.Union(gone))
             : Of(next.Members, voters, Removed.Union(gone.Where(id => !IsVoter(id))));
+        return next.WithFounding(Founding);
     }
+
+    internal Configuration WithFounding(FoundingId founding) => new(Members, Outgoing, Removed, founding);
 
     /// <summary>Whether another configuration is equal.</summary>
     public bool IsSameAs(Configuration other)
     {
         ArgumentNullException.ThrowIfNull(other);
         return Members.SequenceEqual(other.Members) && Outgoing.SequenceEqual(other.Outgoing)
-            && Removed.SequenceEqual(other.Removed);
+            && Removed.SequenceEqual(other.Removed) && Founding == other.Founding;
     }
 
     /// <summary>The members by id, for a reader: learners marked with <c>+</c>, replicas with <c>~</c>.</summary>

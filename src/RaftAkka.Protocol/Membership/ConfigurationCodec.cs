@@ -23,6 +23,7 @@ namespace RaftAkka.Protocol.Membership;
 ///                 u8   length of the id
 ///                      id, ASCII
 /// </code>
+/// The founding id is one of the removed servers: see <see cref="FoundingId.ToRemoved"/>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ConfigurationCodec
@@ -38,8 +39,11 @@ public static class ConfigurationCodec
         bytes.WriteByte(Version);
         Write(bytes, configuration.Members);
         Write(bytes, configuration.Outgoing);
-        WriteNumber(bytes, configuration.Removed.Length, sizeof(uint));
-        foreach (var id in configuration.Removed) WriteText(bytes, id.Value, lengthBytes: 1);
+        var removed = configuration.Founding == FoundingId.None
+            ? configuration.Removed
+            : configuration.Removed.Add(configuration.Founding.ToRemoved()).Sort();
+        WriteNumber(bytes, removed.Length, sizeof(uint));
+        foreach (var id in removed) WriteText(bytes, id.Value, lengthBytes: 1);
         return bytes.ToArray();
     }
 
@@ -56,7 +60,7 @@ public static class ConfigurationCodec
             if (ReadMembers(ref rest) is not { } members || ReadMembers(ref rest) is not { } outgoing) return false;
 
             var count = rest.Number(sizeof(uint));
-            if (count is < 0 or > Configuration.RemovedMax) return false;
+            if (count is < 0 or > Configuration.RemovedMax + 1) return false;
             var removed = new List<ServerId>();
             for (var i = 0; i < count; i++)
             {
@@ -66,7 +70,9 @@ public static class ConfigurationCodec
 
             if (!rest.IsEmpty) return false;
 
-            configuration = Configuration.Of(members, outgoing, removed);
+            var founding = removed.Select(FoundingId.FromRemoved).FirstOrDefault(id => id != FoundingId.None);
+            if (founding != FoundingId.None) removed.Remove(founding.ToRemoved());
+            configuration = Configuration.Of(members, outgoing, removed).WithFounding(founding);
             return true;
         }
         catch (ArgumentException)

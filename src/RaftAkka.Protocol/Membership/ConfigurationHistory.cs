@@ -33,6 +33,11 @@ public sealed class ConfigurationHistory
     /// </summary>
     public IEnumerable<Configuration> LatestFirst => _known.AsEnumerable().Reverse().Select(known => known.Configuration);
 
+    /// <summary>The founding id that no later leader can change; none if it is not known yet.</summary>
+    // A cluster's first configuration is never replaced: another first leader would need this server's vote.
+    internal FoundingId FoundingAt(LogIndex committed) =>
+        At(LogIndex.Max(committed, _known.Find(known => known.Index > LogIndex.Zero).Index)).Configuration.Founding;
+
     /// <summary>Call when an entry with a configuration was appended.</summary>
     public void OnAppended(LogIndex index, Configuration configuration)
     {

@@ -42,8 +42,16 @@ internal sealed partial class ProtocolChecks
         && _servers.Values.All(server => members.Find(server.Server) is null
             || _configurations.Latest(server.Submitted).Entry.Index <= CommittedIndex);
 
-    /// <summary>Adds a server that no log mentions yet.</summary>
-    public void AddServer(ServerId server) => _servers.Add(server, new ServerShadow(server, StampOf));
+    /// <summary>The committed configurations, in order.</summary>
+    public List<Configuration> History { get; } = [];
+
+    public bool WasAdmitted(ServerId server, DiskId disk) => History.Exists(members => members.Find(server)?.Disk == disk);
+
+    public bool WasFullMember(ServerId server) =>
+        History.Exists(members => members.Find(server)?.Role is MemberRole.Voter or MemberRole.Replica);
+
+    /// <summary>Adds a server, unless it is known.</summary>
+    public void AddServer(ServerId server) => _servers.TryAdd(server, new ServerShadow(server, StampOf));
 
     /// <summary>Call when a server publishes its view.</summary>
     public void OnView(ServerId server, ClusterView view) => _views[server] = view;
@@ -124,6 +132,8 @@ internal sealed partial class ProtocolChecks
 
         var old = Members;
         Members = next;
+        History.Add(next);
+        foreach (var member in next.Servers) AddServer(member.Id);
         if (DifferInDisksOnly(old, next)) return;
 
         MemberChanges++;

@@ -22,7 +22,7 @@ internal sealed class Twin
         new DiskCopy(server.SnapshotDisk).PutBack(snapshots);
         _host = new Host(world.Loop, name);
         _host.Run(() => _host.System.ActorOf(
-            RaftNode.Props(world.SettingsOf(server.Id), server.TwinParts(_host, log, snapshots, dice)), world.Group.Value));
+            RaftNode.Props(world.SettingsOf(server.Id), world.TwinParts(server, _host, log, snapshots, dice)), world.Group.Value));
         world.Events.Add(name, "starts");
     }
 

@@ -77,7 +77,7 @@ internal sealed class ServerRun
         Machine = machine,
         Engine = _ => new SimulatedEngine(disks.Snapshots),
         Peers = _ => new LocalPeers(_network, _endpoint),
-        Sessions = (server, snapshots, validation) => ClientSessions.Props(settings, server, snapshots, validation),
+        Sessions = ClientSessions.Props,
         Incarnation = Incarnations.Draw(),
         Random = new Random(),
     };

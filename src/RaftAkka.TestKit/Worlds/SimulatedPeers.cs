@@ -21,7 +21,12 @@ internal sealed class SimulatedPeers(World world, SimulatedServer server, Host h
     {
         if (!host.IsAlive) return;
         if (IsWatched) Note(peer, message);
-        if (_addresses.TryGetValue(peer, out var address))
+        if (_addresses.TryGetValue(peer, out var address)) TellAt(address, message, sender);
+    }
+
+    public void TellAt(string address, IPeerMessage message, IActorRef sender)
+    {
+        if (host.IsAlive)
             world.Remoting.Send(
                 host, world.ServerAt(address)?.Name ?? address, () => world.ServerAt(address)?.Receiver(forPeers: true),
                 message, sender);
@@ -43,7 +48,7 @@ internal sealed class SimulatedPeers(World world, SimulatedServer server, Host h
         host.IsAlive && _addresses.TryGetValue(peer, out var address)
         && RaftHost.Of(host.System).BusyLinks.Contains(MemberAddresses.ToAkka(address, HostConfig.SystemName));
 
-    public TimeSpan RoundTripTo(ServerId peer) => world.Remoting.Slow.RoundTrip(host.Name, peer.Value);
+    public TimeSpan RoundTripTo(ServerId peer) => world.Remoting.Slow.RoundTrip(host.Name, peer.WithoutGeneration().Value);
 
     public void SetAddress(ServerId peer, string address) => _addresses[peer] = address;
 

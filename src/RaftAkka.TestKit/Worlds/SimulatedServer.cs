@@ -31,7 +31,8 @@ internal sealed class SimulatedServer
 
     public SimulatedServer(World world, ServerId id)
     {
-        (_world, Id) = (world, id);
+        (_world, Id, Name) = (world, id, id.Value);
+        Repairs = new RepairChecks(world, this);
         _dice = world.Loop.Dice.Fork($"server {id}");
         Disk = new SimulatedDisk($"disk of {id}", world.Loop.Dice.Fork($"disk {id}"))
         {
@@ -42,9 +43,12 @@ internal sealed class SimulatedServer
         _waitingReads = new WaitingReadChecks(world.Violations, id, 0);
     }
 
-    public ServerId Id { get; }
+    /// <summary>The id under which its log was last opened: its name, or a later generation.</summary>
+    public ServerId Id { get; set; }
 
-    public string Name => Id.Value;
+    public string Name { get; }
+
+    public RepairChecks Repairs { get; }
 
     /// <summary>The server's addresses. During a move it has two, and the last one is new.</summary>
     public IReadOnlyList<string> Addresses { get; set; }
@@ -85,7 +89,7 @@ internal sealed class SimulatedServer
     public bool IsDamaged { get; set; }
 
     /// <summary>Whether the server has refused to start with its damaged disk, as it may.</summary>
-    public bool HasRefused => IsDamaged && Failure is not null;
+    public bool HasRefused => IsDamaged && Failure is not null && !_world.Settings.Node.Heals;
 
     /// <summary>Whether the log was stopped in order, and has not been opened since.</summary>
     public bool HasStoppedInOrder { get; private set; }
@@ -140,14 +144,11 @@ internal sealed class SimulatedServer
             LookedLate = () => LateLooks++,
         };
         Host.Filter = Filter;
-        _outvoting = new OutvotingChecks(_world.Violations, Id, () => _world.HadBadMemory);
-        _waitingReads = new WaitingReadChecks(_world.Violations, Id, _world.Settings.Node.ReadsWaitingBytesMax);
         Host.Handling = OnHandling;
         Host.Watched = OnStep;
         Host.Listen(OnFailed, typeof(RaftNodeFailed));
         Host.Listen(OnError, typeof(Error));
         Host.Run(() => Host.System.ActorOf(RaftNode.Props(_world.SettingsOf(Id), Parts()), _world.Group.Value));
-        (_server, _sessions) = (ActorRefs.Nobody, ActorRefs.Nobody);
         _world.Events.Add(Name, "starts");
     }
 
@@ -249,12 +250,21 @@ internal sealed class SimulatedServer
     // Since the running process started.
     private bool SnapshotReadsFailed => SnapshotDisk.Counts.FailedReads > _failedReadsBefore;
 
+    // With the process, and whenever its node has stopped all actors to start them again.
+    private void BeginLife()
+    {
+        (_machine, Applied, _hasOpenedLog) = (_world.Machine.Create(_world, new ServerId(Name)), 0, false);
+        Memory = new CorruptibleMachine(_machine);
+        _outvoting = new OutvotingChecks(_world.Violations, Id, () => _world.HadBadMemory);
+        _waitingReads = new WaitingReadChecks(_world.Violations, Id, _world.Settings.Node.ReadsWaitingBytesMax);
+        (_server, _sessions) = (ActorRefs.Nobody, ActorRefs.Nobody);
+    }
+
     private RaftNodeParts Parts()
     {
-        var host = Host!;
+        var (host, lives) = (Host!, 0);
         var settings = _world.SettingsOf(Id);
-        (_machine, Applied) = (_world.Machine.Create(_world, Id), 0);
-        Memory = new CorruptibleMachine(_machine);
+        BeginLife();
         _failedReadsBefore = SnapshotDisk.Counts.FailedReads;
         return new RaftNodeParts
         {
@@ -265,6 +275,7 @@ internal sealed class SimulatedServer
                     SegmentBytes = settings.SegmentBytes,
                     TailBytesMax = settings.CacheBytesMax,
                     DrawMarkKey = () => ++_segmentsEver,
+                    OldData = settings.Heals ? Repairs.OldDataFor(host) : null,
                 },
                 () => SnapshotDisk.Files.Keys.Any(SnapshotFileNames.IsAny)),
             Snapshots = () => new SnapshotStore(() => SnapshotDisk.Mount(host)),
@@ -272,12 +283,18 @@ internal sealed class SimulatedServer
             Machine = DecorateMachine,
             Engine = _ => Engine = new SimulatedEngine(SnapshotDisk.Mount(host)),
             Executor = new SimulatedExecutor(host),
-            Peers = _ => _world.Break.Peers(_world, new SimulatedPeers(_world, this, host)),
-            Sessions = (server, snapshots, validation) => ClientSessions.Props(settings, server, snapshots, validation),
+            Peers = _ =>
+            {
+                if (lives++ > 0 && Host == host) BeginLife();
+                return _world.Break.Peers(_world, new SimulatedPeers(_world, this, host));
+            },
+            Discover = settings.Heals ? () => Task.FromResult(_world.Discovered) : null,
+            Founding = _world.Founding,
+            Sessions = ClientSessions.Props,
             Incarnation = (long)_dice.Below(int.MaxValue) << 20,
             Random = new Random(_dice.Below(int.MaxValue)),
-            Capacity = _world.Machine.Capacity?.Invoke(_world, Id) ?? 0,
-            Rules = _world.Rules with { Release = _world.Machine.Release?.Invoke(Id) ?? ReleaseLevel.Current },
+            Capacity = _world.Machine.Capacity?.Invoke(_world, settings.Server) ?? 0,
+            Rules = _world.Rules with { Release = _world.Machine.Release?.Invoke(settings.Server) ?? ReleaseLevel.Current },
         };
     }
 
@@ -288,28 +305,6 @@ internal sealed class SimulatedServer
             CountsTicks = _world.Machine.CountsTicks,
         };
         return _world.Break.Machine(_world.Machine.HasTroublesomeQueries ? new TroublesomeQueries(machine, _world) : machine);
-    }
-
-    /// <summary>The parts of a second process with this server's identity, on disks of its own, which no check watches.</summary>
-    public RaftNodeParts TwinParts(Host host, SimulatedDisk log, SimulatedDisk snapshots, Dice dice)
-    {
-        var settings = _world.SettingsOf(Id);
-        return new RaftNodeParts
-        {
-            Log = DurableLog.Props(
-                () => log.Mount(host),
-                new LogSettings { SegmentBytes = settings.SegmentBytes, TailBytesMax = settings.CacheBytesMax }),
-            Snapshots = () => new SnapshotStore(() => snapshots.Mount(host)),
-            Engine = _ => new SimulatedEngine(snapshots.Mount(host)),
-            Machine = () => new CheckedMachine(
-                new MachineChecks(new Violations(_world.Events)), Id,
-                new CorruptibleMachine(_world.Machine.Create(_world, Id)), _ => { }),
-            Executor = new SimulatedExecutor(host),
-            Peers = _ => new SimulatedPeers(_world, this, host) { IsWatched = false },
-            Sessions = (server, snapshots, validation) => ClientSessions.Props(settings, server, snapshots, validation),
-            Incarnation = (long)dice.Below(int.MaxValue) << 20,
-            Random = new Random(dice.Below(int.MaxValue)),
-        };
     }
 
     // Sends are seen where they arrive or get lost.
@@ -329,6 +324,7 @@ internal sealed class SimulatedServer
     {
         _waitingReads.OnTold(receiver, envelope.Message);
         _outvoting?.OnTold(envelope.Message);
+        if (_world.Settings.Node.Heals) Repairs.OnTold(envelope.Message);
         switch (envelope.Message)
         {
             case WriteLog write: _world.Protocol.OnWrite(Id, write); break;
@@ -371,16 +367,5 @@ internal sealed class SimulatedServer
     {
         var error = (Error)news;
         if (error.Cause is not null) _world.OnActorFailed(Name, error.Cause);
-    }
-
-    // A receiver outside the actor system. It runs its callback after the answering turn.
-    private sealed class Asker(Host host, Action<object> answered) : MinimalActorRef
-    {
-        public override ActorPath Path { get; } = new RootActorPath(Address.AllSystems) / "operator";
-
-        public override IActorRefProvider Provider { get; } = ((ExtendedActorSystem)host.System).Provider;
-
-        protected override void TellInternal(object message, IActorRef sender) =>
-            host.Loop.Agenda.Plan(host.Loop.Now, null, () => answered(message));
     }
 }

@@ -98,12 +98,12 @@ internal sealed class World
     /// <summary>Handles a server whose process has failed.</summary>
     public Action<SimulatedServer>? Stopped { get; set; }
 
-    public SimulatedServer this[ServerId id] => _servers[id];
+    public SimulatedServer this[ServerId id] => _servers[id.WithoutGeneration()];
 
     public SimulatedServer this[int number] => _servers[new ServerId($"s{number}")];
 
     public SimulatedServer? Leader =>
-        Protocol.LatestLeader is { } leader && _servers[leader].IsUp ? _servers[leader] : null;
+        Protocol.LatestLeader is { } leader && this[leader] is { IsUp: true } server && server.Id == leader ? server : null;
 
     /// <summary>The server that listens at an address; null if there is none.</summary>
     public SimulatedServer? ServerAt(string address)
@@ -116,15 +116,31 @@ internal sealed class World
     /// <summary>The address of a machine of this name.</summary>
     public static string AddressAt(string name) => $"{name}:{HostConfig.Port}";
 
-    public RaftNodeSettings SettingsOf(ServerId server) => Settings.Node with
+    /// <summary>
+    /// The founding id of every cluster of a world without healing, whose clients therefore go on with a new
+    /// cluster, as those of earlier releases do. Otherwise null.
+    /// </summary>
+    public FoundingId? Founding => Settings.Node.Heals ? null : new FoundingId(1);
+
+    /// <summary>The addresses that discovery finds.</summary>
+    public IReadOnlyList<string> Discovered => [.. Members.Select(member => member.Address)];
+
+    public RaftNodeSettings SettingsOf(ServerId id)
     {
-        Cluster = Cluster,
-        Group = Group,
-        Server = server,
-        Members = _servers[server].Named ?? _servers[server].Joins ?? Members,
-        Joins = _servers[server].Joins is not null,
-        DataDirectory = _servers[server].Disk.Location,
-    };
+        var server = this[id];
+        var own = new MemberAddress(new ServerId(server.Name), AddressAt(server.Name));
+        return Settings.Node with
+        {
+            Cluster = Cluster,
+            Group = Group,
+            Server = own.Server,
+            Members = Settings.Discovers ? [own] : server.Named ?? server.Joins ?? Members,
+            Servers = Settings.Discovers ? Discovered : [],
+            HasDerivedId = Settings.Discovers,
+            Joins = server.Joins is not null && !Settings.Node.Heals,
+            DataDirectory = server.Disk.Location,
+        };
+    }
 
     /// <summary>
     /// Sets up another server, with an empty disk: to join, if the cluster takes it. It is given the addresses
@@ -163,7 +179,7 @@ internal sealed class World
     public void SetUpAnew()
     {
         IsTornDown = false;
-        foreach (var server in _servers.Values) server.BeginAnew(isInitialMember: Members.Any(member => member.Server == server.Id));
+        foreach (var server in _servers.Values) server.BeginAnew(isInitialMember: Members.Any(member => member.Server.Value == server.Name));
         (Protocol, Machines, Sessions) = (NewProtocolChecks(), Machines.Successor(), new SessionChecks(Violations));
         Recreated?.Invoke();
         Events.Add("world", "is set up anew");
@@ -204,7 +220,7 @@ internal sealed class World
     private ProtocolChecks NewProtocolChecks() => new(
         Violations, Configuration.Of(Members.Select(member => new Member(member.Server, member.Address))))
     {
-        Committed = new DiskAudit(Violations, id => (_servers[id].Disk, _servers[id].IsDamaged)).OnCommitted,
+        Committed = new DiskAudit(Violations, id => (this[id].Disk, this[id].IsDamaged)).OnCommitted,
         UnsyncedBytesMax = Settings.Node.UnsyncedBytesMax,
         UncommittedBytesMax = Settings.Node.UncommittedBytesMax,
     };

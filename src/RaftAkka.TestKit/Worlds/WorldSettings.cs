@@ -10,6 +10,9 @@ internal sealed record WorldSettings
 
     public int Servers { get; init; } = 3;
 
+    /// <summary>Whether the servers find each other without a list of members, and wait to be founded.</summary>
+    public bool Discovers { get; init; }
+
     public Breakage Break { get; init; } = Breakage.None;
 
     /// <summary>The nodes' settings, except for their ids and members.</summary>
@@ -23,6 +26,7 @@ internal sealed record WorldSettings
         CacheBytesMax = 8 * 1024,
         SnapshotEveryEntries = 40,
         SnapshotKeepEntries = 10,
+        Heals = false,
     };
 
     /// <summary>The bytes of a snapshot that go in one message: few, so that it takes several.</summary>

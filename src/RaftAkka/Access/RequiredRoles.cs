@@ -18,6 +18,7 @@ internal static class RequiredRoles
         [typeof(RegisterSession)] = Roles.Command,
         [typeof(SendCommands)] = Roles.Command,
         [typeof(ChangeMembership)] = Roles.Admin,
+        [typeof(InitCluster)] = Roles.Admin,
         [typeof(TransferLeadership)] = Roles.Admin,
         [typeof(TakeSnapshot)] = Roles.Admin,
         [typeof(VerifyReplicas)] = Roles.Admin,

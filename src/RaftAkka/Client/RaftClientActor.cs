@@ -23,6 +23,7 @@ internal sealed class RaftClientActor : UntypedActor, IClientFrame
 
     private readonly ClientParts _parts;
     private readonly SubmissionQueue _submissions;
+    private readonly KnownFounding _founding = new();
     private ClientState _state;
     private bool _hasFailed;
 
@@ -93,6 +94,9 @@ internal sealed class RaftClientActor : UntypedActor, IClientFrame
     }
 
     protected override void OnReceive(object message) => Unhandled(message);
+
+    protected override bool AroundReceive(Receive receive, object message) =>
+        _founding.Check(message) is not { } admitted || base.AroundReceive(receive, admitted);
 
     void IClientFrame.Enter(ClientState state)
     {

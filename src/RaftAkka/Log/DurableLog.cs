@@ -111,6 +111,7 @@ internal sealed partial class DurableLog : UntypedActor
             case PurgeLog purge: OnPurgeLog(log, purge); break;
             case SelfTick tick when tick == _deletion: OnDeleteObsolete(log); break;
             case ReadLog read: OnReadLog(log, read); break;
+            case DeleteOldData: OnDeleteOldData(log); break;
             default: Unhandled(message); break;
         }
     }
@@ -125,6 +126,7 @@ internal sealed partial class DurableLog : UntypedActor
             case RetryFlush: OnRetryFlush(log); break;
             case PurgeLog purge: log.Server.Tell(new LogPurging(purge, null, "its log has no space")); break;
             case ReadLog read: OnReadLog(log, read); break;
+            case DeleteOldData: OnDeleteOldData(log); break;
             // The retry writes the mark and deletes old segments.
             case MarkIfIdle: break;
             case SelfTick tick: tick.Clear(); break;
@@ -136,12 +138,18 @@ internal sealed partial class DurableLog : UntypedActor
     {
         try
         {
-            var opened = Open(open);
+            var opened = Open(ref open);
             var answer = Answer(opened);
             Become(message => Writing(opened, message));
             Sender.Tell(answer);
             Self.Tell(MarkIfIdle.Instance);
             SendDeletion(opened);   // The previous process may have stopped before it had deleted all obsolete segments.
+        }
+        catch (UnusableLogException e) when (e.Owner is { } owner
+            && owner == open.Identity with { Server = owner.Server } && open.AcceptsId?.Invoke(owner.Server) == true)
+        {
+            CloseAll();
+            Sender.Tell(new LogHasOtherId(owner.Server));
         }
         catch (DiskException e) when (e.Failure == DiskFailure.OutOfResources)
         {
@@ -151,13 +159,20 @@ internal sealed partial class DurableLog : UntypedActor
         }
     }
 
-    private OpenedLog Open(OpenLog open)
+    private void OnDeleteOldData(OpenedLog log) => _settings.OldData?.Delete(failure => _log.Warning(
+        LogId.FileNotDeleted, "raft {0}: the data that was set aside cannot be deleted: {1} Nothing needs it any more.",
+        log.Name, failure.Message));
+
+    // Changes the request, so that a retry does not set the new log aside.
+    private OpenedLog Open(ref OpenLog open)
     {
         var errors = new LogErrors(open.Identity, _disk?.Location ?? "");
         try
         {
             _disk = _openDisk();
             errors = new LogErrors(open.Identity, _disk.Location);
+            if (open.SetsAside) SetAside.Run(_disk, _settings.OldData!, open.NewDisk);
+            open = open with { SetsAside = false };
             if (!Journal.IsIn(_disk) && _hasSnapshots()) throw errors.SnapshotsWithoutLog();
             _journal = Journal.Open(_disk, open.Identity, _settings, open.NewDisk);
             LogProblem(open.Identity.Server);
@@ -198,6 +213,7 @@ internal sealed partial class DurableLog : UntypedActor
             Disk = log.Journal.Disk,
             IsNew = log.Journal.IsNew,
             Doubt = log.Journal.Doubt,
+            OldData = _settings.OldData?.Find(),
         };
     }
 

@@ -65,6 +65,7 @@ internal sealed class JournalRecovery(
             else if (SegmentHeader.IsUnfinished(name)) unfinished.Add(name);
             else if (name == ControlFile.Name) control.Open();
             else if (name == Journal.RestoreMarker) throw errors.RestoreUnfinished();
+            else if (SetAside.IsMarker(name)) throw errors.SetAsideUnfinished();
             else throw errors.ForeignFile(name);
 
         segments.Sort();
@@ -129,6 +130,11 @@ internal sealed class JournalRecovery(
     // A segment with a successor: all of its records were durable before the successor was created.
     private void RecoverSealed(Segment segment, SegmentHeader next)
     {
+        // No repair, because one of the two files is a stranger's.
+        if (next.Disk != segment.Header.Disk)
+            throw new UnusableLogException(errors.Damaged(next.Name, 264, $"it belongs to disk {next.Disk}",
+                $"{segment.Name} belongs to disk {segment.Header.Disk}: the files come from two directories.").Message);
+
         if (next.PreviousEnd <= SegmentHeader.Bytes
             || next.PreviousEnd > segment.Length - segment.MarkBytes)
             throw errors.Damaged(next.Name, 28,
@@ -148,10 +154,6 @@ internal sealed class JournalRecovery(
         if (_contents.Base != next.Base)
             throw errors.Damaged(segment.Name, scan.End, $"its log starts after {_contents.Base}",
                 $"The next segment, {next.Name}, says that it started after {next.Base}.");
-
-        if (next.Disk != segment.Header.Disk)
-            throw errors.Damaged(next.Name, 264, $"it belongs to disk {next.Disk}",
-                $"{segment.Name} belongs to disk {segment.Header.Disk}: the files come from two directories.");
 
         // Writing the seal is the last step of starting a new segment. A crash may have prevented it.
         var sealing = new SegmentScanner(segment, segment.Length);

@@ -11,26 +11,26 @@ internal sealed class LogErrors(LogIdentity identity, string location)
         $"Restore the file, or remove {(identity == LogIdentity.Unknown ? "this server" : identity.Server)} from the cluster and "
         + "add it again under a new server id.";
 
-    public UnusableLogException Damaged(string file, long at, string found, string evidence) => new(
+    public UnusableLogException Damaged(string file, long at, string found, string evidence) => Damage(
         $"{Node}: log segment {file} in {location} is damaged at byte {at}: {found}.\n{evidence}\n"
         + "The node stops rather than forget entries or votes that it may have acknowledged.\n" + Advice);
 
-    public UnusableLogException Missing(string file, string evidence) => new(
+    public UnusableLogException Missing(string file, string evidence) => Damage(
         $"{Node}: log segment {file} is missing from {location}: {evidence}.\n"
         + "The node does not start without entries or votes that it may have acknowledged.\n" + Advice);
 
-    public UnusableLogException EndIsLost(string file, int end, EntryPosition stop) => new(
+    public UnusableLogException EndIsLost(string file, int end, EntryPosition stop) => Damage(
         $"{Node}: the log in {location} is damaged: its valid records end at byte {end} of {file}.\n"
         + $"At an orderly stop they reached byte {stop.Offset} of {SegmentHeader.NameOf(stop.Segment)}, so this "
         + "is not an interrupted last write.\n"
         + "The node does not start without entries or votes that it may have acknowledged.\n"
         + $"{Advice} Only if no other server has the data: delete {ControlFile.Name} to start with what is left.");
 
-    public UnusableLogException OnlyControlFile() => new(
+    public UnusableLogException OnlyControlFile() => Damage(
         $"{Node}: all log segments are missing from {location}: {ControlFile.Name} says that there was a log.\n"
         + "The node does not start without entries or votes that it may have acknowledged.\n" + Advice);
 
-    public UnusableLogException WrongLength(string file, long length, long expected) => new(
+    public UnusableLogException WrongLength(string file, long length, long expected) => Damage(
         $"{Node}: log segment {file} in {location} is {length} bytes long; it was created with {expected}.\n"
         + "RaftAkka never changes a segment's length, so the file was truncated or copied incompletely.\n"
         + "The node does not start without entries or votes that it may have acknowledged.\n" + Advice);
@@ -68,12 +68,16 @@ internal sealed class LogErrors(LogIdentity identity, string location)
         $"{Node}: {location} contains the log of {Name(found)} (segment {file}), but this node is "
         + $"{Name(identity)}.\n"
         + "The node does not start, and has changed nothing. Correct its server id, group, cluster or data "
-        + "directory.", isForeign: true);
+        + "directory.", isForeign: true) { Owner = found };
 
     public UnusableLogException ForeignFile(string file) => new(
         $"{Node}: {location} contains the file '{file}', which does not belong to a log.\n"
         + "The node does not start, and has changed nothing: the directory may belong to another program or to a "
         + "newer version. Move the file away, or give the node its own directory.", isForeign: true);
+
+    public UnusableLogException SetAsideUnfinished() => Damage(
+        $"{Node}: a repair was interrupted after it had moved a part of the data in {location} aside.\n"
+        + "The node does not start with the rest. Start it with raft.healing.enabled = on to complete the repair.");
 
     public UnusableLogException RestoreUnfinished() => new(
         $"{Node}: a restore from a backup into {location} is incomplete.\n"
@@ -109,7 +113,7 @@ internal sealed class LogErrors(LogIdentity identity, string location)
         $"{location} has snapshots but no log: term, vote and entries are missing. Restore the log's files, or remove "
         + "the server from the cluster and add it again under a new server id.";
 
-    public UnusableLogException SnapshotsWithoutLog() => new(
+    public UnusableLogException SnapshotsWithoutLog() => Damage(
         $"{Node}: {LogIsGone(location)}\n"
         + "The node does not start, and has changed nothing: it has forgotten entries and votes that it may have "
         + "acknowledged.");
@@ -118,6 +122,8 @@ internal sealed class LogErrors(LogIdentity identity, string location)
         $"{(cause.Failure == DiskFailure.NoSpace ? $"the disk of {location} is full" : "no file can be opened or grown")}: "
         + $"{cause.Message}. Writes wait and are not acknowledged; the node continues automatically when it can write again. "
         + cause.Advice.TrimEnd('.');
+
+    private static UnusableLogException Damage(string message) => new(message) { IsDamage = true };
 
     // A running node that loses write access has a broken disk. Only before the start is missing access a
     // configuration mistake.

@@ -31,6 +31,21 @@ internal sealed record OpenLog(LogIdentity Identity)
 {
     /// <summary>The id for the disk if it has no log yet.</summary>
     public DiskId NewDisk { get; init; }
+
+    /// <summary>Whether all present data is set aside first.</summary>
+    public bool SetsAside { get; init; }
+
+    /// <summary>The other ids whose log is no error, but answered with <see cref="LogHasOtherId"/>.</summary>
+    public Predicate<ServerId>? AcceptsId { get; init; }
+}
+
+/// <summary>The log stays closed, because the server has to run under the id in it.</summary>
+internal sealed record LogHasOtherId(ServerId Id);
+
+/// <summary>The server no longer needs the data that was set aside. Not answered.</summary>
+internal sealed class DeleteOldData
+{
+    public static readonly DeleteOldData Instance = new();
 }
 
 /// <summary>The owner of a log. Written to disk at the first start, and verified at every later one.</summary>
@@ -69,6 +84,9 @@ internal sealed record LogOpened(
 
     /// <summary>As in <see cref="ControlState.Doubt"/>.</summary>
     public Term Doubt { get; init; }
+
+    /// <summary>Where the data of the server's earlier identities is; null if there is none.</summary>
+    public string? OldData { get; init; }
 }
 
 /// <summary>The server's doubt ends as soon as its earlier writes are durable.</summary>

@@ -21,6 +21,9 @@ internal sealed record LogSettings
     /// <summary>Measures the disk, so that a small one gets small segments; null if nothing does.</summary>
     public DiskMeter? Meter { get; init; }
 
+    /// <summary>Keeps the data of the server's earlier identities; null if the server never gets a new one.</summary>
+    public IOldData? OldData { get; init; }
+
     /// <summary>
     /// The size of a segment. The first ones are smaller, so that a group that is nearly idle needs little space.
     /// </summary>

@@ -12,4 +12,10 @@ internal sealed class UnusableLogException(string message, bool isForeign = fals
 {
     /// <summary>Whether the files are valid but belong to another server, which is a configuration mistake.</summary>
     public bool IsForeign { get; } = isForeign;
+
+    /// <summary>Whether the server's own log has provably lost data, so that it has to rejoin its cluster.</summary>
+    public bool IsDamage { get; init; }
+
+    /// <summary>The server to which a foreign log belongs; otherwise null.</summary>
+    public LogIdentity? Owner { get; init; }
 }

@@ -52,7 +52,7 @@ internal static class LostQuorum
         var gone = before.Servers.Select(server => server.Id).Where(id => id != identity.Server).ToArray();
         return new LostQuorumPlan(
             identity, report.LogLast, report.SnapshotBeyondLog, report.HardState.Term, gone,
-            Configuration.Of([member], before.Removed.Union(gone)));
+            Configuration.Of([member], before.Removed.Union(gone)).WithFounding(before.Founding));
     }
 
     /// <summary>Executes the plan. A crash before the end leaves the data unchanged.</summary>

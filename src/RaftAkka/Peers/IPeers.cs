@@ -10,6 +10,11 @@ internal interface IPeers
     /// <summary>Sends a message that may be lost. Never throws and never blocks.</summary>
     void Tell(ServerId peer, IPeerMessage message, IActorRef sender);
 
+    /// <summary>Likewise, to whichever server has an address.</summary>
+    void TellAt(string address, IPeerMessage message, IActorRef sender)
+    {
+    }
+
     /// <summary>Whether messages from or to a server wait behind bytes that keep moving.</summary>
     bool IsBusy(ServerId peer) => false;
 

@@ -24,6 +24,9 @@ internal sealed class RemotePeers(ActorSystem system, GroupName group) : IPeers
         if (_servers.TryGetValue(peer, out var place)) place.Server.Tell(message, sender);
     }
 
+    public void TellAt(string address, IPeerMessage message, IActorRef sender) =>
+        ServerAt(MemberAddresses.ToAkka(address, system.Name)).Tell(message, sender);
+
     public bool IsBusy(ServerId peer) => _servers.TryGetValue(peer, out var place) && _busy.Contains(place.Address);
 
     public TimeSpan RoundTripTo(ServerId peer) =>

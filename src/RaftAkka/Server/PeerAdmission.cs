@@ -28,8 +28,10 @@ internal sealed class PeerAdmission(ServerContext server, Members members, DiskI
             return false;
         if (trusted.AnswersExpireAt is { } end && server.Now >= end) trusted.ForgetAnswers();
 
+        if (!IsOfThisCluster(header, address)) return false;
+
         // A message with this server's own id comes from a second process that was started with the same id.
-        if (header.Cluster != server.Settings.Cluster || header.Group != server.Settings.Group || header.Sender == server.Id)
+        if (header.Sender == server.Id)
         {
             server.Events.IgnoresStranger(header, address);
             return false;
@@ -46,6 +48,16 @@ internal sealed class PeerAdmission(ServerContext server, Members members, DiskI
         if ((server.Rules.Problem(message, Receiver) ?? ProblemOfMembers(message)) is not { } problem) return true;
 
         server.Events.IgnoresInvalid(message, address, problem);
+        return false;
+    }
+
+    public bool IsOfThisCluster(MessageHeader header, Address from)
+    {
+        if (header.Cluster != server.Settings.Cluster || header.Group != server.Settings.Group)
+            server.Events.IgnoresStranger(header, from);
+        else if (header.Founding.Contradicts(server.View.Founding))
+            server.Events.IgnoresOtherFounding(header, from, server.View.Founding);
+        else return true;
         return false;
     }
 

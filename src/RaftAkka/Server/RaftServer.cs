@@ -30,6 +30,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
     private readonly PeerAdmission _admission;
     private readonly ServerReading _reading;
     private readonly Purges _purges;
+    private readonly JoinAnswers _joins;
     private Role _role;
     private ICancelable _timer = Cancelable.CreateCanceled();
 
@@ -44,6 +45,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
         _admission = new PeerAdmission(_context.Server, _context.Members, _context.Identity, trusted);
         _reading = new ServerReading(_context, () => _role!);
         _purges = new Purges(_context.Server, _context.Applier, _context.Snapshots);
+        _joins = new JoinAnswers(_context);
         _role = new Recovering(_context);
         Become(_role.Receive);
     }
@@ -66,6 +68,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
     protected override void PostStop()
     {
         ObservedServers.Remove(_reading);
+        _context.Applicant.Stop();
         _timer.Cancel();
     }
 
@@ -78,7 +81,9 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
     protected override bool AroundReceive(Receive receive, object message)
     {
         if (message is IClusterRequest request && !IsForThisGroup(request)) return true;
-        if (message is not IPeerMessage peer || !_role.HearsPeers) return base.AroundReceive(receive, message);
+        if (message is not IPeerMessage peer) return base.AroundReceive(receive, message);
+        if (TryHandleJoining(peer)) return true;
+        if (!_role.HearsPeers) return base.AroundReceive(receive, message);
         if (!_admission.Admits(peer, Sender) || TryHandleInAnyTerm(peer)) return true;
         if (!BringsNewerTerm(peer)) return base.AroundReceive(receive, message);
 
@@ -94,6 +99,17 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
     private bool IsForThisGroup(IClusterRequest request) =>
         request.Cluster == Server.Settings.Cluster && request.Group == Server.Settings.Group;
 
+    // These messages come from or go to a server that is no member, and change no term.
+    private bool TryHandleJoining(IPeerMessage message)
+    {
+        if (message is not (AskToJoin or JoinAnswer)) return false;
+        if (!_admission.IsOfThisCluster(message.Header, Sender.Path.Address)) return true;
+
+        if (message is AskToJoin ask) _joins.Answer(ask, Sender, _role);
+        else _context.Applicant.OnAnswer((JoinAnswer)message, Sender);
+        return true;
+    }
+
     // These messages are handled regardless of their term, as the sender may be far ahead or removed.
     private bool TryHandleInAnyTerm(IPeerMessage message)
     {
@@ -107,6 +123,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
                 // A follower also starts over: it will no longer accept its leader's messages, so it must
                 // refuse the waiting reads and stop naming that leader to clients.
                 if (_context.Identity.OnRefused(message, Sender.Path.Address)) BecomeFollower();
+                _context.Applicant.OnRefused();
                 return true;
             case AskConfiguration ask:
                 _admission.OnAskConfiguration(ask);
@@ -158,6 +175,9 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
         _timer = Context.System.Scheduler.TellAfter(delay, Self, timer);
     }
 
+    ICancelable IRoleFrame.TellSelfAfter(TimeSpan delay, object message) =>
+        Context.System.Scheduler.TellAfter(delay, Self, message);
+
     void IRoleFrame.ReceiveInEveryRole(object message)
     {
         if (!TryHandleOwnParts(message) && !TryAnswerRequest(message) && !TryAnswerPeer(message)) Unhandled(message);
@@ -192,6 +212,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
                 snapshots.FreeSpace();
                 _role.OnCompacted();
                 return true;
+            case Applicant.Tick: _context.Applicant.OnTick(); return true;
             case LogHasSpace: disk.OnSpace(); return true;
             case SnapshotWritten written:
                 snapshots.OnWritten(written.Snapshot, _role.LogNeededAfter, _role.CheckpointNeeds);
@@ -234,6 +255,8 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
                 return true;
             case ChangeMembership change: Sender.Tell(new MembersNotChanged(change.Id, null, "", view)); return true;
             case TransferLeadership request: Sender.Tell(new LeadershipNotTransferred(request.Id, "", view)); return true;
+            case InitCluster when !_context.Applicant.HasBegun: return true;   // The client repeats it.
+            case InitCluster: Sender.Tell(_context.Applicant.Founding.OnInit()); return true;
             case ConfirmLeadership: Sender.Tell(LeadershipNotConfirmed.Instance); return true;
             case PrepareToStop: Sender.Tell(ReadyToStop.Instance); return true;
             case TakeSnapshot { PurgesThrough: { } through }: _purges.OnRequest(through, Sender); return true;

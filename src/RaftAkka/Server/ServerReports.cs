@@ -47,7 +47,11 @@ internal static class ServerReports
         if (context.Snapshots.SpaceProblem is { } space) yield return space;
         if (context.Server.Capacity.Problem is { } store) yield return store;
         if (context.Replica.Difference is { } difference) yield return difference;
-        if (context.Identity.Refusal is { } refusal)
+        if (context.Applicant.Problem is { } step)
+        {
+            yield return step;
+        }
+        else if (context.Identity.Refusal is { } refusal)
         {
             yield return refusal;
         }

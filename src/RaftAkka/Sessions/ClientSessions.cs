@@ -42,7 +42,7 @@ internal sealed class ClientSessions : UntypedActor
         _snapshots = snapshots;
         _validation = validation;
         _clients = new ConnectedClients(settings);
-        _view = new ClusterView(Term.Zero, null, settings.Members);
+        _view = new ClusterView(Term.Zero, null, settings.Members) { Founding = FoundingId.None };
     }
 
     /// <summary>The props of the actor.</summary>

@@ -199,6 +199,10 @@ public sealed record RaftNodeSettings
     /// <summary>The silence of a voter after which a spare takes over. Default 5 m.</summary>
     public TimeSpan SpareAfter { get; init; } = TimeSpan.FromMinutes(5);
 
+    /// <summary>Whether <see cref="Spares"/> names this server.</summary>
+    internal bool IsSpare => Spares.Count > 0 && Spares.Any(
+        spare => spare == Server.WithoutGeneration().Value || Addresses.Canonical(spare) == OwnAddress);
+
     /// <summary>This server's address in <see cref="Members"/>; null if it is not among them.</summary>
     internal string? OwnAddress => Members.FirstOrDefault(member => member.Server == Server)?.Address;
 

@@ -76,6 +76,10 @@ internal static class ControlMessages
         AskDigest m => ReplicaMessages.ToProto(m),
         DigestReply m => ReplicaMessages.ToProto(m),
         DigestVerdict m => ReplicaMessages.ToProto(m),
+        AskToJoin m => JoinMessages.ToProto(m),
+        JoinAnswer m => JoinMessages.ToProto(m),
+        InitCluster m => JoinMessages.ToProto(m),
+        InitAnswer m => JoinMessages.ToProto(m),
         _ => throw new InvalidOperationException($"{message.GetType()} has a manifest but no format"),
     };
 
@@ -128,6 +132,10 @@ internal static class ControlMessages
             Manifests.AskDigest => Decode(Proto.AskDigest.Parser, ReplicaMessages.FromProto),
             Manifests.DigestReply => Decode(Proto.DigestReply.Parser, ReplicaMessages.FromProto),
             Manifests.DigestVerdict => Decode(Proto.DigestVerdict.Parser, ReplicaMessages.FromProto),
+            Manifests.AskToJoin => Decode(Proto.AskToJoin.Parser, JoinMessages.FromProto),
+            Manifests.JoinAnswer => Decode(Proto.JoinAnswer.Parser, JoinMessages.FromProto),
+            Manifests.InitCluster => Decode(Proto.InitCluster.Parser, JoinMessages.FromProto),
+            Manifests.InitAnswer => Decode(Proto.InitAnswer.Parser, JoinMessages.FromProto),
             _ => throw new InvalidOperationException($"manifest '{manifest}' has no format"),
         };
 

@@ -10,6 +10,7 @@ internal static class Headers
     private const int Sender = 3;
     private const int Term = 4;
     private const int Disk = 5;
+    private const int Founding = 6;
 
     public static Proto.Header ToProto(MessageHeader header) => new()
     {
@@ -18,18 +19,19 @@ internal static class Headers
         Sender = header.Sender.Value,
         Term = header.Term.Value,
         Disk = header.Disk.Value,
+        Founding = header.Founding.Value,
     };
 
     public static MessageHeader FromProto(string manifest, Proto.Header? header)
     {
         header = Fields.Present(manifest, "header", header);
-        return Checked(manifest, header.Cluster, header.Group, header.Sender, header.Term, header.Disk);
+        return Checked(manifest, header.Cluster, header.Group, header.Sender, header.Term, header.Disk, header.Founding);
     }
 
     public static int Bytes(MessageHeader header) =>
         ProtoWriter.TextFieldBytes(header.Cluster.Value) + ProtoWriter.TextFieldBytes(header.Group.Value)
         + ProtoWriter.TextFieldBytes(header.Sender.Value) + ProtoWriter.NumberFieldBytes(header.Term.Value)
-        + ProtoWriter.NumberFieldBytes(header.Disk.Value);
+        + ProtoWriter.NumberFieldBytes(header.Disk.Value) + ProtoWriter.NumberFieldBytes(header.Founding.Value);
 
     public static void Write(ref ProtoWriter writer, MessageHeader header)
     {
@@ -38,12 +40,13 @@ internal static class Headers
         writer.TextField(Sender, header.Sender.Value);
         writer.NumberField(Term, header.Term.Value);
         writer.NumberField(Disk, header.Disk.Value);
+        writer.NumberField(Founding, header.Founding.Value);
     }
 
     public static MessageHeader Read(string manifest, ReadOnlyMemory<byte> bytes)
     {
         string cluster = "", group = "", sender = "";
-        long term = 0, disk = 0;
+        long term = 0, disk = 0, founding = 0;
         var reader = new ProtoReader(manifest, bytes);
         while (reader.Next(out var tag))
         {
@@ -54,18 +57,20 @@ internal static class Headers
                 case Sender << 3 | ProtoReader.Bytes: sender = reader.ReadName(); break;
                 case Term << 3 | ProtoReader.Varint: term = (long)reader.ReadVarint(); break;
                 case Disk << 3 | ProtoReader.Varint: disk = (long)reader.ReadVarint(); break;
+                case Founding << 3 | ProtoReader.Varint: founding = (long)reader.ReadVarint(); break;
                 default: reader.Skip(tag); break;
             }
         }
 
-        return Checked(manifest, cluster, group, sender, term, disk);
+        return Checked(manifest, cluster, group, sender, term, disk, founding);
     }
 
     private static MessageHeader Checked(
-        string manifest, string cluster, string group, string sender, long term, long disk) =>
+        string manifest, string cluster, string group, string sender, long term, long disk, long founding) =>
         new(Fields.Cluster(manifest, "the cluster", cluster), Fields.Group(manifest, "the group", group),
             Fields.Server(manifest, "the sender", sender), Fields.Term(manifest, "the term", term))
         {
             Disk = Fields.Disk(manifest, disk),
+            Founding = new(Fields.Number(manifest, "the founding id", founding)),
         };
 }

@@ -29,6 +29,8 @@ internal static class Manifests
     public const string AskDigest = "ad1";
     public const string DigestReply = "dg1";
     public const string DigestVerdict = "dv1";
+    public const string AskToJoin = "aj1";
+    public const string JoinAnswer = "ja1";
 
     public const string ConnectClient = "cc1";
     public const string ClientConnected = "cd1";
@@ -61,6 +63,8 @@ internal static class Manifests
     public const string LeadershipNotTransferred = "hn1";
     public const string VerifyReplicas = "vf1";
     public const string ReplicasVerified = "vd1";
+    public const string InitCluster = "ic1";
+    public const string InitAnswer = "ia1";
 
     /// <summary>The manifests of removed messages, with the last release that had them.</summary>
     public static readonly IReadOnlyList<string> Reserved = [];
@@ -87,6 +91,8 @@ internal static class Manifests
         [typeof(Messages.Peers.AskDigest)] = AskDigest,
         [typeof(Messages.Peers.DigestReply)] = DigestReply,
         [typeof(Messages.Peers.DigestVerdict)] = DigestVerdict,
+        [typeof(Messages.Peers.AskToJoin)] = AskToJoin,
+        [typeof(Messages.Peers.JoinAnswer)] = JoinAnswer,
         [typeof(Messages.Clients.ConnectClient)] = ConnectClient,
         [typeof(Messages.Clients.ClientConnected)] = ClientConnected,
         [typeof(Messages.Clients.ClientRefused)] = ClientRefused,
@@ -118,6 +124,8 @@ internal static class Manifests
         [typeof(Messages.Clients.LeadershipNotTransferred)] = LeadershipNotTransferred,
         [typeof(Messages.Clients.VerifyReplicas)] = VerifyReplicas,
         [typeof(Messages.Clients.ReplicasVerified)] = ReplicasVerified,
+        [typeof(Messages.Clients.InitCluster)] = InitCluster,
+        [typeof(Messages.Clients.InitAnswer)] = InitAnswer,
     }.ToFrozenDictionary();
 
     private static readonly FrozenSet<string> Known = ByType.Values.ToFrozenSet();

@@ -11,6 +11,7 @@ internal static class Views
         {
             Term = view.Term.Value, Leader = view.Leader?.Value ?? "", MembersIndex = view.MembersIndex.Value,
         };
+        if (view.Founding is { } founding) proto.Founding = founding.Value;
         foreach (var member in view.Members)
             proto.Members.Add(new Proto.MemberAddress
             {
@@ -47,6 +48,7 @@ internal static class Views
             members)
         {
             MembersIndex = Fields.Index(manifest, "the members' index", proto.MembersIndex),
+            Founding = proto.HasFounding ? new(Fields.Number(manifest, "the founding id", proto.Founding)) : null,
         };
     }
 }

@@ -106,7 +106,7 @@ internal sealed class Disaster(World world)
         var host = NewHost();
         var unwatched = new MachineChecks(new Violations(new EventLog(world.Loop, Describe.Message)));
         var machine = new CorruptibleMachine(new KeptKeys(world.Break.Application(store), world.Violations));
-        var parts = _copy.Server.TwinParts(host, log, snapshots, _dice) with
+        var parts = world.TwinParts(_copy.Server, host, log, snapshots, _dice) with
         {
             Machine = () => new CheckedMachine(unwatched, settings.Server, machine, _ => { }),
         };

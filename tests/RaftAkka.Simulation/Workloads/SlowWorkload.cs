@@ -61,6 +61,7 @@ internal sealed class SlowWorkload : IWorkload
             Members = [],
             DataDirectory = "",
             Reads = drawn.Node.Reads,
+            Heals = false,
             SegmentBytes = 4 * 1024 * 1024,
             SnapshotEveryEntries = drawn.Node.SnapshotEveryEntries,
             SnapshotKeepEntries = drawn.Node.SnapshotKeepEntries,

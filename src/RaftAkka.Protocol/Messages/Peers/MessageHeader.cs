@@ -13,6 +13,9 @@ public sealed record MessageHeader(ClusterId Cluster, GroupName Group, ServerId 
 {
     /// <summary>The disk with the sender's log; <see cref="DiskId.Unknown"/> if the log has no disk id.</summary>
     public DiskId Disk { get; init; }
+
+    /// <summary>The founding id of the sender's cluster, if the sender knows it.</summary>
+    internal FoundingId Founding { get; init; }
 }
 
 /// <summary>A message from one server to another. Messages may be lost, delayed, duplicated or reordered.</summary>

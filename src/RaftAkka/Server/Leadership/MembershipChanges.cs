@@ -18,6 +18,8 @@ internal sealed class MembershipChanges(
 {
     private (IActorRef From, long Id)? _request;   // The request that is in progress.
 
+    public Autopilot Autopilot => field ??= new Autopilot(server, members, followers, this);
+
     public void OnRequest(ChangeMembership change, IActorRef from)
     {
         switch (Decide(change.Changes))
@@ -39,6 +41,15 @@ internal sealed class MembershipChanges(
                 _request = (from, change.Id);
                 break;
         }
+    }
+
+    /// <summary>Starts a change that nobody waits for.</summary>
+    /// <returns>Why it is refused; empty if it is not.</returns>
+    public string TryChange(IReadOnlyList<MemberChange> changes)
+    {
+        var decision = Decide(changes);
+        if (decision is MembershipDecision.Accepted accepted) Append(accepted.Next);
+        return (decision as MembershipDecision.Refused)?.Facts ?? "";
     }
 
     /// <summary>Appends a configuration. It takes effect immediately, and its own majorities commit it.</summary>
@@ -79,8 +90,7 @@ internal sealed class MembershipChanges(
         if (!catchUp.HasCaughtUp) return;
 
         // This is refused while another change is in progress. The next catch-up round tries again.
-        if (Decide([new MemberChange.SetRole(follower.Peer, MemberRole.Voter)]) is MembershipDecision.Accepted accepted)
-            Append(accepted.Next);
+        TryChange([new MemberChange.SetRole(follower.Peer, MemberRole.Voter)]);
     }
 
     /// <summary>

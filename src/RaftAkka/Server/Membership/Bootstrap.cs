@@ -27,7 +27,8 @@ internal sealed class Bootstrap(ServerContext server, Members members)
     /// <summary>Whether a candidate's list of members matches this server's.</summary>
     public bool AgreesOnMembers(ServerId requester, Configuration? list)
     {
-        if (!IsAwaited) return true;
+        // A server without a list is no founder, except in the released use of raft.join.
+        if (!IsAwaited) return list is null || !members.Current.IsEmpty || server.Settings.Joins;
 
         _wait.Hear(requester, server.Now);
         // The candidate's release does not send the list yet, or its log already has the members.

@@ -35,6 +35,9 @@ internal sealed class Members
 
     public bool IsCommitted => Index <= _server.State.CommitIndex;
 
+    /// <summary>The last committed configuration in the log; null if it has none.</summary>
+    public Configuration? Committed => At(_server.State.CommitIndex);
+
     /// <summary>The other servers of the current configuration. Each change creates a new array.</summary>
     public ServerId[] Others { get; private set; } = [];
 
@@ -81,6 +84,16 @@ internal sealed class Members
         }
     }
 
+    /// <summary>The member at an address; null if there is none.</summary>
+    public Member? FindAt(string address) =>
+        Current.Members.FirstOrDefault(member => AddressOf(member) == Addresses.Canonical(address));
+
+    /// <summary>Sets the founders of a cluster that has no log yet, in place of those in the settings.</summary>
+    public void Assume(Configuration founders)
+    {
+        if (_history.Restart(LogIndex.Zero, LogIndex.Zero, founders)) OnChanged();
+    }
+
     public void Recover(LogOpened opened, StoredSnapshot? snapshot)
     {
         foreach (var (index, bytes) in opened.Configurations) _history.OnAppended(index, Decode(index, bytes.Span));
@@ -121,6 +134,7 @@ internal sealed class Members
     /// <summary>Call when the commit index has advanced.</summary>
     public void OnCommitted()
     {
+        PublishFounding();
         if (!IsCommitted) return;
 
         if (_history.Count > 1)
@@ -149,7 +163,8 @@ internal sealed class Members
                 + "every leader checks this");
 
     // A server that joins a cluster only knows addresses. It becomes a member through the leader's log.
-    private static Configuration Bootstrap(RaftNodeSettings settings) => settings.Joins
+    private static Configuration Bootstrap(RaftNodeSettings settings) =>
+        settings.Joins || settings.Servers.Count > 0 || settings.Server != settings.Server.WithoutGeneration()
         ? Configuration.Empty
         : Configuration.Of(settings.Members.Select(member => new Member(member.Server, member.Address, Priority: member.Priority)));
 
@@ -168,20 +183,28 @@ internal sealed class Members
     {
         Others = [.. Current.Servers.Select(server => server.Id).Where(id => id != _server.Id)];
         _trusted.Follow(_history);
-        Publish();
+        PublishFounding();
+        Publish(Current, Index);
     }
 
-    // As long as the log has no members, clients get those in the settings.
-    private void Publish()
+    private void PublishFounding()
     {
-        MemberAddress[] members = [.. Current.Servers.Select(
-            server => new MemberAddress(server.Id, AddressOf(server)) { Role = server.Role })];
-        if (Current.IsEmpty || members.SequenceEqual(_server.View.Current.Members.OrderBy(member => member.Server))) return;
+        if (_server.View.Founding == FoundingId.None && Current.Founding != FoundingId.None)
+            _server.View.PublishFounding(_history.FoundingAt(_server.State.CommitIndex));
+    }
 
-        _server.View.PublishMembers(members, Index);
+    /// <summary>Tells clients the members. As long as there are none, they get those in the settings.</summary>
+    public void Publish(Configuration configuration, LogIndex index)
+    {
+        MemberAddress[] members = [.. configuration.Servers.Select(
+            server => new MemberAddress(server.Id, AddressOf(server)) { Role = server.Role })];
+        if (configuration.IsEmpty || members.SequenceEqual(_server.View.Current.Members.OrderBy(member => member.Server))) return;
+
+        _server.View.PublishMembers(members, index);
     }
 
     private string AddressOf(Member server) => _server.Settings.PrefersMembersAddresses
-        ? _server.Settings.Members.FirstOrDefault(member => member.Server == server.Id)?.Address ?? server.Address
+        ? _server.Settings.Members.FirstOrDefault(member => Generations.AreOfOneServer(member.Server, server.Id))?.Address
+            ?? server.Address
         : server.Address;
 }

@@ -16,6 +16,7 @@ namespace RaftAkka.Server.Membership;
 /// A server that was down during membership changes does not know the new members. It asks the servers that
 /// it knows for their configuration (<see cref="AskConfiguration"/>). The answer only determines whose
 /// messages this server accepts and where it sends its own; votes and majorities depend only on its own log.
+/// A later generation of a known server is accepted at that server's address, as all may have been repaired.
 /// </remarks>
 internal sealed class TrustedPeers(RaftNodeSettings settings, IPeers peers)
 {
@@ -29,6 +30,7 @@ internal sealed class TrustedPeers(RaftNodeSettings settings, IPeers peers)
     private readonly Dictionary<ServerId, ConfigurationReply> _vouched = [];
     private readonly Dictionary<ServerId, IActorRef> _heard = [];
     private readonly Dictionary<ServerId, string[]> _former = [];
+    private readonly Dictionary<string, ServerId> _successors = [];   // By address, which limits their number.
     private Dictionary<ServerId, string[]> _addresses = [];
     private IReadOnlyList<Configuration> _configurations = [];
 
@@ -79,7 +81,7 @@ internal sealed class TrustedPeers(RaftNodeSettings settings, IPeers peers)
     {
         // Akka.Remote makes a new reference for each message.
         if (_heard.TryGetValue(server, out var heard) && heard.Equals(sender)) return true;
-        if (!_addresses.TryGetValue(server, out var addresses)) return false;
+        if (!_addresses.TryGetValue(server, out var addresses)) return TryAddSuccessor(server, sender);
 
         foreach (var address in addresses)
         {
@@ -96,6 +98,17 @@ internal sealed class TrustedPeers(RaftNodeSettings settings, IPeers peers)
     /// <summary>Whether a message from a formerly trusted server comes from one of its addresses.</summary>
     public bool Knew(ServerId server, IActorRef sender) =>
         _former.TryGetValue(server, out var addresses) && addresses.Any(address => peers.IsAt(address, sender));
+
+    private bool TryAddSuccessor(ServerId server, IActorRef sender)
+    {
+        var address = _addresses.Where(known => Generations.IsLater(server, known.Key))
+            .SelectMany(known => known.Value).FirstOrDefault(known => peers.IsAt(known, sender));
+        if (address is null || server == settings.Server) return false;
+
+        _successors[address] = server;
+        Rebuild();
+        return true;
+    }
 
     private void Rebuild()
     {
@@ -130,13 +143,16 @@ internal sealed class TrustedPeers(RaftNodeSettings settings, IPeers peers)
     // the latest configuration.
     private Dictionary<ServerId, string[]> Collect()
     {
-        var named = settings.Members.Select(member => (member.Server, member.Address));
         var known = _vouched.Values.OrderByDescending(reply => reply.Index).Select(reply => reply.Members)
             .Concat(_configurations)
             .SelectMany(members => members.Servers)
             .Select(member => (Server: member.Id, member.Address));
+        var named = settings.Members.SelectMany(member => known.Select(place => place.Server)
+            .Where(id => Generations.IsLater(id, member.Server)).Append(member.Server)
+            .Select(id => (Server: id, member.Address)));
         var all = settings.PrefersMembersAddresses ? named.Concat(known) : known.Concat(named);
-        return all.Where(place => place.Server != settings.Server)
+        return all.Concat(_successors.Select(successor => (Server: successor.Value, Address: successor.Key)))
+            .Where(place => !Generations.AreOfOneServer(place.Server, settings.Server))
             .GroupBy(place => place.Server, place => place.Address)
             .ToDictionary(group => group.Key, group => group.Distinct(StringComparer.OrdinalIgnoreCase).ToArray());
     }

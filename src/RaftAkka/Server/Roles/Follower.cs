@@ -141,6 +141,7 @@ internal sealed class Follower : Role
             Room = Context.Snapshots.MeasureRoom(),
             Release = Server.Rules.Release,
             FeatureLevel = Server.Parts.FeatureLevel,
+            IsSpare = Server.Settings.IsSpare,
         };
 
     private void AcceptKnown(ServerId leader, ReadRound round, LogIndex through)

@@ -76,6 +76,8 @@ internal sealed class Leader : Role
 
     public override IReadOnlyList<MemberProgress> Progress => _followers.ProgressAt(Server.Now);
 
+    public override Autopilot Autopilot => _changes.Autopilot;
+
     // A client's upload that fills this server's link makes it lose the followers' packets, too.
     private TimeSpan AnswerTimeout => Server.Settings.ElectionTimeoutMax + Server.Pace.Allowance
         + (Server.Parts.Peers.IsCongested ? LinkProgress.StallMax : TimeSpan.Zero);
@@ -85,7 +87,9 @@ internal sealed class Leader : Role
         Context.Frame.StartTimer(Server.Settings.HeartbeatInterval, new HeartbeatTimer(this));
 
         Context.Doubt.OnElected();
-        var founders = Members.AwaitsBootstrap ? Members.Current.WithDisks(_ballot.DiskOf) : null;
+        var founders = Members.AwaitsBootstrap
+            ? Members.Current.WithDisks(_ballot.DiskOf).WithFounding(Server.Parts.NewFounding)
+            : null;
         _replicator.Append(FirstEntries.Of(Server, Members, founders, Context.Applier.EarlierEnd));
     }
 
@@ -299,6 +303,7 @@ internal sealed class Leader : Role
 
         _reads.RenewRound();
         _upkeep.Beat();
+        Autopilot.Beat();
         _lagging.Beat();
         _replicator.SendDueHeartbeats();
         Context.Frame.StartTimer(Server.Settings.HeartbeatInterval, timer);

@@ -6,13 +6,14 @@ using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Server.Messages;
+using RaftAkka.Server.State;
 using RaftAkka.Snapshots;
 
 namespace RaftAkka.Server.Roles;
 
 /// <summary>
 /// Recovers the log and the snapshots. Until then the server makes no promises, and ignores messages from
-/// peers.
+/// peers. A server whose log is damaged stays in this role until the cluster gives it a new identity.
 /// </summary>
 internal sealed class Recovering(RoleContext context) : Role(context)
 {
@@ -25,8 +26,21 @@ internal sealed class Recovering(RoleContext context) : Role(context)
 
     public override void Begin()
     {
+        var start = Server.Parts.Start;
+        if (start.Damage is not null)
+        {
+            Context.Applicant.Begin(oldData: null);
+            Server.Parts.Observer.Tell(new ServerReady(LogIndex.Zero));
+            return;
+        }
+
         _identity = new LogIdentity(Server.Settings.Cluster, Server.Settings.Group, Server.Id);
-        Server.Parts.Log.Tell(new OpenLog(_identity) { NewDisk = new DiskId(Server.Parts.Incarnation) });
+        Server.Parts.Log.Tell(new OpenLog(_identity)
+        {
+            NewDisk = start.NewDisk ?? new DiskId(Server.Parts.Incarnation),
+            SetsAside = start.NewDisk is not null,
+            AcceptsId = start.AcceptsId,
+        });
     }
 
     public override void Receive(object message)
@@ -37,6 +51,9 @@ internal sealed class Recovering(RoleContext context) : Role(context)
                 // Not earlier: it deletes incomplete snapshots, and a log that is missing beside one was lost.
                 _log = opened;
                 Server.Parts.Snapshots.Tell(new OpenSnapshots(_identity!));
+                break;
+            case LogHasOtherId other:
+                Server.Parts.Observer.Tell(new RestartAs(other.Id, NewDisk: null));
                 break;
             case SnapshotsOpened opened:
                 Recover(_log!, opened);
@@ -75,6 +92,7 @@ internal sealed class Recovering(RoleContext context) : Role(context)
         // A single server needs no votes from others.
         if (Identity.IsVoter && Members.Others.Length == 0 && State.HasNextTerm) BecomeCandidate();
         else BecomeFollower(leader: null);
+        Context.Applicant.Begin(opened.OldData);
         Server.Parts.Observer.Tell(new ServerReady(State.Log.Last.Index));
     }
 }

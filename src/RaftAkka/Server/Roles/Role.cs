@@ -3,6 +3,7 @@ using RaftAkka.Log;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Server.Leadership;
 using RaftAkka.Server.Membership;
 using RaftAkka.Server.State;
 using RaftAkka.Server.StateMachine;
@@ -36,6 +37,9 @@ internal abstract class Role(RoleContext context)
 
     /// <summary>The progress of the followers; empty if there are none.</summary>
     public virtual IReadOnlyList<MemberProgress> Progress => [];
+
+    /// <summary>What changes the members without an operator; null unless the server leads.</summary>
+    public virtual Autopilot? Autopilot => null;
 
     /// <summary>The snapshots that are being sent to followers.</summary>
     public virtual IReadOnlyCollection<EntryId> SnapshotsInUse => [];

@@ -18,6 +18,9 @@ internal interface IRoleFrame
     /// <summary>Starts the role's timer, and cancels the previous one.</summary>
     void StartTimer(TimeSpan delay, RoleTimer timer);
 
+    /// <summary>Starts a timer that outlasts the role.</summary>
+    ICancelable TellSelfAfter(TimeSpan delay, object message);
+
     /// <summary>Handles a message whose handling does not depend on the role.</summary>
     void ReceiveInEveryRole(object message);
 }
@@ -30,7 +33,7 @@ internal sealed class RoleContext
         (Server, Frame) = (server, frame);
         Members = new Members(server, trusted);
         Identity = new DiskIdentity(server, Members);
-        Bootstrap = new Bootstrap(server, Members);
+        Applicant = new Applicant(server, Members, Identity, trusted, frame.TellSelfAfter);
         Log = new LogWriter(server, Members);
         VoteLease = new VoteLease(server, Members);
         Disk = new DiskMonitor(server);
@@ -48,7 +51,9 @@ internal sealed class RoleContext
 
     public DiskIdentity Identity { get; }
 
-    public Bootstrap Bootstrap { get; }
+    public Applicant Applicant { get; }
+
+    public Bootstrap Bootstrap => Applicant.Bootstrap;
 
     public LogWriter Log { get; }
 

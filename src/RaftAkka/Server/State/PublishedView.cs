@@ -22,7 +22,9 @@ internal sealed class PublishedView(
     private (Term Term, ServerId Leader)? _latestLeader;
     private string _obstacle = "";
 
-    public ClusterView Current { get; private set; } = ClusterView.Empty with { Members = members };
+    public ClusterView Current { get; private set; } = ClusterView.Empty with { Members = members, Founding = FoundingId.None };
+
+    public FoundingId Founding => Current.Founding.GetValueOrDefault();
 
     /// <summary>The lowest levels among the members, according to the latest leader.</summary>
     public (ReleaseLevel Release, byte Feature) SharedLevels { get; set; } = (ReleaseLevel.Current, 0);
@@ -47,6 +49,14 @@ internal sealed class PublishedView(
     public void PublishMembers(IReadOnlyList<MemberAddress> members, LogIndex index)
     {
         Current = Current with { Members = members, MembersIndex = index };
+        Notify();
+    }
+
+    public void PublishFounding(FoundingId founding)
+    {
+        if (founding == Founding) return;
+
+        Current = Current with { Founding = founding };
         Notify();
     }
 

@@ -67,8 +67,9 @@ internal sealed class ServerContext(
 
     /// <summary>The header of every message to a peer. It is created once per term.</summary>
     public MessageHeader Header => _header is { } header && header.Term == State.Term && header.Disk == State.Disk
+        && header.Founding == View.Founding
         ? header
-        : _header = new MessageHeader(settings.Cluster, settings.Group, Id, State.Term) { Disk = State.Disk };
+        : _header = new(settings.Cluster, settings.Group, Id, State.Term) { Disk = State.Disk, Founding = View.Founding };
 
     public void Tell(ServerId peer, IPeerMessage message) => parts.Peers.Tell(peer, message, self);
 

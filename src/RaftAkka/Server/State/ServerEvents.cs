@@ -308,6 +308,24 @@ internal sealed class ServerEvents(
         + "If this is a second process with its id, stop that process.",
         Prefix, header.Sender, Printable(from));
 
+    /// <summary>A server of another cluster with the same name.</summary>
+    public void IgnoresOtherFounding(MessageHeader header, Address from, FoundingId own) => Warn(
+        $"{header.Founding} at {from}",
+        "{0}: ignoring messages from {1} at {2}: it belongs to another cluster with the same name. Its founding id is "
+        + "{3}, and this server's is {4}. Stop the servers of the cluster that you do not want.",
+        Prefix, header.Sender, Printable(from), header.Founding, own);
+
+    public void AwaitsCluster(string step)
+    {
+        if (_peerWarnings.TryTake(step, out _)) log.Warning(LogId.AwaitingCluster, "{0}: {1}", Prefix, step);
+    }
+
+    public void Rejoined(string oldData) =>
+        log.Info(LogId.Rejoined, "{0}: is a full member, and deletes the old data in {1}", Prefix, oldData);
+
+    public void Replaces(ServerId old, ServerId successor, string why) =>
+        log.Warning(LogId.ReplacingMember, "{0}: replacing {1} by {2}: {3}", Prefix, old, successor, why);
+
     public void LearnsOfPeers(ConfigurationReply reply) =>
         log.Info(
             LogId.MembersLearned,

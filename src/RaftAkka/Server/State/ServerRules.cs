@@ -44,6 +44,16 @@ internal record ServerRules
 
     public Func<HardState, EntryId, ServerId, Term, EntryId, bool> Vote { get; init; } = VoteRule.Grants;
 
+    public Func<JoinFacts, Member?, JoinDecision> Join { get; init; } = JoinRule.Decide;
+
+    /// <summary>Whether a request to join was made for the present members, given both indexes.</summary>
+    public Func<LogIndex, LogIndex, bool> IsCurrent { get; init; } = (seen, present) => seen == present;
+
+    public Func<Configuration, Member?, Func<ServerId, MemberHealth>, IEnumerable<(HealingGuard Guard, string Facts)>>
+        Obstacles { get; init; } = HealingRules.Obstacles;
+
+    public Func<Configuration?, ServerId, bool> IsFullMember { get; init; } = HealingRules.IsFullMember;
+
     /// <summary>Why a member's message is impossible in the receiver's state; null if it is possible.</summary>
     public Func<IPeerMessage, ReceiverState, string?> Problem { get; init; } =
         (message, receiver) => MessageRule.Problem(message, receiver);

@@ -1,0 +1,87 @@
+using RaftAkka.Log;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Membership;
+using RaftAkka.TestKit.Engine;
+
+namespace RaftAkka.TestKit.Worlds;
+
+/// <summary>
+/// Follows one machine through its identities, keeps what it sets aside, and checks that it gives up its data
+/// neither without a reason nor too early.
+/// </summary>
+internal sealed class RepairChecks(World world, SimulatedServer server)
+{
+    public const string NeedsReason = "only damaged data is set aside";
+    public const string NeedsCommit = "data is set aside after its replacement is committed";
+    public const string KeepsOldData = "old data stays until the replacement votes";
+
+    private readonly HashSet<DiskId> _disks = [];
+    private ServerId _opening;
+
+    /// <summary>The disk id of the log that was opened last.</summary>
+    public DiskId Disk { get; private set; }
+
+    /// <summary>How often a log was opened, and so verified.</summary>
+    public int Openings { get; private set; }
+
+    /// <summary>How often the machine has set data aside.</summary>
+    public int SetAsides { get; private set; }
+
+    public bool HasOldData { get; set; }
+
+    public IOldData OldDataFor(Host host) => new OldData(server, host);
+
+    public void OnTold(object message)
+    {
+        switch (message)
+        {
+            case OpenLog open:
+                _opening = open.Identity.Server;
+                if (open.SetsAside) OnSetAside(open);
+                break;
+            case LogOpened opened:
+                (server.Id, Disk, Openings) = (_opening, opened.Disk, Openings + 1);
+                world.Protocol.AddServer(server.Id);
+
+                // A log that was lost without a fault or a repair is the checks' to report.
+                var mayBeNew = server.IsDamaged || HasOldData;
+                if (_disks.Add(opened.Disk) && mayBeNew) world.Protocol.OnWiped(server.Id);
+                break;
+            case DeleteOldData:
+                world.Violations.Require(
+                    world.Protocol.WasFullMember(server.Id), KeepsOldData,
+                    $"{server.Id} deletes it, and the members are {world.Protocol.Members}");
+                break;
+        }
+    }
+
+    private void OnSetAside(OpenLog open)
+    {
+        SetAsides++;
+        var isEmpty = Openings == 0 || world.Protocol[server.Id].Durable.LastIndex == LogIndex.Zero;
+        world.Violations.Require(
+            server.IsDamaged || isEmpty || server.Disk.Counts.Flips > 0, NeedsReason, $"{server.Id} has a sound log");
+        world.Violations.Require(
+            world.Protocol.WasAdmitted(_opening, open.NewDisk), NeedsCommit,
+            $"{server.Id} becomes {_opening}, and the members are {world.Protocol.Members}");
+        server.IsDamaged |= !isEmpty;
+    }
+
+    // File by file, so that a crash can come between any two.
+    private sealed class OldData(SimulatedServer server, Host host) : IOldData
+    {
+        public string? Find() => server.Repairs.HasOldData ? $"old data of {server.Name}" : null;
+
+        public void Take(IReadOnlyList<string> logFiles, string label)
+        {
+            var (log, snapshots) = (server.Disk.Mount(host), server.SnapshotDisk.Mount(host));
+            server.Repairs.HasOldData = true;
+            foreach (var name in snapshots.List()) snapshots.Delete(name);
+            snapshots.SyncDirectory();
+            foreach (var name in logFiles) log.Delete(name);
+            log.SyncDirectory();
+        }
+
+        public void Delete(Action<Exception> failed) => server.Repairs.HasOldData = false;
+    }
+}

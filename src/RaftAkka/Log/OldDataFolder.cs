@@ -1,0 +1,111 @@
+namespace RaftAkka.Log;
+
+/// <summary>
+/// Old data in <c>set-aside/LABEL</c> below the data directory, laid out like a data directory. Files are only
+/// renamed, so a subdirectory on another volume gets a <c>set-aside</c> of its own.
+/// </summary>
+/// <param name="directory">The data directory.</param>
+/// <param name="subdirectories">Its subdirectories with snapshots and states.</param>
+internal sealed class OldDataFolder(string directory, IReadOnlyList<string> subdirectories) : IOldData
+{
+    public const string Name = "set-aside";
+
+    private IEnumerable<string> Labels => subdirectories.Prepend("")
+        .Select(below => Path.GetFullPath(Path.Combine(directory, below, Name)))
+        .Where(Directory.Exists).SelectMany(Directory.GetDirectories);
+
+    public string? Find() =>
+        Guarded(() => Labels.Any()) ? Path.GetFullPath(Path.Combine(directory, Name)) : null;
+
+    public void Take(IReadOnlyList<string> logFiles, string label) => Guarded(() =>
+    {
+        var place = Path.Combine(directory, Name, label);
+        DirectoryHandle.Create(place);
+        foreach (var name in subdirectories)
+        {
+            var below = new DirectoryInfo(Path.Combine(directory, name));
+            if (below.Exists && (below.LinkTarget is not null || !TryMove(below, Path.Combine(place, name))))
+                MoveInto(
+                    Path.Combine(below.FullName, Name, label), below.FullName,
+                    below.GetFileSystemInfos().Select(entry => entry.Name).Where(entry => entry != Name));
+        }
+
+        MoveInto(place, directory, logFiles);
+        return true;
+    });
+
+    public void Delete(Action<Exception> failed)
+    {
+        // Listed now, so that the data of a later repair is not among them.
+        Try(() =>
+        {
+            var labels = Labels.ToArray();
+
+            // Gigabytes take seconds, for which the log must not wait.
+            new Thread(() => Try(() => Array.ForEach(labels, DeleteLabel))) { IsBackground = true }.UnsafeStart();
+        });
+
+        void Try(Action action)
+        {
+            try
+            {
+                action();
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                failed(e);
+            }
+        }
+    }
+
+    private static void DeleteLabel(string label)
+    {
+        Directory.Delete(label, recursive: true);
+        var above = Path.GetDirectoryName(label)!;
+        if (!Directory.EnumerateFileSystemEntries(above).Any()) Directory.Delete(above);
+    }
+
+    // A mount point cannot be renamed.
+    private static bool TryMove(DirectoryInfo from, string to)
+    {
+        try
+        {
+            Directory.Move(from.FullName, to);
+            return true;
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+    }
+
+    private static void MoveInto(string place, string from, IEnumerable<string> names)
+    {
+        DirectoryHandle.Create(place);
+        foreach (var name in names)
+        {
+            var (source, target) = (Path.Combine(from, name), Path.Combine(place, name));
+            if (Directory.Exists(source)) Directory.Move(source, target);
+            else File.Move(source, target, overwrite: true);
+        }
+
+        foreach (var changed in (string[])[place, from])
+        {
+            using var handle = DirectoryHandle.Open(changed);
+            handle.Sync();
+        }
+    }
+
+    private bool Guarded(Func<bool> operation)
+    {
+        try
+        {
+            return operation();
+        }
+        catch (Exception e) when (e is (IOException and not DiskException) or UnauthorizedAccessException)
+        {
+            throw new DiskException(
+                $"keep old data in {Path.Combine(directory, Name)}: {e.Message.TrimEnd('.')}", DiskFailure.Refused, e);
+        }
+    }
+}

@@ -1,0 +1,94 @@
+using RaftAkka.Log;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Membership;
+using RaftAkka.Server.State;
+using RaftAkka.Settings;
+
+namespace RaftAkka;
+
+/// <summary>
+/// The id under which a node runs its server, and how the next server starts. The settings have the first id;
+/// the log may have a later generation, and a repair brings the next.
+/// </summary>
+internal sealed class NodeIdentity(RaftNodeSettings configured, Func<Task<IReadOnlyList<string>>>? discover)
+{
+    // A disk that damages each new log must not keep the leader busy with snapshots.
+    private const int RepairsPerHourMax = 20;
+
+    private static readonly TimeSpan Rest = TimeSpan.FromMinutes(10);
+
+    private readonly Queue<TimeSpan> _repairs = [];
+    private IReadOnlyList<string> _lastKnown = [];
+    private bool _isIdKnown;
+    private string? _damage;
+    private string? _suspicion;
+    private DiskId? _newDisk;
+    private RaftNodeSettings? _settings;
+
+    public RaftNodeSettings Configured => configured;
+
+    /// <summary>The settings with the present id.</summary>
+    public RaftNodeSettings Settings => _settings ?? configured;
+
+    /// <summary>The damage that was found last, in one sentence, and whether it was found twice.</summary>
+    public (string? Facts, bool IsProven) Damage => (_suspicion, _damage is not null);
+
+    /// <summary>Call for each start of the server.</summary>
+    public ServerStart NextStart(TimeSpan now)
+    {
+        while (_repairs.TryPeek(out var oldest) && now - oldest > TimeSpan.FromHours(1)) _repairs.Dequeue();
+        var (newDisk, lastKnown) = (_newDisk, _lastKnown);
+        _newDisk = null;
+        return new ServerStart
+        {
+            Discover = discover is null ? null : async () => [.. await discover().ConfigureAwait(false), .. lastKnown],
+            AcceptsId = _isIdKnown
+                ? null
+                : id => configured.HasDerivedId || Generations.IsLater(id, configured.Server),
+            Damage = _damage,
+            NewDisk = newDisk,
+            RejoinsAfter = _repairs.Count >= RepairsPerHourMax ? _repairs.Last() + Rest : TimeSpan.Zero,
+        };
+    }
+
+    /// <summary>Takes note of a failure that other servers can repair.</summary>
+    /// <param name="cause">The failure.</param>
+    /// <param name="members">The members that the server knew last.</param>
+    /// <returns>Whether to start the server again. Otherwise the node has to stop.</returns>
+    public bool TryHeal(Exception cause, IReadOnlyList<MemberAddress> members)
+    {
+        if (cause is not UnusableLogException { IsDamage: true } || !configured.Heals || discover is null) return false;
+
+        _lastKnown = [.. members.Select(member => member.Address)];
+        if (_lastKnown.Concat(configured.Servers).All(address => Addresses.Canonical(address) == configured.OwnAddress))
+            return false;
+
+        // The first line has the facts after the server's name, and the others say that the node stops.
+        var facts = cause.Message.Split('\n')[0];
+        facts = facts[(facts.IndexOf(": ", StringComparison.Ordinal) + 2)..];
+
+        // A read may go wrong once. Only what the next one finds again is on the disk.
+        (_damage, _suspicion) = (facts == _suspicion ? facts : null, facts);
+        return true;
+    }
+
+    public void Change(RestartAs restart, IReadOnlyList<MemberAddress> members, TimeSpan now)
+    {
+        (_isIdKnown, _damage, _suspicion, _newDisk) = (true, null, null, restart.NewDisk);
+        if (restart.NewDisk is not null)
+        {
+            _repairs.Enqueue(now);
+            _lastKnown = [.. members.Select(member => member.Address)];
+        }
+
+        _settings = configured with
+        {
+            Server = restart.Id,
+            Members = [.. configured.Members.Select(
+                member => member.Server == configured.Server ? member with { Server = restart.Id } : member)],
+        };
+    }
+
+    /// <summary>A server's id as the settings of applications have it.</summary>
+    public ServerId NameOf(ServerId id) => id == Settings.Server ? configured.Server : id.WithoutGeneration();
+}

@@ -1,0 +1,120 @@
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Membership;
+using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Server.Membership;
+using RaftAkka.Server.State;
+
+namespace RaftAkka.Server.Leadership;
+
+/// <summary>
+/// The changes of members that a leader makes without an operator, under the <see cref="HealingRules"/>: it
+/// admits an <see cref="Applicant"/>, lets a spare take over, and gives an older cluster its founding id.
+/// </summary>
+internal sealed class Autopilot(
+    ServerContext server, Members members, Followers followers, MembershipChanges changes)
+{
+    private TimeSpan _lastBeat = server.Now;
+    private TimeSpan _awakeSince = server.Now;
+
+    // A spare has caught up if it has what was committed an election timeout ago.
+    private (TimeSpan At, LogIndex Now, LogIndex Before) _commits = (server.Now, server.State.Log.Last.Index,
+        server.State.Log.Last.Index);
+
+    /// <summary>Whether the members are committed, and no change is under way.</summary>
+    public bool IsSettled => server.State.HasCommittedInTerm && members is { IsCommitted: true, Current.IsJoint: false };
+
+    /// <inheritdoc cref="HealingRules.FailuresTolerated"/>
+    public int FailuresTolerated => HealingRules.FailuresTolerated(members.Current, HealthOf);
+
+    private TimeSpan AnswerTimeout => server.Settings.ElectionTimeoutMax + server.Pace.Allowance;
+
+    /// <summary>Starts the change that an applicant requests, if it may. Call only while settled.</summary>
+    /// <param name="ask">The applicant's message.</param>
+    /// <param name="seat">The member at its address; null if there is none.</param>
+    /// <returns>What prevents the change; empty if nothing does.</returns>
+    public string Admit(AskToJoin ask, Member? seat)
+    {
+        if (seat is { Role: not MemberRole.Learner } && !server.Settings.Heals)
+            return $"raft.healing.enabled is off on {server.Id}";
+
+        var name = seat is not null && ask.Request?.HasDerivedId != false ? seat.Id : ask.Header.Sender;
+        if (members.Current.Members.FirstOrDefault(one => one != seat && Generations.AreOfOneServer(one.Id, name))
+            is { } namesake)
+            return $"the member {namesake.Id} at {namesake.Address} has its name";
+        if (Obstacle(seat) is { } obstacle) return obstacle;
+        if (ask.Request is not { } request || !server.Rules.IsCurrent(request.MembersIndex, members.Index)
+            || request.Disk == DiskId.Unknown || request.Disk == DiskId.RolledBack || request.Disk == seat?.Disk)
+            return "";
+
+        var isReplica = seat is null ? request.IsSpare : seat.Role == MemberRole.Replica;
+        var added = new MemberChange.Add(new Member(
+            Generations.Next(name, members.Current.Members.Select(one => one.Id).Concat(members.Current.Removed)),
+            ask.Address, isReplica ? MemberRole.Replica : MemberRole.Learner, seat?.Priority ?? 0, request.Disk));
+        if (seat is null) return changes.TryChange([added]);
+
+        var refusal = changes.TryChange([new MemberChange.Remove(seat.Id), added]);
+        if (refusal.Length == 0) server.Events.Replaces(seat.Id, added.Id, "the server there has lost its log");
+        return refusal;
+    }
+
+    /// <summary>Call with each heartbeat.</summary>
+    public void Beat()
+    {
+        // While this process stood still, it could not hear anyone.
+        var now = server.Now;
+        if (now - _lastBeat >= AnswerTimeout) _awakeSince = now;
+        _lastBeat = now;
+        if (now - _commits.At >= server.Settings.ElectionTimeoutMax)
+            _commits = (now, server.State.CommitIndex, _commits.Now);
+        if (!IsSettled || members.Index == LogIndex.Zero) return;
+
+        if (members.Current.Founding == FoundingId.None && server.Parts.NewFounding != FoundingId.None
+            && members.Current.Members.All(member => HealthOf(member.Id).Release >= ReleaseLevel.Current))
+            changes.Append(members.Current.WithFounding(server.Parts.NewFounding));
+        else if (server.Settings.Heals && FindSpare() is { } spare) TakeOver(spare);
+    }
+
+    private ServerId? FindSpare()
+    {
+        foreach (var follower in followers.All)
+            if (follower.Report is { IsSpare: true } && follower.Match >= _commits.Before
+                && members.Current.Find(follower.Peer)?.Role == MemberRole.Replica && HealthOf(follower.Peer).IsSound)
+                return follower.Peer;
+        return null;
+    }
+
+    // One joint change, so that the cluster never has fewer voters. A repair that has died is a lost voter, too.
+    private void TakeOver(ServerId spare)
+    {
+        var silent = members.Current.Members.FirstOrDefault(member =>
+            (member.IsVoter || (member.Role == MemberRole.Learner && HealingRules.IsRepaired(member)))
+            && HealthOf(member.Id).Silence >= server.Settings.SpareAfter
+            && server.Now - _awakeSince >= server.Settings.SpareAfter && Obstacle(member) is null);
+        if (silent is null) return;
+
+        var silence = HealthOf(silent.Id).Silence;
+        if (changes.TryChange([new MemberChange.Remove(silent.Id), new MemberChange.SetRole(spare, MemberRole.Voter)]) is "")
+            server.Events.Replaces(silent.Id, spare, $"it has been silent for {silence.TotalSeconds:0} s");
+    }
+
+    private string? Obstacle(Member? seat) =>
+        server.Rules.Obstacles(members.Current, seat, HealthOf).Select(obstacle => obstacle.Facts).FirstOrDefault();
+
+    private MemberHealth HealthOf(ServerId id)
+    {
+        if (!followers.TryFind(id, out var follower))
+            return new MemberHealth(
+                TimeSpan.Zero, Answers: true, IsSound: server.MachineHealth.Divergence is null, server.Rules.Release);
+
+        var silence = server.Now - follower.LastHeard;
+        var answers = silence < AnswerTimeout;
+        var isSound = answers && follower is { Report: not null, Doubt: null, Replica: not ReplicaState.Outvoted }
+            && members.Current.Find(id)?.Disk != DiskId.RolledBack;
+
+        // A member that has not told its level yet will, unless it is down.
+        var release = follower.Release != ReleaseLevel.Unknown || answers
+            ? follower.Release
+            : server.View.SharedLevels.Release;
+        return new MemberHealth(silence, answers, isSound, release);
+    }
+}

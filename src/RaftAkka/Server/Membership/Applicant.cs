@@ -1,0 +1,189 @@
+using Akka.Actor;
+using RaftAkka.Log;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Membership;
+using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Server.State;
+
+namespace RaftAkka.Server.Membership;
+
+/// <summary>
+/// Gets a server a place in the cluster: a new one, or one whose log is damaged, rolled back or lost. It asks
+/// the leader to put a new id with a new disk at its address, and changes nothing on its disk until that is
+/// committed. So it needs no memory: after a crash or a change of leader it simply asks again.
+/// </summary>
+internal sealed class Applicant
+{
+    private readonly ServerContext _server;
+    private readonly Members _members;
+    private readonly DiskIdentity _identity;
+    private readonly Func<TimeSpan, object, ICancelable> _tellAfter;
+    private readonly Survey _survey;
+    private ICancelable? _timer;
+    private string? _oldData;
+    private string? _logged;
+    private bool _wasRefused;
+    private TimeSpan? _begunAt;
+
+    public Applicant(
+        ServerContext server, Members members, DiskIdentity identity, TrustedPeers trusted,
+        Func<TimeSpan, object, ICancelable> tellAfter)
+    {
+        (_server, _members, _identity, _tellAfter) = (server, members, identity, tellAfter);
+        _survey = new Survey(server, members, trusted);
+        Founding = new Founding(server, members, _survey);
+        Bootstrap = new Bootstrap(server, members);
+    }
+
+    public Founding Founding { get; }
+
+    public Bootstrap Bootstrap { get; }
+
+    /// <summary>Whether the server knows what its directory holds.</summary>
+    public bool HasBegun => _begunAt is not null;
+
+    /// <summary>The present step, for the operator; null if the server neither joins nor rejoins.</summary>
+    public string? Problem
+    {
+        get
+        {
+            var step = Step() ?? (_oldData is { } place ? HealingTexts.CatchesUp(place) : null);
+            return Damage is { } damage ? $"{HealingTexts.IsDamaged(damage)} {step}" : step;
+        }
+    }
+
+    private string? Damage => _server.Parts.Start.Damage;
+
+    private bool Searches => HasBegun && _server.Parts.Start.Discover is not null
+        && (_wasRefused || _members.Index == LogIndex.Zero);
+
+    private bool Discovers => _server.Settings.Servers.Count > 0;
+
+    // Never a special value, and new with each start of the server.
+    private DiskId NewDisk => new(_server.Parts.Incarnation | 2);
+
+    private OwnData Data =>
+        Damage is not null ? OwnData.Damaged
+        : _server.State.Log.Last.Index == LogIndex.Zero || HasLogOfPredecessor ? OwnData.Empty
+        : OwnData.Intact;
+
+    // An empty server has taken entries that the leader meant for its former disk.
+    private bool HasLogOfPredecessor => _identity.DiskOf(_server.Id) is var known
+        && known != DiskId.Unknown && known != DiskId.RolledBack && known != _server.State.Disk;
+
+    /// <summary>Call when the log is open, or known to be damaged.</summary>
+    /// <param name="oldData">Where the data of an earlier identity is; null if there is none.</param>
+    public void Begin(string? oldData)
+    {
+        (_begunAt, _oldData) = (_server.Now, oldData);
+        OnTick();
+    }
+
+    /// <summary>Call when another server refuses this one's id or disk. The leader's answer decides.</summary>
+    public void OnRefused()
+    {
+        _wasRefused = true;
+        if (_timer is null) OnTick();
+    }
+
+    public void OnTick()
+    {
+        _timer = null;
+        Founding.Check();
+        if (_oldData is not null && _server.Rules.IsFullMember(_members.Committed, _server.Id))
+        {
+            _server.Events.Rejoined(_oldData);
+            _server.Parts.Log.Tell(DeleteOldData.Instance);
+            _oldData = null;
+        }
+
+        // The servers of a list usually found their cluster at once, and earlier releases do not know the question.
+        var awaitsFounders = !Discovers && Damage is null && !_wasRefused && _oldData is null
+            && _server.Now - _begunAt < 4 * _server.Settings.ElectionTimeoutMax;
+        if (Searches && !awaitsFounders)
+        {
+            _survey.AskIfDue();
+            if (_survey.Leader is var (address, answer) && Decide(answer) == JoinDecision.Asks && !Rests)
+                _survey.Ask(address, new JoinRequest(
+                    answer.MembersIndex, NewDisk, _server.Settings.IsSpare, _server.Settings.HasDerivedId));
+            LogStep();
+        }
+
+        if (Searches || _oldData is not null)
+            _timer = _tellAfter(_server.Settings.ElectionTimeoutMin, Tick.Instance);
+    }
+
+    public void Stop() => _timer?.Cancel();
+
+    public void OnAnswer(JoinAnswer answer, IActorRef from)
+    {
+        if (!Searches || !_survey.TryAdd(answer, from)) return;
+
+        Founding.OnAnswer(answer);
+        if (answer.Standing != Standing.Leads) return;
+
+        if (SeatIn(answer) is { } seat && seat.Disk == NewDisk && seat.Disk != _server.State.Disk)
+        {
+            _server.Parts.Observer.Tell(
+                new RestartAs(seat.Id, NewDisk) { IsMachineUsed = _server.State.CommitIndex > LogIndex.Zero });
+            return;
+        }
+
+        var decision = Decide(answer);
+        if (decision == JoinDecision.HasNoPlace || (decision == JoinDecision.IsMember && !_identity.IsRefused))
+            _wasRefused = false;
+        _survey.Learn(answer, isMember: decision == JoinDecision.IsMember);
+    }
+
+    private bool Rests => _server.Now < _server.Parts.Start.RejoinsAfter;
+
+    private static Member? SeatIn(JoinAnswer answer) => answer.Seat is { } id ? answer.Members.Find(id) : null;
+
+    private JoinDecision Decide(JoinAnswer answer)
+    {
+        var settings = _server.Settings;
+        var own = new JoinFacts(_server.Id, _server.State.Disk, Data)
+        {
+            HasDerivedId = settings.HasDerivedId,
+            JoinsByItself = !settings.Joins && (Discovers || !answer.WasRemoved),
+            Heals = settings.Heals,
+            ReplacesEmpty = settings.ReplacesEmpty,
+        };
+        return _server.Rules.Join(own, SeatIn(answer));
+    }
+
+    private string? Step()
+    {
+        if (!Searches) return null;
+        if (_survey.Leader is var (_, answer))
+            return Decide(answer) switch
+            {
+                JoinDecision.Asks => Rests ? HealingTexts.Rests : HealingTexts.Asks(answer.Obstacle),
+                JoinDecision.NeedsHealing => HealingTexts.NeedsHealing,
+                JoinDecision.NeedsReplaceEmpty => HealingTexts.NeedsReplaceEmpty,
+                JoinDecision.HasNoPlace when Damage is not null || Discovers => HealingTexts.HasNoPlace,
+                _ => null,
+            };
+
+        // The bootstrap and the refusals have their own problems.
+        if (Damage is null && (!Discovers || _wasRefused)) return null;
+
+        var step = !Founding.IsPossible ? HealingTexts.WaitsForLeader
+            : _members.Current.IsEmpty ? HealingTexts.WaitsForInit
+            : HealingTexts.Founds(_members.Current);
+        return _survey.Unanswered.Any() ? $"{step} {HealingTexts.Unanswered(_survey.Unanswered)}" : step;
+    }
+
+    // The first answers take a moment.
+    private void LogStep()
+    {
+        if (_server.Now - _begunAt < 4 * _server.Settings.ElectionTimeoutMax) return;
+        if (Step() is { } step && step != _logged) _server.Events.AwaitsCluster(_logged = step);
+    }
+
+    /// <summary>The applicant's timer.</summary>
+    internal sealed class Tick : INoSerializationVerificationNeeded
+    {
+        public static readonly Tick Instance = new();
+    }
+}

@@ -1,0 +1,80 @@
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Membership;
+using RaftAkka.Protocol.Messages.Clients;
+using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Server.State;
+
+namespace RaftAkka.Server.Membership;
+
+/// <summary>
+/// <c>raftakka init</c>: gives servers that find each other the list for their <see cref="Bootstrap"/>. The
+/// server that the operator asks makes the list once all others have answered as empty, and they take it from
+/// its answers. The list lapses soon, so that servers that lose their disks later never find it.
+/// </summary>
+internal sealed class Founding(ServerContext server, Members members, Survey survey)
+{
+    private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(30);
+
+    private TimeSpan _toldUntil;
+    private TimeSpan _keptUntil;
+
+    /// <summary>Whether this server belongs to no cluster, and has seen none.</summary>
+    public bool IsPossible =>
+        members.Index == LogIndex.Zero && server.Parts.Start.Damage is null && !survey.HasSeenCluster
+        && server.Id == server.Id.WithoutGeneration() && !server.Settings.Joins;
+
+    /// <summary>Whether an operator has just told this server to found the cluster.</summary>
+    public bool IsTold => server.Now < _toldUntil && IsPossible;
+
+    private bool Discovers => server.Settings.Servers.Count > 0;
+
+    public InitAnswer OnInit()
+    {
+        if (members.Index > LogIndex.Zero) return Answer(InitOutcome.Exists, $"its members are {members.Current}");
+        if (survey.LatestMembers is var (known, _)) return Answer(InitOutcome.Exists, $"its members are {known}");
+        if (!IsPossible)
+            return Answer(InitOutcome.Refused, "it has, or has seen, data of an earlier cluster, or has raft.join "
+                + "= on. A new cluster needs servers that have all started with empty directories");
+        if (!Discovers)
+            return Answer(InitOutcome.Founding, "servers with raft.members found their cluster when all run");
+        if (survey.Discovered is not { } others) return Answer(InitOutcome.Waiting, "it has no addresses yet");
+        if (survey.Unanswered.ToArray() is { Length: > 0 } missing)
+            return Answer(InitOutcome.Waiting, $"no answer from {string.Join(", ", missing)}");
+
+        var founders = others.Where(address => !survey.AnswerOf(address)!.IsSpare)
+            .Select(address => new Member(survey.AnswerOf(address)!.Header.Sender, address))
+            .Concat(server.Settings.IsSpare ? [] : [new Member(server.Id, server.Settings.OwnAddress!)]).ToArray();
+        if (founders.Length == 0) return Answer(InitOutcome.Refused, "all servers are spares");
+        if (founders.GroupBy(founder => founder.Id).FirstOrDefault(same => same.Count() > 1) is { } twice)
+            return Answer(InitOutcome.Refused, $"{string.Join(" and ", twice.Select(one => one.Address))} have the "
+                + $"same id {twice.Key}");
+        if (founders.Length > Configuration.MembersMax)
+            return Answer(InitOutcome.Refused, $"it finds more than {Configuration.MembersMax} servers");
+
+        _toldUntil = server.Now + Lifetime;
+        Take(Configuration.Of(founders));
+        return Answer(InitOutcome.Founding, $"its members are {members.Current}");
+    }
+
+    public void OnAnswer(JoinAnswer answer)
+    {
+        if (answer.Standing == Standing.Founds && Discovers && IsPossible && !IsTold
+            && answer.Members.Find(server.Id)?.Address == server.Settings.OwnAddress)
+            Take(answer.Members);
+    }
+
+    /// <summary>Call regularly. A server that has seen a cluster also gives up the list in its settings.</summary>
+    public void Check()
+    {
+        if (members.Index == LogIndex.Zero && (survey.LatestMembers is not null || (Discovers && server.Now >= _keptUntil)))
+            members.Assume(Configuration.Empty);
+    }
+
+    private void Take(Configuration founders)
+    {
+        _keptUntil = server.Now + Lifetime;
+        if (!members.Current.IsSameAs(founders)) members.Assume(founders);
+    }
+
+    private InitAnswer Answer(InitOutcome outcome, string facts) => new(server.Id, outcome, facts);
+}

@@ -1,0 +1,92 @@
+using Akka.Actor;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Membership;
+using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Server.State;
+
+namespace RaftAkka.Server.Membership;
+
+/// <summary>Asks all servers that can be found how the cluster stands, and keeps their latest answers.</summary>
+internal sealed class Survey(ServerContext server, Members members, TrustedPeers trusted)
+{
+    // On a slow link, an answer may take several rounds.
+    private const int RoundsOfAnswer = 5;
+
+    private readonly Dictionary<string, (JoinAnswer Answer, TimeSpan At)> _answers = [];
+    private Task<IReadOnlyList<string>>? _discovery;
+    private JoinAnswer? _latest;   // The one with the newest members, which may name servers that discovery lacks.
+    private TimeSpan _nextRound;
+
+    /// <summary>The other servers' addresses that discovery has found; null before its first result.</summary>
+    public IReadOnlyList<string>? Discovered { get; private set; }
+
+    /// <summary>Whether a server has told of a cluster. Then this one never helps to found another.</summary>
+    public bool HasSeenCluster { get; private set; }
+
+    /// <summary>The address and the answer of the leader of the latest term; null if none answers.</summary>
+    public (string Address, JoinAnswer Answer)? Leader => _answers.Keys.Order(StringComparer.Ordinal)
+        .Where(address => AnswerOf(address)?.Standing == Standing.Leads)
+        .Select(address => ((string, JoinAnswer)?)(address, _answers[address].Answer))
+        .MaxBy(leader => leader!.Value.Item2.Header.Term);
+
+    public IEnumerable<string> Unanswered => (Discovered ?? []).Where(address => AnswerOf(address) is null);
+
+    private TimeSpan Round => 2 * server.Settings.ElectionTimeoutMax;
+
+    private IEnumerable<string> Addresses => (Discovered ?? [])
+        .Concat(members.Current.Servers.Concat(_latest?.Members.Servers ?? []).Select(member => member.Address))
+        .Where(address => address != server.Settings.OwnAddress).Distinct();
+
+    /// <summary>The recent answer from an address; null if there is none.</summary>
+    public JoinAnswer? AnswerOf(string address) =>
+        _answers.TryGetValue(address, out var last) && server.Now - last.At < RoundsOfAnswer * Round
+            ? last.Answer
+            : null;
+
+    /// <summary>Asks all servers, unless that has just happened.</summary>
+    public void AskIfDue()
+    {
+        if (server.Now < _nextRound) return;
+
+        _discovery ??= server.Parts.Start.Discover!();
+        if (_discovery.IsCompleted)
+        {
+            // Reading the exception marks it as observed.
+            Discovered = _discovery.Exception is null && !_discovery.IsCanceled
+                ? [.. _discovery.Result.Where(address => address != server.Settings.OwnAddress).Distinct()]
+                : null;
+            _discovery = null;
+        }
+
+        _nextRound = server.Now + Round;
+        foreach (var gone in _answers.Keys.Except(Addresses).ToArray()) _answers.Remove(gone);
+        foreach (var address in Addresses) Ask(address, request: null);
+    }
+
+    public void Ask(string address, JoinRequest? request) => server.Parts.Peers.TellAt(
+        address, new AskToJoin(server.Header, server.Settings.OwnAddress!, request), server.Self);
+
+    /// <returns>Whether the answer comes from a server that was asked.</returns>
+    public bool TryAdd(JoinAnswer answer, IActorRef from)
+    {
+        if (Addresses.FirstOrDefault(asked => server.Parts.Peers.IsAt(asked, from)) is not { } address) return false;
+
+        _answers[address] = (answer, server.Now);
+        HasSeenCluster |= answer.Standing is Standing.KnowsCluster or Standing.Leads;
+        if (answer.MembersIndex > (_latest?.MembersIndex ?? members.Index)) _latest = answer;
+        return true;
+    }
+
+    /// <summary>Lets clients find the cluster through this server, and a member accept the leader's entries.</summary>
+    public void Learn(JoinAnswer leader, bool isMember)
+    {
+        if (leader.MembersIndex <= members.Index) return;
+
+        if (isMember) trusted.Vouch(new ConfigurationReply(leader.Header, leader.MembersIndex, leader.Members), server.Now);
+        if (leader.MembersIndex > server.View.Current.MembersIndex) members.Publish(leader.Members, leader.MembersIndex);
+    }
+
+    /// <summary>The members with the highest index in any answer, if the own log has none as new.</summary>
+    public (Configuration Members, LogIndex Index)? LatestMembers =>
+        _latest is { } latest && latest.MembersIndex > members.Index ? (latest.Members, latest.MembersIndex) : null;
+}
