@@ -72,7 +72,7 @@ public sealed class StopAndStartTests : HostedApplication
         Action<AkkaConfigurationBuilder>[] steps =
         [
             akka => akka.WithRaft(Server),
-            akka => akka.WithRaftClient(Client),
+            akka => akka.WithRaftClient(),
             akka => akka.WithRaftPersistence(Journal),
             akka => akka.WithRaftClientActor<KeyValueMachine>(KeyValueClientActor.Props),
         ];

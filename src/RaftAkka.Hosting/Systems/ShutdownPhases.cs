@@ -11,7 +11,7 @@ internal static class ShutdownPhases
 {
     /// <summary>
     /// Runs an action at the start of the actor system. After a signal, the shutdown runs beside that start.
-    /// An action that fails because of that must not turn the stop into a crash.
+    /// An action can then fail, also because an earlier one has, which must not turn the stop into a crash.
     /// </summary>
     public static AkkaConfigurationBuilder WithStart(
         this AkkaConfigurationBuilder builder, Action<ActorSystem, IActorRegistry> start) =>
@@ -21,7 +21,7 @@ internal static class ShutdownPhases
             {
                 start(system, registry);
             }
-            catch (InvalidOperationException e) when (CoordinatedShutdown.Get(system).ShutdownReason is not null)
+            catch (Exception e) when (CoordinatedShutdown.Get(system).ShutdownReason is not null)
             {
                 system.Log.Info("The application stops, so a part of Raft did not start: {0}", e.Message);
             }
