@@ -9,7 +9,7 @@ using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Processes;
 
-/// <summary>One server with a heap of 256 MiB, all of whose parts want their memory at once.</summary>
+/// <summary>One process with a heap of 256 MiB, all of whose parts want their memory at once.</summary>
 public sealed class AllLimitsTests : IAsyncLifetime, IDisposable
 {
     private const int Rounds = 3;
@@ -29,12 +29,12 @@ public sealed class AllLimitsTests : IAsyncLifetime, IDisposable
 
     private readonly int _etcdPort = FreePorts.Find(1)[0];
     private readonly List<Socket> _stalled = [];
-    private readonly List<TestClient> _watching = [];
+    private readonly List<TestClient> _clients = [];
     private readonly HttpClient _http = new();
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public Task DisposeAsync() => Task.WhenAll(_watching.Select(client => client.DisposeAsync().AsTask()));
+    public Task DisposeAsync() => Task.WhenAll(_clients.Select(client => client.DisposeAsync().AsTask()));
 
     public void Dispose()
     {
@@ -45,59 +45,113 @@ public sealed class AllLimitsTests : IAsyncLifetime, IDisposable
     [SkippableFact]
     public async Task With_all_parts_at_their_limits_a_server_refuses_and_lives()
     {
+        using var server = await ServerAsync();
+        using var node = StartWithStuckSnapshots([server.Data], Built.Executable, "node", server.NodeFile);
+        await node.SaysAsync("is ready");
+        var store = Connect(server, "raft", WatchingClients);
+
+        await AssertRefusesAndLivesAsync(node, (store, server.Data, await FillAsync(store[0].Keys)));
+    }
+
+    [SkippableFact]
+    public async Task With_a_further_group_at_its_limits_too_the_process_refuses_and_lives()
+    {
+        using var server = await ServerAsync();
+        var (file, data) = ($"{server.NodeFile}.further", $"{server.Data}-further");
+        await File.WriteAllTextAsync(
+            file, $"include \"{Path.GetFileName(server.NodeFile)}\"\nraft.data-directory = data-further");
+        using var application =
+            StartWithStuckSnapshots([server.Data, data], TwoStores.Executable, server.NodeFile, file);
+        await application.SaysAsync("is ready");
+        var store = Connect(server, "raft", WatchingClients / 2);
+        var further = Connect(server, "further", WatchingClients / 2);
+
+        // Both fill at the same time, so each has to notice what the other takes.
+        var keys = await Task.WhenAll(FillAsync(store[0].Keys), FillAsync(further[0].Keys));
+
+        await AssertRefusesAndLivesAsync(application, (store, server.Data, keys[0]), (further, data, keys[1]));
+    }
+
+    private async Task<OneServer> ServerAsync()
+    {
         Skip.If(Environment.GetEnvironmentVariable("ALL_LIMITS") is null, "it takes minutes; set ALL_LIMITS");
         Skip.IfNot(await DiskFailureTests.CanTraceAsync(), "strace is missing; it holds the snapshot up");
-        using var server = new OneServer(
+        return new OneServer(
             more: $"snapshots.every-entries = {SnapshotAt}, etcd.listen = \"127.0.0.1:{_etcdPort}\"");
-        var snapshots = Path.Combine(server.Data, SnapshotFileNames.Directory);
-        using var node = StartWithStuckSnapshot(server.NodeFile, snapshots);
-        await node.SaysAsync("is ready");
-        await using var client = new TestClient(server.ClientFile);
-        for (var n = 0; n < WatchingClients; n++) _watching.Add(new TestClient(server.ClientFile));
-        using var end = new CancellationTokenSource();
+    }
 
-        var load = LoadAsync(client.Keys, end.Token);
+    // The first client writes, and the others watch.
+    private TestClient[] Connect(OneServer server, string group, int watching)
+    {
+        TestClient[] clients =
+        [
+            .. Enumerable.Range(0, 1 + watching)
+                .Select(_ => new TestClient(server.ClientFile, client => client with { Group = new(group) })),
+        ];
+        _clients.AddRange(clients);
+        return clients;
+    }
+
+    // Only the first store has an etcd endpoint.
+    private async Task AssertRefusesAndLivesAsync(
+        RunningTool process, params (TestClient[] Clients, string Data, int Keys)[] stores)
+    {
+        using var end = new CancellationTokenSource();
+        var load = Task.WhenAll(
+            stores.Select((store, at) => LoadAsync(store.Clients, store.Keys, hasEtcd: at == 0, end.Token)));
         await ((Task)load).ConfigureAwait(
             ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         await end.CancelAsync();
 
-        Assert.DoesNotMatch("has run out of memory.*", node.Error);
-        Assert.Contains(HttpStatusCode.TooManyRequests, await load);
-        var refused = await Assert.ThrowsAsync<KeyValueRefusedException>(
-            () => client.Keys.PutAsync("one more", Value));
-        Assert.Equal(KeyValueRefusal.StoreFull, refused.Reason);
-        Assert.Equal(Value, (await client.Keys.GetAsync("k0"))?.ValueText);
-        Assert.Single(Directory.GetFiles(snapshots, "*.new"));
+        Assert.DoesNotMatch("has run out of memory.*", process.Error);
+        Assert.Contains(HttpStatusCode.TooManyRequests, (await load)[0]);
+        foreach (var (clients, data, _) in stores)
+        {
+            var refused = await Assert.ThrowsAsync<KeyValueRefusedException>(
+                () => clients[0].Keys.PutAsync("one more", Value));
+            Assert.Equal(KeyValueRefusal.StoreFull, refused.Reason);
+            Assert.Equal(Value, (await clients[0].Keys.GetAsync("k0"))?.ValueText);
+            Assert.Single(Directory.GetFiles(Path.Combine(data, SnapshotFileNames.Directory), "*.new"));
+        }
     }
 
     // The first sync of the first snapshot takes an hour, so that snapshot keeps the whole old state.
-    private static RunningTool StartWithStuckSnapshot(string nodeFile, string snapshots)
+    private static RunningTool StartWithStuckSnapshots(string[] directories, params string[] command)
     {
-        var files = Enumerable.Range(SnapshotAt, 20).Select(index => Path.Combine(
-            snapshots, SnapshotFileNames.UnfinishedOf(new EntryId(new Term(1), new LogIndex(index)))));
+        var files =
+            from data in directories
+            from index in Enumerable.Range(SnapshotAt, 20)
+            let name = SnapshotFileNames.UnfinishedOf(new EntryId(new Term(1), new LogIndex(index)))
+            select Path.Combine(data, SnapshotFileNames.Directory, name);
         return RunningTool.StartProgram("strace", [
             "-f", "-qq", "--seccomp-bpf", "-o", "/dev/null", "-e", "trace=fdatasync", "-e",
             "inject=fdatasync:delay_enter=3600s", .. files.SelectMany(file => (string[])["-P", file]),
-            "-E", "DOTNET_GCHeapHardLimit=0x10000000", Built.Executable, "node", nodeFile]);
+            "-E", "DOTNET_GCHeapHardLimit=0x10000000", .. command]);
     }
 
     // Each round replaces all values, which the snapshot, lists and watchers then keep.
-    private async Task<HttpStatusCode[]> LoadAsync(KeyValueClient store, CancellationToken end)
+    private async Task<HttpStatusCode[]> LoadAsync(
+        TestClient[] clients, int keys, bool hasEtcd, CancellationToken end)
     {
-        var keys = await FillAsync(store);
+        var store = clients[0].Keys;
         for (var key = keys; key < SnapshotAt; key++) await ReplaceAsync(key);
-        await StallAsync("watch", string.Concat(Enumerable.Repeat(Watch(""" "key": "aWRsZQ==" """), 3_000)));
+        var idleWatches = string.Concat(Enumerable.Repeat(Watch(""" "key": "aWRsZQ==" """), 3_000));
+        if (hasEtcd) await StallAsync("watch", idleWatches);
         var idle = new WatchQuery(KeyRange.Prefix(new string('i', KeyValueLimits.KeyBytesMax)));
-        foreach (var client in _watching.SelectMany(client => Enumerable.Repeat(client, WatchesOfClient)))
+        foreach (var client in clients[1..].SelectMany(client => Enumerable.Repeat(client, WatchesOfClient)))
             _ = client.Keys.WatchAsync(idle, end).AnyAsync(end).AsTask();
 
         var ranges = new List<Task<HttpStatusCode>>();
         for (var first = 0; first < Rounds * keys; first += KeysPerStep)
         {
             await BeginListAsync(store);
-            await StallAsync("watch", Watch($"{AllKeys}, \"prev_kv\": true"));
-            await StallAsync("kv/range", $"{{ {AllKeys}, \"limit\": 60 }}");
-            ranges.AddRange(ReadRangeAsync(limit: 20), ReadRangeAsync(limit: 200));
+            if (hasEtcd)
+            {
+                await StallAsync("watch", Watch($"{AllKeys}, \"prev_kv\": true"));
+                await StallAsync("kv/range", $"{{ {AllKeys}, \"limit\": 60 }}");
+                ranges.AddRange(ReadRangeAsync(limit: 20), ReadRangeAsync(limit: 200));
+            }
+
             await Task.WhenAll(Enumerable.Range(first, KeysPerStep).Select(ReplaceAsync));
         }
 

@@ -78,6 +78,14 @@ public sealed class MemoryPlanTests
         Assert.Equal((212 * MiB, 12 * MiB), (large.State.Bytes, small.State.Bytes));
     }
 
+    [Fact]
+    public void A_further_store_leaves_room_for_its_own_queues()
+    {
+        var process = new Process(256 * MiB, stores: 2, hasEtcd: true);
+
+        Assert.InRange(process.Plan.Heap - process.PlannedBytes, 32 * MiB, 40 * MiB);
+    }
+
     // Otherwise a follower that starts again would lower the cluster's limit below the store's size.
     [Fact]
     public void The_limit_of_a_store_does_not_depend_on_its_own_size()

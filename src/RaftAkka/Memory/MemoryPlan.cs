@@ -9,6 +9,9 @@ internal sealed class MemoryPlan(long heap)
 {
     private const long MiB = 1024 * 1024;
 
+    // What a busy server's uncommitted commands and unsent answers may take, by default.
+    private const long QueueBytes = 32 * MiB;
+
     private readonly Lock _lock = new();
     private readonly List<(object Owner, MemoryShare Share)> _claims = [];
 
@@ -28,6 +31,10 @@ internal sealed class MemoryPlan(long heap)
 
     // Even if settings or a tiny heap leave nothing, the weighted parts get this much, so that they work.
     private long WeightedMin => heap / 8;
+
+    // Without the queues of a further store, two full ones leave the collector no room in a small heap.
+    private long Divisible => heap - Reserve
+        - (QueueBytes * Math.Max(0, _claims.Count(claim => claim.Share is StateShare) - 1));
 
     /// <summary>Adds shares, and sets the limits of all.</summary>
     public void Claim(object owner, params IEnumerable<MemoryShare> shares) =>
@@ -61,7 +68,7 @@ internal sealed class MemoryPlan(long heap)
     private long DivideAmong(List<StateShare> states)
     {
         var extra = states.Sum(state => state.Extra);
-        var fitting = (((heap - Reserve - WeightedMin) / 2) - extra) / 17 * 16;
+        var fitting = (((Divisible - WeightedMin) / 2) - extra) / 17 * 16;
         var pool = Math.Max(MiB, states.Count == 1 ? StateBytesMax : Math.Min(StateBytesMax, fitting));
         var held = states.Sum(Held);
         foreach (var state in states)
@@ -79,7 +86,7 @@ internal sealed class MemoryPlan(long heap)
         var parts = _claims.Select(claim => claim.Share).Where(share => share is not StateShare)
             .ToLookup(share => share.Weight > 0);
         var chosen = parts[false].Sum(share => share.Wanted);
-        var rest = Math.Max(WeightedMin, heap - Reserve - (2 * ofStates) - chosen);
+        var rest = Math.Max(WeightedMin, Divisible - (2 * ofStates) - chosen);
         var weights = parts[true].Sum(share => share.Weight);
         foreach (var share in parts[true].OrderBy(share => share.Wanted / share.Weight))
         {
