@@ -69,7 +69,8 @@ public sealed class AllLimitsTests : IAsyncLifetime, IDisposable
         // Both fill at the same time, so each has to notice what the other takes.
         var keys = await Task.WhenAll(FillAsync(store[0].Keys), FillAsync(further[0].Keys));
 
-        await AssertRefusesAndLivesAsync(application, (store, server.Data, keys[0]), (further, data, keys[1]));
+        await AssertRefusesAndLivesAsync(
+            application, (store, server.Data, keys[0]), (further, data, keys[1]));
     }
 
     private async Task<OneServer> ServerAsync()

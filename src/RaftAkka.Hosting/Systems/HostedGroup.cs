@@ -110,7 +110,7 @@ internal sealed class HostedGroup : IRaftServer
     }
 
     /// <summary>Transfers the leadership if the node leads. Meanwhile it serves its clients.</summary>
-    /// <remarks>Without an answer, the node has stopped or hangs, and the others elect a new leader.</remarks>
+    /// <remarks>Without an answer, the node has stopped or hangs, and the others elect a leader.</remarks>
     public Task HandOverAsync() => AskAsync(PrepareToStop.Instance, Settings.ElectionTimeoutMax * 2);
 
     /// <inheritdoc/>

@@ -27,7 +27,8 @@ internal sealed record MemoryReport(string[] Lines, string[] Warnings)
         var claims = groups.Select(group => (Group: group, Shares: SharesOf(group, heap))).ToList();
         plan.Claim(groups, claims.SelectMany(claim => claim.Shares));
 
-        List<string> lines = [$"# The memory plan at all limits, for this process's heap of {heap >> 20} MiB:"];
+        List<string> lines =
+            [$"# The memory plan at all limits, for this process's heap of {heap >> 20} MiB:"];
         var sum = 0L;
         foreach (var (group, shares) in claims)
         {

@@ -75,8 +75,10 @@ internal static class CheckVerb
         if (isServer) uses.Add(AsServer(file, arguments, machine));
         if (isClient) uses.Add(AsClient(file));
 
-        var memory = MemoryReport.Of(MemoryPlan.ProcessHeap, [.. uses.SelectMany(use => use.Groups), .. journals]);
-        var settings = uses.Count == 0 ? [] : EffectiveSettings.Lines(uses[0].Config, uses.SelectMany(use => use.Keys));
+        var memory =
+            MemoryReport.Of(MemoryPlan.ProcessHeap, [.. uses.SelectMany(use => use.Groups), .. journals]);
+        var settings =
+            uses.Count == 0 ? [] : EffectiveSettings.Lines(uses[0].Config, uses.SelectMany(use => use.Keys));
         foreach (var line in settings.Concat(memory.Lines)) console.Out.WriteLine(line);
         console.Warn(uses.SelectMany(use => use.Warnings).Union([.. file.Warnings, .. memory.Warnings]));
         if (uses.Count > 0)
@@ -84,8 +86,8 @@ internal static class CheckVerb
                 $"{file.Path} is valid for {string.Join(" and ", uses.Select(use => use.Name))}. "
                 + $"TLS is {(TlsSettings.IsOn(file.Config) ? "on" : "off")}."));
         foreach (var journal in journals)
-            console.Error.WriteLine(
-                $"Only the memory of {journal.Name} was planned. The application checks its settings when it starts.");
+            console.Error.WriteLine($"Only the memory of {journal.Name} was planned. The application checks "
+                + "its settings when it starts.");
         return ExitCode.Done;
     }
 
@@ -98,14 +100,16 @@ internal static class CheckVerb
         {
             var path = $"{Plugins}.{HoconWriter.Word(name)}";
             var plugin = section.GetChildObject("class")?.GetString() ?? nameof(RaftAkka);
-            if (!section.IsObject() || !plugin.StartsWith(nameof(RaftAkka), StringComparison.Ordinal)) continue;
+            if (!section.IsObject() || !plugin.StartsWith(nameof(RaftAkka), StringComparison.Ordinal))
+                continue;
 
             var own = new SettingReader(section, path, mistakes);
             var below = new SettingReader(
                 HoconFile.Load(own.Text("config-file"), mistakes).Config.GetValue("raft"), "raft", mistakes);
             if ((own.Text("data-directory") ?? below.Text("data-directory")) is not { } data) continue;
 
-            var settings = new RaftNodeSettings { Cluster = default, Server = default, Members = [], DataDirectory = data };
+            RaftNodeSettings settings =
+                new() { Cluster = default, Server = default, Members = [], DataDirectory = data };
             var cache = own.Bytes("cache-bytes-max", below.Bytes("cache-bytes-max", settings.CacheBytesMax));
             journals.Add(new(path, settings with { CacheBytesMax = cache }, JournalMemory.Share));
         }

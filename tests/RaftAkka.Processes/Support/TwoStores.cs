@@ -16,7 +16,8 @@ internal static class TwoStores
     {
         AppDomain.CurrentDomain.FirstChanceException += (_, thrown) =>
         {
-            if (thrown.Exception is OutOfMemoryException) Console.Error.WriteLine("It has run out of memory.");
+            if (thrown.Exception is OutOfMemoryException)
+                Console.Error.WriteLine("It has run out of memory.");
         };
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
         builder.Services.AddRaft(options => Store(options, files[0])).AddEtcdEndpoint();
