@@ -284,7 +284,10 @@ public sealed class RaftNode : UntypedActor
     {
         _isRestarting = true;
         _server.Run(null);
-        foreach (var child in Context.GetChildren().Except([_server.Actor])) Context.Stop(child);
+
+        // In a fixed order, so that a simulation repeats.
+        var others = Context.GetChildren().Except([_server.Actor]).OrderBy(child => child.Path.Name, StringComparer.Ordinal);
+        foreach (var child in others) Context.Stop(child);
     }
 
     private void OnStoppedForRestart()

@@ -66,7 +66,7 @@ internal sealed class Nemesis
     private bool IsSafe(IReadOnlyCollection<Member> members, SimulatedServer? next)
     {
         var voters = members.Count(member => member.IsVoter);
-        var damaged = members.Count(member => member.Role != MemberRole.Replica
+        var damaged = members.Count(member => (member.Role != MemberRole.Replica || _world.Settings.Node.Heals)
             && (_world[member.Id].IsDamaged || HasDiverged(_world[member.Id]) || member.Id == next?.Id));
         return damaged <= (voters - 1) / 2;
     }

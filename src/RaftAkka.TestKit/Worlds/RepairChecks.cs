@@ -21,8 +21,8 @@ internal sealed class RepairChecks(World world, SimulatedServer server)
     /// <summary>The disk id of the log that was opened last.</summary>
     public DiskId Disk { get; private set; }
 
-    /// <summary>How often a log was opened, and so verified.</summary>
-    public int Openings { get; private set; }
+    /// <summary>Whether a start has verified the log since the last damage.</summary>
+    public bool IsVerified { get; set; }
 
     /// <summary>How often the machine has set data aside.</summary>
     public int SetAsides { get; private set; }
@@ -40,7 +40,7 @@ internal sealed class RepairChecks(World world, SimulatedServer server)
                 if (open.SetsAside) OnSetAside(open);
                 break;
             case LogOpened opened:
-                (server.Id, Disk, Openings) = (_opening, opened.Disk, Openings + 1);
+                (server.Id, Disk, IsVerified) = (_opening, opened.Disk, true);
                 world.Protocol.AddServer(server.Id);
 
                 // A log that was lost without a fault or a repair is the checks' to report.
@@ -58,7 +58,7 @@ internal sealed class RepairChecks(World world, SimulatedServer server)
     private void OnSetAside(OpenLog open)
     {
         SetAsides++;
-        var isEmpty = Openings == 0 || world.Protocol[server.Id].Durable.LastIndex == LogIndex.Zero;
+        var isEmpty = _disks.Count == 0 || world.Protocol[server.Id].Durable.LastIndex == LogIndex.Zero;
         world.Violations.Require(
             server.IsDamaged || isEmpty || server.Disk.Counts.Flips > 0, NeedsReason, $"{server.Id} has a sound log");
         world.Violations.Require(

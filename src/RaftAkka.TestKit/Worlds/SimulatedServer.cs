@@ -27,7 +27,6 @@ internal sealed class SimulatedServer
     private IActorRef _sessions = ActorRefs.Nobody;
     private WaitingReadChecks _waitingReads;
     private OutvotingChecks? _outvoting;
-    private bool _hasOpenedLog;
 
     public SimulatedServer(World world, ServerId id)
     {
@@ -86,7 +85,14 @@ internal sealed class SimulatedServer
     public Exception? Failure { get; private set; }
 
     /// <summary>Whether the disk is so damaged that the server may refuse to start permanently.</summary>
-    public bool IsDamaged { get; set; }
+    public bool IsDamaged
+    {
+        get;
+        set => (field, Repairs.IsVerified) = (value, !value && Repairs.IsVerified);
+    }
+
+    /// <summary>Whether the running node has opened its log.</summary>
+    public bool HasOpenedLog { get; private set; }
 
     /// <summary>Whether the server has refused to start with its damaged disk, as it may.</summary>
     public bool HasRefused => IsDamaged && Failure is not null && !_world.Settings.Node.Heals;
@@ -98,7 +104,7 @@ internal sealed class SimulatedServer
     public bool IsDoubtful { get; private set; }
 
     /// <summary>Whether its log is doubtful, or not open: a failed write makes it doubtful at the next start.</summary>
-    public bool MayBeDoubtful => !IsUp || IsDoubtful || !_hasOpenedLog;
+    public bool MayBeDoubtful => !IsUp || IsDoubtful || !HasOpenedLog;
 
     /// <summary>The state machine of the latest process.</summary>
     public IStateMachine Machine => _machine ?? throw new InvalidOperationException($"{Id} has never started");
@@ -135,7 +141,7 @@ internal sealed class SimulatedServer
     {
         if (IsUp || IsGone || _world.IsTornDown) return;
 
-        (Failure, IsDoubtful, _hasOpenedLog) = (null, false, false);
+        (Failure, IsDoubtful, HasOpenedLog) = (null, false, false);
         Host = new Host(_world.Loop, Name)
         {
             ClockRate = ClockRate,
@@ -253,7 +259,7 @@ internal sealed class SimulatedServer
     // With the process, and whenever its node has stopped all actors to start them again.
     private void BeginLife()
     {
-        (_machine, Applied, _hasOpenedLog) = (_world.Machine.Create(_world, new ServerId(Name)), 0, false);
+        (_machine, Applied, HasOpenedLog) = (_world.Machine.Create(_world, new ServerId(Name)), 0, false);
         Memory = new CorruptibleMachine(_machine);
         _outvoting = new OutvotingChecks(_world.Violations, Id, () => _world.HadBadMemory);
         _waitingReads = new WaitingReadChecks(_world.Violations, Id, _world.Settings.Node.ReadsWaitingBytesMax);
@@ -332,7 +338,7 @@ internal sealed class SimulatedServer
             // What the server tells its node; the node passes it on, later.
             case ViewChanged changed when IsNode(receiver): _world.Protocol.OnView(Id, changed.View); break;
             case LogOpened opened:
-                (IsDoubtful, HasStoppedInOrder, _hasOpenedLog) = (opened.Doubt != Term.Zero, false, true);
+                (IsDoubtful, HasStoppedInOrder, HasOpenedLog) = (opened.Doubt != Term.Zero, false, true);
                 _world.Protocol.OnOpened(Id, opened, IsDamaged);
                 break;
             case EndDoubt: IsDoubtful = false; break;

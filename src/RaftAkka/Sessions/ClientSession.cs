@@ -142,7 +142,8 @@ internal sealed class ClientSession : UntypedActor
     private void OnViewChanged(ViewChanged changed)
     {
         var isNews = changed.View.Leader is not null
-            && (changed.View.Leader, changed.View.Term, changed.View.MembersIndex) != (_view.Leader, _view.Term, _view.MembersIndex);
+            && (changed.View.Leader, changed.View.Term, changed.View.MembersIndex, changed.View.Founding)
+            != (_view.Leader, _view.Term, _view.MembersIndex, _view.Founding);
         (_view, _obstacle) = (Visible(changed.View), changed.Obstacle);
         if (isNews) Notify(new KeepAliveReply(_view));
     }

@@ -14,6 +14,7 @@ internal static class AllWorkloads
     {
         ["counters"] = Simulator.WorkloadOf(() => new KeyValueMachine(), SharedCounter.SetUp),
         ["disk"] = Simulator.WorkloadOf(() => new DiskLedger { CatchesFailures = true }, DiskLedger.SetUp),
+        ["healing"] = () => new HealingWorkload(),
         [Default] = () => new RegisterWorkload(),
         ["slow"] = () => new SlowWorkload(),
         ["store"] = () => new UserWorkload(() => new KeyValueMachine(), ModeledStore.SetUp)

@@ -32,6 +32,9 @@ internal sealed class RegisterWorkload : IWorkload
         HasTroublesomeQueries = true,
     };
 
+    /// <summary>The mean pauses of users, from which a seed chooses.</summary>
+    public IReadOnlyList<double> ThinkMilliseconds { get; init; } = [0.2, 2, 20, 100];
+
     public MachineKind Machine => Store;
 
     public FaultKinds Tolerated => FaultKinds.All;
@@ -95,7 +98,7 @@ internal sealed class RegisterWorkload : IWorkload
 
     private void StartUsers()
     {
-        var think = TimeSpan.FromMilliseconds(_dice.Pick([0.2, 2, 20, 100]));
+        var think = TimeSpan.FromMilliseconds(_dice.Pick(ThinkMilliseconds));
         var process = 0;
         foreach (var name in new[] { "ann", "bea", "cid" })
         {

@@ -26,6 +26,7 @@ public sealed class RolesOfRequestsTests
         ["RegisterSession"] = "admin write",
         ["SendCommands"] = "write",
         ["ChangeMembership"] = "admin",
+        ["InitCluster"] = "admin",
         ["TransferLeadership"] = "admin",
         ["TakeSnapshot"] = "admin",
         ["VerifyReplicas"] = "admin",

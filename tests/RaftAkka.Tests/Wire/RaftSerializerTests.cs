@@ -178,6 +178,7 @@ public sealed class RaftSerializerTests
         var random = new Random(seed);
         var descriptor = RaftAkka.Wire.Proto.RaftReflection.Descriptor.MessageTypes
             .Concat(RaftAkka.Wire.Proto.MembershipReflection.Descriptor.MessageTypes)
+            .Concat(RaftAkka.Wire.Proto.JoiningReflection.Descriptor.MessageTypes)
             .Concat(RaftAkka.Wire.Proto.DigestsReflection.Descriptor.MessageTypes)
             .Single(candidate => candidate.Name == type);
 

@@ -96,6 +96,13 @@ internal static class WireMessages
         new DigestVerdict(Header, 3, ReplicaState.Outvoted, "differs", true),
         new VerifyReplicas(new("orders"), new("raft"), new ServerId("node-2"), true),
         new ReplicasVerified(new(new(41), [new(new("node-2"), ReplicaState.Differs, "1e", "differs")]), "no"),
+        new AskToJoin(Header with { Founding = new(77) }, "10.0.0.1:4053", new(new(41), new(9), true, true)),
+        new JoinAnswer(Header, Standing.Leads, new(41), Members.WithRemovedAtMost(0))
+        {
+            Seat = new("node-2"), WasRemoved = true, IsSpare = true, Obstacle = "wait",
+        },
+        new InitCluster(new("orders"), new("raft")),
+        new InitAnswer(new("node-1"), InitOutcome.Waiting, "no answer"),
     ];
 
     /// <summary>
@@ -112,6 +119,9 @@ internal static class WireMessages
         if (type == typeof(BackupOpened)) return RandomBackup(random);
         if (type == typeof(BackupChunk)) return new BackupChunk(Number(random), new byte[random.Next(1, 400)]);
         if (type == typeof(ConnectClient)) return new ConnectClient(new(Name(random)), new(Name(random)), Name(random));
+        if (type == typeof(AskToJoin))
+            return new AskToJoin(
+                Header, Address(random), random.Next(3) == 0 ? null : (JoinRequest)Value(typeof(JoinRequest), random));
         return Value(type, random);
     }
 

@@ -14,8 +14,8 @@ internal sealed class Followers
 
     // Sorted by id. With so few servers a linear search is faster than a dictionary, and needs no JIT
     // compilation during an election.
-    private PeerProgress[] _all;
-    private ServerId[] _members;
+    private PeerProgress[] _all = [];
+    private ServerId[]? _members;
 
     /// <param name="members">The members.</param>
     /// <param name="last">The leader's last entry.</param>
@@ -23,8 +23,8 @@ internal sealed class Followers
     /// <param name="electionTimeout">The time in which a learner must catch up.</param>
     public Followers(Members members, LogIndex last, TimeSpan now, TimeSpan electionTimeout)
     {
-        (_electionTimeout, _members) = (electionTimeout, members.Others);
-        _all = [.. _members.Order().Select(server => new PeerProgress(server, last, now))];
+        _electionTimeout = electionTimeout;
+        Update(members, last, now);
     }
 
     /// <summary>All followers, sorted by id.</summary>

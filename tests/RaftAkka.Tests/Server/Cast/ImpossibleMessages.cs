@@ -88,6 +88,8 @@ internal static class ImpossibleMessages
             [typeof(AskDigest)] = header => [],
             [typeof(DigestReply)] = header => [],
             [typeof(DigestVerdict)] = header => [],
+            [typeof(AskToJoin)] = header => [Join(header)],
+            [typeof(JoinAnswer)] = header => [Plain(typeof(JoinAnswer), header)],   // Nobody has asked.
         };
 
     /// <summary>A message of a type with this header, whose other fields are valid.</summary>
@@ -113,6 +115,8 @@ internal static class ImpossibleMessages
         nameof(AskDigest) => new AskDigest(header, 1, Logs.At(2)),
         nameof(DigestReply) => new DigestReply(header, 1, new Digest { Hash = "1e" }),
         nameof(DigestVerdict) => new DigestVerdict(header, 1, ReplicaState.Outvoted, "", false),
+        nameof(AskToJoin) => Join(header),
+        nameof(JoinAnswer) => new JoinAnswer(header, Standing.Founds, default, Logs.Members("rogue sam")),
         _ => throw new ArgumentException($"write a plain {type.Name}, and what cannot be in it", nameof(type)),
     };
 
@@ -167,6 +171,10 @@ internal static class ImpossibleMessages
 
         return LogSlice.Of(entries);
     }
+
+    // Any server may ask, but only for its own address.
+    private static AskToJoin Join(MessageHeader header) =>
+        new(header, "elsewhere:1", new JoinRequest(Logs.At(1), new DiskId(88), false, false));
 
     private static LogEntry Raw(EntryKind kind, byte[] payload) => LogEntry.Create(Logs.Id(3, 5), kind, payload);
 

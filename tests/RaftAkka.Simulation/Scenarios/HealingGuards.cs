@@ -1,0 +1,258 @@
+using RaftAkka.Protocol.Messages.Clients;
+using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Server.State;
+using RaftAkka.Simulation.Workloads;
+using RaftAkka.Testing.Judging;
+using Xunit.Sdk;
+
+namespace RaftAkka.Simulation.Scenarios;
+
+/// <summary>Each guard of healing has a story that ends well, and fails when the guard is taken away.</summary>
+public sealed class HealingGuards
+{
+    private static readonly ServerRules Right = ServerRules.Default;
+
+    private static readonly Dictionary<string, Action<bool>> Stories = new()
+    {
+        ["a member that answers is not replaced"] = MemberThatAnswers,
+        ["a late request does nothing"] = LateRequest,
+        ["a repair needs a healthy majority"] = HealthyMajority,
+        ["one server is repaired at a time"] = OneAtATime,
+        ["all members can take part"] = AllCanTakePart,
+        ["old data stays until the replacement votes"] = OldDataStays,
+        ["data moves only after the commit"] = CommitComesFirst,
+        ["an empty server needs the setting"] = EmptyServer,
+        ["a removed server stays out"] = RemovedServer,
+        ["one setting turns healing off"] = TurnedOff,
+        ["a spare has caught up"] = SpareHasCaughtUp,
+        ["only init founds a cluster"] = OnlyInitFounds,
+        ["a client refuses a second cluster"] = ClientRefuses,
+    };
+
+    public static TheoryData<string> Names => [.. Stories.Keys];
+
+    [Theory, MemberData(nameof(Names))]
+    public void The_guard_holds(string name) => Stories[name](false);
+
+    [Theory, MemberData(nameof(Names))]
+    public void A_planted_bug_is_caught(string name) => Assert.ThrowsAny<XunitException>(() => Stories[name](true));
+
+    private static ServerRules Without(HealingGuard guard, bool isPlanted) => !isPlanted ? Right : Right with
+    {
+        Obstacles = (members, seat, health) =>
+            HealingRules.Obstacles(members, seat, health).Where(obstacle => obstacle.Guard != guard),
+    };
+
+    private static ServerRules Joining(Func<JoinFacts, JoinFacts> mistake, bool isPlanted) =>
+        !isPlanted ? Right : Right with { Join = (own, seat) => JoinRule.Decide(mistake(own), seat) };
+
+    private static bool IsRequest(string to, object message) => message is AskToJoin { Request: not null };
+
+    // An operator puts the file back while the request is on its way.
+    private static void MemberThatAnswers(bool isPlanted)
+    {
+        var cluster = new HealingStory(rules: Without(HealingGuard.SeatIsSilent, isPlanted)).InUse();
+        var server = cluster.Story.Followers[0];
+        cluster.Holds = IsRequest;
+        var undo = cluster.Damages(server);
+        cluster.Story.RunUntil(() => cluster.HeldCount > 0, "it asks");
+
+        server.Kill("for a repair by hand");
+        undo();
+        server.Start();
+        cluster.Story.RunFor(Story.Second);
+        cluster.Deliver();
+        cluster.Story.RunFor(Story.Second);
+
+        Assert.Equal("(s1 s2 s3)", cluster.Members);
+    }
+
+    private static void LateRequest(bool isPlanted)
+    {
+        var cluster = new HealingStory(rules: isPlanted ? Right with { IsCurrent = (_, _) => true } : Right).InUse();
+        var server = cluster.Story.Followers[0];
+        cluster.Holds = IsRequest;
+        cluster.Damages(server);
+        cluster.Story.RunUntil(() => cluster.HeldCount > 0, "it asks");
+        server.Kill("and asks again");
+        cluster.Holds = (_, _) => false;
+        server.Start();
+        cluster.AwaitsRepairOf(server);
+
+        server.Kill("for a while");
+        cluster.Story.RunFor(Story.Second);
+        cluster.Deliver();
+        cluster.Story.RunFor(Story.Second);
+
+        Assert.True(cluster.World.Protocol.Members.IsVoter(server.Id), cluster.Members);
+    }
+
+    private static void HealthyMajority(bool isPlanted)
+    {
+        var cluster = new HealingStory(rules: Without(HealingGuard.HealthyMajority, isPlanted)).InUse();
+        var (server, outvoted) = (cluster.Story.Followers[0], cluster.Story.Followers[1]);
+        cluster.Holds = (to, message) => to == outvoted.Name && message is InstallSnapshot;
+        outvoted.Corrupt();
+        cluster.Story.RunUntil(() => outvoted.IsOutvoted, "it is outvoted");
+
+        cluster.Damages(server);
+
+        cluster.Waits(server, "the healthy voters are no majority without");
+    }
+
+    private static void OneAtATime(bool isPlanted)
+    {
+        var cluster = new HealingStory(servers: 5, Without(HealingGuard.OneAtATime, isPlanted)).InUse();
+        var (first, second) = (cluster.Story.Followers[0], cluster.Story.Followers[1]);
+        cluster.Holds = (to, message) => to == first.Name && message is AppendEntries;
+        cluster.Damages(first);
+        cluster.Story.RunUntil(() => first.Repairs.HasOldData, "the first is admitted");
+
+        cluster.Damages(second);
+
+        cluster.Waits(second, $"{first.Name}.gen2 has to catch up first");
+        cluster.Holds = (_, _) => false;
+        cluster.AwaitsRepairOf(first);
+        cluster.AwaitsRepairOf(second);
+        cluster.Story.EndsWell();
+    }
+
+    private static void AllCanTakePart(bool isPlanted)
+    {
+        var cluster = new HealingStory(servers: 5, Without(HealingGuard.AllCanTakePart, isPlanted)).InUse();
+        var (server, old) = (cluster.Story.Followers[0], cluster.Story.Followers[1]);
+        cluster.Runs(old, ReleaseLevel.V020);
+        cluster.Story.RunFor(Story.Second);
+
+        cluster.Damages(server);
+
+        cluster.Waits(server, $"{old.Name} is not known to run 0.3.0");
+        cluster.Runs(old, ReleaseLevel.Current);
+        cluster.AwaitsRepairOf(server);
+    }
+
+    private static void OldDataStays(bool isPlanted)
+    {
+        var cluster = new HealingStory(rules: isPlanted ? Right with { IsFullMember = (_, _) => true } : Right).InUse();
+        var server = cluster.Story.Followers[0];
+        cluster.Holds = (to, message) => to == server.Name && message is AppendEntries;
+        cluster.Damages(server);
+        cluster.Story.RunUntil(() => server.Id.Value != server.Name, "it is admitted");
+
+        cluster.Waits(server, "Until then its old data stays in");
+        cluster.Holds = (_, _) => false;
+        cluster.AwaitsRepairOf(server);
+    }
+
+    // The planted leader shows a change that it has only appended.
+    private static void CommitComesFirst(bool isPlanted)
+    {
+        var cluster = new HealingStory().InUse();
+        var (server, other) = (cluster.Story.Followers[0], cluster.Story.Followers[1]);
+        cluster.Holds = (to, message) => to == other.Name && message is AppendEntries { Entries.IsEmpty: false };
+        if (isPlanted)
+            cluster.Changes = message => message is JoinAnswer answer ? answer with { Standing = Standing.Leads } : message;
+
+        cluster.Damages(server);
+
+        cluster.Waits(server, "Its data is unchanged");
+    }
+
+    private static void EmptyServer(bool isPlanted)
+    {
+        var cluster = new HealingStory(rules: Joining(own => own with { ReplacesEmpty = true }, isPlanted)).InUse();
+        var server = cluster.Story.Followers[0];
+
+        HealingStory.Wipes(server);
+
+        cluster.Waits(server, "If the volume is not mounted");
+    }
+
+    private static void RemovedServer(bool isPlanted)
+    {
+        var cluster = new HealingStory(
+            rules: Joining(own => own with { Data = OwnData.Empty, JoinsByItself = true }, isPlanted)).InUse();
+        var (world, server) = (cluster.World, cluster.Story.Followers[0]);
+        server.Kill("for its removal");
+        cluster.Asks<MembersChanged>(
+            cluster.Story.Leader, new ChangeMembership(world.Cluster, world.Group, 1, [new MemberChange.Remove(server.Id)]));
+
+        cluster.Damages(server);
+
+        cluster.Waits(server, "The cluster has no place for it");
+    }
+
+    // The planted bug ignores the setting.
+    private static void TurnedOff(bool isPlanted)
+    {
+        var cluster = new HealingStory(settings: node => node with { Heals = isPlanted }).InUse();
+        var server = cluster.Story.Followers[0];
+
+        cluster.Damages(server);
+        cluster.Story.RunFor(3 * Story.Second);
+
+        Assert.Equal("(s1 s2 s3)", cluster.Members);
+        Assert.Contains("is damaged at byte", server.Failure?.Message, StringComparison.Ordinal);
+    }
+
+    // The planted spare claims entries that it lacks.
+    private static void SpareHasCaughtUp(bool isPlanted)
+    {
+        var cluster = new HealingStory(settings: node => node with { Spares = ["s4"], SpareAfter = Story.Second }).InUse();
+        var (world, spare, silent) = (cluster.World, cluster.World.AddServer(), cluster.Story.Followers[0]);
+        spare.Start();
+        cluster.Story.RunUntil(() => spare.Applied == world.Machines.CommandsApplied, "the spare has the state");
+        spare.Disk.Faults.IsFull = spare.SnapshotDisk.Faults.IsFull = true;
+        cluster.Holds = (to, message) => to == spare.Name && message is AppendEntries { Entries.IsEmpty: false };
+        cluster.Changes = message => isPlanted && message is AppendRejected rejected && rejected.Header.Sender == spare.Id
+            ? new AppendAccepted(rejected.Header, rejected.Rejected.Index, rejected.Round) { IsSpare = true }
+            : message;
+        cluster.Story.Puts("ann", "a");
+
+        silent.Kill("for good");
+        cluster.Story.RunFor(4 * Story.Second);
+
+        Assert.Equal("(s1 s2 s3 s4~)", cluster.Members);
+    }
+
+    // The planted bug tells each server that the others found a cluster.
+    private static void OnlyInitFounds(bool isPlanted)
+    {
+        var cluster = new HealingStory(discovers: true);
+        var founders = cluster.World.Protocol.Members;
+        if (isPlanted)
+            cluster.Changes = message =>
+                message is JoinAnswer answer ? answer with { Standing = Standing.Founds, Members = founders } : message;
+
+        cluster.Waits(cluster.World[1], "run 'raftakka init'");
+
+        Assert.Null(cluster.World.Leader);
+    }
+
+    // The planted servers tell no founding id.
+    private static void ClientRefuses(bool isPlanted)
+    {
+        var cluster = new HealingStory(discovers: true);
+        var (world, story) = (cluster.World, cluster.Story);
+        if (isPlanted)
+            cluster.Changes = message => message switch
+            {
+                ClientConnected connected => connected with { View = connected.View with { Founding = null } },
+                KeepAliveReply reply => reply with { View = reply.View with { Founding = null } },
+                _ => message,
+            };
+        HealingWorkload.Found(world, world[1]);
+        cluster.InUse();
+
+        world.TearDown();
+        world.SetUpAnew();
+        world.StartServers();
+        HealingWorkload.Found(world, world[1]);
+        story.Puts("bea", "a");
+        story.RunFor(10 * Story.Second);
+        story.User("ann").Get("a");
+        story.RunUntil(() => !story.User("ann").IsWaiting, "ann's call ends", within: 30 * Story.Second);
+
+        Assert.NotEqual(Outcome.Known, story.User("ann").LastOutcome);
+    }
+}
