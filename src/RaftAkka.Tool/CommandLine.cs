@@ -37,6 +37,7 @@ internal sealed class CommandLine
     {
         _root.Add(UpVerb.Make(services));
         _root.Add(NodeVerb.Make(services.RunNode));
+        _root.Add(InitVerb.Make(console, "raftakka"));
         foreach (var verb in KeyVerbs.All(console, services)) _root.Add(verb);
         _root.Add(new StoreVerbs(console, services).Make());
         _root.Add(new LeaseVerbs(console, services).Make());
@@ -64,7 +65,7 @@ internal sealed class CommandLine
     /// <summary>Whether the verb of a command line handles cancellation, and then ends cleanly.</summary>
     public static bool HandlesCancellation(IReadOnlyList<string> arguments) => arguments.Count > 0 && arguments[0]
         is "node" or "put" or "get" or "del" or "cas" or "list" or "txn" or "compact" or "watch" or "status" or "snapshot" or "backup"
-            or "store" or "lease" or "member" or "transfer" or "lock" or "elect" or "verify" or "repair" or "page";
+            or "store" or "lease" or "member" or "transfer" or "lock" or "elect" or "verify" or "repair" or "page" or "init";
 
     /// <param name="arguments">The command line.</param>
     /// <param name="stop">Cancels a verb that handles cancellation.</param>

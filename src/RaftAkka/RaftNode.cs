@@ -72,6 +72,7 @@ public sealed class RaftNode : UntypedActor
         ArgumentNullException.ThrowIfNull(settings);
         ArgumentNullException.ThrowIfNull(machine);
         settings.Validate();
+        settings = new AddressSearch().Resolve(settings, nameof(RaftNodeSettings));
         SpareThreads.Start();
         return Props(settings, RaftNodeParts.OfProduction(settings, machine));
     }

@@ -1,3 +1,4 @@
+using System.Net;
 using Akka.Actor;
 using RaftAkka.Log;
 using RaftAkka.Machine;
@@ -105,8 +106,9 @@ internal sealed record RaftNodeParts
         Peers = system => new RemotePeers(system, settings.Group),
         Links = PeerLinks.Props,
         Sessions = ClientSessions.Props,
-        Discover = () => Task.FromResult<IReadOnlyList<string>>(
-            [.. settings.Servers.Concat(settings.Members.Select(member => member.Address))]),
+        Discover = () => settings.Servers.Count > 0
+            ? new ServerList(settings.Servers).DiscoverAsync(Dns.GetHostAddressesAsync)
+            : Task.FromResult(settings.Seeds),
         Incarnation = Incarnations.Draw(),
         Random = settings.RandomSeed is { } seed ? new Random(seed) : new Random(),
     };

@@ -162,6 +162,21 @@ public sealed class CheckVerbTests : IDisposable
         Assert.StartsWith("Only the memory of", called.Error, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("", 0, "is valid for a client.")]
+    [InlineData("--data d --port 2", 0, "is valid for server 127.0.0.1-2 and a client.")]
+    [InlineData("--data d --address far.test:1", 0, "is valid for server far-1 and a client.")]
+    [InlineData("--data d", 2, "Several of raft.servers are on this machine")]
+    public void One_file_is_for_servers_and_clients(string flags, int status, string verdict)
+    {
+        File.WriteAllText(FilePath, """raft { cluster-id = c, servers = "127.0.0.1:{1..3}" }""");
+
+        var called = new Calling().With(["check", FilePath, .. flags.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
+
+        Assert.Equal(status, called.Status);
+        Assert.Contains(verdict, called.Error, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Only_the_first_mistakes_are_listed() => Assert.EndsWith(
         "… and 980 more.\n",

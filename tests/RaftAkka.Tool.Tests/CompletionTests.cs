@@ -23,7 +23,7 @@ public sealed class CompletionTests
     {
         var offered = await CompleteAsync("");
 
-        Assert.StartsWith("up node put get ", offered, StringComparison.Ordinal);
+        Assert.StartsWith("up node init put get ", offered, StringComparison.Ordinal);
         Assert.DoesNotContain("--", offered, StringComparison.Ordinal);
     }
 

@@ -50,7 +50,7 @@ internal sealed class ClientOptions(ClusterId? fallbackCluster = null)
     {
         Description = "The timeout, such as 500ms, 5s or 2m. Default: from the file, or 10s" + (
             fallbackCluster is null
-                ? "; 2s for status; 1m for snapshot, backup, verify, repair and member add."
+                ? "; 2s for status; 1m for init, snapshot, backup, verify, repair and member add."
                 : ". It applies to each step."),
         HelpName = "TIME",
         CustomParser = Parse.Duration,

@@ -21,6 +21,23 @@ public sealed class RaftAdminClient(RaftClient raft)
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan VerifyTimeout = TimeSpan.FromMinutes(1);
 
+    /// <summary>
+    /// Founds a cluster from running servers with <c>raft.servers</c>, once all of them answer, and waits for its leader.
+    /// Never call it at each start: after the loss of all disks, it would found an empty cluster.
+    /// </summary>
+    /// <param name="progress">Gets what the call waits for, like the handler of <see cref="CaughtUpAsync"/>.</param>
+    /// <param name="timeout">How long to try. Default: one minute.</param>
+    /// <param name="cancellationToken">Ends the wait, but not a founding that has begun.</param>
+    /// <returns>True if the call has founded the cluster; false if that existed.</returns>
+    /// <exception cref="MembersNotChangedException">Nothing was founded; the message says why.</exception>
+    public Task<bool> InitAsync(
+        IProgress<string>? progress = null, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        var call = new InitCall(timeout ?? TimeSpan.FromMinutes(1));
+        if (progress is not null) call.Progress = new ThreadPoolProgress<string>(progress, call.Fail);
+        return raft.AskAsync(call, cancellationToken);
+    }
+
     /// <summary>Asks the leader for the members of the cluster, and for the progress of each.</summary>
     /// <param name="timeout">How long to try.</param>
     /// <param name="cancellationToken">Ends the call.</param>
@@ -59,7 +76,7 @@ public sealed class RaftAdminClient(RaftClient raft)
         ServerId server, IProgress<ClusterMember>? progress = null, CancellationToken cancellationToken = default)
     {
         var call = new MembersCall([], DefaultTimeout) { Awaited = server };
-        if (progress is not null) call.Progress = new ThreadPoolProgress(progress, call);
+        if (progress is not null) call.Progress = new ThreadPoolProgress<ClusterMember>(progress, call.Fail);
         return raft.AskAsync(call, cancellationToken);
     }
 

@@ -205,6 +205,7 @@ internal sealed class RaftClientActor : UntypedActor, IClientFrame
             case VerifyCall call:
                 Context.ActorOf(VerifyRequest.Props(call, settings, servers, [.. map.LeaderFirst]));
                 break;
+            case InitCall call: Context.ActorOf(InitRequest.Props(call, settings, servers)); break;
             case BackupCall call: Context.ActorOf(BackupDownload.Props(call, settings, servers)); break;
             case MembersCall call: Context.ActorOf(MembershipRequest.Props(call, settings, servers, [.. map.LeaderFirst])); break;
             case CanceledCall canceled: _parts.Expiry.OnCanceled(canceled.Call); break;

@@ -4,17 +4,17 @@
 namespace RaftAkka.Client;
 
 /// <summary>
-/// Reports a server's progress to a caller's handler, which may block, even on this client: on one thread of the pool at a
+/// Reports progress to a caller's handler, which may block, even on this client: on one thread of the pool at a
 /// time, and only the latest report.
 /// </summary>
-internal sealed class ThreadPoolProgress(IProgress<ClusterMember> handler, MembersCall call)
-    : IProgress<ClusterMember>, IThreadPoolWorkItem
+internal sealed class ThreadPoolProgress<T>(IProgress<T> handler, Action<Exception> fail)
+    : IProgress<T>, IThreadPoolWorkItem where T : class
 {
     private readonly Lock _lock = new();
-    private ClusterMember? _latest;
+    private T? _latest;
     private bool _isRunning;
 
-    public void Report(ClusterMember value)
+    public void Report(T value)
     {
         lock (_lock)
         {
@@ -28,21 +28,21 @@ internal sealed class ThreadPoolProgress(IProgress<ClusterMember> handler, Membe
 
     void IThreadPoolWorkItem.Execute()
     {
-        while (Take() is { } member)
+        while (Take() is { } report)
         {
             try
             {
-                handler.Report(member);
+                handler.Report(report);
             }
             catch (Exception e)
             {
-                call.Fail(new QueryFailedException($"The progress handler threw: {e.Message}", e));
+                fail(new QueryFailedException($"The progress handler threw: {e.Message}", e));
                 return;
             }
         }
     }
 
-    private ClusterMember? Take()
+    private T? Take()
     {
         lock (_lock)
         {

@@ -17,6 +17,19 @@ public sealed class JournalClusterTests : IDisposable
     private readonly IReadOnlyList<int> _ports = FreePorts.Find(3);
 
     [Fact]
+    public async Task A_server_and_a_client_take_the_list_of_servers()
+    {
+        var servers = $"servers = \"{Address(1)}\"";
+        await using var server = Start($"{At(_folder["n1"])}{servers}, auto-initialize = off");
+        await using var client = Start(servers);
+
+        Assert.True(await new RaftAdminClient(server.Client).InitAsync());
+        await client.WriteAsync("id", 7);
+
+        Assert.Equal([7], await server.RecoverAsync("id"));
+    }
+
+    [Fact]
     public async Task An_embedded_server_grows_to_three_which_lose_it_without_stopping_an_actor_or_a_query()
     {
         await using (var embedded = Start(At(_folder["n1"])))

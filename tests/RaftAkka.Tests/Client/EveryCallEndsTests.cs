@@ -93,12 +93,12 @@ public sealed class EveryCallEndsTests : ClientTest
         using var entered = new SemaphoreSlim(0);
         using var mayLeave = new SemaphoreSlim(0);
         var seen = new List<long>();
-        var progress = new ThreadPoolProgress(new Handler(one =>
+        var progress = new ThreadPoolProgress<ClusterMember>(new Handler(one =>
         {
             seen.Add(one.Behind);
             entered.Release();
             mayLeave.Wait(TimeSpan.FromSeconds(10));
-        }), call);
+        }), call.Fail);
 
         progress.Report(member with { Behind = 3 });
         Assert.True(await entered.WaitAsync(TimeSpan.FromSeconds(10)));
@@ -114,7 +114,7 @@ public sealed class EveryCallEndsTests : ClientTest
     public async Task A_progress_handler_that_throws_ends_the_call()
     {
         var call = new MembersCall([], Seconds(10));
-        new ThreadPoolProgress(new Handler(_ => throw new InvalidOperationException("mine")), call)
+        new ThreadPoolProgress<ClusterMember>(new Handler(_ => throw new InvalidOperationException("mine")), call.Fail)
             .Report(new ClusterMember(N3.Id, "h3:1", MemberRole.Learner, 0));
 
         var failed = await Assert.ThrowsAsync<QueryFailedException>(() => call.Outcome.WaitAsync(TimeSpan.FromSeconds(10)));

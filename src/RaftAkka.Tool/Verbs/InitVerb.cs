@@ -1,0 +1,56 @@
+using System.Text.Json.Nodes;
+using RaftAkka.Client;
+using RaftAkka.Protocol;
+using RaftAkka.Tool.Cli;
+using RaftAkka.Tool.Cluster;
+using RaftAkka.Tool.Output;
+
+namespace RaftAkka.Tool.Verbs;
+
+/// <summary><c>raftakka init</c>: founds the cluster of servers with <c>raft.servers</c>.</summary>
+internal static class InitVerb
+{
+    public static Verb Make(ToolConsole console, string program, ClusterId? fallbackCluster = null)
+    {
+        var verb = new Verb(
+            "init",
+            "Founds a new cluster. Its servers have raft.servers, and must all run. Waits for them, and then "
+                + "for a leader. Safe to repeat, but never let it run by itself: after the loss of all "
+                + "disks, it would found an empty cluster. Exit status 0: founded, or the cluster exists; "
+                + "1: refused; 2: wrong usage; 3: no leader in time, by default 1m; 4: not permitted.",
+            $"{program} init --config hocon/local.conf");
+        var options = new ClientOptions(fallbackCluster);
+        options.AddTo(verb);
+        verb.SetAction(async (line, stop) =>
+        {
+            await using var cluster = RaftCommands.Connect(options.Target(line), console.Warn);
+            try
+            {
+                var isNew = await new RaftAdminClient(cluster.Client)
+                    .InitAsync(new Changes(console), ClientOptions.Timeout(line), stop);
+                if (options.IsJson(line)) console.WriteBytes(JsonLine.Of(Json(cluster.Name, isNew)));
+                else if (isNew) console.Error.WriteLine($"ok, founded cluster {cluster.Name}");
+                else console.Error.WriteLine($"ok, cluster {cluster.Name} exists; nothing was founded");
+                return ExitCode.Done;
+            }
+            catch (MembersNotChangedException late) when (late.Kind == FailureKind.Unavailable)
+            {
+                throw ToolException.Unknown(late.Message);
+            }
+        });
+        return verb;
+    }
+
+    public static JsonObject Json(ClusterId cluster, bool isNew) =>
+        new() { ["cluster"] = cluster.Value, ["founded"] = isNew };
+
+    private sealed class Changes(ToolConsole console) : IProgress<string>
+    {
+        private string? _last;
+
+        public void Report(string value)
+        {
+            if (value != _last) console.Error.WriteLine(Settings.MessageText.Line(_last = value));
+        }
+    }
+}

@@ -1,0 +1,115 @@
+using Akka.Actor;
+using RaftAkka.Client.Connections;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Messages.Clients;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Client;
+
+/// <summary>A request to found the cluster. Its result says whether it did.</summary>
+internal sealed class InitCall(TimeSpan timeout) : AdminCall<bool>(timeout)
+{
+    public const string Unknown = "It is unknown whether this call has founded the cluster.";
+    public const string Advice = "Check the status of the servers. It is safe to ask again.";
+
+    public IProgress<string>? Progress { get; set; }
+
+    public override void Refuse(string reason) =>
+        Fail(new MembersNotChangedException(null, reason) { Kind = FailureKind.Permanent });
+
+    protected override void Cancel(CancellationToken token) =>
+        Fail(new CallCanceledException($"{Unknown} {Advice}", outcomeUnknown: true, token));
+}
+
+/// <summary>
+/// Repeats an <see cref="InitCall"/> to one seed while that answers, until the cluster has a leader. The
+/// seed's status comes first: it shows a leader, and whether the seed's release knows the request.
+/// </summary>
+internal sealed class InitRequest(InitCall call, RaftClientSettings settings, IServers servers)
+    : RequestActor(call.Outcome, call.Timeout, servers)
+{
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(250);
+
+    private int _seed;
+    private int _unanswered;
+    private bool _isFounding;
+    private string? _facts;
+
+    private string Address => settings.Seeds[_seed % settings.Seeds.Count];
+
+    private string Facts => _facts ?? new LeaderHints(settings.Seeds).Explain(Host.Dials, settings);
+
+    public static Props Props(InitCall call, RaftClientSettings settings, IServers servers) =>
+        Akka.Actor.Props.Create(() => new InitRequest(call, settings, servers));
+
+    protected override void Begin() => Ask(new AskStatus(settings.Cluster, settings.Group));
+
+    protected override void OnDeadline() => GiveUp($"The cluster has no leader after {Seconds}: {Facts}.");
+
+    protected override void OnStopped() => GiveUp("The client was stopped.");
+
+    protected override void OnAnswer(object message)
+    {
+        switch (message)
+        {
+            case ServerStatus { View.Leader: not null }: OnExists(); break;
+            case ServerStatus status when status.Role == ServerRole.Recovering:
+                Report($"{status.Server} is reading its log");
+                break;
+            case ServerStatus { Release: < ReleaseLevel.Current } old:
+                Report($"{old.Server} runs a release without init, and knows no leader");
+                break;
+            case ServerStatus:
+                _unanswered++;
+                Ask(new InitCluster(settings.Cluster, settings.Group));
+                break;
+            case InitAnswer answer: OnInitAnswer(answer); break;
+            case ClientRefused { IsNotPermitted: true } denied: call.Deny(denied.Reason); break;
+            case ClientRefused refused: call.Refuse(refused.Reason); break;
+            default: Unhandled(message); break;
+        }
+    }
+
+    private void Ask(object request)
+    {
+        Send(Address, request);
+        RetryAfter(settings.ServerTimeout, () =>
+        {
+            if (++_seed % settings.Seeds.Count == 0 && _facts is null) call.Progress?.Report(Facts);
+            Begin();
+        });
+    }
+
+    private void OnInitAnswer(InitAnswer answer)
+    {
+        _unanswered--;
+        _isFounding |= answer.Outcome == InitOutcome.Founding;
+        if (answer.Outcome == InitOutcome.Refused)
+            GiveUp($"{answer.Server} cannot found a cluster: {answer.Facts}.", FailureKind.Permanent);
+        else if (answer.Outcome == InitOutcome.Exists && !_isFounding) OnExists();
+        else if (answer.Outcome == InitOutcome.Waiting) Report($"{answer.Server} waits: {answer.Facts}");
+        else Report($"{answer.Server} waits for the first election: {answer.Facts}");
+        RetryAfter(RetryInterval, Begin);
+    }
+
+    private void OnExists()
+    {
+        // A lost answer may have said that the founding began.
+        if (_isFounding || _unanswered == 0) call.Complete(_isFounding);
+        else GiveUp("The cluster exists, but a server's answer was lost.");
+    }
+
+    private void Report(string facts)
+    {
+        _facts = facts;
+        call.Progress?.Report(facts);
+    }
+
+    private void GiveUp(string facts, FailureKind kind = FailureKind.Unavailable) => call.Fail(
+        _isFounding || _unanswered > 0
+            ? new OutcomeUnknownException($"{facts} {InitCall.Unknown} {InitCall.Advice}")
+            : new MembersNotChangedException(null, $"{facts} Nothing was founded. {InitCall.Advice}")
+            {
+                Kind = kind,
+            });
+}
