@@ -18,8 +18,17 @@ public enum ReplicaState : byte
     /// <summary>The state differs, but is not proven wrong. The server keeps answering.</summary>
     Differs = 4,
 
-    /// <summary>The state is wrong. The server neither answers nor leads until it is repaired.</summary>
+    /// <summary>The state is wrong or lost. The server neither answers nor leads until its repair.</summary>
     Outvoted = 5,
+}
+
+/// <summary>Why an outvoted follower asks the leader for a snapshot. The numbers are on the wire.</summary>
+internal enum RepairNeed : byte
+{
+    /// <summary>It needs none, or waits for an operator.</summary>
+    None = 0,
+    Diverged = 1,
+    Lost = 2,
 }
 
 /// <summary>The result of comparing the states of all servers.</summary>

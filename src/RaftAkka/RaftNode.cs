@@ -45,6 +45,7 @@ public sealed class RaftNode : UntypedActor
     private IReadOnlyList<MemberAddress> _members;
     private RaftLeaderChanged? _leader;
     private IStateMachine? _usedMachine;
+    private Exception? _stateDamage;   // The cause of the last restart over a damaged state.
     private TimeSpan _restartDelay;
     private bool _isReady;
     private bool _hasFailed;
@@ -114,6 +115,13 @@ public sealed class RaftNode : UntypedActor
         {
             BeginRestart(cause);
             return Directive.Resume;   // The actor stops with the others, and Akka logs no error.
+        }
+
+        // The next store throws the same exception if no other server can replace the state.
+        if (Settings.Heals && cause != _stateDamage && StateErrors.IsDamage(cause))
+        {
+            if (!_isRestarting) OnStateDamaged(cause);
+            return Directive.Resume;
         }
 
         if (_identity.TryHeal(cause, _members))
@@ -197,6 +205,8 @@ public sealed class RaftNode : UntypedActor
         _sessions = Start(
             _parts.Sessions(Settings, _server.Actor, streams, validation).WithDispatcher(CallerRunsDispatcher.Name), SessionsName);
         if (_parts.Links is { } links) _links = Start(links(Settings), "links");
+        if (_parts.Scrubs && Settings.ScrubInterval > TimeSpan.Zero)
+            Start(Scrubber.Props(_snapshots, log, _server.Actor, Settings), "scrub");
         (_isRestarting, _running) = (false, Context.GetChildren().Count());
     }
 
@@ -219,6 +229,13 @@ public sealed class RaftNode : UntypedActor
                 + "data as it is until then. Check the disk.", Settings.Server, facts);
         else Context.GetLogger().Warning(LogId.LogDamaged, "raft {0}: {1} Reading it again.", Settings.Server, facts);
         Restart(isProven ? TimeSpan.Zero : Settings.HeartbeatInterval, isMachineUsed: _isReady);
+    }
+
+    private void OnStateDamaged(Exception cause)
+    {
+        Context.GetLogger().Warning(LogId.StateLost, "{0}", StateErrors.Damaged(Settings.Server, cause));
+        _snapshots.Damage = _stateDamage = cause;
+        Restart(SnapshotWriter.ResourcesRetryInterval, isMachineUsed: true);
     }
 
     private void Restart(TimeSpan delay, bool isMachineUsed)
@@ -298,7 +315,9 @@ public sealed class RaftNode : UntypedActor
 
         _memory?.Release();
         _snapshots.Dispose();
+        var damage = _snapshots.Damage;
         (_snapshots, _restarts) = (_parts.Snapshots(), _restarts + 1);
+        _snapshots.Damage = damage;
         if (_pause is not null) OnPaused();
         else if (_restartDelay == TimeSpan.Zero) Self.Tell(new RestartDue(_restarts));
         else Context.System.Scheduler.TellAfter(_restartDelay, Self, new RestartDue(_restarts));

@@ -77,6 +77,9 @@ internal sealed record RaftNodeParts
     /// <summary>Measures the data directory; null for a disk without limits.</summary>
     public DiskMeter? Meter { get; init; }
 
+    /// <summary>Whether the node scrubs its files if its settings say so.</summary>
+    public bool Scrubs { get; init; }
+
     /// <summary>Gets the node's events. On the event stream they are mixed with those of other groups.</summary>
     public IActorRef? Listener { get; init; }
 
@@ -89,6 +92,7 @@ internal sealed record RaftNodeParts
     private static RaftNodeParts OfProduction(RaftNodeSettings settings, Func<IStateMachine> machine, DiskMeter meter) => new()
     {
         Meter = meter,
+        Scrubs = true,
         Log = DurableLog.Props(
             () => FileDisk.At(settings.DataDirectory),
             new LogSettings

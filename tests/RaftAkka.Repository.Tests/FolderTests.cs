@@ -39,15 +39,16 @@ public sealed partial class FolderTests
             Server.Roles        : Server.Leadership Server.StateMachine Server.Reads Server.Membership Server.State
                                   Server.Messages Machine Snapshots Peers Log Dispatch Wire
             Server.Leadership   : Server.StateMachine Server.Reads Server.Membership Server.State Server.Messages Machine
-                                  Digests Snapshots Log Dispatch Wire
+                                  Digests Snapshots Log Dispatch Wire Telemetry
             Server.StateMachine : Server.Reads Server.Membership Server.State Machine Digests Snapshots Log Settings
+                                  Telemetry
             Server.Reads        : Server.Membership Server.State Machine Settings Dispatch
             Server.Membership   : Server.State Snapshots Peers Log Settings
             Server.State        : Server.Messages Machine Memory Snapshots Peers Log Settings Telemetry
             Server.Messages     : Machine
             Machine             : Memory Digests Snapshots Log UserCode Dispatch Wire Telemetry
             Digests             : Snapshots UserCode
-            Snapshots           : Peers Log UserCode Dispatch Telemetry Wire
+            Snapshots           : Peers Log UserCode Settings Dispatch Telemetry Wire
             Peers               : Hosts Settings Dispatch Telemetry Wire
             Hosts               : Tls Access Memory Settings Telemetry Wire
             Tls                 : Access Settings Telemetry Hocon

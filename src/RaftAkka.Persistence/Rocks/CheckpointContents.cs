@@ -31,22 +31,27 @@ internal sealed record CheckpointContents(IReadOnlyList<CheckpointFile> Files, l
     public static CheckpointContents ReadAndCheck(string directory)
     {
         var bytes = File.ReadAllBytes(Path.Combine(directory, Name));
-        var lines = Encoding.UTF8.GetString(bytes).TrimEnd('\n').Split('\n').Skip(1).Select(Parse).ToList();
-        if (lines is not [{ Path: Format } head, .. var files] || files.Count(IsManifest) != 1)
+        var text = Encoding.UTF8.GetString(bytes);
+        if (text.Contains("\nformat-", StringComparison.Ordinal)
+            && !text.Contains($"\n{Format} ", StringComparison.Ordinal))
             throw new IOException($"the file {Name} is damaged, or a later version has written it");
+
+        var lines = text.TrimEnd('\n').Split('\n').Skip(1).Select(Parse).ToList();
+        if (lines is not [{ Path: Format } head, .. var files] || files.Count(IsManifest) != 1)
+            throw new DamageException($"the file {Name} is damaged");
 
         foreach (var (name, length) in files)
         {
             var file = new FileInfo(Path.Combine(directory, name));
-            if (!file.Exists) throw new IOException($"the file {name} is missing");
+            if (!file.Exists) throw new DamageException($"the file {name} is missing");
             if (file.Length != length)
-                throw new IOException($"the file {name} has {file.Length} bytes instead of {length}");
+                throw new DamageException($"the file {name} has {file.Length} bytes instead of {length}") { Changed = name };
         }
 
         var contents = new CheckpointContents(files, head.Bytes);
         return contents.Encode(directory).AsSpan().SequenceEqual(bytes)
             ? contents
-            : throw new IOException($"the file {files.Single(IsManifest).Path} or {Name} is damaged");
+            : throw new DamageException($"the file {files.Single(IsManifest).Path} or {Name} is damaged");
     }
 
     /// <summary>The bytes of the list, for a directory that has the files.</summary>
@@ -64,5 +69,12 @@ internal sealed record CheckpointContents(IReadOnlyList<CheckpointFile> Files, l
         && long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var bytes)
         && name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '.')
             ? new CheckpointFile(name, bytes)
-            : throw new IOException($"the file {Name} is damaged");
+            : throw new DamageException($"the file {Name} is damaged");
+
+    /// <summary>The files are not those that were written.</summary>
+    public sealed class DamageException(string message) : IOException(message)
+    {
+        /// <summary>The file whose length has changed, also under its other names.</summary>
+        public string? Changed { get; init; }
+    }
 }

@@ -56,9 +56,9 @@ internal sealed unsafe class Database : IDisposable
     }), folder);
 
     /// <summary>Opens a database without a change to its directory.</summary>
-    public static Database OpenToRead(string path) => new(path, OpenDatabases.Open(path, () =>
+    public static Database OpenToRead(string path, nint options) => new(path, OpenDatabases.Open(path, () =>
     {
-        var db = rocksdb_open_for_read_only(RocksLibrary.Instance.Options, path, 0, out var error);
+        var db = rocksdb_open_for_read_only(options, path, 0, out var error);
         StorageErrors.Check(error, "open", path);
         return db;
     }), null);

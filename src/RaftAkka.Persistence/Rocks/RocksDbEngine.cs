@@ -1,5 +1,6 @@
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Engines;
+using RaftAkka.Snapshots;
 
 namespace RaftAkka.Persistence.Rocks;
 
@@ -11,7 +12,7 @@ namespace RaftAkka.Persistence.Rocks;
 /// Checkpoints and working copies share their files by hard links. On a file system without those, each
 /// checkpoint and each start copies the whole state.
 /// </remarks>
-public sealed class RocksDbEngine : IStorageEngine
+public sealed class RocksDbEngine : IStorageEngine, IScrubbable
 {
     private readonly string _root;
     private readonly CheckpointStore _checkpoints;
@@ -51,18 +52,34 @@ public sealed class RocksDbEngine : IStorageEngine
     }
 
     /// <inheritdoc/>
-    public IStateView Read(LogIndex checkpoint)
+    public IStateView Read(LogIndex checkpoint) => Read(checkpoint, RocksLibrary.Instance.Options);
+
+    IStateView IScrubbable.ReadFromDisk(LogIndex checkpoint)
     {
-        Checkpoints.Check(checkpoint);
-        using var database = Database.OpenToRead(_checkpoints.PathOf(checkpoint));
-        return new RocksReader(database, isFrozen: false);
+        try
+        {
+            return Read(checkpoint, RocksLibrary.Instance.DirectReads);
+        }
+        catch (StorageException e) when (!e.IsDamage)
+        {
+            return Read(checkpoint, RocksLibrary.Instance.UncachedReads);   // Not every file system has O_DIRECT.
+        }
     }
+
+    bool IScrubbable.IsInUse(string file) => WorkFolder.AnyHas(_root, file);
 
     /// <inheritdoc/>
     public void Delete(LogIndex checkpoint) => Checkpoints.Delete(checkpoint);
 
     /// <summary>Refuses further calls. Working copies and views stay valid until they are disposed.</summary>
     public void Dispose() => _isDisposed = true;
+
+    private RocksReader Read(LogIndex checkpoint, nint options)
+    {
+        Checkpoints.Check(checkpoint);
+        using var database = Database.OpenToRead(_checkpoints.PathOf(checkpoint), options);
+        return new RocksReader(database, isFrozen: false);
+    }
 
     private RocksWorkingCopy OpenCopy(LogIndex checkpoint) =>
         Create(folder => _checkpoints.CopyTo(checkpoint, folder.Database).DeletedBytes, pairs: null);

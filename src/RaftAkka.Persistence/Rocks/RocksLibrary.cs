@@ -59,9 +59,10 @@ internal sealed class RocksLibrary
         var library = Load([Library, $"{Library}-musl"]);
         NativeLibrary.SetDllImportResolver(Own, (name, _, _) => name == Library ? library : 0);
 
-        Options = rocksdb_options_create();
-        rocksdb_get_options_from_string(Options, string.Join(';', Settings), Options, out var error);
-        StorageErrors.Check(error, "configure", "RocksDB");
+        const string Uncached = "block_based_table_factory={no_block_cache=true};max_open_files=20;"
+            + "table_cache_numshardbits=0;skip_stats_update_on_db_open=true;max_file_opening_threads=1";
+        Options = Parse(string.Join(';', Settings));
+        (UncachedReads, DirectReads) = (Parse(Uncached), Parse($"{Uncached};use_direct_reads=true"));
 
         rocksdb_writeoptions_disable_WAL(WithoutWal = rocksdb_writeoptions_create(), 1);
         rocksdb_flushoptions_set_allow_write_stall(FlushAtOnce = rocksdb_flushoptions_create(), 1);
@@ -80,6 +81,12 @@ internal sealed class RocksLibrary
 
     public nint Options { get; }
 
+    /// <summary>For the scrub, to which a cached block would hide the damage of its file.</summary>
+    public nint UncachedReads { get; }
+
+    /// <summary>The same without the kernel's cache.</summary>
+    public nint DirectReads { get; }
+
     public nint WithoutWal { get; }
 
     public nint FlushAtOnce { get; }
@@ -94,6 +101,14 @@ internal sealed class RocksLibrary
     public nint RewriteLastLevel { get; }
 
     private static Assembly Own => typeof(RocksLibrary).Assembly;
+
+    private static nint Parse(string settings)
+    {
+        var options = rocksdb_options_create();
+        rocksdb_get_options_from_string(options, settings, options, out var error);
+        StorageErrors.Check(error, "configure", "RocksDB");
+        return options;
+    }
 
     /// <summary>Loads the first library that fits this system.</summary>
     public static nint Load(string[] names)

@@ -1,11 +1,12 @@
 using System.Runtime.InteropServices;
+using System.Text.RegularExpressions;
 using RaftAkka.Log;
 using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Persistence.Rocks;
 
 /// <summary>Turns the errors of RocksDB and of files into a <see cref="StorageException"/>.</summary>
-internal static class StorageErrors
+internal static partial class StorageErrors
 {
     // ENOSPC, EDQUOT of Linux and of macOS, ERROR_DISK_FULL and ERROR_HANDLE_DISK_FULL.
     private static readonly int[] NoSpace =
@@ -23,6 +24,8 @@ internal static class StorageErrors
         {
             IsDiskFull = text.Contains("No space left on device", StringComparison.Ordinal)
                 || text.Contains("quota exceeded", StringComparison.OrdinalIgnoreCase),
+            IsDamage = Damage().IsMatch(text) && !OtherCause().IsMatch(text),
+            DamagedFile = FileIn($"{text} {path}"),
         };
     }
 
@@ -39,6 +42,9 @@ internal static class StorageErrors
             {
                 IsDiskFull = failure is DiskException { Failure: DiskFailure.NoSpace }
                     || NoSpace.Contains(failure.HResult),
+                IsDamage = failure is FileNotFoundException or DirectoryNotFoundException
+                    or DiskException { Failure: DiskFailure.NotFound } or CheckpointContents.DamageException,
+                DamagedFile = FileIn($"{(failure as CheckpointContents.DamageException)?.Changed} {path}"),
             };
         }
     }
@@ -50,4 +56,21 @@ internal static class StorageErrors
     });
 
     public static bool IsOfFile(Exception failure) => failure is IOException or UnauthorizedAccessException;
+
+    // A table first, because other checkpoints share it.
+    private static string FileIn(string text) =>
+        Table().Match(text) is { Success: true } table ? table.Value : Checkpoint().Match(text).Value;
+
+    [GeneratedRegex("^Corruption|No such file or directory")]
+    private static partial Regex Damage();
+
+    // RocksDB also calls it corruption if it cannot read a file, or does not know its format.
+    [GeneratedRegex("Input/output error|Permission denied|open files|descriptors|newer version|nsupported")]
+    private static partial Regex OtherCause();
+
+    [GeneratedRegex(@"[0-9]+\.sst")]
+    private static partial Regex Table();
+
+    [GeneratedRegex("checkpoint-[0-9]{20}")]
+    private static partial Regex Checkpoint();
 }

@@ -72,4 +72,13 @@ public sealed class StorageException(string message, Exception? inner = null) : 
 {
     /// <summary>Whether there is no space, so that the operation may succeed later.</summary>
     public bool IsDiskFull { get; init; }
+
+    /// <summary>
+    /// Whether stored data is proven wrong or missing, so that the server may replace it. Not for a failed
+    /// read, or a newer format.
+    /// </summary>
+    public bool IsDamage { get; init; }
+
+    /// <summary>A part of the damaged file's <see cref="CheckpointFile.Path"/>; empty if unknown.</summary>
+    internal string DamagedFile { get; init; } = "";
 }

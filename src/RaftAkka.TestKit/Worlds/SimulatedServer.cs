@@ -94,6 +94,9 @@ internal sealed class SimulatedServer
     /// <summary>Whether the running node has opened its log.</summary>
     public bool HasOpenedLog { get; private set; }
 
+    /// <summary>Whether a fault has destroyed snapshots, so that the server may find none, or an old one.</summary>
+    public bool IsStateDamaged { get; set; }
+
     /// <summary>Whether the server has refused to start with its damaged disk, as it may.</summary>
     public bool HasRefused => IsDamaged && Failure is not null && !_world.Settings.Node.Heals;
 
@@ -254,7 +257,7 @@ internal sealed class SimulatedServer
     private long _failedReadsBefore;
 
     // Since the running process started.
-    private bool SnapshotReadsFailed => SnapshotDisk.Counts.FailedReads > _failedReadsBefore;
+    private bool SnapshotReadsFailed => IsStateDamaged || SnapshotDisk.Counts.FailedReads > _failedReadsBefore;
 
     // With the process, and whenever its node has stopped all actors to start them again.
     private void BeginLife()

@@ -10,12 +10,16 @@ namespace RaftAkka.Log;
 /// <param name="Stop">Where the records ended at the last orderly stop. They never end earlier.</param>
 internal readonly record struct ControlState(HardState HardState, Term Doubt, EntryPosition Stop);
 
+/// <summary>The configuration of a snapshot, which the server still knows after it has lost that.</summary>
+internal sealed record KeptMembers(LogIndex Snapshot, ReadOnlyMemory<byte> Configuration);
+
 /// <summary>
 /// Keeps a journal's <see cref="ControlState"/> apart from its records, in one sector that is overwritten in
 /// place, so that a full disk does not prevent it:
 /// <code>
 /// record of kind 0xF4 (doubt as its term; i64 segment, i32 offset) | record of term and vote | zeros
 /// </code>
+/// The next sectors may have another record of that kind, with the <see cref="KeptMembers"/>.
 /// </summary>
 internal sealed class ControlFile(IDisk disk) : IDisposable
 {
@@ -35,12 +39,27 @@ internal sealed class ControlFile(IDisk disk) : IDisposable
     /// <summary>Whether the file was invalid when it was opened.</summary>
     public bool WasDamaged { get; private set; }
 
+    /// <summary>The members in the file when it was opened; null if they are missing or damaged.</summary>
+    public KeptMembers? Members { get; private set; }
+
     /// <summary>Opens the existing file.</summary>
     public void Open()
     {
         _file = disk.Open(Name);
         var bytes = new byte[Bytes];
         WasDamaged = !TryDecode(bytes.AsSpan(0, _file.Read(0, bytes)));
+        if (_file.Length <= Bytes) return;
+
+        var rest = new byte[Math.Min(_file.Length - Bytes, RecordCodec.RecordBytesMax)];
+        if (RecordCodec.TryReadHeader(rest.AsSpan(0, _file.Read(Bytes, rest)), out var record))
+            Members = new KeptMembers(record.Id.Index, rest.AsMemory(record.PayloadOffset..record.RecordBytes));
+    }
+
+    public void Keep(KeptMembers members)
+    {
+        var id = new EntryId(Term.Zero, members.Snapshot);
+        _file?.Write(Bytes, RecordCodec.Encode(id, JournalRecords.Control, members.Configuration.Span));
+        _file?.Sync();
     }
 
     /// <summary>Makes a state durable, together with the writes to a segment, if one is given.</summary>

@@ -20,6 +20,8 @@ internal sealed partial class DurableLog
     private void OnCompactLog(OpenedLog log, CompactLog compact)
     {
         CheckOrder(log, compact.Ticket);
+        if (compact.Members is { } members)
+            TryOnDisk(() => log.Journal.Control.Keep(members), log.Errors.NotWritten);
         _queue.Add(compact, log.Journal.Contents);
     }
 
@@ -32,6 +34,20 @@ internal sealed partial class DurableLog
             log.Errors.NotWritten);
         var remains = journal.HasSegmentsBefore(_purge.FirstNewSegment);
         log.Server.Tell(new LogPurging(purge, remains ? _purge.LastOldEntry : null, noSpace?.Message));
+    }
+
+    private void OnFindSegment(OpenedLog log, FindSegment find, bool hasSpace)
+    {
+        var (journal, contents) = (log.Journal, log.Journal.Contents);
+        if (find.Drops && hasSpace)
+        {
+            if (find.Number == journal.Segments.Active) TryOnDisk(() => journal.EndSegment(), log.Errors.NotWritten);
+            SendDeletion(log);
+        }
+
+        var last = contents.Segments.Where(segment => segment.Number <= find.Number)
+            .Select(segment => segment.Last).LastOrDefault(contents.Base.Index);
+        Sender.Tell(new SegmentFound(find, journal.HasSegmentsBefore(find.Number + 1) ? last : null));
     }
 
     private void CheckOrder(OpenedLog log, WriteTicket ticket)

@@ -109,6 +109,8 @@ internal sealed partial class DurableLog : UntypedActor
             case SelfTick tick when tick == _flush: OnFlush(log); break;
             case MarkIfIdle: OnMarkIfIdle(log); break;
             case PurgeLog purge: OnPurgeLog(log, purge); break;
+            case ListSegments: Sender.Tell(log.Journal.Segments); break;
+            case FindSegment find: OnFindSegment(log, find, hasSpace: true); break;
             case SelfTick tick when tick == _deletion: OnDeleteObsolete(log); break;
             case ReadLog read: OnReadLog(log, read); break;
             case DeleteOldData: OnDeleteOldData(log); break;
@@ -124,6 +126,8 @@ internal sealed partial class DurableLog : UntypedActor
             case CompactLog compact: OnCompactLog(log, compact); break;   // Written by the retry.
             case EndDoubt end: _queue.Add(end); break;   // Written by the retry.
             case RetryFlush: OnRetryFlush(log); break;
+            case ListSegments: Sender.Tell(log.Journal.Segments); break;
+            case FindSegment find: OnFindSegment(log, find, hasSpace: false); break;
             case PurgeLog purge: log.Server.Tell(new LogPurging(purge, null, "its log has no space")); break;
             case ReadLog read: OnReadLog(log, read); break;
             case DeleteOldData: OnDeleteOldData(log); break;
@@ -213,6 +217,7 @@ internal sealed partial class DurableLog : UntypedActor
             Disk = log.Journal.Disk,
             IsNew = log.Journal.IsNew,
             Doubt = log.Journal.Doubt,
+            Members = log.Journal.Control.Members,
             OldData = _settings.OldData?.Find(),
         };
     }

@@ -82,6 +82,11 @@ internal interface IDiskFile : IDisposable
     /// </returns>
     int Read(long offset, Span<byte> buffer);
 
+    /// <summary>Makes the next reads of the first bytes, or of all, come from the disk, where possible.</summary>
+    void Evict(long length = 0)
+    {
+    }
+
     /// <summary>Writes all bytes, and extends the file if needed.</summary>
     void Write(long offset, ReadOnlySpan<byte> bytes);
 

@@ -93,6 +93,11 @@ internal sealed class Journal : IDisposable
     /// <summary>Whether recovery has replaced a damaged control file.</summary>
     public bool WasControlFileDamaged => _control.WasDamaged;
 
+    public ControlFile Control => _control;
+
+    /// <summary>The segments as they are now, for another thread.</summary>
+    public SegmentScrub Segments => new(_disk, _identity, _oldest, _active.Number, _durableEnd);
+
     /// <summary>The file name of the current segment.</summary>
     public string ActiveName => _active.Name;
 

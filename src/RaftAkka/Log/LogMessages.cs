@@ -85,6 +85,9 @@ internal sealed record LogOpened(
     /// <summary>As in <see cref="ControlState.Doubt"/>.</summary>
     public Term Doubt { get; init; }
 
+    /// <summary>The members that came with the last compaction; null if there are none.</summary>
+    public KeptMembers? Members { get; init; }
+
     /// <summary>Where the data of the server's earlier identities is; null if there is none.</summary>
     public string? OldData { get; init; }
 }
@@ -109,7 +112,8 @@ internal sealed record WriteLog(WriteTicket Ticket, HardState? HardState, LogSli
 /// </summary>
 /// <param name="Ticket">This write's number, the successor of the previous one.</param>
 /// <param name="Base">The last entry in the snapshot.</param>
-internal sealed record CompactLog(WriteTicket Ticket, EntryId Base);
+/// <param name="Members">The members to store beside the log, if any.</param>
+internal sealed record CompactLog(WriteTicket Ticket, EntryId Base, KeptMembers? Members = null);
 
 /// <summary>
 /// All writes up to and including a ticket are durable. One message may acknowledge many writes.

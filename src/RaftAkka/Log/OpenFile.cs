@@ -48,6 +48,12 @@ internal sealed class OpenFile(IFileSystem fileSystem, string path, SafeFileHand
         return total;
     }
 
+    public void Evict(long length = 0)
+    {
+        const int DontNeed = 4;
+        if (OperatingSystem.IsLinux() && Environment.Is64BitProcess) _ = LibC.FAdvise(handle, 0, length, DontNeed);
+    }
+
     public void Write(long offset, ReadOnlySpan<byte> bytes)
     {
         var total = 0;

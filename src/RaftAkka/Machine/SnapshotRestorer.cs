@@ -70,6 +70,10 @@ internal sealed class SnapshotRestorer(MachineSnapshots snapshots, IStateMachine
             _lacksResources = true;
             return null;
         }
+        catch (DiskException e) when (e.Failure == DiskFailure.NotFound && !isChanging)
+        {
+            return new RestoreEnded(Restored: null, new DamagedSnapshotException($"{e.Message}."));
+        }
         catch (Exception e)
         {
             return new RestoreEnded(Restored: null, UserFailure.Printable(e));

@@ -223,6 +223,9 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
             case LogPurging purging:
                 if (_purges.OnLog(purging)) _role.OnCompacted();
                 return true;
+            case IScrubReport report:
+                if (_role.HearsPeers && _context.Scrub.Receive(report, Sender)) _role.OnCompacted();
+                return true;
             case SnapshotNotWritten failed: snapshots.OnNotWritten(failed); return true;
             case SnapshotVerified verified: snapshots.OnVerified(verified); return true;
             case SnapshotReceived received: _role.OnSnapshotReceived(received.Snapshot); return true;

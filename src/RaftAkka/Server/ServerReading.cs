@@ -27,7 +27,7 @@ internal sealed class ServerReading(RoleContext context, Func<Role> role) : IObs
             AppliedIndex = context.Applier.AppliedIndex.Value,
             Sessions = context.Applier.Sessions.Count,
             SnapshotBytes = context.Snapshots.Newest?.TotalBytes ?? 0,
-            HasDiverged = context.Replica.State is ReplicaState.Differs or ReplicaState.Outvoted,
+            HasDiverged = context.Replica.HasDiverged,
             ComparedIndex = context.Replica.ComparedIndex.Value,
             Usage = managed?.Usage,
             StateQuota = managed?.Usage.Quota(managed.PlannedMemoryLimit),

@@ -43,6 +43,8 @@ internal static class ServerReports
         var members = context.Members;
         if (context.Disk.Problem is { } disk) yield return disk;
         if (context.Server.MachineHealth.Problem is { } machine) yield return machine;
+        if (context.Replica.RepairStep is { } repair) yield return repair;
+        foreach (var finding in context.Scrub.Problems) yield return finding;
         if (context.Snapshots.Problem is { } snapshot) yield return snapshot;
         if (context.Snapshots.SpaceProblem is { } space) yield return space;
         if (context.Server.Capacity.Problem is { } store) yield return store;

@@ -199,6 +199,12 @@ public sealed record RaftNodeSettings
     /// <summary>The silence of a voter after which a spare takes over. Default 5 m.</summary>
     public TimeSpan SpareAfter { get; init; } = TimeSpan.FromMinutes(5);
 
+    /// <summary>How often a scrub of the server's files begins; zero for never. Default 1 m.</summary>
+    public TimeSpan ScrubInterval { get; init; } = TimeSpan.FromMinutes(1);
+
+    /// <summary>The most bytes that the scrub reads per second. Default 4 MiB.</summary>
+    public int ScrubBytesPerSecond { get; init; } = 4 * 1024 * 1024;
+
     /// <summary>Whether <see cref="Spares"/> names this server.</summary>
     internal bool IsSpare => Spares.Count > 0 && Spares.Any(
         spare => spare == Server.WithoutGeneration().Value || Addresses.Canonical(spare) == OwnAddress);

@@ -76,6 +76,11 @@ internal static class SettingTables
             (reader, key, usual) => reader.Boolean(key, usual))
         .Add("healing.spares", s => s.Spares, (s, x) => s with { Spares = x }, (reader, key, _) => reader.Texts(key), SettingRules.Spares)
         .Duration("healing.spare-after", s => s.SpareAfter, (s, x) => s with { SpareAfter = x })
+        .Add("healing.scrub-interval", s => s.ScrubInterval, (s, x) => s with { ScrubInterval = x },
+            (reader, key, usual) => reader.Duration(key, usual),
+            (interval, name) => interval == TimeSpan.Zero ? [] : SettingRules.Duration(interval, name))
+        .Bytes("healing.scrub-bytes-per-second", s => s.ScrubBytesPerSecond,
+            (s, x) => s with { ScrubBytesPerSecond = x }, 64 * KiB, 1024 * 1024 * KiB)
         .Bytes("batch-bytes-max", s => s.BatchBytesMax, (s, x) => s with { BatchBytesMax = x }, KiB, PayloadMax)
         .Count("batches-in-flight-max", s => s.BatchesInFlightMax, (s, x) => s with { BatchesInFlightMax = x })
         .Count("clients-max", s => s.ClientsMax, (s, x) => s with { ClientsMax = x })

@@ -1,4 +1,5 @@
 using System.Text;
+using RaftAkka.Log;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Engines;
 
@@ -23,6 +24,21 @@ internal sealed record CheckpointManifest(IReadOnlyList<CheckpointFile> Files) :
         for (var count = reader.ReadInt32(); files.Count < count;)
             files.Add(new CheckpointFile(reader.ReadString(), reader.ReadInt64()));
         return new CheckpointManifest(files);
+    }
+
+    /// <summary>Throws if a file is missing from a directory, or is the one that an engine found damaged.</summary>
+    public void Check(string snapshot, string? directory, Exception? damage)
+    {
+        // The snapshot counts as unreadable and keeps its name, because the operator may put the file back.
+        if (directory is not null && ProblemIn(directory) is { } problem)
+            throw new DiskException($"{snapshot}: {problem}", DiskFailure.Broken, new DamagedSnapshotException(problem))
+            {
+                Advice = Advice,
+            };
+
+        if (damage is StorageException { DamagedFile: var damaged }
+            && Files.Any(file => file.Path.Contains(damaged, StringComparison.Ordinal)))
+            throw new DamagedSnapshotException($"The checkpoint of {snapshot} is damaged: {damage.Message}.");
     }
 
     /// <summary>The first file that is missing or has another length; null if there is none.</summary>

@@ -6,11 +6,13 @@ namespace RaftAkka.Snapshots;
 
 /// <summary>
 /// The empty file <c>outvoted-at-INDEX</c> beside the snapshots of a server whose state is wrong. It keeps
-/// the server from trusting these snapshots after a restart.
+/// the server from trusting these snapshots after a restart. The files <c>diverged-at-TIME</c>, in Unix
+/// milliseconds, are the history of such verdicts, and outlive a repair.
 /// </summary>
 internal static class OutvotedMarker
 {
     private const string Prefix = "outvoted-at-";
+    private const string HistoryPrefix = "diverged-at-";
 
     public static string NameOf(LogIndex index) =>
         Prefix + index.Value.ToString(CultureInfo.InvariantCulture);
@@ -19,9 +21,16 @@ internal static class OutvotedMarker
     public static LogIndex? Find(IEnumerable<string> names) =>
         names.Select(IndexIn).FirstOrDefault(index => index is not null);
 
-    /// <summary>Creates the marker, or deletes it if the index is null.</summary>
-    public static void Set(IDisk disk, LogIndex? index)
+    public static long[] History(IEnumerable<string> names) =>
+        [.. names.Select(name => NumberIn(name, HistoryPrefix)).OfType<long>()];
+
+    /// <summary>Creates the marker, or deletes it if the index is null. Replaces the history, if given.</summary>
+    public static void Set(IDisk disk, LogIndex? index, IReadOnlyList<long>? history = null)
     {
+        var known = history is null ? [] : History(disk.List());
+        foreach (var time in history?.Except(known) ?? []) disk.Create($"{HistoryPrefix}{time}").Dispose();
+        foreach (var time in known.Except(history ?? [])) disk.Delete($"{HistoryPrefix}{time}");
+
         foreach (var name in disk.List().Where(name => IndexIn(name) is not null)) disk.Delete(name);
         if (index is { } outvoted)
         {
@@ -32,14 +41,17 @@ internal static class OutvotedMarker
         disk.SyncDirectory();
     }
 
-    private static LogIndex? IndexIn(string name) =>
-        name.StartsWith(Prefix, StringComparison.Ordinal)
+    private static LogIndex? IndexIn(string name) => NumberIn(name, Prefix) is { } at ? new LogIndex(at) : null;
+
+    private static long? NumberIn(string name, string prefix) =>
+        name.StartsWith(prefix, StringComparison.Ordinal)
         && long.TryParse(
-            name.AsSpan(Prefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var at)
-            ? new LogIndex(at)
+            name.AsSpan(prefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var at)
+            ? at
             : null;
 }
 
 /// <summary>The server has the <see cref="SnapshotWriter"/> set the marker. Not answered.</summary>
 /// <param name="Index">The index at which the server was outvoted; null after its repair.</param>
-internal sealed record MarkOutvoted(LogIndex? Index);
+/// <param name="History">The times of the recent verdicts; null to keep the stored ones.</param>
+internal sealed record MarkOutvoted(LogIndex? Index, IReadOnlyList<long>? History = null);

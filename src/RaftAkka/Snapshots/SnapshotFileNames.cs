@@ -31,6 +31,11 @@ internal static partial class SnapshotFileNames
 
     public static EntryId? FinishedIn(string name) => Parse(FinishedName(), name, NumberStyles.None);
 
+    /// <summary>The complete snapshots, the newest first. Of two with one index, only one is committed.</summary>
+    public static List<EntryId> Finished(IReadOnlyList<string> names) =>
+        [.. names.Select(FinishedIn).OfType<EntryId>()
+            .OrderByDescending(last => last.Index).ThenByDescending(last => last.Term)];
+
     public static EntryId? SetAsideIn(string name) =>
         name.EndsWith(SetAside, StringComparison.Ordinal) ? FinishedIn(name[..^SetAside.Length]) : null;
 

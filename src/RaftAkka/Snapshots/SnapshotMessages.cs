@@ -9,7 +9,10 @@ namespace RaftAkka.Snapshots;
 /// The server asks the <see cref="SnapshotWriter"/> to open the snapshot directory, once, before any use of
 /// the store. Answered with <see cref="SnapshotsOpened"/>.
 /// </summary>
-internal sealed record OpenSnapshots(LogIdentity Identity);
+/// <param name="Identity">The owner of the snapshots.</param>
+/// <param name="Heals">Whether a deleted directory is created again.</param>
+/// <param name="MayFetch">Whether another server could replace a damaged state.</param>
+internal sealed record OpenSnapshots(LogIdentity Identity, bool Heals = false, bool MayFetch = false);
 
 /// <summary>The newest valid snapshot on disk; null if there is none.</summary>
 internal sealed record SnapshotsOpened(StoredSnapshot? Newest) : INoSerializationVerificationNeeded
@@ -17,7 +20,13 @@ internal sealed record SnapshotsOpened(StoredSnapshot? Newest) : INoSerializatio
     /// <summary>The index in the <see cref="OutvotedMarker"/>; null if there is none.</summary>
     public LogIndex? OutvotedAt { get; init; }
 
+    /// <summary>The times in the <see cref="OutvotedMarker"/>'s history.</summary>
+    public IReadOnlyList<long> Divergences { get; init; } = [];
+
     public OffsetMarker? JournalEnd { get; init; }
+
+    /// <summary>Whether the disk failed to read a snapshot, which proves no damage.</summary>
+    public bool HasReadErrors { get; init; }
 }
 
 /// <summary>
@@ -66,6 +75,9 @@ internal sealed record SnapshotNotWritten(string Facts, bool WasTried = true);
 /// <param name="Keep">The number of newest snapshots to keep, at least 1.</param>
 /// <param name="InUse">The snapshots that are being read. They are kept regardless of their age.</param>
 internal sealed record PruneSnapshots(int Keep, IReadOnlyCollection<EntryId> InUse);
+
+/// <summary>The server has the <see cref="SnapshotWriter"/> rename a damaged snapshot. Not answered.</summary>
+internal sealed record SetSnapshotAside(EntryId Last);
 
 /// <summary>Like <see cref="PruneSnapshots"/>, for all snapshots before one that is being imported.</summary>
 internal sealed record DeleteOlder(EntryId Than);

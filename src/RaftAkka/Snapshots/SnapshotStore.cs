@@ -1,6 +1,8 @@
+using System.Runtime.ExceptionServices;
 using RaftAkka.Log;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Engines;
+using static RaftAkka.Snapshots.SnapshotFileNames;
 
 namespace RaftAkka.Snapshots;
 
@@ -22,7 +24,8 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     private readonly HashSet<EntryId> _unreadable = [];
     // The open snapshots. Also the lock that keeps a snapshot from being deleted while it is opened.
     private readonly List<SnapshotFileReader> _readers = [];
-    private OpenedStore? _opened;
+    private readonly List<IDisk> _deleted = [];   // Directories that other threads may still use.
+    private volatile OpenedStore? _opened;
     private IDiskFile? _endFile;
     private volatile DiskException? _endFailure;
 
@@ -38,8 +41,11 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     /// <summary>The problems that <see cref="Open"/> found: damaged snapshots.</summary>
     public IReadOnlyList<string> Findings => _findings;
 
-    /// <summary>The index in the <see cref="OutvotedMarker"/> that <see cref="Open"/> found.</summary>
-    public LogIndex? OutvotedAt { get; private set; }
+    /// <summary>What else <see cref="Open"/> found, without the snapshot.</summary>
+    public SnapshotsOpened Found { get; private set; } = new(Newest: null);
+
+    /// <summary>The damage for which the node has restarted its actors, until the store is open.</summary>
+    public Exception? Damage { get; set; }
 
     /// <summary>The marker on disk; null unless the machine is a journal.</summary>
     public OffsetMarker? JournalEnd { get; private set; }
@@ -53,10 +59,12 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     /// <exception cref="UnusableLogException">
     /// The newest snapshot belongs to another cluster or group, or has an unknown format.
     /// </exception>
-    public StoredSnapshot? Open(LogIdentity identity)
+    public StoredSnapshot? Open(LogIdentity identity, bool heals = false, bool mayFetch = false)
     {
         Invariant.Holds(_opened is null, "a store of snapshots is opened once");
-        _opened = new OpenedStore(openDisk(), identity);
+        if (Damage is not null && !mayFetch) ExceptionDispatchInfo.Throw(Damage);
+
+        _opened = new OpenedStore(openDisk(), identity, heals, mayFetch);
         try
         {
             return Recover();
@@ -74,8 +82,7 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     {
         // A failed snapshot whose file could not be deleted at the time.
         foreach (var name in Disk.List().Where(SnapshotFileNames.IsUnfinished)) Disk.Delete(name);
-        return new SnapshotFileWriter(
-            Disk, Identity, head, SnapshotFileNames.Of(head.Last), SnapshotFileNames.UnfinishedOf(head.Last));
+        return Create(disk => new SnapshotFileWriter(disk, Identity, head, Of(head.Last), UnfinishedOf(head.Last)));
     }
 
     /// <summary>
@@ -94,8 +101,8 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
         var names = Disk.List();
         foreach (var other in names.Where(other => SnapshotFileNames.ReceivedIn(other) is not null && other != name))
             Disk.Delete(other);
-        return new IncomingSnapshot(
-            Disk, Identity, announced, name, isThere: names.Contains(name), ErrorsOf(name));
+        return Create(disk => new IncomingSnapshot(
+            disk, Identity, announced, name, isThere: names.Contains(name), ErrorsOf(name)));
     }
 
     /// <summary>Deletes partially received snapshots. Their <see cref="IncomingSnapshot"/> must be disposed before.</summary>
@@ -223,9 +230,6 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     public bool HasOlder(LogIndex than) => Finished(Disk.List()).Select(last => last.Index)
         .Concat(State.Engine.ListCheckpoints()).Any(index => index < than);
 
-    /// <summary>Creates the <see cref="OutvotedMarker"/>, or deletes it if the index is null.</summary>
-    public void MarkOutvoted(LogIndex? index) => OutvotedMarker.Set(Disk, index);
-
     /// <summary>Call after each batch. Only the next checkpoint syncs the file, so this is cheap.</summary>
     public void Mark(OffsetMarker end)
     {
@@ -252,11 +256,12 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
         State.Dispose();
         _endFile?.Dispose();
         _opened?.Disk.Dispose();
+        _deleted.ForEach(disk => disk.Dispose());
     }
 
-    private IDisk Disk => Opened.Disk;
+    public IDisk Disk => Opened.Disk;
 
-    private LogIdentity Identity => Opened.Identity;
+    public LogIdentity Identity => Opened.Identity;
 
     private OpenedStore Opened => _opened ?? throw new InvalidOperationException("the snapshot store is not open");
 
@@ -264,8 +269,11 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     {
         var names = Disk.List();
         foreach (var name in names.Where(SnapshotFileNames.IsUnfinished)) Disk.Delete(name);
-        OutvotedAt = OutvotedMarker.Find(names);
         JournalEnd = OffsetMarker.Find(Disk);
+        Found = Found with
+        {
+            OutvotedAt = OutvotedMarker.Find(names), Divergences = OutvotedMarker.History(names), JournalEnd = JournalEnd,
+        };
         IsOnDisk = names.Contains(OnDiskMarker);
         var newest = FindNewest(names);
         DeleteReceived(names, through: newest?.Last.Index ?? LogIndex.Zero);
@@ -273,7 +281,28 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
         // The previous process may have ended between the rename and the sync of the directory. The name then
         // exists but would be lost in a power failure, after the log has been compacted.
         Disk.SyncDirectory();
+        Damage = null;
         return newest;
+    }
+
+    // No file can be created in a deleted directory.
+    private T Create<T>(Func<IDisk, T> create)
+    {
+        var opened = Opened;
+        try
+        {
+            return create(opened.Disk);
+        }
+        catch (DiskException e) when (e.Failure == DiskFailure.NotFound && opened.Heals && opened.Disk.List() is [])
+        {
+            lock (_deleted)
+            {
+                if (_opened == opened) _opened = opened with { Disk = openDisk() };
+                _deleted.Add(opened.Disk);
+            }
+
+            return create(Disk);
+        }
     }
 
     private StoredSnapshot? FindNewest(IReadOnlyList<string> names)
@@ -296,7 +325,8 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
             catch (DiskException e) when (e.Failure == DiskFailure.Broken)
             {
                 // The snapshot may be readable at the next start, so it keeps its name.
-                unreadable = e;
+                if (e.InnerException is not DamagedSnapshotException) Found = Found with { HasReadErrors = true };
+                if (Found.HasReadErrors || !Opened.MayFetch) unreadable = e;
                 if (!_unreadable.Add(last)) continue;   // From an earlier attempt to open the store.
                 _findings.Add(
                     $"raft {Server}: {e.Message}.\nThe node does not load the snapshot, and leaves it unchanged. It "
@@ -332,7 +362,7 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
         lock (_readers) _readers.Remove(reader);
     }
 
-    private void SetAside(EntryId last)
+    public void SetAside(EntryId last)
     {
         Disk.Rename(SnapshotFileNames.Of(last), SnapshotFileNames.SetAsideOf(last));
         Disk.SyncDirectory();
@@ -343,20 +373,12 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
         using var file = Disk.Open(name);
         var verified = IncomingSnapshot.Verify(file, Identity, ErrorsOf(name));
         if (verified.Last != last) throw ErrorsOf(name).Damaged(16, $"it is the snapshot of {verified.Last}");
-        if (!verified.IsCheckpoint || stateDirectory is null) return verified;
+        if (!verified.IsCheckpoint || (stateDirectory is null && Damage is null)) return verified;
 
-        // The snapshot counts as unreadable and keeps its name, because the operator may put the file back.
         using var reader = Read(verified);
-        return CheckpointManifest.Read(reader.Open(SnapshotSection.Machine)).ProblemIn(stateDirectory) is { } problem
-            ? throw new DiskException($"{name}: {problem}", DiskFailure.Broken) { Advice = CheckpointManifest.Advice }
-            : verified;
+        CheckpointManifest.Read(reader.Open(SnapshotSection.Machine)).Check(name, stateDirectory, Damage);
+        return verified;
     }
-
-    // The newest first. With the same index, the later term comes first, although only one of the two can be
-    // committed.
-    private static List<EntryId> Finished(IReadOnlyList<string> names) =>
-        [.. names.Select(SnapshotFileNames.FinishedIn).OfType<EntryId>()
-            .OrderByDescending(last => last.Index).ThenByDescending(last => last.Term)];
 
     private void DeleteReceived(IReadOnlyList<string> names, LogIndex through)
     {
@@ -366,5 +388,5 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
 
     private SnapshotFileErrors ErrorsOf(string name) => new(Identity, Disk.Location, name);
 
-    private sealed record OpenedStore(IDisk Disk, LogIdentity Identity);
+    private sealed record OpenedStore(IDisk Disk, LogIdentity Identity, bool Heals, bool MayFetch);
 }

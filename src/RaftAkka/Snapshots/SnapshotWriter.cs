@@ -56,6 +56,7 @@ internal sealed class SnapshotWriter(SnapshotStore store) : UntypedActor
             case VerifySnapshot verify: OnVerifySnapshot(verify); break;
             case PruneSnapshots prune: Prune(server, () => store.Prune(prune.Keep, prune.InUse)); break;
             case DeleteOlder older: Prune(server, () => store.DeleteOlder(older.Than)); break;
+            case SetSnapshotAside damaged: Prune(server, () => store.SetAside(damaged.Last)); break;
             case PurgeState purge: Sender.Tell(purge.Continue(store)); break;
             case MarkOutvoted mark: OnMarkOutvoted(server, mark); break;
             default: Unhandled(message); break;
@@ -68,7 +69,7 @@ internal sealed class SnapshotWriter(SnapshotStore store) : UntypedActor
         StoredSnapshot? newest;
         try
         {
-            newest = Open(open.Identity);
+            newest = Open(open);
         }
         catch (DiskException e) when (e.Failure == DiskFailure.OutOfResources)
         {
@@ -86,20 +87,19 @@ internal sealed class SnapshotWriter(SnapshotStore store) : UntypedActor
         if (newest is not null) _log.Debug("raft {0}: found the {1}.", server, newest);
 
         Become(message => Writing(server, message));
-        Sender.Tell(
-            new SnapshotsOpened(newest) { OutvotedAt = store.OutvotedAt, JournalEnd = store.JournalEnd });
+        Sender.Tell(store.Found with { Newest = newest });
     }
 
-    private StoredSnapshot? Open(LogIdentity identity)
+    private StoredSnapshot? Open(OpenSnapshots open)
     {
         try
         {
-            return store.Open(identity);
+            return store.Open(open.Identity, open.Heals, open.MayFetch);
         }
         catch (DiskException e) when (e.Failure is not (DiskFailure.Locked or DiskFailure.OutOfResources))
         {
             throw new DiskException(
-                $"raft {identity.Server}: the snapshots could not be opened: {e.Message}.\n"
+                $"raft {open.Identity.Server}: the snapshots could not be opened: {e.Message}.\n"
                 + $"The node does not start. {e.Advice} Then start the node again.",
                 e.Failure, e);
         }
@@ -130,7 +130,7 @@ internal sealed class SnapshotWriter(SnapshotStore store) : UntypedActor
     {
         try
         {
-            store.MarkOutvoted(mark.Index);
+            OutvotedMarker.Set(store.Disk, mark.Index, mark.History);
         }
         catch (DiskException e)
         {

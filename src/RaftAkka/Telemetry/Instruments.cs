@@ -38,6 +38,12 @@ internal static class Instruments
     public static readonly Counter<long> Snapshots = Meter.CreateCounter<long>(
         "raft.snapshots", "{snapshot}", "Snapshots that the server has written, failed to write, sent or installed.");
 
+    public static readonly Counter<long> ScrubPasses = Meter.CreateCounter<long>(
+        "raft.scrub.passes", "{pass}", "Complete passes of the scrub over the server's files.");
+
+    public static readonly Counter<long> ScrubFindings = Meter.CreateCounter<long>(
+        "raft.scrub.findings", "{file}", "Files that the scrub has found damaged, missing or unreadable.");
+
     static Instruments()
     {
         Meter.CreateObservableGauge(

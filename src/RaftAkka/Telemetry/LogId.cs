@@ -60,6 +60,9 @@ internal enum LogId
     LogInDoubt = 521, // The log may lack acknowledged entries, so an election may need all voters.
     LogDoubtEnded = 522, // The log is up to date again.
     ElectionWaits = 523, // Doubtful logs delay an election. The line names the missing voters.
+    ScrubFinding = 530, // The scrub has found a damaged, missing or unreadable file.
+    ScrubPassed = 531, // The scrub has read all files. At most one line per hour.
+    SegmentDropped = 532, // The segment that the scrub had reported is deleted.
 
     SnapshotWritten = 600, // The server has written a snapshot.
     SnapshotFailed = 601, // A snapshot could not be captured, written or released.
@@ -79,6 +82,8 @@ internal enum LogId
     StateDiverged = 720, // A server's state differs from the states of the others.
     StateRepaired = 721, // An outvoted server restores the leader's snapshot.
     StateNotCompared = 722, // The state machine could not provide its state for a digest.
+    StateLost = 723, // The server's state is damaged or missing, and its log is intact.
+    RepairStarted = 724, // The leader sends a snapshot to a server whose state is lost or outvoted.
 
     ClientConnected = 800, // The client has found the leader.
     ClientSearching = 801, // The client searches for a leader.

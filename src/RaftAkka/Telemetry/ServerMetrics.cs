@@ -29,6 +29,8 @@ internal sealed class ServerMetrics(string cluster, string group, string server)
     public static void StartCounters(KeyValuePair<string, object?>[] server)
     {
         Count(Instruments.LeaderChanges, new TagList(server), 0);
+        Count(Instruments.ScrubPasses, new TagList(server), 0);
+        Count(Instruments.ScrubFindings, new TagList(server), 0);
         foreach (var trigger in (string[])["transfer", "timeout"])
             Count(Instruments.Elections, new TagList(server) { { TelemetryNames.Trigger, trigger } }, 0);
         foreach (var what in (string[])["written", "failed", "sent", "installed"])
@@ -46,6 +48,10 @@ internal sealed class ServerMetrics(string cluster, string group, string server)
     public void Committed(TimeSpan duration) => Record(Instruments.CommitDuration, duration);
 
     public void Synced(TimeSpan duration) => Record(Instruments.SyncDuration, duration);
+
+    public void Scrubbed() => Count(Instruments.ScrubPasses, new TagList(Tags));
+
+    public void ScrubFound() => Count(Instruments.ScrubFindings, new TagList(Tags));
 
     public void SnapshotWritten() => CountSnapshot("written");
 

@@ -18,6 +18,7 @@ internal static class AppendCodec
     private const int LeaderCommit = 4;
     private const int Round = 5;
     private const int IsAnnouncement = 6;
+    private const int Need = 10;
     private const int IsSpare = 11;
     private const int Release = 12;
     private const int Level = 13;
@@ -115,6 +116,7 @@ internal static class AppendCodec
             + NumberFieldBytes(message.Applied.Value) + NumberFieldBytes(message.FeatureLevel)
             + NumberFieldBytes((long)message.Release) + NumberFieldBytes(message.IsSpare ? 1 : 0)
             + NumberFieldBytes(message.Room.Bytes) + NumberFieldBytes(message.Room.WithSpare)
+            + NumberFieldBytes((long)message.Need)
             + NumberFieldBytes(message.Capacity) + NumberFieldBytes((long)message.Replica));
 
         var writer = new ProtoWriter(bytes);
@@ -127,6 +129,7 @@ internal static class AppendCodec
         writer.NumberField(Replica, (long)message.Replica);
         writer.NumberField(Room, message.Room.Bytes);
         writer.NumberField(RoomWithSpare, message.Room.WithSpare);
+        writer.NumberField(Need, (long)message.Need);
         writer.NumberField(IsSpare, message.IsSpare ? 1 : 0);
         writer.NumberField(Release, (long)message.Release);
         writer.NumberField(Level, message.FeatureLevel);
@@ -140,7 +143,7 @@ internal static class AppendCodec
         const string manifest = Manifests.AppendAccepted;
         MessageHeader? header = null;
         long matched = 0, round = 0, capacity = 0, lease = 0, applied = 0, replica = 0, room = 0, spare = 0;
-        ulong level = 0, release = 0, isSpare = 0;
+        ulong level = 0, release = 0, isSpare = 0, need = 0;
 
         var reader = new ProtoReader(manifest, bytes);
         while (reader.Next(out var tag))
@@ -155,6 +158,7 @@ internal static class AppendCodec
                 case Replica << 3 | ProtoReader.Varint: replica = (long)reader.ReadVarint(); break;
                 case Room << 3 | ProtoReader.Varint: room = (long)reader.ReadVarint(); break;
                 case RoomWithSpare << 3 | ProtoReader.Varint: spare = (long)reader.ReadVarint(); break;
+                case Need << 3 | ProtoReader.Varint: need = reader.ReadVarint(); break;
                 case IsSpare << 3 | ProtoReader.Varint: isSpare = reader.ReadVarint(); break;
                 case Release << 3 | ProtoReader.Varint: release = reader.ReadVarint(); break;
                 case Level << 3 | ProtoReader.Varint: level = reader.ReadVarint(); break;
@@ -172,6 +176,7 @@ internal static class AppendCodec
             FeatureLevel = byte.CreateSaturating(level),
             Capacity = Fields.Number(manifest, "the capacity", capacity),
             Replica = ReplicaMessages.State(replica),
+            Need = Fields.Known((RepairNeed)byte.CreateSaturating(need), RepairNeed.None),
             IsSpare = isSpare != 0,
             Room = new(Fields.Number(manifest, "the room", room), Fields.Number(manifest, "the room", spare)),
         };

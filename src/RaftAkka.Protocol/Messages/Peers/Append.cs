@@ -74,6 +74,9 @@ public sealed record AppendAccepted(
     /// <summary>How the follower's state compares with that of the other servers.</summary>
     internal ReplicaState Replica { get; init; }
 
+    /// <summary>Why an outvoted follower asks for a snapshot.</summary>
+    internal RepairNeed Need { get; init; }
+
     /// <summary>Whether the follower's settings let it take over from a silent voter.</summary>
     internal bool IsSpare { get; init; }
 }

@@ -16,15 +16,15 @@ internal sealed class SnapshotInstalls(ServerContext server, SnapshotKeeper snap
     public void Begin(PeerProgress follower)
     {
         var snapshot = snapshots.Newest;
-        Invariant.Holds(snapshot is not null && snapshot.Last.Index >= server.State.Log.Base.Index,
-            "compacted entries are in a snapshot");
-
         if (server.MachineHealth.Divergence is not null)
         {
             // A wrong state must not spread. The follower waits for the next leader.
-            follower.StartInstalling(snapshot!, server.Now);
+            follower.StartInstalling(snapshot ?? LostState.StandIn(server.State.Log.Base), server.Now);
             return;
         }
+
+        Invariant.Holds(snapshot is not null && snapshot.Last.Index >= server.State.Log.Base.Index,
+            "compacted entries are in a snapshot");
 
         if (snapshot!.IsCheckpoint && server.Now - follower.LastHeard >= server.Settings.ElectionTimeoutMax)
         {

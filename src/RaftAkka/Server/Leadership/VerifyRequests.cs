@@ -12,15 +12,16 @@ namespace RaftAkka.Server.Leadership;
 /// </summary>
 internal sealed class VerifyRequests(
     ServerContext server, Followers followers, OwnReplica own, ReplicaComparisons comparisons,
-    Func<PeerProgress, RepairStream> createStream)
+    AutomaticRepairs automatic, Func<PeerProgress, RepairStream> createStream)
 {
     // After this time without a request, the client has given up, and another one may take its place.
     private static readonly TimeSpan ClientTimeout = TimeSpan.FromSeconds(2);
 
     private Repair? _repair;
+    private RepairStream? _stream;
 
     /// <summary>The snapshot stream of the repair in progress; null if there is none.</summary>
-    public RepairStream? Stream { get; private set; }
+    public RepairStream? Stream => _stream ?? automatic.Stream;
 
     public void OnRequest(VerifyReplicas request, IActorRef client)
     {
@@ -47,39 +48,47 @@ internal sealed class VerifyRequests(
     public void Beat()
     {
         if (own.IsOutvoted) Stop();
+        if (_repair is null) automatic.Beat();
         if (_repair is not { IsReplacing: true } repair) return;
 
         if (!followers.TryFind(repair.Target, out var follower))
         {
             End(repair, "it was removed from the cluster");
         }
-        else if (Stream is null)
+        else if (server.Settings.Heals && server.Now >= repair.Expires
+            && server.Now - follower.LastHeard >= AutomaticRepairs.SilenceMax)
         {
-            if (follower.Replica == ReplicaState.Outvoted) Stream = createStream(follower);
+            Stop();   // Nobody waits for it, and other servers may need a repair.
+        }
+        else if (_stream is null)
+        {
+            if (follower.Replica == ReplicaState.Outvoted) _stream = createStream(follower);
             else if (follower.Replica == ReplicaState.Restored) Stop();   // The verdict is outdated.
             else comparisons.Overrule(repair.Target);
         }
-        else if (Stream.IsDone)
+        else if (_stream.IsDone)
         {
-            Stream.Stop();
-            (Stream, repair.IsReplacing) = (null, false);
+            _stream.Stop();
+            (_stream, repair.IsReplacing) = (null, false);
             comparisons.Request(repair, result => OnComparedAfter(repair, result));
         }
         else
         {
-            Stream.Advance();
+            _stream.Advance();
         }
     }
 
     public void OnSnapshotFailed(string problem)
     {
-        if (Stream is not null) End(_repair!, $"the leader {server.Id} could not take a snapshot: {problem}");
+        automatic.OnSnapshotFailed();
+        if (_stream is not null) End(_repair!, $"the leader {server.Id} could not take a snapshot: {problem}");
     }
 
     public void Stop()
     {
-        Stream?.Stop();
-        (Stream, _repair) = (null, null);
+        automatic.Stop();
+        _stream?.Stop();
+        (_stream, _repair) = (null, null);
     }
 
     private void OnComparedBefore(Repair repair, ReplicaComparison result)

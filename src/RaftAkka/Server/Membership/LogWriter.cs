@@ -24,10 +24,10 @@ internal sealed class LogWriter(ServerContext server, Members members)
     }
 
     /// <summary>Compacts the log up to an entry that is in a durable snapshot.</summary>
-    public WriteTicket Compact(EntryId @base)
+    public WriteTicket Compact(EntryId @base, KeptMembers? kept)
     {
         var keepsEntries = server.State.Log.Terms.Holds(@base);
         if (!keepsEntries) members.OnTruncated(@base.Index.Next);
-        return server.State.Compact(@base, keepsEntries);
+        return server.State.Compact(@base, keepsEntries, kept);
     }
 }

@@ -28,8 +28,9 @@ internal sealed class VoteLease(ServerContext server, Members members)
     /// <summary>Whether this server has granted a lease, and so must not vote.</summary>
     public bool IsGranted => server.Now < _until;
 
-    // A single server has no other leader.
-    private bool IsNeeded => Duration > TimeSpan.Zero && members.Others.Length > 0;
+    // A single server has no other leader. One that has lost its state may not know the others.
+    private bool IsNeeded =>
+        Duration > TimeSpan.Zero && (members.Others.Length > 0 || server.MachineHealth.Divergence is not null);
 
     public static TimeSpan DurationIn(RaftNodeSettings settings) =>
         settings.Reads == ReadMode.Lease ? settings.ElectionTimeoutMin : TimeSpan.Zero;

@@ -137,6 +137,7 @@ internal sealed class Follower : Role
         {
             Applied = Context.Applier.AppliedIndex,
             Replica = Context.Replica.State,
+            Need = Context.Replica.Need,
             Capacity = Server.Capacity.Own,
             Room = Context.Snapshots.MeasureRoom(),
             Release = Server.Rules.Release,
@@ -278,6 +279,7 @@ internal sealed class Follower : Role
         if (_watch.Leader != leader) return;   // The leader's heartbeat must arrive first.
 
         _watch.OnHeard(leader, Server.Now);
+        Context.Replica.OnChunk(install);
 
         // The snapshot for a repair may be older than the committed members.
         var known = install.Last.Index > State.CommitIndex ? Members.At(State.CommitIndex) : null;

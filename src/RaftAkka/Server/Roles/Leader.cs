@@ -52,9 +52,9 @@ internal sealed class Leader : Role
         _rollbacks = new RollbackDetection(server, members, rounds, _reads, _installs, _replicator, _changes);
         _lagging = new LagMonitor(server, _followers);
         var comparisons = new ReplicaComparisons(server, members, _followers, context.Replica, _installs);
-        var verifications = new VerifyRequests(
-            server, _followers, context.Replica, comparisons,
-            follower => new RepairStream(server, context.Applier, context.Snapshots, _proposals, follower));
+        RepairStream Stream(PeerProgress to) => new(server, context.Applier, context.Snapshots, _proposals, to);
+        var repairs = new AutomaticRepairs(server, members, _followers, context.Replica, Stream);
+        var verifications = new VerifyRequests(server, _followers, context.Replica, comparisons, repairs, Stream);
         _upkeep = new MachineUpkeep(
             sessions, memoryLimit, new FeatureGate(server, _followers), diskGate, comparisons, verifications);
     }

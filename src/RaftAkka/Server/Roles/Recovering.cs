@@ -7,6 +7,7 @@ using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Server.Messages;
 using RaftAkka.Server.State;
+using RaftAkka.Server.StateMachine;
 using RaftAkka.Snapshots;
 
 namespace RaftAkka.Server.Roles;
@@ -50,7 +51,8 @@ internal sealed class Recovering(RoleContext context) : Role(context)
             case LogOpened opened:
                 // Not earlier: it deletes incomplete snapshots, and a log that is missing beside one was lost.
                 _log = opened;
-                Server.Parts.Snapshots.Tell(new OpenSnapshots(_identity!));
+                Server.Parts.Snapshots.Tell(
+                    new OpenSnapshots(_identity!, Server.Settings.Heals, LostState.MayFetch(Server.Settings, opened)));
                 break;
             case LogHasOtherId other:
                 Server.Parts.Observer.Tell(new RestartAs(other.Id, NewDisk: null));
@@ -77,11 +79,13 @@ internal sealed class Recovering(RoleContext context) : Role(context)
     private void Recover(LogOpened opened, SnapshotsOpened snapshots)
     {
         State.Recover(opened, Server.Memory.Cache);
-        Members.Recover(opened, snapshots.Newest);
-        Context.Snapshots.Recover(snapshots.Newest);
+        var lost = LostState.Find(Server.Settings, opened, snapshots);
+        Members.Recover(opened, lost ?? snapshots.Newest);
+        if (lost is null) Context.Snapshots.Recover(snapshots.Newest);
+        else Context.Snapshots.RecoverLost();
         Server.Events.Recovered(opened, Context.Snapshots.Newest);
         Context.Doubt.Recover(opened);
-        Context.Replica.Recover(snapshots.OutvotedAt);
+        Context.Replica.Recover(snapshots, isLost: lost is not null);
         Context.Applier.EarlierEnd = snapshots.JournalEnd;
         if (Members.AddressProblem is { } problem) Server.Events.AddressesDiffer(problem);
 

@@ -40,6 +40,7 @@ internal sealed class RoleContext
         Reads = new WaitingReads(server, Disk);
         Applier = new Applier(server, Reads);
         Snapshots = new SnapshotKeeper(server, Members, Log, Applier, new OwnReplica(server, Applier));
+        Scrub = new ScrubFindings(server, Members, Applier, Snapshots);
         Elections = new Elections(server, Members, Bootstrap, VoteLease, Disk, Snapshots);
     }
 
@@ -66,6 +67,8 @@ internal sealed class RoleContext
     public OwnReplica Replica => Snapshots.Replica;
 
     public SnapshotKeeper Snapshots { get; }
+
+    public ScrubFindings Scrub { get; }
 
     public DiskMonitor Disk { get; }
 

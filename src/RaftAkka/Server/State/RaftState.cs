@@ -76,11 +76,12 @@ internal sealed class RaftState(IActorRef log, ITimeProvider clock)
     /// <summary>Compacts the log up to an entry that is in a durable snapshot.</summary>
     /// <param name="base">The last entry to remove.</param>
     /// <param name="keepsEntries">Whether the entries after it remain; otherwise all are removed.</param>
-    public WriteTicket Compact(EntryId @base, bool keepsEntries)
+    /// <param name="members">The members to store beside the log, if any.</param>
+    public WriteTicket Compact(EntryId @base, bool keepsEntries, KeptMembers? members = null)
     {
         var write = Ledger.SubmitCompaction(@base.Index, keepsEntries, clock.MonotonicClock);
         Log.CompactTo(@base);
-        log.Tell(new CompactLog(write, @base));
+        log.Tell(new CompactLog(write, @base, members));
         return write;
     }
 

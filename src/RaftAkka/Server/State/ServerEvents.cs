@@ -40,6 +40,10 @@ internal sealed class ServerEvents(
             Prefix, opened.Last, opened.Base, snapshot is null ? "no snapshot" : $"resuming from the {snapshot}",
             opened.HardState.Term, opened.HardState.Vote?.Value ?? "no server");
 
+    public void Inform(LogId id, string news) => log.Info(id, "{0}: {1}", Prefix, news);
+
+    public void Warn(LogId id, string problem) => log.Warning(id, "{0}: {1}", Prefix, problem);
+
     public void LogInDoubt(string problem) => log.Warning(LogId.LogInDoubt, "{0}: {1}", Prefix, problem);
 
     public void LogDoubtEnded() => log.Info(LogId.LogDoubtEnded, "{0}: the log is up to date, and no longer doubtful", Prefix);

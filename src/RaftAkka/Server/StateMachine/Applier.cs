@@ -137,6 +137,9 @@ internal sealed class Applier(ServerContext server, WaitingReads reads)
         reads.OnDispatched(snapshot);
     }
 
+    /// <summary>Call at the start if the state up to an entry is lost. Only a later snapshot helps.</summary>
+    public void OnLost(LogIndex through) => (DispatchedIndex, AppliedIndex) = (through, through);
+
     /// <summary>Call when the machine has restored a snapshot.</summary>
     public void OnRestored(LogIndex through, SessionsNow sessions)
     {

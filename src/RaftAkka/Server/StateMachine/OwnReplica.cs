@@ -4,6 +4,7 @@ using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Server.State;
 using RaftAkka.Snapshots;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Server.StateMachine;
 
@@ -13,6 +14,13 @@ namespace RaftAkka.Server.StateMachine;
 /// </summary>
 internal sealed class OwnReplica(ServerContext server, Applier applier)
 {
+    // With so many verdicts in the period, the cause remains, and another repair would only hide it.
+    private const int DivergencesMax = 3;
+    private const long DivergencePeriodMilliseconds = 60 * 60 * 1000;
+
+    private IReadOnlyList<long> _divergences = [];   // The times of the last verdict and of the period before.
+    private (long Percent, TimeSpan At)? _received;
+    private bool _isRestoring;
     private AskDigest? _asked;
     private bool _isCopy;
     private string _loggedFailure = "";
@@ -32,12 +40,36 @@ internal sealed class OwnReplica(ServerContext server, Applier applier)
 
     public bool IsOutvoted => State == ReplicaState.Outvoted;
 
-    /// <summary>Call at the start, after the machine has got the newest snapshot.</summary>
-    public void Recover(LogIndex? outvotedAt)
+    /// <summary>Why the server wants a snapshot without an operator's request.</summary>
+    public RepairNeed Need { get; private set; }
+
+    /// <summary>Whether the state differs from another server's. A lost one does not.</summary>
+    public bool HasDiverged => State is ReplicaState.Differs or ReplicaState.Outvoted && Need != RepairNeed.Lost;
+
+    /// <summary>How far the server is with its own repair, for the operator; null without one.</summary>
+    public string? RepairStep =>
+        _isRestoring ? RepairProblems.Restores
+        : !IsOutvoted || !server.Settings.Heals ? null
+        : _received is var (percent, at) && server.Now - at < SnapshotPolicy.RetryAfter
+            ? RepairProblems.Receives(percent)
+        : Need == RepairNeed.None ? RepairProblems.IsRepeated(_divergences.Count)
+        : server.View.SharedLevels.Release is > ReleaseLevel.Unknown and <= ReleaseLevel.V020
+            ? RepairProblems.WaitsForUpgrade
+        : RepairProblems.WaitsForLeader;
+
+    /// <summary>Call at the start, after the machine has got the newest snapshot, unless that is lost.</summary>
+    public void Recover(SnapshotsOpened found, bool isLost)
     {
-        if (outvotedAt is { } index) Suspend(index, "differs from the other servers");
+        _divergences = found.Divergences;
+        if (found.OutvotedAt is { } index) Suspend(index, "differs from the other servers");
+        else if (isLost) SuspendAsLost();
         else if (server.State.Log.Last.Index > LogIndex.Zero) State = ReplicaState.Restored;
     }
+
+    public void OnChunk(InstallSnapshot chunk) =>
+        _received = ((long)(chunk.Offset * 100.0 / chunk.Bytes), server.Now);
+
+    public void OnRestored() => _isRestoring = false;
 
     /// <summary>Call when the leader's snapshot replaces the state.</summary>
     public void OnInstalled(LogIndex snapshot)
@@ -47,8 +79,10 @@ internal sealed class OwnReplica(ServerContext server, Applier applier)
             server.Parts.Snapshots.Tell(new MarkOutvoted(null));
             server.MachineHealth.Divergence = null;
             server.Events.ReplacesWrongState(snapshot);
+            _isRestoring = server.Settings.Heals;
         }
 
+        (Need, _received) = (RepairNeed.None, null);
         (State, Difference, Digest, _asked, _isCopy) = (ReplicaState.Restored, null, null, null, true);
     }
 
@@ -96,7 +130,7 @@ internal sealed class OwnReplica(ServerContext server, Applier applier)
                 (State, ComparedIndex) = (ReplicaState.Differs, ask.Index);
                 break;
             case ReplicaState.Outvoted:
-                server.Parts.Snapshots.Tell(new MarkOutvoted(ask.Index));
+                server.Parts.Snapshots.Tell(new MarkOutvoted(ask.Index, server.Settings.Heals ? Count() : null));
                 Suspend(ask.Index, verdict.Remark);
                 break;
             case ReplicaState.NotCompared when State == ReplicaState.Restored:
@@ -105,11 +139,29 @@ internal sealed class OwnReplica(ServerContext server, Applier applier)
         }
     }
 
+    // Calendar time, because the history outlives the process.
+    private IReadOnlyList<long> Count()
+    {
+        var now = Math.Max(0, server.CalendarTime.ToUnixTimeMilliseconds());
+        return _divergences = [.. _divergences.Where(at => Math.Abs(now - at) < DivergencePeriodMilliseconds), now];
+    }
+
+    private void SuspendAsLost()
+    {
+        (State, Need) = (ReplicaState.Outvoted, RepairNeed.Lost);
+        var problem = RepairProblems.IsLost(server.Id, server.State.Log.Base);
+        server.Events.Warn(LogId.StateLost, problem);
+        applier.OnOutvoted(problem);
+    }
+
     private void Suspend(LogIndex index, string remark)
     {
         (State, ComparedIndex, Difference) = (ReplicaState.Outvoted, index, null);
-        var problem = ServerProblems.IsOutvoted(server.Id, index, remark);
-        server.Events.StateDiffers(problem);
+        if (server.Settings.Heals && _divergences.Count < DivergencesMax) Need = RepairNeed.Diverged;
+        var problem = Need == RepairNeed.None
+            ? ServerProblems.IsOutvoted(server.Id, index, remark)
+            : RepairProblems.HasDiverged(server.Id, index, remark);
+        server.Events.StateDiffers(Need == RepairNeed.None ? $"{problem} {RepairStep}".TrimEnd() : problem);
         applier.OnOutvoted(problem);
     }
 

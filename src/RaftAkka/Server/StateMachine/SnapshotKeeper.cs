@@ -35,9 +35,13 @@ internal sealed class SnapshotKeeper(
 
     public CheckpointRetention Retention => _policy.Retention;
 
+    public bool IsTaking => _policy.IsTaking;
+
+    public bool IsRestoring => _restoring > 0;
+
     /// <summary>Why the machine has no state that a snapshot should have.</summary>
     public string? Obstacle =>
-        replica.IsOutvoted ? "its state has diverged, and waits for its repair"
+        replica.IsOutvoted ? $"its state {(replica.HasDiverged ? "has diverged" : "is lost")}, and waits for its repair"
         : _restoring > 0 ? "it is still restoring its state"
         : null;
 
@@ -63,6 +67,13 @@ internal sealed class SnapshotKeeper(
         var (before, room) = (SpaceProblem, _policy.Reserve.RoomIn(usage, bytes));
         if (SpaceProblem != before) server.Events.DiskRoomChanged(SpaceProblem);
         return room;
+    }
+
+    /// <summary>Starts without a state: see <see cref="LostState"/>.</summary>
+    public void RecoverLost()
+    {
+        server.State.ResumeFrom(server.State.Log.Base.Index);
+        applier.OnLost(server.State.Log.Base.Index);
     }
 
     public void Recover(StoredSnapshot? snapshot)
@@ -216,11 +227,12 @@ internal sealed class SnapshotKeeper(
         server.Events.Installs(snapshot);
         server.Metrics.SnapshotInstalled();
         _policy.Failure = null;
+        var (isRepair, hadNone) = (replica.IsOutvoted, Newest is null);
         Newest = snapshot;
         var write = Compact(snapshot.Last);
-        var isRepair = replica.IsOutvoted;
         replica.OnInstalled(snapshot.Last.Index);
         ResumeFrom(snapshot, keepsCommit: isRepair && snapshot.Last.Index <= server.State.CommitIndex);
+        if (isRepair && hadNone) members.ResumeFrom(snapshot);   // They may have been lost with the state.
         if (isRepair) applier.Dispatch();
 
         // If there is a new leader by now, it finds the matching entry itself.
@@ -232,7 +244,7 @@ internal sealed class SnapshotKeeper(
     public void OnRestored(SnapshotRestored restored)
     {
         applier.OnRestored(restored.Through, restored.Sessions);
-        _restoring--;
+        if (--_restoring == 0) replica.OnRestored();
     }
 
     /// <summary>Deletes old snapshots, unless the machine is restoring one.</summary>
@@ -248,7 +260,8 @@ internal sealed class SnapshotKeeper(
         if (Obstacle is null && !_policy.IsTaking && Newest?.Last.Index != applier.AppliedIndex) Take();
     }
 
-    private void Take()
+    /// <summary>Takes a snapshot. None must be in progress.</summary>
+    public void Take()
     {
         _policy.OnCapture(server.Now);
         server.Parts.Machine.Tell(CaptureSnapshot.Instance);
@@ -280,7 +293,8 @@ internal sealed class SnapshotKeeper(
     {
         Invariant.Holds(Newest is not null && @base.Index <= Newest.Last.Index, "only entries in a snapshot are removed");
 
-        return log.Compact(@base);
+        return log.Compact(
+            @base, server.Settings.Heals ? new KeptMembers(Newest!.Last.Index, Newest.Head.Configuration) : null);
     }
 
     /// <summary>Continues from a snapshot, which includes all entries that the machine has not applied yet.</summary>

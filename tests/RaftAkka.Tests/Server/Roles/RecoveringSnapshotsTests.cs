@@ -85,6 +85,7 @@ public sealed class RecoveringSnapshotsTests : ServerStory
     [Fact]
     public void A_compacted_log_without_a_matching_snapshot_is_refused()
     {
+        Settings = Settings with { Heals = false };
         Starts();
         Opens(term: 2, @base: Id(5, 2), [2]);
         OpensSnapshots(Snapshot(3, 1));
@@ -95,6 +96,7 @@ public sealed class RecoveringSnapshotsTests : ServerStory
     [Fact]
     public void A_compacted_log_without_any_snapshot_is_refused()
     {
+        Settings = Settings with { Heals = false };
         Starts();
         Opens(term: 2, @base: Id(5, 2), [2]);
         OpensSnapshots(newest: null);

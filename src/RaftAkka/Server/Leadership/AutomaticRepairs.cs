@@ -1,0 +1,78 @@
+using RaftAkka.Protocol;
+using RaftAkka.Server.Membership;
+using RaftAkka.Server.State;
+using RaftAkka.Server.StateMachine;
+using RaftAkka.Telemetry;
+
+namespace RaftAkka.Server.Leadership;
+
+/// <summary>
+/// Sends a snapshot to the followers that ask for one, to one at a time. They ask in every acceptance, so a
+/// new leader needs no memory of a repair.
+/// </summary>
+internal sealed class AutomaticRepairs(
+    ServerContext server, Members members, Followers followers, OwnReplica own,
+    Func<PeerProgress, RepairStream> createStream)
+{
+    /// <summary>The silence after which a follower's repair no longer delays that of others.</summary>
+    public static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(10);
+
+    private PeerProgress? _target;
+    private TimeSpan _notBefore;
+
+    /// <summary>The snapshot stream of the repair in progress; null if there is none.</summary>
+    public RepairStream? Stream { get; private set; }
+
+    private bool HasGoodState => !server.MachineHealth.IsImpaired && own.State != ReplicaState.Differs;
+
+    /// <summary>Call with each heartbeat, unless an operator repairs a server.</summary>
+    public void Beat()
+    {
+        if (_target is { } target && HasEnded(target)) Stop();
+        if (Stream is null && server.Settings.Heals && server.Now >= _notBefore) Begin();
+        Stream?.Advance();
+    }
+
+    public void OnSnapshotFailed()
+    {
+        if (Stream is not null) _notBefore = server.Now + SnapshotPolicy.RetryAfter;
+        Stop();
+    }
+
+    public void Stop()
+    {
+        Stream?.Stop();
+        (Stream, _target) = (null, null);
+    }
+
+    private bool HasEnded(PeerProgress target) =>
+        Stream!.IsDone || target.IsBeingRemoved || server.Now - target.LastHeard >= SilenceMax
+        || target.Report is { Replica: ReplicaState.Outvoted, Need: RepairNeed.None }
+        || own.State is ReplicaState.Differs or ReplicaState.Outvoted;
+
+    private void Begin()
+    {
+        foreach (var follower in followers.All)
+        {
+            if (follower.Report is not { Replica: ReplicaState.Outvoted, Need: not RepairNeed.None and var need }
+                || follower.IsBeingRemoved || !DigestRound.CanAsk(follower, server) || !MayRepair(need))
+                continue;
+
+            server.Events.Warn(LogId.RepairStarted, $"repairing the state of {follower.Peer} with a snapshot");
+            (Stream, _target) = (createStream(follower), follower);
+            return;
+        }
+    }
+
+    private bool MayRepair(RepairNeed need) =>
+        HasGoodState && server.State.HasCommittedInTerm
+        && followers.All.ToArray().Select(one => one.Release).Append(server.Rules.Release)
+            .All(release => release is ReleaseLevel.Unknown or > ReleaseLevel.V020)
+        && members.Current.HasMajority(voter => voter == server.Id || IsHealthy(voter, need));
+
+    // To replace a state takes a majority with undisputed ones. A server that has none loses nothing, so for
+    // it a majority of logs suffices, its own included.
+    private bool IsHealthy(ServerId voter, RepairNeed need) =>
+        followers.TryFind(voter, out var follower) && DigestRound.CanAsk(follower, server)
+        && (need == RepairNeed.Lost || follower.Replica is not (ReplicaState.Differs or ReplicaState.Outvoted));
+}

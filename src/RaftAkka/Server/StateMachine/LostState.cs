@@ -1,0 +1,45 @@
+using RaftAkka.Log;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Membership;
+using RaftAkka.Server.Membership;
+using RaftAkka.Settings;
+using RaftAkka.Snapshots;
+
+namespace RaftAkka.Server.StateMachine;
+
+/// <summary>
+/// The start of a server whose log begins after its newest valid snapshot. Log and vote are intact, so it
+/// keeps its identity, and acts like an outvoted server until it has the leader's snapshot.
+/// </summary>
+internal static class LostState
+{
+    /// <summary>Whether the server heals, and another voter may have the state.</summary>
+    public static bool MayFetch(RaftNodeSettings settings, LogOpened log)
+    {
+        if (!settings.Heals || log.IsNew) return false;
+
+        var (index, bytes) = log.Configurations is [.., var last] ? last : (log.Base.Index, Kept(log) ?? default);
+        return bytes.IsEmpty
+            ? settings.Members.Count > 1 || settings.Joins || settings.Servers.Count > 0
+            : Members.Decode(index, bytes.Span).Servers.Any(other => other.IsVoter && other.Id != settings.Server);
+    }
+
+    /// <summary>What the server knows of its lost snapshot; null if it has lost none, or must stop.</summary>
+    public static StoredSnapshot? Find(RaftNodeSettings settings, LogOpened log, SnapshotsOpened found)
+    {
+        if (log.Base.Index <= (found.Newest?.Last.Index ?? LogIndex.Zero)) return null;
+        if (found.HasReadErrors || !MayFetch(settings, log)) return null;
+
+        // The list in the settings may be outdated, and a majority of it no majority of the cluster. Without
+        // members the server never campaigns. It still grants votes, which depend only on its log.
+        return StandIn(log.Base, Kept(log) ?? ConfigurationCodec.Encode(Configuration.Empty));
+    }
+
+    /// <summary>A snapshot without a file.</summary>
+    public static StoredSnapshot StandIn(EntryId last, ReadOnlyMemory<byte> members = default) =>
+        new(new SnapshotHead(last, members), SnapshotFileHeader.FixedBytes, Checksum: 0);
+
+    // After an older snapshot, the members may have changed in entries that are gone.
+    private static ReadOnlyMemory<byte>? Kept(LogOpened log) =>
+        log.Members?.Snapshot >= log.Base.Index ? log.Members?.Configuration : null;
+}

@@ -1,0 +1,133 @@
+using System.Runtime.ExceptionServices;
+using Akka.Actor;
+using RaftAkka.Log;
+using RaftAkka.Protocol;
+using RaftAkka.Server.Membership;
+using RaftAkka.Server.State;
+using RaftAkka.Snapshots;
+using RaftAkka.Telemetry;
+
+namespace RaftAkka.Server.StateMachine;
+
+/// <summary>
+/// Reports what the <see cref="Scrubber"/> finds, and mends proven damage from the live state: a new snapshot
+/// replaces a damaged one, and makes a damaged segment obsolete.
+/// </summary>
+internal sealed class ScrubFindings(ServerContext server, Members members, Applier applier, SnapshotKeeper snapshots)
+{
+    // The time in which the machine must get past a damaged segment.
+    private static readonly TimeSpan DropTimeout = TimeSpan.FromMinutes(1);
+
+    // By the file's name.
+    private readonly SortedDictionary<string, Finding> _findings = new(StringComparer.Ordinal);
+    private TimeSpan _nextSnapshot;
+    private TimeSpan _nextLine;
+    private long _passes;
+
+    public IEnumerable<string> Problems =>
+        _findings.Values.Where(found => found.IsMended?.Invoke() != true).Select(found => found.Problem);
+
+    private bool HasOtherVoter => members.OtherVoters.Any();
+
+    /// <summary>Handles a message of the scrubber.</summary>
+    /// <returns>Whether the log was compacted.</returns>
+    public bool Receive(IScrubReport report, IActorRef scrubber)
+    {
+        if (report is ScrubDue) scrubber.Tell(new BeginScrub(snapshots.Newest?.Last));
+        if (report is ScrubEnded ended) OnEnded(ended.Bytes);
+        if (report is SnapshotUnverified snapshot) OnSnapshot(snapshot);
+        return report is SegmentUnverified(var segment) && OnSegment(segment);
+    }
+
+    private void OnEnded(long bytes)
+    {
+        foreach (var (name, _) in _findings.Where(found => found.Value.Pass < _passes).ToList()) _findings.Remove(name);
+        _passes++;
+        server.Metrics.Scrubbed();
+        if (server.Now < _nextLine) return;
+
+        _nextLine = server.Now + TimeSpan.FromHours(1);
+        server.Events.Inform(LogId.ScrubPassed, $"the scrub has completed pass {_passes}, and read {bytes} bytes in it");
+    }
+
+    private void OnSnapshot(SnapshotUnverified found)
+    {
+        var (newest, isNewest) = (snapshots.Newest, found.Last == snapshots.Newest?.Last);
+        if (isNewest ? snapshots.IsTaking : found.IsGone) return;   // It is being replaced, or was deleted.
+
+        var mends = server.Settings.Heals && (found.IsGone || StateErrors.IsDamage(found.Cause))
+            && (!found.IsShared || HasOtherVoter);
+        var finding = Note(SnapshotFileNames.Of(found.Last), found.Cause, mends);
+        if (!mends) return;
+
+        // A new checkpoint would link to the same file, so the node starts again without it.
+        if (found.IsShared) ExceptionDispatchInfo.Throw(found.Cause);
+        if (!found.IsGone) server.Parts.Snapshots.Tell(new SetSnapshotAside(found.Last));
+        finding.IsMended = () => !isNewest || !ReferenceEquals(newest, snapshots.Newest);
+        if (isNewest && snapshots.Obstacle is null) snapshots.Take();
+    }
+
+    private bool OnSegment(SegmentFound found)
+    {
+        var ((number, cause, drops), name) = (found.Request, SegmentHeader.NameOf(found.Request.Number));
+        if (found.Last is not { } last)
+        {
+            if (_findings.Remove(name)) server.Events.Inform(LogId.SegmentDropped, $"the log no longer needs {name}");
+            return false;
+        }
+
+        var finding = Note(name, cause, drops);
+        if (!drops) return false;
+        if (last <= snapshots.Newest?.Last.Index)
+        {
+            snapshots.CompactTo(last);
+            return true;
+        }
+
+        if (last <= applier.AppliedIndex && server.Now >= _nextSnapshot)
+        {
+            _nextSnapshot = server.Now + SnapshotPolicy.RetryAfter;
+            snapshots.TakeIfNew();
+        }
+
+        // A new identity needs a leader and other voters, and a state that is being repaired will do instead.
+        if (last <= applier.AppliedIndex || snapshots.Replica.Need != RepairNeed.None || snapshots.IsRestoring
+            || !HasOtherVoter || server.View.Current.Leader is null)
+            finding.Since = server.Now;
+        return server.Now - finding.Since < DropTimeout
+            ? false
+            : throw new UnusableLogException($"raft {server.Id}: {FactsOf(cause)}.") { IsDamage = true };
+    }
+
+    private Finding Note(string name, Exception cause, bool mends)
+    {
+        if (!_findings.TryGetValue(name, out var finding) || finding.IsMended?.Invoke() == true)
+        {
+            var next = mends ? "The server replaces the file. Check the disk."
+                : "The server continues and leaves the file as it is, but may stop when it needs the file. Check "
+                    + "the disk, and replace the server, or back up its state if it is the only one.";
+            finding = _findings[name] = new Finding($"The scrub could not verify {name}: {FactsOf(cause)}. {next}");
+            finding.Since = server.Now;
+            server.Events.Warn(LogId.ScrubFinding, finding.Problem);
+            server.Metrics.ScrubFound();
+        }
+
+        finding.Pass = _passes;
+        return finding;
+    }
+
+    // The other lines say that the node stops.
+    private string FactsOf(Exception cause) =>
+        cause.Message.Split('\n')[0].Replace($"raft {server.Id}: ", "", StringComparison.Ordinal).TrimEnd('.');
+
+    private sealed record Finding(string Problem)
+    {
+        /// <summary>The last pass that has seen it.</summary>
+        public long Pass { get; set; }
+
+        /// <summary>Since when only the machine has kept a segment from being dropped.</summary>
+        public TimeSpan Since { get; set; }
+
+        public Func<bool>? IsMended { get; set; }
+    }
+}

@@ -1,0 +1,166 @@
+using Akka.Actor;
+using RaftAkka.Dispatch;
+using RaftAkka.Log;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Engines;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Snapshots;
+
+/// <summary>
+/// Reads all snapshots, checkpoints and segments slowly, on its own thread, and tells the server what it could
+/// not verify. It changes no file, and no error stops it.
+/// </summary>
+internal sealed class Scrubber(SnapshotStore store, IActorRef log, IActorRef server, RaftNodeSettings settings) : UntypedActor
+{
+    private const int StepsPerSecond = 4;
+
+    private readonly Queue<(IEnumerator<int> Steps, Action<Exception> Failed)> _files = [];
+    private readonly HashSet<long> _dropping = [];
+    private ICancelable? _due;
+    private Action? _then;   // What follows the queued files; null between passes.
+    private long _credit;
+    private long _bytes;
+
+    public static Props Props(SnapshotStore store, IActorRef log, IActorRef server, RaftNodeSettings settings) =>
+        Akka.Actor.Props.Create(() => new Scrubber(store, log, server, settings)).WithDispatcher(SnapshotWriter.Dispatcher);
+
+    protected override void PreStart() => _due = Context.System.Scheduler.TellEvery(settings.ScrubInterval, Self, new ScrubDue());
+
+    protected override void PostStop()
+    {
+        _due?.Cancel();
+        foreach (var (steps, _) in _files) steps.Dispose();
+    }
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case ScrubDue when _then is null: server.Tell(message); break;
+            case BeginScrub begin when _then is null: OnBegin(begin.Newest); break;
+            case ScrubDue or BeginScrub: break;
+            case SegmentScrub segments: OnSegments(segments); break;
+            case SegmentFound found: OnSegmentFound(found); break;
+            case Step: OnStep(); break;
+            default: Unhandled(message); break;
+        }
+    }
+
+    private void OnBegin(EntryId? newest)
+    {
+        if (newest is { } last) _files.Enqueue((AddSnapshots(last).GetEnumerator(), e => Report(last, e)));
+        (_then, _bytes) = (() => log.Tell(new ListSegments()), 0);
+        OnStep();
+    }
+
+    // A step of its own, because listing the directory may fail like any read.
+    private IEnumerable<int> AddSnapshots(EntryId newest)
+    {
+        var older = SnapshotFileNames.Finished(store.Disk.List()).Where(last => last.Index < newest.Index);
+        foreach (var scrub in older.Prepend(newest).Select(last => new SnapshotScrub(store, last, last == newest)))
+            _files.Enqueue((scrub.Read().GetEnumerator(), e => Report(scrub.Last, e, isGone: !scrub.Exists)));
+        yield break;
+    }
+
+    private void Report(EntryId snapshot, Exception cause, bool isGone = false) =>
+        server.Tell(new SnapshotUnverified(snapshot, cause, isGone)
+        {
+            IsShared = cause is StorageException { IsDamage: true } damage
+                && store.State.Engine is IScrubbable engine && engine.IsInUse(damage.DamagedFile),
+        });
+
+    private void OnSegments(SegmentScrub segments)
+    {
+        for (var next = segments.Oldest; next <= segments.Active; next++)
+        {
+            var number = next;
+            _files.Enqueue((segments.Read(number).GetEnumerator(), cause => OnSegmentFailed(number, cause)));
+        }
+
+        _then = () =>
+        {
+            server.Tell(new ScrubEnded(_bytes));
+            _then = null;
+        };
+        OnStep();
+    }
+
+    private void OnSegmentFailed(long number, Exception cause)
+    {
+        var drops = settings.Heals
+            && cause is UnusableLogException { IsDamage: true } or DiskException { Failure: DiskFailure.NotFound };
+        if (!drops || _dropping.Add(number)) log.Tell(new FindSegment(number, cause, drops));
+    }
+
+    // Each answer lets the server take its next step, until the segment is gone.
+    private void OnSegmentFound(SegmentFound found)
+    {
+        server.Tell(new SegmentUnverified(found));
+        if (found.Last is null) _dropping.Remove(found.Request.Number);
+        else if (found.Request.Drops) Context.System.Scheduler.TellAfter(TimeSpan.FromSeconds(1), log, found.Request, Self);
+    }
+
+    // Unused credit expires, so a pause is never followed by a burst.
+    private void OnStep()
+    {
+        _credit = Math.Min(_credit, 0) + (settings.ScrubBytesPerSecond / StepsPerSecond);
+        while (_credit > 0 && _files.TryPeek(out var file))
+            if (!TryMove(file.Steps, file.Failed)) _files.Dequeue().Steps.Dispose();
+
+        if (_files.Count == 0) _then!();
+        else Context.System.Scheduler.TellAfter(TimeSpan.FromSeconds(1) / StepsPerSecond, Self, new Step());
+    }
+
+    private bool TryMove(IEnumerator<int> steps, Action<Exception> failed)
+    {
+        try
+        {
+            if (!steps.MoveNext()) return false;
+
+            (_credit, _bytes) = (_credit - steps.Current, _bytes + steps.Current);
+            return true;
+        }
+        catch (Exception cause)
+        {
+            // A lack of resources or the node's stop says nothing about a file. The next pass reads it again.
+            if (cause is DiskException { IsTemporary: true } or ObjectDisposedException || StateErrors.LacksFiles(cause))
+                return false;
+
+            try
+            {
+                failed(cause);
+            }
+            catch (Exception e) when (e is IOException or ObjectDisposedException)
+            {
+                // The directory cannot tell whether the file was deleted.
+            }
+
+            return false;
+        }
+    }
+
+    private sealed record Step;
+}
+
+/// <summary>A message from the scrubber to the server.</summary>
+internal interface IScrubReport : INoSerializationVerificationNeeded;
+
+/// <summary>The scrubber asks to begin a pass. A server that has recovered sends <see cref="BeginScrub"/>.</summary>
+internal sealed record ScrubDue : IScrubReport;
+
+/// <summary>Starts a pass, which expects the server's newest snapshot to exist.</summary>
+internal sealed record BeginScrub(EntryId? Newest);
+
+/// <summary>A pass is complete, and has read so many bytes.</summary>
+internal sealed record ScrubEnded(long Bytes) : IScrubReport;
+
+/// <summary>The scrub could not verify a segment. Repeated each second while that is being dropped.</summary>
+internal sealed record SegmentUnverified(SegmentFound Found) : IScrubReport;
+
+/// <summary>The scrub could not verify a snapshot, perhaps only because that is gone.</summary>
+internal sealed record SnapshotUnverified(EntryId Last, Exception Cause, bool IsGone) : IScrubReport
+{
+    /// <summary>Whether the damaged file is also part of the live state.</summary>
+    public bool IsShared { get; init; }
+}

@@ -1,0 +1,71 @@
+using RaftAkka.Testing;
+
+namespace RaftAkka.Persistence.Tests.Operations;
+
+/// <summary>A lone server, which has only its live state to mend its files from.</summary>
+public sealed class ScrubTests : DamagedFiles
+{
+    [Theory]
+    [InlineData(100)]   // The header.
+    [InlineData(5000)]
+    public async Task A_damaged_active_segment_is_dropped(int at)
+    {
+        await BeginAsync(servers: 1);
+        var segment = Newest(1, "", "*.seg");
+        await Client.ExecuteAsync(new byte[] { 99 }, Within.Deadline);
+
+        Flip(segment, at);
+
+        await Within.Eventually("the segment is gone", () => !File.Exists(segment));
+        await IsSoundAsync(1);
+        await RestartAsync(1);
+        await IsSoundAsync(1);
+    }
+
+    [Theory]
+    [InlineData("snapshot")]
+    [InlineData("manifest")]
+    public async Task A_damaged_snapshot_or_checkpoint_is_replaced(string kind)
+    {
+        await BeginAsync(servers: 1);
+        var snapshot = Newest(1, "snapshots", "*.raft");
+
+        Flip(kind == "snapshot" ? snapshot : Directory.GetFiles(Newest(1, "state", "checkpoint-*"), "MANIFEST-*")[0]);
+
+        await Within.Eventually("it is replaced", () => File.Exists($"{snapshot}.damaged") && File.Exists(snapshot));
+        await IsSoundAsync(1);
+        await RestartAsync(1);
+        await IsSoundAsync(1);
+    }
+
+    [FactOn(Systems.Unix)]
+    public async Task A_deleted_folder_of_snapshots_is_filled_again()
+    {
+        await BeginAsync(servers: 1);
+        var snapshot = Newest(1, "snapshots", "*.raft");
+
+        Directory.Delete(PathOf(1, "snapshots"), recursive: true);
+
+        await Within.Eventually("it is back", () => File.Exists(snapshot));
+        await RestartAsync(1);
+        await IsSoundAsync(1);
+    }
+
+    [Theory]
+    [InlineData(true, ".sst")]   // The live state shares the table, and no other server has a copy.
+    [InlineData(false, ".seg")]
+    [InlineData(false, ".raft")]
+    public async Task Damage_that_must_not_be_mended_is_reported_and_stops_nothing(bool heals, string kind)
+    {
+        Heals = heals;
+        await BeginAsync(servers: 1);
+        var file = kind == ".sst" ? TableOf(1) : Newest(1, kind == ".seg" ? "" : "snapshots", $"*{kind}");
+
+        Flip(file, kind == ".raft" ? null : 5000);
+
+        await StatusAsync(1, "it is reported", status => status.Problems.Any(
+            problem => problem.Contains(Path.GetFileName(file)) && problem.Contains("leaves the file")));
+        await Client.ExecuteAsync(new byte[] { 99 }, Within.Deadline);
+        Assert.True(File.Exists(file));
+    }
+}
