@@ -30,6 +30,24 @@ public sealed class HostLogTests : HostedApplication
     }
 
     [Theory]
+    [InlineData("raft", "raft "), InlineData("orders", "group orders: raft ")]
+    public async Task A_line_names_its_group_unless_that_is_the_default_one(string group, string start)
+    {
+        using var host = Host(services => Add(services, inApplicationSystem: false, options =>
+        {
+            Server(options);
+            options.Group = group;
+        }));
+        await host.StartAsync();
+
+        await host.Services.GetRequiredService<Client.IRaftClient>().QueryAsync(default, Within.Deadline);
+
+        foreach (var text in (string[])["starting RaftAkka", "elected leader", "connected to leader"])
+            Assert.StartsWith(start, (await LineAsync(text)).Text, StringComparison.Ordinal);
+        await host.StopAsync();
+    }
+
+    [Theory]
     [InlineData(false), InlineData(true)]
     public async Task A_doubtful_setting_is_a_warning(bool inApplicationSystem)
     {

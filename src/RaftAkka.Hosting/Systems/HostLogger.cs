@@ -26,7 +26,17 @@ internal static class HostLogger
 
         var (message, cause) = (logged.Message?.ToString(), logged.Cause is { } failure ? UserFailure.Printable(failure) : null);
         var id = LogIds.Of(logged) is { } known ? new EventId((int)known, known.ToString()) : default;
-        log.Log(level, id, cause, "{Message}", message);
+        log.Log(level, id, cause, "{Message}", GroupOf(logged) + message);
+    }
+
+    // An ILogger does not get the actor's path, and the groups of a process usually have the same server ids.
+    private static string GroupOf(LogEvent logged)
+    {
+        if (logged.LogSource.Split("/user/", 2) is not [_, var path]) return "";
+
+        // A node is /user/GROUP, its actors are below it, and a client in a host is /user/GROUP@….
+        var end = logged.LogClass == typeof(RaftNode) ? $"{path}]".IndexOfAny(['#', ']']) : path.IndexOfAny(['/', '@']);
+        return end > 0 && path[..end] is not ("raft" or ['$', ..]) and var group ? $"group {group}: " : "";
     }
 
     // Akka.Remote warns at every attempt to reach a dead peer, several times a second. Raft logs once what follows from it.
