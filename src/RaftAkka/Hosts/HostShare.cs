@@ -42,7 +42,11 @@ internal sealed class HostShare
     {
         var setup = ActorSystemSetup.Create(
             BootstrapSetup.Create().WithConfig(config), new ForwardingLogger.Target(owner.Log));
-        return new HostShare(RaftHost.Of(ActorSystem.Create(system, setup)), owner, server);
+        // With a setup, Akka first loads App.config and the XML parser, which is a twentieth of a start.
+        var started = ForwardingLogger.IsNamedIn(config)
+            ? ActorSystem.Create(system, setup)
+            : ActorSystem.Create(system, config);
+        return new HostShare(RaftHost.Of(started), owner, server);
     }
 
     /// <summary>Adds a server or client to the same host; null if this share has left meanwhile.</summary>
@@ -69,7 +73,8 @@ internal sealed class HostShare
         if (All.Find(share => share.Host == Host) is not { } oldest) return Host.System.Terminate();
 
         // The loggers of an application that leaves may end with it.
-        Host.System.Settings.Setup.Get<ForwardingLogger.Target>().Value.Log = oldest.Owner.Log;
+        if (Host.System.Settings.Setup.Get<ForwardingLogger.Target>() is { HasValue: true } target)
+            target.Value.Log = oldest.Owner.Log;
         return Task.CompletedTask;
     }
 }

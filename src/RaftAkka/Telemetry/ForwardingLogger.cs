@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Actor.Setup;
+using Akka.Configuration;
 using Akka.Dispatch;
 using Akka.Event;
 
@@ -19,6 +20,10 @@ internal sealed class ForwardingLogger : UntypedActor, IRequiresMessageQueue<ILo
         """;
 
     private readonly Target _target = Context.System.Settings.Setup.Get<Target>().Value;
+
+    /// <summary>Whether a system with these settings has this logger, and so needs a target.</summary>
+    public static bool IsNamedIn(Config config) => config.GetStringList("akka.loggers", [])
+        .Any(logger => logger.Contains(nameof(ForwardingLogger), StringComparison.Ordinal));
 
     protected override void OnReceive(object message)
     {
