@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
 
 namespace RaftAkka.Repository.Tests;
@@ -8,6 +9,8 @@ namespace RaftAkka.Repository.Tests;
 /// </summary>
 public sealed partial class FolderTests
 {
+    private static readonly ConcurrentDictionary<string, Source[]> SourcesByPath = new();
+
     private static readonly Dictionary<string, string> Plans = new()
     {
         ["RaftAkka.Protocol"] = """
@@ -271,8 +274,8 @@ public sealed partial class FolderTests
 
     private static string NameOf(string project, string folder) => folder == project ? "." : folder[(project.Length + 1)..];
 
-    private static IEnumerable<Source> Sources(string project) =>
-        Repository.Files(PathOf(project), ".cs").Select(file => new Source(file, PathOf(project)));
+    private static Source[] Sources(string project) => SourcesByPath.GetOrAdd(
+        PathOf(project), path => [.. Repository.Files(path, ".cs").Select(file => new Source(file, path))]);
 
     private static string PathOf(string project) => Repository.PathOf(Plans.ContainsKey(project) ? "src" : "tests", project);
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Akka.TestKit;
 using RaftAkka.Log;
 using RaftAkka.Machine;
 using RaftAkka.Peers;
@@ -27,6 +28,7 @@ public abstract class ServerStory : StillTestKit
     private readonly List<Exception> _failures = [];
     private readonly Dictionary<ServerId, string> _known = [];
     private readonly IActorRef _doorman;
+    private readonly TestProbe _statusRequester;
     private Action _behindTheDoor = () => { };
     private IActorRef _server = ActorRefs.Nobody;
 
@@ -37,6 +39,7 @@ public abstract class ServerStory : StillTestKit
         (Machine, Observer) = (Hear(), Hear());
         (Snapshots, Streams) = (Hear(), Hear());
         (Cora, Clem) = (Hear(), Hear());
+        _statusRequester = CreateTestProbe();
         _doorman = Start(Props.Create(() => new CallbackActor(() => _behindTheDoor())));
     }
 
@@ -87,9 +90,9 @@ public abstract class ServerStory : StillTestKit
 
     internal ServerStatus Status()
     {
-        var requester = CreateTestProbe();
-        _server.Tell(new AskStatus(Cluster, Group), requester.Ref);
-        return (ServerStatus)requester.ReceiveOne(TimeSpan.Zero);
+        AssertNothingFor(_statusRequester);
+        _server.Tell(new AskStatus(Cluster, Group), _statusRequester.Ref);
+        return (ServerStatus)_statusRequester.ReceiveOne(TimeSpan.Zero);
     }
 
     internal (ServerRole Role, int Term) Role()
