@@ -66,6 +66,23 @@ stage build env DOTNET_GCgen0size=0x10000000 DOTNET_GCDynamicAdaptationMode=0 DO
   DOTNET_GCHeapCount=2 dotnet build RaftAkka.sln -c Release --no-restore -p:RunAnalyzers=$all \
   -nodeReuse:false --nologo -v q || give_up
 
+published=$PWD/tests/RaftAkka.Processes/bin/Release/net10.0/published
+
+# The published executable has its assemblies compiled ahead of time. They replace the same assemblies beside the
+# tests, which then spend less time in the JIT compiler. The next build restores the originals.
+# RaftAkka.Repository.Tests keeps those, because it inspects them.
+publish() {
+  local built=src/RaftAkka.Tool/bin/Release/net10.0 compiled copy
+  dotnet publish src/RaftAkka.Tool -c Release -o "$published" -p:RunAnalyzers=false -nodeReuse:false --nologo -v q \
+    || return
+  for compiled in "$published"/*.dll; do
+    for copy in {tests,docs/samples}/*/bin/Release/net10.0/"${compiled##*/}"; do
+      [[ $copy != tests/RaftAkka.Repository.Tests/* ]] && cmp -s "$copy" "$built/${compiled##*/}" || continue
+      cp "$compiled" "$copy.new" && mv "$copy.new" "$copy" || return
+    done
+  done
+}
+
 files=$(dotnet sln RaftAkka.sln list | tr '\\' / | tr -d '\r' | grep 'proj$' | xargs grep -l Microsoft.NET.Test.Sdk)
 projects=$(sed -E 's#.*/(.*)\.csproj#\1#' <<<"$files" | sort)
 [ -n "$projects" ] || { echo "RaftAkka.sln lists no test project."; give_up; }
@@ -108,13 +125,14 @@ for name in $idle; do
     run_tests "$name" &
 done
 $all && stage format $when_idle .ci/format &
+stage publish publish
+export RAFTAKKA=${RAFTAKKA:-$published/raftakka}
 run_tests $alone
 run_tests $second $rest &
 run_tests $first
 # etcd's own clients, and random requests beside a real etcd. The script installs them from Debian.
-# These servers map and recompile their code as those of users do. The process tests have published them.
-$all && stage etcd env -u DOTNET_EnableWriteXorExecute -u DOTNET_TC_CallCountThreshold BUILT=1 \
-  RAFTAKKA="${RAFTAKKA:-$PWD/tests/RaftAkka.Processes/bin/Release/net10.0/published/raftakka}" tests/etcd/run.sh quick
+# These servers map and recompile their code as those of users do.
+$all && stage etcd env -u DOTNET_EnableWriteXorExecute -u DOTNET_TC_CallCountThreshold BUILT=1 tests/etcd/run.sh quick
 run_tests $rest
 wait
 
@@ -134,6 +152,7 @@ for name in $projects; do
     ((failed += 1))
   fi
 done
+succeeded publish || ((failed += 1))
 if $all; then
   if succeeded etcd; then ((passed += 1)); else ((failed += 1)); fi
   succeeded format || ((failed += 1))
