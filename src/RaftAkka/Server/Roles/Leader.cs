@@ -297,13 +297,13 @@ internal sealed class Leader : Role
             return;
         }
 
+        Autopilot.Beat();
         DropRemovedFollowers();
         CheckWaiting();
         if (!CheckTransfer()) return;
 
         _reads.RenewRound();
         _upkeep.Beat();
-        Autopilot.Beat();
         _lagging.Beat();
         _replicator.SendDueHeartbeats();
         Context.Frame.StartTimer(Server.Settings.HeartbeatInterval, timer);
