@@ -1,0 +1,117 @@
+using RaftAkka.Log;
+using RaftAkka.Settings;
+using RaftAkka.Snapshots;
+using RaftAkka.Testing.Disks;
+
+namespace RaftAkka.Tests.Log;
+
+/// <summary>Which failures make a server give up its data, and how the files move.</summary>
+public sealed class SetAsideTests : IDisposable
+{
+    private static readonly LogIdentity Owner = new(new("orders"), new("raft"), new("n1"));
+    private static readonly LogErrors Errors = new(Owner, "/data");
+
+    private static readonly Dictionary<string, Exception> Failures = new()
+    {
+        ["flipped bit"] = Errors.Damaged("1.seg", 600, "checksum 1, expected 2", "A mark follows."),
+        ["missing segment"] = Errors.Missing("2.seg", "3.seg exists"),
+        ["truncated segment"] = Errors.WrongLength("1.seg", 7, 4096),
+        ["only snapshots"] = Errors.SnapshotsWithoutLog(),
+        ["full disk"] = Errors.NotOpened(new DiskException("no space", DiskFailure.NoSpace)),
+        ["failed sync"] = Errors.NotWritten(new DiskException("fdatasync", DiskFailure.Broken)),
+        ["failed read"] = Errors.NotRead(new DiskException("read", DiskFailure.Broken)),
+        ["newer segment"] = Errors.UnknownVersion("1.seg", 9),
+        ["newer record"] = Errors.UnknownRecordVersion("1.seg", 600, 9),
+        ["foreign file"] = Errors.ForeignFile("notes.txt"),
+        ["foreign log"] = Errors.ForeignLog("1.seg", Owner with { Server = new("n2") }),
+        ["unfinished restore"] = Errors.RestoreUnfinished(),
+        ["other machine"] = StateErrors.WrongMachine(Owner.Server),
+        ["exception of the machine"] = new InvalidDataException("the account is unknown"),
+    };
+
+    private readonly TempFolder _folder = new();
+
+    public static TheoryData<string> Names => [.. Failures.Keys];
+
+    private string Data => _folder["data"];
+
+    private OldDataFolder OldData => new(Data, ["snapshots", "state"]);
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory, MemberData(nameof(Names))]
+    public void Only_damage_that_is_found_twice_leads_to_a_new_identity(string failure)
+    {
+        var heals = failure is "flipped bit" or "missing segment" or "truncated segment" or "only snapshots";
+        MemberAddress[] members = [new(Owner.Server, "a:1"), new(new("n2"), "b:1")];
+        var settings = new RaftNodeSettings
+        {
+            Cluster = Owner.Cluster, Server = Owner.Server, Members = members, DataDirectory = "d",
+        };
+        var identity = new NodeIdentity(settings, () => Task.FromResult<IReadOnlyList<string>>([]));
+
+        Assert.Equal(heals, identity.TryHeal(Failures[failure], members));
+        Assert.Null(identity.NextStart(TimeSpan.Zero).Damage);
+        identity.TryHeal(Failures[failure], members);
+        Assert.Equal(heals, identity.NextStart(TimeSpan.Zero).Damage is not null);
+    }
+
+    [Fact]
+    public void The_old_data_keeps_its_layout_and_other_files_stay()
+    {
+        Create("data/00000001.seg", "data/00000000.new", "data/snapshots/a", "data/state/c/1.sst", "data/journal/00000001.seg");
+
+        Run(new DiskId(10));
+
+        const string Place = "data/set-aside/000000000000000a";
+        Assert.Equal(
+            [
+                "data/journal/00000001.seg", $"{Place}/00000000.new", $"{Place}/00000001.seg", $"{Place}/snapshots/a",
+                $"{Place}/state/c/1.sst",
+            ],
+            Files());
+        Assert.Equal(Path.Combine(Data, "set-aside"), OldData.Find());
+    }
+
+    [Fact]
+    public void Snapshots_on_another_volume_stay_there_behind_their_link()
+    {
+        Create("data/00000001.seg", "volume/a");
+        Directory.CreateSymbolicLink(Path.Combine(Data, "snapshots"), _folder["volume"]);
+
+        Run(new DiskId(10));
+
+        Assert.True(File.Exists(_folder["volume/set-aside/000000000000000a/a"]));
+        Assert.Equal(["set-aside"], new DirectoryInfo(Path.Combine(Data, "snapshots")).GetFileSystemInfos().Select(one => one.Name));
+    }
+
+    [Fact]
+    public void An_interrupted_move_counts_as_damage_and_goes_on_in_the_same_place()
+    {
+        Create("data/00000002.seg", "data/setting-aside-first", "data/set-aside/first/00000001.seg");
+        using (var disk = FileDisk.At(Data))
+            Assert.True(Assert.Throws<UnusableLogException>(() => Journal.Open(disk, Owner, new LogSettings())).IsDamage);
+
+        Run(new DiskId(11));
+
+        Assert.Equal(["data/set-aside/first/00000001.seg", "data/set-aside/first/00000002.seg"], Files());
+    }
+
+    private void Run(DiskId newDisk)
+    {
+        using var disk = FileDisk.At(Data);
+        SetAside.Run(disk, OldData, newDisk);
+    }
+
+    private void Create(params string[] files)
+    {
+        foreach (var file in files)
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(_folder[file])!);
+            File.WriteAllText(_folder[file], file);
+        }
+    }
+
+    private IEnumerable<string> Files() => Directory.GetFiles(_folder.Path, "*", SearchOption.AllDirectories)
+        .Select(file => Path.GetRelativePath(_folder.Path, file).Replace('\\', '/')).Order(StringComparer.Ordinal);
+}
