@@ -10,7 +10,8 @@ namespace RaftAkka;
 /// The id under which a node runs its server, and how the next server starts. The settings have the first id;
 /// the log may have a later generation, and a repair brings the next.
 /// </summary>
-internal sealed class NodeIdentity(RaftNodeSettings configured, Func<Task<IReadOnlyList<string>>>? discover)
+internal sealed class NodeIdentity(
+    RaftNodeSettings configured, Func<Task<IReadOnlyList<string>>>? discover, Func<IReadOnlyList<string>> formerMembers)
 {
     // A disk that damages each new log must not keep the leader busy with snapshots.
     private const int RepairsPerHourMax = 20;
@@ -38,10 +39,11 @@ internal sealed class NodeIdentity(RaftNodeSettings configured, Func<Task<IReadO
     {
         while (_repairs.TryPeek(out var oldest) && now - oldest > TimeSpan.FromHours(1)) _repairs.Dequeue();
         var (newDisk, lastKnown) = (_newDisk, _lastKnown);
+        var others = new Lazy<IReadOnlyList<string>>(() => KnowsOthers(lastKnown) ? lastKnown : formerMembers());
         _newDisk = null;
         return new ServerStart
         {
-            Discover = discover is null ? null : async () => [.. await discover().ConfigureAwait(false), .. lastKnown],
+            Discover = discover is null ? null : async () => [.. await discover().ConfigureAwait(false), .. others.Value],
             AcceptsId = _isIdKnown
                 ? null
                 : id => configured.HasDerivedId || Generations.IsLater(id, configured.Server),
@@ -60,8 +62,8 @@ internal sealed class NodeIdentity(RaftNodeSettings configured, Func<Task<IReadO
         if (cause is not UnusableLogException { IsDamage: true } || !configured.Heals || discover is null) return false;
 
         _lastKnown = [.. members.Select(member => member.Address)];
-        if (_lastKnown.Concat(configured.Servers).All(address => Addresses.Canonical(address) == configured.OwnAddress))
-            return false;
+        if (!KnowsOthers(_lastKnown)) _lastKnown = formerMembers();
+        if (!KnowsOthers(_lastKnown)) return false;
 
         // The first line has the facts after the server's name, and the others say that the node stops.
         var facts = cause.Message.Split('\n')[0];
@@ -91,4 +93,9 @@ internal sealed class NodeIdentity(RaftNodeSettings configured, Func<Task<IReadO
 
     /// <summary>A server's id as the settings of applications have it.</summary>
     public ServerId NameOf(ServerId id) => id == Settings.Server ? configured.Server : id.WithoutGeneration();
+
+    // The founder of a cluster that has grown since may have only itself in its settings.
+    private bool KnowsOthers(IEnumerable<string> addresses) => addresses.Concat(configured.Servers)
+        .Concat(configured.Members.Select(member => member.Address))
+        .Any(address => Addresses.Canonical(address) != configured.OwnAddress);
 }

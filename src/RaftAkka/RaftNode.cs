@@ -54,7 +54,7 @@ public sealed class RaftNode : UntypedActor
     private int _running;
 
     internal RaftNode(RaftNodeSettings settings, RaftNodeParts parts) =>
-        (_identity, _parts, _snapshots, _members) = (new(settings, parts.Discover), parts, parts.Snapshots(), settings.Members);
+        (_identity, _parts, _snapshots, _members) = (parts.IdentityOf(settings), parts, parts.Snapshots(), settings.Members);
 
     private RaftNodeSettings Settings => _identity.Settings;
 
@@ -291,7 +291,7 @@ public sealed class RaftNode : UntypedActor
     private void OnResume(ResumeNode resume)
     {
         _snapshots.Dispose();
-        (_identity, _parts, _pause, _leader) = (new(resume.Settings, resume.Parts.Discover), resume.Parts, null, null);
+        (_identity, _parts, _pause, _leader) = (resume.Parts.IdentityOf(resume.Settings), resume.Parts, null, null);
         (_snapshots, _members, _restarts) = (_parts.Snapshots(), Settings.Members, _restarts + 1);
         Begin();
     }
@@ -319,7 +319,7 @@ public sealed class RaftNode : UntypedActor
         (_snapshots, _restarts) = (_parts.Snapshots(), _restarts + 1);
         _snapshots.Damage = damage;
         if (_pause is not null) OnPaused();
-        else if (_restartDelay == TimeSpan.Zero) Self.Tell(new RestartDue(_restarts));
+        else if (_restartDelay == TimeSpan.Zero) _server.Drain(new RestartDue(_restarts));
         else Context.System.Scheduler.TellAfter(_restartDelay, Self, new RestartDue(_restarts));
     }
 

@@ -3,6 +3,7 @@ using Akka.Actor;
 using RaftAkka.Log;
 using RaftAkka.Machine;
 using RaftAkka.Memory;
+using RaftAkka.Operations;
 using RaftAkka.Peers;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Engines;
@@ -55,6 +56,9 @@ internal sealed record RaftNodeParts
     /// <inheritdoc cref="ServerStart.Discover"/>
     public Func<Task<IReadOnlyList<string>>>? Discover { get; init; }
 
+    /// <inheritdoc cref="DamagedDirectory.FormerMembers"/>
+    public Func<IReadOnlyList<string>> FormerMembers { get; init; } = () => [];
+
     /// <summary>The source of the server's random numbers.</summary>
     public required Random Random { get; init; }
 
@@ -86,6 +90,8 @@ internal sealed record RaftNodeParts
     /// <summary>The rules of the protocol.</summary>
     public ServerRules Rules { get; init; } = ServerRules.Default;
 
+    public NodeIdentity IdentityOf(RaftNodeSettings settings) => new(settings, Discover, FormerMembers);
+
     public static RaftNodeParts OfProduction(RaftNodeSettings settings, Func<IStateMachine> machine) =>
         OfProduction(settings, machine, new(settings.DataDirectory, StateStorage.DirectoryIn(settings.DataDirectory)));
 
@@ -99,6 +105,7 @@ internal sealed record RaftNodeParts
             {
                 SegmentBytes = settings.SegmentBytes, TailBytesMax = settings.CacheBytesMax, Meter = meter,
                 OldData = new OldDataFolder(settings.DataDirectory, [SnapshotFileNames.Directory, StateStorage.Directory]),
+                RefuseForeign = owner => DamagedDirectory.RefuseForeign(settings.DataDirectory, owner),
             },
             () => ReadOnlyDisk.NamesIn(Path.Combine(settings.DataDirectory, SnapshotFileNames.Directory)).Any(SnapshotFileNames.IsAny)),
         Snapshots = () => new SnapshotStore(
@@ -113,6 +120,7 @@ internal sealed record RaftNodeParts
         Discover = () => settings.Servers.Count > 0
             ? new ServerList(settings.Servers).DiscoverAsync(Dns.GetHostAddressesAsync)
             : Task.FromResult(settings.Seeds),
+        FormerMembers = () => DamagedDirectory.FormerMembers(settings.DataDirectory),
         Incarnation = Incarnations.Draw(),
         Random = settings.RandomSeed is { } seed ? new Random(seed) : new Random(),
     };

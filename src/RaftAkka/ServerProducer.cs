@@ -34,6 +34,12 @@ internal sealed class ServerProducer : IIndirectActorProducer
         ((IInternalActorRef)Actor).Restart(new OperationCanceledException("the node restarts its server"));
     }
 
+    /// <summary>
+    /// Returns a message to the node when the paused server has dropped all earlier ones. A restart overtakes
+    /// the mailbox, so the next server would get them.
+    /// </summary>
+    public void Drain(object message) => Actor.Tell(new Echo(message));
+
     public ActorBase Produce() =>
         _servers.TryDequeue(out var server) && server is not null ? server.NewActor() : new Pause();
 
@@ -44,6 +50,8 @@ internal sealed class ServerProducer : IIndirectActorProducer
     /// <summary>The server has stopped.</summary>
     internal sealed record Paused : INoSerializationVerificationNeeded;
 
+    private sealed record Echo(object Message) : INoSerializationVerificationNeeded;
+
     // Drops the peers' messages, and the late ones of the node's other actors.
     private sealed class Pause : UntypedActor
     {
@@ -51,6 +59,7 @@ internal sealed class ServerProducer : IIndirectActorProducer
 
         protected override void OnReceive(object message)
         {
+            if (message is Echo echo) Context.Parent.Tell(echo.Message);
         }
     }
 }

@@ -25,7 +25,7 @@ public sealed partial class FolderTests
             """,
         ["RaftAkka"] = """
             .                   : Server Sessions Server.State Server.Messages Machine Snapshots Peers Log Settings Dispatch
-                                  Memory Telemetry Hosts
+                                  Memory Telemetry Hosts Operations
             Sessions            : Client Server.Messages Machine Snapshots Peers Log UserCode Settings Dispatch Telemetry
                                   Hosts Wire
             Actors              : Typed Client

@@ -300,7 +300,7 @@ internal sealed class SimulatedServer
             Discover = settings.Heals ? () => Task.FromResult(_world.Discovered) : null,
             Founding = _world.Founding,
             Sessions = ClientSessions.Props,
-            Incarnation = (long)_dice.Below(int.MaxValue) << 20,
+            Incarnation = _dice.Below(int.MaxValue) * ((1L << 20) + 1),
             Random = new Random(_dice.Below(int.MaxValue)),
             Capacity = _world.Machine.Capacity?.Invoke(_world, settings.Server) ?? 0,
             Rules = _world.Rules with { Release = _world.Machine.Release?.Invoke(settings.Server) ?? ReleaseLevel.Current },

@@ -201,6 +201,7 @@ internal sealed class RaftClientActor : UntypedActor, IClientFrame
         switch (request)
         {
             case StatusCall call: Context.ActorOf(StatusCollector.Props(call, settings, servers, map.Members)); break;
+            case not CanceledCall when _state is Searching && _founding.Refusal is { } refusal: request.Refuse(refusal); break;
             case SnapshotCall call: Context.ActorOf(SnapshotRequest.Props(call, settings, servers)); break;
             case VerifyCall call:
                 Context.ActorOf(VerifyRequest.Props(call, settings, servers, [.. map.LeaderFirst]));

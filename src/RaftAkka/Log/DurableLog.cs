@@ -184,6 +184,11 @@ internal sealed partial class DurableLog : UntypedActor
             var metrics = new ServerMetrics(identity.Cluster.Value, identity.Group.Value, identity.Server.Value);
             return new OpenedLog(identity.Server, Sender, _journal, errors, metrics);
         }
+        catch (UnusableLogException e) when (e.IsDamage)
+        {
+            _settings.RefuseForeign?.Invoke(open.Identity);
+            throw;
+        }
         catch (DiskException e) when (e.Failure is not (DiskFailure.Locked or DiskFailure.OutOfResources))
         {
             throw errors.NotOpened(e);

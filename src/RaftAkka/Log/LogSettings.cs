@@ -24,6 +24,9 @@ internal sealed record LogSettings
     /// <summary>Keeps the data of the server's earlier identities; null if the server never gets a new one.</summary>
     public IOldData? OldData { get; init; }
 
+    /// <summary>Throws if a directory with a damaged log has files that a repair must not touch.</summary>
+    public Action<LogIdentity>? RefuseForeign { get; init; }
+
     /// <summary>
     /// The size of a segment. The first ones are smaller, so that a group that is nearly idle needs little space.
     /// </summary>

@@ -42,6 +42,6 @@ internal static class SetAside
         disk.SyncDirectory();
     }
 
-    private static bool IsOfLog(string name) =>
+    public static bool IsOfLog(string name) =>
         SegmentHeader.TryParseName(name, out _) || SegmentHeader.IsUnfinished(name) || name == ControlFile.Name;
 }

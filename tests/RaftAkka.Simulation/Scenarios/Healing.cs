@@ -203,6 +203,37 @@ public sealed class Healing
     }
 
     [Fact]
+    public void A_first_leader_that_dies_before_its_first_entry_arrives_is_elected_again()
+    {
+        var cluster = new HealingStory(discovers: true) { Holds = (_, message) => message is AppendEntries };
+        HealingWorkload.Found(cluster.World, cluster.World[1]);
+        var leader = cluster.Story.Leader;
+        cluster.Story.RunFor(Story.Second / 10);
+        leader.Kill("with the only copy of the members");
+        leader.Start();
+        cluster.Story.RunFor(3 * Story.Second);
+
+        cluster.Holds = (_, _) => false;
+
+        cluster.Story.EndsWell();
+    }
+
+    [Fact]
+    public void A_lone_founder_with_old_data_founds_no_second_cluster()
+    {
+        var cluster = new HealingStory(servers: 1);
+        var server = cluster.World[1];
+        server.Kill("after it has set its data aside");
+        server.Repairs.HasOldData = true;
+
+        server.Start();
+        cluster.Story.RunFor(3 * Story.Second);
+
+        Assert.Null(cluster.World.Leader);
+        Assert.True(server.Repairs.HasOldData);
+    }
+
+    [Fact]
     public void A_spare_takes_over_after_the_set_time_and_the_cluster_never_shrinks()
     {
         var cluster = new HealingStory(settings: node => node with { Spares = ["s4"], SpareAfter = 5 * Story.Second });

@@ -70,7 +70,7 @@ internal sealed class DiskDamage(World world)
             _copies.TryAdd(server.Name, (new(server.Disk), new(server.SnapshotDisk), world.Protocol.CopyOf(server.Id)));
 
         var hasSpare = world.Protocol.Members.Members.Any(member => member.Role == MemberRole.Replica);
-        switch (_dice.Below(8))
+        switch (_dice.Below(10))
         {
             case 0 when hasSpare && world.Protocol.Members.IsVoter(server.Id):
                 server.IsDamaged = true;
@@ -79,6 +79,7 @@ internal sealed class DiskDamage(World world)
             case < 3 when TryRollBack(server): break;
             case < 2: Wipe(server); break;
             case < 4: LoseSegment(server); break;
+            case < 6: LoseSnapshots(server); break;
             default: FlipBit(server, _dice); break;
         }
 
@@ -93,6 +94,14 @@ internal sealed class DiskDamage(World world)
         server.IsDamaged = true;
         server.Disk.Change(_dice.Pick(segments), null);
         server.Disk.SyncNames();
+    }
+
+    private void LoseSnapshots(SimulatedServer server)
+    {
+        (server.IsDamaged, server.IsStateDamaged) = (true, true);
+        if (_dice.Chance(0.5)) server.SnapshotDisk.Wipe();
+        foreach (var file in server.SnapshotDisk.DurableFiles.Values.Where(file => file is { IsSynced: true, Length: > 0 }))
+            file.Flip(_dice.Below((int)file.Length), 1);
     }
 
     // To a copy from before a repair. Two of those could elect a server that has missed both repairs.
@@ -130,10 +139,10 @@ internal sealed class DiskDamage(World world)
     }
 
     private bool IsSound(SimulatedServer server) =>
-        server is { IsDoubtful: false, Repairs: { IsVerified: true, HasOldData: false } }
+        server is { IsDoubtful: false, IsOutvoted: false, Repairs: { IsVerified: true, HasOldData: false } }
         && world.Protocol.IsMembershipSettledFor(world.Protocol.Members)
         && world.Protocol.Members.Find(server.Id) is { Role: not MemberRole.Learner } member
-        && member.Disk == server.Repairs.Disk
+        && member.Disk == server.Repairs.Disk && server.Applied == world.Machines.CommandsApplied
         && world.Protocol[server.Id].Durable.LastIndex >= world.Protocol.CommittedIndex;
 
     private void After(TimeSpan delay, Action act) => world.Loop.Agenda.Plan(world.Loop.Now + delay, null, act);

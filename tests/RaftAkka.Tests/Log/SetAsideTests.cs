@@ -1,6 +1,8 @@
 using RaftAkka.Log;
+using RaftAkka.Operations;
 using RaftAkka.Settings;
 using RaftAkka.Snapshots;
+using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Tests.Log;
@@ -48,7 +50,7 @@ public sealed class SetAsideTests : IDisposable
         {
             Cluster = Owner.Cluster, Server = Owner.Server, Members = members, DataDirectory = "d",
         };
-        var identity = new NodeIdentity(settings, () => Task.FromResult<IReadOnlyList<string>>([]));
+        var identity = new NodeIdentity(settings, () => Task.FromResult<IReadOnlyList<string>>([]), () => []);
 
         Assert.Equal(heals, identity.TryHeal(Failures[failure], members));
         Assert.Null(identity.NextStart(TimeSpan.Zero).Damage);
@@ -95,6 +97,38 @@ public sealed class SetAsideTests : IDisposable
         Run(new DiskId(11));
 
         Assert.Equal(["data/set-aside/first/00000001.seg", "data/set-aside/first/00000002.seg"], Files());
+    }
+
+    [Theory]
+    [InlineData("orders", "n2")]
+    [InlineData("billing", "n1")]
+    public void Damage_does_not_hide_that_a_log_is_another_servers(string cluster, string server)
+    {
+        using (var disk = FileDisk.At(Data))
+            Journal.Open(disk, new(new(cluster), Owner.Group, new(server)), new LogSettings()).Dispose();
+        Create("data/00000003.seg");
+
+        Assert.True(Assert.Throws<UnusableLogException>(() => DamagedDirectory.RefuseForeign(Data, Owner)).IsForeign);
+    }
+
+    [Fact]
+    public void A_damaged_log_and_one_that_was_set_aside_still_name_the_members()
+    {
+        var members = Configuration.Of([new(Owner.Server, "a:1"), new(new("n2"), "b:1")]);
+        using (var disk = FileDisk.At(Data))
+        using (var journal = Journal.Open(disk, Owner, new LogSettings()))
+        {
+            journal.Append(new HardState(new Term(1), null));
+            journal.Append(Logs.OfMembers(1, 1, members));
+            journal.Sync();
+        }
+
+        Create("data/00000002.seg");
+        DamagedDirectory.RefuseForeign(Data, Owner);
+
+        Assert.Equal(["a:1", "b:1"], DamagedDirectory.FormerMembers(Data));
+        Run(new DiskId(10));
+        Assert.Equal(["a:1", "b:1"], DamagedDirectory.FormerMembers(Data));
     }
 
     private void Run(DiskId newDisk)

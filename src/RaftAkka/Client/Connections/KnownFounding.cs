@@ -11,6 +11,9 @@ internal sealed class KnownFounding
 {
     private FoundingId _known;
 
+    /// <summary>Why the latest server that knows its cluster is of the wrong one; null if it is not.</summary>
+    public string? Refusal { get; private set; }
+
     /// <summary>Checks a server's message.</summary>
     /// <returns>The message, a refusal in its place, or null if it is to be dropped.</returns>
     public object? Check(object message)
@@ -26,16 +29,17 @@ internal sealed class KnownFounding
         // Releases up to 0.2.0 tell no founding id. A server without a leader may be left over from an older cluster.
         if (view?.Founding is not { } founding) return message;
         if (_known == FoundingId.None && view.Leader is not null) _known = founding;
+        if (founding != FoundingId.None)
+            Refusal = !founding.Contradicts(_known)
+                ? null
+                : $"The servers belong to another cluster with the same name: its founding id is {founding}, and "
+                + $"this client has used the cluster {_known}. What was written there is not in this one. If that "
+                + "is intended, restart the client's application.";
         if (_known == FoundingId.None || founding == _known) return message;
         if (message is not ClientConnected(var server, _, _, _)) return null;
 
         return founding == FoundingId.None
             ? new ClientRefused(server, $"{server} does not have the cluster's data yet", IsFinal: false)
-            : new ClientRefused(
-                server,
-                $"{server} belongs to another cluster with the same name: its founding id is {founding}, and this "
-                + $"client has used the cluster {_known}. What was written there is not in this one. If that is "
-                + "intended, restart the client's application.",
-                IsFinal: true);
+            : new ClientRefused(server, Refusal!, IsFinal: true);
     }
 }

@@ -111,8 +111,8 @@ internal sealed class Autopilot(
         var isSound = answers && follower is { Report: not null, Doubt: null, Replica: not ReplicaState.Outvoted }
             && members.Current.Find(id)?.Disk != DiskId.RolledBack;
 
-        // A member that has not told its level yet will, unless it is down.
-        var release = follower.Release != ReleaseLevel.Unknown || answers
+        // A member that has not told its level yet will, unless it is down. A founding id shows that it once has.
+        var release = follower.Release != ReleaseLevel.Unknown || answers || members.Current.Founding == FoundingId.None
             ? follower.Release
             : server.View.SharedLevels.Release;
         return new MemberHealth(silence, answers, isSound, release);

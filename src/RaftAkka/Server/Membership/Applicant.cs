@@ -59,8 +59,8 @@ internal sealed class Applicant
 
     private bool Discovers => _server.Settings.Servers.Count > 0;
 
-    // Never a special value, and new with each start of the server.
-    private DiskId NewDisk => new(_server.Parts.Incarnation | 2);
+    // New with each start of the server. Neither a special value, nor the id of a log that this start has created.
+    private DiskId NewDisk => new((_server.Parts.Incarnation ^ 4) | 2);
 
     private OwnData Data =>
         Damage is not null ? OwnData.Damaged
@@ -76,6 +76,7 @@ internal sealed class Applicant
     public void Begin(string? oldData)
     {
         (_begunAt, _oldData) = (_server.Now, oldData);
+        if (oldData is not null) Founding.Forbid();
         OnTick();
     }
 
@@ -120,9 +121,12 @@ internal sealed class Applicant
         if (!Searches || !_survey.TryAdd(answer, from)) return;
 
         Founding.OnAnswer(answer);
+
+        // The only server with a new cluster's first entry needs this one's vote.
+        _survey.Learn(answer, isMember: Decide(answer) == JoinDecision.IsMember);
         if (answer.Standing != Standing.Leads) return;
 
-        if (SeatIn(answer) is { } seat && seat.Disk == NewDisk && seat.Disk != _server.State.Disk)
+        if (SeatIn(answer) is { } seat && seat.Disk == NewDisk)
         {
             _server.Parts.Observer.Tell(
                 new RestartAs(seat.Id, NewDisk) { IsMachineUsed = _server.State.CommitIndex > LogIndex.Zero });
@@ -132,7 +136,6 @@ internal sealed class Applicant
         var decision = Decide(answer);
         if (decision == JoinDecision.HasNoPlace || (decision == JoinDecision.IsMember && !_identity.IsRefused))
             _wasRefused = false;
-        _survey.Learn(answer, isMember: decision == JoinDecision.IsMember);
     }
 
     private bool Rests => _server.Now < _server.Parts.Start.RejoinsAfter;

@@ -17,16 +17,24 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
 
     private TimeSpan _toldUntil;
     private TimeSpan _keptUntil;
+    private bool _isForbidden;
 
     /// <summary>Whether this server belongs to no cluster, and has seen none.</summary>
     public bool IsPossible =>
         members.Index == LogIndex.Zero && server.Parts.Start.Damage is null && !survey.HasSeenCluster
-        && server.Id == server.Id.WithoutGeneration() && !server.Settings.Joins;
+        && server.Id == server.Id.WithoutGeneration() && !server.Settings.Joins && !_isForbidden;
 
     /// <summary>Whether an operator has just told this server to found the cluster.</summary>
     public bool IsTold => server.Now < _toldUntil && IsPossible;
 
     private bool Discovers => server.Settings.Servers.Count > 0;
+
+    /// <summary>Call if old data shows that a cluster exists, although a crash has left the server empty.</summary>
+    public void Forbid()
+    {
+        _isForbidden = true;
+        if (members.Index == LogIndex.Zero) members.Assume(Configuration.Empty);
+    }
 
     public InitAnswer OnInit()
     {

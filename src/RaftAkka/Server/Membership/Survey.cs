@@ -78,12 +78,13 @@ internal sealed class Survey(ServerContext server, Members members, TrustedPeers
     }
 
     /// <summary>Lets clients find the cluster through this server, and a member accept the leader's entries.</summary>
-    public void Learn(JoinAnswer leader, bool isMember)
+    public void Learn(JoinAnswer answer, bool isMember)
     {
-        if (leader.MembersIndex <= members.Index) return;
+        if (answer.MembersIndex <= members.Index) return;
 
-        if (isMember) trusted.Vouch(new ConfigurationReply(leader.Header, leader.MembersIndex, leader.Members), server.Now);
-        if (leader.MembersIndex > server.View.Current.MembersIndex) members.Publish(leader.Members, leader.MembersIndex);
+        if (isMember) trusted.Vouch(new ConfigurationReply(answer.Header, answer.MembersIndex, answer.Members), server.Now);
+        if (answer.Standing == Standing.Leads && answer.MembersIndex > server.View.Current.MembersIndex)
+            members.Publish(answer.Members, answer.MembersIndex);
     }
 
     /// <summary>The members with the highest index in any answer, if the own log has none as new.</summary>

@@ -89,6 +89,7 @@ internal sealed class Recovering(RoleContext context) : Role(context)
         Context.Applier.EarlierEnd = snapshots.JournalEnd;
         if (Members.AddressProblem is { } problem) Server.Events.AddressesDiffer(problem);
 
+        Context.Applicant.Begin(opened.OldData);
         Context.VoteLease.Grant(Server.Now);
 
         if (!State.HasNextTerm) Server.Events.TermIsImpossible(State.Term);
@@ -96,7 +97,6 @@ internal sealed class Recovering(RoleContext context) : Role(context)
         // A single server needs no votes from others.
         if (Identity.IsVoter && Members.Others.Length == 0 && State.HasNextTerm) BecomeCandidate();
         else BecomeFollower(leader: null);
-        Context.Applicant.Begin(opened.OldData);
         Server.Parts.Observer.Tell(new ServerReady(State.Log.Last.Index));
     }
 }

@@ -1,0 +1,71 @@
+using RaftAkka.Log;
+using RaftAkka.Snapshots;
+
+namespace RaftAkka.Operations;
+
+/// <summary>What a node can still learn from a data directory whose log does not open.</summary>
+internal static class DamagedDirectory
+{
+    /// <summary>
+    /// Throws if any readable file is a stranger's or of a newer format. A recovery stops at the first damage,
+    /// and a repair would delete such files.
+    /// </summary>
+    /// <exception cref="UnusableLogException">There is such a file.</exception>
+    public static void RefuseForeign(string directory, LogIdentity owner)
+    {
+        using var log = ReadOnlyDisk.Unlocked(directory);
+        var errors = new LogErrors(owner, log.Location);
+        foreach (var name in log.List())
+        {
+            if (!SetAside.IsOfLog(name) && !SetAside.IsMarker(name)) throw errors.ForeignFile(name);
+            if (!SegmentHeader.TryParseName(name, out var number)) continue;
+
+            UnlessDamaged(() => Segment.Open(log, number, owner, errors).Dispose());
+        }
+
+        using var snapshots = SnapshotsOf(log);
+        foreach (var name in snapshots?.List().Where(name => SnapshotFileNames.FinishedIn(name) is not null) ?? [])
+        {
+            using var file = snapshots!.Open(name);
+            UnlessDamaged(() => _ = new SnapshotFileBlocks(file, owner, new(owner, snapshots.Location, name)));
+        }
+    }
+
+    /// <summary>The addresses of the last members that can be read, also from data that was set aside.</summary>
+    public static IReadOnlyList<string> FormerMembers(string directory)
+    {
+        try
+        {
+            var aside = Path.Combine(directory, OldDataFolder.Name);
+            var places = ReadOnlyDisk.NamesIn(aside).Select(label => Path.Combine(aside, label)).Prepend(directory);
+            return [.. places.SelectMany(MembersIn).Distinct()];
+        }
+        catch (DiskException)
+        {
+            return [];   // Then the node does what it does without other servers.
+        }
+    }
+
+    private static IEnumerable<string> MembersIn(string directory)
+    {
+        using var log = ReadOnlyDisk.Unlocked(directory);
+        using var snapshots = SnapshotsOf(log);
+        return DataDirectory.Inspect(log, snapshots).Members?.Members.Select(member => member.Address) ?? [];
+    }
+
+    private static ReadOnlyDisk? SnapshotsOf(ReadOnlyDisk log) => log.HasDirectory(SnapshotFileNames.Directory)
+        ? ReadOnlyDisk.Unlocked(Path.Combine(log.Location, SnapshotFileNames.Directory))
+        : null;
+
+    private static void UnlessDamaged(Action read)
+    {
+        try
+        {
+            read();
+        }
+        catch (Exception e) when (e is DamagedSnapshotException or UnusableLogException { IsDamage: true })
+        {
+            // The file cannot tell whose it is.
+        }
+    }
+}
