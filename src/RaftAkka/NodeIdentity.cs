@@ -1,4 +1,5 @@
 using RaftAkka.Log;
+using RaftAkka.Peers;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Server.State;
@@ -11,7 +12,7 @@ namespace RaftAkka;
 /// the log may have a later generation, and a repair brings the next.
 /// </summary>
 internal sealed class NodeIdentity(
-    RaftNodeSettings configured, Func<Task<IReadOnlyList<string>>>? discover, Func<IReadOnlyList<string>> formerMembers)
+    RaftNodeSettings configured, Func<Task<IReadOnlyList<string>>>? discover, AddressBook? book)
 {
     // A disk that damages each new log must not keep the leader busy with snapshots.
     private const int RepairsPerHourMax = 20;
@@ -19,7 +20,6 @@ internal sealed class NodeIdentity(
     private static readonly TimeSpan Rest = TimeSpan.FromMinutes(10);
 
     private readonly Queue<TimeSpan> _repairs = [];
-    private IReadOnlyList<string> _lastKnown = [];
     private bool _isIdKnown;
     private string? _damage;
     private string? _suspicion;
@@ -34,16 +34,17 @@ internal sealed class NodeIdentity(
     /// <summary>The damage that was found last, in one sentence, and whether it was found twice.</summary>
     public (string? Facts, bool IsProven) Damage => (_suspicion, _damage is not null);
 
+    private IReadOnlyList<string> Remembered => book?.Read() ?? [];
+
     /// <summary>Call for each start of the server.</summary>
     public ServerStart NextStart(TimeSpan now)
     {
         while (_repairs.TryPeek(out var oldest) && now - oldest > TimeSpan.FromHours(1)) _repairs.Dequeue();
-        var (newDisk, lastKnown) = (_newDisk, _lastKnown);
-        var others = new Lazy<IReadOnlyList<string>>(() => KnowsOthers(lastKnown) ? lastKnown : formerMembers());
+        var newDisk = _newDisk;
         _newDisk = null;
         return new ServerStart
         {
-            Discover = discover is null ? null : async () => [.. await discover().ConfigureAwait(false), .. others.Value],
+            Discover = discover is null ? null : async () => [.. await discover().ConfigureAwait(false), .. Remembered],
             AcceptsId = _isIdKnown
                 ? null
                 : id => configured.HasDerivedId || Generations.IsLater(id, configured.Server),
@@ -54,16 +55,15 @@ internal sealed class NodeIdentity(
     }
 
     /// <summary>Takes note of a failure that other servers can repair.</summary>
-    /// <param name="cause">The failure.</param>
-    /// <param name="members">The members that the server knew last.</param>
     /// <returns>Whether to start the server again. Otherwise the node has to stop.</returns>
-    public bool TryHeal(Exception cause, IReadOnlyList<MemberAddress> members)
+    public bool TryHeal(Exception cause)
     {
         if (cause is not UnusableLogException { IsDamage: true } || !configured.Heals || discover is null) return false;
 
-        _lastKnown = [.. members.Select(member => member.Address)];
-        if (!KnowsOthers(_lastKnown)) _lastKnown = formerMembers();
-        if (!KnowsOthers(_lastKnown)) return false;
+        // A lone server has nobody to ask.
+        if (Remembered.Concat(configured.Servers).Concat(configured.Members.Select(member => member.Address))
+            .All(address => Addresses.Canonical(address) == configured.OwnAddress))
+            return false;
 
         // The first line has the facts after the server's name, and the others say that the node stops.
         var facts = cause.Message.Split('\n')[0];
@@ -74,15 +74,10 @@ internal sealed class NodeIdentity(
         return true;
     }
 
-    public void Change(RestartAs restart, IReadOnlyList<MemberAddress> members, TimeSpan now)
+    public void Change(RestartAs restart, TimeSpan now)
     {
         (_isIdKnown, _damage, _suspicion, _newDisk) = (true, null, null, restart.NewDisk);
-        if (restart.NewDisk is not null)
-        {
-            _repairs.Enqueue(now);
-            _lastKnown = [.. members.Select(member => member.Address)];
-        }
-
+        if (restart.NewDisk is not null) _repairs.Enqueue(now);
         _settings = configured with
         {
             Server = restart.Id,
@@ -93,9 +88,4 @@ internal sealed class NodeIdentity(
 
     /// <summary>A server's id as the settings of applications have it.</summary>
     public ServerId NameOf(ServerId id) => id == Settings.Server ? configured.Server : id.WithoutGeneration();
-
-    // The founder of a cluster that has grown since may have only itself in its settings.
-    private bool KnowsOthers(IEnumerable<string> addresses) => addresses.Concat(configured.Servers)
-        .Concat(configured.Members.Select(member => member.Address))
-        .Any(address => Addresses.Canonical(address) != configured.OwnAddress);
 }

@@ -124,7 +124,7 @@ public sealed class RaftNode : UntypedActor
             return Directive.Resume;
         }
 
-        if (_identity.TryHeal(cause, _members))
+        if (_identity.TryHeal(cause))
         {
             OnDamage();
             return Directive.Resume;
@@ -255,7 +255,7 @@ public sealed class RaftNode : UntypedActor
             Context.GetLogger().Warning(
                 LogId.Rejoining, "raft {0}: the cluster has admitted this server as {1}. It sets its data aside, and "
                 + "gets the cluster's.", Settings.Server, restart.Id);
-        _identity.Change(restart, _members, Now);
+        _identity.Change(restart, Now);
         Restart(TimeSpan.Zero, restart.IsMachineUsed);
     }
 
@@ -329,6 +329,7 @@ public sealed class RaftNode : UntypedActor
     {
         _members = changed.View.Members;
         Publish(changed.View);
+        if (changed.View.MembersIndex > LogIndex.Zero) _parts.Addresses?.Write(_members);
         if (_members.Count > 0) RaftHost.Of(Context.System).Certificates.OnMembers(Settings, _members.Count);
         var leader = new RaftLeaderChanged(
             _identity.Configured.Server, changed.View.Term, changed.View.Leader is { } id ? _identity.NameOf(id) : null);

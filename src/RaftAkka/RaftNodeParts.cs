@@ -56,8 +56,8 @@ internal sealed record RaftNodeParts
     /// <inheritdoc cref="ServerStart.Discover"/>
     public Func<Task<IReadOnlyList<string>>>? Discover { get; init; }
 
-    /// <inheritdoc cref="DamagedDirectory.FormerMembers"/>
-    public Func<IReadOnlyList<string>> FormerMembers { get; init; } = () => [];
+    /// <summary>Remembers where the members are; null if there is no place for that.</summary>
+    public AddressBook? Addresses { get; init; }
 
     /// <summary>The source of the server's random numbers.</summary>
     public required Random Random { get; init; }
@@ -90,7 +90,7 @@ internal sealed record RaftNodeParts
     /// <summary>The rules of the protocol.</summary>
     public ServerRules Rules { get; init; } = ServerRules.Default;
 
-    public NodeIdentity IdentityOf(RaftNodeSettings settings) => new(settings, Discover, FormerMembers);
+    public NodeIdentity IdentityOf(RaftNodeSettings settings) => new(settings, Discover, Addresses);
 
     public static RaftNodeParts OfProduction(RaftNodeSettings settings, Func<IStateMachine> machine) =>
         OfProduction(settings, machine, new(settings.DataDirectory, StateStorage.DirectoryIn(settings.DataDirectory)));
@@ -120,7 +120,7 @@ internal sealed record RaftNodeParts
         Discover = () => settings.Servers.Count > 0
             ? new ServerList(settings.Servers).DiscoverAsync(Dns.GetHostAddressesAsync)
             : Task.FromResult(settings.Seeds),
-        FormerMembers = () => DamagedDirectory.FormerMembers(settings.DataDirectory),
+        Addresses = new AddressBook(settings.DataDirectory, settings.Seeds),
         Incarnation = Incarnations.Draw(),
         Random = settings.RandomSeed is { } seed ? new Random(seed) : new Random(),
     };

@@ -3,7 +3,7 @@ using RaftAkka.Snapshots;
 
 namespace RaftAkka.Operations;
 
-/// <summary>What a node can still learn from a data directory whose log does not open.</summary>
+/// <summary>Checks a data directory whose log does not open, before it is repaired.</summary>
 internal static class DamagedDirectory
 {
     /// <summary>
@@ -29,28 +29,6 @@ internal static class DamagedDirectory
             using var file = snapshots!.Open(name);
             UnlessDamaged(() => _ = new SnapshotFileBlocks(file, owner, new(owner, snapshots.Location, name)));
         }
-    }
-
-    /// <summary>The addresses of the last members that can be read, also from data that was set aside.</summary>
-    public static IReadOnlyList<string> FormerMembers(string directory)
-    {
-        try
-        {
-            var aside = Path.Combine(directory, OldDataFolder.Name);
-            var places = ReadOnlyDisk.NamesIn(aside).Select(label => Path.Combine(aside, label)).Prepend(directory);
-            return [.. places.SelectMany(MembersIn).Distinct()];
-        }
-        catch (DiskException)
-        {
-            return [];   // Then the node does what it does without other servers.
-        }
-    }
-
-    private static IEnumerable<string> MembersIn(string directory)
-    {
-        using var log = ReadOnlyDisk.Unlocked(directory);
-        using var snapshots = SnapshotsOf(log);
-        return DataDirectory.Inspect(log, snapshots).Members?.Members.Select(member => member.Address) ?? [];
     }
 
     private static ReadOnlyDisk? SnapshotsOf(ReadOnlyDisk log) => log.HasDirectory(SnapshotFileNames.Directory)

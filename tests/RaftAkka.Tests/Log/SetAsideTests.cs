@@ -1,8 +1,8 @@
 using RaftAkka.Log;
 using RaftAkka.Operations;
+using RaftAkka.Peers;
 using RaftAkka.Settings;
 using RaftAkka.Snapshots;
-using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Tests.Log;
@@ -50,11 +50,11 @@ public sealed class SetAsideTests : IDisposable
         {
             Cluster = Owner.Cluster, Server = Owner.Server, Members = members, DataDirectory = "d",
         };
-        var identity = new NodeIdentity(settings, () => Task.FromResult<IReadOnlyList<string>>([]), () => []);
+        var identity = new NodeIdentity(settings, () => Task.FromResult<IReadOnlyList<string>>([]), book: null);
 
-        Assert.Equal(heals, identity.TryHeal(Failures[failure], members));
+        Assert.Equal(heals, identity.TryHeal(Failures[failure]));
         Assert.Null(identity.NextStart(TimeSpan.Zero).Damage);
-        identity.TryHeal(Failures[failure], members);
+        identity.TryHeal(Failures[failure]);
         Assert.Equal(heals, identity.NextStart(TimeSpan.Zero).Damage is not null);
     }
 
@@ -112,23 +112,24 @@ public sealed class SetAsideTests : IDisposable
     }
 
     [Fact]
-    public void A_damaged_log_and_one_that_was_set_aside_still_name_the_members()
+    public void The_founder_of_a_cluster_that_has_grown_asks_the_members_that_it_knew()
     {
-        var members = Configuration.Of([new(Owner.Server, "a:1"), new(new("n2"), "b:1")]);
-        using (var disk = FileDisk.At(Data))
-        using (var journal = Journal.Open(disk, Owner, new LogSettings()))
+        MemberAddress[] members = [new(Owner.Server, "a:1"), new(new("n2"), "b:1")];
+        var settings = new RaftNodeSettings
         {
-            journal.Append(new HardState(new Term(1), null));
-            journal.Append(Logs.OfMembers(1, 1, members));
-            journal.Sync();
-        }
+            Cluster = Owner.Cluster, Server = Owner.Server, Members = members[..1], DataDirectory = Data,
+        };
+        Create("data/00000001.seg");
+        Assert.False(Heals());
 
-        Create("data/00000002.seg");
-        DamagedDirectory.RefuseForeign(Data, Owner);
-
-        Assert.Equal(["a:1", "b:1"], DamagedDirectory.FormerMembers(Data));
+        var book = new AddressBook(Data, ["a:1"]);
+        book.Write(members);
+        book.Flush();
         Run(new DiskId(10));
-        Assert.Equal(["a:1", "b:1"], DamagedDirectory.FormerMembers(Data));
+
+        Assert.True(Heals());
+
+        bool Heals() => RaftNodeParts.OfProduction(settings, () => null!).IdentityOf(settings).TryHeal(Failures["flipped bit"]);
     }
 
     private void Run(DiskId newDisk)
