@@ -29,7 +29,8 @@ internal static class LogDamage
     public static void WatchElections(World world)
     {
         world.Loop.Agenda.Plan(world.Loop.Now + TimeSpan.FromSeconds(1), null, () => WatchElections(world));
-        if (!world.Servers.Any(server => server.IsDamaged)) return;
+        var members = world.Protocol.Members.Servers.Select(member => world[member.Id]);
+        if (!world.Servers.Concat(members).Any(server => server.IsDamaged)) return;
 
         foreach (var server in world.Servers)
             server.Ask(AskProblems.Instance, problems => FollowAdvice(world, (string[])problems));

@@ -1,3 +1,6 @@
+// It moves whole directories, which IDisk lacks. The simulator has an IOldData of its own.
+#pragma warning disable RS0030
+
 namespace RaftAkka.Log;
 
 /// <summary>

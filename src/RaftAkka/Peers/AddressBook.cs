@@ -1,3 +1,6 @@
+// Only real nodes have this file, and nothing depends on its durability.
+#pragma warning disable RS0030
+
 using RaftAkka.Protocol.Membership;
 
 namespace RaftAkka.Peers;
