@@ -1,4 +1,6 @@
+using Akka.Actor;
 using RaftAkka.Log;
+using RaftAkka.Machine;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Simulation.Workloads;
 using RaftAkka.Snapshots;
@@ -120,6 +122,36 @@ public sealed class HealingStates
     }
 
     [Fact]
+    public void A_disk_that_fails_to_read_is_no_reason_for_a_repair()
+    {
+        Begin();
+        var victim = _story.Followers[0];
+        victim.Kill("and gets a bad cable");
+
+        victim.SnapshotDisk.Faults.ReadErrorRate = 1;
+        victim.Start();
+
+        _story.RunUntil(() => victim.Failure is not null, "it stops");
+        Assert.IsType<DiskException>(victim.Failure);
+    }
+
+    [Fact]
+    public void Damage_that_shows_while_it_restores_is_repaired_in_the_same_process()
+    {
+        var damage = new DamageBeforeRestore();
+        Begin(breakage: damage);
+        var victim = _story.Followers[0];
+        victim.Kill("for a moment");
+
+        (damage.Victim, victim.IsStateDamaged) = (victim, true);
+        victim.Start();
+
+        _story.RunUntil(() => victim.IsOutvoted, "it has no state");
+        IsRepaired(victim);
+        Assert.Null(victim.Failure);
+    }
+
+    [Fact]
     public void A_repair_waits_until_every_member_is_upgraded()
     {
         _ofRelease020.Add(new ServerId("s1"));
@@ -190,9 +222,10 @@ public sealed class HealingStates
     }
 
     // Until the log no longer has its first entries.
-    private void Begin(int servers = 3, bool heals = true)
+    private void Begin(int servers = 3, bool heals = true, Breakage? breakage = null)
     {
-        _story = new Story(servers, node: new WorldSettings().Node with { Heals = heals }, machine: RegisterWorkload.Store with
+        var node = new WorldSettings().Node with { Heals = heals };
+        _story = new Story(servers, breakage: breakage, node: node, machine: RegisterWorkload.Store with
         {
             Release = id => _ofRelease020.Contains(id) ? ReleaseLevel.V020 : ReleaseLevel.Current,
         });
@@ -204,10 +237,15 @@ public sealed class HealingStates
     {
         server.Kill("and loses its snapshots");
         if (isWiped) server.SnapshotDisk.Wipe();
-        foreach (var (_, file) in server.SnapshotDisk.Files.Where(file => SnapshotFileNames.IsAny(file.Key)))
-            file.Flip(file.Length / 2, 1);
+        DamagesSnapshots(server);
         server.IsStateDamaged = true;
         server.Start();
+    }
+
+    private static void DamagesSnapshots(SimulatedServer server)
+    {
+        foreach (var (name, file) in server.SnapshotDisk.Files)
+            if (SnapshotFileNames.IsAny(name)) file.Flip(file.Length / 2, 1);
     }
 
     private void WaitsWithoutState(SimulatedServer server)
@@ -252,5 +290,20 @@ public sealed class HealingStates
         server.Ask(request, given => answer = given);
         _story.RunUntil(() => answer is not null, $"{server.Id} answers");
         return Assert.IsType<T>(answer);
+    }
+
+    // After the start has verified the snapshot.
+    private sealed class DamageBeforeRestore : Breakage
+    {
+        public SimulatedServer? Victim { get; set; }
+
+        public override bool Filter(SimulatedServer server, IActorRef receiver, ref Envelope envelope)
+        {
+            if (server != Victim || envelope.Message is not RestoreSnapshot) return true;
+
+            DamagesSnapshots(server);
+            Victim = null;
+            return true;
+        }
     }
 }
