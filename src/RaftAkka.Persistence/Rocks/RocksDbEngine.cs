@@ -62,7 +62,8 @@ public sealed class RocksDbEngine : IStorageEngine, IScrubbable
         }
         catch (StorageException e) when (!e.IsDamage)
         {
-            return Read(checkpoint, RocksLibrary.Instance.UncachedReads);   // Not every file system has O_DIRECT.
+            // Not every file system has O_DIRECT.
+            return Read(checkpoint, RocksLibrary.Instance.UncachedReads);
         }
     }
 

@@ -55,7 +55,8 @@ internal sealed class WorkFolder : IDisposable
 
     /// <summary>Whether the database of any working copy has a file.</summary>
     public static bool AnyHas(string root, string file) => Directory.Exists(root)
-        && Directory.GetDirectories(root, $"{Prefix}*").Any(path => File.Exists(Path.Combine(path, "db", file)));
+        && Directory.GetDirectories(root, $"{Prefix}*")
+            .Any(path => File.Exists(Path.Combine(path, "db", file)));
 
     /// <summary>Deletes a directory. The next engine deletes whatever a failure leaves.</summary>
     public static void TryDelete(string path)

@@ -52,7 +52,8 @@ internal sealed class ControlFile(IDisk disk) : IDisposable
 
         var rest = new byte[Math.Min(_file.Length - Bytes, RecordCodec.RecordBytesMax)];
         if (RecordCodec.TryReadHeader(rest.AsSpan(0, _file.Read(Bytes, rest)), out var record))
-            Members = new KeptMembers(record.Id.Index, rest.AsMemory(record.PayloadOffset..record.RecordBytes));
+            Members =
+                new KeptMembers(record.Id.Index, rest.AsMemory(record.PayloadOffset..record.RecordBytes));
     }
 
     public void Keep(KeptMembers members)

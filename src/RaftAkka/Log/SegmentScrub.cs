@@ -3,7 +3,9 @@ using RaftAkka.Protocol;
 
 namespace RaftAkka.Log;
 
-/// <summary>Verifies a journal's segments beside its writes. The answer to <see cref="ListSegments"/>.</summary>
+/// <summary>
+/// Verifies a journal's segments beside its writes. The answer to <see cref="ListSegments"/>.
+/// </summary>
 /// <param name="Disk">The log's directory.</param>
 /// <param name="Identity">The log's owner.</param>
 /// <param name="Oldest">The number of the first segment.</param>
@@ -12,7 +14,9 @@ namespace RaftAkka.Log;
 internal sealed record SegmentScrub(IDisk Disk, LogIdentity Identity, long Oldest, long Active, int End)
     : INoSerializationVerificationNeeded
 {
-    /// <summary>Reads one record with each move, and yields its size. A deleted segment throws, too.</summary>
+    /// <summary>
+    /// Reads one record with each move, and yields its size. A deleted segment throws, too.
+    /// </summary>
     public IEnumerable<int> Read(long number)
     {
         using (var file = Disk.Open(SegmentHeader.NameOf(number))) file.Evict(number == Active ? End : 0);
@@ -23,7 +27,8 @@ internal sealed record SegmentScrub(IDisk Disk, LogIdentity Identity, long Oldes
         for (var offset = SegmentHeader.Bytes; number != Active || offset < End;)
         {
             if (!scanner.TryRead(offset, out var header, out _))
-                throw errors.Damaged(segment.Name, offset, "a record is invalid", "It was valid when it was written.");
+                throw errors.Damaged(
+                    segment.Name, offset, "a record is invalid", "It was valid when it was written.");
             if (header.Kind == JournalRecords.Seal) yield break;
 
             offset += header.RecordBytes;
@@ -36,13 +41,18 @@ internal sealed record SegmentScrub(IDisk Disk, LogIdentity Identity, long Oldes
 internal sealed record ListSegments;
 
 /// <summary>
-/// The scrub could not verify a segment, and asks the log whether it has deleted that meanwhile. Answered with
-/// <see cref="SegmentFound"/>.
+/// The scrub could not verify a segment, and asks the log whether it has deleted that meanwhile. Answered
+/// with <see cref="SegmentFound"/>.
 /// </summary>
 /// <param name="Number">The segment.</param>
 /// <param name="Cause">The error.</param>
-/// <param name="Drops">Whether it is going to be dropped, so that the log must continue in another one.</param>
-internal sealed record FindSegment(long Number, Exception Cause, bool Drops) : INoSerializationVerificationNeeded;
+/// <param name="Drops">
+/// Whether it is going to be dropped, so that the log must continue in another one.
+/// </param>
+internal sealed record FindSegment(long Number, Exception Cause, bool Drops)
+    : INoSerializationVerificationNeeded;
 
-/// <summary>The log needs the segment until its base is at <paramref name="Last"/>; null if it is deleted.</summary>
+/// <summary>
+/// The log needs the segment until its base is at <paramref name="Last"/>; null if it is deleted.
+/// </summary>
 internal sealed record SegmentFound(FindSegment Request, LogIndex? Last) : INoSerializationVerificationNeeded;

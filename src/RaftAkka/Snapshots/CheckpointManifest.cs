@@ -26,12 +26,15 @@ internal sealed record CheckpointManifest(IReadOnlyList<CheckpointFile> Files) :
         return new CheckpointManifest(files);
     }
 
-    /// <summary>Throws if a file is missing from a directory, or is the one that an engine found damaged.</summary>
+    /// <summary>
+    /// Throws if a file is missing from a directory, or is the one that an engine found damaged.
+    /// </summary>
     public void Check(string snapshot, string? directory, Exception? damage)
     {
         // The snapshot counts as unreadable and keeps its name, because the operator may put the file back.
         if (directory is not null && ProblemIn(directory) is { } problem)
-            throw new DiskException($"{snapshot}: {problem}", DiskFailure.Broken, new DamagedSnapshotException(problem))
+            throw new DiskException(
+                $"{snapshot}: {problem}", DiskFailure.Broken, new DamagedSnapshotException(problem))
             {
                 Advice = Advice,
             };

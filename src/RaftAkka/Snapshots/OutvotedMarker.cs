@@ -24,7 +24,9 @@ internal static class OutvotedMarker
     public static long[] History(IEnumerable<string> names) =>
         [.. names.Select(name => NumberIn(name, HistoryPrefix)).OfType<long>()];
 
-    /// <summary>Creates the marker, or deletes it if the index is null. Replaces the history, if given.</summary>
+    /// <summary>
+    /// Creates the marker, or deletes it if the index is null. Replaces the history, if given.
+    /// </summary>
     public static void Set(IDisk disk, LogIndex? index, IReadOnlyList<long>? history = null)
     {
         var known = history is null ? [] : History(disk.List());
@@ -41,7 +43,8 @@ internal static class OutvotedMarker
         disk.SyncDirectory();
     }
 
-    private static LogIndex? IndexIn(string name) => NumberIn(name, Prefix) is { } at ? new LogIndex(at) : null;
+    private static LogIndex? IndexIn(string name) =>
+        NumberIn(name, Prefix) is { } at ? new LogIndex(at) : null;
 
     private static long? NumberIn(string name, string prefix) =>
         name.StartsWith(prefix, StringComparison.Ordinal)

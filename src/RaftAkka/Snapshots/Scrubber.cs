@@ -8,10 +8,11 @@ using RaftAkka.Settings;
 namespace RaftAkka.Snapshots;
 
 /// <summary>
-/// Reads all snapshots, checkpoints and segments slowly, on its own thread, and tells the server what it could
-/// not verify. It changes no file, and no error stops it.
+/// Reads all snapshots, checkpoints and segments slowly, on its own thread, and tells the server what it
+/// could not verify. It changes no file, and no error stops it.
 /// </summary>
-internal sealed class Scrubber(SnapshotStore store, IActorRef log, IActorRef server, RaftNodeSettings settings) : UntypedActor
+internal sealed class Scrubber(
+    SnapshotStore store, IActorRef log, IActorRef server, RaftNodeSettings settings) : UntypedActor
 {
     private const int StepsPerSecond = 4;
 
@@ -22,10 +23,13 @@ internal sealed class Scrubber(SnapshotStore store, IActorRef log, IActorRef ser
     private long _credit;
     private long _bytes;
 
-    public static Props Props(SnapshotStore store, IActorRef log, IActorRef server, RaftNodeSettings settings) =>
-        Akka.Actor.Props.Create(() => new Scrubber(store, log, server, settings)).WithDispatcher(SnapshotWriter.Dispatcher);
+    public static Props Props(
+        SnapshotStore store, IActorRef log, IActorRef server, RaftNodeSettings settings) =>
+        Akka.Actor.Props.Create(() => new Scrubber(store, log, server, settings))
+            .WithDispatcher(SnapshotWriter.Dispatcher);
 
-    protected override void PreStart() => _due = Context.System.Scheduler.TellEvery(settings.ScrubInterval, Self, new ScrubDue());
+    protected override void PreStart() =>
+        _due = Context.System.Scheduler.TellEvery(settings.ScrubInterval, Self, new ScrubDue());
 
     protected override void PostStop()
     {
@@ -58,7 +62,8 @@ internal sealed class Scrubber(SnapshotStore store, IActorRef log, IActorRef ser
     private IEnumerable<int> AddSnapshots(EntryId newest)
     {
         var older = SnapshotFileNames.Finished(store.Disk.List()).Where(last => last.Index < newest.Index);
-        foreach (var scrub in older.Prepend(newest).Select(last => new SnapshotScrub(store, last, last == newest)))
+        foreach (var scrub in older.Prepend(newest)
+            .Select(last => new SnapshotScrub(store, last, last == newest)))
             _files.Enqueue((scrub.Read().GetEnumerator(), e => Report(scrub.Last, e, isGone: !scrub.Exists)));
         yield break;
     }
@@ -88,8 +93,8 @@ internal sealed class Scrubber(SnapshotStore store, IActorRef log, IActorRef ser
 
     private void OnSegmentFailed(long number, Exception cause)
     {
-        var drops = settings.Heals
-            && cause is UnusableLogException { IsDamage: true } or DiskException { Failure: DiskFailure.NotFound };
+        var drops = settings.Heals && cause
+            is UnusableLogException { IsDamage: true } or DiskException { Failure: DiskFailure.NotFound };
         if (!drops || _dropping.Add(number)) log.Tell(new FindSegment(number, cause, drops));
     }
 
@@ -98,7 +103,8 @@ internal sealed class Scrubber(SnapshotStore store, IActorRef log, IActorRef ser
     {
         server.Tell(new SegmentUnverified(found));
         if (found.Last is null) _dropping.Remove(found.Request.Number);
-        else if (found.Request.Drops) Context.System.Scheduler.TellAfter(TimeSpan.FromSeconds(1), log, found.Request, Self);
+        else if (found.Request.Drops)
+            Context.System.Scheduler.TellAfter(TimeSpan.FromSeconds(1), log, found.Request, Self);
     }
 
     // Unused credit expires, so a pause is never followed by a burst.
@@ -124,7 +130,8 @@ internal sealed class Scrubber(SnapshotStore store, IActorRef log, IActorRef ser
         catch (Exception cause)
         {
             // A lack of resources or the node's stop says nothing about a file. The next pass reads it again.
-            if (cause is DiskException { IsTemporary: true } or ObjectDisposedException || StateErrors.LacksFiles(cause))
+            if (cause is DiskException { IsTemporary: true } or ObjectDisposedException
+                || StateErrors.LacksFiles(cause))
                 return false;
 
             try
@@ -146,7 +153,9 @@ internal sealed class Scrubber(SnapshotStore store, IActorRef log, IActorRef ser
 /// <summary>A message from the scrubber to the server.</summary>
 internal interface IScrubReport : INoSerializationVerificationNeeded;
 
-/// <summary>The scrubber asks to begin a pass. A server that has recovered sends <see cref="BeginScrub"/>.</summary>
+/// <summary>
+/// The scrubber asks to begin a pass. A server that has recovered sends <see cref="BeginScrub"/>.
+/// </summary>
 internal sealed record ScrubDue : IScrubReport;
 
 /// <summary>Starts a pass, which expects the server's newest snapshot to exist.</summary>

@@ -3,7 +3,9 @@ using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Snapshots;
 
-/// <summary>An engine that the scrub can check better than through <see cref="IStorageEngine.Read"/>.</summary>
+/// <summary>
+/// An engine that the scrub can check better than through <see cref="IStorageEngine.Read"/>.
+/// </summary>
 internal interface IScrubbable
 {
     /// <summary>Opens a checkpoint whose reads bypass all caches.</summary>
@@ -40,7 +42,8 @@ internal sealed class SnapshotScrub(SnapshotStore store, EntryId last, bool isNe
         using (var file = store.Disk.Open(name))
         {
             file.Evict();
-            var blocks = new SnapshotFileBlocks(file, store.Identity, new(store.Identity, store.Disk.Location, name));
+            var blocks =
+                new SnapshotFileBlocks(file, store.Identity, new(store.Identity, store.Disk.Location, name));
             for (var read = 0L; !blocks.IsAtEnd; read = blocks.Position)
             {
                 if (read > 0 && !Exists) yield break;

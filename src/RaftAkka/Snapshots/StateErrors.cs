@@ -31,15 +31,18 @@ internal static class StateErrors
         $"raft {server}: the state on disk cannot be used at the moment: {cause.Message.Split('\n')[0]}. No "
         + "data is lost: the server starts again from its newest checkpoint and its log. " + RaiseLimit;
 
-    /// <summary>Whether an error proves that a snapshot or the engine's files are damaged or missing.</summary>
+    /// <summary>
+    /// Whether an error proves that a snapshot or the engine's files are damaged or missing.
+    /// </summary>
     public static bool IsDamage(Exception? cause) =>
         cause is DamagedSnapshotException or StorageException { IsDamage: true }
         || (cause is not (null or DiskException) && IsDamage(cause.InnerException));
 
     /// <summary>The warning for such an error.</summary>
     public static string Damaged(ServerId server, Exception cause) =>
-        $"raft {server}: its state is damaged: {cause.Message.Split('\n')[0].TrimEnd('.')}. Its log is intact, "
-        + "so it starts again without the damaged files if another server can replace them. Check the disk.";
+        $"raft {server}: its state is damaged: {cause.Message.Split('\n')[0].TrimEnd('.')}. Its log "
+        + "is intact, so it starts again without the damaged files if another server can replace them. Check "
+        + "the disk.";
 
     public static UnusableLogException WrongMachine(ServerId server) => new(
         $"raft {server}: the data directory belongs to a state machine on disk, such as a journal, and this "

@@ -27,7 +27,8 @@ public abstract class DamagedFiles : IAsyncLifetime
     protected TimeSpan ScrubInterval { get; set; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The error with which the first server has stopped.</summary>
-    protected Exception? Failure => ((HostedServer)_hosts[1].Services.GetRequiredService<IRaftServer>()).Failure;
+    protected Exception? Failure =>
+        ((HostedServer)_hosts[1].Services.GetRequiredService<IRaftServer>()).Failure;
 
     protected RaftClient Client => _hosts[1].Services.GetRequiredService<RaftClient>();
 
@@ -42,7 +43,8 @@ public abstract class DamagedFiles : IAsyncLifetime
 
     protected static void Flip(string file, long? at = null)
     {
-        using var stream = new FileStream(file, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
+        using var stream =
+            new FileStream(file, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
         stream.Position = at ?? stream.Length / 2;
         var old = stream.ReadByte();
         stream.Position--;
@@ -75,20 +77,24 @@ public abstract class DamagedFiles : IAsyncLifetime
     protected string TableOf(int server) =>
         Directory.GetFiles(Newest(server, "state", "checkpoint-*"), "*.sst").Min(StringComparer.Ordinal)!;
 
-    protected Task<ServerStatus?> StatusAsync(int server, string what, Func<ServerStatus, bool> holds) => Within.Eventually(
-        what,
-        async () => (await Client.StatusAsync()).Servers.FirstOrDefault(one => one.Address == _addresses[server - 1])?.Status,
-        status => status is not null && holds(status));
+    protected Task<ServerStatus?> StatusAsync(int server, string what, Func<ServerStatus, bool> holds) =>
+        Within.Eventually(
+            what,
+            async () => (await Client.StatusAsync()).Servers
+                .FirstOrDefault(one => one.Address == _addresses[server - 1])?.Status,
+            status => status is not null && holds(status));
 
     /// <summary>The server has no problem, and every value, under its first id.</summary>
     protected async Task IsSoundAsync(int server)
     {
         var status = await StatusAsync(
-            server, "it is sound", status => status is { Problems.Count: 0, Role: ServerRole.Leader or ServerRole.Follower });
+            server, "it is sound", status =>
+                status is { Problems.Count: 0, Role: ServerRole.Leader or ServerRole.Follower });
         Assert.Equal($"n{server}", status!.Server.Value);
         for (var number = 1; number <= Values; number++) await AsksForAsync(server, number);
         if (_addresses.Length > 1)
-            await Within.Eventually("all are equal", () => new RaftAdminClient(Client).VerifyAsync(), all => all.AreEqual);
+            await Within.Eventually(
+                "all are equal", () => new RaftAdminClient(Client).VerifyAsync(), all => all.AreEqual);
     }
 
     protected async Task RestartAsync(int server, Action? meanwhile = null)
@@ -124,7 +130,8 @@ public abstract class DamagedFiles : IAsyncLifetime
             for (var member = 1; member <= _addresses.Length; member++)
                 raft.Members[$"n{member}"] = _addresses[member - 1];
             raft.StateMachine = () => new ByFirstByte();
-            raft.Tune = settings => settings with { SnapshotKeepEntries = 0, Heals = Heals, ScrubInterval = ScrubInterval };
+            raft.Tune = settings =>
+                settings with { SnapshotKeepEntries = 0, Heals = Heals, ScrubInterval = ScrubInterval };
         });
         return (_hosts[server] = builder.Build()).StartAsync();
     }
@@ -144,6 +151,7 @@ public abstract class DamagedFiles : IAsyncLifetime
             return default;
         }
 
-        public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query, IStateReader view) => view.Find(query.Span);
+        public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query, IStateReader view) =>
+            view.Find(query.Span);
     }
 }

@@ -29,10 +29,12 @@ public sealed class ScrubTests : DamagedFiles
     {
         await BeginAsync(servers: 1);
         var snapshot = Newest(1, "snapshots", "*.raft");
+        var manifest = Directory.GetFiles(Newest(1, "state", "checkpoint-*"), "MANIFEST-*")[0];
 
-        Flip(kind == "snapshot" ? snapshot : Directory.GetFiles(Newest(1, "state", "checkpoint-*"), "MANIFEST-*")[0]);
+        Flip(kind == "snapshot" ? snapshot : manifest);
 
-        await Within.Eventually("it is replaced", () => File.Exists($"{snapshot}.damaged") && File.Exists(snapshot));
+        await Within.Eventually(
+            "it is replaced", () => File.Exists($"{snapshot}.damaged") && File.Exists(snapshot));
         await IsSoundAsync(1);
         await RestartAsync(1);
         await IsSoundAsync(1);

@@ -8,7 +8,9 @@ using RaftAkka.TestKit.Worlds;
 
 namespace RaftAkka.Simulation.Scenarios;
 
-/// <summary>Servers whose state is lost or wrong, while their logs are intact. There is no operator.</summary>
+/// <summary>
+/// Servers whose state is lost or wrong, while their logs are intact. There is no operator.
+/// </summary>
 public sealed class HealingStates
 {
     private readonly HashSet<ServerId> _ofRelease020 = [];
@@ -87,7 +89,8 @@ public sealed class HealingStates
         Assert.Null(World.Leader);
         leader.Start();
         IsRepaired(victim);
-        Assert.Equal(3, Ask<MembersReport>(victim, new AskMembers(World.Cluster, World.Group)).Members.Servers.Length);
+        var report = Ask<MembersReport>(victim, new AskMembers(World.Cluster, World.Group));
+        Assert.Equal(3, report.Members.Servers.Length);
         _story.EndsWell();
     }
 
@@ -259,7 +262,8 @@ public sealed class HealingStates
     private void Diverges(SimulatedServer server, TimeSpan? within = null, bool asks = true)
     {
         server.Corrupt();
-        if (asks) _story.Leader.Ask(new VerifyReplicas(World.Cluster, World.Group, null, Force: false), _ => { });
+        if (asks)
+            _story.Leader.Ask(new VerifyReplicas(World.Cluster, World.Group, null, Force: false), _ => { });
         _story.RunUntil(() => server.IsOutvoted, "it is outvoted", within);
         _story.RunFor(TimeSpan.FromMilliseconds(30));
     }

@@ -54,11 +54,13 @@ internal sealed class AutomaticRepairs(
     {
         foreach (var follower in followers.All)
         {
-            if (follower.Report is not { Replica: ReplicaState.Outvoted, Need: not RepairNeed.None and var need }
-                || follower.IsBeingRemoved || !DigestRound.CanAsk(follower, server) || !MayRepair(need))
+            if (follower.Report is not { Replica: ReplicaState.Outvoted, Need: not RepairNeed.None } report
+                || follower.IsBeingRemoved || !DigestRound.CanAsk(follower, server)
+                || !MayRepair(report.Need))
                 continue;
 
-            server.Events.Warn(LogId.RepairStarted, $"repairing the state of {follower.Peer} with a snapshot");
+            server.Events.Warn(
+                LogId.RepairStarted, $"repairing the state of {follower.Peer} with a snapshot");
             (Stream, _target) = (createStream(follower), follower);
             return;
         }
@@ -74,5 +76,6 @@ internal sealed class AutomaticRepairs(
     // it a majority of logs suffices, its own included.
     private bool IsHealthy(ServerId voter, RepairNeed need) =>
         followers.TryFind(voter, out var follower) && DigestRound.CanAsk(follower, server)
-        && (need == RepairNeed.Lost || follower.Replica is not (ReplicaState.Differs or ReplicaState.Outvoted));
+        && (need == RepairNeed.Lost
+            || follower.Replica is not (ReplicaState.Differs or ReplicaState.Outvoted));
 }

@@ -100,7 +100,7 @@ internal sealed class ReplicaComparisons(
         var before = followers.TryFind(id, out var follower) ? follower.Replica : ReplicaState.Unknown;
         if (id == server.Id) before = own.State;
         if (before == ReplicaState.Outvoted && !round.Digests[id].HasHash)
-            return judged with { State = before, Remark = "was outvoted earlier or has lost its state, and waits for its repair" };
+            return judged with { State = before, Remark = "is outvoted or damaged, and awaits its repair" };
         if (round.Digests[id].IsTemporary) return judged;
 
         var isNews = judged.State is ReplicaState.Differs or ReplicaState.Outvoted && judged.State != before;

@@ -38,8 +38,8 @@ internal sealed class RoleContext
         VoteLease = new VoteLease(server, Members);
         Disk = new DiskMonitor(server);
         Reads = new WaitingReads(server, Disk);
-        Applier = new Applier(server, Reads);
-        Snapshots = new SnapshotKeeper(server, Members, Log, Applier, new OwnReplica(server, Applier));
+        var applier = new Applier(server, Reads);
+        Snapshots = new SnapshotKeeper(server, Members, Log, applier, new OwnReplica(server, applier));
         Scrub = new ScrubFindings(server, Members, Applier, Snapshots);
         Elections = new Elections(server, Members, Bootstrap, VoteLease, Disk, Snapshots);
     }
@@ -62,7 +62,7 @@ internal sealed class RoleContext
 
     public WaitingReads Reads { get; }
 
-    public Applier Applier { get; }
+    public Applier Applier => Snapshots.Applier;
 
     public OwnReplica Replica => Snapshots.Replica;
 

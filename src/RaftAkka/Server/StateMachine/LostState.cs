@@ -18,10 +18,12 @@ internal static class LostState
     {
         if (!settings.Heals || log.IsNew) return false;
 
-        var (index, bytes) = log.Configurations is [.., var last] ? last : (log.Base.Index, Kept(log) ?? default);
+        var (index, bytes) =
+            log.Configurations is [.., var last] ? last : (log.Base.Index, Kept(log) ?? default);
         return bytes.IsEmpty
             ? settings.Members.Count > 1 || settings.Joins || settings.Servers.Count > 0
-            : Members.Decode(index, bytes.Span).Servers.Any(other => other.IsVoter && other.Id != settings.Server);
+            : Members.Decode(index, bytes.Span)
+                .Servers.Any(other => other.IsVoter && other.Id != settings.Server);
     }
 
     /// <summary>What the server knows of its lost snapshot; null if it has lost none, or must stop.</summary>

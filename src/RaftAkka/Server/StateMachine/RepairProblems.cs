@@ -6,11 +6,13 @@ namespace RaftAkka.Server.StateMachine;
 internal static class RepairProblems
 {
     public const string WaitsForUpgrade =
-        "Its repair waits until every member runs a release after 0.2.0. Upgrade them, or run 'raftakka repair'.";
+        "Its repair waits until every member runs a release after 0.2.0. Upgrade them, or run "
+        + "'raftakka repair'.";
 
     public const string WaitsForLeader =
         "Its repair waits for the leader's snapshot. A leader sends one if it has healing on, an undisputed "
-        + "state and a healthy majority, to one server at a time. If no server has the state, restore a backup.";
+        + "state and a healthy majority, to one server at a time. If no server has the state, restore a "
+        + "backup.";
 
     public const string Restores = "Its repair is nearly done: it restores the leader's snapshot.";
 
@@ -24,8 +26,8 @@ internal static class RepairProblems
         + $"its log starts. {Meanwhile} It repairs itself. Check its disk.";
 
     public static string HasDiverged(ServerId server, LogIndex index, string difference) =>
-        $"The state of {server} has diverged: at index {index} it {difference}, and was outvoted. {Meanwhile} "
-        + "It repairs itself. Look for the cause in its memory and in the state machine.";
+        $"The state of {server} has diverged: at index {index} it {difference}, and was outvoted. "
+        + $"{Meanwhile} It repairs itself. Look for the cause in its memory and in the state machine.";
 
     public static string IsRepeated(int times) =>
         $"It has diverged {times} times within an hour, so it no longer repairs itself.";

@@ -13,7 +13,8 @@ namespace RaftAkka.Server.StateMachine;
 /// Reports what the <see cref="Scrubber"/> finds, and mends proven damage from the live state: a new snapshot
 /// replaces a damaged one, and makes a damaged segment obsolete.
 /// </summary>
-internal sealed class ScrubFindings(ServerContext server, Members members, Applier applier, SnapshotKeeper snapshots)
+internal sealed class ScrubFindings(
+    ServerContext server, Members members, Applier applier, SnapshotKeeper snapshots)
 {
     // The time in which the machine must get past a damaged segment.
     private static readonly TimeSpan DropTimeout = TimeSpan.FromMinutes(1);
@@ -41,13 +42,15 @@ internal sealed class ScrubFindings(ServerContext server, Members members, Appli
 
     private void OnEnded(long bytes)
     {
-        foreach (var (name, _) in _findings.Where(found => found.Value.Pass < _passes).ToList()) _findings.Remove(name);
+        foreach (var (name, _) in _findings.Where(found => found.Value.Pass < _passes).ToList())
+            _findings.Remove(name);
         _passes++;
         server.Metrics.Scrubbed();
         if (server.Now < _nextLine) return;
 
         _nextLine = server.Now + TimeSpan.FromHours(1);
-        server.Events.Inform(LogId.ScrubPassed, $"the scrub has completed pass {_passes}, and read {bytes} bytes in it");
+        server.Events.Inform(
+            LogId.ScrubPassed, $"the scrub has completed pass {_passes}, and read {bytes} bytes in it");
     }
 
     private void OnSnapshot(SnapshotUnverified found)
@@ -72,7 +75,8 @@ internal sealed class ScrubFindings(ServerContext server, Members members, Appli
         var ((number, cause, drops), name) = (found.Request, SegmentHeader.NameOf(found.Request.Number));
         if (found.Last is not { } last)
         {
-            if (_findings.Remove(name)) server.Events.Inform(LogId.SegmentDropped, $"the log no longer needs {name}");
+            if (_findings.Remove(name))
+                server.Events.Inform(LogId.SegmentDropped, $"the log no longer needs {name}");
             return false;
         }
 
@@ -104,9 +108,10 @@ internal sealed class ScrubFindings(ServerContext server, Members members, Appli
         if (!_findings.TryGetValue(name, out var finding) || finding.IsMended?.Invoke() == true)
         {
             var next = mends ? "The server replaces the file. Check the disk."
-                : "The server continues and leaves the file as it is, but may stop when it needs the file. Check "
+                : "The server continues and leaves the file as it is, but may stop when it needs it. Check "
                     + "the disk, and replace the server, or back up its state if it is the only one.";
-            finding = _findings[name] = new Finding($"The scrub could not verify {name}: {FactsOf(cause)}. {next}");
+            finding =
+                _findings[name] = new Finding($"The scrub could not verify {name}: {FactsOf(cause)}. {next}");
             finding.Since = server.Now;
             server.Events.Warn(LogId.ScrubFinding, finding.Problem);
             server.Metrics.ScrubFound();
@@ -118,7 +123,8 @@ internal sealed class ScrubFindings(ServerContext server, Members members, Appli
 
     // The other lines say that the node stops.
     private string FactsOf(Exception cause) =>
-        cause.Message.Split('\n')[0].Replace($"raft {server.Id}: ", "", StringComparison.Ordinal).TrimEnd('.');
+        cause.Message.Split('\n')[0].Replace($"raft {server.Id}: ", "", StringComparison.Ordinal)
+            .TrimEnd('.');
 
     private sealed record Finding(string Problem)
     {

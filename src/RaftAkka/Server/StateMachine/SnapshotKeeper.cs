@@ -33,6 +33,8 @@ internal sealed class SnapshotKeeper(
     /// <summary>Whether the state that the snapshots have is right.</summary>
     public OwnReplica Replica => replica;
 
+    public Applier Applier => applier;
+
     public CheckpointRetention Retention => _policy.Retention;
 
     public bool IsTaking => _policy.IsTaking;
