@@ -109,7 +109,7 @@ public sealed class RaftNode : UntypedActor
     }
 
     /// <inheritdoc/>
-    protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(cause =>
+    protected override SupervisorStrategy SupervisorStrategy() => new NodeSupervision(cause =>
     {
         if (StateErrors.LacksFiles(cause) && _features is { IsValueCreated: true, Value.Disk: not null })
         {

@@ -90,8 +90,9 @@ public sealed partial class DocumentedCommandsTests : IDisposable
             Shape(shown.Where(line => !line.StartsWith(Prompt, StringComparison.Ordinal))), Shape(printed));
     }
 
-    // Which server leads, ports and counts differ from run to run.
+    // Which server leads, ports, counts and the founding id differ from run to run.
     private static IEnumerable<string> Shape(IEnumerable<string> lines) => lines
+        .Select(line => line.Split(", founding id ")[0])
         .Select(line => Spaces().Replace(Number().Replace(line, "1"), " ").TrimEnd()).Order(StringComparer.Ordinal);
 
     // RaftAkka.Repository.Tests checks the commands of dotnet, which would take minutes here.

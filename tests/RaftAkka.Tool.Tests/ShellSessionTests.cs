@@ -178,8 +178,10 @@ public sealed class ShellSessionTests
         var results = new TextResults(console, valueEndsLine: true);
         var (keys, members) = (
             new KeyCommands(_call.Cluster, results), new MemberCommands(_call.Cluster, results, console));
+        var damage = new DamageCommand(_call.Cluster, _nodes, console);
         var session = new ShellSession(
-            LineSource.Of(console, "not shown", new LineEditor(_ => [])), new ShellCommands(keys, members, _nodes, console), console);
+            LineSource.Of(console, "not shown", new LineEditor(_ => [])),
+            new ShellCommands(keys, members, damage, _nodes, console), console);
 
         var status = await session.RunAsync(CancellationToken.None);
         return (status, Encoding.UTF8.GetString(output.ToArray()), Encoding.UTF8.GetString(error.ToArray()));
@@ -205,6 +207,12 @@ public sealed class ShellSessionTests
         {
             Asked.Add("add");
             return Task.FromResult(("n4", "127.0.0.1:4054"));
+        }
+
+        public string Damage(string id)
+        {
+            Asked.Add($"damage {id}");
+            return "a file";
         }
 
         public Task RemoveAsync(string id)

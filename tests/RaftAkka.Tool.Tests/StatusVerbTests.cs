@@ -16,6 +16,23 @@ public sealed class StatusVerbTests
     private readonly Calling _call = new();
 
     [Fact]
+    public void A_repair_shows_its_step_its_progress_and_the_failures_that_remain()
+    {
+        var healing = Follower with { State = Follower.State! with { Healing = "catching-up" }, SnapshotPercent = 40 };
+        var spare = Follower with { Id = "n4", State = Follower.State! with { IsSpare = true } };
+        var report = new ClusterReport("n1", 3, true, [Leader, healing, spare]) { FailuresTolerated = 0 };
+
+        Assert.EndsWith(
+            "\nfailures tolerated: 0, spare n4\nn2: healing: catching-up, 40 % of the snapshot\n",
+            Status(report).Out, StringComparison.Ordinal);
+        var json = StatusJson.Of(report);
+        Assert.Equal(
+            (0, "catching-up", 40),
+            ((int)json["failuresTolerated"]!, (string?)json["servers"]![1]!["healing"],
+                (int)json["servers"]![1]!["snapshotPercent"]!));
+    }
+
+    [Fact]
     public void The_table_shows_every_server_even_unreachable_ones()
     {
         var called = Status(new ClusterReport("n1", 3, true, [Leader, Follower, Gone]));
@@ -103,11 +120,13 @@ public sealed class StatusVerbTests
 
         Assert.Equal(
             "{\"leader\":\"n1\",\"term\":3,\"quorum\":true,\"quorumKnown\":true,"
+            + "\"failuresTolerated\":null,\"foundingId\":null,"
             + "\"servers\":[{\"id\":\"n1\",\"address\":\"127.0.0.1:4051\","
             + "\"role\":\"leader\",\"term\":3,\"lastIndex\":9,\"commitIndex\":9,\"appliedIndex\":9,"
             + "\"snapshotIndex\":0,\"firstIndex\":1,\"reachable\":true,"
             + "\"lag\":0,\"disk\":\"healthy\",\"version\":\"0.1.0\",\"problems\":[],"
-            + "\"leader\":\"n1\",\"refused\":false,\"error\":null}]}\n",
+            + "\"leader\":\"n1\",\"refused\":false,\"error\":null,"
+            + "\"healing\":null,\"snapshotPercent\":null,\"spare\":false}]}\n",
             called.Out);
     }
 

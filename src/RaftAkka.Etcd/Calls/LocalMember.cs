@@ -50,7 +50,7 @@ internal sealed class LocalMember : IRaftClient, IDisposable
 
     public ClusterView View => _group.View;
 
-    public bool IsLeader => View.Leader == _settings.Server;
+    public bool IsLeader => View.Leader is { } leader && IdOf(leader) == Id;
 
     /// <summary>Canceled when the server has known no leader for longer than an election takes.</summary>
     public CancellationToken Leaderless => Volatile.Read(ref _leaderless).Token;
@@ -58,7 +58,8 @@ internal sealed class LocalMember : IRaftClient, IDisposable
     /// <summary>A revision that the store has reached: about the latest in any header.</summary>
     public long Revision => Volatile.Read(ref _revision);
 
-    public ulong IdOf(ServerId server) => Number($"{_settings.Cluster}/{server}");
+    /// <summary>The member id, which a server keeps through its repairs.</summary>
+    public ulong IdOf(ServerId server) => Number($"{_settings.Cluster}/{server.WithoutGeneration()}");
 
     public ResponseHeader Header(long revision)
     {

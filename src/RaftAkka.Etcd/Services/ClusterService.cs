@@ -173,7 +173,7 @@ internal sealed class ClusterService(Backend backend, string peerScheme)
         var listed = new Proto.Member
         {
             ID = Local.IdOf(member.Server),
-            Name = member.Server.Value,
+            Name = member.Server.WithoutGeneration().Value,
             PeerURLs = { $"{peerScheme}://{member.Address}" },
             IsLearner = member.Role != MemberRole.Voter,
         };

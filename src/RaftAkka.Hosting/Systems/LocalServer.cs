@@ -18,7 +18,9 @@ internal sealed class LocalServer(ICanTell server) : ILeadershipProof
     public async Task<string?> CatchUpAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
         await AskAsync(ValidatedQueries.Barrier, timeout, cancellationToken).ConfigureAwait(false) switch
         {
-            QueriesAnswered => null,
+            // A learner can have all entries before it votes, and a rolling restart must wait for its vote.
+            QueriesAnswered => await AskAsync(new AskHealingStep(), timeout, cancellationToken).ConfigureAwait(false)
+                is HealingStep.None ? null : "it has not finished healing",
             ProposalRefused { Reason: RefusalReason.NotLeader } => "it knows no leader",
             ProposalRefused refused => $"it is busy: {refused.Facts}",
             _ => "it has not applied everything that is committed, or has no contact with the leader",

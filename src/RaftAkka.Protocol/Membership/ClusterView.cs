@@ -20,4 +20,7 @@ public sealed record ClusterView(Term Term, ServerId? Leader, IReadOnlyList<Memb
 
     /// <summary>The cluster's founding id, as far as the server knows it; null from releases up to 0.2.0.</summary>
     internal FoundingId? Founding { get; init; }
+
+    /// <inheritdoc cref="Generations.Resolve"/>
+    internal ServerId Resolve(ServerId id) => Generations.Resolve(id, Members.Select(member => member.Server));
 }

@@ -42,19 +42,22 @@ internal sealed class MemberCommands(IClusterCommands cluster, Results results, 
     /// <summary>Transfers leadership, and reports the new leader.</summary>
     public async Task<int> TransferAsync(ServerId? target, CancellationToken stop)
     {
-        if (target is { } named && (await cluster.MembersAsync(stop)).Leader == named)
+        if (target is { } named && await cluster.MembersAsync(stop) is var before && Leads(named, before))
         {
-            results.Transferred(named, wasLeader: true);
+            results.Transferred(before.Leader, wasLeader: true);
             return ExitCode.Done;
         }
 
         var members = await cluster.TransferAsync(target, stop);
-        if (target is { } wanted && members.Leader != wanted)
+        if (target is { } wanted && !Leads(wanted, members))
             throw ToolException.Failed($"{members.Leader} won the election instead of {wanted}, and is the leader now");
 
         results.Transferred(members.Leader, wasLeader: false);
         return ExitCode.Done;
     }
+
+    private static bool Leads(ServerId server, ClusterMembers members) =>
+        members.Leader == (members.Find(server)?.Server ?? server);
 
     // The response to a change contains the members but not their progress, so a second request asks the
     // leader for it.

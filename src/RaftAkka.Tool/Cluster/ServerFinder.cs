@@ -41,7 +41,7 @@ internal sealed class ServerFinder(Func<StatusCall, Task<ClusterStatus>> ask)
             _ => throw NoAnswer($"{id} or from a majority", timeout, status.Servers),
         };
 
-        MemberStatus? Find(ClusterStatus all) => all.Servers.FirstOrDefault(one => one.Server?.Value == id);
+        MemberStatus? Find(ClusterStatus all) => Names.IsValid(id) ? all.Find(new ServerId(id)) : null;
     }
 
     /// <summary>Waits for a server that knows a leader. Prefers a follower, to spare the leader.</summary>

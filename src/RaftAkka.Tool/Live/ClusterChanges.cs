@@ -13,15 +13,21 @@ internal static class ClusterChanges
 
         foreach (var server in after.Servers)
         {
-            var known = before.Servers.FirstOrDefault(other => other.Id == server.Id);
+            var known = before.Servers.FirstOrDefault(other => other.Id == server.Id)
+                ?? before.Servers.FirstOrDefault(other => IsSuccessor(server, other));
             foreach (var (text, isProblem) in known is null ? [Joined(server)] : OfServer(known, server))
                 yield return new ClusterChange(after.At, text, isProblem);
         }
 
         foreach (var server in before.Servers)
-            if (after.Servers.All(other => other.Id != server.Id))
+            if (after.Servers.All(other => other.Id != server.Id && !IsSuccessor(other, server)))
                 yield return new ClusterChange(after.At, $"{server.Id} was removed from the cluster");
     }
+
+    // Without an id, a picture has the address in its place.
+    private static bool IsSuccessor(ServerPicture later, ServerPicture earlier) =>
+        later.Address == earlier.Address && Names.IsValid(later.Id) && Names.IsValid(earlier.Id)
+        && new ServerId(later.Id).WithoutGeneration() == new ServerId(earlier.Id).WithoutGeneration();
 
     private static IEnumerable<ClusterChange> OfLeadership(ClusterPicture before, ClusterPicture after)
     {
@@ -46,6 +52,7 @@ internal static class ClusterChanges
     private static IEnumerable<(string Text, bool IsProblem)> OfServer(ServerPicture before, ServerPicture after)
     {
         var id = after.Id;
+        if (id != before.Id) yield return ($"{before.Id} lost its log, and rejoined as {id}", true);
         if (after.Member != before.Member) yield return ($"{id} is now a {Name(after.Member)}", false);
         if (after.Address != before.Address) yield return ($"{id} moved to {after.Address}", false);
 
@@ -56,6 +63,8 @@ internal static class ClusterChanges
         }
 
         if (before.SilentSeconds is not null) yield return ($"{id} answers", false);
+        if (after.Healing != before.Healing)
+            yield return (after.Healing is { } step ? $"{id} is healing: {step}" : $"{id} has healed", after.Healing is not null);
         if (before.Role is not (null or ServerRole.Recovering) && after.SnapshotIndex > before.SnapshotIndex)
             yield return (string.Create(CultureInfo.InvariantCulture, $"{id} has a snapshot up to entry {after.SnapshotIndex:N0}"), false);
         if (after.Disk != before.Disk && before.Disk != DiskState.Unknown)

@@ -2,6 +2,7 @@ using RaftAkka.Client;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
+using RaftAkka.Tool.Output;
 
 namespace RaftAkka.Tool.Live;
 
@@ -48,7 +49,8 @@ internal sealed class ClusterHistory(ClusterId name, ServerId? observer)
         var servers = status.Servers.Select(server => Picture(server, roles, leader, now)).ToList();
         var picture = new ClusterPicture(
             name.Value, observer?.Value, now, (leader?.Server ?? status.UnreachableLeader)?.Value, status.Term.Value,
-            IsRecent(_hadQuorum, now), servers, Measure(servers, leader, now), Changes: []);
+            IsRecent(_hadQuorum, now), servers, Measure(servers, leader, now), Changes: [])
+        { FailuresTolerated = status.FailuresTolerated };
         picture = picture with { Changes = [.. ClusterChanges.Between(_last ?? picture with { Leader = null }, picture)] };
         foreach (var change in picture.Changes) AddTo(_changes, change, ChangesMax);
         return _last = picture;
@@ -99,6 +101,8 @@ internal sealed class ClusterHistory(ClusterId name, ServerId? observer)
             Lag = leader is null ? null : long.Max(0, leader.LastIndex.Value - status.LastIndex.Value),
             SnapshotPercent = leader?.Progress.FirstOrDefault(progress => progress.Server == id).SnapshotPercent,
             Disk = status.Disk,
+            Healing = ClusterReport.NameOf(status.Healing),
+            IsSpare = status.IsSpare,
             Clients = answers ? status.Clients : 0,
             Version = status.Version,
             Problems = server.IsReachable ? server.Problems : answers ? status.Problems : ofSilent,

@@ -19,6 +19,9 @@ internal sealed record ClusterPicture(
     IReadOnlyList<ServerPicture> Servers, LoadSample? Load, IReadOnlyList<ClusterChange> Changes)
 {
     public LocalPicture? Local { get; init; }
+
+    /// <summary>How many more failures the cluster can take; null if its leader has not told that.</summary>
+    public int? FailuresTolerated { get; init; }
 }
 
 /// <summary>The observer's own copy of the store, and the hosts that most of its clients are on. It has no key and no value.</summary>
@@ -54,6 +57,11 @@ internal sealed record ServerPicture(string Id, string Address, MemberRole Membe
     public int? SnapshotPercent { get; init; }
 
     public DiskState Disk { get; init; }
+
+    /// <summary>The step of its joining or repair; null if there is none.</summary>
+    public string? Healing { get; init; }
+
+    public bool IsSpare { get; init; }
 
     public int Clients { get; init; }
 

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using RaftAkka.Client;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Clients;
@@ -14,6 +15,11 @@ namespace RaftAkka.Tool.Output;
 internal sealed record ClusterReport(
     string? Leader, long Term, bool Quorum, IReadOnlyList<ServerReport> Servers)
 {
+    /// <inheritdoc cref="ClusterStatus.FailuresTolerated"/>
+    public int? FailuresTolerated { get; init; }
+
+    public string? FoundingId { get; init; }
+
     public int Reachable => Servers.Count(server => server.State is not null);
 
     public int Majority => (Servers.Count(server => server.IsVoter) / 2) + 1;
@@ -34,7 +40,17 @@ internal sealed record ClusterReport(
             IsVoter = server.IsVoter,
             IsRefused = server.DialFailure == DialFailure.Refused,
             Note = server.Note,
-        })]);
+            SnapshotPercent = status.Servers.SelectMany(other => other.Status?.Progress ?? [])
+                .FirstOrDefault(progress => progress.Server == server.Server).SnapshotPercent,
+        })])
+    {
+        FailuresTolerated = status.FailuresTolerated,
+        FoundingId = status.FoundingId,
+    };
+
+    /// <summary>A step's name, such as <c>catching-up</c>; null for none.</summary>
+    public static string? NameOf(HealingStep step) =>
+        step == HealingStep.None ? null : JsonNamingPolicy.KebabCaseLower.ConvertName(step.ToString());
 
     /// <summary>How many entries of the leader's log a server does not have; null if there is no leader.</summary>
     public long? LagOf(ServerReport server) =>
@@ -48,6 +64,8 @@ internal sealed record ClusterReport(
         status.SnapshotIndex.Value, status.FirstIndex.Value)
     {
         Disk = Disk(status.Disk),
+        Healing = NameOf(status.Healing),
+        IsSpare = status.IsSpare,
         Version = status.Version is { Length: > 0 } version ? MessageText.Line(version) : null,
         Problems = [.. status.Problems.Select(MessageText.Line)],
     };
@@ -86,6 +104,9 @@ internal sealed record ServerReport(string? Id, string Address, ServerState? Sta
     /// <summary>A problem that only a comparison with the other servers' reports shows.</summary>
     public string? Note { get; init; }
 
+    /// <summary>How much it has of the snapshot that the leader sends it; null if it is sent none.</summary>
+    public int? SnapshotPercent { get; init; }
+
     public IEnumerable<string> Problems => (State?.Problems ?? []).Append(Note).OfType<string>();
 }
 
@@ -96,6 +117,11 @@ internal sealed record ServerState(
 {
     /// <summary>The state of its disk; null if its release does not report it.</summary>
     public string? Disk { get; init; }
+
+    /// <summary>The step of its joining or repair; null if there is none.</summary>
+    public string? Healing { get; init; }
+
+    public bool IsSpare { get; init; }
 
     /// <summary>The version of RaftAkka that it runs; null if its release does not report it.</summary>
     public string? Version { get; init; }

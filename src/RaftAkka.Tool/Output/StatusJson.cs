@@ -11,6 +11,8 @@ internal static class StatusJson
         ["term"] = report.Term,
         ["quorum"] = report.Quorum,
         ["quorumKnown"] = !report.IsUnknown,
+        ["failuresTolerated"] = report.FailuresTolerated,
+        ["foundingId"] = report.FoundingId,
         ["servers"] = report.Servers.ToJson(server => new JsonObject
         {
             ["id"] = server.Id,
@@ -30,6 +32,9 @@ internal static class StatusJson
             ["leader"] = server.State?.Leader,
             ["refused"] = server.IsRefused,
             ["error"] = server.Problem,
+            ["healing"] = server.State?.Healing,
+            ["snapshotPercent"] = server.SnapshotPercent,
+            ["spare"] = server.State?.IsSpare,
         }),
     };
 }

@@ -15,6 +15,9 @@ internal static class StatusTable
         foreach (var server in report.Servers) AddRow(table, server, report.LagOf(server));
         table.Write(output, colours);
 
+        if (Strength(report) is { } strength) output.WriteLine(strength);
+        foreach (var server in report.Servers)
+            if (Healing(server, report) is { } step) output.WriteLine(step);
         foreach (var server in report.Servers.Where(server => server.Problem is not null))
             output.WriteLine($"{server.Id ?? server.Address}: {server.Problem}");
         foreach (var server in report.Servers)
@@ -41,6 +44,20 @@ internal static class StatusTable
             : $"NO QUORUM: {answering}, {report.Majority} {(report.Servers.All(server => server.IsVoter) ? "" : "voters ")}are needed. "
                 + "Nothing can be read or written until more are back.";
     }
+
+    /// <summary>How many more failures the cluster can take; null if its leader has not told that.</summary>
+    public static string? Strength(ClusterReport report) => report.FailuresTolerated is not { } failures ? null
+        : $"failures tolerated: {failures}"
+            + string.Concat(report.Servers.Where(one => one.State?.IsSpare == true).Select(one => $", spare {one.Id}"))
+            + (report.FoundingId is { } founding ? $", founding id {founding}" : "");
+
+    /// <summary>A server's step and its progress; null if it neither joins nor is repaired.</summary>
+    public static string? Healing(ServerReport server, ClusterReport report) =>
+        server.State is not { Healing: { } step } state ? null
+        : $"{server.Id}: healing: {step}" + (
+            server.SnapshotPercent is { } percent ? $", {percent} % of the snapshot"
+            : state.Leader is not null && report.LagOf(server) is > 0 and var lag ? $", {lag} entries behind"
+            : "");
 
     private static void AddRow(Table table, ServerReport server, long? lag)
     {

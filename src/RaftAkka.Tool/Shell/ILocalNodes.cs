@@ -11,6 +11,11 @@ internal interface ILocalNodes
     /// <exception cref="Cli.ToolException">There is no such node, or it is not running.</exception>
     Task KillAsync(string id);
 
+    /// <summary>Flips a bit in the log of a node that is not running.</summary>
+    /// <returns>The file and the place.</returns>
+    /// <exception cref="Cli.ToolException">The node has no log.</exception>
+    string Damage(string id);
+
     /// <summary>Starts a node that is not running, and waits until it is ready.</summary>
     /// <exception cref="Cli.ToolException">There is no such node, it is already running, or it does not start.</exception>
     Task StartAsync(string id, CancellationToken stop);

@@ -8,7 +8,8 @@ using RaftAkka.Tool.Output;
 namespace RaftAkka.Tool.Shell;
 
 /// <summary>The commands of the shell that <c>raftakka up</c> opens.</summary>
-internal sealed class ShellCommands(KeyCommands keys, MemberCommands members, ILocalNodes nodes, ToolConsole console)
+internal sealed class ShellCommands(
+    KeyCommands keys, MemberCommands members, DamageCommand damage, ILocalNodes nodes, ToolConsole console)
 {
     private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromMinutes(1);
 
@@ -21,6 +22,7 @@ internal sealed class ShellCommands(KeyCommands keys, MemberCommands members, IL
         status            state of every server                  status
         kill NODE         kill a server (kill -9), like a crash  kill n2
         start NODE        start it again                         start n2
+        damage NODE       damage its log, and watch the repair   damage n2
         members           members of the cluster                 members
         add               start a new server and add it          add
         remove NODE       remove a server and stop it            remove n1
@@ -34,7 +36,7 @@ internal sealed class ShellCommands(KeyCommands keys, MemberCommands members, IL
     public static IEnumerable<string> ChoicesAfter(string[] words, IEnumerable<string> servers) => words switch
     {
         [] or ["help"] => Help.Split('\n').Where(line => char.IsLower(line[0])).Select(line => line.Split(' ')[0]),
-        ["kill" or "start" or "remove" or "transfer"] => servers,
+        ["kill" or "start" or "damage" or "remove" or "transfer"] => servers,
         _ => [],
     };
 
@@ -49,6 +51,8 @@ internal sealed class ShellCommands(KeyCommands keys, MemberCommands members, IL
         }
 
         words = WithoutMark(words);
+        if (words is ["kill" or "start" or "damage" or "remove" or "transfer", var id])
+            words = [words[0], NodeOf(id)];
         switch (words)
         {
             case ["put", var key, var value]: return await keys.PutAsync(Bytes(key), Bytes(value), stop);
@@ -61,11 +65,12 @@ internal sealed class ShellCommands(KeyCommands keys, MemberCommands members, IL
             case ["status"]: return await keys.StatusAsync(stop);
             case ["kill", var node]: return await KillAsync(node);
             case ["start", var node]: return await StartAsync(node, stop);
+            case ["damage", var node]: return await damage.RunAsync(node, stop);
             case ["members"]: return await members.ListAsync(stop);
             case ["add"]: return await AddAsync(stop);
             case ["remove", var node]: return await RemoveAsync(node, stop);
             case ["transfer"]: return await members.TransferAsync(target: null, stop);
-            case ["transfer", var node]: return await TransferAsync(node, stop);
+            case ["transfer", var node]: return await members.TransferAsync(new ServerId(node), stop);
             case ["help"]: return ShowHelp();
             case ["help", var command]: return ShowHelp(command);
             default: return UsageError(words);
@@ -95,17 +100,18 @@ internal sealed class ShellCommands(KeyCommands keys, MemberCommands members, IL
 
     private async Task<int> RemoveAsync(string node, CancellationToken stop)
     {
-        nodes.Require(node);
         var status = await members.ChangeAsync([new MemberChange.Remove(new ServerId(node))], stop);
         await nodes.RemoveAsync(node);
         console.Error.WriteLine($"{node} was removed and stopped; its data remains");
         return status;
     }
 
-    private Task<int> TransferAsync(string node, CancellationToken stop)
+    // A node keeps its name when a repair changes its id.
+    private string NodeOf(string id)
     {
+        var node = Names.IsValid(id) ? new ServerId(id).WithoutGeneration().Value : id;
         nodes.Require(node);
-        return members.TransferAsync(new ServerId(node), stop);
+        return node;
     }
 
     // As on the command line, a word that begins with a dash is more likely an option than a key.

@@ -1,3 +1,5 @@
+using RaftAkka.Hosting;
+using RaftAkka.Log;
 using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Shell;
 
@@ -34,6 +36,20 @@ internal sealed class LocalNodes(UpDirectory directory) : ILocalNodes, IAsyncDis
         if (Running(id) is not { } node) throw ToolException.Failed($"{id} is not running");
         node.Kill();
         await node.EndedAsync();
+    }
+
+    // Every start checks the first record, and later records prove that it was no interrupted write.
+    public string Damage(string id)
+    {
+        const int place = SegmentHeader.Bytes + 8;
+        var data = RaftConfigFile.Load(directory.ConfigFile(id)).NodeSettings().DataDirectory;
+        var file = Directory.GetFiles(data).Where(path => SegmentHeader.TryParseName(Path.GetFileName(path), out _))
+            .Min(StringComparer.Ordinal) ?? throw ToolException.Failed($"{id} has no log in {data}");
+        using var segment = File.OpenHandle(file, FileMode.Open, FileAccess.ReadWrite);
+        var bytes = new byte[1];
+        RandomAccess.Read(segment, bytes, place);
+        RandomAccess.Write(segment, [(byte)(bytes[0] ^ 1)], place);
+        return $"byte {place} of {file}";
     }
 
     public async Task StartAsync(string id, CancellationToken stop)

@@ -25,8 +25,12 @@ public sealed record ClusterMembers(
         $"{Leader} leads; members of entry {Index}{(IsSettled ? "" : ", changing")}: {string.Join("; ", Members)}"
         + (Removed.Count > 0 ? $"; removed: {string.Join(", ", Removed)}" : "");
 
-    /// <summary>Finds a member by its id.</summary>
-    public ClusterMember? Find(ServerId server) => Members.FirstOrDefault(member => member.Server == server);
+    /// <summary>Finds a member by its id, or by the id that it had before a repair.</summary>
+    public ClusterMember? Find(ServerId server)
+    {
+        var id = Generations.Resolve(server, Members.Select(member => member.Server));
+        return Members.FirstOrDefault(member => member.Server == id);
+    }
 }
 
 /// <summary>One member of a cluster.</summary>

@@ -26,6 +26,27 @@ public sealed record ClusterStatus(
     /// <summary>Whether a majority follows a leader, counting silent servers that the others hear.</summary>
     internal bool IsServing { get => field || HasQuorum; init; }
 
+    /// <summary>
+    /// How many more voters may fail before the healthy ones are no majority, as the leader sees it. Null if
+    /// no leader with a majority has told it.
+    /// </summary>
+    public int? FailuresTolerated => IsServing && UnreachableLeader is null && Leader is { } leader
+        ? Find(leader)?.Status?.FailuresTolerated
+        : null;
+
+    /// <summary>The cluster's founding id; null if no server has told it, or if the servers disagree.</summary>
+    public string? FoundingId =>
+        Servers.Select(server => server.Status?.FoundingId).OfType<string>().Distinct().ToArray() is [var id]
+            ? id
+            : null;
+
+    /// <summary>Finds a server by its id, or by the id that it had before a repair.</summary>
+    public MemberStatus? Find(ServerId server)
+    {
+        var id = Generations.Resolve(server, Servers.Select(member => member.Server).OfType<ServerId>());
+        return Servers.FirstOrDefault(member => member.Server == id);
+    }
+
     /// <summary>A summary in one line.</summary>
     public override string ToString() =>
         (UnreachableLeader is { } named

@@ -156,7 +156,7 @@ internal sealed class MembershipRequest(
 
     private void OnNotTransferred(LeadershipNotTransferred refused)
     {
-        if (refused.View.Leader is { } leader && leader == call.Target) OnTransferred();
+        if (call.Target is { } target && refused.View.Leader == refused.View.Resolve(target)) OnTransferred();
         else if (refused.Facts.Length == 0) TryLeaderOf(refused.View);
         else call.Refuse($"Leadership was not transferred: {refused.Facts}.");
     }

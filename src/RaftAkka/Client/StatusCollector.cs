@@ -119,7 +119,12 @@ internal sealed class StatusCollector(
 
     private void Send(string address) => Send(address, new AskStatus(settings.Cluster, settings.Group));
 
-    private bool HasAnswered(MemberAddress member) => _statuses.ContainsKey(member.Server) || _refusals.ContainsKey(member.Server);
+    private bool HasAnswered(MemberAddress member) => StatusOf(member) is not null || _refusals.ContainsKey(member.Server);
+
+    // A server that heals may not know its new id yet, or may have lost the old one with its log.
+    private ServerStatus? StatusOf(MemberAddress member) => _statuses.GetValueOrDefault(member.Server)
+        ?? _statuses.Values.FirstOrDefault(status => _members.All(other => other.Server != status.Server)
+            && (Generations.AreOfOneServer(status.Server, member.Server) || status.Address == member.Address));
 
     // A server that lags may know the latest term, and name members that were removed or have moved since.
     private void LearnMembers(ServerStatus status)
@@ -185,10 +190,13 @@ internal sealed class StatusCollector(
 
     private MemberStatus Report(MemberAddress member, ServerStatus? serving)
     {
-        var report = _statuses.TryGetValue(member.Server, out var status)
+        var status = StatusOf(member);
+        var report = status is not null
             ? new MemberStatus(member.Server, member.Address, status, null)
             : Silent(member.Server, member.Address);
-        if (status?.Role == ServerRole.Recovering) serving = null;   // It hears nobody yet, whatever the network does.
+
+        // It hears nobody yet, whatever the network does.
+        if (status is { Role: ServerRole.Recovering } or { Healing: not HealingStep.None }) serving = null;
         var note = serving is null ? null : (report.IsReachable, Follows(member.Server, serving)) switch
         {
             (true, false) => $"It runs, but does not hear the leader {serving.View.Leader}. If this lasts, check the "

@@ -33,7 +33,22 @@ internal sealed partial class DurableLog
             () => _purge = (purge.Through, journal.EndSegment(), journal.Contents.Last.Index),
             log.Errors.NotWritten);
         var remains = journal.HasSegmentsBefore(_purge.FirstNewSegment);
-        log.Server.Tell(new LogPurging(purge, remains ? _purge.LastOldEntry : null, noSpace?.Message));
+        var problem = noSpace?.Message ?? OldDataProblem();
+        log.Server.Tell(new LogPurging(purge, remains ? _purge.LastOldEntry : null, problem));
+    }
+
+    private string? OldDataProblem()
+    {
+        try
+        {
+            return _settings.OldData?.Find() is { } place
+                ? $"its data from before a repair is still in {place}, which it deletes when it has caught up"
+                : null;
+        }
+        catch (DiskException e)
+        {
+            return $"its data from before a repair could not be listed: {e.Message}";
+        }
     }
 
     private void OnFindSegment(OpenedLog log, FindSegment find, bool hasSpace)

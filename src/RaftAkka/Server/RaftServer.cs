@@ -272,6 +272,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
             case AskProblems ask:
                 Sender.Tell(ServerReports.Problems(_context, _role, ofFollowers: ask != AskProblems.Own).ToArray());
                 return true;
+            case AskHealingStep: Sender.Tell(ServerReports.Healing(_context)); return true;
             case AskMembers: Sender.Tell(ServerReports.Members(_context, _role)); return true;
             default: return false;
         }

@@ -35,10 +35,14 @@ internal sealed class ServerReading(RoleContext context, Func<Role> role) : IObs
                 ? journal.LastOffset
                 : null,
             DataDirectory = server.Settings.DataDirectory,
+            FailuresTolerated = current.Autopilot?.LastFailuresTolerated,
+            Rejoins = current.Name == ServerRole.Recovering ? null : Generations.Split(server.Id).Generation - 1,
+            Healing = TaggedValues.OneOf(TelemetryNames.HealingStep, ServerReports.Healing(context)),
             Roles = TaggedValues.OneOf(TelemetryNames.Role, current.Name),
             Disk = TaggedValues.OneOf(TelemetryNames.DiskState, context.Disk.LastState),
             PeerLags = new(TelemetryNames.Peer,
-                [.. current.Progress.Select(peer => (peer.Server.Value, long.Max(0, last - peer.Match.Value)))]),
+                [.. current.Progress.GroupBy(peer => peer.Server.WithoutGeneration().Value)
+                    .Select(peer => (peer.Key, long.Max(0, last - peer.Min(one => one.Match.Value))))]),
             Queues = new(TelemetryNames.Queue,
                 [(Unsynced, state.Ledger.PendingBytes), (Uncommitted, context.Applier.Awaited.Bytes)]),
             QueueLimits = new(TelemetryNames.Queue,

@@ -26,9 +26,20 @@ internal static class ServerReports
             Version = ProgramVersion.Current,
             CommitDuration = server.Times.CommitDuration,
             Progress = role.Progress,
+            Healing = Healing(context),
+            FailuresTolerated = state.HasCommittedInTerm ? role.Autopilot?.FailuresTolerated : null,
+            IsSpare = server.Settings.IsSpare && context.Members.Current.Find(server.Id)?.Role == MemberRole.Replica,
+            Address = server.Settings.OwnAddress ?? "",
             Problems = [.. Problems(context, role)],
         };
     }
+
+    /// <summary>The step of the server's joining or repair. Any thread may call this.</summary>
+    public static HealingStep Healing(RoleContext context) =>
+        context.Applicant.LastStep is not HealingStep.None and var step ? step
+        : context.Replica.IsBeingRepaired ? HealingStep.RepairingState
+        : context.Replica.IsOutvoted ? HealingStep.Blocked
+        : HealingStep.None;
 
     public static MembersReport Members(RoleContext context, Role role)
     {

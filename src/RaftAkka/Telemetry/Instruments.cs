@@ -44,6 +44,9 @@ internal static class Instruments
     public static readonly Counter<long> ScrubFindings = Meter.CreateCounter<long>(
         "raft.scrub.findings", "{file}", "Files that the scrub has found damaged, missing or unreadable.");
 
+    public static readonly Counter<long> StateRepairs = Meter.CreateCounter<long>(
+        "raft.healing.state_repairs", "{repair}", "Lost or outvoted states that the server has replaced.");
+
     static Instruments()
     {
         Meter.CreateObservableGauge(
@@ -74,6 +77,16 @@ internal static class Instruments
         Observe(
             "raft.disk.free", "By", "The free space of the file system with the server's data.",
             sample => sample.DataDirectory is { } directory ? DiskSpace.FreeBytesIn(directory) : null);
+        Observe(
+            "raft.failures.tolerated", "{failure}",
+            "On the leader, how many more voters may fail before the healthy ones are no majority.",
+            sample => sample.FailuresTolerated);
+        Observe(
+            "raft.healing.rejoins", "{repair}", "How often in its life the server has lost its log and rejoined.",
+            sample => sample.Rejoins);
+        ObserveMany(
+            "raft.healing.step", "{step}", "1 for the current step of the server's joining or repair, 0 for the others.",
+            sample => sample.Healing);
         ObserveMany("raft.role", "{role}", "1 for the server's current role, 0 for the others.", sample => sample.Roles);
         ObserveMany("raft.disk.state", "{state}", "1 for the current state of the server's disk, 0 for the others.", sample => sample.Disk);
         ObserveMany(

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
+using RaftAkka.Protocol;
 
 namespace RaftAkka.Telemetry;
 
@@ -13,10 +14,11 @@ namespace RaftAkka.Telemetry;
 /// </remarks>
 internal sealed class ServerMetrics(string cluster, string group, string server)
 {
-    /// <summary>The attributes that identify the server.</summary>
+    /// <summary>The attributes that identify the server. A repair does not change them.</summary>
     public KeyValuePair<string, object?>[] Tags { get; } =
     [
-        new(TelemetryNames.Cluster, cluster), new(TelemetryNames.Group, group), new(TelemetryNames.Server, server),
+        new(TelemetryNames.Cluster, cluster), new(TelemetryNames.Group, group),
+        new(TelemetryNames.Server, new ServerId(server).WithoutGeneration().Value),
     ];
 
     public static bool ObservesCommits => Instruments.CommitDuration.Enabled;
@@ -31,6 +33,7 @@ internal sealed class ServerMetrics(string cluster, string group, string server)
         Count(Instruments.LeaderChanges, new TagList(server), 0);
         Count(Instruments.ScrubPasses, new TagList(server), 0);
         Count(Instruments.ScrubFindings, new TagList(server), 0);
+        Count(Instruments.StateRepairs, new TagList(server), 0);
         foreach (var trigger in (string[])["transfer", "timeout"])
             Count(Instruments.Elections, new TagList(server) { { TelemetryNames.Trigger, trigger } }, 0);
         foreach (var what in (string[])["written", "failed", "sent", "installed"])
@@ -52,6 +55,8 @@ internal sealed class ServerMetrics(string cluster, string group, string server)
     public void Scrubbed() => Count(Instruments.ScrubPasses, new TagList(Tags));
 
     public void ScrubFound() => Count(Instruments.ScrubFindings, new TagList(Tags));
+
+    public void StateRepaired() => Count(Instruments.StateRepairs, new TagList(Tags));
 
     public void SnapshotWritten() => CountSnapshot("written");
 

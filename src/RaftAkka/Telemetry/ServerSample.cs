@@ -33,6 +33,14 @@ internal sealed record ServerSample
 
     public string? DataDirectory { get; init; }
 
+    /// <summary>Null unless the server leads.</summary>
+    public int? FailuresTolerated { get; init; }
+
+    /// <summary>Null until the server has read its id from its log.</summary>
+    public int? Rejoins { get; init; }
+
+    public required TaggedValues Healing { get; init; }
+
     public required TaggedValues Roles { get; init; }
 
     public required TaggedValues Disk { get; init; }

@@ -11,6 +11,7 @@ internal static class TelemetryNames
     public const string Peer = "raft.peer";
     public const string Role = "raft.role";
     public const string DiskState = "raft.disk.state";
+    public const string HealingStep = "raft.healing.step";
     public const string Queue = "raft.queue";
     public const string Trigger = "raft.election.trigger";
     public const string SnapshotEvent = "raft.snapshot.event";

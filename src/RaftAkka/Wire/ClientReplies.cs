@@ -100,7 +100,14 @@ internal static class ClientReplies
         IsPurged = proto.HasIsPurged ? proto.IsPurged : null,
     };
 
-    public static IMessage ToProto(ServerStatus message) => new Proto.ServerStatus
+    public static IMessage ToProto(ServerStatus message)
+    {
+        var proto = RequiredOf(message);
+        if (message.FailuresTolerated is { } failures) proto.FailuresTolerated = failures;
+        return proto;
+    }
+
+    private static Proto.ServerStatus RequiredOf(ServerStatus message) => new()
     {
         Server = message.Server.Value,
         Role = (Proto.ServerRole)message.Role,
@@ -121,6 +128,9 @@ internal static class ClientReplies
         SharedRelease = (uint)message.SharedRelease,
         CommitDuration = int.CreateSaturating(message.CommitDuration.TotalMicroseconds),
         Progress = { message.Progress.Select(MemberMessages.ToProto) },
+        Healing = (uint)message.Healing,
+        IsSpare = message.IsSpare,
+        Address = message.Address,
     };
 
     public static ServerStatus FromProto(string manifest, Proto.ServerStatus proto) => new(
@@ -144,5 +154,11 @@ internal static class ClientReplies
         SharedRelease = ReleaseLevels.OfMembers(proto),
         CommitDuration = TimeSpan.FromMicroseconds(Fields.Count(manifest, "the commit duration", proto.CommitDuration)),
         Progress = MemberMessages.Progress(manifest, proto.Progress),
+        Healing = proto.Healing <= (uint)HealingStep.Blocked ? (HealingStep)proto.Healing : HealingStep.Unknown,
+        FailuresTolerated = proto.HasFailuresTolerated
+            ? Fields.Count(manifest, "the number of tolerated failures", proto.FailuresTolerated)
+            : null,
+        IsSpare = proto.IsSpare,
+        Address = Fields.Text(manifest, "the address", proto.Address),
     };
 }

@@ -51,6 +51,21 @@ public sealed class PurgeTests : IDisposable
     }
 
     [Fact]
+    public async Task A_purge_fails_while_a_copy_from_before_a_repair_remains()
+    {
+        await using var application = Start(At(_folder["n1"]));
+        await WriteSecretsAsync(application);
+        var copy = Directory.CreateDirectory(Path.Combine(_folder["n1"], "set-aside", "old"));
+        var persistence = RaftPersistence.Get(application.System);
+
+        var failed = await Assert.ThrowsAsync<Calls.PurgeFailedException>(() => persistence.PurgeAsync());
+
+        Assert.Contains("set-aside", failed.Message, StringComparison.Ordinal);
+        copy.Delete();
+        await persistence.PurgeAsync().WaitAsync(Within.Deadline);
+    }
+
+    [Fact]
     public async Task A_purge_beside_a_writer_succeeds_only_once_it_reaches_every_server()
     {
         await using DiaryApplication n1 = Server(1), n2 = Server(2), n3 = Server(3);

@@ -151,6 +151,38 @@ public sealed class StatusTests : ClientTest
         Assert.IsType<QueryFailedException>(_call.Outcome.Exception!.InnerException);
     }
 
+    [Fact]
+    public void A_server_that_does_not_know_its_new_id_yet_is_listed_once_and_as_reachable()
+    {
+        var (view, successor) = (View(term: 5, leader: N1), new ServerId($"{N2.Id}.gen2"));
+        var healed = view with
+        {
+            Members = [.. view.Members.Select(one => one.Server == N2.Id ? one with { Server = successor } : one)],
+        };
+        Ask();
+        Answer(N2, ServerRole.Recovering, View(term: 0, leader: null));
+        Answer(N1, ServerRole.Leader, healed);
+        Answer(N3, ServerRole.Follower, healed);
+
+        Assert.Equal([N1.Id, successor, N3.Id], Status().Servers.Select(server => server.Server));
+        Assert.Equal((successor, true), (Status().Find(N2.Id)!.Server, Status().Find(N2.Id)!.IsReachable));
+    }
+
+    [Theory]
+    [InlineData(true, 1), InlineData(false, null)]
+    public void Only_a_leader_with_a_majority_tells_the_tolerated_failures(bool isFollowed, int? expected)
+    {
+        var view = View(term: 5, leader: N1);
+        Ask();
+        _collector.Tell(
+            new ServerStatus(N1.Id, ServerRole.Leader, view, default, default, default) { FailuresTolerated = 1 },
+            N1.Sessions.Ref);
+        Answer(N2, ServerRole.Follower, isFollowed ? view : View(term: 6, leader: null));
+        Answer(N3, ServerRole.Follower, isFollowed ? view : View(term: 6, leader: null));
+
+        Assert.Equal(expected, Status().FailuresTolerated);
+    }
+
     private Akka.Actor.IActorRef _collector = Akka.Actor.ActorRefs.Nobody;
 
     private void Ask() => _collector = Start(StatusCollector.Props(_call, Settings, this, []), "collector");

@@ -180,6 +180,7 @@ public sealed class RaftSerializerTests
             .Concat(RaftAkka.Wire.Proto.MembershipReflection.Descriptor.MessageTypes)
             .Concat(RaftAkka.Wire.Proto.JoiningReflection.Descriptor.MessageTypes)
             .Concat(RaftAkka.Wire.Proto.DigestsReflection.Descriptor.MessageTypes)
+            .Concat(RaftAkka.Wire.Proto.BackupReflection.Descriptor.MessageTypes)
             .Single(candidate => candidate.Name == type);
 
         Assert.All(WireMessages.Random(Type(type), random, count: 200).Select(_serializer.ToBinary), bytes =>

@@ -79,6 +79,24 @@ public sealed record ServerStatus(
     /// </summary>
     public IReadOnlyList<string> Problems { get; init; } = [];
 
+    /// <summary>The step of the server's joining or repair. <see cref="Problems"/> has the details.</summary>
+    public HealingStep Healing { get; init; }
+
+    /// <summary>
+    /// How many more voters may fail before the healthy ones are no majority. Null if the server does not lead,
+    /// or if an older release does not send it.
+    /// </summary>
+    public int? FailuresTolerated { get; init; }
+
+    /// <summary>Whether the server is a replica that may take over from a silent voter.</summary>
+    public bool IsSpare { get; init; }
+
+    /// <summary>The random id that tells this cluster from others with its name; null if it is not known.</summary>
+    public string? FoundingId => View.Founding is { Value: not 0 } id ? id.ToString() : null;
+
+    /// <summary>The address in the server's settings; empty if an older release does not send it.</summary>
+    internal string Address { get; init; } = "";
+
     /// <summary>The URL at which the server speaks another protocol; empty if there is none.</summary>
     internal string EndpointUrl { get; init; } = "";
 
@@ -86,6 +104,31 @@ public sealed record ServerStatus(
 
     /// <summary>The lowest release level of the members, as the server's latest leader published it.</summary>
     internal ReleaseLevel SharedRelease { get; init; } = ReleaseLevel.Current;
+}
+
+/// <summary>How far a server is with joining or with a repair. The numbers are part of the wire format.</summary>
+public enum HealingStep : byte
+{
+    /// <summary>It needs neither, or its release does not tell.</summary>
+    None = 0,
+
+    /// <summary>It belongs to no cluster, and waits until it finds one or one is founded.</summary>
+    Searching = 1,
+
+    /// <summary>It waits until the leader gives it a new identity. Its data is unchanged.</summary>
+    AwaitingAdmission = 2,
+
+    /// <summary>It has a new identity, and gets the cluster's data.</summary>
+    CatchingUp = 3,
+
+    /// <summary>It keeps its identity, and replaces its damaged or outvoted state with the leader's.</summary>
+    RepairingState = 4,
+
+    /// <summary>It cannot go on without an operator.</summary>
+    Blocked = 5,
+
+    /// <summary>A step of a later release.</summary>
+    Unknown = 255,
 }
 
 /// <summary>The state of a server's disk. The numbers are part of the wire format.</summary>

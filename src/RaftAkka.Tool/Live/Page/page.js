@@ -83,9 +83,10 @@ function showPicture({ data }) {
   find('duration').hidden = !cluster.observer && load.every(sample => sample.commitMilliseconds === null);
 }
 
-function showSummary({ observer, leader, term, hasQuorum, servers }) {
+function showSummary({ observer, leader, term, hasQuorum, servers, failuresTolerated: failures }) {
   const answering = servers.filter(server => server.silentSeconds === null).length;
-  const facts = `${answering} of ${servers.length} servers answer`;
+  const facts = `${answering} of ${servers.length} servers answer`
+    + (failures === null ? '' : `. The cluster can take ${failures || 'no'} more failure${failures === 1 ? '' : 's'}`);
   const isHidden = servers.some(server => server.id === leader && server.silentSeconds !== null);
   find('summary').className = hasQuorum && leader && !isHidden ? 'good' : 'bad';
   const outage = observer ? 'This server reaches no quorum: the cluster is down, or this server is cut off'

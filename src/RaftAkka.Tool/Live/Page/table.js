@@ -62,7 +62,9 @@ export const setText = (element, text) => {
   if (element.textContent !== text) element.textContent = text;
 };
 
-const roleOf = ({ role, member, silentSeconds }) => {
+const roleOf = ({ role, member, silentSeconds, healing, snapshotPercent, isSpare }) => {
+  if (healing && silentSeconds === null) return `healing: ${healing}${snapshotPercent === null ? '' : `, ${snapshotPercent} %`}`;
+  if (isSpare) member = 'spare';
   if (member !== 'voter') return silentSeconds === null ? member : `${member}, silent`;
   return silentSeconds === null ? role : role ? `silent, was ${role}` : 'silent';
 };

@@ -26,6 +26,9 @@ internal sealed class Autopilot(
     /// <inheritdoc cref="HealingRules.FailuresTolerated"/>
     public int FailuresTolerated => HealingRules.FailuresTolerated(members.Current, HealthOf);
 
+    /// <summary>The same as of the last heartbeat; null before the first. Any thread may read it.</summary>
+    public int? LastFailuresTolerated { get; private set; }
+
     private TimeSpan AnswerTimeout => server.Settings.ElectionTimeoutMax + server.Pace.Allowance;
 
     /// <summary>Starts the change that an applicant requests, if it may. Call only while settled.</summary>
@@ -63,7 +66,7 @@ internal sealed class Autopilot(
         // While this process stood still, it could not hear anyone.
         var now = server.Now;
         if (now - _lastBeat >= AnswerTimeout) _awakeSince = now;
-        _lastBeat = now;
+        (_lastBeat, LastFailuresTolerated) = (now, FailuresTolerated);
         if (now - _commits.At >= server.Settings.ElectionTimeoutMax)
             _commits = (now, server.State.CommitIndex, _commits.Now);
         if (!IsSettled || members.Index == LogIndex.Zero) return;

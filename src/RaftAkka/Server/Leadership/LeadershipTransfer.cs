@@ -37,7 +37,7 @@ internal sealed class LeadershipTransfer(ServerContext server, Members members, 
             return;
         }
 
-        var target = request.Target ?? BestTarget();
+        var target = request.Target is { } wanted ? server.View.Current.Resolve(wanted) : BestTarget();
         var problem = target is not { } named
             ? "no other voter has answered recently"
             : followers.TryFind(named, out var follower) && follower.Replica == ReplicaState.Outvoted

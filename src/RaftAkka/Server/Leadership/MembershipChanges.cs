@@ -22,7 +22,7 @@ internal sealed class MembershipChanges(
 
     public void OnRequest(ChangeMembership change, IActorRef from)
     {
-        switch (Decide(change.Changes))
+        switch (Decide(ForPresentIds(change.Changes)))
         {
             case MembershipDecision.Refused refused:
                 from.Tell(new MembersNotChanged(change.Id, refused.Reason, refused.Facts, server.View.Current));
@@ -111,6 +111,15 @@ internal sealed class MembershipChanges(
     {
         if (_request is var (from, id)) from.Tell(new MembersNotChanged(id, null, "", server.View.Current));
     }
+
+    // An id that the request adds is no successor yet, or its repetition would remove the new server.
+    private MemberChange[] ForPresentIds(IReadOnlyList<MemberChange> changes) => [.. changes.Select(change =>
+    {
+        var id = Generations.Resolve(change.Id, members.Current.Members.Select(member => member.Id));
+        return changes.Any(other => other is MemberChange.Add && other.Id == id) ? change
+            : change is MemberChange.Add add ? new MemberChange.Add(add.Member with { Id = id })
+            : change with { Id = id };
+    })];
 
     private bool IsOutvoted(ServerId id) => id == server.Id
         ? server.MachineHealth.Divergence is not null

@@ -37,7 +37,7 @@ internal sealed class VerifyRequests(
         if (_repair is null || _repair.Request != request)
         {
             Stop();
-            var repair = _repair = new Repair(request, target, client);
+            var repair = _repair = new Repair(request, server.View.Current.Resolve(target), client);
             comparisons.Request(repair, result => OnComparedBefore(repair, result));
         }
 

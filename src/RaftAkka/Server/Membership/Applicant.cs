@@ -2,6 +2,7 @@ using Akka.Actor;
 using RaftAkka.Log;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
+using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Server.State;
 
@@ -42,12 +43,15 @@ internal sealed class Applicant
     /// <summary>Whether the server knows what its directory holds.</summary>
     public bool HasBegun => _begunAt is not null;
 
+    /// <summary>The step as of the last tick. Any thread may read it.</summary>
+    public HealingStep LastStep { get; private set; }
+
     /// <summary>The present step, for the operator; null if the server neither joins nor rejoins.</summary>
     public string? Problem
     {
         get
         {
-            var step = Step() ?? (_oldData is { } place ? HealingTexts.CatchesUp(place) : null);
+            var step = Step()?.Text ?? (_oldData is { } place ? HealingTexts.CatchesUp(place) : null);
             return Damage is { } damage ? $"{HealingTexts.IsDamaged(damage)} {step}" : step;
         }
     }
@@ -110,6 +114,7 @@ internal sealed class Applicant
             LogStep();
         }
 
+        LastStep = Step()?.Step ?? (_oldData is null ? HealingStep.None : HealingStep.CatchingUp);
         if (Searches || _oldData is not null)
             _timer = _tellAfter(_server.Settings.ElectionTimeoutMin, Tick.Instance);
     }
@@ -155,16 +160,18 @@ internal sealed class Applicant
         return _server.Rules.Join(own, SeatIn(answer));
     }
 
-    private string? Step()
+    private (HealingStep Step, string Text)? Step()
     {
         if (!Searches) return null;
         if (_survey.Leader is var (_, answer))
             return Decide(answer) switch
             {
-                JoinDecision.Asks => Rests ? HealingTexts.Rests : HealingTexts.Asks(answer.Obstacle),
-                JoinDecision.NeedsHealing => HealingTexts.NeedsHealing,
-                JoinDecision.NeedsReplaceEmpty => HealingTexts.NeedsReplaceEmpty,
-                JoinDecision.HasNoPlace when Damage is not null || Discovers => HealingTexts.HasNoPlace,
+                JoinDecision.Asks =>
+                    (HealingStep.AwaitingAdmission, Rests ? HealingTexts.Rests : HealingTexts.Asks(answer.Obstacle)),
+                JoinDecision.NeedsHealing => (HealingStep.Blocked, HealingTexts.NeedsHealing),
+                JoinDecision.NeedsReplaceEmpty => (HealingStep.Blocked, HealingTexts.NeedsReplaceEmpty),
+                JoinDecision.HasNoPlace when Damage is not null || Discovers =>
+                    (HealingStep.Blocked, HealingTexts.HasNoPlace),
                 _ => null,
             };
 
@@ -174,14 +181,15 @@ internal sealed class Applicant
         var step = !Founding.IsPossible ? HealingTexts.WaitsForLeader
             : _members.Current.IsEmpty ? HealingTexts.WaitsForInit
             : HealingTexts.Founds(_members.Current);
-        return _survey.Unanswered.Any() ? $"{step} {HealingTexts.Unanswered(_survey.Unanswered)}" : step;
+        return (Damage is null ? HealingStep.Searching : HealingStep.AwaitingAdmission,
+            _survey.Unanswered.Any() ? $"{step} {HealingTexts.Unanswered(_survey.Unanswered)}" : step);
     }
 
     // The first answers take a moment.
     private void LogStep()
     {
         if (_server.Now - _begunAt < 4 * _server.Settings.ElectionTimeoutMax) return;
-        if (Step() is { } step && step != _logged) _server.Events.AwaitsCluster(_logged = step);
+        if (Step()?.Text is { } step && step != _logged) _server.Events.AwaitsCluster(_logged = step);
     }
 
     /// <summary>The applicant's timer.</summary>

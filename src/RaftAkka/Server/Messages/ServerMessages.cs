@@ -57,5 +57,8 @@ internal sealed class AskProblems : INoSerializationVerificationNeeded
     public static readonly AskProblems Own = new();
 }
 
+/// <summary>A health check asks for the server's <see cref="HealingStep"/>.</summary>
+internal sealed record AskHealingStep : INoSerializationVerificationNeeded;
+
 /// <summary>The server has recovered its log and takes part in its group.</summary>
 internal sealed record ServerReady(LogIndex Last);

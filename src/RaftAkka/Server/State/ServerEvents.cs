@@ -17,6 +17,8 @@ namespace RaftAkka.Server.State;
 internal sealed class ServerEvents(
     ILoggingAdapter log, ServerId server, Func<(ServerRole Role, Term Term)> state, Func<TimeSpan> now)
 {
+    private const string MayHeal = " None of that is needed if it heals by itself, which 'raftakka status' shows.";
+
     private const int AddressLengthMax = 300;
 
     private static readonly TimeSpan BetweenBusyWarnings = TimeSpan.FromMinutes(10);
@@ -202,15 +204,15 @@ internal sealed class ServerEvents(
             Warn(
                 $"{header.Sender} with disk {header.Disk}",
                 "{0}: refusing {1}: its disk ({2}) has lost acknowledged entries. Remove it from the cluster, and "
-                + "add it under a new server id with an empty data directory.", Prefix, header.Sender, header.Disk);
+                + "add it under a new server id with an empty data directory." + MayHeal, Prefix, header.Sender, header.Disk);
             return;
         }
 
         Warn(
             $"{header.Sender} with disk {header.Disk}",
             "{0}: refusing {1}: its disk is {2}, but the cluster knows it with disk {3}. Its data was lost or replaced, "
-            + "and with it the promises that it had made. Remove it from the cluster, and add it under a new server id.",
-            Prefix, header.Sender, header.Disk, known);
+            + "and with it the promises that it had made. Remove it from the cluster, and add it under a new server id."
+            + MayHeal, Prefix, header.Sender, header.Disk, known);
     }
 
     public void IsRefused(DiskRefused refused, DiskId disk)
@@ -222,14 +224,15 @@ internal sealed class ServerEvents(
                 + "acknowledged: the disk was reset to an earlier state, or two processes run on copies of it. From "
                 + "now on this server does not vote, and its acknowledgements do not count. To recover, stop it "
                 + "(and its copy), remove it from the cluster, and add it under a new server id with an empty data "
-                + "directory.", Prefix, refused.Header.Sender, disk);
+                + "directory." + MayHeal, Prefix, refused.Header.Sender, disk);
         else
             log.Error(
                 LogId.DiskRefused,
                 "{0}: {1} knows this server with another disk than {2}: its data directory was lost or replaced. From now "
                 + "on this server does not vote, and its acknowledgements do not count, because it has forgotten what it "
                 + "promised. To recover, restore the old data directory; or stop the server, remove it from the cluster, "
-                + "and add it under a new server id with an empty data directory.", Prefix, refused.Header.Sender, disk);
+                + "and add it under a new server id with an empty data directory." + MayHeal,
+                Prefix, refused.Header.Sender, disk);
     }
 
     public void IsRefusedByFew(ServerId voter) => Warn(

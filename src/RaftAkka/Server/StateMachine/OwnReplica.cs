@@ -43,6 +43,8 @@ internal sealed class OwnReplica(ServerContext server, Applier applier)
     /// <summary>Why the server wants a snapshot without an operator's request.</summary>
     public RepairNeed Need { get; private set; }
 
+    public bool IsBeingRepaired => _isRestoring || Need != RepairNeed.None;
+
     /// <summary>Whether the state differs from another server's. A lost one does not.</summary>
     public bool HasDiverged => State is ReplicaState.Differs or ReplicaState.Outvoted && Need != RepairNeed.Lost;
 
@@ -79,6 +81,7 @@ internal sealed class OwnReplica(ServerContext server, Applier applier)
             server.Parts.Snapshots.Tell(new MarkOutvoted(null));
             server.MachineHealth.Divergence = null;
             server.Events.ReplacesWrongState(snapshot);
+            server.Metrics.StateRepaired();
             _isRestoring = server.Settings.Heals;
         }
 
