@@ -1,5 +1,6 @@
 using System.Text.Json;
 using RaftAkka.Persistence.Benchmarks;
+using RaftAkka.Persistence.Benchmarks.Healing;
 using RaftAkka.Persistence.Benchmarks.Sharding;
 
 const string Usage = """
@@ -8,6 +9,8 @@ const string Usage = """
       size [MB] [DIRECTORY]     a cluster with MB of events (default: 5000) beside one with a tenth of that
       fill MB DIRECTORY         only fills those two clusters, for a later 'size' in the same directory
       sharding [SECONDS] [SEED] Akka.Cluster.Sharding under kills and partitions (default: 600 s)
+      healing store|journal [ROUNDS] [MB] [SEED]
+                                damages three servers in turn, under load (default: 10 rounds, 100 MB)
     """;
 
 switch (args)
@@ -20,6 +23,9 @@ switch (args)
     case ["sharding", ..]
         when args.Length <= 3 && (Number(1, 600), Number(2, 1)) is ( > 0 and var seconds, > 0 and var seed):
         return await ShardingCampaign.RunAsync(TimeSpan.FromSeconds(seconds), seed);
+    case ["healing", "store" or "journal", ..] when args.Length <= 5
+        && (Number(2, 10), Number(3, 100), Number(4, 1)) is ( > 0 and var rounds, > 0 and var size, > 0 and var seed):
+        return await HealingCampaign.RunAsync(isStore: args[1] == "store", rounds, size, seed);
     case ["node", var json]:
         await JsonSerializer.Deserialize<ShardingNode>(json)!.RunAsync();
         return 0;

@@ -43,6 +43,9 @@ installs() {
 
 restart() { stop "$1"; start "$1" "$2"; ready "$1"; }
 
+shows() { { raftakka status || true; } | grep "$1"; }
+waits_for_upgrade() { raftakka transfer n3 && shows "n2 is not known to run 0.3.0 or later; upgrade it"; }
+
 # On a busy machine, bench can give up on its first look at the cluster.
 loads() {
   if ! kill -0 "${load:-}"; then
@@ -75,7 +78,20 @@ eventually raftakka status && cat "$work/last-command.log"
 restart 3 "$new"
 leads 3;              ok "all servers are upgraded"
 installs 2 "$old" 3;  ok "a server still goes back, because nobody has used a new feature"
+
+# A repair ends the way back, so it comes last. n1 and n3 are upgraded, and n2 is not.
+stop 1
+segments=("$work"/n1/*.seg)
+printf 'damage' | dd of="${segments[-1]}" bs=1 seek=100 conv=notrunc status=none
+start 1 "$new"
+eventually waits_for_upgrade
+! answers 1 /health/ready >/dev/null && answers 1 /health/live >/dev/null && [ ! -e "$work/n1/set-aside" ] ||
+  fail "a damaged server that waits is alive, not ready, and has its data"
+ok "a damaged server waits while a member has the old version, and says why"
 restart 2 "$new"
+eventually shows "failures tolerated: 1"
+shows n1.gen2 >/dev/null && ready 1 || fail "the repair after the upgrade"
+ok "it heals when all members can take part"
 
 kill "$load"
 wait "$load" || true   # The status is that of the signal.

@@ -27,17 +27,24 @@ internal sealed class JournalCluster : IDisposable
         _addresses = File.ReadAllLines(file);
     }
 
+    /// <summary>Whether the servers run <c>raftakka</c>, with the key-value store in place of a journal.</summary>
+    public bool IsStore { get; init; }
+
     public IEnumerable<string> Seeds => _addresses.Take(Founders);
 
     /// <summary>The most resident memory that a running server has had, in millions of bytes.</summary>
     public double PeakMegabytes => _servers.Values.Max(server => server.PeakMegabytes);
+
+    private Task<string> Program => IsStore ? PublishedTool.PathAsync() : Executable.Value;
+
+    public string DataOf(int server) => Path.Combine(_directory, $"n{server}");
 
     /// <summary>The address of server n1, n2, n3 or n4.</summary>
     public string AddressOf(int server) => _addresses[server - 1];
 
     public async Task StartAsync()
     {
-        await Executable.Value;
+        await Program;
         await Task.WhenAll(Enumerable.Range(1, Founders).Select(StartAsync));
     }
 
@@ -49,6 +56,7 @@ internal sealed class JournalCluster : IDisposable
             .Select((address, at) => $"{{ id = n{at + 1}, address = \"{address}\" }}");
         File.WriteAllText(file, $$"""
             raft {
+              cluster-id = {{(IsStore ? "store" : "journal")}}
               id = n{{server}}
               join = {{(server > Founders ? "on" : "off")}}
               members = [{{string.Join(", ", members)}}]
@@ -56,7 +64,7 @@ internal sealed class JournalCluster : IDisposable
             }
             """);
         var (log, ready) = (Path.ChangeExtension(file, "log"), new TaskCompletionSource());
-        var child = _servers[server] = new Child(log, [await Executable.Value, "node", file], line =>
+        var child = _servers[server] = new Child(log, [await Program, "node", file], line =>
         {
             if (line.Contains("ready", StringComparison.Ordinal)) ready.TrySetResult();
             return false;
