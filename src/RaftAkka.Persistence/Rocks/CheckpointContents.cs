@@ -45,8 +45,10 @@ internal sealed record CheckpointContents(IReadOnlyList<CheckpointFile> Files, l
             var file = new FileInfo(Path.Combine(directory, name));
             if (!file.Exists) throw new DamageException($"the file {name} is missing");
             if (file.Length != length)
-                throw new DamageException(
-                    $"the file {name} has {file.Length} bytes instead of {length}") { Changed = name };
+                throw new DamageException($"the file {name} has {file.Length} bytes instead of {length}")
+                {
+                    Changed = name,
+                };
         }
 
         var contents = new CheckpointContents(files, head.Bytes);
