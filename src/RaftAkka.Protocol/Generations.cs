@@ -32,7 +32,7 @@ internal static class Generations
     public static bool IsLater(ServerId id, ServerId than) =>
         AreOfOneServer(id, than) && Split(id).Generation > Split(than).Generation;
 
-    /// <summary>The member that people mean by an id: itself, or else its successor, or else the id.</summary>
+    /// <summary>The member that people mean by an id: itself or its successor. Without one, the id.</summary>
     public static ServerId Resolve(ServerId id, IEnumerable<ServerId> members) => members
         .Where(member => member == id || IsLater(member, id))
         .DefaultIfEmpty(id).MinBy(member => Split(member).Generation);

@@ -8,7 +8,8 @@ namespace RaftAkka;
 /// </summary>
 internal sealed class NodeSupervision(Func<Exception, Directive> decide) : OneForOneStrategy(decide)
 {
-    protected override void LogFailure(IActorContext context, IActorRef child, Exception cause, Directive directive)
+    protected override void LogFailure(
+        IActorContext context, IActorRef child, Exception cause, Directive directive)
     {
         if (directive != Directive.Resume) base.LogFailure(context, child, cause, directive);
     }

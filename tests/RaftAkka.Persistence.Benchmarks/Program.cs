@@ -24,7 +24,8 @@ switch (args)
         when args.Length <= 3 && (Number(1, 600), Number(2, 1)) is ( > 0 and var seconds, > 0 and var seed):
         return await ShardingCampaign.RunAsync(TimeSpan.FromSeconds(seconds), seed);
     case ["healing", "store" or "journal", ..] when args.Length <= 5
-        && (Number(2, 10), Number(3, 100), Number(4, 1)) is ( > 0 and var rounds, > 0 and var size, > 0 and var seed):
+        && (Number(2, 10), Number(3, 100), Number(4, 1))
+            is ( > 0 and var rounds, > 0 and var size, > 0 and var seed):
         return await HealingCampaign.RunAsync(isStore: args[1] == "store", rounds, size, seed);
     case ["node", var json]:
         await JsonSerializer.Deserialize<ShardingNode>(json)!.RunAsync();

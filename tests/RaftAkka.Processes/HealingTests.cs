@@ -23,7 +23,7 @@ public sealed class HealingTests : IDisposable
         using var up = RunningTool.Start("up", "--dir", _folder[""]);
         up.Type("put k v", "damage n2");
         await up.ComplainsAsync("n2.gen2 has caught up");
-        Assert.Contains("has removed n2, and admitted the server as n2.gen2", up.Error, StringComparison.Ordinal);
+        Assert.Contains("removed n2, and admitted the server as n2.gen2", up.Error, StringComparison.Ordinal);
         await using var client = new TestClient(_folder["client.conf"]);
         var admin = new RaftAdminClient(client.Raft);
 
@@ -31,7 +31,8 @@ public sealed class HealingTests : IDisposable
         var status = JsonDocument.Parse(await RunAsync("status", "--json")).RootElement;
         Assert.Equal(
             ["n1", "n2.gen2", "n3"],
-            status.GetProperty("servers").EnumerateArray().Select(server => server.GetProperty("id").GetString()));
+            status.GetProperty("servers").EnumerateArray()
+                .Select(server => server.GetProperty("id").GetString()));
         Assert.Equal(16, status.GetProperty("foundingId").GetString()!.Length);
         await RunAsync("snapshot", "n2");
         await RunAsync("repair", "n2");
@@ -39,7 +40,8 @@ public sealed class HealingTests : IDisposable
         var again = await admin.AddAsync(N2, (await admin.SetPriorityAsync(N2, -1)).Find(N2)!.Address);
         Assert.Equal((3, -1), (again.Members.Count, again.Find(N2)!.Priority));
 
-        Assert.Equal(["n1", "n3"], (await admin.RemoveAsync(N2)).Members.Select(member => member.Server.Value));
+        Assert.Equal(
+            ["n1", "n3"], (await admin.RemoveAsync(N2)).Members.Select(member => member.Server.Value));
         up.Type("damage n1");
         await up.ComplainsAsync("Nothing was damaged");
         Assert.Equal("v", (await client.Keys.GetAsync("k"))?.ValueText);
@@ -57,7 +59,8 @@ public sealed class HealingTests : IDisposable
         await using var client = new TestClient(cluster.ClientFile);
         await client.Keys.PutAsync("k", "v");
         await Within.Eventually("n2 has the write", () => client.Raft.StatusAsync(), status =>
-            status.FailuresTolerated == 1 && status.Servers.DistinctBy(one => one.Status?.AppliedIndex).Count() == 1);
+            status.FailuresTolerated == 1
+            && status.Servers.DistinctBy(one => one.Status?.AppliedIndex).Count() == 1);
         await cluster.KillAsync("n2");
         var segment = Directory.GetFiles(cluster.DataOf("n2"), "*.seg").Single();
         var damaged = File.ReadAllBytes(segment);
@@ -79,7 +82,8 @@ public sealed class HealingTests : IDisposable
         Assert.Equal(damaged, File.ReadAllBytes(segment));
         await cluster.StartAsync("n2");
         await Within.Eventually("n2 has healed", () => client.Raft.StatusAsync(), status =>
-            status.FailuresTolerated == 1 && status.Find(N2)?.Status is { Healing: HealingStep.None, Server.Value: "n2.gen2" });
+            status.FailuresTolerated == 1
+            && status.Find(N2)?.Status is { Healing: HealingStep.None, Server.Value: "n2.gen2" });
         Assert.True((await new RaftAdminClient(client.Raft).VerifyAsync()).AreEqual);
         Assert.DoesNotContain("The node stops", cluster["n2"].Error, StringComparison.Ordinal);
 

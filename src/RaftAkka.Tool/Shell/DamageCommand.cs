@@ -7,7 +7,7 @@ using RaftAkka.Tool.Output;
 
 namespace RaftAkka.Tool.Shell;
 
-/// <summary>The shell's <c>damage</c>: damages a server's log, and reports how the cluster repairs it.</summary>
+/// <summary>The shell's <c>damage</c>: damages a server's log, and reports its repair.</summary>
 internal sealed class DamageCommand(IClusterCommands cluster, ILocalNodes nodes, ToolConsole console)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
@@ -21,8 +21,8 @@ internal sealed class DamageCommand(IClusterCommands cluster, ILocalNodes nodes,
         var before = await cluster.ObserveAsync(call, stop);
         if (!CanLose(before, name))
             throw ToolException.Failed(
-                $"Nothing was damaged: a repair needs {node} to run, and a healthy majority without it. 'status' "
-                + "shows the servers, 'start' starts one, and 'add' adds one.");
+                $"Nothing was damaged: a repair needs {node} to run, and a healthy majority without it. "
+                + "'status' shows the servers, 'start' starts one, and 'add' adds one.");
 
         await nodes.KillAsync(node);
         console.Error.WriteLine($"{node} was killed, and a bit was flipped in {nodes.Damage(node)}");
@@ -32,7 +32,8 @@ internal sealed class DamageCommand(IClusterCommands cluster, ILocalNodes nodes,
     }
 
     private static bool CanLose(ClusterStatus status, ServerId name) =>
-        status.Find(name) is { IsReachable: true } server && status.FailuresTolerated >= (server.IsVoter ? 1 : 0)
+        status.Find(name) is { IsReachable: true } server
+        && status.FailuresTolerated >= (server.IsVoter ? 1 : 0)
         && status.Servers.Count(other => other is { IsVoter: true, IsReachable: true } && other != server)
             >= ClusterReport.Of(status).Majority;
 

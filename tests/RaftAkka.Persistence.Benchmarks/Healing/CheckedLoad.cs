@@ -8,7 +8,7 @@ using RaftAkka.Settings;
 
 namespace RaftAkka.Persistence.Benchmarks.Healing;
 
-/// <summary>Writes that never replace each other, from a client with default settings. A failed one throws.</summary>
+/// <summary>Distinct writes from a client with default settings. A failed one throws.</summary>
 internal abstract class CheckedLoad : IAsyncDisposable
 {
     /// <summary>The writes of one step.</summary>
@@ -32,7 +32,8 @@ internal abstract class CheckedLoad : IAsyncDisposable
 internal sealed class StoreLoad : CheckedLoad
 {
     private readonly ActorSystem _system = ActorSystem.Create("load", ConfigurationFactory.ParseString("""
-        akka { loglevel = OFF, actor.provider = remote, remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 } }
+        akka { loglevel = OFF, actor.provider = remote }
+        akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
         """).WithFallback(ReferenceConfig.Default));
 
     private readonly KeyValueClient _store;
@@ -40,7 +41,8 @@ internal sealed class StoreLoad : CheckedLoad
 
     public StoreLoad(IEnumerable<string> seeds)
     {
-        Raft = RaftClient.Start(_system, new RaftClientSettings { Cluster = new ClusterId("store"), Seeds = [.. seeds] });
+        Raft = RaftClient.Start(
+            _system, new RaftClientSettings { Cluster = new ClusterId("store"), Seeds = [.. seeds] });
         _store = new KeyValueClient(Raft);
     }
 
@@ -48,7 +50,8 @@ internal sealed class StoreLoad : CheckedLoad
 
     public override async Task StepAsync(int bytes)
     {
-        await ForStepAsync(_bytesOfSteps.Count, number => _store.PutAsync(KeyOf(number), ValueOf(number, bytes)));
+        await ForStepAsync(
+            _bytesOfSteps.Count, number => _store.PutAsync(KeyOf(number), ValueOf(number, bytes)));
         _bytesOfSteps.Add(bytes);
         Acknowledged += Writers;
     }
@@ -60,7 +63,7 @@ internal sealed class StoreLoad : CheckedLoad
             {
                 if (await _store.GetAsync(KeyOf(number)) is not { } found
                     || !found.Value.Span.SequenceEqual(ValueOf(number, bytes)))
-                    throw new InvalidOperationException($"The acknowledged write {number} is missing or wrong.");
+                    throw new InvalidOperationException($"The acknowledged write {number} is lost.");
             });
     }
 

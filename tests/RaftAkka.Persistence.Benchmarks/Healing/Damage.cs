@@ -2,7 +2,7 @@ namespace RaftAkka.Persistence.Benchmarks.Healing;
 
 /// <summary>One way to damage the data directory of a stopped server.</summary>
 /// <param name="Name">For the report.</param>
-/// <param name="IsOfLog">Whether the server must rejoin under a new identity, or else must keep its own.</param>
+/// <param name="IsOfLog">Whether the server must get a new identity, or else must keep its own.</param>
 /// <param name="Apply">Damages a directory.</param>
 internal sealed record Damage(string Name, bool IsOfLog, Action<string, Random> Apply)
 {
@@ -20,7 +20,8 @@ internal sealed record Damage(string Name, bool IsOfLog, Action<string, Random> 
     ];
 
     // The log may have released older ones that it has not deleted yet.
-    private static string[] Segments(string data) => [.. Directory.GetFiles(data, "*.seg").Order().TakeLast(2)];
+    private static string[] Segments(string data) =>
+        [.. Directory.GetFiles(data, "*.seg").Order().TakeLast(2)];
 
     private static string[] StateFiles(string data) =>
     [
@@ -31,7 +32,8 @@ internal sealed record Damage(string Name, bool IsOfLog, Action<string, Random> 
     private static string Fullest(string[] files) => files.MaxBy(WrittenBytes)!;
 
     // Segments are preallocated with zeros.
-    private static int WrittenBytes(string file) => File.ReadAllBytes(file).AsSpan().LastIndexOfAnyExcept((byte)0);
+    private static int WrittenBytes(string file) =>
+        File.ReadAllBytes(file).AsSpan().LastIndexOfAnyExcept((byte)0);
 
     // In the first half, because damage at the very end cannot be told from an interrupted write.
     private static int Place(string file, Random random) => random.Next(Math.Max(1, WrittenBytes(file) / 2));

@@ -8,8 +8,8 @@ using RaftAkka.Testing;
 namespace RaftAkka.Persistence.Benchmarks.Healing;
 
 /// <summary>
-/// Kills each of three servers in turn, damages its data, and starts it again, while a client writes. It sends
-/// the cluster no command for the repairs. A run that fails keeps the servers' data and logs.
+/// Kills each of three servers in turn, damages its data, and starts it again, while a client writes. It
+/// sends no command for the repairs. A run that fails keeps the servers' data and logs.
 /// </summary>
 internal sealed class HealingCampaign(JournalCluster cluster, CheckedLoad load, int seed)
 {
@@ -31,7 +31,8 @@ internal sealed class HealingCampaign(JournalCluster cluster, CheckedLoad load, 
         using (var cluster = new JournalCluster(directory) { IsStore = isStore })
         {
             await cluster.StartAsync();
-            await using CheckedLoad load = isStore ? new StoreLoad(cluster.Seeds) : new JournalLoad(cluster.Seeds);
+            await using CheckedLoad load =
+                isStore ? new StoreLoad(cluster.Seeds) : new JournalLoad(cluster.Seeds);
             if (!await new HealingCampaign(cluster, load, seed).RunAsync(rounds, megabytes)) return 1;
         }
 
@@ -57,7 +58,8 @@ internal sealed class HealingCampaign(JournalCluster cluster, CheckedLoad load, 
         var agree = states.Count == 3 && states.All(server => server.State == ReplicaState.Equal);
         Console.WriteLine(
             $"{_repairs.Count} repairs, the longest in {_repairs.Max().TotalSeconds:F1} s "
-            + $"(limit {RepairTimeMax.TotalSeconds} s); {load.Acknowledged:N0} writes acknowledged and read back, "
+            + $"(limit {RepairTimeMax.TotalSeconds} s); "
+            + $"{load.Acknowledged:N0} writes acknowledged and read back, "
             + $"none failed, the slowest in {_slowestStep.TotalSeconds:F1} s; "
             + (agree ? "the states are equal" : $"THE STATES DIFFER: {string.Join("; ", states)}"));
         return agree && _repairs.Max() <= RepairTimeMax;
@@ -89,7 +91,8 @@ internal sealed class HealingCampaign(JournalCluster cluster, CheckedLoad load, 
             $"{before}{(before == status.Leader ? ", the leader" : "")}: {damage.Name}; "
             + $"full strength after {clock.Elapsed.TotalSeconds:F1} s, as {after}");
         if ((after != before) != damage.IsOfLog)
-            throw new InvalidOperationException($"{before} should {(damage.IsOfLog ? "not " : "")}have kept its id.");
+            throw new InvalidOperationException(
+                $"{before} should {(damage.IsOfLog ? "not " : "")}have kept its id.");
     }
 
     // Three voters that have applied all that was committed at a moment when each was sound.

@@ -27,7 +27,7 @@ internal sealed class JournalCluster : IDisposable
         _addresses = File.ReadAllLines(file);
     }
 
-    /// <summary>Whether the servers run <c>raftakka</c>, with the key-value store in place of a journal.</summary>
+    /// <summary>Whether the servers run <c>raftakka</c>, and so the key-value store.</summary>
     public bool IsStore { get; init; }
 
     public IEnumerable<string> Seeds => _addresses.Take(Founders);
