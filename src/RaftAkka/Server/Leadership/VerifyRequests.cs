@@ -81,7 +81,8 @@ internal sealed class VerifyRequests(
     public void OnSnapshotFailed(string problem)
     {
         automatic.OnSnapshotFailed();
-        if (_stream is not null) End(_repair!, $"the leader {server.Id} could not take a snapshot: {problem}");
+        if (_stream is not null)
+            End(_repair!, $"the leader {server.Id} could not take a snapshot: {problem}");
     }
 
     public void Stop()

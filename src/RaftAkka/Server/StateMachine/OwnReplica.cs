@@ -18,9 +18,7 @@ internal sealed class OwnReplica(ServerContext server, Applier applier)
     private const int DivergencesMax = 3;
     private const long DivergencePeriodMilliseconds = 60 * 60 * 1000;
 
-    private IReadOnlyList<long> _divergences = [];   // The times of the last verdict and of the period before.
-    private (long Percent, TimeSpan At)? _received;
-    private bool _isRestoring;
+    private readonly OwnRepair _repair = new();
     private AskDigest? _asked;
     private bool _isCopy;
     private string _loggedFailure = "";
@@ -43,35 +41,36 @@ internal sealed class OwnReplica(ServerContext server, Applier applier)
     /// <summary>Why the server wants a snapshot without an operator's request.</summary>
     public RepairNeed Need { get; private set; }
 
-    public bool IsBeingRepaired => _isRestoring || Need != RepairNeed.None;
+    public bool IsBeingRepaired => _repair.IsRestoring || Need != RepairNeed.None;
 
     /// <summary>Whether the state differs from another server's. A lost one does not.</summary>
-    public bool HasDiverged => State is ReplicaState.Differs or ReplicaState.Outvoted && Need != RepairNeed.Lost;
+    public bool HasDiverged =>
+        State is ReplicaState.Differs or ReplicaState.Outvoted && Need != RepairNeed.Lost;
 
     /// <summary>How far the server is with its own repair, for the operator; null without one.</summary>
     public string? RepairStep =>
-        _isRestoring ? RepairProblems.Restores
+        _repair.IsRestoring ? RepairProblems.Restores
         : !IsOutvoted || !server.Settings.Heals ? null
-        : _received is var (percent, at) && server.Now - at < SnapshotPolicy.RetryAfter
+        : _repair.Received is var (percent, at) && server.Now - at < SnapshotPolicy.RetryAfter
             ? RepairProblems.Receives(percent)
-        : Need == RepairNeed.None ? RepairProblems.IsRepeated(_divergences.Count)
+        : Need == RepairNeed.None ? RepairProblems.IsRepeated(_repair.Divergences.Count)
         : server.View.SharedLevels.Release is > ReleaseLevel.Unknown and <= ReleaseLevel.V020
             ? RepairProblems.WaitsForUpgrade
         : RepairProblems.WaitsForLeader;
 
-    /// <summary>Call at the start, after the machine has got the newest snapshot, unless that is lost.</summary>
+    /// <summary>Call at the start, after the machine has got the newest snapshot, if any.</summary>
     public void Recover(SnapshotsOpened found, bool isLost)
     {
-        _divergences = found.Divergences;
+        _repair.Divergences = found.Divergences;
         if (found.OutvotedAt is { } index) Suspend(index, "differs from the other servers");
         else if (isLost) SuspendAsLost();
         else if (server.State.Log.Last.Index > LogIndex.Zero) State = ReplicaState.Restored;
     }
 
     public void OnChunk(InstallSnapshot chunk) =>
-        _received = ((long)(chunk.Offset * 100.0 / chunk.Bytes), server.Now);
+        _repair.Received = ((long)(chunk.Offset * 100.0 / chunk.Bytes), server.Now);
 
-    public void OnRestored() => _isRestoring = false;
+    public void OnRestored() => _repair.IsRestoring = false;
 
     /// <summary>Call when the leader's snapshot replaces the state.</summary>
     public void OnInstalled(LogIndex snapshot)
@@ -82,10 +81,10 @@ internal sealed class OwnReplica(ServerContext server, Applier applier)
             server.MachineHealth.Divergence = null;
             server.Events.ReplacesWrongState(snapshot);
             server.Metrics.StateRepaired();
-            _isRestoring = server.Settings.Heals;
+            _repair.IsRestoring = server.Settings.Heals;
         }
 
-        (Need, _received) = (RepairNeed.None, null);
+        (Need, _repair.Received) = (RepairNeed.None, null);
         (State, Difference, Digest, _asked, _isCopy) = (ReplicaState.Restored, null, null, null, true);
     }
 
@@ -133,7 +132,8 @@ internal sealed class OwnReplica(ServerContext server, Applier applier)
                 (State, ComparedIndex) = (ReplicaState.Differs, ask.Index);
                 break;
             case ReplicaState.Outvoted:
-                server.Parts.Snapshots.Tell(new MarkOutvoted(ask.Index, server.Settings.Heals ? Count() : null));
+                server.Parts.Snapshots.Tell(
+                    new MarkOutvoted(ask.Index, server.Settings.Heals ? Count() : null));
                 Suspend(ask.Index, verdict.Remark);
                 break;
             case ReplicaState.NotCompared when State == ReplicaState.Restored:
@@ -146,7 +146,8 @@ internal sealed class OwnReplica(ServerContext server, Applier applier)
     private IReadOnlyList<long> Count()
     {
         var now = Math.Max(0, server.CalendarTime.ToUnixTimeMilliseconds());
-        return _divergences = [.. _divergences.Where(at => Math.Abs(now - at) < DivergencePeriodMilliseconds), now];
+        var recent = _repair.Divergences.Where(at => Math.Abs(now - at) < DivergencePeriodMilliseconds);
+        return _repair.Divergences = [.. recent, now];
     }
 
     private void SuspendAsLost()
@@ -160,7 +161,7 @@ internal sealed class OwnReplica(ServerContext server, Applier applier)
     private void Suspend(LogIndex index, string remark)
     {
         (State, ComparedIndex, Difference) = (ReplicaState.Outvoted, index, null);
-        if (server.Settings.Heals && _divergences.Count < DivergencesMax) Need = RepairNeed.Diverged;
+        if (server.Settings.Heals && _repair.Divergences.Count < DivergencesMax) Need = RepairNeed.Diverged;
         var problem = Need == RepairNeed.None
             ? ServerProblems.IsOutvoted(server.Id, index, remark)
             : RepairProblems.HasDiverged(server.Id, index, remark);
@@ -174,5 +175,16 @@ internal sealed class OwnReplica(ServerContext server, Applier applier)
 
         if (leader.Sender != server.Id && leader.Term == server.State.Term)
             server.Tell(leader.Sender, new DigestReply(server.Header, _asked.Round, Digest));
+    }
+
+    private sealed class OwnRepair
+    {
+        /// <summary>The times of the last verdict, and of those in the period before it.</summary>
+        public IReadOnlyList<long> Divergences { get; set; } = [];
+
+        /// <summary>The last chunk of the leader's snapshot.</summary>
+        public (long Percent, TimeSpan At)? Received { get; set; }
+
+        public bool IsRestoring { get; set; }
     }
 }
