@@ -48,8 +48,12 @@ public sealed class OneFileTests : HostedApplication
     {
         var settings = new RaftNodeSettings
         {
-            Cluster = new("hosted"), Server = default, Members = [], DataDirectory = PathOf("3"),
-            Servers = [servers], Address = address,
+            Cluster = new("hosted"),
+            Server = default,
+            Members = [],
+            DataDirectory = PathOf("3"),
+            Servers = [servers],
+            Address = address,
         };
         Akka.Configuration.Config own = $$"""
             akka { loglevel = OFF, stdout-loglevel = OFF }

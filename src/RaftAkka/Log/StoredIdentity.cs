@@ -17,7 +17,8 @@ internal static class StoredIdentity
     private static ServerId ServerIn(ReadOnlyDisk disk, string segment)
     {
         using var file = disk.Open(segment);
-        var (bytes, errors) = (new byte[SegmentHeader.Bytes], new LogErrors(LogIdentity.Unknown, disk.Location));
+        var bytes = new byte[SegmentHeader.Bytes];
+        var errors = new LogErrors(LogIdentity.Unknown, disk.Location);
         return SegmentHeader.Decode(bytes.AsSpan(0, file.Read(0, bytes)), segment, errors).Identity.Server;
     }
 

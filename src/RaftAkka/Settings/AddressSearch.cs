@@ -43,7 +43,7 @@ internal sealed record AddressSearch
 
         var (list, isDerived) = (new ServerList(settings.Servers), settings.Server == default);
         var known = isDerived ? StoredIdentity.ServerIn(settings.DataDirectory) : settings.Server;
-        var local = settings.Address is { } given ? [Addresses.Canonical(given)] : Await(list, settings, source);
+        var local = settings.Address is { } set ? [Addresses.Canonical(set)] : Await(list, settings, source);
 
         // The address from which the known id was derived. Another server on this host need not be listed.
         var name = known?.WithoutGeneration();
@@ -72,7 +72,11 @@ internal sealed record AddressSearch
         var id = isDerived ? name ?? list.IdOf(own) : settings.Server;
         return settings with
         {
-            Server = id, HasDerivedId = isDerived, Address = own, Members = [new(id, own)], IsResolved = true,
+            Server = id,
+            HasDerivedId = isDerived,
+            Address = own,
+            Members = [new(id, own)],
+            IsResolved = true,
         };
     }
 
@@ -131,7 +135,8 @@ internal sealed record AddressSearch
         return ([.. Prefer(named, local.Contains).Union(local)], missing);
 
         // Either name may lack the domain.
-        bool HasName(string address) => Addresses.HostOf(address) is var host && !IPAddress.TryParse(host, out _)
+        bool HasName(string address) => Addresses.HostOf(address) is var host
+            && !IPAddress.TryParse(host, out _)
             && ($"{host}.".StartsWith($"{name}.", StringComparison.Ordinal)
                 || name.StartsWith($"{host}.", StringComparison.Ordinal));
     }

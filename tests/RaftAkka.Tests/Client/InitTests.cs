@@ -53,7 +53,7 @@ public sealed class InitTests : ClientTest
         Answers(N1, hasBegun ? InitOutcome.Founding : InitOutcome.Waiting);
         Pass(_call.Timeout);
 
-        Assert.IsType(hasBegun ? typeof(OutcomeUnknownException) : typeof(MembersNotChangedException), Failure);
+        Assert.True(hasBegun ? Failure is OutcomeUnknownException : Failure is MembersNotChangedException);
         Assert.Matches($"the facts.*{outcome}", Failure.Message);
     }
 
@@ -88,7 +88,8 @@ public sealed class InitTests : ClientTest
 
     private Exception Failure => _call.Outcome.Exception!.InnerException!;
 
-    private void Reports(PlayedServer server, PlayedServer? leader, ReleaseLevel release = ReleaseLevel.Current)
+    private void Reports(
+        PlayedServer server, PlayedServer? leader, ReleaseLevel release = ReleaseLevel.Current)
     {
         server.Sessions.ExpectMsg<AskStatus>();
         server.Sessions.LastSender.Tell(

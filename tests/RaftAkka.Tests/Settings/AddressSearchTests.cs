@@ -63,7 +63,8 @@ public sealed class AddressSearchTests : IDisposable
 
         var settings = (Machine with { Lookup = null! }).Resolve(written, "test");
 
-        Assert.Equal(("n3", "c:1", false), (settings.Server.Value, settings.OwnAddress, settings.HasDerivedId));
+        Assert.Equal(("n3", "c:1"), (settings.Server.Value, settings.OwnAddress));
+        Assert.False(settings.HasDerivedId);
     }
 
     [Theory]
@@ -72,7 +73,8 @@ public sealed class AddressSearchTests : IDisposable
     [InlineData(null, "127.0.0.1-4053", null, 4053)]
     [InlineData(null, null, "127.0.0.1-4052.gen2", 4052)]
     [InlineData(null, null, "127.0.0.1-4054", 4054)]
-    public void The_port_the_id_or_the_log_chooses_among_local_entries(int? port, string? id, string? log, int own)
+    public void The_port_the_id_or_the_log_chooses_among_local_entries(
+        int? port, string? id, string? log, int own)
     {
         if (log is not null) WriteLogOf(log);
 
@@ -135,14 +137,18 @@ public sealed class AddressSearchTests : IDisposable
     public void A_stop_ends_the_wait()
     {
         using var stop = new CancellationTokenSource();
-        var patient = Machine with { Timeout = TimeSpan.FromDays(1), Stop = stop.Token, Log = _ => stop.Cancel() };
+        var patient = Machine with { Timeout = Within.Deadline, Stop = stop.Token, Log = _ => stop.Cancel() };
 
         Assert.ThrowsAny<OperationCanceledException>(() => patient.Resolve(With("dns:late:4051"), "test"));
     }
 
     private RaftNodeSettings With(string servers) => new()
     {
-        Cluster = new("orders"), Server = default, Members = [], Servers = [servers], DataDirectory = _folder.Path,
+        Cluster = new("orders"),
+        Server = default,
+        Members = [],
+        Servers = [servers],
+        DataDirectory = _folder.Path,
     };
 
     private void WriteLogOf(string server)

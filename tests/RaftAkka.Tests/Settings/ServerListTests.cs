@@ -10,7 +10,7 @@ public sealed class ServerListTests
     [Theory]
     [InlineData("""["A:1", "[::0001]:2"]""", "a:1 [::1]:2")]
     [InlineData("\"a:1, b:2;c:3 d:4\"", "a:1 b:2 c:3 d:4")]
-    [InlineData("\"raft-{0..2}.Prod.svc.:4051\"", "raft-0.prod.svc:4051 raft-1.prod.svc:4051 raft-2.prod.svc:4051")]
+    [InlineData("\"raft-{0..2}.Prod.:4051\"", "raft-0.prod:4051 raft-1.prod:4051 raft-2.prod:4051")]
     [InlineData("\"n{09..10}:1\"", "n09:1 n10:1")]
     [InlineData("\"n{9..10}:1\"", "n9:1 n10:1")]
     [InlineData("\"127.0.0.1:{4051..4052}\"", "127.0.0.1:4051 127.0.0.1:4052")]
