@@ -56,9 +56,9 @@ public sealed partial class FolderTests
             Hosts               : Tls Access Memory Settings Telemetry Wire
             Tls                 : Access Settings Telemetry Hocon
             Access              : Hocon
+            Settings            : Log Wire Hocon
             Log                 : Dispatch Telemetry Platform
             UserCode            :
-            Settings            : Wire Hocon
             Hocon               :
             Dispatch            :
             Telemetry           : Platform

@@ -10,7 +10,7 @@ using RaftAkka.Testing;
 namespace RaftAkka.Hosting.Tests;
 
 /// <summary>Each way to start a server or client takes <c>raft.servers</c>.</summary>
-public sealed class OneFileTests : HostedApplication
+public sealed class HostedDiscoveryTests : HostedApplication
 {
     [Fact]
     public async Task Servers_from_configuration_from_code_and_from_props_form_one_cluster()
