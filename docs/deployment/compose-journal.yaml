@@ -1,6 +1,7 @@
 # Makes the servers of compose.yaml a journal of Akka.Persistence. In this directory:
 #   podman compose -p journal -f compose.yaml -f compose-journal.yaml up -d
-#   podman compose -p journal exec n1 raftakka-journal ids --seed n1:4051
+#   podman compose -p journal exec n1 raftakka-journal init     # Once, for a new cluster.
+#   podman compose -p journal exec n1 raftakka-journal ids
 
 x-journal: &journal
   entrypoint: ["raftakka-journal"]

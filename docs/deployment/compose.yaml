@@ -1,6 +1,7 @@
 # Three servers in containers. Build the image first (see Containerfile), then:
 #   podman compose -f docs/deployment/compose.yaml up -d
-#   podman compose -f docs/deployment/compose.yaml exec n1 raftakka status --seed n1:4051
+#   podman compose -f docs/deployment/compose.yaml exec n1 raftakka init     # Once, for a new cluster.
+#   podman compose -f docs/deployment/compose.yaml exec n1 raftakka status
 # For a journal of Akka.Persistence, add compose-journal.yaml.
 
 x-server: &server
@@ -9,6 +10,7 @@ x-server: &server
   stop_grace_period: 10s
   mem_limit: 1g             # The heap gets 75%, and the store refuses new data at about 210 MiB. Raise it for more.
   ulimits: { nofile: 65536 }
+  environment: { RAFTAKKA_CONFIG: /etc/raftakka/node.conf }
 
 x-settings: &settings "./compose.conf:/etc/raftakka/node.conf:ro,z"
 
@@ -16,19 +18,16 @@ services:
   n1:
     <<: *server
     hostname: n1
-    environment: { NODE_ID: n1 }
     volumes: ["n1:/data", *settings]
     ports: ["127.0.0.1:9101:9101"]
   n2:
     <<: *server
     hostname: n2
-    environment: { NODE_ID: n2 }
     volumes: ["n2:/data", *settings]
     ports: ["127.0.0.1:9102:9101"]
   n3:
     <<: *server
     hostname: n3
-    environment: { NODE_ID: n3 }
     volumes: ["n3:/data", *settings]
     ports: ["127.0.0.1:9103:9101"]
 

@@ -2,6 +2,7 @@
 # a directory with this kustomization.yaml, and run 'kubectl apply -k' on it.
 #   resources: [kubernetes.yaml]
 #   patches: [{ path: kubernetes-journal.yaml }]
+# Then found the cluster, once: kubectl exec raftakka-0 -- raftakka-journal init
 # Give each volume in kubernetes.yaml room for two copies of the journal.
 
 apiVersion: apps/v1

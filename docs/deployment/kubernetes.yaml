@@ -1,34 +1,25 @@
 # Three servers in Kubernetes. Push the image (see Containerfile), and replace its name below.
-# docs/kubernetes.md says how to replace a lost volume, and how to add and remove servers.
+# Apply this file. The pods are not ready until you found the cluster, once and by hand:
+#   kubectl exec raftakka-0 -- raftakka init
+# docs/kubernetes.md says why no Job may do that, and how to scale and upgrade.
 # For a journal of Akka.Persistence, add kubernetes-journal.yaml.
 
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: raftakka
+  name: raftakka-settings
 data:
-  cluster.conf: |
+  # One file for all pods. Each finds itself by its host name, and pods beyond the range join through these three.
+  node.conf: |
     raft {
       cluster-id = demo
       cluster-id = ${?CLUSTER_ID}
+      servers = "raftakka-{0..2}."${SERVICE}":4051"
       data-directory = /data/raft
       listen = "0.0.0.0:4051"
-      members = [
-        { id = raftakka-0, address = "raftakka-0."${SERVICE}":4051" }
-        { id = raftakka-1, address = "raftakka-1."${SERVICE}":4051" }
-        { id = raftakka-2, address = "raftakka-2."${SERVICE}":4051" }
-      ]
+      # A pod never starts without its volume, so an empty one is a lost one.
+      healing.replace-empty = on
     }
-  # One file for each pod. The id belongs to the pod's volume: a new volume needs a new id.
-  raftakka-0.conf: |
-    include "cluster.conf"
-    raft { id = raftakka-0 }
-  raftakka-1.conf: |
-    include "cluster.conf"
-    raft { id = raftakka-1 }
-  raftakka-2.conf: |
-    include "cluster.conf"
-    raft { id = raftakka-2 }
 ---
 # Gives each server a name. The servers need each other's names before they are ready.
 apiVersion: v1
@@ -62,7 +53,7 @@ metadata:
 spec:
   serviceName: raftakka
   replicas: 3
-  # A new cluster needs all of its servers at once. Updates are one by one all the same.
+  # No pod is ready before 'raftakka init', which needs all three. Updates are one by one all the same.
   podManagementPolicy: Parallel
   selector:
     matchLabels:
@@ -91,12 +82,10 @@ spec:
       containers:
         - name: raftakka
           image: raftakka
-          args: ["node", "/etc/raftakka/$(POD_NAME).conf", "--http", "0.0.0.0:9101", "--log-format", "json"]
+          args: ["node", "/etc/raftakka/node.conf", "--http", "0.0.0.0:9101", "--log-format", "json"]
           env:
-            - name: POD_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
+            # For commands through 'kubectl exec'.
+            - { name: RAFTAKKA_CONFIG, value: /etc/raftakka/node.conf }
             - name: POD_NAMESPACE
               valueFrom:
                 fieldRef:
@@ -127,7 +116,7 @@ spec:
       volumes:
         - name: config
           configMap:
-            name: raftakka
+            name: raftakka-settings
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -27,36 +27,38 @@ echo 'hosts: files' >/etc/nsswitch.conf
 move_volume() { sed -i 's#= /data#= /var/lib/raftakka#' "/etc/raftakka/$1"; }
 words_after() { sed -n "s/^ *$1//p" "$files/$2" | tr -d '[]",'; }
 
-# contain N VOLUME [VARIABLE=VALUE] COMMAND...
+# contain N HOSTNAME VOLUME [VARIABLE=VALUE] COMMAND...
 contain() {
-  install -d -m 700 -o 1654 "$work/$2/raftakka"
-  ip netns exec "n$1" sh -ec 'mount --bind "$0" /var/lib; mount -o remount,bind,ro /; cd /; exec "$@"' "$work/$2" \
-    setpriv --reuid 1654 --regid 1654 --clear-groups --no-new-privs env -u HOME -u TMPDIR "${@:3}" >>"$work/$2.log" 2>&1 &
+  install -d -m 700 -o 1654 "$work/$3/raftakka"
+  ip netns exec "n$1" unshare --uts \
+    sh -ec 'hostname "$1"; shift; mount --bind "$0" /var/lib; mount -o remount,bind,ro /; cd /; exec "$@"' "$work/$3" "$2" \
+    setpriv --reuid 1654 --regid 1654 --clear-groups --no-new-privs env -u HOME -u TMPDIR "${@:4}" >>"$work/$3.log" 2>&1 &
   nodes[$1]=$!
 }
 
-inside() { ip netns exec n1 "$RAFTAKKA" "$@"; }
+inside() { ip netns exec n1 env "SERVICE=$service" RAFTAKKA_CONFIG=/etc/raftakka/node.conf "$RAFTAKKA" "$@"; }
 
 IFS=: read -r source target _ < <(words_after 'x-settings: &settings ' compose.yaml)
 cp "$files/$source" "$target"
 move_volume node.conf
-for n in 1 2 3; do contain "$n" "compose$n" "NODE_ID=n$n" /opt/raftakka/raftakka $(words_after CMD Containerfile); done
+for n in 1 2 3; do contain "$n" "n$n" "compose$n" /opt/raftakka/raftakka $(words_after CMD Containerfile); done
+inside init
 ready 1 2 3
-eventually inside put --seed n1:4051 greeting hello
+inside put greeting hello
 for n in 1 2 3; do stop "$n"; done
 ok "compose.yaml, with the command of Containerfile"
 
 # pod N ORDINAL
-pod() {
-  contain "$1" "pod$2" "SERVICE=$service" /opt/raftakka/raftakka \
-    $(words_after args: kubernetes.yaml | sed "s/\$(POD_NAME)/raftakka-$2/")
-}
+pod() { contain "$1" "raftakka-$2" "pod$2" "SERVICE=$service" /opt/raftakka/raftakka $(words_after args: kubernetes.yaml); }
 admin() { eventually inside "$@" --seed "$service:4051"; }
 
 awk '/^---/ { exit } /\.conf: \|$/ { file = "/etc/raftakka/" substr($1, 1, length($1) - 1) }
   file && /^    / { print >file }' "$files/kubernetes.yaml"
-move_volume cluster.conf
+move_volume node.conf
 for n in 1 2 3; do pod "$n" $((n - 1)); done
+eventually answers 1 /health/live
+if answers 1 /health/ready >/dev/null; then fail "a pod is ready before init"; fi
+inside init
 ready 1 2 3
 stop 3
 sed -i 's/^10.0.0.3 /10.0.0.4 /' /etc/hosts
@@ -66,19 +68,12 @@ admin transfer raftakka-2
 admin put greeting hello
 ok "kubernetes.yaml, also after a pod has got a new IP address"
 
-# From here on, the steps of docs/kubernetes.md. The pod comes back with an empty volume before anybody acts.
+# From here on, the steps of docs/kubernetes.md.
 crash 1
 rm -r "$work/pod0"
 pod 1 0
-eventually grep -q DiskRefused "$work/pod0.log"
-admin member remove raftakka-0
-sed -i 's/id = raftakka-0,/id = raftakka-0b,/; s/id = raftakka-0 }/id = raftakka-0b, join = on }/' /etc/raftakka/*.conf
-stop 1
-rm -r "$work/pod0"
-pod 1 0
-admin member add raftakka-0b "raftakka-0.$service:4051"
 ready 1
-admin transfer raftakka-0b
+admin transfer raftakka-0.gen2
 stop 2
 admin cas greeting hello again   # The quorum needs the new server.
 pod 2 1
@@ -86,20 +81,42 @@ ready 2
 ok "kubernetes.yaml, after a lost volume"
 
 echo "10.0.0.3 raftakka-3.$service $service" >>/etc/hosts
-sed -i '/id = raftakka-2,/ { p; s/raftakka-2/raftakka-3/g }' /etc/raftakka/cluster.conf
-sed 's/raftakka-2/raftakka-3, join = on/' /etc/raftakka/raftakka-2.conf >/etc/raftakka/raftakka-3.conf
-pod 3 3
-admin member add raftakka-3 "raftakka-3.$service:4051"
-ready 3
-admin member remove raftakka-3
-for n in 3 1; do stop "$n"; done
+for id in raftakka-3 raftakka-3.gen2; do
+  pod 3 3
+  ready 3
+  admin transfer "$id"
+  admin member remove "$id"
+  stop 3
+  rm -r "$work/pod3"
+done
+stop 1
 admin cas greeting again last   # The first address of the seed is down.
 for n in 2 4; do stop "$n"; done
-ok "kubernetes.yaml, with one more server and one less"
+ok "kubernetes.yaml, with one more server and one less, twice"
+
+# A cluster with the ids and members of the manifest of 0.2.0, whose pods then get the one file.
+rm -r "$work"/pod?
+members=$(for n in 0b 1 2; do echo "{ id = raftakka-$n, address = \"raftakka-${n%b}.$service:4051\" }"; done)
+echo "raft { cluster-id = demo, data-directory = /var/lib/raftakka/raft, members = [$members] }" >/etc/raftakka/old.conf
+for place in 1:0b 2:1 4:2; do
+  id=${place#*:}
+  contain "${place%:*}" "raftakka-${id%b}" "pod${id%b}" /opt/raftakka/raftakka node /etc/raftakka/old.conf --id "raftakka-$id"
+done
+admin put greeting before
+for place in 4:2 2:1 1:0; do
+  stop "${place%:*}"
+  pod "${place%:*}" "${place#*:}"
+  ready "${place%:*}"
+done
+admin transfer raftakka-0b
+admin cas greeting before after
+for n in 1 2 4; do stop "$n"; done
+sed -i '/raftakka-3/d; s/^10.0.0.4 /10.0.0.3 /' /etc/hosts
+ok "kubernetes.yaml, over a cluster with ids in its files"
 
 systemd-analyze verify "$files/raftakka.service"
 echo 'raft { cluster-id = demo, id = n1, members = [{ id = n1, address = "n1:4051" }] }' >/etc/raftakka/node.conf
-contain 1 service $(words_after ExecStart= raftakka.service)
+contain 1 n1 service $(words_after ExecStart= raftakka.service)
 eventually inside put --seed n1:4051 greeting hello
 stop 1
 ok "raftakka.service"
@@ -111,16 +128,17 @@ journal() { eventually ip netns exec n1 /opt/raftakka-journal/raftakka-journal "
 cp "$files/$source" "$target"
 move_volume node.conf
 for n in 1 2 3; do
-  contain "$n" "journal$n" "NODE_ID=n$n" CLUSTER_ID=journal \
+  contain "$n" "n$n" "journal$n" CLUSTER_ID=journal \
     "/opt/raftakka-journal/$(words_after entrypoint:. compose-journal.yaml)" $(words_after command: compose-journal.yaml)
 done
+journal init
 ready 1 2 3
 journal purge
 for n in 1 2 3; do stop "$n"; done
 ok "compose-journal.yaml"
 
 echo 'raft { id = n1, members = [{ id = n1, address = "n1:4051" }] }' >/etc/raftakka/node.conf
-contain 1 journal-service $(words_after ExecStart= raftakka-journal.conf)
+contain 1 n1 journal-service $(words_after ExecStart= raftakka-journal.conf)
 journal last-offset
 stop 1
 ok "raftakka-journal.conf"
