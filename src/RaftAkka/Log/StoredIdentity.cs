@@ -1,5 +1,4 @@
 using RaftAkka.Protocol;
-using RaftAkka.Protocol.Entries;
 
 namespace RaftAkka.Log;
 
