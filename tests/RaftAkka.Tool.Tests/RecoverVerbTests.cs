@@ -51,6 +51,22 @@ public sealed class RecoverVerbTests : IDisposable
         Assert.Contains("is not the data directory of a Raft server. Nothing was changed.", called.Error, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_directory_in_repair_is_refused_and_its_old_data_is_not()
+    {
+        var old = Path.Combine(Directory.CreateDirectory(Path.Combine(_folder, "set-aside")).FullName, "old");
+        Directory.Move(Data(), old);
+        var data = Data();
+        Directory.Move(Path.GetDirectoryName(old)!, Path.Combine(data, "set-aside"));
+
+        var refused = _call.With("recover", "--data", data, "--yes");
+
+        Assert.Contains("has not finished its repair", refused.Error, StringComparison.Ordinal);
+        Assert.Equal(3, DataDirectory.Inspect(data).Members?.Members.Length);
+        Assert.Contains("data from before a repair", _call.With("inspect", data).Out, StringComparison.Ordinal);
+        Assert.Equal(0, _call.With("recover", "--data", Path.Combine(data, "set-aside", "old"), "--yes").Status);
+    }
+
     private string Data()
     {
         var path = Path.Combine(_folder, "n1");

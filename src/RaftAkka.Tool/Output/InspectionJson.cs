@@ -16,6 +16,7 @@ internal static class InspectionJson
             .With("snapshots", report.Snapshots.ToJson(snapshot => File(snapshot.Name, snapshot.Bytes)
                 .With("last", Entry(snapshot.Last)).With("valid", snapshot.IsValid)
                 .With("sound", snapshot.IsValid)))   // Its name in release aed9852.
+            .With("oldData", report.OldData)
             .With("leftovers", report.Leftovers.ToJson(text => text))
             .With("damages", report.Damages.ToJson(text => text))));
 

@@ -33,6 +33,7 @@ internal static class InspectionText
         if (IsLogUnread(report)) output.WriteLine("members, term, vote and entries unknown: the log could not be read");
         else WriteLog(report, output);
         Tables(report, console);
+        if (report.OldData is { } oldData) output.WriteLine($"data from before a repair: {oldData}");
         foreach (var leftover in report.Leftovers) output.WriteLine($"left over: {leftover}");
         foreach (var damage in report.Damages) output.WriteLine($"DAMAGE: {damage}");
     }

@@ -20,7 +20,8 @@ internal static class DataDirectory
             using var snapshots = log.HasDirectory(SnapshotFileNames.Directory)
                 ? ReadOnlyDisk.At(Path.Combine(log.Location, SnapshotFileNames.Directory))
                 : null;
-            return Inspect(log, snapshots);
+            var oldData = new OldDataFolder(directory, [SnapshotFileNames.Directory, StateStorage.Directory]);
+            return Inspect(log, snapshots) with { OldData = oldData.Find() };
         }
         catch (DiskException e) when (e.Failure == DiskFailure.NotFound)
         {

@@ -69,6 +69,9 @@ internal sealed record DataReport(string Directory, DataVerdict Verdict)
     /// <summary>A journal's last offset at one of the entries; null if the server has left none.</summary>
     public OffsetMarker? JournalEnd { get; init; }
 
+    /// <summary>Where the data from before a repair is; null if there is none.</summary>
+    public string? OldData { get; init; }
+
     /// <summary>Incomplete files that are harmless, because a start deletes or resumes them.</summary>
     public IReadOnlyList<string> Leftovers { get; init; } = [];
 

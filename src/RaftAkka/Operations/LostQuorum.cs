@@ -31,6 +31,12 @@ internal static class LostQuorum
         if (!report.IsUsable || report.Identity is not { } identity)
             throw new OperationRefusedException(Problem(report) + " Nothing was changed.");
 
+        // The recovered server would be a voter, and so delete what may be the last copy.
+        if (report.OldData is { } oldData)
+            throw new OperationRefusedException(
+                $"{identity.Server} has not finished its repair, and may lack data. Its old data is in {oldData}. "
+                + "Move that out of the data directory, inspect both, and recover the better one. Nothing was changed.");
+
         var own = report.Members?.Find(identity.Server);
         if (report.Members?.Removed.Contains(identity.Server) == true)
             throw new OperationRefusedException(
