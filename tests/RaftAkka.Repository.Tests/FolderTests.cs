@@ -122,7 +122,7 @@ public sealed partial class FolderTests
             Shell            : Cluster Output Cli
             Node             : Http Live Output Cli
             Http             : Live Cluster Cli
-            Live             :
+            Live             : Output
             Bench            : Cluster Output Cli
             Certificates     : Cli
             Guarding         : Cli

@@ -8,7 +8,7 @@ using RaftAkka.Tool.Certificates;
 namespace RaftAkka.Processes;
 
 /// <summary>A server whose log is damaged. <c>NodeStartTests</c> has the lone server, which stops.</summary>
-public sealed class HealingTests : IDisposable
+public sealed class DamagedServerTests : IDisposable
 {
     private static readonly ServerId N2 = new("n2");
     private static readonly TimeSpan Day = TimeSpan.FromDays(1);
