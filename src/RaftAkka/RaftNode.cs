@@ -234,7 +234,10 @@ public sealed class RaftNode : UntypedActor
     private void OnStateDamaged(Exception cause)
     {
         Context.GetLogger().Warning(LogId.StateLost, "{0}", StateErrors.Damaged(Settings.Server, cause));
-        _snapshots.Damage = _stateDamage = cause;
+
+        // Damage to an unknown file proves nothing about the checkpoints, unless it comes again.
+        var isVague = cause is StorageException { DamagedFile: "" } && _stateDamage is null;
+        (_snapshots.Damage, _stateDamage) = (isVague ? null : cause, cause);
         Restart(SnapshotWriter.ResourcesRetryInterval, isMachineUsed: true);
     }
 

@@ -71,7 +71,7 @@ internal sealed class PeerAdmission(ServerContext server, Members members, DiskI
 
     public void OnConfigurationReply(ConfigurationReply reply)
     {
-        if (server.Now < _nextAsk && reply.Index > members.Index && trusted.Vouch(reply, server.Now))
+        if (server.Now < _nextAsk && reply.Index > members.KnownIndex && trusted.Vouch(reply, server.Now))
             server.Events.LearnsOfPeers(reply);
     }
 
@@ -93,7 +93,7 @@ internal sealed class PeerAdmission(ServerContext server, Members members, DiskI
         if (server.View.Current.Leader == server.Id || server.Now < _nextAsk) return;
 
         _nextAsk = server.Now + server.Settings.ElectionTimeoutMin;
-        foreach (var peer in trusted.All) server.Tell(peer, new AskConfiguration(server.Header, members.Index));
+        foreach (var peer in trusted.All) server.Tell(peer, new AskConfiguration(server.Header, members.KnownIndex));
     }
 
     /// <summary>

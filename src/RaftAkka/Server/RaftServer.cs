@@ -83,6 +83,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
         if (message is IClusterRequest request && !IsForThisGroup(request)) return true;
         if (message is not IPeerMessage peer) return base.AroundReceive(receive, message);
         if (TryHandleJoining(peer)) return true;
+        if (peer is RequestPreVote) _context.Applicant.Founding.OnCandidate(peer.Header);
         if (!_role.HearsPeers) return base.AroundReceive(receive, message);
         if (!_admission.Admits(peer, Sender) || TryHandleInAnyTerm(peer)) return true;
         if (!BringsNewerTerm(peer)) return base.AroundReceive(receive, message);
@@ -224,7 +225,8 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
                 if (_purges.OnLog(purging)) _role.OnCompacted();
                 return true;
             case IScrubReport report:
-                if (_role.HearsPeers && _context.Scrub.Receive(report, Sender)) _role.OnCompacted();
+                if (_role.HearsPeers && _context.Scrub.Receive(report, Sender, _role.Autopilot?.FailuresTolerated))
+                    _role.OnCompacted();
                 return true;
             case SnapshotNotWritten failed: snapshots.OnNotWritten(failed); return true;
             case SnapshotVerified verified: snapshots.OnVerified(verified); return true;

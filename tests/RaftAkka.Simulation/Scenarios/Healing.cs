@@ -234,6 +234,39 @@ public sealed class Healing
     }
 
     [Fact]
+    public void Init_is_refused_while_a_survivor_that_discovery_lacks_asks_for_votes()
+    {
+        var cluster = new HealingStory(discovers: true);
+        var (world, init) = (cluster.World, new InitCluster(cluster.World.Cluster, cluster.World.Group));
+        HealingWorkload.Found(world, world[1]);
+        cluster.InUse().World.AddServer().Start();
+        cluster.Story.RunUntil(() => cluster.Members == "(s1 s2 s3 s4)", "it votes");
+        cluster.InUse();
+
+        foreach (var number in (int[])[1, 2, 3]) HealingStory.Wipes(world[number]);
+        cluster.Story.RunFor(3 * Story.Second);
+
+        Assert.Equal(InitOutcome.Refused, cluster.Asks<InitAnswer>(world[1], init).Outcome);
+    }
+
+    [Fact]
+    public void A_discovering_server_that_has_lost_its_snapshots_and_its_members_is_repaired()
+    {
+        var cluster = new HealingStory(discovers: true);
+        HealingWorkload.Found(cluster.World, cluster.World[1]);
+        cluster.Story.Puts("ann", "a", times: 130);
+        var server = cluster.Story.Followers[0];
+        server.LosePower("as its disk is damaged");
+        server.IsStateDamaged = true;
+        server.SnapshotDisk.Wipe();
+        server.Disk.Change(RaftAkka.Log.ControlFile.Name, null);
+
+        cluster.Story.EndsWell();
+
+        Assert.Equal("(s1 s2 s3)", cluster.Members);
+    }
+
+    [Fact]
     public void A_spare_takes_over_after_the_set_time_and_the_cluster_never_shrinks()
     {
         var cluster = new HealingStory(settings: node => node with { Spares = ["s4"], SpareAfter = 5 * Story.Second });

@@ -59,7 +59,7 @@ internal sealed class Applicant
     private string? Damage => _server.Parts.Start.Damage;
 
     private bool Searches => HasBegun && _server.Parts.Start.Discover is not null
-        && (_wasRefused || _members.Index == LogIndex.Zero || _members.Current.IsEmpty);
+        && (_wasRefused || _members.KnownIndex == LogIndex.Zero);
 
     private bool Discovers => _server.Settings.Servers.Count > 0;
 

@@ -36,6 +36,10 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
         if (members.Index == LogIndex.Zero) members.Assume(Configuration.Empty);
     }
 
+    /// <summary>Survivors of a cluster ask for votes here, even if discovery does not list them.</summary>
+    public void OnCandidate(MessageHeader header) => _isForbidden |= header.Founding != FoundingId.None
+        && (header.Cluster, header.Group) == (server.Settings.Cluster, server.Settings.Group);
+
     public InitAnswer OnInit()
     {
         if (members.Index > LogIndex.Zero) return Answer(InitOutcome.Exists, $"its members are {members.Current}");

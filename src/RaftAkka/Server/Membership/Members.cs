@@ -33,6 +33,9 @@ internal sealed class Members
     /// <summary>The index of its entry; 0 if it comes from the settings.</summary>
     public LogIndex Index => _history.LatestIndex;
 
+    /// <summary>The same, but 0 if the members were lost with a snapshot, so that any others are news.</summary>
+    public LogIndex KnownIndex => Current.IsEmpty ? LogIndex.Zero : Index;
+
     public bool IsCommitted => Index <= _server.State.CommitIndex;
 
     /// <summary>The last committed configuration in the log; null if it has none.</summary>

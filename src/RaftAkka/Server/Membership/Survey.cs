@@ -73,14 +73,14 @@ internal sealed class Survey(ServerContext server, Members members, TrustedPeers
 
         _answers[address] = (answer, server.Now);
         HasSeenCluster |= answer.Standing is Standing.KnowsCluster or Standing.Leads;
-        if (answer.MembersIndex > (_latest?.MembersIndex ?? members.Index)) _latest = answer;
+        if (answer.MembersIndex > (_latest?.MembersIndex ?? members.KnownIndex)) _latest = answer;
         return true;
     }
 
     /// <summary>Lets clients find the cluster through this server, and a member accept the leader's entries.</summary>
     public void Learn(JoinAnswer answer, bool isMember)
     {
-        if (answer.MembersIndex <= members.Index) return;
+        if (answer.MembersIndex <= members.KnownIndex) return;
 
         if (isMember) trusted.Vouch(new ConfigurationReply(answer.Header, answer.MembersIndex, answer.Members), server.Now);
         if (answer.Standing == Standing.Leads && answer.MembersIndex > server.View.Current.MembersIndex)
@@ -89,5 +89,5 @@ internal sealed class Survey(ServerContext server, Members members, TrustedPeers
 
     /// <summary>The members with the highest index in any answer, if the own log has none as new.</summary>
     public (Configuration Members, LogIndex Index)? LatestMembers =>
-        _latest is { } latest && latest.MembersIndex > members.Index ? (latest.Members, latest.MembersIndex) : null;
+        _latest is { } latest && latest.MembersIndex > members.KnownIndex ? (latest.Members, latest.MembersIndex) : null;
 }

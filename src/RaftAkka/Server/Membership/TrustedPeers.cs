@@ -46,7 +46,7 @@ internal sealed class TrustedPeers(RaftNodeSettings settings, IPeers peers)
     {
         _configurations = [.. members.LatestFirst];
         foreach (var (server, reply) in _vouched)
-            if (reply.Index <= members.LatestIndex) _vouched.Remove(server);
+            if (reply.Index <= members.LatestIndex && !members.Latest.IsEmpty) _vouched.Remove(server);
         Rebuild();
     }
 

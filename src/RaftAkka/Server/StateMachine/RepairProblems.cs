@@ -11,8 +11,8 @@ internal static class RepairProblems
 
     public const string WaitsForLeader =
         "Its repair waits for the leader's snapshot. A leader sends one if it has healing on, an undisputed "
-        + "state and a healthy majority, to one server at a time. If no server has the state, restore a "
-        + "backup.";
+        + "state and a healthy majority, to one server at a time. Without such a majority, run "
+        + "'raftakka repair'. If no server has the state, restore a backup.";
 
     public const string Restores = "Its repair is nearly done: it restores the leader's snapshot.";
 

@@ -31,12 +31,15 @@ internal sealed class ScrubFindings(
     private bool HasOtherVoter => members.OtherVoters.Any();
 
     /// <summary>Handles a message of the scrubber.</summary>
+    /// <param name="report">The message.</param>
+    /// <param name="scrubber">Its sender.</param>
+    /// <param name="failuresTolerated">Of the cluster, if this server leads; otherwise null.</param>
     /// <returns>Whether the log was compacted.</returns>
-    public bool Receive(IScrubReport report, IActorRef scrubber)
+    public bool Receive(IScrubReport report, IActorRef scrubber, int? failuresTolerated)
     {
         if (report is ScrubDue) scrubber.Tell(new BeginScrub(snapshots.Newest?.Last));
         if (report is ScrubEnded ended) OnEnded(ended.Bytes);
-        if (report is SnapshotUnverified snapshot) OnSnapshot(snapshot);
+        if (report is SnapshotUnverified snapshot) OnSnapshot(snapshot, failuresTolerated);
         return report is SegmentUnverified(var segment) && OnSegment(segment);
     }
 
@@ -53,13 +56,16 @@ internal sealed class ScrubFindings(
             LogId.ScrubPassed, $"the scrub has completed pass {_passes}, and read {bytes} bytes in it");
     }
 
-    private void OnSnapshot(SnapshotUnverified found)
+    private void OnSnapshot(SnapshotUnverified found, int? failuresTolerated)
     {
         var (newest, isNewest) = (snapshots.Newest, found.Last == snapshots.Newest?.Last);
         if (isNewest ? snapshots.IsTaking : found.IsGone) return;   // It is being replaced, or was deleted.
 
+        // A state with a damaged file still serves. It is given up only if others can replace it now.
+        var isReplaceable = HasOtherVoter && server.View.Current.Leader is not null && failuresTolerated != 0
+            && server.View.SharedLevels.Release > ReleaseLevel.V020;
         var mends = server.Settings.Heals && (found.IsGone || StateErrors.IsDamage(found.Cause))
-            && (!found.IsShared || HasOtherVoter);
+            && (!found.IsShared || isReplaceable);
         var finding = Note(SnapshotFileNames.Of(found.Last), found.Cause, mends);
         if (!mends) return;
 
@@ -82,7 +88,7 @@ internal sealed class ScrubFindings(
 
         var finding = Note(name, cause, drops);
         if (!drops) return false;
-        if (last <= snapshots.Newest?.Last.Index)
+        if (last <= snapshots.Newest?.Last.Index && !IsSuspect(snapshots.Newest.Last))
         {
             snapshots.CompactTo(last);
             return true;
@@ -102,6 +108,10 @@ internal sealed class ScrubFindings(
             ? false
             : throw new UnusableLogException($"raft {server.Id}: {FactsOf(cause)}.") { IsDamage = true };
     }
+
+    // Then the log is all that an older snapshot has to continue with.
+    private bool IsSuspect(EntryId snapshot) =>
+        _findings.TryGetValue(SnapshotFileNames.Of(snapshot), out var found) && found.IsMended?.Invoke() != true;
 
     private Finding Note(string name, Exception cause, bool mends)
     {
