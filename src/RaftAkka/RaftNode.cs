@@ -191,9 +191,10 @@ public sealed class RaftNode : UntypedActor
             "streams");
         var parts = new ServerParts(log, _machine, snapshots, streams, Self, peers, _parts.Random, _parts.Rules)
         {
-            Incarnation = (_parts.Incarnation + (_restarts << 40)) % (1L << 59),
-            NewFounding = _parts.Founding ?? new(_parts.Incarnation),
-            Start = _identity.NextStart(Now),
+            Start = _identity.NextStart(Now) with
+            {
+                Incarnation = (_parts.Incarnation + (_restarts << 40)) % (1L << 59), NewFounding = _parts.Founding ?? new(_parts.Incarnation),
+            },
             Features = stateMachine,
             Meter = _parts.Meter,
             Memory = memory,

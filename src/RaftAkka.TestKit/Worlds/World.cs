@@ -179,7 +179,8 @@ internal sealed class World
     public void SetUpAnew()
     {
         IsTornDown = false;
-        foreach (var server in _servers.Values) server.BeginAnew(isInitialMember: Members.Any(member => member.Server.Value == server.Name));
+        foreach (var server in _servers.Values)
+            server.BeginAnew(isInitialMember: Members.Any(member => member.Server.Value == server.Name));
         (Protocol, Machines, Sessions) = (NewProtocolChecks(), Machines.Successor(), new SessionChecks(Violations));
         Recreated?.Invoke();
         Events.Add("world", "is set up anew");

@@ -1,6 +1,6 @@
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Messages.Peers;
-using RaftAkka.Server.State;
+using RaftAkka.Simulation.Breaks;
 using RaftAkka.Simulation.Workloads;
 using RaftAkka.Testing.Judging;
 using Xunit.Sdk;
@@ -10,8 +10,6 @@ namespace RaftAkka.Simulation.Scenarios;
 /// <summary>Each guard of healing has a story that ends well, and fails when the guard is taken away.</summary>
 public sealed class HealingGuards
 {
-    private static readonly ServerRules Right = ServerRules.Default;
-
     private static readonly Dictionary<string, Action<bool>> Stories = new()
     {
         ["a member that answers is not replaced"] = MemberThatAnswers,
@@ -37,14 +35,11 @@ public sealed class HealingGuards
     [Theory, MemberData(nameof(Names))]
     public void A_planted_bug_is_caught(string name) => Assert.ThrowsAny<XunitException>(() => Stories[name](true));
 
-    private static ServerRules Without(HealingGuard guard, bool isPlanted) => !isPlanted ? Right : Right with
-    {
-        Obstacles = (members, seat, health) =>
-            HealingRules.Obstacles(members, seat, health).Where(obstacle => obstacle.Guard != guard),
-    };
+    private static WrongHealing? Without(HealingGuard guard, bool isPlanted) =>
+        isPlanted ? new WrongHealing { Ignores = guard } : null;
 
-    private static ServerRules Joining(Func<JoinFacts, JoinFacts> mistake, bool isPlanted) =>
-        !isPlanted ? Right : Right with { Join = (own, seat) => JoinRule.Decide(mistake(own), seat) };
+    private static WrongHealing? Joining(Func<JoinFacts, JoinFacts> mistake, bool isPlanted) =>
+        isPlanted ? new WrongHealing { Mistakes = mistake } : null;
 
     private static bool IsRequest(string to, object message) => message is AskToJoin { Request: not null };
 
@@ -69,7 +64,7 @@ public sealed class HealingGuards
 
     private static void LateRequest(bool isPlanted)
     {
-        var cluster = new HealingStory(rules: isPlanted ? Right with { IsCurrent = (_, _) => true } : Right).InUse();
+        var cluster = new HealingStory(rules: new WrongHealing { TakesLateRequests = isPlanted }).InUse();
         var server = cluster.Story.Followers[0];
         cluster.Holds = IsRequest;
         cluster.Damages(server);
@@ -133,7 +128,7 @@ public sealed class HealingGuards
 
     private static void OldDataStays(bool isPlanted)
     {
-        var cluster = new HealingStory(rules: isPlanted ? Right with { IsFullMember = (_, _) => true } : Right).InUse();
+        var cluster = new HealingStory(rules: new WrongHealing { DeletesAtOnce = isPlanted }).InUse();
         var server = cluster.Story.Followers[0];
         cluster.Holds = (to, message) => to == server.Name && message is AppendEntries;
         cluster.Damages(server);

@@ -71,9 +71,9 @@ internal sealed class Autopilot(
             _commits = (now, server.State.CommitIndex, _commits.Now);
         if (!IsSettled || members.Index == LogIndex.Zero) return;
 
-        if (members.Current.Founding == FoundingId.None && server.Parts.NewFounding != FoundingId.None
+        if (members.Current.Founding == FoundingId.None && server.Parts.Start.NewFounding != FoundingId.None
             && members.Current.Members.All(member => HealthOf(member.Id).Release >= ReleaseLevel.Current))
-            changes.Append(members.Current.WithFounding(server.Parts.NewFounding));
+            changes.Append(members.Current.WithFounding(server.Parts.Start.NewFounding));
         else if (server.Settings.Heals && FindSpare() is { } spare) TakeOver(spare);
     }
 

@@ -22,7 +22,6 @@ internal sealed class Applicant
     private readonly Survey _survey;
     private ICancelable? _timer;
     private string? _oldData;
-    private string? _logged;
     private bool _wasRefused;
     private TimeSpan? _begunAt;
 
@@ -64,7 +63,7 @@ internal sealed class Applicant
     private bool Discovers => _server.Settings.Servers.Count > 0;
 
     // New with each start of the server. Neither a special value, nor the id of a log that this start has created.
-    private DiskId NewDisk => new((_server.Parts.Incarnation ^ 4) | 2);
+    private DiskId NewDisk => new((_server.Parts.Start.Incarnation ^ 4) | 2);
 
     private OwnData Data =>
         Damage is not null ? OwnData.Damaged
@@ -189,7 +188,7 @@ internal sealed class Applicant
     private void LogStep()
     {
         if (_server.Now - _begunAt < 4 * _server.Settings.ElectionTimeoutMax) return;
-        if (Step()?.Text is { } step && step != _logged) _server.Events.AwaitsCluster(_logged = step);
+        if (Step()?.Text is { } step) _server.Events.AwaitsCluster(step);
     }
 
     /// <summary>The applicant's timer.</summary>

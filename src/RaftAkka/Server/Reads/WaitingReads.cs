@@ -24,7 +24,7 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
     private readonly ReadQuota _quota = new(server.Settings.ReadsWaitingBytesMax);
     private readonly ReadQuota _polls = new(server.Memory.Polls.Wanted);
     private LogIndex _dispatched;   // The last index whose entry was passed to the machine.
-    private ReadId _lastRequest = new(server.Parts.Incarnation);
+    private ReadId _lastRequest = new(server.Parts.Start.Incarnation);
 
     /// <summary>A new id for a request to the leader, unique across restarts of this server.</summary>
     public ReadId NextRequest() => _lastRequest = _lastRequest.Next;

@@ -88,7 +88,7 @@ internal sealed class Leader : Role
 
         Context.Doubt.OnElected();
         var founders = Members.AwaitsBootstrap
-            ? Members.Current.WithDisks(_ballot.DiskOf).WithFounding(Server.Parts.NewFounding)
+            ? Members.Current.WithDisks(_ballot.DiskOf).WithFounding(Server.Parts.Start.NewFounding)
             : null;
         _replicator.Append(FirstEntries.Of(Server, Members, founders, Context.Applier.EarlierEnd));
     }

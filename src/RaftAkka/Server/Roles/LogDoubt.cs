@@ -28,7 +28,7 @@ internal sealed class LogDoubt(ServerContext server, Members members)
         new[] { Term == Term.Zero ? null : ServerProblems.LogInDoubt(Term), _waiting }.OfType<string>();
 
     // The requests for reads have the ids after this one.
-    private ReadId OwnRequest => new(server.Parts.Incarnation);
+    private ReadId OwnRequest => new(server.Parts.Start.Incarnation);
 
     public void Recover(LogOpened opened)
     {

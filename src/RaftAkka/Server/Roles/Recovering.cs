@@ -38,7 +38,7 @@ internal sealed class Recovering(RoleContext context) : Role(context)
         _identity = new LogIdentity(Server.Settings.Cluster, Server.Settings.Group, Server.Id);
         Server.Parts.Log.Tell(new OpenLog(_identity)
         {
-            NewDisk = start.NewDisk ?? new DiskId(Server.Parts.Incarnation),
+            NewDisk = start.NewDisk ?? new DiskId(Server.Parts.Start.Incarnation),
             SetsAside = start.NewDisk is not null,
             AcceptsId = start.AcceptsId,
         });

@@ -4,7 +4,6 @@ using RaftAkka.Machine;
 using RaftAkka.Peers;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Engines;
-using RaftAkka.Protocol.Membership;
 using RaftAkka.Server.Messages;
 
 namespace RaftAkka.Server.State;
@@ -24,12 +23,6 @@ internal sealed record ServerParts(
     IActorRef Log, IActorRef Machine, IActorRef Snapshots, IActorRef Streams, IActorRef Observer, IPeers Peers,
     Random Random, ServerRules Rules)
 {
-    /// <summary>A number that is unique among the starts of this server. Its request ids start there.</summary>
-    public long Incarnation { get; init; }
-
-    /// <summary>The founding id that this server gives a cluster without one, if it leads.</summary>
-    public FoundingId NewFounding { get; init; }
-
     public ServerStart Start { get; init; } = new();
 
     /// <summary>The state machine. Reading the value waits for its constructor.</summary>

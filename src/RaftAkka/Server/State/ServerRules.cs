@@ -44,15 +44,17 @@ internal record ServerRules
 
     public Func<HardState, EntryId, ServerId, Term, EntryId, bool> Vote { get; init; } = VoteRule.Grants;
 
-    public Func<JoinFacts, Member?, JoinDecision> Join { get; init; } = JoinRule.Decide;
+    public virtual JoinDecision Join(JoinFacts own, Member? seat) => JoinRule.Decide(own, seat);
 
     /// <summary>Whether a request to join was made for the present members, given both indexes.</summary>
-    public Func<LogIndex, LogIndex, bool> IsCurrent { get; init; } = (seen, present) => seen == present;
+    public virtual bool IsCurrent(LogIndex seen, LogIndex present) => seen == present;
 
-    public Func<Configuration, Member?, Func<ServerId, MemberHealth>, IEnumerable<(HealingGuard Guard, string Facts)>>
-        Obstacles { get; init; } = HealingRules.Obstacles;
+    public virtual IEnumerable<(HealingGuard Guard, string Facts)> Obstacles(
+        Configuration members, Member? seat, Func<ServerId, MemberHealth> health) =>
+        HealingRules.Obstacles(members, seat, health);
 
-    public Func<Configuration?, ServerId, bool> IsFullMember { get; init; } = HealingRules.IsFullMember;
+    public virtual bool IsFullMember(Configuration? committed, ServerId server) =>
+        HealingRules.IsFullMember(committed, server);
 
     /// <summary>Why a member's message is impossible in the receiver's state; null if it is possible.</summary>
     public Func<IPeerMessage, ReceiverState, string?> Problem { get; init; } =

@@ -7,6 +7,12 @@ namespace RaftAkka.Server.State;
 /// <summary>How a node starts its server this time.</summary>
 internal sealed record ServerStart
 {
+    /// <summary>A number that is unique among the server's starts. Its request ids start there.</summary>
+    public long Incarnation { get; init; }
+
+    /// <summary>The founding id that this server gives a cluster without one, if it leads.</summary>
+    public FoundingId NewFounding { get; init; }
+
     /// <summary>Finds the addresses of the servers. Without it, a server neither joins nor heals by itself.</summary>
     public Func<Task<IReadOnlyList<string>>>? Discover { get; init; }
 

@@ -156,7 +156,7 @@ public abstract class ServerStory : StillTestKit
             Disk.Ref, Machine.Ref, Snapshots.Ref, Streams.Ref, Observer.Ref, new Post([Ann, Bea, Cid, Tim], _known),
             new Random(Settings.RandomSeed!.Value), Rules)
         {
-            Incarnation = Incarnation,
+            Start = new ServerStart { Incarnation = Incarnation },
             Features = Features is null ? null : new(Features),
         };
         Start(Props.Create(() => new Supervisor(RaftServer.Props(Settings, parts), Meet, Decide)));

@@ -1,0 +1,27 @@
+using RaftAkka.Server.State;
+
+namespace RaftAkka.Simulation.Breaks;
+
+/// <summary>The rules of healing, with one of their guards taken away.</summary>
+internal sealed record WrongHealing : ServerRules
+{
+    public HealingGuard? Ignores { get; init; }
+
+    public Func<JoinFacts, JoinFacts> Mistakes { get; init; } = own => own;
+
+    public bool TakesLateRequests { get; init; }
+
+    public bool DeletesAtOnce { get; init; }
+
+    public override JoinDecision Join(JoinFacts own, Member? seat) => base.Join(Mistakes(own), seat);
+
+    public override bool IsCurrent(LogIndex seen, LogIndex present) =>
+        TakesLateRequests || base.IsCurrent(seen, present);
+
+    public override IEnumerable<(HealingGuard Guard, string Facts)> Obstacles(
+        Configuration members, Member? seat, Func<ServerId, MemberHealth> health) =>
+        base.Obstacles(members, seat, health).Where(obstacle => obstacle.Guard != Ignores);
+
+    public override bool IsFullMember(Configuration? committed, ServerId server) =>
+        DeletesAtOnce || base.IsFullMember(committed, server);
+}
