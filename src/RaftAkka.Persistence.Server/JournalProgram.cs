@@ -29,7 +29,8 @@ internal static class JournalProgram
             "Runs a server of a journal for Akka.Persistence, and works with its events. Administer its "
                 + "cluster with raftakka.",
             [
-                node, InitVerb.Make(console, Name, ClientVerb.Cluster), CheckVerb.Make(console, machine, Name),
+                node, InitVerb.Make(console, Name, ClientVerb.Cluster),
+                CheckVerb.Make(console, machine, Name),
                 read.Ids(), read.Events(), read.Snapshots(), read.LastOffset(),
                 EraseVerbs.Erase(console), EraseVerbs.Purge(console),
                 CopyVerbs.Export(console), CopyVerbs.Import(console),

@@ -36,7 +36,8 @@ public sealed class RaftPersistenceOptions
         new Dictionary<string, string>(StringComparer.Ordinal);
 
     /// <summary>
-    /// In place of <see cref="Members"/> and <see cref="Server"/>: see <see cref="RaftNodeSettings.Servers"/>.
+    /// In place of <see cref="Members"/> and <see cref="Server"/>: see
+    /// <see cref="RaftNodeSettings.Servers"/>.
     /// </summary>
     public IList<string> Servers { get; } = [];
 

@@ -26,7 +26,8 @@ internal static class Generations
     }
 
     /// <summary>Whether two ids are generations of one server.</summary>
-    public static bool AreOfOneServer(ServerId one, ServerId other) => one == other || Stem(one) == Stem(other);
+    public static bool AreOfOneServer(ServerId one, ServerId other) =>
+        one == other || Stem(one) == Stem(other);
 
     /// <summary>Whether an id is a later generation of the same server than another.</summary>
     public static bool IsLater(ServerId id, ServerId than) =>

@@ -26,8 +26,8 @@ public sealed record RaftNodeFailed(ServerId Server, Exception Cause);
 public sealed record RaftLeaderChanged(ServerId Server, Term Term, ServerId? Leader)
 {
     /// <summary>
-    /// Whether the server leads. It may learn late that another one does: to change anything outside the cluster, use a leader
-    /// service or a fencing token.
+    /// Whether the server leads. It may learn late that another one does: to change anything outside the
+    /// cluster, use a leader service or a fencing token.
     /// </summary>
     public bool IsLeader => Leader == Server;
 }

@@ -44,7 +44,9 @@ internal sealed class NodeIdentity(
         _newDisk = null;
         return new ServerStart
         {
-            Discover = discover is null ? null : async () => [.. await discover().ConfigureAwait(false), .. Remembered],
+            Discover = discover is null
+                ? null
+                : async () => [.. await discover().ConfigureAwait(false), .. Remembered],
             AcceptsId = _isIdKnown
                 ? null
                 : id => configured.HasDerivedId || Generations.IsLater(id, configured.Server),
@@ -58,7 +60,8 @@ internal sealed class NodeIdentity(
     /// <returns>Whether to start the server again. Otherwise the node has to stop.</returns>
     public bool TryHeal(Exception cause)
     {
-        if (cause is not UnusableLogException { IsDamage: true } || !configured.Heals || discover is null) return false;
+        if (cause is not UnusableLogException { IsDamage: true } || !configured.Heals || discover is null)
+            return false;
 
         // A lone server has nobody to ask.
         if (Remembered.Concat(configured.Servers).Concat(configured.Members.Select(member => member.Address))

@@ -171,7 +171,8 @@ public sealed class CheckVerbTests : IDisposable
     {
         File.WriteAllText(FilePath, """raft { cluster-id = c, servers = "127.0.0.1:{1..3}" }""");
 
-        var called = new Calling().With(["check", FilePath, .. flags.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
+        var called = new Calling()
+            .With(["check", FilePath, .. flags.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
 
         Assert.Equal(status, called.Status);
         Assert.Contains(verdict, called.Error, StringComparison.Ordinal);

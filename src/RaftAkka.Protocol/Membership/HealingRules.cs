@@ -5,7 +5,8 @@ namespace RaftAkka.Protocol.Membership;
 /// <param name="Answers">Whether that time is normal.</param>
 /// <param name="IsSound">Whether it answers, and has a usable log and state.</param>
 /// <param name="Release">Its release level.</param>
-internal readonly record struct MemberHealth(TimeSpan Silence, bool Answers, bool IsSound, ReleaseLevel Release);
+internal readonly record struct MemberHealth(
+    TimeSpan Silence, bool Answers, bool IsSound, ReleaseLevel Release);
 
 /// <summary>The conditions under which a leader changes the members without an operator.</summary>
 internal enum HealingGuard
@@ -34,12 +35,13 @@ internal static class HealingRules
         Configuration members, Member? seat, Func<ServerId, MemberHealth> health)
     {
         if (seat is not null && health(seat.Id).Answers)
-            yield return (HealingGuard.SeatIsSilent, $"{seat.Id} has answered from this address a moment ago");
+            yield return (HealingGuard.SeatIsSilent, $"{seat.Id} has answered from there a moment ago");
 
         var others = members.Members.Where(member => member != seat).ToArray();
         if (!members.HasMajority(voter => voter != seat?.Id && health(voter).IsSound))
             yield return (HealingGuard.HealthyMajority, "the healthy voters are no majority without "
-                + string.Join(", ", others.Where(one => one.IsVoter && !health(one.Id).IsSound).Select(one => one.Id)
+                + string.Join(", ", others
+                    .Where(one => one.IsVoter && !health(one.Id).IsSound).Select(one => one.Id)
                     .Concat(seat is { IsVoter: true } ? [seat.Id] : [])));
 
         // A new server that is slow to catch up must not hold up a repair.
@@ -48,24 +50,31 @@ internal static class HealingRules
             yield return (HealingGuard.OneAtATime, $"{learner.Id} has to catch up first");
 
         if (others.FirstOrDefault(one => health(one.Id).Release < ReleaseLevel.Current) is { } old)
-            yield return (HealingGuard.AllCanTakePart, $"{old.Id} is not known to run 0.3.0 or later; upgrade it");
+            yield return (
+                HealingGuard.AllCanTakePart, $"{old.Id} is not known to run 0.3.0 or later; upgrade it");
 
         // A disk that damages every new log must not use up the operator's removals.
         if (seat is not null && members.Removed.Length >= Configuration.RemovedMax / 2)
             yield return (HealingGuard.IdsAreLeft,
-                $"{members.Removed.Length} servers were removed already, so only an operator may replace more");
+                $"{members.Removed.Length} servers were removed, so only an operator may replace more");
     }
 
     /// <summary>Whether a member has taken the place of an earlier generation.</summary>
     public static bool IsRepaired(Member member) => member.Id != member.Id.WithoutGeneration();
 
-    /// <summary>Whether a server no longer needs its old data: it votes, or has caught up as a replica.</summary>
-    /// <param name="committed">The last committed configuration in the server's own log; null if it has none.</param>
+    /// <summary>
+    /// Whether a server no longer needs its old data: it votes, or has caught up as a replica.
+    /// </summary>
+    /// <param name="committed">
+    /// The last committed configuration in the server's own log; null if it has none.
+    /// </param>
     /// <param name="server">The server.</param>
     public static bool IsFullMember(Configuration? committed, ServerId server) =>
         committed is { IsJoint: false } && committed.Find(server) is { Role: not MemberRole.Learner };
 
-    /// <summary>How many more of the sound voters may fail before the cluster has no healthy majority.</summary>
+    /// <summary>
+    /// How many more of the sound voters may fail before the cluster has no healthy majority.
+    /// </summary>
     public static int FailuresTolerated(Configuration members, Func<ServerId, MemberHealth> health) =>
         Math.Max(0, members.VoterSets.Min(
             set => set.Voters.Count(voter => health(voter).IsSound) - set.Majority));

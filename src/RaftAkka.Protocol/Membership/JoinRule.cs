@@ -45,22 +45,31 @@ internal sealed record JoinFacts(ServerId Id, DiskId Disk, OwnData Data)
     public bool ReplacesEmpty { get; init; }
 }
 
-/// <summary>When a server asks the leader for a place. <see cref="HealingRules"/> has the leader's side.</summary>
+/// <summary>
+/// When a server asks the leader for a place. <see cref="HealingRules"/> has the leader's side.
+/// </summary>
 internal static class JoinRule
 {
     /// <param name="own">The server.</param>
-    /// <param name="seat">The member at its address in a committed configuration; null if there is none.</param>
+    /// <param name="seat">
+    /// The member at its address in a committed configuration; null if there is none.
+    /// </param>
     public static JoinDecision Decide(JoinFacts own, Member? seat)
     {
         if (seat is null)
-            return own is { Data: OwnData.Empty, JoinsByItself: true } ? JoinDecision.Asks : JoinDecision.HasNoPlace;
+            return own is { Data: OwnData.Empty, JoinsByItself: true }
+                ? JoinDecision.Asks
+                : JoinDecision.HasNoPlace;
 
-        if (own.Data != OwnData.Damaged && seat.Id == own.Id && (seat.Disk == own.Disk || seat.Disk == DiskId.Unknown))
+        if (own.Data != OwnData.Damaged && seat.Id == own.Id
+            && (seat.Disk == own.Disk || seat.Disk == DiskId.Unknown))
             return JoinDecision.IsMember;
         if (!own.HasDerivedId && !Generations.AreOfOneServer(seat.Id, own.Id)) return JoinDecision.HasNoPlace;
 
         // A copy from before an earlier repair is rolled back, too.
-        var isRolledBack = seat.Id == own.Id ? seat.Disk == DiskId.RolledBack : Generations.IsLater(seat.Id, own.Id);
+        var isRolledBack = seat.Id == own.Id
+            ? seat.Disk == DiskId.RolledBack
+            : Generations.IsLater(seat.Id, own.Id);
         return own.Data switch
         {
             OwnData.Intact when !isRolledBack => JoinDecision.HasNoPlace,

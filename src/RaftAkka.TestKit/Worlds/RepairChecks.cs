@@ -60,7 +60,8 @@ internal sealed class RepairChecks(World world, SimulatedServer server)
         SetAsides++;
         var isEmpty = _disks.Count == 0 || world.Protocol[server.Id].Durable.LastIndex == LogIndex.Zero;
         world.Violations.Require(
-            server.IsDamaged || isEmpty || server.Disk.Counts.Flips > 0, NeedsReason, $"{server.Id} has a sound log");
+            server.IsDamaged || isEmpty || server.Disk.Counts.Flips > 0, NeedsReason,
+            $"{server.Id} has a sound log");
         world.Violations.Require(
             world.Protocol.WasAdmitted(_opening, open.NewDisk), NeedsCommit,
             $"{server.Id} becomes {_opening}, and the members are {world.Protocol.Members}");

@@ -8,18 +8,21 @@ using RaftAkka.TestKit.Engine;
 
 namespace RaftAkka.TestKit.Worlds;
 
-/// <summary>Second processes with a server's identity, on disks of their own, which no check watches.</summary>
+/// <summary>
+/// Second processes with a server's identity, on disks of their own, which no check watches.
+/// </summary>
 internal static class Twins
 {
     public static RaftNodeParts TwinParts(
-        this World world, SimulatedServer server, Host host, SimulatedDisk log, SimulatedDisk snapshots, Dice dice)
+        this World world, SimulatedServer server, Host host, SimulatedDisk log, SimulatedDisk snapshots,
+        Dice dice)
     {
         var settings = world.SettingsOf(server.Id);
         return new RaftNodeParts
         {
             Log = DurableLog.Props(
                 () => log.Mount(host),
-                new LogSettings { SegmentBytes = settings.SegmentBytes, TailBytesMax = settings.CacheBytesMax }),
+                new() { SegmentBytes = settings.SegmentBytes, TailBytesMax = settings.CacheBytesMax }),
             Snapshots = () => new SnapshotStore(() => snapshots.Mount(host)),
             Engine = _ => new SimulatedEngine(snapshots.Mount(host)),
             Machine = () => new CheckedMachine(

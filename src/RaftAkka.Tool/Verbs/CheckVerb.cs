@@ -34,11 +34,16 @@ internal static class CheckVerb
         };
         var port = new Option<int?>("--port")
         {
-            Description = "The server's port, as for 'node'.", HelpName = "PORT", CustomParser = Parse.Port,
+            Description = "The server's port, as for 'node'.",
+            HelpName = "PORT",
+            CustomParser = Parse.Port,
         };
         var address = new Option<string?>("--address")
         {
-            Description = "The server's address, as for 'node'.", HelpName = "HOST:PORT", CustomParser = Parse.Address,
+            Description =
+                "The server's address, as for 'node'.",
+            HelpName = "HOST:PORT",
+            CustomParser = Parse.Address,
         };
         var verb = new Verb(
             "check",
@@ -51,7 +56,8 @@ internal static class CheckVerb
             file, id, port, address, data,
         };
         verb.SetAction(result => Run(console, machine, new NodeArguments(
-            result.GetRequiredValue(file), result.GetValue(id), result.GetValue(port), result.GetValue(data), false)
+            result.GetRequiredValue(file), result.GetValue(id), result.GetValue(port),
+            result.GetValue(data), false)
         {
             Address = result.GetValue(address),
         }));
@@ -69,7 +75,8 @@ internal static class CheckVerb
         var isClient = hasSeeds || raft.Has("servers");
         var isServer = (!isClient && (journals.Count == 0 || file.Config.HasPath("raft.members")))
             || (!hasSeeds && raft.Has("servers") && raft.Has("data-directory"))
-            || arguments.Id is not null || arguments.Port is not null || (arguments.Data ?? arguments.Address) is not null
+            || arguments.Id is not null || arguments.Port is not null
+            || (arguments.Data ?? arguments.Address) is not null
             || !string.IsNullOrEmpty(file.Config.GetString("raft.id"));
         var uses = new List<Use>();
         if (isServer) uses.Add(AsServer(file, arguments, machine));
@@ -124,7 +131,8 @@ internal static class CheckVerb
         var (id, data) = (node.Settings.Server.Value, Path.GetFullPath(node.Settings.DataDirectory));
         var decided = HoconTree.FromPaths([
             Decided("raft.id", id, arguments.Id), Decided("raft.data-directory", data, arguments.Data),
-            Decided("raft.address", node.Settings.Address ?? "", (object?)arguments.Port ?? arguments.Address),
+            Decided(
+                "raft.address", node.Settings.Address ?? "", (object?)arguments.Port ?? arguments.Address),
         ]);
         var ofTls = TlsCheck.Run(node.Config, node.Settings, DateTimeOffset.UtcNow);
         return new Use(

@@ -41,7 +41,9 @@ internal sealed class RaftHost : IExtension
     /// </summary>
     public Config? Asked { get; set; }
 
-    /// <summary>The plan of its groups and endpoints. All hosts of a process share it, like the heap.</summary>
+    /// <summary>
+    /// The plan of its groups and endpoints. All hosts of a process share it, like the heap.
+    /// </summary>
     public MemoryPlan Memory { get; } = MemoryPlan.Process;
 
     public HostedGroups Groups { get; } = new();

@@ -4,8 +4,8 @@
 namespace RaftAkka.Log;
 
 /// <summary>
-/// Old data in <c>set-aside/LABEL</c> below the data directory, laid out like a data directory. Files are only
-/// renamed, so a subdirectory on another volume gets a <c>set-aside</c> of its own.
+/// Old data in <c>set-aside/LABEL</c> below the data directory, laid out like a data directory. Files are
+/// only renamed, so a subdirectory on another volume gets a <c>set-aside</c> of its own.
 /// </summary>
 /// <param name="directory">The data directory.</param>
 /// <param name="subdirectories">Its subdirectories with snapshots and states.</param>
@@ -45,7 +45,8 @@ internal sealed class OldDataFolder(string directory, IReadOnlyList<string> subd
             var labels = Labels.ToArray();
 
             // Gigabytes take seconds, for which the log must not wait.
-            new Thread(() => Try(() => Array.ForEach(labels, DeleteLabel))) { IsBackground = true }.UnsafeStart();
+            new Thread(() => Try(() => Array.ForEach(labels, DeleteLabel))) { IsBackground = true }
+                .UnsafeStart();
         });
 
         void Try(Action action)
@@ -108,7 +109,8 @@ internal sealed class OldDataFolder(string directory, IReadOnlyList<string> subd
         catch (Exception e) when (e is (IOException and not DiskException) or UnauthorizedAccessException)
         {
             throw new DiskException(
-                $"keep old data in {Path.Combine(directory, Name)}: {e.Message.TrimEnd('.')}", DiskFailure.Refused, e);
+                $"keep old data in {Path.Combine(directory, Name)}: {e.Message.TrimEnd('.')}",
+                DiskFailure.Refused, e);
         }
     }
 }

@@ -43,5 +43,6 @@ internal static class SetAside
     }
 
     public static bool IsOfLog(string name) =>
-        SegmentHeader.TryParseName(name, out _) || SegmentHeader.IsUnfinished(name) || name == ControlFile.Name;
+        SegmentHeader.TryParseName(name, out _) || SegmentHeader.IsUnfinished(name)
+            || name == ControlFile.Name;
 }

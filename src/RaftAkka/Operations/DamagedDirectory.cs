@@ -7,8 +7,8 @@ namespace RaftAkka.Operations;
 internal static class DamagedDirectory
 {
     /// <summary>
-    /// Throws if any readable file is a stranger's or of a newer format. A recovery stops at the first damage,
-    /// and a repair would delete such files.
+    /// Throws if any readable file is a stranger's or of a newer format. A recovery stops at the first
+    /// damage, and a repair would delete such files.
     /// </summary>
     /// <exception cref="UnusableLogException">There is such a file.</exception>
     public static void RefuseForeign(string directory, LogIdentity owner)
@@ -24,16 +24,20 @@ internal static class DamagedDirectory
         }
 
         using var snapshots = SnapshotsOf(log);
-        foreach (var name in snapshots?.List().Where(name => SnapshotFileNames.FinishedIn(name) is not null) ?? [])
+        if (snapshots is null) return;
+
+        foreach (var name in snapshots.List().Where(name => SnapshotFileNames.FinishedIn(name) is not null))
         {
-            using var file = snapshots!.Open(name);
-            UnlessDamaged(() => _ = new SnapshotFileBlocks(file, owner, new(owner, snapshots.Location, name)));
+            using var file = snapshots.Open(name);
+            UnlessDamaged(
+                () => _ = new SnapshotFileBlocks(file, owner, new(owner, snapshots.Location, name)));
         }
     }
 
-    private static ReadOnlyDisk? SnapshotsOf(ReadOnlyDisk log) => log.HasDirectory(SnapshotFileNames.Directory)
-        ? ReadOnlyDisk.Unlocked(Path.Combine(log.Location, SnapshotFileNames.Directory))
-        : null;
+    private static ReadOnlyDisk? SnapshotsOf(ReadOnlyDisk log) =>
+        log.HasDirectory(SnapshotFileNames.Directory)
+            ? ReadOnlyDisk.Unlocked(Path.Combine(log.Location, SnapshotFileNames.Directory))
+            : null;
 
     private static void UnlessDamaged(Action read)
     {

@@ -19,7 +19,8 @@ internal sealed class AddressBook(string directory, IReadOnlyCollection<string> 
 
     public IReadOnlyList<string> Read() => _latest.Length > 0
         ? _latest
-        : OrNone(() => [.. File.ReadLines(_file).Take(2 * Configuration.MembersMax).Where(Addresses.IsAddress)]);
+        : OrNone(
+            () => [.. File.ReadLines(_file).Take(2 * Configuration.MembersMax).Where(Addresses.IsAddress)]);
 
     /// <summary>Call with the members of each view that comes from a log. Never waits for the disk.</summary>
     public void Write(IEnumerable<MemberAddress> members)
@@ -36,7 +37,8 @@ internal sealed class AddressBook(string directory, IReadOnlyCollection<string> 
         lock (_writing)
         {
             // A data directory that was deleted meanwhile must not come back.
-            if (!Directory.Exists(directory) || !(File.Exists(_file) || _latest.Except(configured).Any())) return [];
+            if (!Directory.Exists(directory) || !(File.Exists(_file) || _latest.Except(configured).Any()))
+                return [];
 
             Directory.CreateDirectory(Path.GetDirectoryName(_file)!);
             File.WriteAllLines(_file, _latest);

@@ -15,9 +15,12 @@ internal static class TransportEvents
 
     public static IEnumerable<PeerUnreachable> Unreachable(
         AssociationErrorEvent failed, IEnumerable<MemberAddress> members, ActorSystem system) =>
-        At(failed.RemoteAddress, failed.IsInbound ? [] : members, system).Select(member => new PeerUnreachable(
-            member.Server, RaftHost.Of(system).Dials.At(member.Address)?.Reason ?? PeerLinks.ReasonOf(failed.Cause)));
+        At(failed.RemoteAddress, failed.IsInbound ? [] : members, system)
+            .Select(member => new PeerUnreachable(
+                member.Server,
+                RaftHost.Of(system).Dials.At(member.Address)?.Reason ?? PeerLinks.ReasonOf(failed.Cause)));
 
-    private static IEnumerable<MemberAddress> At(Address address, IEnumerable<MemberAddress> members, ActorSystem system) =>
+    private static IEnumerable<MemberAddress> At(
+        Address address, IEnumerable<MemberAddress> members, ActorSystem system) =>
         members.Where(member => MemberAddresses.IsAt(address, member.Address, system.Name));
 }

@@ -20,7 +20,8 @@ internal sealed class JoinAnswers(RoleContext context)
     public void Answer(AskToJoin ask, IActorRef from, Role role)
     {
         var (server, members, founding) = (context.Server, context.Members, context.Applicant.Founding);
-        if (!context.Applicant.HasBegun || !server.Parts.Peers.IsAt(ask.Address, from) || !_limit.TryTake(null, out _))
+        if (!context.Applicant.HasBegun || !server.Parts.Peers.IsAt(ask.Address, from)
+            || !_limit.TryTake(null, out _))
             return;
 
         var leads = role.Autopilot?.IsSettled == true;
@@ -29,7 +30,8 @@ internal sealed class JoinAnswers(RoleContext context)
             : founding.IsPossible ? Standing.Unfounded
             : Standing.KnowsCluster;
         var seat = members.Index > LogIndex.Zero ? members.FindAt(ask.Address) : null;
-        var answer = new JoinAnswer(server.Header, standing, members.Index, members.Current.WithRemovedAtMost(0))
+        var answer = new JoinAnswer(
+            server.Header, standing, members.Index, members.Current.WithRemovedAtMost(0))
         {
             Seat = seat?.Id,
             WasRemoved = members.Current.Removed.Contains(ask.Header.Sender),

@@ -10,7 +10,8 @@ internal static class ReferenceFiles
 
     public static Config Default { get; } =
         Load("RaftAkka.reference.conf").WithFallback(Load("RaftAkka.tls.conf"))
-            .WithFallback(Load("RaftAkka.healing.conf")).WithFallback(Load($"RaftAkka.{EndpointSection}.conf"));
+            .WithFallback(Load("RaftAkka.healing.conf"))
+            .WithFallback(Load($"RaftAkka.{EndpointSection}.conf"));
 
     public static Config Load(string resource) =>
         ConfigurationFactory.FromResource(resource, typeof(ReferenceFiles).Assembly);

@@ -14,8 +14,10 @@ internal static class JoinMessages
         Address = message.Address,
         Request = message.Request is not { } request ? null : new Proto.JoinRequest
         {
-            MembersIndex = request.MembersIndex.Value, Disk = request.Disk.Value,
-            IsSpare = request.IsSpare, HasDerivedId = request.HasDerivedId,
+            MembersIndex = request.MembersIndex.Value,
+            Disk = request.Disk.Value,
+            IsSpare = request.IsSpare,
+            HasDerivedId = request.HasDerivedId,
         },
     };
 
@@ -38,7 +40,8 @@ internal static class JoinMessages
     };
 
     public static JoinAnswer FromProto(string manifest, Proto.JoinAnswer proto) => new(
-        Headers.FromProto(manifest, proto.Header), Fields.Known((Standing)proto.Standing, Standing.KnowsCluster),
+        Headers.FromProto(manifest, proto.Header),
+        Fields.Known((Standing)proto.Standing, Standing.KnowsCluster),
         Fields.Index(manifest, "the members' index", proto.MembersIndex),
         MemberMessages.Members(manifest, proto.Members))
     {
@@ -52,11 +55,14 @@ internal static class JoinMessages
         new Proto.InitCluster { Cluster = message.Cluster.Value, Group = message.Group.Value };
 
     public static InitCluster FromProto(string manifest, Proto.InitCluster proto) => new(
-        Fields.Cluster(manifest, "the cluster", proto.Cluster), Fields.Group(manifest, "the group", proto.Group));
+        Fields.Cluster(manifest, "the cluster", proto.Cluster),
+        Fields.Group(manifest, "the group", proto.Group));
 
     public static IMessage ToProto(InitAnswer message) => new Proto.InitAnswer
     {
-        Server = message.Server.Value, Outcome = (int)message.Outcome, Facts = Fields.CutText(message.Facts),
+        Server = message.Server.Value,
+        Outcome = (int)message.Outcome,
+        Facts = Fields.CutText(message.Facts),
     };
 
     public static InitAnswer FromProto(string manifest, Proto.InitAnswer proto) => new(

@@ -4,7 +4,8 @@ namespace RaftAkka.Protocol.Tests.Membership;
 public sealed class HealingTests
 {
     private static readonly MemberHealth Sound = new(TimeSpan.Zero, true, true, ReleaseLevel.Current);
-    private static readonly MemberHealth Silent = new(TimeSpan.FromSeconds(5), false, false, ReleaseLevel.Current);
+    private static readonly MemberHealth Silent =
+        new(TimeSpan.FromSeconds(5), false, false, ReleaseLevel.Current);
 
     [Theory]
     [InlineData("n2", "n1 n3", "n2")]
@@ -12,7 +13,8 @@ public sealed class HealingTests
     [InlineData("n2", "n2 n2.gen10 n2.gen9", "n2.gen11")]
     [InlineData("n2.gen2", "n2 n2.gen2", "n2.gen3")]
     [InlineData("eu.general", "eu.general", "eu.general.gen2")]
-    public void The_next_generation_is_later_than_all_used_ones(string id, string used, string next) => Assert.Equal(
+    public void The_next_generation_is_later_than_all_used_ones(string id, string used, string next) =>
+        Assert.Equal(
         next, Generations.Next(new ServerId(id), used.Split(' ').Select(one => new ServerId(one))).Value);
 
     [Fact]
@@ -27,7 +29,8 @@ public sealed class HealingTests
     public void The_founding_id_survives_encoding_and_changes_and_is_no_removed_server()
     {
         var founded = Logs.Members("ann bea cid").WithFounding(new FoundingId(0xabc));
-        var decision = MembershipRules.Decide(founded, true, true, [new MemberChange.Remove(new ServerId("cid"))]);
+        var decision =
+            MembershipRules.Decide(founded, true, true, [new MemberChange.Remove(new ServerId("cid"))]);
         var next = Assert.IsType<MembershipDecision.Accepted>(decision).Next.LeaveJoint();
 
         Assert.True(ConfigurationCodec.TryDecode(ConfigurationCodec.Encode(next), out var decoded));
@@ -53,12 +56,14 @@ public sealed class HealingTests
     public void Repairs_leave_half_of_all_removals_to_the_operator(int removed, bool isRefused)
     {
         var members = Configuration.Of(
-            Logs.Members("ann bea cid").Members, Enumerable.Range(0, removed).Select(number => new ServerId($"x{number}")));
+            Logs.Members("ann bea cid").Members,
+            Enumerable.Range(0, removed).Select(number => new ServerId($"x{number}")));
         var seat = members.Members[0];
 
         var obstacles = HealingRules.Obstacles(members, seat, id => id == seat.Id ? Silent : Sound);
 
-        Assert.Equal(isRefused ? [HealingGuard.IdsAreLeft] : [], obstacles.Select(obstacle => obstacle.Guard));
+        Assert.Equal(
+            isRefused ? [HealingGuard.IdsAreLeft] : [], obstacles.Select(obstacle => obstacle.Guard));
     }
 
     [Theory]
@@ -67,7 +72,8 @@ public sealed class HealingTests
     [InlineData("a b c", "a b", 0)]
     [InlineData("a b c d", "", 1)]
     [InlineData("a b c d e", "e", 1)]
-    public void The_failures_that_a_cluster_can_take_count_sound_voters(string voters, string silent, int failures) =>
+    public void The_failures_that_a_cluster_can_take_count_sound_voters(
+        string voters, string silent, int failures) =>
         Assert.Equal(failures, HealingRules.FailuresTolerated(
             Logs.Members(voters), id => silent.Split(' ').Contains(id.Value) ? Silent : Sound));
 }

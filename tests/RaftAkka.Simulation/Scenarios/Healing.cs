@@ -49,7 +49,8 @@ public sealed class Healing
     [InlineData(true)]
     public void An_empty_server_replaces_its_predecessor_if_the_setting_is_on(bool discovers)
     {
-        var cluster = new HealingStory(settings: node => node with { ReplacesEmpty = true }, discovers: discovers);
+        var cluster =
+            new HealingStory(settings: node => node with { ReplacesEmpty = true }, discovers: discovers);
         HealingWorkload.Found(cluster.World, cluster.World[1]);
         var server = cluster.InUse().Story.Leader;
 
@@ -100,7 +101,9 @@ public sealed class Healing
             cluster.Story.RunUntil(() => !server.IsUp, "it crashes");
             server.Start();
 
-            cluster.Story.RunUntil(() => world.Protocol.Members.IsVoter(server.Id) && server.Id.Value != server.Name, "it votes");
+            cluster.Story.RunUntil(
+                () => world.Protocol.Members.IsVoter(server.Id) && server.Id.Value != server.Name,
+                "it votes");
             cluster.Story.EndsWell();
         }
     }
@@ -199,7 +202,9 @@ public sealed class Healing
         HealingStory.Wipes(world[2]);
         cluster.Story.RunFor(3 * Story.Second);
 
-        Assert.All(world.Servers, server => Assert.Equal(InitOutcome.Exists, cluster.Asks<InitAnswer>(server, init).Outcome));
+        Assert.All(
+            world.Servers,
+            server => Assert.Equal(InitOutcome.Exists, cluster.Asks<InitAnswer>(server, init).Outcome));
     }
 
     [Fact]
@@ -269,7 +274,8 @@ public sealed class Healing
     [Fact]
     public void A_spare_takes_over_after_the_set_time_and_the_cluster_never_shrinks()
     {
-        var cluster = new HealingStory(settings: node => node with { Spares = ["s4"], SpareAfter = 5 * Story.Second });
+        var cluster =
+            new HealingStory(settings: node => node with { Spares = ["s4"], SpareAfter = 5 * Story.Second });
         var (first, story) = (cluster.InUse().Story.Followers[0], cluster.Story);
         cluster.World.AddServer().Start();
         story.RunUntil(() => cluster.Members == "(s1 s2 s3 s4~)", "the spare joins");

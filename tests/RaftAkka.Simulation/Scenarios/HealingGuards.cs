@@ -7,7 +7,9 @@ using Xunit.Sdk;
 
 namespace RaftAkka.Simulation.Scenarios;
 
-/// <summary>Each guard of healing has a story that ends well, and fails when the guard is taken away.</summary>
+/// <summary>
+/// Each guard of healing has a story that ends well, and fails when the guard is taken away.
+/// </summary>
 public sealed class HealingGuards
 {
     private static readonly Dictionary<string, Action<bool>> Stories = new()
@@ -33,7 +35,8 @@ public sealed class HealingGuards
     public void The_guard_holds(string name) => Stories[name](false);
 
     [Theory, MemberData(nameof(Names))]
-    public void A_planted_bug_is_caught(string name) => Assert.ThrowsAny<XunitException>(() => Stories[name](true));
+    public void A_planted_bug_is_caught(string name) =>
+        Assert.ThrowsAny<XunitException>(() => Stories[name](true));
 
     private static WrongHealing? Without(HealingGuard guard, bool isPlanted) =>
         isPlanted ? new WrongHealing { Ignores = guard } : null;
@@ -144,9 +147,11 @@ public sealed class HealingGuards
     {
         var cluster = new HealingStory().InUse();
         var (server, other) = (cluster.Story.Followers[0], cluster.Story.Followers[1]);
-        cluster.Holds = (to, message) => to == other.Name && message is AppendEntries { Entries.IsEmpty: false };
+        cluster.Holds = (to, message) =>
+            to == other.Name && message is AppendEntries { Entries.IsEmpty: false };
         if (isPlanted)
-            cluster.Changes = message => message is JoinAnswer answer ? answer with { Standing = Standing.Leads } : message;
+            cluster.Changes = message =>
+                message is JoinAnswer answer ? answer with { Standing = Standing.Leads } : message;
 
         cluster.Damages(server);
 
@@ -155,7 +160,8 @@ public sealed class HealingGuards
 
     private static void EmptyServer(bool isPlanted)
     {
-        var cluster = new HealingStory(rules: Joining(own => own with { ReplacesEmpty = true }, isPlanted)).InUse();
+        var cluster =
+            new HealingStory(rules: Joining(own => own with { ReplacesEmpty = true }, isPlanted)).InUse();
         var server = cluster.Story.Followers[0];
 
         HealingStory.Wipes(server);
@@ -166,11 +172,13 @@ public sealed class HealingGuards
     private static void RemovedServer(bool isPlanted)
     {
         var cluster = new HealingStory(
-            rules: Joining(own => own with { Data = OwnData.Empty, JoinsByItself = true }, isPlanted)).InUse();
+            rules: Joining(own => own with { Data = OwnData.Empty, JoinsByItself = true }, isPlanted))
+                .InUse();
         var (world, server) = (cluster.World, cluster.Story.Followers[0]);
         server.Kill("for its removal");
         cluster.Asks<MembersChanged>(
-            cluster.Story.Leader, new ChangeMembership(world.Cluster, world.Group, 1, [new MemberChange.Remove(server.Id)]));
+            cluster.Story.Leader,
+            new ChangeMembership(world.Cluster, world.Group, 1, [new MemberChange.Remove(server.Id)]));
 
         cluster.Damages(server);
 
@@ -193,13 +201,17 @@ public sealed class HealingGuards
     // The planted spare claims entries that it lacks.
     private static void SpareHasCaughtUp(bool isPlanted)
     {
-        var cluster = new HealingStory(settings: node => node with { Spares = ["s4"], SpareAfter = Story.Second }).InUse();
+        var cluster = new HealingStory(
+            settings: node => node with { Spares = ["s4"], SpareAfter = Story.Second }).InUse();
         var (world, spare, silent) = (cluster.World, cluster.World.AddServer(), cluster.Story.Followers[0]);
         spare.Start();
-        cluster.Story.RunUntil(() => spare.Applied == world.Machines.CommandsApplied, "the spare has the state");
+        cluster.Story.RunUntil(
+            () => spare.Applied == world.Machines.CommandsApplied, "the spare has the state");
         spare.Disk.Faults.IsFull = spare.SnapshotDisk.Faults.IsFull = true;
-        cluster.Holds = (to, message) => to == spare.Name && message is AppendEntries { Entries.IsEmpty: false };
-        cluster.Changes = message => isPlanted && message is AppendRejected rejected && rejected.Header.Sender == spare.Id
+        cluster.Holds = (to, message) =>
+            to == spare.Name && message is AppendEntries { Entries.IsEmpty: false };
+        cluster.Changes = message =>
+            isPlanted && message is AppendRejected rejected && rejected.Header.Sender == spare.Id
             ? new AppendAccepted(rejected.Header, rejected.Rejected.Index, rejected.Round) { IsSpare = true }
             : message;
         cluster.Story.Puts("ann", "a");
@@ -217,7 +229,9 @@ public sealed class HealingGuards
         var founders = cluster.World.Protocol.Members;
         if (isPlanted)
             cluster.Changes = message =>
-                message is JoinAnswer answer ? answer with { Standing = Standing.Founds, Members = founders } : message;
+                message is JoinAnswer answer
+                    ? answer with { Standing = Standing.Founds, Members = founders }
+                    : message;
 
         cluster.Waits(cluster.World[1], "run 'raftakka init'");
 
@@ -232,7 +246,8 @@ public sealed class HealingGuards
         if (isPlanted)
             cluster.Changes = message => message switch
             {
-                ClientConnected connected => connected with { View = connected.View with { Founding = null } },
+                ClientConnected connected =>
+                    connected with { View = connected.View with { Founding = null } },
                 KeepAliveReply reply => reply with { View = reply.View with { Founding = null } },
                 _ => message,
             };

@@ -24,7 +24,9 @@ internal sealed class HealingStory : Breakage
         {
             Release = id => _oldReleases.Contains(id.Value) ? ReleaseLevel.V020 : ReleaseLevel.Current,
         };
-        Story = new Story(servers, breakage: this, node: settings?.Invoke(node) ?? node, machine: machine, discovers: discovers);
+        Story = new Story(
+            servers, breakage: this, node: settings?.Invoke(node) ?? node, machine: machine,
+            discovers: discovers);
         World.StartServers();
     }
 
@@ -96,7 +98,8 @@ internal sealed class HealingStory : Breakage
         Assert.Contains(reason, ProblemsOf(server), StringComparison.Ordinal);
     }
 
-    public string ProblemsOf(SimulatedServer server) => string.Join('\n', Asks<string[]>(server, AskProblems.Instance));
+    public string ProblemsOf(SimulatedServer server) =>
+        string.Join('\n', Asks<string[]>(server, AskProblems.Instance));
 
     public T Asks<T>(SimulatedServer server, object question)
     {
@@ -113,7 +116,8 @@ internal sealed class HealingStory : Breakage
         _held.Clear();
     }
 
-    public override object? Arriving(World world, Host to, object message, IActorRef receiver, IActorRef sender)
+    public override object? Arriving(
+        World world, Host to, object message, IActorRef receiver, IActorRef sender)
     {
         if (!Holds(to.Name, message)) return Changes(message);
 

@@ -51,7 +51,9 @@ internal sealed class DiskDamage(World world)
     {
         if (_isOver) return;
 
-        var server = world.Leader is { } leader && _dice.Chance(0.3) ? leader : _dice.Pick([.. world.Servers]);
+        var server = world.Leader is { } leader && _dice.Chance(0.3)
+            ? leader
+            : _dice.Pick([.. world.Servers]);
         if (MayDamage(server)) Strike(server);
         Plan(meanMilliseconds);
     });
@@ -60,14 +62,16 @@ internal sealed class DiskDamage(World world)
         && world.Protocol.Members.Members.Any(member => world[member.Id] == server)
         && (server.IsDamaged || Unsound() < (world.Members.Count - 1) / 2);
 
-    private int Unsound() => world.Protocol.Members.Servers.Select(member => world[member.Id]).Append(_rolledBack)
+    private int Unsound() =>
+        world.Protocol.Members.Servers.Select(member => world[member.Id]).Append(_rolledBack)
         .Distinct().Count(server => server is not null && (server.IsDamaged || Nemesis.HasDiverged(server)));
 
     private void Strike(SimulatedServer server)
     {
         server.LosePower("as its disk is damaged");
         if (!server.IsDamaged && world.Protocol.Members.Find(server.Id) is not null)
-            _copies.TryAdd(server.Name, (new(server.Disk), new(server.SnapshotDisk), world.Protocol.CopyOf(server.Id)));
+            _copies.TryAdd(
+                server.Name, (new(server.Disk), new(server.SnapshotDisk), world.Protocol.CopyOf(server.Id)));
 
         var hasSpare = world.Protocol.Members.Members.Any(member => member.Role == MemberRole.Replica);
         switch (_dice.Below(10))
@@ -88,7 +92,8 @@ internal sealed class DiskDamage(World world)
 
     private void LoseSegment(SimulatedServer server)
     {
-        var segments = server.Disk.Files.Keys.Where(name => SegmentHeader.TryParseName(name, out _)).ToArray();
+        var segments =
+            server.Disk.Files.Keys.Where(name => SegmentHeader.TryParseName(name, out _)).ToArray();
         if (segments.Length == 0) return;
 
         server.IsDamaged = true;
@@ -100,7 +105,8 @@ internal sealed class DiskDamage(World world)
     {
         (server.IsDamaged, server.IsStateDamaged) = (true, true);
         if (_dice.Chance(0.5)) server.SnapshotDisk.Wipe();
-        foreach (var file in server.SnapshotDisk.DurableFiles.Values.Where(file => file is { IsSynced: true, Length: > 0 }))
+        foreach (var file in server.SnapshotDisk.DurableFiles.Values.Where(
+            file => file is { IsSynced: true, Length: > 0 }))
             file.Flip(_dice.Below((int)file.Length), 1);
     }
 
@@ -121,7 +127,8 @@ internal sealed class DiskDamage(World world)
 
     private void Watch()
     {
-        foreach (var server in world.Servers.Where(server => server is { IsDamaged: true, HasOpenedLog: true, IsUp: true }))
+        foreach (var server in world.Servers.Where(
+            server => server is { IsDamaged: true, HasOpenedLog: true, IsUp: true }))
         {
             if (IsSound(server))
             {
@@ -145,7 +152,8 @@ internal sealed class DiskDamage(World world)
         && member.Disk == server.Repairs.Disk && server.Applied == world.Machines.CommandsApplied
         && world.Protocol[server.Id].Durable.LastIndex >= world.Protocol.CommittedIndex;
 
-    private void After(TimeSpan delay, Action act) => world.Loop.Agenda.Plan(world.Loop.Now + delay, null, act);
+    private void After(TimeSpan delay, Action act) =>
+        world.Loop.Agenda.Plan(world.Loop.Now + delay, null, act);
 
     private static TimeSpan Ms(double milliseconds) => TimeSpan.FromMilliseconds(milliseconds);
 }

@@ -15,11 +15,13 @@ internal sealed class HealingChecks(World world)
     public void Begin()
     {
         var history = world.Protocol.History;
-        for (; _checked < history.Count; _checked++) Check(history[Math.Max(0, _checked - 1)], history[_checked]);
+        for (; _checked < history.Count; _checked++) Check(
+            history[Math.Max(0, _checked - 1)], history[_checked]);
         world.Loop.Agenda.Plan(world.Loop.Now + TimeSpan.FromMilliseconds(100), null, Begin);
     }
 
-    private static int Seats(Configuration members) => members.Members.Count(one => one.Role != MemberRole.Replica);
+    private static int Seats(Configuration members) =>
+        members.Members.Count(one => one.Role != MemberRole.Replica);
 
     private void Check(Configuration before, Configuration next)
     {
@@ -35,11 +37,13 @@ internal sealed class HealingChecks(World world)
         foreach (var added in next.Members.Where(one => before.Find(one.Id) is null))
         {
             // A server that has never used its place may take another.
-            if (before.Members.FirstOrDefault(one => one.Address == added.Address) is not { IsVoter: true } old) continue;
+            if (before.Members.FirstOrDefault(
+                one => one.Address == added.Address) is not { IsVoter: true } old) continue;
 
             var server = world[old.Id];
             violations.Require(
-                server.IsDamaged || server.Disk.Counts.Flips > 0, KeepsSound, $"{added.Id} replaces {old.Id}");
+                server.IsDamaged
+                    || server.Disk.Counts.Flips > 0, KeepsSound, $"{added.Id} replaces {old.Id}");
         }
     }
 }

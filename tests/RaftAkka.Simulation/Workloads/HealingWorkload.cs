@@ -49,7 +49,8 @@ internal sealed class HealingWorkload : IWorkload
         if (world.Protocol.CommittedIndex > LogIndex.Zero) return;
 
         through.Ask(new InitCluster(world.Cluster, world.Group), _ => { });
-        world.Loop.Agenda.Plan(world.Loop.Now + TimeSpan.FromMilliseconds(300), null, () => Found(world, through));
+        world.Loop.Agenda.Plan(
+            world.Loop.Now + TimeSpan.FromMilliseconds(300), null, () => Found(world, through));
     }
 
     public void Start(World world, Dice dice, FaultPlan plan)
@@ -76,7 +77,7 @@ internal sealed class HealingWorkload : IWorkload
         _world.Violations.Require(
             isHealed || _world.Violations.Any, FullStrength,
             $"the members are {_world.Protocol.Members}; damaged: "
-            + $"{string.Join(' ', _world.Servers.Where(server => server.IsDamaged).Select(server => server.Id))}");
+            + string.Join(' ', _world.Servers.Where(one => one.IsDamaged).Select(one => one.Id)));
     }
 
     public void Check() => _registers.Check();

@@ -48,9 +48,13 @@ public sealed class SetAsideTests : IDisposable
         MemberAddress[] members = [new(Owner.Server, "a:1"), new(new("n2"), "b:1")];
         var settings = new RaftNodeSettings
         {
-            Cluster = Owner.Cluster, Server = Owner.Server, Members = members, DataDirectory = "d",
+            Cluster = Owner.Cluster,
+            Server = Owner.Server,
+            Members = members,
+            DataDirectory = "d",
         };
-        var identity = new NodeIdentity(settings, () => Task.FromResult<IReadOnlyList<string>>([]), book: null);
+        var identity =
+            new NodeIdentity(settings, () => Task.FromResult<IReadOnlyList<string>>([]), book: null);
 
         Assert.Equal(heals, identity.TryHeal(Failures[failure]));
         Assert.Null(identity.NextStart(TimeSpan.Zero).Damage);
@@ -61,15 +65,17 @@ public sealed class SetAsideTests : IDisposable
     [Fact]
     public void The_old_data_keeps_its_layout_and_other_files_stay()
     {
-        Create("data/00000001.seg", "data/00000000.new", "data/snapshots/a", "data/state/c/1.sst", "data/journal/00000001.seg");
+        Create(
+            "data/00000001.seg", "data/00000000.new", "data/snapshots/a", "data/state/c/1.sst",
+            "data/journal/00000001.seg");
 
         Run(new DiskId(10));
 
         const string Place = "data/set-aside/000000000000000a";
         Assert.Equal(
             [
-                "data/journal/00000001.seg", $"{Place}/00000000.new", $"{Place}/00000001.seg", $"{Place}/snapshots/a",
-                $"{Place}/state/c/1.sst",
+                "data/journal/00000001.seg", $"{Place}/00000000.new", $"{Place}/00000001.seg",
+                $"{Place}/snapshots/a", $"{Place}/state/c/1.sst",
             ],
             Files());
         Assert.Equal(Path.Combine(Data, "set-aside"), OldData.Find());
@@ -84,7 +90,8 @@ public sealed class SetAsideTests : IDisposable
         Run(new DiskId(10));
 
         Assert.True(File.Exists(_folder["volume/set-aside/000000000000000a/a"]));
-        Assert.Equal(["set-aside"], new DirectoryInfo(Path.Combine(Data, "snapshots")).GetFileSystemInfos().Select(one => one.Name));
+        Assert.Equal(["set-aside"], new DirectoryInfo(Path.Combine(Data, "snapshots"))
+            .GetFileSystemInfos().Select(one => one.Name));
     }
 
     [Fact]
@@ -92,7 +99,8 @@ public sealed class SetAsideTests : IDisposable
     {
         Create("data/00000002.seg", "data/setting-aside-first", "data/set-aside/first/00000001.seg");
         using (var disk = FileDisk.At(Data))
-            Assert.True(Assert.Throws<UnusableLogException>(() => Journal.Open(disk, Owner, new LogSettings())).IsDamage);
+            Assert.True(Assert.Throws<UnusableLogException>(
+                () => Journal.Open(disk, Owner, new LogSettings())).IsDamage);
 
         Run(new DiskId(11));
 
@@ -108,7 +116,8 @@ public sealed class SetAsideTests : IDisposable
             Journal.Open(disk, new(new(cluster), Owner.Group, new(server)), new LogSettings()).Dispose();
         Create("data/00000003.seg");
 
-        Assert.True(Assert.Throws<UnusableLogException>(() => DamagedDirectory.RefuseForeign(Data, Owner)).IsForeign);
+        Assert.True(
+            Assert.Throws<UnusableLogException>(() => DamagedDirectory.RefuseForeign(Data, Owner)).IsForeign);
     }
 
     [Fact]
@@ -117,7 +126,10 @@ public sealed class SetAsideTests : IDisposable
         MemberAddress[] members = [new(Owner.Server, "a:1"), new(new("n2"), "b:1")];
         var settings = new RaftNodeSettings
         {
-            Cluster = Owner.Cluster, Server = Owner.Server, Members = members[..1], DataDirectory = Data,
+            Cluster = Owner.Cluster,
+            Server = Owner.Server,
+            Members = members[..1],
+            DataDirectory = Data,
         };
         Create("data/00000001.seg");
         Assert.False(Heals());
@@ -129,7 +141,8 @@ public sealed class SetAsideTests : IDisposable
 
         Assert.True(Heals());
 
-        bool Heals() => RaftNodeParts.OfProduction(settings, () => null!).IdentityOf(settings).TryHeal(Failures["flipped bit"]);
+        bool Heals() => RaftNodeParts.OfProduction(settings, () => null!).IdentityOf(settings)
+            .TryHeal(Failures["flipped bit"]);
     }
 
     private void Run(DiskId newDisk)
@@ -148,5 +161,6 @@ public sealed class SetAsideTests : IDisposable
     }
 
     private IEnumerable<string> Files() => Directory.GetFiles(_folder.Path, "*", SearchOption.AllDirectories)
-        .Select(file => Path.GetRelativePath(_folder.Path, file).Replace('\\', '/')).Order(StringComparer.Ordinal);
+        .Select(file => Path.GetRelativePath(_folder.Path, file).Replace('\\', '/'))
+            .Order(StringComparer.Ordinal);
 }

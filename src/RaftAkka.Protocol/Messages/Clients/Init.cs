@@ -1,8 +1,8 @@
 namespace RaftAkka.Protocol.Messages.Clients;
 
 /// <summary>
-/// Tells a server to found the cluster with all servers that it finds. Sent to its <c>sessions</c> actor again
-/// and again, until the <see cref="InitAnswer"/> is final.
+/// Tells a server to found the cluster with all servers that it finds. Sent to its <c>sessions</c> actor
+/// again and again, until the <see cref="InitAnswer"/> is final.
 /// </summary>
 internal sealed record InitCluster(ClusterId Cluster, GroupName Group) : IClusterRequest;
 

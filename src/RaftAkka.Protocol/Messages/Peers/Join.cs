@@ -11,8 +11,12 @@ namespace RaftAkka.Protocol.Messages.Peers;
 /// <param name="Request">What the leader is to do; null if the sender only asks.</param>
 internal sealed record AskToJoin(MessageHeader Header, string Address, JoinRequest? Request) : IPeerMessage;
 
-/// <summary>Asks the leader to add the sender, in place of the member at its address if there is one.</summary>
-/// <param name="MembersIndex">The configuration that the sender has seen. So a late request does nothing.</param>
+/// <summary>
+/// Asks the leader to add the sender, in place of the member at its address if there is one.
+/// </summary>
+/// <param name="MembersIndex">
+/// The configuration that the sender has seen. So a late request does nothing.
+/// </param>
 /// <param name="Disk">The id that the sender's new log will have.</param>
 /// <param name="IsSpare">Whether a sender that replaces nobody is to be a replica.</param>
 /// <param name="HasDerivedId">Whether the sender takes the name of the member that it replaces.</param>
@@ -21,7 +25,9 @@ internal sealed record JoinRequest(LogIndex MembersIndex, DiskId Disk, bool IsSp
 /// <summary>What a server knows of a cluster. The numbers are part of the wire format.</summary>
 internal enum Standing
 {
-    /// <summary>It has data of a cluster, or has seen one. Also stands for the numbers of later releases.</summary>
+    /// <summary>
+    /// It has data of a cluster, or has seen one. Also stands for the numbers of later releases.
+    /// </summary>
     KnowsCluster = 0,
 
     /// <summary>It could be a founder: it belongs to no cluster, and has seen none.</summary>

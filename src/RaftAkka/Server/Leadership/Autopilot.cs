@@ -21,7 +21,8 @@ internal sealed class Autopilot(
         server.State.Log.Last.Index);
 
     /// <summary>Whether the members are committed, and no change is under way.</summary>
-    public bool IsSettled => server.State.HasCommittedInTerm && members is { IsCommitted: true, Current.IsJoint: false };
+    public bool IsSettled =>
+        server.State.HasCommittedInTerm && members is { IsCommitted: true, Current.IsJoint: false };
 
     /// <inheritdoc cref="HealingRules.FailuresTolerated"/>
     public int FailuresTolerated => HealingRules.FailuresTolerated(members.Current, HealthOf);
@@ -41,22 +42,26 @@ internal sealed class Autopilot(
             return $"raft.healing.enabled is off on {server.Id}";
 
         var name = seat is not null && ask.Request?.HasDerivedId != false ? seat.Id : ask.Header.Sender;
-        if (members.Current.Members.FirstOrDefault(one => one != seat && Generations.AreOfOneServer(one.Id, name))
-            is { } namesake)
+        if (members.Current.Members.FirstOrDefault(
+                one => one != seat && Generations.AreOfOneServer(one.Id, name)) is { } namesake)
             return $"the member {namesake.Id} at {namesake.Address} has its name";
         if (Obstacle(seat) is { } obstacle) return obstacle;
         if (ask.Request is not { } request || !server.Rules.IsCurrent(request.MembersIndex, members.Index)
-            || request.Disk == DiskId.Unknown || request.Disk == DiskId.RolledBack || request.Disk == seat?.Disk)
+            || request.Disk == DiskId.Unknown || request.Disk == DiskId.RolledBack
+            || request.Disk == seat?.Disk)
             return "";
 
         var isReplica = seat is null ? request.IsSpare : seat.Role == MemberRole.Replica;
         var added = new MemberChange.Add(new Member(
-            Generations.Next(name, members.Current.Members.Select(one => one.Id).Concat(members.Current.Removed)),
-            ask.Address, isReplica ? MemberRole.Replica : MemberRole.Learner, seat?.Priority ?? 0, request.Disk));
+            Generations.Next(
+                name, members.Current.Members.Select(one => one.Id).Concat(members.Current.Removed)),
+            ask.Address, isReplica ? MemberRole.Replica : MemberRole.Learner, seat?.Priority ?? 0,
+            request.Disk));
         if (seat is null) return changes.TryChange([added]);
 
         var refusal = changes.TryChange([new MemberChange.Remove(seat.Id), added]);
-        if (refusal.Length == 0) server.Events.Replaces(seat.Id, added.Id, "the server there has lost its log");
+        if (refusal.Length == 0)
+            server.Events.Replaces(seat.Id, added.Id, "the server there has lost its log");
         return refusal;
     }
 
@@ -81,12 +86,13 @@ internal sealed class Autopilot(
     {
         foreach (var follower in followers.All)
             if (follower.Report is { IsSpare: true } && follower.Match >= _commits.Before
-                && members.Current.Find(follower.Peer)?.Role == MemberRole.Replica && HealthOf(follower.Peer).IsSound)
+                && members.Current.Find(follower.Peer)?.Role == MemberRole.Replica
+                && HealthOf(follower.Peer).IsSound)
                 return follower.Peer;
         return null;
     }
 
-    // One joint change, so that the cluster never has fewer voters. A repair that has died is a lost voter, too.
+    // One joint change, so that the cluster never has fewer voters. A dead repair counts as a voter.
     private void TakeOver(ServerId spare)
     {
         var silent = members.Current.Members.FirstOrDefault(member =>
@@ -96,28 +102,34 @@ internal sealed class Autopilot(
         if (silent is null) return;
 
         var silence = HealthOf(silent.Id).Silence;
-        if (changes.TryChange([new MemberChange.Remove(silent.Id), new MemberChange.SetRole(spare, MemberRole.Voter)]) is "")
+        if (changes.TryChange(
+            [new MemberChange.Remove(silent.Id), new MemberChange.SetRole(spare, MemberRole.Voter)]) is "")
             server.Events.Replaces(silent.Id, spare, $"it has been silent for {silence.TotalSeconds:0} s");
     }
 
     private string? Obstacle(Member? seat) =>
-        server.Rules.Obstacles(members.Current, seat, HealthOf).Select(obstacle => obstacle.Facts).FirstOrDefault();
+        server.Rules.Obstacles(members.Current, seat, HealthOf).Select(obstacle => obstacle.Facts)
+            .FirstOrDefault();
 
     private MemberHealth HealthOf(ServerId id)
     {
         if (!followers.TryFind(id, out var follower))
             return new MemberHealth(
-                TimeSpan.Zero, Answers: true, IsSound: server.MachineHealth.Divergence is null, server.Rules.Release);
+                TimeSpan.Zero, Answers: true, IsSound: server.MachineHealth.Divergence is null,
+                server.Rules.Release);
 
         var silence = server.Now - follower.LastHeard;
         var answers = silence < AnswerTimeout;
-        var isSound = answers && follower is { Report: not null, Doubt: null, Replica: not ReplicaState.Outvoted }
+        var isSound = answers
+            && follower is { Report: not null, Doubt: null, Replica: not ReplicaState.Outvoted }
             && members.Current.Find(id)?.Disk != DiskId.RolledBack;
 
-        // A member that has not told its level yet will, unless it is down. A founding id shows that it once has.
-        var release = follower.Release != ReleaseLevel.Unknown || answers || members.Current.Founding == FoundingId.None
-            ? follower.Release
-            : server.View.SharedLevels.Release;
+        // A member that has not told its level yet will, unless it is down. A founding id shows that it once
+        // has.
+        var release =
+            follower.Release != ReleaseLevel.Unknown || answers || members.Current.Founding == FoundingId.None
+                ? follower.Release
+                : server.View.SharedLevels.Release;
         return new MemberHealth(silence, answers, isSound, release);
     }
 }

@@ -62,7 +62,8 @@ internal sealed class Applicant
 
     private bool Discovers => _server.Settings.Servers.Count > 0;
 
-    // New with each start of the server. Neither a special value, nor the id of a log that this start has created.
+    // New with each start of the server. Neither a special value, nor the id of a log that this start has
+    // created.
     private DiskId NewDisk => new((_server.Parts.Start.Incarnation ^ 4) | 2);
 
     private OwnData Data =>
@@ -83,7 +84,9 @@ internal sealed class Applicant
         OnTick();
     }
 
-    /// <summary>Call when another server refuses this one's id or disk. The leader's answer decides.</summary>
+    /// <summary>
+    /// Call when another server refuses this one's id or disk. The leader's answer decides.
+    /// </summary>
     public void OnRefused()
     {
         _wasRefused = true;
@@ -101,7 +104,8 @@ internal sealed class Applicant
             _oldData = null;
         }
 
-        // The servers of a list usually found their cluster at once, and earlier releases do not know the question.
+        // The servers of a list usually found their cluster at once, and earlier releases do not know the
+        // question.
         var awaitsFounders = !Discovers && Damage is null && !_wasRefused && _oldData is null
             && _server.Now - _begunAt < 4 * _server.Settings.ElectionTimeoutMax;
         if (Searches && !awaitsFounders)
@@ -132,19 +136,23 @@ internal sealed class Applicant
 
         if (SeatIn(answer) is { } seat && seat.Disk == NewDisk)
         {
-            _server.Parts.Observer.Tell(
-                new RestartAs(seat.Id, NewDisk) { IsMachineUsed = _server.State.CommitIndex > LogIndex.Zero });
+            _server.Parts.Observer.Tell(new RestartAs(seat.Id, NewDisk)
+            {
+                IsMachineUsed = _server.State.CommitIndex > LogIndex.Zero,
+            });
             return;
         }
 
         var decision = Decide(answer);
-        if (decision == JoinDecision.HasNoPlace || (decision == JoinDecision.IsMember && !_identity.IsRefused))
+        if (decision == JoinDecision.HasNoPlace
+            || (decision == JoinDecision.IsMember && !_identity.IsRefused))
             _wasRefused = false;
     }
 
     private bool Rests => _server.Now < _server.Parts.Start.RejoinsAfter;
 
-    private static Member? SeatIn(JoinAnswer answer) => answer.Seat is { } id ? answer.Members.Find(id) : null;
+    private static Member? SeatIn(JoinAnswer answer) =>
+        answer.Seat is { } id ? answer.Members.Find(id) : null;
 
     private JoinDecision Decide(JoinAnswer answer)
     {
@@ -165,8 +173,9 @@ internal sealed class Applicant
         if (_survey.Leader is var (_, answer))
             return Decide(answer) switch
             {
-                JoinDecision.Asks =>
-                    (HealingStep.AwaitingAdmission, Rests ? HealingTexts.Rests : HealingTexts.Asks(answer.Obstacle)),
+                JoinDecision.Asks => (
+                    HealingStep.AwaitingAdmission,
+                    Rests ? HealingTexts.Rests : HealingTexts.Asks(answer.Obstacle)),
                 JoinDecision.NeedsHealing => (HealingStep.Blocked, HealingTexts.NeedsHealing),
                 JoinDecision.NeedsReplaceEmpty => (HealingStep.Blocked, HealingTexts.NeedsReplaceEmpty),
                 JoinDecision.HasNoPlace when Damage is not null || Discovers =>

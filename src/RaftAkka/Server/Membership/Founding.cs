@@ -29,7 +29,9 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
 
     private bool Discovers => server.Settings.Servers.Count > 0;
 
-    /// <summary>Call if old data shows that a cluster exists, although a crash has left the server empty.</summary>
+    /// <summary>
+    /// Call if old data shows that a cluster exists, although a crash has left the server empty.
+    /// </summary>
     public void Forbid()
     {
         _isForbidden = true;
@@ -42,23 +44,29 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
 
     public InitAnswer OnInit()
     {
-        if (members.Index > LogIndex.Zero) return Answer(InitOutcome.Exists, $"its members are {members.Current}");
-        if (survey.LatestMembers is var (known, _)) return Answer(InitOutcome.Exists, $"its members are {known}");
+        if (members.Index > LogIndex.Zero)
+            return Answer(InitOutcome.Exists, $"its members are {members.Current}");
+        if (survey.LatestMembers is var (known, _))
+            return Answer(InitOutcome.Exists, $"its members are {known}");
         if (!IsPossible)
-            return Answer(InitOutcome.Refused, "it has, or has seen, data of an earlier cluster, or has raft.join "
+            return Answer(
+                InitOutcome.Refused, "it has, or has seen, data of an earlier cluster, or has raft.join "
                 + "= on. A new cluster needs servers that have all started with empty directories");
         if (!Discovers)
             return Answer(InitOutcome.Founding, "servers with raft.members found their cluster when all run");
-        if (survey.Discovered is not { } others) return Answer(InitOutcome.Waiting, "it has no addresses yet");
+        if (survey.Discovered is not { } others)
+            return Answer(InitOutcome.Waiting, "it has no addresses yet");
         if (survey.Unanswered.ToArray() is { Length: > 0 } missing)
             return Answer(InitOutcome.Waiting, $"no answer from {string.Join(", ", missing)}");
 
         var founders = others.Where(address => !survey.AnswerOf(address)!.IsSpare)
             .Select(address => new Member(survey.AnswerOf(address)!.Header.Sender, address))
-            .Concat(server.Settings.IsSpare ? [] : [new Member(server.Id, server.Settings.OwnAddress!)]).ToArray();
+            .Concat(server.Settings.IsSpare ? [] : [new Member(server.Id, server.Settings.OwnAddress!)])
+            .ToArray();
         if (founders.Length == 0) return Answer(InitOutcome.Refused, "all servers are spares");
         if (founders.GroupBy(founder => founder.Id).FirstOrDefault(same => same.Count() > 1) is { } twice)
-            return Answer(InitOutcome.Refused, $"{string.Join(" and ", twice.Select(one => one.Address))} have the "
+            return Answer(
+                InitOutcome.Refused, $"{string.Join(" and ", twice.Select(one => one.Address))} have the "
                 + $"same id {twice.Key}");
         if (founders.Length > Configuration.MembersMax)
             return Answer(InitOutcome.Refused, $"it finds more than {Configuration.MembersMax} servers");
@@ -75,10 +83,13 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
             Take(answer.Members);
     }
 
-    /// <summary>Call regularly. A server that has seen a cluster also gives up the list in its settings.</summary>
+    /// <summary>
+    /// Call regularly. A server that has seen a cluster also gives up the list in its settings.
+    /// </summary>
     public void Check()
     {
-        if (members.Index == LogIndex.Zero && (survey.LatestMembers is not null || (Discovers && server.Now >= _keptUntil)))
+        if (members.Index == LogIndex.Zero
+            && (survey.LatestMembers is not null || (Discovers && server.Now >= _keptUntil)))
             members.Assume(Configuration.Empty);
     }
 

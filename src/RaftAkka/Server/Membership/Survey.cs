@@ -6,7 +6,9 @@ using RaftAkka.Server.State;
 
 namespace RaftAkka.Server.Membership;
 
-/// <summary>Asks all servers that can be found how the cluster stands, and keeps their latest answers.</summary>
+/// <summary>
+/// Asks all servers that can be found how the cluster stands, and keeps their latest answers.
+/// </summary>
 internal sealed class Survey(ServerContext server, Members members, TrustedPeers trusted)
 {
     // On a slow link, an answer may take several rounds.
@@ -14,10 +16,13 @@ internal sealed class Survey(ServerContext server, Members members, TrustedPeers
 
     private readonly Dictionary<string, (JoinAnswer Answer, TimeSpan At)> _answers = [];
     private Task<IReadOnlyList<string>>? _discovery;
-    private JoinAnswer? _latest;   // The one with the newest members, which may name servers that discovery lacks.
+    // The one with the newest members, which may name servers that discovery lacks.
+    private JoinAnswer? _latest;
     private TimeSpan _nextRound;
 
-    /// <summary>The other servers' addresses that discovery has found; null before its first result.</summary>
+    /// <summary>
+    /// The other servers' addresses that discovery has found; null before its first result.
+    /// </summary>
     public IReadOnlyList<string>? Discovered { get; private set; }
 
     /// <summary>Whether a server has told of a cluster. Then this one never helps to found another.</summary>
@@ -34,7 +39,8 @@ internal sealed class Survey(ServerContext server, Members members, TrustedPeers
     private TimeSpan Round => 2 * server.Settings.ElectionTimeoutMax;
 
     private IEnumerable<string> Addresses => (Discovered ?? [])
-        .Concat(members.Current.Servers.Concat(_latest?.Members.Servers ?? []).Select(member => member.Address))
+        .Concat(
+            members.Current.Servers.Concat(_latest?.Members.Servers ?? []).Select(member => member.Address))
         .Where(address => address != server.Settings.OwnAddress).Distinct();
 
     /// <summary>The recent answer from an address; null if there is none.</summary>
@@ -69,7 +75,8 @@ internal sealed class Survey(ServerContext server, Members members, TrustedPeers
     /// <returns>Whether the answer comes from a server that was asked.</returns>
     public bool TryAdd(JoinAnswer answer, IActorRef from)
     {
-        if (Addresses.FirstOrDefault(asked => server.Parts.Peers.IsAt(asked, from)) is not { } address) return false;
+        if (Addresses.FirstOrDefault(asked => server.Parts.Peers.IsAt(asked, from)) is not { } address)
+            return false;
 
         _answers[address] = (answer, server.Now);
         HasSeenCluster |= answer.Standing is Standing.KnowsCluster or Standing.Leads;
@@ -77,17 +84,23 @@ internal sealed class Survey(ServerContext server, Members members, TrustedPeers
         return true;
     }
 
-    /// <summary>Lets clients find the cluster through this server, and a member accept the leader's entries.</summary>
+    /// <summary>
+    /// Lets clients find the cluster through this server, and a member accept the leader's entries.
+    /// </summary>
     public void Learn(JoinAnswer answer, bool isMember)
     {
         if (answer.MembersIndex <= members.KnownIndex) return;
 
-        if (isMember) trusted.Vouch(new ConfigurationReply(answer.Header, answer.MembersIndex, answer.Members), server.Now);
+        if (isMember)
+            trusted.Vouch(
+                new ConfigurationReply(answer.Header, answer.MembersIndex, answer.Members), server.Now);
         if (answer.Standing == Standing.Leads && answer.MembersIndex > server.View.Current.MembersIndex)
             members.Publish(answer.Members, answer.MembersIndex);
     }
 
     /// <summary>The members with the highest index in any answer, if the own log has none as new.</summary>
     public (Configuration Members, LogIndex Index)? LatestMembers =>
-        _latest is { } latest && latest.MembersIndex > members.KnownIndex ? (latest.Members, latest.MembersIndex) : null;
+        _latest is { } latest && latest.MembersIndex > members.KnownIndex
+            ? (latest.Members, latest.MembersIndex)
+            : null;
 }

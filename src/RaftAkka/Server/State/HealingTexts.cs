@@ -6,26 +6,29 @@ namespace RaftAkka.Server.State;
 internal static class HealingTexts
 {
     public const string WaitsForInit =
-        "It belongs to no cluster, and has found none. If this is a new cluster, start all of its servers, and "
-        + "run 'raftakka init'.";
+        "It belongs to no cluster, and has found none. If this is a new cluster, start all of its "
+        + "servers, and run 'raftakka init'.";
 
     public const string WaitsForLeader =
-        "It waits for a leader of 0.3.0 or later, which needs a majority of the voters. Its data is unchanged.";
+        "It waits for a leader of 0.3.0 or later, which needs a majority of the voters. "
+        + "Its data is unchanged.";
 
     public const string NeedsReplaceEmpty =
-        "Its data directory is empty, but the cluster has a voter at its address. If the volume is not mounted, "
-        + "mount it. If the data is lost, set raft.healing.replace-empty = on, and restart the server.";
+        "Its data directory is empty, but the cluster has a voter at its address. If the volume "
+        + "is not mounted, mount it. If the data is lost, set raft.healing.replace-empty = on, and restart "
+        + "the server.";
 
     public const string NeedsHealing =
-        "The cluster no longer counts on its data, and raft.healing.enabled is off. Turn it on, or replace the "
-        + "server by hand.";
+        "The cluster no longer counts on its data, and raft.healing.enabled is off. Turn it on, or "
+        + "replace the server by hand.";
 
     public const string HasNoPlace =
         "The cluster has no place for it: no member has its id, disk and address. Compare its settings with "
         + "'raftakka member list'. Its data is unchanged.";
 
     public const string Rests =
-        "It has needed many repairs within an hour, so it waits some minutes before the next. Check its disk.";
+        "It has needed many repairs within an hour, so it waits some minutes before the next. "
+        + "Check its disk.";
 
     public static string Asks(string obstacle) => obstacle.Length == 0
         ? "It has asked the leader for a new identity."
@@ -34,11 +37,12 @@ internal static class HealingTexts
     public static string Unanswered(IEnumerable<string> addresses) =>
         $"No answer from {string.Join(", ", addresses)}.";
 
-    public static string Founds(Configuration founders) => $"It founds a cluster with the members {founders}.";
+    public static string Founds(Configuration founders) =>
+        $"It founds a cluster with the members {founders}.";
 
     public static string IsDamaged(string damage) => $"Its log is damaged: {damage}";
 
     public static string CatchesUp(string oldData) =>
-        $"It has joined under a new identity, and is catching up. Until then its old data stays in {oldData}; "
-        + "delete that only if the disk has no room for both.";
+        "It has joined under a new identity, and is catching up. Until then its old data stays in "
+        + $"{oldData}; delete that only if the disk has no room for both.";
 }

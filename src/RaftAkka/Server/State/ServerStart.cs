@@ -13,19 +13,29 @@ internal sealed record ServerStart
     /// <summary>The founding id that this server gives a cluster without one, if it leads.</summary>
     public FoundingId NewFounding { get; init; }
 
-    /// <summary>Finds the addresses of the servers. Without it, a server neither joins nor heals by itself.</summary>
+    /// <summary>
+    /// Finds the addresses of the servers. Without it, a server neither joins nor heals by itself.
+    /// </summary>
     public Func<Task<IReadOnlyList<string>>>? Discover { get; init; }
 
-    /// <summary>Whether the log may belong to another id, which then replaces the one in the settings.</summary>
+    /// <summary>
+    /// Whether the log may belong to another id, which then replaces the one in the settings.
+    /// </summary>
     public Predicate<ServerId>? AcceptsId { get; init; }
 
-    /// <summary>The damage that the last server has found in the log, which stays closed; null if none.</summary>
+    /// <summary>
+    /// The damage that the last server has found in the log, which stays closed; null if none.
+    /// </summary>
     public string? Damage { get; init; }
 
-    /// <summary>The id of a new log, before which the old data is set aside; null to open the present one.</summary>
+    /// <summary>
+    /// The id of a new log, before which the old data is set aside; null to open the present one.
+    /// </summary>
     public DiskId? NewDisk { get; init; }
 
-    /// <summary>The time before which the server asks for no new identity, because it has needed many.</summary>
+    /// <summary>
+    /// The time before which the server asks for no new identity, because it has needed many.
+    /// </summary>
     public TimeSpan RejoinsAfter { get; init; }
 }
 

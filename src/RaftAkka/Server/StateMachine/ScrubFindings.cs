@@ -111,7 +111,8 @@ internal sealed class ScrubFindings(
 
     // Then the log is all that an older snapshot has to continue with.
     private bool IsSuspect(EntryId snapshot) =>
-        _findings.TryGetValue(SnapshotFileNames.Of(snapshot), out var found) && found.IsMended?.Invoke() != true;
+        _findings.TryGetValue(SnapshotFileNames.Of(snapshot), out var found)
+        && found.IsMended?.Invoke() != true;
 
     private Finding Note(string name, Exception cause, bool mends)
     {
