@@ -88,7 +88,9 @@ internal sealed class PeerAdmission(ServerContext server, Members members, DiskI
     // because the sender's own claim proves nothing. A leader already knows the members.
     private void OnUnknown(MessageHeader header, Address from)
     {
-        server.Events.IgnoresUnknown(header, from);
+        // A server without members is looking for them, and says so.
+        if (!members.Current.IsEmpty || server.Parts.Start.Discover is null || server.Settings.Joins)
+            server.Events.IgnoresUnknown(header, from);
         identity.OnUnknownAddress(header, from);
         if (server.View.Current.Leader == server.Id || server.Now < _nextAsk) return;
 

@@ -14,7 +14,7 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Persistence.Tests.Operations;
 
 /// <summary>Real servers with their state in RocksDB, whose files a test damages.</summary>
-public abstract class DamagedFiles : IAsyncLifetime
+public abstract class DamagedFiles : IAsyncLifetime, IDisposable
 {
     private const int Values = 12;
 
@@ -38,7 +38,12 @@ public abstract class DamagedFiles : IAsyncLifetime
     {
         await Task.WhenAll(_hosts.Values.Select(host => host.StopAsync()));
         foreach (var host in _hosts.Values) host.Dispose();
+    }
+
+    public void Dispose()
+    {
         _folder.Dispose();
+        GC.SuppressFinalize(this);
     }
 
     protected static void Flip(string file, long? at = null)

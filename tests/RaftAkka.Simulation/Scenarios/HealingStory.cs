@@ -59,7 +59,7 @@ internal sealed class HealingStory : Breakage
     public Action Damages(SimulatedServer server)
     {
         server.LosePower("as its disk is damaged");
-        var undo = DiskDamage.FlipBit(server, new Dice(1))!;
+        var undo = DiskDamage.FlipBit(server, World.Loop.Dice.Fork("flip"))!;
         server.Start();
         return undo;
     }

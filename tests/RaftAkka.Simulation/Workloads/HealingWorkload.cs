@@ -74,10 +74,10 @@ internal sealed class HealingWorkload : IWorkload
     {
         _registers.Drain();
         var isHealed = _world.RunUntil(IsAtFullStrength, HealsWithin);
+        var damaged = _world.Servers.Where(server => server.IsDamaged).Select(server => server.Id);
         _world.Violations.Require(
             isHealed || _world.Violations.Any, FullStrength,
-            $"the members are {_world.Protocol.Members}; damaged: "
-            + string.Join(' ', _world.Servers.Where(one => one.IsDamaged).Select(one => one.Id)));
+            $"the members are {_world.Protocol.Members}; damaged: {string.Join(' ', damaged)}");
     }
 
     public void Check() => _registers.Check();

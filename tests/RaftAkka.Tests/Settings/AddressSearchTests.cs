@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using RaftAkka.Log;
-using RaftAkka.Protocol.Entries;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Settings;
 using RaftAkka.Testing;
