@@ -32,7 +32,7 @@ internal sealed class MemoryPlan(long heap)
     // Even if settings or a tiny heap leave nothing, the weighted parts get this much, so that they work.
     private long WeightedMin => heap / 8;
 
-    // Without the queues of a further store, two full ones leave the collector no room in a small heap.
+    // Without the queues of a further group, two full ones leave the collector no room in a small heap.
     private long Divisible => heap - Reserve
         - (QueueBytes * Math.Max(0, _claims.Count(claim => claim.Share is StateShare) - 1));
 
