@@ -193,7 +193,8 @@ public sealed class RaftNode : UntypedActor
         {
             Start = _identity.NextStart(Now) with
             {
-                Incarnation = (_parts.Incarnation + (_restarts << 40)) % (1L << 59), NewFounding = _parts.Founding ?? new(_parts.Incarnation),
+                Incarnation = (_parts.Incarnation + (_restarts << 40)) % (1L << 59),
+                NewFounding = _parts.Founding ?? new(_parts.Incarnation),
             },
             Features = stateMachine,
             Meter = _parts.Meter,

@@ -84,6 +84,10 @@ public static class MembershipRules
             return No(MembershipRefusal.IdUsedBefore, $"'{added.Id}' was removed from the cluster; give the server another id");
         if (members.TryGetValue(added.Id, out var member))
         {
+            if ((member.Role == MemberRole.Replica) != (added.Role == MemberRole.Replica))
+                return No(MembershipRefusal.AlreadyMember,
+                    $"'{added.Id}' is already a member, as a {member.Role.ToString().ToLowerInvariant()}");
+
             // A repeated request. The server may have been promoted meanwhile.
             return string.Equals(member.Address, added.Address, StringComparison.OrdinalIgnoreCase)
                 ? null

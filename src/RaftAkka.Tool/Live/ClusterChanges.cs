@@ -52,7 +52,8 @@ internal static class ClusterChanges
     private static IEnumerable<(string Text, bool IsProblem)> OfServer(ServerPicture before, ServerPicture after)
     {
         var id = after.Id;
-        if (id != before.Id) yield return ($"{before.Id} lost its log, and rejoined as {id}", true);
+        if (id != before.Id && Generations.IsLater(new(id), new(before.Id)))
+            yield return ($"{before.Id} has rejoined as {id}", true);
         if (after.Member != before.Member) yield return ($"{id} is now a {Name(after.Member)}", false);
         if (after.Address != before.Address) yield return ($"{id} moved to {after.Address}", false);
 
@@ -64,7 +65,8 @@ internal static class ClusterChanges
 
         if (before.SilentSeconds is not null) yield return ($"{id} answers", false);
         if (after.Healing != before.Healing)
-            yield return (after.Healing is { } step ? $"{id} is healing: {step}" : $"{id} has healed", after.Healing is not null);
+            yield return (
+                after.Healing is { } step ? $"{id} is not a full member: {step}" : $"{id} is a full member", after.Healing is not null);
         if (before.Role is not (null or ServerRole.Recovering) && after.SnapshotIndex > before.SnapshotIndex)
             yield return (string.Create(CultureInfo.InvariantCulture, $"{id} has a snapshot up to entry {after.SnapshotIndex:N0}"), false);
         if (after.Disk != before.Disk && before.Disk != DiskState.Unknown)

@@ -124,7 +124,8 @@ internal sealed class StatusCollector(
     // A server that heals may not know its new id yet, or may have lost the old one with its log.
     private ServerStatus? StatusOf(MemberAddress member) => _statuses.GetValueOrDefault(member.Server)
         ?? _statuses.Values.FirstOrDefault(status => _members.All(other => other.Server != status.Server)
-            && (Generations.AreOfOneServer(status.Server, member.Server) || status.Address == member.Address));
+            && (Generations.AreOfOneServer(status.Server, member.Server)
+                || (status.Address == member.Address && status.Healing != HealingStep.None)));
 
     // A server that lags may know the latest term, and name members that were removed or have moved since.
     private void LearnMembers(ServerStatus status)

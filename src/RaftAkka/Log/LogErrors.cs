@@ -9,7 +9,7 @@ internal sealed class LogErrors(LogIdentity identity, string location)
 
     private string Advice =>
         $"Restore the file, or remove {(identity == LogIdentity.Unknown ? "this server" : identity.Server)} from the cluster and "
-        + "add it again under a new server id.";
+        + "add it again under a new server id. A server with peers and raft.healing.enabled does that by itself.";
 
     public UnusableLogException Damaged(string file, long at, string found, string evidence) => Damage(
         $"{Node}: log segment {file} in {location} is damaged at byte {at}: {found}.\n{evidence}\n"

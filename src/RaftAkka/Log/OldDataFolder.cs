@@ -18,7 +18,9 @@ internal sealed class OldDataFolder(string directory, IReadOnlyList<string> subd
         .Where(Directory.Exists).SelectMany(Directory.GetDirectories);
 
     public string? Find() =>
-        Guarded(() => Labels.Any()) ? Path.GetFullPath(Path.Combine(directory, Name)) : null;
+        Guarded(() => string.Join(" and ", Labels.Order(StringComparer.Ordinal))) is { Length: > 0 } places
+            ? places
+            : null;
 
     public void Take(IReadOnlyList<string> logFiles, string label) => Guarded(() =>
     {
@@ -100,7 +102,7 @@ internal sealed class OldDataFolder(string directory, IReadOnlyList<string> subd
         }
     }
 
-    private bool Guarded(Func<bool> operation)
+    private T Guarded<T>(Func<T> operation)
     {
         try
         {

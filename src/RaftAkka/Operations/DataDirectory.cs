@@ -97,7 +97,7 @@ internal static class DataDirectory
 
         return $"The log starts after entry {begin}, but "
             + (newest == EntryId.Zero ? "there is no valid snapshot" : $"the newest valid snapshot ends with {newest}")
-            + ": the entries between them are missing, and a node does not start. Restore the snapshot files, or remove the "
-            + "server from the cluster and add it again under a new server id.";
+            + ": the entries between them are missing, and a lone node does not start. Restore the snapshot files, or start "
+            + "it with raft.healing.enabled in its cluster, which then sends it a snapshot.";
     }
 }

@@ -272,7 +272,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
                 Sender.Tell(ServerReports.Status(_context, _role) with { Clients = ask.Clients, EndpointUrl = ask.EndpointUrl });
                 return true;
             case AskProblems ask:
-                Sender.Tell(ServerReports.Problems(_context, _role, ofFollowers: ask != AskProblems.Own).ToArray());
+                Sender.Tell(ServerReports.ForHealth(_context, _role, isOwn: ask == AskProblems.Own));
                 return true;
             case AskHealingStep: Sender.Tell(ServerReports.Healing(_context)); return true;
             case AskMembers: Sender.Tell(ServerReports.Members(_context, _role)); return true;

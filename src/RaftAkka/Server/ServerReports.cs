@@ -49,6 +49,16 @@ internal static class ServerReports
             role.Progress);
     }
 
+    // The status has a field for the failures that the cluster can take.
+    public static string[] ForHealth(RoleContext context, Role role, bool isOwn)
+    {
+        var seats = context.Members.Current.Members.Count(member => member.Role != MemberRole.Replica);
+        string[] strength = !isOwn && role.Autopilot?.LastFailuresTolerated is { } left && left < (seats - 1) / 2
+            ? [ServerProblems.FailuresLeft(left)]
+            : [];
+        return [.. Problems(context, role, ofFollowers: !isOwn), .. strength];
+    }
+
     public static IEnumerable<string> Problems(RoleContext context, Role role, bool ofFollowers = true)
     {
         var members = context.Members;

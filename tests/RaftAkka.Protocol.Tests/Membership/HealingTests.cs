@@ -50,6 +50,15 @@ public sealed class HealingTests
         Assert.Equal(new FoundingId(7), history.FoundingAt(Logs.At(9)));
     }
 
+    [Fact]
+    public void A_server_that_has_joined_as_a_voter_is_not_reported_as_an_added_replica()
+    {
+        var members = Logs.Members("ann bea cid");
+        var add = new MemberChange.Add(members.Members[0] with { Role = MemberRole.Replica });
+
+        Assert.IsType<MembershipDecision.Refused>(MembershipRules.Decide(members, true, true, [add]));
+    }
+
     [Theory]
     [InlineData(4999, false)]
     [InlineData(5000, true)]

@@ -272,6 +272,23 @@ public sealed class Healing
     }
 
     [Fact]
+    public void An_empty_server_that_an_operator_removes_stays_out()
+    {
+        var cluster = new HealingStory(discovers: true);
+        HealingWorkload.Found(cluster.World, cluster.World[1]);
+        var (world, server) = (cluster.World, cluster.InUse().Story.Followers[0]);
+        HealingStory.Wipes(server);
+        cluster.Waits(server, "If the volume is not mounted");
+        Assert.Contains("0 more failures", cluster.ProblemsOf(world.Leader!), StringComparison.Ordinal);
+
+        cluster.Asks<MembersChanged>(
+            world.Leader!,
+            new ChangeMembership(world.Cluster, world.Group, 1, [new MemberChange.Remove(server.Id)]));
+
+        cluster.Waits(server, "The cluster has no place for it");
+    }
+
+    [Fact]
     public void A_spare_takes_over_after_the_set_time_and_the_cluster_never_shrinks()
     {
         var cluster =

@@ -78,7 +78,7 @@ public sealed class SetAsideTests : IDisposable
                 $"{Place}/snapshots/a", $"{Place}/state/c/1.sst",
             ],
             Files());
-        Assert.Equal(Path.Combine(Data, "set-aside"), OldData.Find());
+        Assert.Equal(_folder[Place], OldData.Find());
     }
 
     [Fact]

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using RaftAkka.Log;
-using RaftAkka.Protocol.Membership;
 using RaftAkka.Settings;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;

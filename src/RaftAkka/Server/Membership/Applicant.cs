@@ -160,7 +160,7 @@ internal sealed class Applicant
         var own = new JoinFacts(_server.Id, _server.State.Disk, Data)
         {
             HasDerivedId = settings.HasDerivedId,
-            JoinsByItself = !settings.Joins && (Discovers || !answer.WasRemoved),
+            JoinsByItself = !settings.Joins && (!answer.WasRemoved || (Discovers && settings.ReplacesEmpty)),
             Heals = settings.Heals,
             ReplacesEmpty = settings.ReplacesEmpty,
         };

@@ -9,6 +9,8 @@ internal static class ServerProblems
     public const string Removed =
         "It was removed from the cluster. Stop it. Its data can be deleted.";
 
+    private const string ByHand = "Unless it heals by itself, remove it, and add it under a new server id with an empty directory.";
+
     public static string DiskIsSlow(string slowness) =>
         $"Its disk is {slowness}. Writes that need this server wait for it. Check the disk, and what else writes to it.";
 
@@ -47,13 +49,11 @@ internal static class ServerProblems
 
     public static string DiskIsRefused(ServerId by) =>
         $"{by} knows this server with another disk: its data directory was lost or replaced, so it is no longer part "
-        + "of the cluster. Restore the old directory, or remove the server and add it under a new server id with an "
-        + "empty directory.";
+        + "of the cluster. Restore the old directory if you can. " + ByHand;
 
     public static string IsRolledBack(ServerId by) =>
         $"According to {by}, this server's disk has lost acknowledged entries or votes: the disk was reset to an earlier "
-        + "state, or two processes run on copies of it. Its votes and acknowledgements do not count. Remove it from the "
-        + "cluster, and add it under a new server id with an empty directory.";
+        + "state, or two processes run on copies of it. Its votes and acknowledgements do not count. " + ByHand;
 
     public static string LogInDoubt(Term term) =>
         $"Its log is doubtful: a start found signs of an interrupted write or of damage, so acknowledged entries up to term {term} "
@@ -66,7 +66,10 @@ internal static class ServerProblems
 
     public static string MemberIsRolledBack(ServerId member) =>
         $"The disk of {member} has lost acknowledged entries, so {member} does not count, and one more failure may cost "
-        + $"the majority. Remove {member} from the cluster, and add it under a new server id with an empty directory.";
+        + "the majority. " + ByHand;
+
+    public static string FailuresLeft(int failures) =>
+        $"The cluster is not at full strength. It can take {failures} more {(failures == 1 ? "failure" : "failures")}.";
 
     public static string MemberHasCopy(ServerId member, string address) =>
         $"A process at {address} has the id and the disk of {member}, but not its address, so its messages are ignored. "

@@ -66,7 +66,9 @@ internal sealed class ScrubFindings(
             && server.View.SharedLevels.Release > ReleaseLevel.V020;
         var mends = server.Settings.Heals && (found.IsGone || StateErrors.IsDamage(found.Cause))
             && (!found.IsShared || isReplaceable);
-        var finding = Note(SnapshotFileNames.Of(found.Last), found.Cause, mends);
+        var finding = Note(
+            SnapshotFileNames.Of(found.Last), found.Cause, mends,
+            isPostponed: server.Settings.Heals && found.IsShared && HasOtherVoter);
         if (!mends) return;
 
         // A new checkpoint would link to the same file, so the node starts again without it.
@@ -114,11 +116,13 @@ internal sealed class ScrubFindings(
         _findings.TryGetValue(SnapshotFileNames.Of(snapshot), out var found)
         && found.IsMended?.Invoke() != true;
 
-    private Finding Note(string name, Exception cause, bool mends)
+    private Finding Note(string name, Exception cause, bool mends, bool isPostponed = false)
     {
         if (!_findings.TryGetValue(name, out var finding) || finding.IsMended?.Invoke() == true)
         {
             var next = mends ? "The server replaces the file. Check the disk."
+                : isPostponed ? "Keep the server running. It is repaired when a leader, the other voters and "
+                    + "0.3.0 or later on all members allow it. Check the disk."
                 : "The server continues and leaves the file as it is, but may stop when it needs it. Check "
                     + "the disk, and replace the server, or back up its state if it is the only one.";
             finding =
