@@ -10,7 +10,7 @@ internal static class PeerForgeries
     private static readonly Dictionary<Type, Func<Forger, IPeerMessage>> ByType = new Func<Forger, IPeerMessage>[]
     {
         Append, Accepted, Rejected, Ask, Answer, NoAnswer, Refused, Notice, Now, Vote, Voted, PreVote, PreVoted, Snapshot, Stored,
-        AskMembers, Members, AskState, State, Verdict,
+        AskMembers, Members, AskState, State, Verdict, Join, Joined,
     }.ToDictionary(forge => forge.Method.ReturnType);
 
     /// <summary>The types of messages that can be forged.</summary>
@@ -76,6 +76,14 @@ internal static class PeerForgeries
         forger.Header(), forger.Index(), forger.Dice.Chance(0.5)
             ? forger.World.Protocol.Members.WithRemovedAtMost(0)
             : Configuration.Of([new Member(new ServerId(ForgingHost.Name), Worlds.World.AddressAt(ForgingHost.Name))]));
+
+    // For a member's place. A request for the forger's own address would be valid.
+    private static AskToJoin Join(Forger forger) => new(
+        forger.Header(), forger.Dice.Pick(forger.World.Members).Address,
+        new JoinRequest(forger.Index(), new DiskId(forger.Near(7)), IsSpare: false, HasDerivedId: true));
+
+    private static JoinAnswer Joined(Forger forger) => new(
+        forger.Header(), forger.Dice.Pick(Enum.GetValues<Standing>()), forger.Index(), Members(forger).Members);
 
     private static AskDigest AskState(Forger forger) => new(forger.Header(), forger.Near(1), forger.Index());
 
