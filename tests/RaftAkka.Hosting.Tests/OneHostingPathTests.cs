@@ -160,7 +160,8 @@ public sealed class OneHostingPathTests : HostedApplication
         Server(server);
         (server.Group, server.Listen, server.ConfigFile, server.Tune) = ("g", "l", "f", same => same);
         (server.StopApplicationOnFailure, server.ConfigureRemoting) = (true, false);
-        server.ScheduleCollections = true;
+        (server.ScheduleCollections, server.Address) = (true, Address);
+        server.Servers.Add(Address);
         (client.Cluster, client.Group, client.ServerSystem, client.ListenOn) = ("c", "g", "s", "l");
         (client.ConfigFile, client.DrainTimeout, client.Tune) = ("f", TimeSpan.Zero, same => same);
         client.Seeds.Add(Address);

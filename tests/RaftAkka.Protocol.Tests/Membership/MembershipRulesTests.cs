@@ -65,7 +65,7 @@ public sealed class MembershipRulesTests
     public void Every_accepted_change_can_follow_the_configuration_before_it()
     {
         var (dice, accepted) = (new Random(7), 0);
-        for (var cluster = 0; cluster < 100; cluster++)
+        for (var cluster = 0; cluster < 130; cluster++)
         {
             var current = Configuration.Of("abc".Select(c => Member($"{c}") with { Disk = new DiskId(dice.Next(2, 5)) }));
             for (var step = 0; step < 30; step++)
@@ -79,7 +79,7 @@ public sealed class MembershipRulesTests
             }
         }
 
-        Assert.InRange(accepted, 500, 3000);
+        Assert.InRange(accepted, 500, 3900);
     }
 
     [Fact]

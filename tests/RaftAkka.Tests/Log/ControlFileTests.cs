@@ -32,6 +32,7 @@ public sealed class ControlFileTests
             + "last write.\n"
             + "The node does not start without entries or votes that it may have acknowledged.\n"
             + "Restore the file, or remove ann from the cluster and add it again under a new server id. "
+            + "A server with peers and raft.healing.enabled does that by itself. "
             + "Only if no other server has the data: delete 00000000.new to start with what is left.",
             Refusal(disk));
     }
