@@ -34,9 +34,16 @@ public sealed class ConfigurationHistory
     public IEnumerable<Configuration> LatestFirst => _known.AsEnumerable().Reverse().Select(known => known.Configuration);
 
     /// <summary>The founding id that no later leader can change; none if it is not known yet.</summary>
-    // A cluster's first configuration is never replaced: another first leader would need this server's vote.
-    internal FoundingId FoundingAt(LogIndex committed) =>
-        At(LogIndex.Max(committed, _known.Find(known => known.Index > LogIndex.Zero).Index)).Configuration.Founding;
+    /// <param name="committed">The commit index.</param>
+    /// <param name="isDurable">
+    /// Whether the whole log is on disk. Then its first configuration counts without a commit, because another
+    /// first leader would need this server's vote. Before that, a power cut can still take it.
+    /// </param>
+    internal FoundingId FoundingAt(LogIndex committed, bool isDurable)
+    {
+        var first = isDurable ? _known.Find(known => known.Index > LogIndex.Zero).Index : LogIndex.Zero;
+        return At(LogIndex.Max(committed, first)).Configuration.Founding;
+    }
 
     /// <summary>Call when an entry with a configuration was appended.</summary>
     public void OnAppended(LogIndex index, Configuration configuration)

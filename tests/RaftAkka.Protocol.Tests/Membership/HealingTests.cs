@@ -46,8 +46,8 @@ public sealed class HealingTests
         history.OnAppended(Logs.At(1), Logs.Members("ann bea"));
         history.OnAppended(Logs.At(9), Logs.Members("ann bea").WithFounding(new FoundingId(7)));
 
-        Assert.Equal(FoundingId.None, history.FoundingAt(Logs.At(8)));
-        Assert.Equal(new FoundingId(7), history.FoundingAt(Logs.At(9)));
+        Assert.Equal(FoundingId.None, history.FoundingAt(Logs.At(8), isDurable: true));
+        Assert.Equal(new FoundingId(7), history.FoundingAt(Logs.At(9), isDurable: true));
     }
 
     [Fact]

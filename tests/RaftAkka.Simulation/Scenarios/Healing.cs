@@ -185,6 +185,26 @@ public sealed class Healing
     }
 
     [Fact]
+    public void A_client_stays_with_a_new_cluster_whose_first_entry_is_lost_in_a_power_cut()
+    {
+        var cluster = new HealingStory();
+        var (story, world) = (cluster.Story, cluster.World);
+        story.User("ann").Put("a");
+        story.RunUntil(() => world.Protocol.LatestLeader is not null, "the first leader sends its first entry");
+        foreach (var server in world.Servers) server.Disk.Faults.SlowedBy = 2 * Story.Second;
+        story.RunFor(Story.Second / 4);
+        Assert.Equal(LogIndex.Zero, world.Protocol.CommittedIndex);
+
+        foreach (var server in world.Servers) server.Disk.Faults.SlowedBy = TimeSpan.Zero;
+        story.LosesAllPower("before the entry is durable", CrashMode.LoseUnsynced);
+
+        world.StartServers();
+        story.RunUntil(() => !story.User("ann").IsWaiting, "ann hears of the put");
+        story.Puts("ann", "a");
+        story.EndsWell();
+    }
+
+    [Fact]
     public void Init_waits_for_all_servers_and_founds_only_once()
     {
         var cluster = new HealingStory(discovers: true);

@@ -101,6 +101,7 @@ internal sealed class Members
     {
         foreach (var (index, bytes) in opened.Configurations) _history.OnAppended(index, Decode(index, bytes.Span));
         if (snapshot is not null) TakeFrom(snapshot);
+        PublishFounding(isDurable: true);
         OnChanged();
     }
 
@@ -137,7 +138,7 @@ internal sealed class Members
     /// <summary>Call when the commit index has advanced.</summary>
     public void OnCommitted()
     {
-        PublishFounding();
+        PublishFounding(isDurable: false);
         if (!IsCommitted) return;
 
         if (_history.Count > 1)
@@ -186,14 +187,13 @@ internal sealed class Members
     {
         Others = [.. Current.Servers.Select(server => server.Id).Where(id => id != _server.Id)];
         _trusted.Follow(_history);
-        PublishFounding();
         Publish(Current, Index);
     }
 
-    private void PublishFounding()
+    private void PublishFounding(bool isDurable)
     {
         if (_server.View.Founding == FoundingId.None && Current.Founding != FoundingId.None)
-            _server.View.PublishFounding(_history.FoundingAt(_server.State.CommitIndex));
+            _server.View.PublishFounding(_history.FoundingAt(_server.State.CommitIndex, isDurable));
     }
 
     /// <summary>Tells clients the members. As long as there are none, they get those in the settings.</summary>
