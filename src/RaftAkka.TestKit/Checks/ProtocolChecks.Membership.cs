@@ -47,6 +47,11 @@ internal sealed partial class ProtocolChecks
 
     public bool WasAdmitted(ServerId server, DiskId disk) => History.Exists(members => members.Find(server)?.Disk == disk);
 
+    /// <summary>Whether configurations have named a disk for a server, and never this one.</summary>
+    public bool HasOnlyOtherDisks(ServerId server, DiskId disk) =>
+        !WasAdmitted(server, disk) && !WasAdmitted(server, DiskId.Unknown)
+        && History.Exists(members => members.Find(server) is not null);
+
     public bool WasFullMember(ServerId server) =>
         History.Exists(members => members.Find(server)?.Role is MemberRole.Voter or MemberRole.Replica);
 
@@ -216,6 +221,7 @@ internal sealed partial class ProtocolChecks
 
         var (entry, configuration) = _configurations.Latest(_servers[server].Submitted);
         if (entry == EntryId.Zero) return;   // The members in the settings, which differ for joining servers.
+        if (view.MembersIndex == LogIndex.Zero && _servers[server].HasLost(entry.Index)) return;   // The same.
 
         var told = view.Members.OrderBy(member => member.Server).ToArray();
         _violations.Require(

@@ -13,6 +13,7 @@ internal sealed class ServerShadow(ServerId server, Func<LogIndex, EntryStamp> c
 {
     private readonly Queue<Pending> _pending = new();
     private readonly List<ShadowLog> _lostWithDisks = [];
+    private LogIndex _recoveredBase;
     private long _heard;   // The last write that was acknowledged to the running server.
 
     public ServerId Server => server;
@@ -46,6 +47,9 @@ internal sealed class ServerShadow(ServerId server, Func<LogIndex, EntryStamp> c
 
     /// <summary>The snapshot that the running server found at its start.</summary>
     public EntryId StartsFrom { get; set; }
+
+    /// <summary>Whether an entry was compacted, and the running server found no snapshot of it.</summary>
+    public bool HasLost(LogIndex index) => _recoveredBase >= index && StartsFrom.Index < index;
 
     /// <summary>The bytes of entries that are on their way to the disk.</summary>
     public long WaitingBytes => _pending.Sum(write => (long)write.Entries.RecordBytes);
@@ -184,6 +188,7 @@ internal sealed class ServerShadow(ServerId server, Func<LogIndex, EntryStamp> c
 
     public void Recover(LogOpened opened)
     {
+        _recoveredBase = opened.Base.Index;
         // Pending writes may have survived or not, so the recovered state counts from now on.
         var found = new LogTerms(opened.Base, opened.Terms, opened.Last);
         var stamps = new ShadowLog(Durable);

@@ -35,7 +35,7 @@ internal static partial class Catalogue
     private static Action? RollBack(Nemesis nemesis, World world)
     {
         var server = nemesis.AnyServer();
-        if (!server.IsUp || !nemesis.MayDamage(server)) return null;
+        if (!server.IsUp || server.Repairs.ChangesIdentity || !nemesis.MayDamage(server)) return null;
 
         var (log, snapshots) = (new DiskCopy(server.Disk), new DiskCopy(server.SnapshotDisk));
         var cluster = world.Protocol;

@@ -17,12 +17,16 @@ internal sealed class RepairChecks(World world, SimulatedServer server)
 
     private readonly HashSet<DiskId> _disks = [];
     private ServerId _opening;
+    private bool _isDamagedSinceOpen;
 
     /// <summary>The disk id of the log that was opened last.</summary>
     public DiskId Disk { get; private set; }
 
     /// <summary>Whether a start has verified the log since the last damage.</summary>
-    public bool IsVerified { get; set; }
+    public bool IsVerified { get; private set; }
+
+    /// <summary>Whether the disk may already belong to an identity that the server does not have yet.</summary>
+    public bool ChangesIdentity => _opening != server.Id;
 
     /// <summary>How often the machine has set data aside.</summary>
     public int SetAsides { get; private set; }
@@ -31,6 +35,8 @@ internal sealed class RepairChecks(World world, SimulatedServer server)
 
     public IOldData OldDataFor(Host host) => new OldData(server, host);
 
+    public void OnDamaged() => (IsVerified, _isDamagedSinceOpen) = (false, true);
+
     public void OnTold(object message)
     {
         switch (message)
@@ -38,9 +44,10 @@ internal sealed class RepairChecks(World world, SimulatedServer server)
             case OpenLog open:
                 _opening = open.Identity.Server;
                 if (open.SetsAside) OnSetAside(open);
+                _isDamagedSinceOpen = false;
                 break;
             case LogOpened opened:
-                (server.Id, Disk, IsVerified) = (_opening, opened.Disk, true);
+                (server.Id, Disk, IsVerified) = (_opening, opened.Disk, !_isDamagedSinceOpen);
                 world.Protocol.AddServer(server.Id);
 
                 // A log that was lost without a fault or a repair is the checks' to report.
@@ -58,7 +65,10 @@ internal sealed class RepairChecks(World world, SimulatedServer server)
     private void OnSetAside(OpenLog open)
     {
         SetAsides++;
-        var isEmpty = _disks.Count == 0 || world.Protocol[server.Id].Durable.LastIndex == LogIndex.Zero;
+
+        // A server that missed its admission has only entries that were meant for the disk admitted then.
+        var isEmpty = _disks.Count == 0 || world.Protocol[server.Id].Durable.LastIndex == LogIndex.Zero
+            || world.Protocol.HasOnlyOtherDisks(server.Id, Disk);
         world.Violations.Require(
             server.IsDamaged || isEmpty || server.Disk.Counts.Flips > 0, NeedsReason,
             $"{server.Id} has a sound log");

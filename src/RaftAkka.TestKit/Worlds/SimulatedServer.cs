@@ -88,7 +88,11 @@ internal sealed class SimulatedServer
     public bool IsDamaged
     {
         get;
-        set => (field, Repairs.IsVerified) = (value, !value && Repairs.IsVerified);
+        set
+        {
+            field = value;
+            if (value) Repairs.OnDamaged();
+        }
     }
 
     /// <summary>Whether the running node has opened its log.</summary>

@@ -30,7 +30,8 @@ internal sealed class HealingChecks(World world)
             next.Founding != FoundingId.None && next.Founding == before.Founding, OneCluster,
             $"{next} is of {next.Founding}, and {before} of {before.Founding}");
         violations.Require(
-            next.Members.Count(one => one.Role == MemberRole.Learner && HealingRules.IsRepaired(one)) <= 1,
+            next.Members.Count(one => one.Role == MemberRole.Learner && HealingRules.IsRepaired(one)
+                && !world[one.Id].IsGone) <= 1,
             OneAtATime, $"the members are {next}");
         violations.Require(Seats(next) >= world.Members.Count, NeverShrinks, $"{next} follows {before}");
 

@@ -73,7 +73,12 @@ internal sealed class HealingWorkload : IWorkload
     public void Drain()
     {
         _registers.Drain();
-        var isHealed = _world.RunUntil(IsAtFullStrength, HealsWithin);
+
+        // A dead learner holds up other repairs for a stated time.
+        var hasDeadLearner = _world.Protocol.Members.Members.Any(
+            member => member.Role == MemberRole.Learner && _world[member.Id].IsGone);
+        var isHealed = _world.RunUntil(
+            IsAtFullStrength, hasDeadLearner ? HealsWithin + HealingRules.LearnerIsGoneAfter : HealsWithin);
         var damaged = _world.Servers.Where(server => server.IsDamaged).Select(server => server.Id);
         _world.Violations.Require(
             isHealed || _world.Violations.Any, FullStrength,
