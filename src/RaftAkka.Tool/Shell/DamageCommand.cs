@@ -64,7 +64,7 @@ internal sealed class DamageCommand(IClusterCommands cluster, ILocalNodes nodes,
         }
 
         throw ToolException.Unknown(
-            $"The repair of {old} has not ended within a minute. It goes on: 'status' shows its step.");
+            $"The repair of {old} has not finished after a minute. Run 'status' to see its progress.");
 
         void Show(string? line)
         {

@@ -18,7 +18,7 @@ internal sealed record AskToJoin(MessageHeader Header, string Address, JoinReque
 /// The configuration that the sender has seen. So a late request does nothing.
 /// </param>
 /// <param name="Disk">The id that the sender's new log will have.</param>
-/// <param name="IsSpare">Whether a sender that replaces nobody is to be a replica.</param>
+/// <param name="IsSpare">Whether the sender joins as a replica if it replaces no member.</param>
 /// <param name="HasDerivedId">Whether the sender takes the name of the member that it replaces.</param>
 internal sealed record JoinRequest(LogIndex MembersIndex, DiskId Disk, bool IsSpare, bool HasDerivedId);
 

@@ -33,7 +33,7 @@ internal sealed class PreCandidate : Role
     public override ServerRole Name => ServerRole.PreCandidate;
 
     public override IEnumerable<string> Problems =>
-        _ballot.IsBootstrap ? [ServerProblems.AwaitsBootstrap(_ballot.Missing)] : [];
+        _ballot.IsBootstrap && _ballot.Missing.Any() ? [ServerProblems.AwaitsBootstrap(_ballot.Missing)] : [];
 
     public override void Begin()
     {
