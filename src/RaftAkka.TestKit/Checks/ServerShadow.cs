@@ -13,7 +13,7 @@ internal sealed class ServerShadow(ServerId server, Func<LogIndex, EntryStamp> c
 {
     private readonly Queue<Pending> _pending = new();
     private readonly List<ShadowLog> _lostWithDisks = [];
-    private LogIndex _recoveredBase;
+    private LogIndex _recoveredBase;   // Where the log began at the start; 0 once a snapshot reaches there.
     private long _heard;   // The last write that was acknowledged to the running server.
 
     public ServerId Server => server;
@@ -48,7 +48,7 @@ internal sealed class ServerShadow(ServerId server, Func<LogIndex, EntryStamp> c
     /// <summary>The snapshot that the running server found at its start.</summary>
     public EntryId StartsFrom { get; set; }
 
-    /// <summary>Whether an entry was compacted, and the running server found no snapshot of it.</summary>
+    /// <summary>Whether an entry was compacted, and the running server has no snapshot of it yet.</summary>
     public bool HasLost(LogIndex index) => _recoveredBase >= index && StartsFrom.Index < index;
 
     /// <summary>The bytes of entries that are on their way to the disk.</summary>
@@ -108,6 +108,7 @@ internal sealed class ServerShadow(ServerId server, Func<LogIndex, EntryStamp> c
     public void Store(EntryId snapshot)
     {
         if (snapshot.Index > Snapshot.Index) Snapshot = snapshot;
+        if (snapshot.Index >= _recoveredBase) _recoveredBase = LogIndex.Zero;
     }
 
     public void Promise(Term term)

@@ -25,7 +25,7 @@ internal sealed class RepairChecks(World world, SimulatedServer server)
     /// <summary>Whether a start has verified the log since the last damage.</summary>
     public bool IsVerified { get; private set; }
 
-    /// <summary>Whether the disk may already belong to an identity that the server does not have yet.</summary>
+    /// <summary>Whether the disk may already belong to the server's next identity.</summary>
     public bool ChangesIdentity => _opening != server.Id;
 
     /// <summary>How often the machine has set data aside.</summary>

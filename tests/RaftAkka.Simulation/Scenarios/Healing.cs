@@ -190,7 +190,7 @@ public sealed class Healing
         var cluster = new HealingStory();
         var (story, world) = (cluster.Story, cluster.World);
         story.User("ann").Put("a");
-        story.RunUntil(() => world.Protocol.LatestLeader is not null, "the first leader sends its first entry");
+        story.RunUntil(() => world.Protocol.LatestLeader is not null, "a leader sends the first entry");
         foreach (var server in world.Servers) server.Disk.Faults.SlowedBy = 2 * Story.Second;
         story.RunFor(Story.Second / 4);
         Assert.Equal(LogIndex.Zero, world.Protocol.CommittedIndex);

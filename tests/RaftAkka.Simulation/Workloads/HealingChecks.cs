@@ -23,6 +23,11 @@ internal sealed class HealingChecks(World world)
     private static int Seats(Configuration members) =>
         members.Members.Count(one => one.Role != MemberRole.Replica);
 
+    // No learner can have been silent for longer than the run has lasted.
+    private bool IsUnderRepair(Member member) =>
+        member.Role == MemberRole.Learner && HealingRules.IsRepaired(member)
+        && !(world[member.Id].IsGone && world.Loop.Now >= HealingRules.LearnerIsGoneAfter);
+
     private void Check(Configuration before, Configuration next)
     {
         var violations = world.Violations;
@@ -30,9 +35,7 @@ internal sealed class HealingChecks(World world)
             next.Founding != FoundingId.None && next.Founding == before.Founding, OneCluster,
             $"{next} is of {next.Founding}, and {before} of {before.Founding}");
         violations.Require(
-            next.Members.Count(one => one.Role == MemberRole.Learner && HealingRules.IsRepaired(one)
-                && !world[one.Id].IsGone) <= 1,
-            OneAtATime, $"the members are {next}");
+            next.Members.Count(IsUnderRepair) <= 1, OneAtATime, $"the members are {next}");
         violations.Require(Seats(next) >= world.Members.Count, NeverShrinks, $"{next} follows {before}");
 
         foreach (var added in next.Members.Where(one => before.Find(one.Id) is null))
