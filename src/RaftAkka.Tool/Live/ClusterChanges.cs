@@ -66,7 +66,8 @@ internal static class ClusterChanges
         if (before.SilentSeconds is not null) yield return ($"{id} answers", false);
         if (after.Healing != before.Healing)
             yield return (
-                after.Healing is { } step ? $"{id} is not a full member: {step}" : $"{id} is a full member", after.Healing is not null);
+                after.Healing is { } step ? $"{id} lacks the cluster's data: {step}" : $"{id} has the cluster's data",
+                after.Healing is not null);
         if (before.Role is not (null or ServerRole.Recovering) && after.SnapshotIndex > before.SnapshotIndex)
             yield return (string.Create(CultureInfo.InvariantCulture, $"{id} has a snapshot up to entry {after.SnapshotIndex:N0}"), false);
         if (after.Disk != before.Disk && before.Disk != DiskState.Unknown)

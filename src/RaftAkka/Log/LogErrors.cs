@@ -7,9 +7,11 @@ internal sealed class LogErrors(LogIdentity identity, string location)
 {
     private string Node => identity == LogIdentity.Unknown ? "raft" : $"raft {identity.Server}";
 
-    private string Advice =>
+    private string Advice => $"{ManualAdvice} A server with peers and raft.healing.enabled does that by itself.";
+
+    private string ManualAdvice =>
         $"Restore the file, or remove {(identity == LogIdentity.Unknown ? "this server" : identity.Server)} from the cluster and "
-        + "add it again under a new server id. A server with peers and raft.healing.enabled does that by itself.";
+        + "add it again under a new server id.";
 
     public UnusableLogException Damaged(string file, long at, string found, string evidence) => Damage(
         $"{Node}: log segment {file} in {location} is damaged at byte {at}: {found}.\n{evidence}\n"
@@ -62,7 +64,7 @@ internal sealed class LogErrors(LogIdentity identity, string location)
     public UnusableLogException NotAFile(string file, DiskException obstacle) => new(
         $"{Node}: log segment {file} is missing from {location}: {obstacle.Message}.\n"
         + "The node does not start without entries or votes that it may have acknowledged.\n"
-        + $"{obstacle.Advice} {Advice}");
+        + $"{obstacle.Advice} {ManualAdvice}");
 
     public UnusableLogException ForeignLog(string file, LogIdentity found) => new(
         $"{Node}: {location} contains the log of {Name(found)} (segment {file}), but this node is "

@@ -25,7 +25,7 @@ internal static class HealingTexts
     public const string HasNoPlace =
         "The cluster has no place for it: no member has its id, disk and address. Compare its settings with "
         + "'raftakka member list'. Its data is unchanged. A removed server returns only with an empty "
-        + "directory, and with another id or raft.healing.replace-empty = on.";
+        + "directory and another id. If it uses raft.servers, raft.healing.replace-empty = on chooses one.";
 
     public const string Rests =
         "It has needed many repairs within an hour, so it waits some minutes before the next. "
