@@ -77,6 +77,12 @@ internal sealed class NodeIdentity(
         return true;
     }
 
+    /// <summary>Call when the server has started. A log that it could read ends the suspicion.</summary>
+    public void OnReady()
+    {
+        if (_damage is null) _suspicion = null;
+    }
+
     public void Change(RestartAs restart, TimeSpan now)
     {
         (_isIdKnown, _damage, _suspicion, _newDisk) = (true, null, null, restart.NewDisk);

@@ -275,6 +275,7 @@ public sealed class RaftNode : UntypedActor
             return;
         }
 
+        _identity.OnReady();
         if (!_isReady) Announce(new RaftNodeReady(_identity.Configured.Server));
         (_isReady, _usedMachine) = (true, _isRestarting ? _usedMachine : null);
     }

@@ -45,21 +45,24 @@ public sealed class SetAsideTests : IDisposable
     public void Only_damage_that_is_found_twice_leads_to_a_new_identity(string failure)
     {
         var heals = failure is "flipped bit" or "missing segment" or "truncated segment" or "only snapshots";
-        MemberAddress[] members = [new(Owner.Server, "a:1"), new(new("n2"), "b:1")];
-        var settings = new RaftNodeSettings
-        {
-            Cluster = Owner.Cluster,
-            Server = Owner.Server,
-            Members = members,
-            DataDirectory = "d",
-        };
-        var identity =
-            new NodeIdentity(settings, () => Task.FromResult<IReadOnlyList<string>>([]), book: null);
+        var identity = ServerWithPeer();
 
         Assert.Equal(heals, identity.TryHeal(Failures[failure]));
         Assert.Null(identity.NextStart(TimeSpan.Zero).Damage);
         identity.TryHeal(Failures[failure]);
         Assert.Equal(heals, identity.NextStart(TimeSpan.Zero).Damage is not null);
+    }
+
+    [Fact]
+    public void Two_bad_reads_with_a_good_one_between_them_prove_no_damage()
+    {
+        var identity = ServerWithPeer();
+
+        identity.TryHeal(Failures["flipped bit"]);
+        identity.OnReady();
+        identity.TryHeal(Failures["flipped bit"]);
+
+        Assert.Null(identity.NextStart(TimeSpan.Zero).Damage);
     }
 
     [Fact]
@@ -163,4 +166,17 @@ public sealed class SetAsideTests : IDisposable
     private IEnumerable<string> Files() => Directory.GetFiles(_folder.Path, "*", SearchOption.AllDirectories)
         .Select(file => Path.GetRelativePath(_folder.Path, file).Replace('\\', '/'))
             .Order(StringComparer.Ordinal);
+
+    private static NodeIdentity ServerWithPeer()
+    {
+        MemberAddress[] members = [new(Owner.Server, "a:1"), new(new("n2"), "b:1")];
+        var settings = new RaftNodeSettings
+        {
+            Cluster = Owner.Cluster,
+            Server = Owner.Server,
+            Members = members,
+            DataDirectory = "d",
+        };
+        return new NodeIdentity(settings, () => Task.FromResult<IReadOnlyList<string>>([]), book: null);
+    }
 }
