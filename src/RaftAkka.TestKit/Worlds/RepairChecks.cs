@@ -26,7 +26,7 @@ internal sealed class RepairChecks(World world, SimulatedServer server)
     public bool IsVerified { get; private set; }
 
     /// <summary>Whether the disk may already belong to the server's next identity.</summary>
-    public bool ChangesIdentity => _opening != server.Id;
+    public bool ChangesIdentity => _opening != default && _opening != server.Id;
 
     /// <summary>How often the machine has set data aside.</summary>
     public int SetAsides { get; private set; }
