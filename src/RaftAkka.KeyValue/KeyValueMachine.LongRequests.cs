@@ -15,12 +15,17 @@ public sealed partial class KeyValueMachine : ILongRequests, IReadViews
     private bool CountsLeasesDown => _state is { Etcd: not null, Leases.Count: > 0 };
 
     /// <inheritdoc/>
-    public bool IsLong(ReadOnlySpan<byte> request) => request is [_, var kind, ..]
-        && (RequestKind)kind is not (RequestKind.Put or RequestKind.Delete or RequestKind.SwapIfValue
-            or RequestKind.SwapIfRevision or RequestKind.Get);
+    public bool IsLong(ReadOnlySpan<byte> request)
+    {
+        Guard.Remove(ref request);
+        return request is [_, var kind, ..]
+            && (RequestKind)kind is not (RequestKind.Put or RequestKind.Delete or RequestKind.SwapIfValue
+                or RequestKind.SwapIfRevision or RequestKind.Get);
+    }
 
     RequestCost IReadViews.CostOf(ReadOnlySpan<byte> request)
     {
+        Guard.Remove(ref request);
         if (!Request.TryDecode(request, out var decoded)) return RequestCost.Short;
 
         return decoded.Kind switch
@@ -41,7 +46,8 @@ public sealed partial class KeyValueMachine : ILongRequests, IReadViews
     }
 
     Func<ReadOnlyMemory<byte>> IReadViews.Capture(ReadOnlyMemory<byte> query) =>
-        Request.TryDecode(query.Span, out var request) ? Prepare(request, onView: true) : Malformed;
+        Unguard(ref query) is { } refusal ? () => refusal
+        : Request.TryDecode(query.Span, out var request) ? Prepare(request, onView: true) : Malformed;
 
     void IReadViews.Sweep(TimeSpan elapsed)
     {

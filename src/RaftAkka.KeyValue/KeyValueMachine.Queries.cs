@@ -10,8 +10,10 @@ public sealed partial class KeyValueMachine
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query)
     {
+        if (Unguard(ref query) is { } refusal) return refusal;
         if (Request.TryDecodeGet(query.Span, out var key)) return Get(key);
         if (Request.IsQuota(query.Span)) return Quota();
+        if (query.Span.SequenceEqual(RecordChange.VersionQuery)) return Reply.Revision(_state.Records.Version);
         if (!Request.TryDecode(query.Span, out var request)) return Reply.Refused(ReplyStatus.Malformed);
         if (request.Lease is { } lease) return new LeaseScope(_state, request.Key.ToArray()).Query(lease);
 
@@ -20,6 +22,15 @@ public sealed partial class KeyValueMachine
             RequestKind.Status => Reply.Status(_state),
             _ => Prepare(request, onView: false)(),
         };
+    }
+
+    // Returns the refusal if the query's guard does not hold.
+    private byte[]? Unguard(ref ReadOnlyMemory<byte> query)
+    {
+        var request = query.Span;
+        var refusal = Guard.Remove(ref request)?.RefusalOf(request, _state);
+        query = query[^request.Length..];
+        return refusal;
     }
 
     // On a view, the returned function may run on another thread, beside later commands.

@@ -11,10 +11,12 @@ public sealed partial class KeyValueMachine : ILongPolling
     public ILongPoll? BeginPoll(ReadOnlyMemory<byte> query, Action wake)
     {
         ArgumentNullException.ThrowIfNull(wake);
-        var canWait = Request.TryDecode(query.Span, out var request) && request.Kind == RequestKind.Watch
+        var bytes = query.Span;
+        var guard = Guard.Remove(ref bytes);
+        var canWait = Request.TryDecode(bytes, out var request) && request.Kind == RequestKind.Watch
             && WatchRead.AnswerWithoutReading(_state, request.Watch) is null
             && !WatchRead.IsLong(_state, request.Watch);
-        return canWait ? new Poll(this, request.Watch, wake) : null;
+        return canWait ? new Poll(this, request.Watch, wake, guard) : null;
     }
 
     private void Replace(KeyValueState state)
@@ -25,7 +27,7 @@ public sealed partial class KeyValueMachine : ILongPolling
         _watches.OnReplaced(seen);
     }
 
-    private sealed class Poll(KeyValueMachine machine, WatchRequest request, Action wake) : ILongPoll
+    private sealed class Poll(KeyValueMachine machine, WatchRequest request, Action wake, Guard? guard) : ILongPoll
     {
         private readonly Watch _watch = new(request.Query, request.Cursor, wake);
         private bool _isRunning = request.IsRunning;
@@ -47,6 +49,9 @@ public sealed partial class KeyValueMachine : ILongPolling
 
         private byte[] Read(out bool isIdle)
         {
+            isIdle = false;
+            if (guard?.RefusalOf([], machine._state) is { } refusal) return refusal;
+
             // A watch that still waits needs none of the changes since it began to.
             if (_watch.Place is not null) _watch.Pass(machine.Revision);
 
@@ -54,7 +59,6 @@ public sealed partial class KeyValueMachine : ILongPolling
             if (!WatchRead.IsLong(machine._state, now)) return new WatchRead(machine._state, now).Answer(out isIdle);
 
             // The client asks again, and that query runs beside the commands.
-            isIdle = false;
             return Reply.Watch(_watch.Cursor, count: 0, items: []);
         }
     }

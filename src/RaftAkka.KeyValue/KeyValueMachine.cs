@@ -65,6 +65,8 @@ public sealed partial class KeyValueMachine : IStateMachine, IManagedState, ITim
 
         // An older leader did not know this command, so the servers of its version refuse it.
         if (Request.ClaimedLevelOf(body) > command.FeatureLevel) return Reply.Refused(ReplyStatus.Malformed);
+        if (RecordChange.Decode(body) is { } change) return change.ApplyTo(_state);
+        if (Guard.Remove(ref body)?.RefusalOf(body, _state) is { } unmet) return unmet;
         if (Request.TryDecodePut(body, out var key, out var value)) return Put(key, value);
 
         if (!Request.TryDecode(body, out var request)) return Reply.Refused(ReplyStatus.Malformed);

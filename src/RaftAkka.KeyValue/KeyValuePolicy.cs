@@ -38,6 +38,11 @@ public sealed class KeyValuePolicy : IKeyPolicy
     }
 
     /// <inheritdoc/>
-    /// <remarks>The settings of the store, and compaction of its history.</remarks>
-    public bool NeedsAdmin(ReadOnlySpan<byte> command) => Request.KindOf(command) is RequestKind.Compact or RequestKind.Configure;
+    /// <remarks>The settings of the store, compaction of its history, and the users of its etcd endpoints.</remarks>
+    public bool NeedsAdmin(ReadOnlySpan<byte> command)
+    {
+        Guard.Remove(ref command);
+        return Request.KindOf(command) is RequestKind.Compact or RequestKind.Configure
+            || command is [_, (byte)RequestKind.ChangeRecord, ..];
+    }
 }

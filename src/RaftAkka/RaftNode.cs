@@ -173,8 +173,8 @@ public sealed class RaftNode : UntypedActor
 
     private void StartActors()
     {
-        var memory = _memory = new GroupMemory(Settings, _parts.Memory) { Capacity = _parts.Capacity };
-        var stateMachine = _features = new Lazy<MachineFeatures>(() => memory.ClaimWith(new(_parts.Machine())));
+        var (group, memory) = (Group, _memory = new GroupMemory(Settings, _parts.Memory) { Capacity = _parts.Capacity });
+        var stateMachine = _features = new Lazy<MachineFeatures>(() => memory.ClaimWith(new(group.Machine = _parts.Machine())));
         _snapshots.State = new StateStorage(() => stateMachine.Value.Disk is { } disk ? _parts.Engine(disk) : null);
         var log = Start(_parts.Log, "log");
         var snapshots = Start(SnapshotWriter.Props(_snapshots), "snapshots");

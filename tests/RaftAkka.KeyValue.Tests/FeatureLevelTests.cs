@@ -55,11 +55,20 @@ public sealed class FeatureLevelTests
         Request.Leasing(new RenewLeases([Lease]), dialect: Dialect.Etcd),
     ];
 
+    private static readonly byte[][] LevelTwo =
+    [
+        new RecordChange("r", 0, [1]).Encode(),
+        new RecordChange("r", 0, null).Encode(),
+        new Guard(0).Around(Request.Put("k"u8, "w"u8)),
+        new Guard(0, [KeyRange.Between("k", "l")]).Around(Request.Leasing(new RevokeLease(Lease))),
+    ];
+
     // These are malformed as commands of level 0. Add new commands and queries here.
     private static readonly byte[][] Others =
     [
         Request.Get("k"u8),
         Request.Quota(),
+        RecordChange.VersionQuery,
         Request.Hash(0),
         Request.Leasing(new GetLease(Lease, [])),
         Request.Leasing(new ListLeases(default)),
@@ -68,9 +77,9 @@ public sealed class FeatureLevelTests
     [Fact]
     public void Every_kind_of_request_and_of_operation_has_a_sample()
     {
-        byte[][] samples = [.. LevelZero, .. Others];
+        byte[][] samples = [.. LevelZero, .. LevelTwo, .. Others];
 
-        Assert.Equal([RequestKind.None], Enum.GetValues<RequestKind>().Except(samples.Select(sample => Request.KindOf(sample))));
+        Assert.Equal([RequestKind.None], Enum.GetValues<RequestKind>().Except(samples.Select(sample => (RequestKind)sample[1])));
         Assert.Empty(typeof(Operation).GetNestedTypes(BindingFlags.NonPublic)
             .Where(type => type.BaseType == typeof(Operation))
             .Except(samples.Where(sample => Request.KindOf(sample) == RequestKind.Transaction)
@@ -104,6 +113,25 @@ public sealed class FeatureLevelTests
         Assert.Equal(
             "823dc1ec46f34c5acab2d8a05607a4af",
             Convert.ToHexStringLower(SHA256.HashData([.. commands.SelectMany(command => Outcome(command, level: 1))]))[..32]);
+    }
+
+    [Fact]
+    public void A_command_of_level_2_is_malformed_if_its_leader_did_not_know_that_level() =>
+        Assert.All(LevelTwo, command =>
+        {
+            Assert.Equal(2, new KeyValueMachine().FeatureLevelOf(command));
+            Assert.Equal(Outcome([], level: 1), Outcome(command, level: 1));
+        });
+
+    [Fact]
+    public void Level_2_keeps_its_results_and_states()
+    {
+        var commands = LevelTwo.SelectMany(
+            sample => Enumerable.Range(0, sample.Length).SelectMany(at => Variants(sample, at).Take(4).Append(sample)));
+
+        Assert.Equal(
+            "aa0dd435c14535f03a8e3cf81af87a38",
+            Convert.ToHexStringLower(SHA256.HashData([.. commands.SelectMany(command => Outcome(command, level: 2))]))[..32]);
     }
 
     [Fact]

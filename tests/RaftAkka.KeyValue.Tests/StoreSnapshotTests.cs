@@ -205,7 +205,7 @@ public sealed class StoreSnapshotTests
     }
 
     [Theory]
-    [InlineData("06" + "0000000000000000" + "00000000", "format version 6")]
+    [InlineData("07" + "0000000000000000" + "00000000", "format version 7")]
     [InlineData("01" + "FFFFFFFFFFFFFFFF" + "00000000", "revision -1")]
     [InlineData("01" + "0100000000000000" + "FFFFFFFF", "4294967295 keys")]
     [InlineData("01" + "0100000000000000" + "FFFFFF7F", "is truncated")]

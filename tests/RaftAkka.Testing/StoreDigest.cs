@@ -29,6 +29,9 @@ internal static class StoreDigest
             Append(hash, compactedAt);
         }
 
+        using var records = new MemoryStream();
+        if (state.Records.Version > 0) state.Records.WriteTo(records);
+        hash.AppendData(records.ToArray());
         Append(hash, state.History.Count);
         foreach (var position in state.History.Positions)
         {

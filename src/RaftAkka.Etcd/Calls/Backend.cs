@@ -41,6 +41,7 @@ internal sealed class Backend : IAsyncDisposable
         (Options, Log, Stopping) = (options, log, _stopping.Token);
         Member = new LocalMember(system, server, options.Timeout);
         Client = RaftClient.Start(system, settings, ClientName(server));
+        Records = new EndpointRecords(Client, RaftHost.Of(system).Groups[server.Group.Value]);
         _plan = RaftHost.Of(system).Memory;
         var (calls, renewals) = options.SharesOf(_plan.Heap);
         _plan.Claim(this, calls, renewals);
@@ -65,6 +66,8 @@ internal sealed class Backend : IAsyncDisposable
     /// It has all rights, so a caller's requests go through its <see cref="EndpointCall"/>.
     /// </summary>
     public RaftClient Client { get; }
+
+    public EndpointRecords Records { get; }
 
     /// <summary>Writes that also read queue here, as many as the memory has room for their results.</summary>
     public SemaphoreSlim AnswerSlots { get; }

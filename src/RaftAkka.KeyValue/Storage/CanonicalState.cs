@@ -4,7 +4,7 @@ using RaftAkka.Protocol;
 namespace RaftAkka.KeyValue.Storage;
 
 /// <summary>
-/// The bytes by which servers compare their stores: revision, settings, leases, and every key with its value.
+/// The bytes by which servers compare their stores: revision, settings, records, leases, and every key with its value.
 /// The history is left out: a snapshot of format 1 has none, so correct servers can differ in it.
 /// </summary>
 internal sealed class CanonicalState(KeyValueState state, CapturedLease[] leases) : ISnapshotSource
@@ -19,6 +19,7 @@ internal sealed class CanonicalState(KeyValueState state, CapturedLease[] leases
         Write(destination, settings.HistoryAge.Ticks, settings.HistoryRevisions, settings.HistoryBytesMax);
         Write(destination, state.MemoryLimit);
         if (state.Etcd is var (openedAt, compactedAt)) Write(destination, openedAt, compactedAt);
+        if (state.Records.Version > 0) state.Records.WriteTo(destination);
         foreach (var (lease, remaining) in leases.OrderBy(captured => captured.Lease.Id.Value))
         {
             var left = remaining?.Ticks ?? StateSnapshot.NotStarted;

@@ -43,6 +43,9 @@ internal sealed partial class KeyValueState
     /// <summary>Null before the first command by etcd's rules.</summary>
     public EtcdState? Etcd { get; set; }
 
+    /// <summary>The records of etcd endpoints. Any thread may read them.</summary>
+    public RecordTable Records { get; set; } = RecordTable.Empty;
+
     public KeyValueSettings Settings { get; private set; } = new();
 
     /// <summary>The leases. A captured state has none: <see cref="LeaseTable.Capture"/> returns them.</summary>

@@ -54,11 +54,13 @@ internal sealed class SnapshotReader
         var settings = version == 1 ? new KeyValueSettings() : ReadSettings();
         var limit = version > 3 ? ReadMemoryLimit(min: version > 4 ? 0 : 1) : 0;
         EtcdState? etcd = version > 4 ? ReadEtcd() : null;
+        var records = version > 5 ? RecordTable.Read(_snapshot) : RecordTable.Empty;
+        Require(version <= 5 || records.Version > 0, "has records without a version");
         if (version > 2) ReadLeases();
         var entries = EntryTree.FromSorted((int)count, ReadCurrent);
         var state = new KeyValueState(_revision, _compacted, settings, entries, _size)
         {
-            Leases = _leases, MemoryLimit = limit, Etcd = etcd,
+            Leases = _leases, MemoryLimit = limit, Etcd = etcd, Records = records,
         };
         if (version > 1) ReadHistory(state);
         Require(_snapshot.ReadByte() < 0, "continues after its end");

@@ -7,7 +7,7 @@ namespace RaftAkka.KeyValue.Storage;
 /// <summary>
 /// The format of the store in a snapshot. Equal stores have equal bytes. All numbers are little-endian:
 /// <code>
-/// offset  0  u8   version of this format, 5
+/// offset  0  u8   version of this format, 6
 ///         1  i64  revision of the store
 ///         9  u32  number of entries
 ///        13  i64  earliest revision that can be read
@@ -18,7 +18,8 @@ namespace RaftAkka.KeyValue.Storage;
 ///        53  i64  memory limit, or 0
 ///        61  i64  revision at the first command by etcd's rules
 ///        69  i64  revision of the last compaction by etcd's rules, or -1
-///        77  u32  number of leases; for each, sorted by their ids:
+///        77  the records, as in <see cref="RecordTable"/>
+///            u32  number of leases; for each, sorted by their ids:
 ///                 i64  id
 ///                 i64  time to live in ticks of 100 ns
 ///                 i64  remaining time in ticks of 100 ns; the largest i64 if the next clock tick starts it
@@ -39,13 +40,15 @@ namespace RaftAkka.KeyValue.Storage;
 ///                 u8   whether it deleted the key: 0 or 1
 ///                      the entry before the change, as above; with zeros and without a value if the key did not exist
 /// </code>
-/// Earlier versions are still read. Version 4 lacks the two numbers for etcd, and has no long keys. Version 3 has no memory limit,
+/// Earlier versions are still read. Version 5 has no records.
+/// Version 4 lacks the two numbers for etcd, and has no long keys. Version 3 has no memory limit,
 /// and version 2 no leases either. Version 1 also ends its head at offset 13 and has no history. A store writes the earliest
 /// version from 2 on that holds its state, so that older servers can install its snapshots during an upgrade.
 /// </summary>
 internal sealed class StateSnapshot(KeyValueState state, CapturedLease[] leases) : ISnapshotSource
 {
-    public const byte FormatVersion = 5;
+    public const byte FormatVersion = 6;
+    public const byte VersionWithoutRecords = 5;
     public const byte VersionWithoutEtcd = 4;
     public const byte VersionWithoutMemoryLimit = 3;
     public const byte VersionWithoutLeases = 2;
@@ -60,7 +63,8 @@ internal sealed class StateSnapshot(KeyValueState state, CapturedLease[] leases)
     public void WriteTo(Stream destination)
     {
         Span<byte> head = stackalloc byte[HeadBytes];
-        var version = head[0] = state.Etcd is not null ? FormatVersion
+        var version = head[0] = state.Records.Version > 0 ? FormatVersion
+            : state.Etcd is not null ? VersionWithoutRecords
             : state.MemoryLimit > 0 ? VersionWithoutEtcd
             : leases.Length > 0 || HistoryHasLeases() ? VersionWithoutMemoryLimit
             : VersionWithoutLeases;
@@ -81,6 +85,7 @@ internal sealed class StateSnapshot(KeyValueState state, CapturedLease[] leases)
             destination.Write(head[..(2 * sizeof(long))]);
         }
 
+        if (version > VersionWithoutRecords) state.Records.WriteTo(destination);
         if (version > VersionWithoutLeases) WriteLeases(destination);
         foreach (var entry in state.Entries) Write(destination, entry.Key, entry.Value, entry.Version);
 

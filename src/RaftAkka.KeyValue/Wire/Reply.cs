@@ -50,6 +50,9 @@ internal enum ReplyStatus : byte
 
     /// <summary>A put keeps the value or the lease of a key that does not exist.</summary>
     KeyNotFound = 15,
+
+    /// <summary>The records have changed since the <see cref="Guard"/>. Their i64 version follows.</summary>
+    Outdated = 16,
 }
 
 /// <summary>

@@ -9,7 +9,7 @@ namespace RaftAkka.KeyValue.Wire;
 internal static partial class ReplyReader
 {
     public static ReplyStatus? Status(ReadOnlyMemory<byte> bytes) =>
-        bytes.Span is [Reply.FormatVersion, <= (byte)ReplyStatus.KeyNotFound and var status, ..]
+        bytes.Span is [Reply.FormatVersion, <= (byte)ReplyStatus.Outdated and var status, ..]
             ? (ReplyStatus)status
             : null;
 

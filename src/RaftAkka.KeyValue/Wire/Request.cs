@@ -27,6 +27,9 @@ internal enum RequestKind : byte
     ListLeases = 22,
     Hash = 23,
     Quota = 32,
+    ChangeRecord = 40,
+    RecordsVersion = 41,
+    Guarded = 42,
 }
 
 /// <summary>
@@ -51,11 +54,15 @@ internal enum RequestKind : byte
 /// Hash            i64 revision (0: the current one); only in version 2
 /// </code>
 /// Version 2 is for etcd's rules (<see cref="Dialect"/>), and also has Transaction, Compact and RenewLeases.
+/// Version 3 has <see cref="RecordChange"/> and <see cref="Guard"/>, which decode their own bytes.
 /// </summary>
 internal readonly ref struct Request
 {
     /// <summary>The highest feature level that this version knows. docs/contributing.md says when and how to raise it.</summary>
-    public const byte FeatureLevelMax = 1;
+    public const byte FeatureLevelMax = 2;
+
+    /// <summary>The version of the requests of feature level 2.</summary>
+    public const byte RecordsVersion = 3;
 
     private const byte FormatVersion = 1;
     private const byte EtcdVersion = FormatVersion + (byte)Dialect.Etcd;
@@ -258,7 +265,10 @@ internal readonly ref struct Request
 
     /// <summary>The feature level of a request. Invalid bytes have level 0, so that they suspend no server.</summary>
     public static byte FeatureLevelOf(ReadOnlySpan<byte> bytes) =>
-        ClaimedLevelOf(bytes) is > 0 and var level && TryDecode(bytes, out _) ? level : (byte)0;
+        ClaimedLevelOf(bytes) is > 0 and var level
+            && (Guard.Remove(ref bytes) is null && RecordChange.Decode(bytes) is not null || TryDecode(bytes, out _))
+            ? level
+            : (byte)0;
 
     /// <summary>The feature level that the first byte names, whether or not the rest is valid.</summary>
     public static byte ClaimedLevelOf(ReadOnlySpan<byte> bytes) =>

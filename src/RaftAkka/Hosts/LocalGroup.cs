@@ -1,5 +1,6 @@
 using Akka.Actor;
 using RaftAkka.Access;
+using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 
 namespace RaftAkka.Hosts;
@@ -18,6 +19,9 @@ internal sealed class LocalGroup
 
     /// <summary>The actor of the server's node; null before its start.</summary>
     public IActorRef? Node { get; set; }
+
+    /// <summary>The server's latest state machine; null before the first.</summary>
+    public IStateMachine? Machine { get; set; }
 
     /// <summary>Whether the server is stopped while its host runs. Messages for it are lost.</summary>
     public bool IsPaused { get; set; }

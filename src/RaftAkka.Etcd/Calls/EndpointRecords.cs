@@ -1,0 +1,108 @@
+using Grpc.Core;
+using RaftAkka.Client;
+using RaftAkka.Hosts;
+using RaftAkka.KeyValue;
+using RaftAkka.KeyValue.Etcd;
+using RaftAkka.KeyValue.Storage;
+using RaftAkka.KeyValue.Wire;
+using RaftAkka.Protocol;
+
+namespace RaftAkka.Etcd.Calls;
+
+/// <summary>An endpoint's copy of the store's <see cref="RecordTable"/>. Thread-safe.</summary>
+/// <param name="client">The endpoint's client.</param>
+/// <param name="server">The endpoint's own server.</param>
+internal sealed class EndpointRecords(RaftClient client, LocalGroup server)
+{
+    private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly Lock _gate = new();
+    private volatile RecordTable _newest = RecordTable.Empty;
+    private Task _fetch = Task.CompletedTask;
+
+    /// <summary>The newest table that the own server has applied, or the leader has sent.</summary>
+    public RecordTable Current => Learn((server.Machine as KeyValueMachine)?.State.Records ?? _newest);
+
+    /// <summary>Reads the table linearizably.</summary>
+    public async Task<RecordTable> RefreshAsync(CancellationToken stop)
+    {
+        var reply = await Queueing.WithinTimeout.RunAsync(
+            () => client.QueryAsync(RecordChange.VersionQuery, ReadConsistency.Linearizable, null, stop));
+
+        // Release 0.2.0 refuses the query, and only answers at all while there has never been a record.
+        return await CatchUpAsync(ReplyReader.Revision(reply) ?? 0, stop);
+    }
+
+    /// <summary>Gets a version that the cluster has. If the own server lags, a command reads it.</summary>
+    public async Task<RecordTable> CatchUpAsync(long version, CancellationToken stop)
+    {
+        while (Current.Version < version)
+        {
+            lock (_gate)
+                if (_fetch.IsCompleted) _fetch = SendAsync(RecordChange.None, CancellationToken.None);
+            await _fetch.WaitAsync(stop);
+        }
+
+        return Current;
+    }
+
+    /// <summary>Changes a record atomically.</summary>
+    /// <param name="name">The record's name.</param>
+    /// <param name="change">Maps the old value to the new one, perhaps repeatedly. Null is no record.</param>
+    /// <param name="stop">Ends the wait. The change may still be applied.</param>
+    public async Task ChangeAsync(string name, Func<byte[]?, byte[]?> change, CancellationToken stop)
+    {
+        for (var table = await RefreshAsync(stop); ; table = Current)
+        {
+            var old = table.Find(name);
+            var value = change(old?.Value);
+            if (value is null ? old is null : old?.Value.SequenceEqual(value) is true) return;
+
+            if (table.Version == 0) await RequireThisReleaseAsync(stop);
+            if (await SendAsync(new RecordChange(name, old?.Version ?? 0, value), stop)) return;
+        }
+    }
+
+    private RecordTable Learn(RecordTable table)
+    {
+        if (table.Version <= _newest.Version) return _newest;
+        lock (_gate) return table.Version > _newest.Version ? _newest = table : _newest;
+    }
+
+    private async Task<bool> SendAsync(RecordChange change, CancellationToken stop)
+    {
+        if (change.Value?.Length > RecordTable.ValueBytesMax) throw Full(change);
+
+        var reply = await Queueing.WithinTimeout.RunAsync(
+            () => client.ExecuteAsync(change.Encode(), null, stop));
+        if (ReplyReader.Status(reply) == ReplyStatus.ValueOutOfLimits) throw Full(change);
+
+        var (isApplied, table) = RecordChange.ReadReply(EtcdStoreException.ThrowIfRefused(reply, "a record"));
+        Learn(table);
+        return isApplied;
+    }
+
+    private static RpcException Full(RecordChange change) => EtcdErrors.Of(
+        StatusCode.ResourceExhausted,
+        $"raftakka: the record '{change.Name}' does not fit. Users and roles may take "
+        + $"{RecordTable.ValueBytesMax >> 10} KiB, and all records of the endpoints "
+        + $"{RecordTable.BytesMax >> 10} KiB. Nothing was changed. Delete some.");
+
+    // An older server could not apply the command, and there is no way back. After a restart of the whole
+    // cluster, nobody knows the release of a member that is down.
+    private async Task RequireThisReleaseAsync(CancellationToken stop)
+    {
+        var servers = (await client.StatusAsync(StatusTimeout, stop)).Servers;
+        foreach (var member in servers.SelectMany(one => one.Status?.View.Members ?? [])
+                     .Concat(server.View.Members))
+        {
+            var status = servers.FirstOrDefault(one => one.Status?.Server == member.Server)?.Status;
+            if (status is null || status.Release < ReleaseLevel.Current)
+                throw EtcdErrors.Of(
+                    StatusCode.FailedPrecondition,
+                    $"raftakka: this needs a release after 0.2.0 on every member, and {member.Server} "
+                    + (status is null ? "does not answer. Start it" : "runs an older one. Upgrade it")
+                    + ", or remove it. Nothing was changed.");
+        }
+    }
+}
