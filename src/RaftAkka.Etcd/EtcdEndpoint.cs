@@ -71,6 +71,12 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
         ActorSystem system, RaftNodeSettings server, EtcdOptions options)
     {
         var addresses = await FindFreeAsync(options.Listen!).ConfigureAwait(false);
+        var advertised = options.Advertise ?? Reachable(options.Listen!, addresses, server);
+
+        // As in etcd, but only where clients need it: a firewall may cover only IPv4.
+        if (addresses[0].Address.Equals(IPAddress.Any)
+            && await HasOnlyIPv6Async(advertised).ConfigureAwait(false))
+            addresses = await FindFreeAsync($"[::]:{addresses[0].Port}").ConfigureAwait(false);
         var log = Logging.GetLogger(
             system, $"akka://{system.Name}/user/{Backend.ClientName(server)}");
         var ofCluster = TlsSettings.From(system.Settings.Config);
@@ -106,7 +112,6 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
             throw CannotListen(options.Listen!, refused);
         }
 
-        var advertised = options.Advertise ?? Reachable(options.Listen!, addresses, server);
         var url = $"{(tls is null ? "http" : "https")}://{advertised}";
         RaftHost.Of(system).Groups[server.Group.Value].EndpointUrl = url;
         log.Info(LogId.EtcdListening, "raft {0}: serving etcd's API at {1}", server.Server, url);
@@ -170,6 +175,14 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
 
         var own = server.Members.Single(member => member.Server == server.Server).Address;
         return $"{own[..own.LastIndexOf(':')]}:{addresses[0].Port}";
+    }
+
+    private static async Task<bool> HasOnlyIPv6Async(string address)
+    {
+        var lookup = Dns.GetHostAddressesAsync(Addresses.HostOf(address));
+        await ((Task)lookup).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return lookup is { IsCompletedSuccessfully: true, Result: [_, ..] hosts } && Socket.OSSupportsIPv6
+            && hosts.All(host => host.AddressFamily == AddressFamily.InterNetworkV6);
     }
 
     private static RaftConfigurationException CannotListen(string address, Exception refused) => new(

@@ -14,6 +14,11 @@ internal sealed class ComparedServer(Process process, string directory, GrpcChan
 
     public string Name => Path.GetFileName(process.StartInfo.FileName);
 
+    public HttpClient Http { get; } = new(new SocketsHttpHandler { UseProxy = false })
+    {
+        BaseAddress = new Uri($"http://{channel.Target}"),
+    };
+
     public KV.KVClient Keys { get; } = new(channel);
 
     public Lease.LeaseClient Leases { get; } = new(channel);
@@ -50,6 +55,7 @@ internal sealed class ComparedServer(Process process, string directory, GrpcChan
     public async ValueTask DisposeAsync()
     {
         channel.Dispose();
+        Http.Dispose();
         if (!process.HasExited) process.Kill();
         await process.WaitForExitAsync();
         process.Dispose();

@@ -129,6 +129,26 @@ internal sealed class DifferentialRun(ServerPair pair, Random random) : IDisposa
     private Task<TAnswer?> CompareAsync<TAnswer>(
         IMessage request, Func<ComparedServer, CallOptions, AsyncUnaryCall<TAnswer>> send,
         Action<TAnswer>? allow = null)
-        where TAnswer : class, IMessage =>
-        pair.CompareAsync(request, (server, call) => send(server, call).ResponseAsync, allow);
+        where TAnswer : class, IMessage, new()
+    {
+        if (random.Next(3) > 0 || JsonCalls.PathOf(request) is not { } path)
+            return pair.CompareAsync(request, (server, call) => send(server, call).ResponseAsync, allow);
+
+        var json = new JsonSerializerStyle(random).Write(request);
+        pair.Count("sent as JSON");
+        return pair.CompareAsync(request, SendJsonAsync, allow);
+
+        async Task<TAnswer> SendJsonAsync(ComparedServer server, CallOptions call)
+        {
+            try
+            {
+                return await JsonCalls.SendAsync<TAnswer>(server, path, json);
+            }
+            catch (RpcException error) when (server == pair.Etcd && JsonCalls.IsUnreadable(error))
+            {
+                pair.Count("sent as JSON, in a spelling for another version of etcd");
+                return await send(server, call);
+            }
+        }
+    }
 }

@@ -30,6 +30,7 @@ static async Task<int> RunAsync(int requests, int seed, CancellationToken stop)
         var pair = new ServerPair(etcd, ours);
         using var run = new DifferentialRun(pair, new Random(seed));
         await run.RunAsync(requests, stop);
+        await new GatewayCases(pair).RunAsync();
 
         foreach (var (outcome, count) in pair.Outcomes) Console.WriteLine($"{count,8}  {outcome}");
         Console.WriteLine($"Seed {seed}: {pair.Requests} requests and {run.Events} events, no difference.");

@@ -36,8 +36,7 @@ internal sealed class ServerPair(ComparedServer etcd, ComparedServer ours)
         Requests++;
         Require(outcomes[0].Equals(outcomes[1]), request, outcomes[0], outcomes[1]);
 
-        var outcome = $"{request.Descriptor.Name}: {outcomes[0] as string ?? "answered"}";
-        Outcomes[outcome] = Outcomes.GetValueOrDefault(outcome) + 1;
+        Count($"{request.Descriptor.Name}: {outcomes[0] as string ?? "answered"}");
         if (outcomes[0] is not TAnswer answer) return null;
 
         Revision = Math.Max(Revision, HeaderOf(answer)?.Revision ?? 0);
@@ -59,6 +58,8 @@ internal sealed class ServerPair(ComparedServer etcd, ComparedServer ours)
             }
         }
     }
+
+    public void Count(string outcome) => Outcomes[outcome] = Outcomes.GetValueOrDefault(outcome) + 1;
 
     public void Require(bool isEqual, IMessage request, object? ofEtcd, object? ofOurs)
     {

@@ -22,6 +22,9 @@ internal sealed class EndpointCall(
     /// <summary>The memory for each byte of a message: as it was sent, as objects, and translated.</summary>
     public const int Copies = 4;
 
+    /// <summary>The memory for each nested message or item of a list, however small it was sent.</summary>
+    public const int ItemBytes = 256;
+
     private const int UncountedBytesMax = 256;
     private const int SmallEventsBytesMax = Copies * 64 * 1024;
     private const long Ended = long.MinValue / 2;

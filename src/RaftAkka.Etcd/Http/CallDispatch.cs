@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using RaftAkka.Access;
 using RaftAkka.Etcd.Calls;
 using RaftAkka.Etcd.Services;
@@ -38,9 +39,11 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
         if (HttpMethods.IsPost(request.Method)) return ServeAsync(context, route, toGrpc, serve);
 
         context.Response.Headers.Allow = HttpMethods.Post;
+        var refusal = request.Headers.SecWebSocketKey.Count > 0
+            ? "raftakka: WebSocket is not served. Use gRPC, or POST the request and read the answer's lines."
+            : "Method Not Allowed";
         JsonGateway.Refuse(
-            context.Response, new Status(StatusCode.Unimplemented, "Method Not Allowed"),
-            StatusCodes.Status405MethodNotAllowed);
+            context.Response, new(StatusCode.Unimplemented, refusal), StatusCodes.Status405MethodNotAllowed);
         return Task.CompletedTask;
     }
 
@@ -63,6 +66,8 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
         var grant = usesTls ? context.Features.Get<Grant>() ?? throw EtcdErrors.PermissionDenied : null;
         var leader = context.Request.Headers[toJson is null ? "hasleader" : "Grpc-Metadata-hasleader"];
         var memory = route.Renews ? backend.Renewals : route.IsLasting ? backend.OpenStreams : backend.Memory;
+        using var closing =
+            route is { IsLasting: true, Renews: false } ? HalfClose.Aborts(context) : default;
         using var call = new EndpointCall(backend, grant, memory, context.RequestAborted)
         {
             RequiresLeader = leader == "true",
@@ -72,6 +77,10 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
         {
             if (route.Paths.Length > 0) call.Require(Roles.Client);   // gRPC's health needs no role.
             call.Reserve(route.IsLasting ? LastingCallBytes : CallBytes);
+
+            // Before the first read. HTTP/2 measures the rate for all calls of a connection together.
+            if (route.IsLasting && context.Features.Get<IHttpMinRequestBodyDataRateFeature>() is { } rate)
+                rate.MinDataRate = null;
             if (toJson is not null)
             {
                 await toJson(context, call);

@@ -45,6 +45,7 @@ internal sealed class EtcdConnections(
 
     private void Configure(ListenOptions listen)
     {
+        listen.Use(next => connection => HalfClose.ServeAsync(connection, next));
         if (tls is not var (handshakes, rules))
         {
             listen.Use(next => connection => DetectProtocolAsync(connection, next));
@@ -72,10 +73,11 @@ internal sealed class EtcdConnections(
     // Without TLS nothing negotiates the protocol, but HTTP/2 begins with a word that is no method.
     private static async Task DetectProtocolAsync(ConnectionContext connection, ConnectionDelegate next)
     {
+        bool isHttp2;
         using (var timeout = new CancellationTokenSource(FirstBytesTimeout))
         {
             var first = (await connection.Transport.Input.ReadAtLeastAsync(3, timeout.Token)).Buffer;
-            var isHttp2 = new System.Buffers.SequenceReader<byte>(first).IsNext("PRI"u8);
+            isHttp2 = new System.Buffers.SequenceReader<byte>(first).IsNext("PRI"u8);
             connection.Transport.Input.AdvanceTo(first.Start);
             if (isHttp2)
             {
@@ -84,7 +86,7 @@ internal sealed class EtcdConnections(
             }
         }
 
-        await next(connection);
+        await (isHttp2 ? next(connection) : HalfClose.ServePlainAsync(connection, next));
     }
 
     // Kestrel only chooses between the protocols by what TLS has negotiated.

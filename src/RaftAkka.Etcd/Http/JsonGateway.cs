@@ -4,7 +4,6 @@ using System.Text.Json;
 using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using Microsoft.AspNetCore.WebUtilities;
 using RaftAkka.Etcd.Calls;
 using RaftAkka.Etcd.Services;
@@ -73,8 +72,6 @@ internal sealed class JsonGateway : IRouteBinder
         where TResponse : class, IMessage =>
         Add(route, async (context, call) =>
         {
-            if (context.Features.Get<IHttpMinRequestBodyDataRateFeature>() is { } rate)
-                rate.MinDataRate = null;
             context.Response.ContentType = "application/json";
             var requests = RequestsOf(context, call, StreamedRequests.BytesMax);
             var stream = new CallStream<TRequest, TResponse>(
@@ -94,9 +91,9 @@ internal sealed class JsonGateway : IRouteBinder
             }
         });
 
-    // Base64 takes a third more.
+    // Base64 takes a third more, and some serializers escape some of its letters.
     private static JsonRequests RequestsOf(HttpContext context, EndpointCall call, int messageBytesMax) =>
-        new(context.Request.BodyReader, messageBytesMax / 2 * 3, call);
+        new(context.Request.BodyReader, 2 * messageBytesMax, call);
 
     // With one write, because some clients expect each object in an HTTP chunk of its own.
     private static async Task WriteLineAsync(HttpResponse response, string name, Action<Utf8JsonWriter> write)

@@ -19,9 +19,7 @@ internal sealed class JsonRequests(PipeReader body, int bytesMax, EndpointCall c
     // The bytes, and their text in UTF-16, in addition to the copies of any message.
     private const int Copies = EndpointCall.Copies + 2;
 
-    private static readonly JsonParser Strict = new(new JsonParser.Settings(DepthMax));
-    private static readonly JsonParser Lenient =
-        new(new JsonParser.Settings(DepthMax).WithIgnoreUnknownFields(true));
+    private static readonly JsonReaderOptions Options = new() { MaxDepth = DepthMax };
 
     private long _reserved;
 
@@ -31,7 +29,7 @@ internal sealed class JsonRequests(PipeReader body, int bytesMax, EndpointCall c
     {
         call.Release(_reserved);
         _reserved = 0;
-        var (state, scanned) = (new JsonReaderState(new JsonReaderOptions { MaxDepth = DepthMax }), 0L);
+        var (state, scanned) = (new JsonReaderState(Options), 0L);
         while (true)
         {
             var read = await body.ReadAsync(stop);
@@ -43,7 +41,7 @@ internal sealed class JsonRequests(PipeReader body, int bytesMax, EndpointCall c
                 if (isComplete)
                 {
                     consumed = examined = read.Buffer.GetPosition(scanned);
-                    return Parse<TRequest>(Encoding.UTF8.GetString(read.Buffer.Slice(0, scanned)));
+                    return Parse<TRequest>(read.Buffer.Slice(0, scanned));
                 }
 
                 if (!read.IsCompleted) continue;
@@ -53,8 +51,9 @@ internal sealed class JsonRequests(PipeReader body, int bytesMax, EndpointCall c
                     ? null
                     : throw EtcdErrors.Invalid("raftakka: the body ends before its JSON object does.");
             }
-            catch (Exception invalid) when (invalid is JsonException or IOException)
+            catch (Exception invalid) when (invalid is JsonException or InvalidOperationException)
             {
+                // The reader throws the latter for text that is not Unicode.
                 throw EtcdErrors.Invalid($"raftakka: the body is not a valid request: {invalid.Message}");
             }
             finally
@@ -74,19 +73,16 @@ internal sealed class JsonRequests(PipeReader body, int bytesMax, EndpointCall c
         return isComplete;
     }
 
-    // The lenient parser would also ignore a misspelt value of an enum, and so compare something else.
-    private static TRequest Parse<TRequest>(string json)
+    private TRequest Parse<TRequest>(ReadOnlySequence<byte> bytes)
         where TRequest : class, IMessage, new()
     {
-        try
+        var json = new Utf8JsonReader(bytes.IsSingleSegment ? bytes.FirstSpan : bytes.ToArray(), Options);
+        json.Read();
+        return (TRequest)JsonMessages.Read(ref json, new TRequest().Descriptor, () =>
         {
-            return Strict.Parse<TRequest>(json);
-        }
-        catch (InvalidProtocolBufferException unknown)
-            when (unknown.Message.StartsWith("Unknown field", StringComparison.Ordinal))
-        {
-            return Lenient.Parse<TRequest>(json);
-        }
+            call.Reserve(EndpointCall.ItemBytes);
+            _reserved += EndpointCall.ItemBytes;
+        });
     }
 
     private void Reserve(long bytes)
