@@ -8,6 +8,7 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using RaftAkka.Access;
 using RaftAkka.Etcd.Calls;
 using RaftAkka.Etcd.Configuration;
 using RaftAkka.Etcd.Http;
@@ -89,14 +90,13 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
             $"the limit is {max} connections, and three quarters of them for one host "
                 + "(raft.etcd.connections-max)",
             (socket, _) => files.RefusalOf(socket), warnings);
-        var connections = new EtcdConnections(
-            tls is null
-                ? null
-                : (new(tls, RaftHost.Of(system).Certificates.Load(tls, isForClients: true, log)),
-                    access ?? tls.Access),
-            warnings);
+        (TlsHandshakes, AccessRules)? secured = tls is null
+            ? null
+            : (new(tls, RaftHost.Of(system).Certificates.Load(tls, isForClients: true, log)),
+                access ?? tls.Access);
 
         var backend = new Backend(system, server, options, log);
+        var connections = new EtcdConnections(secured, backend.Memory, warnings);
         var cluster = new ClusterService(backend, ofCluster is null ? "http" : "https");
         var web = Build(backend, cluster, tls is not null, host => host
             .ConfigureKestrel(kestrel => connections.Configure(kestrel, addresses))

@@ -1,3 +1,4 @@
+using Etcdserverpb;
 using Grpc.Core;
 using RaftAkka.Settings;
 using RaftAkka.Testing;
@@ -91,8 +92,9 @@ public sealed class EtcdClusterTests : IAsyncLifetime
         }
 
         Assert.Equal(200, (await slow.EventsAsync(200)).Count);
-        Assert.StartsWith(
-            "ResourceExhausted: raftakka: ", await ErrorOf(etcd.Keys.RangeAsync(Prefix("large/"))));
+        Assert.Equal(20, (await etcd.Keys.RangeAsync(Prefix("large/"))).Kvs.Count);
+        var sorted = new RangeRequest(Prefix("large/")) { SortTarget = RangeRequest.Types.SortTarget.Mod };
+        Assert.StartsWith("ResourceExhausted: raftakka: ", await ErrorOf(etcd.Keys.RangeAsync(sorted)));
         Assert.Equal(5, (await etcd.Keys.RangeAsync(new(Prefix("large/")) { Limit = 5 })).Kvs.Count);
     }
 

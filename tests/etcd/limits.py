@@ -1,16 +1,32 @@
-"""Large, many and slow callers of a server with a heap of 256 MiB. It has to refuse them, and go on."""
+"""Large, many and slow callers of a server with a heap of 256 MiB. It has to refuse them, and go on.
+
+Arguments name the steps to run; by default all."""
 import base64
 import collections
+import contextlib
 import json
 import socket
+import ssl
+import sys
+import time
 from concurrent.futures import ThreadPoolExecutor
-from typing import Any, Iterable
+from typing import Any, Callable, Iterable
 
 import grpc
 from etcd3 import etcdrpc
-from harness import Cluster, Stage, call, eventually
+from harness import RAFTAKKA, Cluster, Stage, call, eventually, run
+from http2 import Connection, message, nested, varint
 
+HEAP = 256 << 20
 MEGABYTE = b"v" * 1_000_000
+RANGE, TXN, WATCH = "/etcdserverpb.KV/Range", "/etcdserverpb.KV/Txn", "/etcdserverpb.Watch/Watch"
+HEALTH_CHECK, HEALTH_WATCH = "/grpc.health.v1.Health/Check", "/grpc.health.v1.Health/Watch"
+UNKNOWN_FIELDS = b"".join(varint(8 * number) + b"\0" for number in range(100, 30_000))
+UNKNOWN_GROUPS = (b"\x7b" * 50 + b"\x7c" * 50) * 15_000
+TLS = """raft.tls {
+  enabled = on, certificate = "server.pem", key = "server.key", authorities = ["ca.pem"]
+  access = [{ names = ["CN=server"], roles = [peer] }, { names = ["CN=reader"], roles = [read] }]
+}"""
 
 
 def channel() -> grpc.Channel:
@@ -28,8 +44,8 @@ def put(key: str, value: bytes) -> Any:
     return keys.Put.future(etcdrpc.PutRequest(key=key.encode(), value=value), timeout=60)
 
 
-def read(prefix: str, limit: int = 0) -> Any:
-    request = etcdrpc.RangeRequest(key=f"{prefix}/".encode(), range_end=f"{prefix}0".encode(), limit=limit)
+def read(prefix: str, limit: int = 0, **options: Any) -> Any:
+    request = etcdrpc.RangeRequest(key=f"{prefix}/".encode(), range_end=f"{prefix}0".encode(), limit=limit, **options)
     return keys.Range.future(request, timeout=60)
 
 
@@ -64,7 +80,7 @@ def many_large_writes_of_json() -> str:
 def many_large_reads() -> str:
     for number in range(20):
         put(f"large/{number}", MEGABYTE).result()
-    too_large = read("large")
+    too_large = read("large", sort_target=etcdrpc.RangeRequest.MOD)
     assert too_large.code() == grpc.StatusCode.RESOURCE_EXHAUSTED, too_large.code()
     assert len(read("large", 10).result().kvs) == 10
     return outcomes(read("large", 1 + number % 5) for number in range(300))
@@ -117,6 +133,135 @@ def watchers_that_do_not_read() -> None:
         connection.close()
 
 
+def flood(connections: int, calls: int, send: Callable[[Connection], object], **options: Any) -> str:
+    """Repeats a call on some connections. The server may close them, but not that of another client."""
+    bystander, peers, closed = Connection(port), [], 0
+    watch = bystander.call(WATCH, message(nested(1, nested(1, b"idle"))), ends=False)
+    assert not bystander.is_refused(watch)
+    for _ in range(connections):
+        try:
+            peers.append(peer := Connection(port, **options))
+            for _ in range(min(calls, peer.streams_max)):
+                send(peer)
+        except ConnectionError:
+            closed += 1
+    bystander.is_refused(bystander.call("/version", b"", content=""))
+    assert watch not in bystander.ended and call(port, "/health")[0] == 200
+    for peer in (bystander, *peers):
+        peer.socket.close()
+    eventually(60, lambda: read("small").code() == grpc.StatusCode.OK)
+    return f"{closed} of {connections} connections were closed"
+
+
+def unknown_fields() -> str:
+    flood(4, 3, lambda peer: peer.call(RANGE, message(nested(1, b"a") + UNKNOWN_GROUPS)))
+    return flood(2, 100, lambda peer: peer.call(WATCH, message(nested(1, nested(1, b"a") + UNKNOWN_FIELDS))))
+
+
+def tiny_nested_messages() -> None:
+    send = channel().unary_unary(TXN)
+    for operation in (nested(1, b""), nested(2, nested(1, b""))):
+        calls = [send.future(operation * (1_500_000 // len(operation)), timeout=60) for _ in range(20)]
+        assert {one.code() for one in calls} == {grpc.StatusCode.RESOURCE_EXHAUSTED}
+    body = '{"compare":[' + "{}," * 900_000 + "{}]}"
+    with ThreadPoolExecutor(4) as threads, contextlib.suppress(ConnectionError):
+        for connection in threads.map(lambda _: post_without_reading("/v3/kv/txn", body), range(4)):
+            assert b" 429 " in connection.recv(100)
+
+
+def small_answers_that_nobody_reads() -> str:
+    put("unread/0", bytes(3000)).result()
+    return flood(25, 10_000, lambda peer: peer.call(RANGE, message(nested(1, b"unread/0"))), window=0)
+
+
+def refusals_and_pages_that_nobody_reads() -> str:
+    for path in ("/v3/nothing", "/health"):
+        flood(25, 10_000, lambda peer: peer.call(path, b"", content=""), window=0)
+
+    # These answers are only headers, for which there is no window. They wait behind the large ones.
+    def send(peer: Connection) -> None:
+        if not hasattr(peer, "is_blocked"):
+            peer.is_blocked = [peer.call(RANGE, message(nested(1, b"large/1"))) for _ in range(5)]
+        peer.call("/nothing", b"")
+
+    return flood(40, 10_000, send)
+
+
+def large_headers() -> str:
+    headers = [(f"x-{number}", "h" * 1000) for number in range(15)]
+    flood(10, 1000, lambda peer: peer.call(WATCH, b"", ends=False, headers=headers))
+    return flood(10, 1000, lambda peer: peer.call("/v3/nothing", b"", headers=headers, content=""), window=0)
+
+
+def unfinished_requests() -> str:
+    return flood(15, 100, lambda peer: peer.call(WATCH, message(bytes(130_000))[:-1], ends=False))
+
+
+def requests_that_the_server_does_not_read() -> str:
+    name = message(nested(1, b"nobody"))
+    return flood(350, 4, lambda peer: peer.call("/v3electionpb.Election/Observe", name + bytes(125_000), ends=False))
+
+
+def renewals_whose_answers_nobody_reads() -> str:
+    renewals = message(b"\x08\x01") * 1000
+    return flood(10, 100, lambda peer: peer.call("/etcdserverpb.Lease/LeaseKeepAlive", renewals, ends=False), window=0)
+
+
+def an_observer_does_not_end_its_connection() -> None:
+    def call_with_a_late_end(path: str, pause: float) -> int:
+        stream = peer.call(path, message(nested(1, b"nobody")), ends=False)
+        time.sleep(pause)
+        peer.end(stream)
+        return stream
+
+    # Kestrel checks the rate of requests after five seconds.
+    peer = Connection(port)
+    call_with_a_late_end("/v3electionpb.Election/Observe", 0.5)
+    for _ in range(40):
+        peer.is_refused(call_with_a_late_end(RANGE, 0.2))
+
+
+def callers_without_a_role() -> str:
+    def connect(name: str, **options: Any) -> Connection:
+        tls = ssl.create_default_context(cafile=stage.path / "ca.pem")
+        tls.load_cert_chain(stage.path / f"{name}.pem", stage.path / f"{name}.key")
+        return Connection(secure.ports[0], tls=tls, **options)
+
+    for rest in (["ca"], ["node", "server", "127.0.0.1"], ["client", "reader"], ["client", "nobody"]):
+        run(RAFTAKKA, "cert", *rest, "--dir", stage.path)
+    secure = Cluster(stage, "tls", servers=1, settings=TLS, heap=HEAP)
+    reader, guest, count = eventually(90, lambda: connect("reader")), connect("nobody"), 0
+    assert guest.is_refused(guest.call(HEALTH_CHECK, message(UNKNOWN_GROUPS)))
+    assert guest.is_refused(guest.call(HEALTH_WATCH, message(UNKNOWN_FIELDS)))
+    while not guest.is_refused(guest.call(HEALTH_WATCH, message(b""))):
+        count += 1
+    greedy = [connect("nobody", window=0) for _ in range(20)]
+    for peer in greedy:
+        with contextlib.suppress(OSError):
+            for _ in range(peer.streams_max):
+                peer.call(HEALTH_CHECK, message(b""))
+    for path, request in ((WATCH, nested(1, nested(1, b"a"))), (HEALTH_WATCH, b"")):
+        assert not reader.is_refused(reader.call(path, message(request), ends=False))
+    secure.stop()
+    return f"{count} health watches were accepted"
+
+
+def a_full_store_is_listed() -> str:
+    count = 0
+    while (last := put(f"full/{count:05}", bytes(20_000))).code() == grpc.StatusCode.OK:
+        count += 1
+    assert "database space exceeded" in last.details()
+    expected = [f"full/{number:05}".encode() for number in range(count)]
+    descending = read("full", count - 1, sort_order=etcdrpc.RangeRequest.DESCEND).result()
+    assert descending.more and [entry.key for entry in descending.kvs] == expected[:0:-1]
+    for answer in [one.result() for one in [read("full", limit) for limit in (0, 10_000) * 3]]:
+        assert (answer.count, answer.more) == (count, False)
+        assert [entry.key for entry in answer.kvs if entry.value == bytes(20_000)] == expected
+    status, page = call(port, "/v3/kv/range", {"key": encoded("full/"), "range_end": encoded("full0")})
+    assert status == 200 and [base64.b64decode(entry["key"]) for entry in page["kvs"]] == expected
+    return f"{count} values of 20 KB"
+
+
 def many_connections() -> None:
     connections = [socket.create_connection(("127.0.0.1", port), timeout=30) for _ in range(600)]
     assert connections[-1].recv(1) == b""
@@ -131,11 +276,22 @@ def the_server_still_serves() -> None:
 
 
 with Stage() as stage:
-    cluster = Cluster(stage, "limits", servers=1, heap=256 << 20)
+    cluster = Cluster(stage, "limits", servers=1, heap=HEAP)
     cluster.wait_until_healthy()
     port = cluster.ports[0]
     keys = etcdrpc.KVStub(channel())
     for step in (many_large_writes, many_large_writes_of_json, many_large_reads, many_writes_with_large_answers,
                  many_reads_of_small_keys, many_small_calls, many_watchers, watchers_that_do_not_read,
+                 unknown_fields, tiny_nested_messages, small_answers_that_nobody_reads,
+                 refusals_and_pages_that_nobody_reads, large_headers, unfinished_requests,
+                 requests_that_the_server_does_not_read, renewals_whose_answers_nobody_reads,
+                 an_observer_does_not_end_its_connection, callers_without_a_role, a_full_store_is_listed,
                  many_connections, the_server_still_serves):
+        if sys.argv[1:] and step.__name__ not in sys.argv:
+            continue
         stage.check(step)
+        if cluster.processes[0].poll() is not None:
+            print(f"FAILED the server has ended: {stage.log('limits-n0')[-300:]}")
+            stage.failed = True
+            cluster.restart(0)
+            cluster.wait_until_healthy()

@@ -51,6 +51,8 @@ internal sealed class Backend : IAsyncDisposable
         // Streams stay open while the store fills, and their events must still fit then.
         OpenStreams = new MemoryBudget(() => Math.Min(Streams.Max, calls.Planned) / 2, Streams);
         Renewals = new MemoryBudget(() => renewals.Planned);
+        Guests = new MemoryBudget(() => renewals.Planned / 4);
+        GuestStreams = new MemoryBudget(() => Guests.Max / 2, Guests);
         var pages = calls.Planned / (EndpointCall.Copies * KeyValueLimits.PageBytesMax);
         AnswerSlots = new SemaphoreSlim(int.CreateSaturating(Math.Max(1, pages)));
         Opened = OpenAsync();
@@ -82,6 +84,12 @@ internal sealed class Backend : IAsyncDisposable
 
     /// <summary>For streams of renewals. It is apart, so that no other load lets leases expire.</summary>
     public MemoryBudget Renewals { get; }
+
+    /// <summary>For callers without a role. It is apart, so that they take nothing from the others.</summary>
+    public MemoryBudget Guests { get; }
+
+    /// <summary>What their streams may take of that.</summary>
+    public MemoryBudget GuestStreams { get; }
 
     /// <summary>
     /// The name of the client's actor. By this name, servers know that the endpoint has checked its callers.

@@ -5,21 +5,21 @@ namespace RaftAkka.Etcd.Calls;
 
 /// <summary>The messages of a streaming call, over gRPC or the JSON gateway.</summary>
 /// <param name="read">Reads the next request; null at the end of the requests.</param>
-/// <param name="write">Writes a response.</param>
+/// <param name="write">Writes a response, and the rest of its list if there is one.</param>
 /// <param name="abort">Resets the stream.</param>
 internal sealed class CallStream<TRequest, TResponse>(
-    Func<CancellationToken, Task<TRequest?>> read, Func<TResponse, Task> write, Action abort)
+    Func<CancellationToken, Task<TRequest?>> read, Func<TResponse, LongList?, Task> write, Action abort)
 {
     public Task<TRequest?> ReadAsync(CancellationToken stop) => read(stop);
 
     /// <summary>Writes a response. Only one write may run at a time.</summary>
-    public async Task WriteAsync(TResponse response)
+    public async Task WriteAsync(TResponse response, LongList? rest = null)
     {
         try
         {
-            var writing = write(response);
+            var writing = write(response, rest);
             var bytes = !writing.IsCompleted && response is IMessage message ? message.CalculateSize() : 0;
-            await writing.WaitAsync(SlowReaders.TimeoutFor(bytes));
+            await (rest is null ? writing.WaitAsync(SlowReaders.TimeoutFor(bytes)) : writing);
         }
         catch (TimeoutException)
         {

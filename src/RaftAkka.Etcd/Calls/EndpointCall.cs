@@ -25,6 +25,7 @@ internal sealed class EndpointCall(
     /// <summary>The memory for each nested message or item of a list, however small it was sent.</summary>
     public const int ItemBytes = 256;
 
+    private const int GuestMessageBytesMax = 4 * 1024;
     private const int UncountedBytesMax = 256;
     private const int SmallEventsBytesMax = Copies * 64 * 1024;
     private const long Ended = long.MinValue / 2;
@@ -32,7 +33,6 @@ internal sealed class EndpointCall(
     private static readonly TimeSpan MemoryRetryDelay = TimeSpan.FromMilliseconds(100);
 
     private long _held;
-    private bool _hasWritten;
     private bool _hasAnswerSlot;
     private bool _isPart;
 
@@ -45,6 +45,17 @@ internal sealed class EndpointCall(
 
     /// <summary>The time limit of each step: the endpoint's, or the caller's if that is longer.</summary>
     public TimeSpan Timeout { get; init; } = backend.Options.Timeout;
+
+    /// <summary>Whether the caller has shown no role, and so has little memory.</summary>
+    public bool IsGuest { get; init; }
+
+    public int MessageBytesMax => IsGuest ? GuestMessageBytesMax : backend.Options.MessageBytesMax;
+
+    /// <summary>Whether reads wait for memory, because it is too late to refuse the call.</summary>
+    public bool WaitsForMemory { get; set; }
+
+    /// <summary>The rest of the list in the call's only response; null if the response is whole.</summary>
+    public LongList? Rest { get; set; }
 
     public bool LacksLeader => RequiresLeader && backend.Member.Leaderless.IsCancellationRequested;
 
@@ -79,7 +90,14 @@ internal sealed class EndpointCall(
     /// <summary>Takes memory, or ends the call.</summary>
     public void Reserve(long bytes)
     {
-        if (!TryReserve(bytes)) throw EtcdErrors.TooManyRequests;
+        if (bytes > 0 && !TryReserve(bytes)) throw EtcdErrors.TooManyRequests;
+    }
+
+    /// <summary>Counts memory that the call already uses, even beyond the budget.</summary>
+    public void Charge(long bytes)
+    {
+        memory.Take(bytes);
+        Hold(bytes);
     }
 
     /// <summary>
@@ -109,11 +127,10 @@ internal sealed class EndpointCall(
         await backend.Opened.WaitAsync(Timeout, cancellationToken);
         var result = await Queueing.WithinTimeout.RunAsync(
             () => backend.Client.ExecuteAsync(command, timeout ?? Timeout, cancellationToken));
-        _hasWritten = true;
+        WaitsForMemory = true;
 
         // Even beyond the budget, because a write's result cannot be read again: see QueueForAnswerAsync.
-        memory.Take((long)Copies * result.Length);
-        Hold((long)Copies * result.Length);
+        Charge((long)Copies * result.Length);
         return result;
     }
 
@@ -157,7 +174,7 @@ internal sealed class EndpointCall(
                 return answer;
 
             // A watcher waits. So does a call that has written, which its caller must not repeat.
-            if (!_isPart && !_hasWritten) throw EtcdErrors.TooManyRequests;
+            if (!_isPart && !WaitsForMemory) throw EtcdErrors.TooManyRequests;
             answer = default;
             await WaitForRoomAsync(bytes, stop);
         }

@@ -25,11 +25,25 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
 
     private readonly StatusPages _pages = new(backend);
 
-    public Task DispatchAsync(HttpContext context, RequestDelegate toGrpc)
+    public async Task DispatchAsync(HttpContext context, RequestDelegate toGrpc)
+    {
+        await RouteAsync(context, toGrpc);
+        ConnectionBuffers.Count(context);
+    }
+
+    // A header is two strings in UTF-16.
+    private static long BytesOf(IHeaderDictionary headers) =>
+        2L * headers.Sum(header => header.Key.Length + header.Value.Sum(value => 32 + value!.Length));
+
+    private Task RouteAsync(HttpContext context, RequestDelegate toGrpc)
     {
         var (request, path) = (context.Request, context.Request.Path.Value ?? "");
         var isGrpc = request.ContentType?.StartsWith("application/grpc", StringComparison.Ordinal) is true;
-        if (!isGrpc && StatusPages.Has(path)) return _pages.AnswerAsync(path, context);
+        if (!isGrpc && StatusPages.Has(path))
+        {
+            ConnectionBuffers.Count(context);   // No budget may refuse a probe.
+            return _pages.AnswerAsync(path, context);
+        }
 
         // A browser sends this header with every POST, even if the page's own host name leads here.
         if (request.Headers.Origin.Count > 0) return Refuse(context, isGrpc, FromBrowser);
@@ -65,18 +79,23 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
     {
         var grant = usesTls ? context.Features.Get<Grant>() ?? throw EtcdErrors.PermissionDenied : null;
         var leader = context.Request.Headers[toJson is null ? "hasleader" : "Grpc-Metadata-hasleader"];
-        var memory = route.Renews ? backend.Renewals : route.IsLasting ? backend.OpenStreams : backend.Memory;
+        var isGuest = grant?.Has(Roles.Client) is false;
+        var memory = isGuest ? route.IsLasting ? backend.GuestStreams : backend.Guests
+            : route.Renews ? backend.Renewals
+            : route.IsLasting ? backend.OpenStreams : backend.Memory;
+        if (!isGuest) ConnectionBuffers.Trust(context);
         using var closing =
             route is { IsLasting: true, Renews: false } ? HalfClose.Aborts(context) : default;
         using var call = new EndpointCall(backend, grant, memory, context.RequestAborted)
         {
+            IsGuest = isGuest,
             RequiresLeader = leader == "true",
             Timeout = GrpcTimeout.Lengthen(backend.Options.Timeout, context.Request.Headers["grpc-timeout"]),
         };
         try
         {
             if (route.Paths.Length > 0) call.Require(Roles.Client);   // gRPC's health needs no role.
-            call.Reserve(route.IsLasting ? LastingCallBytes : CallBytes);
+            call.Reserve((route.IsLasting ? LastingCallBytes : CallBytes) + BytesOf(context.Request.Headers));
 
             // Before the first read. HTTP/2 measures the rate for all calls of a connection together.
             if (route.IsLasting && context.Features.Get<IHttpMinRequestBodyDataRateFeature>() is { } rate)
@@ -87,7 +106,7 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
             }
             else
             {
-                if (!route.IsDuplex) await GrpcMethods.ReserveAsync(context.Request, call);
+                if (!route.IsDuplex) await GrpcRequests.ReserveAsync(context.Request, call);
                 context.Features.Set(call);
                 await toGrpc(context);
             }

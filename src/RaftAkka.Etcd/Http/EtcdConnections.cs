@@ -8,7 +8,9 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using RaftAkka.Access;
+using RaftAkka.Etcd.Calls;
 using RaftAkka.Inbound;
+using RaftAkka.Memory;
 using RaftAkka.Tls;
 using RaftAkka.Wire;
 
@@ -16,11 +18,19 @@ namespace RaftAkka.Etcd.Http;
 
 /// <summary>Finds the protocol of connections, and what their certificates permit.</summary>
 /// <param name="tls">The handshakes and the rules; null without TLS.</param>
+/// <param name="memory">The budget of the calls, to which the connections' buffers are in proportion.</param>
 /// <param name="warnings">The log for refused connections.</param>
 internal sealed class EtcdConnections(
-    (TlsHandshakes Handshakes, AccessRules Rules)? tls, RemoteWarnings warnings)
+    (TlsHandshakes Handshakes, AccessRules Rules)? tls, MemoryBudget memory, RemoteWarnings warnings)
 {
     private static readonly TimeSpan FirstBytesTimeout = TimeSpan.FromSeconds(30);
+
+    // Large requests and answers in these buffers count for their calls, too.
+    private readonly ConnectionBuffers _buffers = new(
+        () => (memory.Max + Math.Min(memory.Used, memory.Max)) / 2,
+        (connection, reason) => warnings.Warn(
+            HostOf(connection),
+            $"etcd endpoint: closed a connection from {connection.RemoteEndPoint}: {reason}."));
 
     public void Configure(KestrelServerOptions kestrel, IEnumerable<IPEndPoint> addresses)
     {
@@ -32,7 +42,10 @@ internal sealed class EtcdConnections(
         kestrel.Limits.MaxRequestBodySize = null;
         kestrel.Limits.KeepAliveTimeout = TimeSpan.FromHours(2);
         kestrel.Limits.MinResponseDataRate = null;
-        kestrel.Limits.Http2.MaxStreamsPerConnection = 10_000;
+        kestrel.Limits.MaxRequestLineSize = 2048;
+
+        // The first blocks of so many requests fit into the buffers. A client queues further calls.
+        kestrel.Limits.Http2.MaxStreamsPerConnection = (int)Math.Min(10_000, MemoryPlan.ProcessHeap >> 17);
         kestrel.Limits.Http2.InitialConnectionWindowSize = 512 * 1024;
         kestrel.Limits.Http2.InitialStreamWindowSize = 128 * 1024;
         kestrel.Limits.Http2.KeepAlivePingDelay = TimeSpan.FromMinutes(10);
@@ -45,6 +58,7 @@ internal sealed class EtcdConnections(
 
     private void Configure(ListenOptions listen)
     {
+        listen.Use(next => connection => _buffers.ServeAsync(connection, next));
         listen.Use(next => connection => HalfClose.ServeAsync(connection, next));
         if (tls is not var (handshakes, rules))
         {

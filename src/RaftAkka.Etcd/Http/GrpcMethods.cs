@@ -1,4 +1,6 @@
+using System.Buffers;
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Grpc.AspNetCore.Server.Model;
 using Grpc.Core;
@@ -24,22 +26,21 @@ internal sealed class StreamedRequests
 internal sealed class GrpcMethods
     : IRouteBinder, IServiceMethodProvider<SingleRequests>, IServiceMethodProvider<StreamedRequests>
 {
-    private const int PrefixBytes = 5;
+    // A request stays bytes until its call has reserved the memory for its objects.
+    private static readonly Marshaller<StrongBox<byte[]>> Requests = Marshallers.Create<StrongBox<byte[]>>(
+        (_, _) => throw new NotSupportedException("Servers write no requests."),
+        context => new(context.PayloadAsNewBuffer()));
+
+    private static readonly Marshaller<IMessage> Responses = Marshallers.Create<IMessage>(
+        Write, _ => throw new NotSupportedException("Servers read no responses."));
+
+    private static readonly WriteOptions WithTrailers = new(WriteFlags.BufferHint);
 
     private readonly Dictionary<string, EtcdRoute> _routes = new(StringComparer.Ordinal);
     private Action<ServiceMethodProviderContext<SingleRequests>>? _single;
     private Action<ServiceMethodProviderContext<StreamedRequests>>? _streamed;
 
     public EtcdRoute? Find(string path) => _routes.GetValueOrDefault(path);
-
-    /// <summary>Reserves the memory for a request before gRPC reads it.</summary>
-    public static async ValueTask ReserveAsync(HttpRequest request, EndpointCall call)
-    {
-        var read = await request.BodyReader.ReadAtLeastAsync(PrefixBytes, call.Aborted);
-        var length = LengthOf(read.Buffer);
-        request.BodyReader.AdvanceTo(read.Buffer.Start);
-        if (length <= call.Backend.Options.MessageBytesMax) call.Reserve(EndpointCall.Copies * length);
-    }
 
     /// <summary>Answers a call that does not reach its method.</summary>
     public static void Refuse(HttpResponse response, Status status)
@@ -54,9 +55,15 @@ internal sealed class GrpcMethods
         where TRequest : class, IMessage<TRequest>, new()
         where TResponse : class, IMessage
     {
-        var method = Add<TRequest, TResponse>(route, MethodType.Unary);
-        _single += methods => methods.AddUnaryMethod(
-            method, [], (_, request, context) => serve(request, CallOf(context)));
+        // On the wire, one response is a stream with one message.
+        var method = Add(route, MethodType.ServerStreaming);
+        _single += all => all.AddServerStreamingMethod(method, [], async (_, payload, responses, context) =>
+        {
+            var call = CallOf(context);
+            var response = await serve(GrpcRequests.Parse<TRequest>(payload, call.Reserve), call);
+            responses.WriteOptions = WithTrailers;
+            await WriteAsync(response, call.Rest, responses, context);
+        });
     }
 
     public void Streaming<TRequest, TResponse>(
@@ -64,14 +71,23 @@ internal sealed class GrpcMethods
         where TRequest : class, IMessage<TRequest>, new()
         where TResponse : class, IMessage
     {
-        // On the wire, one request is a stream with one message.
-        var method = Add<TRequest, TResponse>(route, MethodType.DuplexStreaming);
+        var method = Add(route, MethodType.DuplexStreaming);
         _streamed += all => all.AddDuplexStreamingMethod(method, [], (_, requests, responses, context) =>
         {
+            var memory = new RequestMemory(CallOf(context));
             var stream = new CallStream<TRequest, TResponse>(
-                async stop => await requests.MoveNext(stop) ? requests.Current : null,
-                responses.WriteAsync, context.GetHttpContext().Abort);
+                ReadAsync, (response, rest) => WriteAsync(response, rest, responses, context),
+                context.GetHttpContext().Abort);
             return serve(stream, CallOf(context));
+
+            async Task<TRequest?> ReadAsync(CancellationToken stop)
+            {
+                memory.Release();
+                if (!await requests.MoveNext(stop)) return null;
+
+                memory.Add(EndpointCall.Copies * requests.Current.Value!.Length);
+                return GrpcRequests.Parse<TRequest>(requests.Current, memory.Add);
+            }
         });
     }
 
@@ -81,27 +97,13 @@ internal sealed class GrpcMethods
     public void OnServiceMethodDiscovery(ServiceMethodProviderContext<StreamedRequests> context) =>
         _streamed!(context);
 
-    private static long LengthOf(System.Buffers.ReadOnlySequence<byte> body)
-    {
-        Span<byte> prefix = stackalloc byte[PrefixBytes];
-        return new System.Buffers.SequenceReader<byte>(body).TryCopyTo(prefix)
-            ? BinaryPrimitives.ReadUInt32BigEndian(prefix[1..])
-            : 0;
-    }
-
     private static EndpointCall CallOf(ServerCallContext context) =>
         context.GetHttpContext().Features.Get<EndpointCall>()!;
 
-    private Method<TRequest, TResponse> Add<TRequest, TResponse>(EtcdRoute route, MethodType type)
-        where TRequest : class, IMessage<TRequest>, new()
-        where TResponse : class, IMessage
+    private Method<StrongBox<byte[]>, IMessage> Add(EtcdRoute route, MethodType type)
     {
         _routes.Add($"/{route.Service}/{route.Name}", route);
-        return new Method<TRequest, TResponse>(
-            type, route.Service, route.Name,
-            Marshallers.Create<TRequest>(Write, Read<TRequest>),
-            Marshallers.Create<TResponse>(
-                Write, _ => throw new NotSupportedException("Servers read no responses.")));
+        return new(type, route.Service, route.Name, Requests, Responses);
     }
 
     private static void Write(IMessage message, SerializationContext context)
@@ -111,19 +113,23 @@ internal sealed class GrpcMethods
         context.Complete();
     }
 
-    private static TRequest Read<TRequest>(DeserializationContext context)
-        where TRequest : IMessage, new()
+    // Messages that follow each other without a prefix are read as one, with their lists joined.
+    private static Task WriteAsync(
+        IMessage response, LongList? rest, IServerStreamWriter<IMessage> responses, ServerCallContext context)
     {
-        var request = new TRequest();
-        try
+        if (rest is null) return responses.WriteAsync(response);
+
+        var (bytes, http) = (response.CalculateSize() + rest.Bytes, context.GetHttpContext());
+        if (bytes > int.MaxValue)
+            throw EtcdErrors.Of(StatusCode.ResourceExhausted, "raftakka: gRPC ends at 2 GiB. Use a limit.");
+
+        Span<byte> prefix = stackalloc byte[GrpcRequests.PrefixBytes];
+        BinaryPrimitives.WriteInt32BigEndian(prefix[1..], (int)bytes);
+        http.Response.BodyWriter.Write(prefix);
+        return rest.SendAsync(response, http, part =>
         {
-            request.MergeFrom(context.PayloadAsReadOnlySequence());
-            return request;
-        }
-        catch (InvalidProtocolBufferException invalid)
-        {
-            throw EtcdErrors.Invalid(
-                $"raftakka: the request is malformed, or nested too deeply: {invalid.Message}");
-        }
+            http.Response.BodyWriter.GetSpan();   // Protobuf advances by 0 first, which Kestrel would refuse.
+            part.WriteTo(http.Response.BodyWriter);
+        });
     }
 }

@@ -60,10 +60,13 @@ internal sealed class JsonGateway : IRouteBinder
         where TResponse : class, IMessage =>
         Add(route, async (context, call) =>
         {
-            var requests = RequestsOf(context, call, call.Backend.Options.MessageBytesMax);
+            var requests = RequestsOf(context, call, call.MessageBytesMax);
             var response =
                 await serve(await requests.ReadAsync<TRequest>(call.Aborted) ?? new TRequest(), call);
-            Answer(context.Response, StatusCodes.Status200OK, json => JsonResponses.Write(json, response));
+            context.Response.ContentType = "application/json";
+            using var json = new Utf8JsonWriter(context.Response.BodyWriter, Plain);
+            if (call.Rest is { } rest) await JsonResponses.SendAsync(json, response, rest, context);
+            else JsonResponses.Write(json, response);
         });
 
     public void Streaming<TRequest, TResponse>(
@@ -76,8 +79,9 @@ internal sealed class JsonGateway : IRouteBinder
             var requests = RequestsOf(context, call, StreamedRequests.BytesMax);
             var stream = new CallStream<TRequest, TResponse>(
                 requests.ReadAsync<TRequest>,
-                response =>
-                    WriteLineAsync(context.Response, "result", json => JsonResponses.Write(json, response)),
+                (response, rest) => rest is null
+                    ? WriteLineAsync(context.Response, "result", json => JsonResponses.Write(json, response))
+                    : SendLongLineAsync(context, response, rest),
                 context.Abort);
             try
             {
@@ -94,6 +98,14 @@ internal sealed class JsonGateway : IRouteBinder
     // Base64 takes a third more, and some serializers escape some of its letters.
     private static JsonRequests RequestsOf(HttpContext context, EndpointCall call, int messageBytesMax) =>
         new(context.Request.BodyReader, 2 * messageBytesMax, call);
+
+    private static async Task SendLongLineAsync(HttpContext context, IMessage head, LongList rest)
+    {
+        context.Response.BodyWriter.Write("""{"result":"""u8);
+        using (var json = new Utf8JsonWriter(context.Response.BodyWriter, Plain))
+            await JsonResponses.SendAsync(json, head, rest, context);
+        await context.Response.WriteAsync("}\n").WaitAsync(SlowReaders.TimeoutFor(0));
+    }
 
     // With one write, because some clients expect each object in an HTTP chunk of its own.
     private static async Task WriteLineAsync(HttpResponse response, string name, Action<Utf8JsonWriter> write)

@@ -21,14 +21,15 @@ internal sealed class JsonRequests(PipeReader body, int bytesMax, EndpointCall c
 
     private static readonly JsonReaderOptions Options = new() { MaxDepth = DepthMax };
 
-    private long _reserved;
+    private readonly RequestMemory _memory = new(call);
+    private long _counted;
 
     /// <summary>Reads the next object; null at the end of the body.</summary>
     public async Task<TRequest?> ReadAsync<TRequest>(CancellationToken stop)
         where TRequest : class, IMessage, new()
     {
-        call.Release(_reserved);
-        _reserved = 0;
+        _memory.Release();
+        _counted = 0;
         var (state, scanned) = (new JsonReaderState(Options), 0L);
         while (true)
         {
@@ -78,19 +79,16 @@ internal sealed class JsonRequests(PipeReader body, int bytesMax, EndpointCall c
     {
         var json = new Utf8JsonReader(bytes.IsSingleSegment ? bytes.FirstSpan : bytes.ToArray(), Options);
         json.Read();
-        return (TRequest)JsonMessages.Read(ref json, new TRequest().Descriptor, () =>
-        {
-            call.Reserve(EndpointCall.ItemBytes);
-            _reserved += EndpointCall.ItemBytes;
-        });
+        return (TRequest)JsonMessages.Read(
+            ref json, new TRequest().Descriptor, () => _memory.Add(EndpointCall.ItemBytes));
     }
 
     private void Reserve(long bytes)
     {
         if (bytes > bytesMax) throw EtcdErrors.RequestTooLarge;
-        if (Copies * bytes <= _reserved) return;
+        if (bytes <= _counted) return;
 
-        call.Reserve((Copies * bytes) - _reserved);
-        _reserved = Copies * bytes;
+        _memory.Add(Copies * (bytes - _counted));
+        _counted = bytes;
     }
 }

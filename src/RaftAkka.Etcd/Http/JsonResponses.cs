@@ -3,6 +3,8 @@ using System.Globalization;
 using System.Text.Json;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
+using Microsoft.AspNetCore.Http;
+using RaftAkka.Etcd.Calls;
 
 namespace RaftAkka.Etcd.Http;
 
@@ -15,16 +17,36 @@ internal static class JsonResponses
     public static void Write(Utf8JsonWriter json, IMessage message)
     {
         json.WriteStartObject();
+        WriteFields(json, message, except: null);
+        json.WriteEndObject();
+    }
+
+    /// <summary>Sends a message whose only list continues in other messages.</summary>
+    public static async Task SendAsync(Utf8JsonWriter json, IMessage head, LongList rest, HttpContext context)
+    {
+        var list = head.Descriptor.Fields.InFieldNumberOrder().Single(field => field.IsRepeated);
+        json.WriteStartObject();
+        WriteFields(json, head, except: list);
+        json.WriteStartArray(list.Name);
+        await rest.SendAsync(head, context, part =>
+        {
+            foreach (var item in (IList)list.Accessor.GetValue(part)) Write(json, list, item);
+            json.Flush();
+        });
+        json.WriteEndArray();
+        json.WriteEndObject();
+    }
+
+    private static void WriteFields(Utf8JsonWriter json, IMessage message, FieldDescriptor? except)
+    {
         foreach (var field in message.Descriptor.Fields.InFieldNumberOrder())
         {
             var value = field.Accessor.GetValue(message);
-            if (IsDefault(value)) continue;
+            if (field == except || IsDefault(value)) continue;
 
             json.WritePropertyName(field.Name);
             Write(json, field, value);
         }
-
-        json.WriteEndObject();
     }
 
     private static bool IsDefault(object? value) =>

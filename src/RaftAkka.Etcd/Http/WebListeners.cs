@@ -21,6 +21,9 @@ internal sealed record WebListeners(
     HostPlaces Places, string WhenFull, Func<Socket, IPAddress, string?> RefusalOf, RemoteWarnings? Warnings)
     : IConnectionListenerFactory
 {
+    // What a connection buffers in each direction. The kernel's buffers keep the link busy.
+    private const int PipeBytes = 32 * 1024;
+
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
     public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken)
@@ -54,7 +57,8 @@ internal sealed record WebListeners(
 
     private sealed class Listener(Socket listening, WebListeners limits) : IConnectionListener
     {
-        private readonly SocketConnectionContextFactory _connections = new(new(), NullLogger.Instance);
+        private readonly SocketConnectionContextFactory _connections = new(
+            new() { MaxReadBufferSize = PipeBytes, MaxWriteBufferSize = PipeBytes }, NullLogger.Instance);
 
         public EndPoint EndPoint { get; } = listening.LocalEndPoint!;
 

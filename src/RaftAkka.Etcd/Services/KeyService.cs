@@ -1,5 +1,6 @@
 using RaftAkka.Etcd.Calls;
 using RaftAkka.Etcd.Proto;
+using RaftAkka.KeyValue.Data;
 using RaftAkka.Protocol;
 
 namespace RaftAkka.Etcd.Services;
@@ -9,8 +10,11 @@ internal static class KeyService
 {
     public static async Task<RangeResponse> RangeAsync(RangeRequest request, EndpointCall call)
     {
-        var result = await call.Store.RangeAsync(
-            KeyRequests.Range(request), Reads(request.Serializable), call.Aborted);
+        var (query, reads) = (KeyRequests.Range(request), Reads(request.Serializable));
+        if (query is { Keys.IsKey: false, SortBy: RangeSort.Key })
+            return await new PagedRange(query, reads, call).ReadAsync();
+
+        var result = await call.Store.RangeAsync(query, reads, call.Aborted);
         return KeyResponses.Range(result, call.Header(result.Revision));
     }
 

@@ -58,6 +58,14 @@ internal sealed class EtcdStore(IRaftClient raft)
         }
     }
 
+    /// <summary>Reads a range that is sorted by keys, page by page and at one revision.</summary>
+    public IAsyncEnumerable<RangeResult> PagesAsync(
+        RangeQuery query, ReadConsistency reads, CancellationToken stop)
+    {
+        CheckKeys(query.Keys);
+        return Ranges(reads, stop).PagesAsync(query);
+    }
+
     public async Task<PutResult> PutAsync(Operation.PutOperation put, CancellationToken stop)
     {
         if (put.HasOptions || !put.Lease.IsNone

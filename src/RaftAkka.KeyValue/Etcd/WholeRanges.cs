@@ -28,17 +28,31 @@ internal sealed class WholeRanges(EtcdCall call, long bytesMax)
         if (query.SortBy != RangeSort.Key && !IsWhole(query, first))
             return Arranged(query, first, (await ReadAsync(ByKey(query)).ConfigureAwait(false)).Entries);
 
-        var (entries, page) = (new List<KeyValueEntry>(), first);
-        while (true)
+        var (entries, hasMore) = (new List<KeyValueEntry>(), false);
+        await foreach (var page in PagesAsync(query, first).ConfigureAwait(false))
         {
             Count(page.Entries);
             entries.AddRange(page.Entries);
-            if (!page.HasMore || entries.Count == query.Limit)
-                return first with { Entries = entries, HasMore = page.HasMore };
+            hasMore = page.HasMore;
+        }
 
-            var rest = entries is [.., var last] ? query.Keys.Beyond(last.Key, query.Descending) : query.Keys;
-            page = await call.ReadPageAsync(query with { Keys = rest, Limit = query.Limit - entries.Count })
-                .ConfigureAwait(false);
+        return first with { Entries = entries, HasMore = hasMore };
+    }
+
+    /// <summary>The pages of a query that is sorted by keys, at the revision of the first page.</summary>
+    public async IAsyncEnumerable<RangeResult> PagesAsync(RangeQuery query, RangeResult? page = null)
+    {
+        page ??= await call.ReadPageAsync(query).ConfigureAwait(false);
+        if (query.Revision == 0) query = query with { Revision = page.Revision };
+        while (true)
+        {
+            yield return page;
+            if (IsWhole(query, page)) yield break;
+
+            var (keys, isDescending) = (query.Keys, query.Descending);
+            var rest = page.Entries is [.., var last] ? keys.Beyond(last.Key, isDescending) : keys;
+            query = query with { Keys = rest, Limit = query.Limit - page.Entries.Count };
+            page = await call.ReadPageAsync(query).ConfigureAwait(false);
         }
     }
 
