@@ -1,5 +1,4 @@
 using RaftAkka.KeyValue.Data;
-using RaftAkka.KeyValue.Storage;
 using RaftAkka.KeyValue.Wire;
 
 namespace RaftAkka.KeyValue;
@@ -17,7 +16,7 @@ internal static class TransactionRules
 
         var status = CheckSizes(transaction, dialect);
         return status != ReplyStatus.Done ? status
-            : PutsAgain(transaction.Then, []) || PutsAgain(transaction.Else, []) ? ReplyStatus.DuplicateKey
+            : DuplicateKeys.AreIn(transaction) ? ReplyStatus.DuplicateKey
             : ReplyStatus.Done;
     }
 
@@ -98,42 +97,4 @@ internal static class TransactionRules
         key == 0 || key > keyBytesMax ? ReplyStatus.KeyOutOfLimits
         : value > KeyValueLimits.ValueBytesMax ? ReplyStatus.ValueOutOfLimits
         : ReplyStatus.Done;
-
-    // Whether operations put a key that another one of them puts or deletes. A revision changes a key only once. The branches of a
-    // nested transaction exclude each other, so both may change the same key.
-    private static bool PutsAgain(IReadOnlyList<Operation> operations, List<(KeyRange Keys, bool Puts)> changed)
-    {
-        // A bulk load has only puts, and comparing all pairs would be a large part of its time.
-        if (operations.Count > 8 && operations.All(operation => operation is Operation.PutOperation))
-        {
-            var keys = operations.Select(put => ((Operation.PutOperation)put).Key).Order(RangeReader.ByBytes).ToList();
-            changed.AddRange(keys.Select(key => ((KeyRange)key, true)));
-            return keys.Zip(keys.Skip(1)).Any(pair => pair.First.Span.SequenceEqual(pair.Second.Span));
-        }
-
-        foreach (var operation in operations)
-        {
-            var changes = new List<(KeyRange Keys, bool Puts)>();
-            switch (operation)
-            {
-                case Operation.PutOperation put:
-                    changes.Add((put.Key, true));
-                    break;
-                case Operation.DeleteOperation delete:
-                    changes.Add((delete.Keys, false));
-                    break;
-                case Operation.NestedOperation { Transaction: var nested }:
-                    var otherwise = new List<(KeyRange Keys, bool Puts)>();
-                    if (PutsAgain(nested.Then, changes) || PutsAgain(nested.Else, otherwise)) return true;
-                    changes.AddRange(otherwise);
-                    break;
-            }
-
-            foreach (var (keys, puts) in changes)
-                if (changed.Exists(other => (puts || other.Puts) && other.Keys.Overlaps(keys))) return true;
-            changed.AddRange(changes);
-        }
-
-        return false;
-    }
 }
