@@ -72,6 +72,9 @@ internal sealed class CommandLine
     public async Task<int> RunAsync(IReadOnlyList<string> arguments, CancellationToken stop = default)
     {
         var parsed = ParseLine(arguments);
+        if (!AsksForHelp(parsed) && parsed.CommandResult.Command.Name == "node"
+            && EtcdSetup.Mistakes(UnknownOptions.In(parsed, arguments)) is [_, ..] ofEtcd)
+            return UsageError(parsed, ofEtcd);
         if (!AsksForHelp(parsed)
             && (UnknownCommands.Mistake(parsed, arguments) ?? UnknownOptions.Mistake(parsed, arguments)) is { } mistake)
             return UsageError(parsed, [mistake]);

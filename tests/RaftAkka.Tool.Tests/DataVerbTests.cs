@@ -25,6 +25,21 @@ public sealed class DataVerbTests : IDisposable
     }
 
     [Fact]
+    public void A_restore_checks_the_hash_of_a_backup_that_an_endpoint_has_sent()
+    {
+        var (backup, data) = (Backup(), Path.Combine(_folder, "n1"));
+        string[] restore = ["restore", backup, "--data", data, "--cluster", "demo-2", "--id", "n1"];
+        File.AppendAllBytes(backup, Operations.BackupTrailer.After(new FileInfo(backup).Length));
+        var bytes = File.ReadAllBytes(backup);
+
+        File.WriteAllBytes(backup, [.. bytes, .. new byte[32]]);
+        Assert.Contains("does not have the SHA-256 hash", _call.With(restore).Error, StringComparison.Ordinal);
+
+        File.WriteAllBytes(backup, [.. bytes, .. System.Security.Cryptography.SHA256.HashData(bytes)]);
+        Assert.Equal((0, 0), (_call.With(restore).Status, _call.With("inspect", data).Status));
+    }
+
+    [Fact]
     public void A_restored_directory_is_valid_until_it_is_damaged()
     {
         var (backup, data) = (Backup(), Path.Combine(_folder, "n1"));

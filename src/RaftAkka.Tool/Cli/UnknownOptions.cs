@@ -33,6 +33,10 @@ internal static class UnknownOptions
         return null;
     }
 
+    /// <summary>The names of all options that the verb does not have.</summary>
+    public static IEnumerable<string> In(ParseResult parsed, IEnumerable<string> arguments) => arguments.Where(LooksLikeOption)
+        .Select(NameIn).Where(name => !OptionsOf(parsed.CommandResult).Exists(option => IsCalled(option, name)));
+
     /// <summary>Whether a word is an option, and not a number or <c>-</c> for standard input.</summary>
     public static bool LooksLikeOption(string word) =>
         word.Length > 1 && word[0] == '-'

@@ -74,6 +74,9 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
         var settings = file.Settings;
         if (stop.IsCancellationRequested) return ExitCode.Done;
         foreach (var warning in file.Warnings) Log(format, LogLevel.WarningLevel, warning, LogId.SettingDoubtful);
+        if (Machine == NodeMachine.Store && EtcdSetup.Warning(Environment.GetEnvironmentVariables().Keys.Cast<string>()) is { } unread)
+            Log(format, LogLevel.WarningLevel, unread, LogId.SettingDoubtful);
+        EtcdSetup.RefuseData(settings.DataDirectory);
         WarnIfOpen(file, format);
         var observers = arguments.Http is { } address ? await HttpEndpoint.FindFreeAsync(address) : null;
         if (file.Etcd?.Listen is { } etcdAddress) await EtcdEndpoint.FindFreeAsync(etcdAddress);

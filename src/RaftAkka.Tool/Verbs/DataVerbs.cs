@@ -47,7 +47,7 @@ internal static class DataVerbs
 
     public static Verb Restore(ToolConsole console)
     {
-        var file = new Argument<string>("FILE") { Description = "The backup, written by 'raftakka backup'." };
+        var file = new Argument<string>("FILE") { Description = "The backup, written by 'raftakka backup' or 'etcdctl snapshot save'." };
         var data = new Option<string>("--data")
         {
             Description = "The new server's data directory. It must be empty or missing.",
@@ -94,6 +94,7 @@ internal static class DataVerbs
         verb.SetAction(result =>
         {
             var (name, server) = (result.GetRequiredValue(cluster)!.Value, result.GetRequiredValue(id)!.Value);
+            EtcdSetup.RefuseData(result.GetRequiredValue(file));
             var restored = Restoration.Run(
                 result.GetRequiredValue(file), result.GetRequiredValue(data), name, server, result.GetValue(group));
             using var snapshots = ReadOnlyDisk.Unlocked(

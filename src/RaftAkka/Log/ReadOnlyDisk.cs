@@ -85,15 +85,16 @@ internal sealed class ReadOnlyDisk : IDisk
     /// <inheritdoc/>
     public void Dispose() => _directory.Dispose();
 
-    private sealed class ReadOnlyFile(OpenFile file) : IDiskFile
+    /// <summary>A file, or its part before an end.</summary>
+    public sealed class ReadOnlyFile(IDiskFile file, long end = long.MaxValue) : IDiskFile
     {
-        public long Length => file.Length;
+        public long Length => Math.Min(file.Length, end);
 
         public void Allocate(long length)
         {
         }
 
-        public int Read(long offset, Span<byte> buffer) => file.Read(offset, buffer);
+        public int Read(long offset, Span<byte> buffer) => file.Read(offset, buffer[..(int)Math.Clamp(end - offset, 0, buffer.Length)]);
 
         public void Write(long offset, ReadOnlySpan<byte> bytes)
         {

@@ -35,8 +35,10 @@ internal sealed class Backup
     public static Backup Open(IDisk place, string name)
     {
         var reader = new LogIdentity(new ClusterId("any"), new GroupName("any"), new ServerId("backup"));
-        using var file = place.Open(name);
-        var header = SnapshotFileHeader.Read(file, new SnapshotFileErrors(reader, place.Location, name));
+        var errors = new SnapshotFileErrors(reader, place.Location, name);
+        using var whole = place.Open(name);
+        var file = new ReadOnlyDisk.ReadOnlyFile(whole, BackupTrailer.Verify(whole, errors));
+        var header = SnapshotFileHeader.Read(file, errors);
         var source = reader with { Cluster = header.Cluster, Group = header.Group };
         var snapshot = IncomingSnapshot.Verify(file, source, new SnapshotFileErrors(source, place.Location, name));
         if (snapshot.IsCheckpoint)
@@ -48,5 +50,6 @@ internal sealed class Backup
     }
 
     /// <summary>Opens the backup to read its sections, which verifies them again.</summary>
-    public SnapshotFileReader Read() => new(_place.Open(_name), _source, Snapshot, _errors);
+    public SnapshotFileReader Read() =>
+        new(new ReadOnlyDisk.ReadOnlyFile(_place.Open(_name), Snapshot.Bytes), _source, Snapshot, _errors);
 }

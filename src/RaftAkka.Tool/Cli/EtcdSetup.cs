@@ -1,0 +1,94 @@
+using RaftAkka.Log;
+
+namespace RaftAkka.Tool.Cli;
+
+/// <summary>Recognizes etcd's flags, variables and files, and says what to use instead.</summary>
+internal static class EtcdSetup
+{
+    private const string Guide = "docs/etcd-operations.md translates a whole setup.";
+
+    // Names of flags. One that ends with a dash stands for all that begin with it. The first match counts.
+    private static readonly (string Flags, string Ours)[] Translations =
+    [
+        ("config-file", "FILE.conf, in HOCON"),
+        ("name", "--id"),
+        ("data-dir wal-dir", "--data, with a directory of its own"),
+        ("listen-client-urls listen-client-http-urls", "--etcd HOST:PORT; 0.0.0.0:PORT for several hosts"),
+        ("advertise-client-urls", "raft.etcd.advertise"),
+        ("listen-peer-urls", "--listen HOST:PORT"),
+        ("initial-cluster initial-advertise-peer-urls", "raft.members"),
+        ("initial-cluster-token", "raft.cluster-id"),
+        ("initial-cluster-state", "raft.join = on for 'existing', and nothing for 'new'"),
+        ("discovery discovery-", "raft.servers"),
+        ("force-new-cluster", "'raftakka recover'"),
+        ("heartbeat-interval", "raft.heartbeat-interval"),
+        ("election-timeout", "raft.election-timeout"),
+        ("snapshot-count", "raft.snapshots.every-entries"),
+        ("max-snapshots", "raft.snapshots.keep"),
+        ("quota-backend-bytes", "'raftakka store set --size-max'"),
+        ("auto-compaction-", "'raftakka store set --history-age', or --history-revisions"),
+        ("max-txn-ops", "raft.etcd.transaction-operations-max"),
+        ("max-request-bytes", "raft.etcd.request-bytes-max"),
+        ("peer-cert-file peer-client-cert-file", "raft.tls.certificate"),
+        ("peer-key-file peer-client-key-file", "raft.tls.key"),
+        ("peer-trusted-ca-file", "raft.tls.authorities"),
+        ("peer-crl-file", "raft.tls.revoked"),
+        ("peer-client-cert-auth client-cert-auth", "raft.tls.enabled = on"),
+        ("peer-cert-allowed- client-cert-allowed-", "raft.tls.access"),
+        ("cert-file", "raft.tls.clients.certificate"),
+        ("key-file", "raft.tls.clients.key"),
+        ("trusted-ca-file", "raft.tls.clients.authorities"),
+        ("client-crl-file", "raft.tls.clients.revoked"),
+        ("auto-tls peer-auto-tls", "'raftakka cert'"),
+        ("metrics listen-metrics-urls", "/metrics at the address of --etcd, or --http HOST:PORT"),
+        ("log-level debug", "--log-level"),
+        ("logger log-format log-outputs", "--log-format; the log goes to standard error"),
+        ("experimental- enable- backend- grpc- socket- proxy proxy- tls- compaction- feature-gates pre-vote "
+            + "strict-reconfig-check initial-election-tick-advance max-wals max-concurrent-streams cors "
+            + "cipher-suites host-whitelist auth-token bcrypt-cost unsafe-no-fsync", "nothing; leave it out"),
+    ];
+
+    /// <summary>Translates the flags of etcd among unknown options; empty if there are none.</summary>
+    public static string[] Mistakes(IEnumerable<string> options) =>
+        Translate(options, option => option.TrimStart('-')) is [_, ..] lines
+            ? [$"etcd's flags are not read. Nothing was done. {Guide}", .. lines]
+            : [];
+
+    /// <summary>The same for environment variables, without their values, which may be secret.</summary>
+    public static string? Warning(IEnumerable<string> variables) => Translate(
+        variables.Where(name => name.StartsWith("ETCD_", StringComparison.Ordinal)).Order(),
+        name => name["ETCD_".Length..].Replace('_', '-').ToLowerInvariant()) is [_, ..] lines
+        ? $"etcd's environment variables have no effect. {string.Join(' ', lines)} {Guide}"
+        : null;
+
+    /// <summary>Refuses etcd's database, and its data directory, where a server would start empty.</summary>
+    public static void RefuseData(string path)
+    {
+        var isDirectory = File.Exists(Path.Combine(path, "member", "snap", "db"));
+        if (isDirectory ? Directory.GetFiles(path, "*.seg") is [] : IsDatabase(path))
+            throw new ToolException(
+                ExitCode.Usage,
+                $"{path} holds data of etcd, whose files RaftAkka does not read. Nothing was changed. Start "
+                + $"etcd with it, and copy the keys to a new cluster with 'etcdctl make-mirror'. {Guide}");
+    }
+
+    // The first page of a bbolt file has its magic number after a header of 16 bytes.
+    private static bool IsDatabase(string path)
+    {
+        if (new FileInfo(path) is not { Exists: true, Length: > 0 } file) return false;
+
+        using var disk = ReadOnlyDisk.Unlocked(file.DirectoryName!);
+        using var opened = disk.Open(file.Name);
+        var magic = new byte[4];
+        return opened.Read(16, magic) == magic.Length && magic is [0xED, 0xDA, 0x0C, 0xED];
+    }
+
+    private static string[] Translate(IEnumerable<string> names, Func<string, string> flagOf) =>
+    [
+        .. from name in names
+        let ours = Array.Find(Translations, row => row.Flags.Split(' ').Any(flag => flag == flagOf(name)
+            || (flag[^1] == '-' && flagOf(name).StartsWith(flag, StringComparison.Ordinal)))).Ours
+        where ours is not null
+        select $"For {name}, use {ours}.",
+    ];
+}
