@@ -132,6 +132,10 @@ public sealed partial class KeyValueMachine : IStateMachine, IManagedState, ITim
 
     internal KeyValueState State => _state;
 
+    // In every format, the revision follows the first byte.
+    long IManagedState.NumberAfterLoss(long now, UInt128 stateStart, long lastLoss) =>
+        RevisionClock.At(now, Math.Max(long.CreateTruncating(stateStart >> 8), lastLoss));
+
     string IManagedState.DescribeFilling(long? capacity)
     {
         IManagedState store = this;
@@ -151,8 +155,8 @@ public sealed partial class KeyValueMachine : IStateMachine, IManagedState, ITim
 
     private byte[] Apply(LeaderCommand command)
     {
-        // A store makes less than one revision per microsecond, so the time is ahead of all lost revisions. A
-        // fixed step would repeat them if one backup is restored twice. It is only for a clock that is behind.
+        // The number is from the RevisionClock, and so ahead of all lost revisions. A fixed step would repeat
+        // them if one backup is restored twice. It is only for a clock that is behind.
         if (command.Kind == LeaderCommandKind.LimitMemory) _state.MemoryLimit = command.Number;
         else Replace(_state.SkipTo(command.Number > Revision ? command.Number : Revision + RevisionsSkippedWithoutClock));
         return [];

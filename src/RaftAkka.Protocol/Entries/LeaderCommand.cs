@@ -10,7 +10,7 @@ internal enum LeaderCommandKind : byte
 
     /// <summary>
     /// The cluster was recovered or restored, so clients may have seen revisions that the log has lost. The
-    /// number is the leader's time in microseconds since 1970.
+    /// number is the leader's time in microseconds since 1970, or what a managed state makes of it.
     /// </summary>
     SkipRevisions = 2,
 }

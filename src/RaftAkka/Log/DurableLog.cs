@@ -219,6 +219,7 @@ internal sealed partial class DurableLog : UntypedActor
         {
             Base = contents.Base,
             Configurations = [.. contents.Configurations],
+            LastLoss = contents.LastLoss,
             Disk = log.Journal.Disk,
             IsNew = log.Journal.IsNew,
             Doubt = log.Journal.Doubt,

@@ -266,6 +266,9 @@ internal sealed class JournalRecovery(
                     _contents.Add(header.Id, new EntryPosition(segment.Number, offset));
                     if (kind == (byte)EntryKind.Configuration)
                         _contents.AddConfiguration(record[header.PayloadOffset..].ToArray());
+                    else if (kind == (byte)EntryKind.LeaderCommand
+                        && LeaderCommand.Decode(record[header.PayloadOffset..]) is { Kind: LeaderCommandKind.SkipRevisions } loss)
+                        _contents.LastLoss = Math.Max(_contents.LastLoss, loss.Number);
                     break;
                 default:
                     throw errors.UnknownKind(segment.Name, offset, header);

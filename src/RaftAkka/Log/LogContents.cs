@@ -44,6 +44,9 @@ internal sealed class LogContents
     /// <summary>The configurations from recovery, in the order of their entries.</summary>
     public IReadOnlyList<(LogIndex Index, ReadOnlyMemory<byte> Bytes)> Configurations => _configurations;
 
+    /// <summary>The highest number in the notices of a loss that recovery has read; 0 without any.</summary>
+    public long LastLoss { get; set; }
+
     /// <summary>The first segment with an entry of the log; null if there are no entries.</summary>
     public long? FirstSegment => _segments.Count > 0 ? _segments[0].Number : null;
 

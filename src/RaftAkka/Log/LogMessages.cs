@@ -74,6 +74,9 @@ internal sealed record LogOpened(
     /// <summary>The configurations in the log, in order.</summary>
     public IReadOnlyList<(LogIndex Index, ReadOnlyMemory<byte> Bytes)> Configurations { get; init; } = [];
 
+    /// <summary>As in <see cref="LogContents.LastLoss"/>.</summary>
+    public long LastLoss { get; init; }
+
     /// <summary>The id of the disk on which the log was created.</summary>
     public DiskId Disk { get; init; }
 

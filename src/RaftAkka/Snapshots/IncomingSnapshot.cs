@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using RaftAkka.Log;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
@@ -90,12 +91,12 @@ internal sealed class IncomingSnapshot : IDisposable
     public static StoredSnapshot Verify(IDiskFile file, LogIdentity identity, SnapshotFileErrors errors)
     {
         var blocks = new SnapshotFileBlocks(file, identity, errors);
-        while (blocks.ReadNext())
-        {
-            // Reading a block verifies it.
-        }
+        UInt128? start = null;
+        while (blocks.ReadNext())   // Reading a block verifies it.
+            if (blocks is { Section: SnapshotSection.Machine, Content.Length: >= 16 })
+                start ??= BinaryPrimitives.ReadUInt128LittleEndian(blocks.Content.Span);
 
-        return new StoredSnapshot(blocks.Header.Head, file.Length, blocks.Checksum);
+        return new StoredSnapshot(blocks.Header.Head, file.Length, blocks.Checksum) { StateStart = start ?? 0 };
     }
 
     private StoredSnapshot VerifyOrDelete(Configuration? known)

@@ -26,6 +26,9 @@ internal sealed record StoredSnapshot(SnapshotHead Head, long Bytes, uint Checks
     /// <summary>The last entry that the snapshot includes.</summary>
     public EntryId Last => Head.Last;
 
+    /// <summary>The first 16 bytes of the machine's state, little-endian; 0 unless the file was verified.</summary>
+    public UInt128 StateStart { get; init; }
+
     /// <summary>Whether the machine's state is in a checkpoint of its engine, and not in the file.</summary>
     public bool IsCheckpoint => Head.CheckpointBytes is not null;
 
