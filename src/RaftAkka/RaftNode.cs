@@ -199,6 +199,7 @@ public sealed class RaftNode : UntypedActor
             Features = stateMachine,
             Meter = _parts.Meter,
             Memory = memory,
+            Group = Group,
         };
         _server.Run(
             RaftServer.Props(Settings, parts),
@@ -348,8 +349,7 @@ public sealed class RaftNode : UntypedActor
     private void Publish(ClusterView view)
     {
         var system = Context.System.Name;
-        Group.Publish(
-            view, address => view.Members.Any(member => MemberAddresses.IsAt(address, member.Address, system)));
+        Group.Publish(view, address => view.Members.Any(member => MemberAddresses.IsAt(address, member.Address, system)));
     }
 
     private void OnAssociationError(AssociationErrorEvent failed)

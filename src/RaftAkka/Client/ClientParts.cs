@@ -18,7 +18,8 @@ internal sealed class ClientParts
         Session = new CommandSession(context, backoff, drawToken);
         Batches = new OpenBatches(context, calls, backoff);
         Readers = new Readers(context, calls, Batches, Session, Error);
-        Polls = new OpenPolls(context, Readers);
+        Local = new LocalReader(context, Session, frame.Watch);
+        Polls = new OpenPolls(context, Readers, Local);
         Results = new CallResults(context, KnownServers, calls, Batches, Session, backoff, Error);
         Expiry = new CallExpiry(context, calls, Batches, Error);
     }
@@ -42,6 +43,8 @@ internal sealed class ClientParts
     public OpenBatches Batches { get; }
 
     public Readers Readers { get; }
+
+    public LocalReader Local { get; }
 
     public OpenPolls Polls { get; }
 

@@ -11,6 +11,9 @@ internal interface IClientFrame
     /// <summary>The sender of the message that is being handled.</summary>
     IActorRef Sender { get; }
 
+    /// <summary>Asks for a <see cref="Terminated"/> when an actor in this process stops.</summary>
+    void Watch(IActorRef actor);
+
     /// <summary>Changes the state.</summary>
     void Enter(ClientState state);
 

@@ -16,6 +16,14 @@ internal sealed class LocalServers(RaftHost own, RaftClientSettings settings)
 {
     private readonly RemoteServers _remote = new(own.System, settings.ServerSystem, settings.Group);
 
+    /// <summary>Whether a server runs in the client's host or, if that has none, in another one here.</summary>
+    public bool IsLocal(string address) =>
+        own.Groups.HasServer ? IsInOwnHost(address) : At(address) is LocalLink;
+
+    public bool IsInOwnHost(string address) =>
+        ((ExtendedActorSystem)own.System).Provider.DefaultAddress is var self
+        && $"{self.Host}:{self.Port}" == Addresses.Canonical(address);
+
     public ICanTell At(string address)
     {
         // A host without remoting has one server, whatever address its log names.

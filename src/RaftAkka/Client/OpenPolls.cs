@@ -11,7 +11,7 @@ namespace RaftAkka.Client;
 /// The client's long polls. One server at a time keeps each of them until it has something new. A poll has no deadline: if its
 /// server fails or refuses it, it is sent again, perhaps to another one.
 /// </summary>
-internal sealed class OpenPolls(ClientContext context, Readers readers)
+internal sealed class OpenPolls(ClientContext context, Readers readers, LocalReader local)
 {
     /// <summary>How often the client looks for polls to send again.</summary>
     public static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(200);
@@ -38,7 +38,7 @@ internal sealed class OpenPolls(ClientContext context, Readers readers)
     public void OnLeaderFound(Connection leader)
     {
         _leader = leader;
-        Recall(poll => !readers.Has(poll.At));
+        Recall(poll => !IsKept(poll));
         Retry(due => true);
     }
 
@@ -54,6 +54,13 @@ internal sealed class OpenPolls(ClientContext context, Readers readers)
         if (lost.Count > 0) Recall(poll => lost.Contains(poll.At));
     }
 
+    /// <summary>The client's actor at the server in this process has stopped.</summary>
+    public void OnLocalStopped(IActorRef session)
+    {
+        local.OnStopped();
+        Recall(poll => poll.At.Session.Equals(session));
+    }
+
     /// <summary>Sends the polls that wait for a server.</summary>
     public void Flush()
     {
@@ -63,7 +70,7 @@ internal sealed class OpenPolls(ClientContext context, Readers readers)
             if (call.HasEnded || call.IsCanceled) continue;   // The caller has canceled it.
 
             var anyServer = readers.AnswerAllQueries || call.Consistency == ReadConsistency.Stale;
-            if ((anyServer ? readers.NextInTurn() : _leader) is { } server) Send(call, server);
+            if ((local.Ready ?? (anyServer ? readers.NextInTurn() : _leader)) is { } server) Send(call, server);
             else _unsent.Enqueue(call);
         }
     }
@@ -71,10 +78,12 @@ internal sealed class OpenPolls(ClientContext context, Readers readers)
     /// <summary>Sends polls again that were refused, or whose server does not answer.</summary>
     public void OnTick()
     {
+        local.KeepAlive();
         if (Count == 0 || context.Now < _nextCheck) return;
 
         _nextCheck = context.Now + CheckInterval;
-        Recall(poll => (poll.Due <= context.Now && !poll.At.IsBusy) || (_leader is not null && !readers.Has(poll.At)));
+        local.ConnectIfMissing();
+        Recall(poll => (poll.Due <= context.Now && !poll.At.IsBusy) || (_leader is not null && !IsKept(poll)));
         Retry(due => due <= context.Now);
     }
 
@@ -99,6 +108,10 @@ internal sealed class OpenPolls(ClientContext context, Readers readers)
             case RefusalReason.TooLarge or RefusalReason.Malformed:
                 poll.Call.FailQuery($"{poll.At.Server} refused the query as {refused.Reason}: {refused.Facts}");
                 break;
+            case var _ when poll.WasPreferred:
+                poll.At.AvoidedUntil = context.Now + RetryDelay;
+                Add(poll.Call);
+                break;
             case var _ when readers.AnswerAllQueries && readers.TryAvoid(poll.At, context.Now + RetryDelay):
                 Add(poll.Call);
                 break;
@@ -120,13 +133,16 @@ internal sealed class OpenPolls(ClientContext context, Readers readers)
         foreach (var call in all) end(call);
     }
 
+    private bool IsKept(SentPoll poll) => local.Is(poll.At.Session) || readers.Has(poll.At);
+
     private void Send(ClientCall call, Connection server)
     {
         if (!call.TryBeginSending()) return;
 
         var payload = CommandBatch.Encode(SessionId.None, default, [new Command(new SequenceNumber(1), call.Body)]);
         var number = context.NextRequest();
-        _sent.Add(number, new SentPoll(call, server, context.Now + ILongPolling.TimeMax + context.Settings.ServerTimeout));
+        var due = context.Now + ILongPolling.TimeMax + context.Settings.ServerTimeout;
+        _sent.Add(number, new SentPoll(call, server, due, WasPreferred: server == local.Ready));
         server.Tell(new SendQueries(number, payload, call.Consistency) { IsLongPoll = true });
     }
 
@@ -152,5 +168,5 @@ internal sealed class OpenPolls(ClientContext context, Readers readers)
         if (_unsent.Count > 0) context.ScheduleFlush();
     }
 
-    private readonly record struct SentPoll(ClientCall Call, Connection At, TimeSpan Due);
+    private readonly record struct SentPoll(ClientCall Call, Connection At, TimeSpan Due, bool WasPreferred);
 }

@@ -30,7 +30,8 @@ internal sealed class OwnClient
 
             // By this name, the host knows whose servers may answer the client.
             var name = $"{settings.Group}@client-{Interlocked.Increment(ref _clients)}";
-            client.StartActor(System, settings, new LocalServers(share.Host, settings).At, name);
+            var servers = new LocalServers(share.Host, settings);
+            client.StartActor(System, settings, servers.At, name, servers.IsLocal);
         }
         catch
         {

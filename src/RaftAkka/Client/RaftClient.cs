@@ -5,6 +5,7 @@ using Akka.Configuration;
 using Akka.Event;
 using RaftAkka.Client.Connections;
 using RaftAkka.Dispatch;
+using RaftAkka.Hosts;
 using RaftAkka.Log;
 using RaftAkka.Operations;
 using RaftAkka.Protocol;
@@ -142,10 +143,14 @@ public sealed class RaftClient : IRaftClient, IOrderingClient, IUrgentClient, IA
     internal void StartIn(ActorSystem system, RaftClientSettings settings, string? name = null)
     {
         ClientSystem.Check(system);
-        StartActor(system, settings, new RemoteServers(system, settings.ServerSystem, settings.Group).At, name);
+        StartActor(
+            system, settings, new RemoteServers(system, settings.ServerSystem, settings.Group).At, name,
+            new LocalServers(RaftHost.Of(system), settings).IsInOwnHost);
     }
 
-    internal void StartActor(ActorSystem system, RaftClientSettings settings, Func<string, ICanTell> servers, string? name)
+    internal void StartActor(
+        ActorSystem system, RaftClientSettings settings, Func<string, ICanTell> servers, string? name,
+        Predicate<string>? isLocal = null)
     {
         var channel = (OwnActorChannel)_channel;
 
@@ -153,8 +158,8 @@ public sealed class RaftClient : IRaftClient, IOrderingClient, IUrgentClient, IA
         var client = RandomNumberGenerator.GetHexString(24, lowercase: true);
         var random = new Random(RandomNumberGenerator.GetInt32(int.MaxValue));
         var props = RaftClientActor.Props(
-            settings, new ServersByAddress(servers, Logging.GetLogger(system, typeof(RaftClient))), client, random, DrawToken,
-            channel.Submissions);
+            settings, new ServersByAddress(servers, Logging.GetLogger(system, typeof(RaftClient)), isLocal), client, random,
+            DrawToken, channel.Submissions);
 
         // The actor system of a test may lack RaftAkka's configuration: the client runs on the default dispatcher there.
         if (system.Dispatchers.HasDispatcher(CallerRunsDispatcher.Name)) props = props.WithDispatcher(CallerRunsDispatcher.Name);

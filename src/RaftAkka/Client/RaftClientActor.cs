@@ -98,6 +98,8 @@ internal sealed class RaftClientActor : UntypedActor, IClientFrame
     protected override bool AroundReceive(Receive receive, object message) =>
         _founding.Check(message) is not { } admitted || base.AroundReceive(receive, admitted);
 
+    void IClientFrame.Watch(IActorRef actor) => Context.Watch(actor);
+
     void IClientFrame.Enter(ClientState state)
     {
         _state = state;
@@ -115,6 +117,7 @@ internal sealed class RaftClientActor : UntypedActor, IClientFrame
             case SessionRegistered registered: OnRegistered(registered); break;
             case AssociatedEvent connected: _parts.Error.OnAssociated(connected); break;
             case AssociationErrorEvent failed: _parts.Error.OnAssociationError(failed); break;
+            case Terminated stopped: _parts.Polls.OnLocalStopped(stopped.ActorRef); break;
             case AliasFound found: _parts.Error.OnAlias(found); break;
             case IFacadeRequest request: OnRequest(request); break;
             case StopClient stop: StopOnceDrained(_parts.Context.Now + stop.DrainTimeout); break;

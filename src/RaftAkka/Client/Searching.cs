@@ -58,6 +58,7 @@ internal sealed class Searching(ClientParts parts, Connection? left, string why)
         Parts.KnownServers.Add(connected.Server, Sender);
         _search.OnAccepted(connection);
         Parts.Readers.Add(connection);
+        Parts.Local.OnConnected(connection);
         Parts.Error.AwaitedLeader = connected.View.Leader;
         if (connected.View.Leader is null) Parts.Error.Set($"{connected.Server} knows no leader");
         OnView(connected.View);

@@ -90,11 +90,14 @@ internal sealed class Serving(ClientParts parts, Connection leader) : ClientStat
 
     private void OnConnected(ClientConnected connected)
     {
+        var connection = new Connection(Context, Sender, connected);
+        Parts.Local.OnConnected(connection);
+
         // A late answer to the search; from the leader itself, a duplicate.
         if (connected.Server != leader.Server)
         {
             Parts.KnownServers.Add(connected.Server, Sender);
-            if (Parts.Readers.AnswerAllQueries) Parts.Readers.Add(new Connection(Context, Sender, connected));
+            if (Parts.Readers.AnswerAllQueries) Parts.Readers.Add(connection);
         }
 
         OnView(connected.View);

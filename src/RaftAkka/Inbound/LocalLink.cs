@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Dispatch.SysMsg;
 
 namespace RaftAkka.Inbound;
 
@@ -25,6 +26,8 @@ internal sealed class LocalLink(ICanTell sessions, AccessCheck access) : ICanTel
         public override ActorPath Path => actor.Path;
 
         public override IActorRefProvider Provider => actor.Provider;
+
+        public override void SendSystemMessage(ISystemMessage message) => actor.SendSystemMessage(message);
 
         protected override void TellInternal(object message, IActorRef sender) =>
             actor.Tell(isServer ? access.Admit(message) : message, Across(sender, access, !isServer));

@@ -98,6 +98,7 @@ internal sealed class MachineHost : UntypedActor
             case ViewReads.ReadEnded ended: _views.OnReadEnded(ended); break;
             case ViewSweeper.Due: _sweeper.OnDue(); break;
             case LeaderKnown leader: _subscriptions.OnLeaderKnown(leader.IsKnown); break;
+            case EndPolls: _subscriptions.AnswerAll(); break;
             case Subscriptions.AskPolls: _subscriptions.OnAskPolls(); break;
             case Subscriptions.PollsDue: _subscriptions.OnPollsDue(); break;
             case Terminated stopped: _subscriptions.OnSessionStopped(stopped.ActorRef); break;

@@ -82,6 +82,9 @@ internal sealed record QueriesAnswered(
 /// <summary>The node tells the machine whether its server has a leader, without which no changes come.</summary>
 internal sealed record LeaderKnown(bool IsKnown);
 
+/// <summary>The server has fallen behind, so the machine answers its polls now.</summary>
+internal sealed record EndPolls;
+
 /// <summary>The machine may answer queries again: see <see cref="AnswerQuota.IsExhausted"/>.</summary>
 internal sealed class AnswersSent
 {

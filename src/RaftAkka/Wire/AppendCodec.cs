@@ -31,6 +31,7 @@ internal static class AppendCodec
     private const int Replica = 6;
     private const int Room = 8;
     private const int RoomWithSpare = 9;
+    private const int WantsCommits = 15;
 
     public static byte[] Encode(AppendEntries message)
     {
@@ -116,7 +117,7 @@ internal static class AppendCodec
             + NumberFieldBytes(message.Applied.Value) + NumberFieldBytes(message.FeatureLevel)
             + NumberFieldBytes((long)message.Release) + NumberFieldBytes(message.IsSpare ? 1 : 0)
             + NumberFieldBytes(message.Room.Bytes) + NumberFieldBytes(message.Room.WithSpare)
-            + NumberFieldBytes((long)message.Need)
+            + NumberFieldBytes((long)message.Need) + NumberFieldBytes(message.WantsCommits ? 1 : 0)
             + NumberFieldBytes(message.Capacity) + NumberFieldBytes((long)message.Replica));
 
         var writer = new ProtoWriter(bytes);
@@ -134,6 +135,7 @@ internal static class AppendCodec
         writer.NumberField(Release, (long)message.Release);
         writer.NumberField(Level, message.FeatureLevel);
         writer.NumberField(Capacity, message.Capacity);
+        writer.NumberField(WantsCommits, message.WantsCommits ? 1 : 0);
         writer.ExpectFull();
         return bytes;
     }
@@ -143,7 +145,7 @@ internal static class AppendCodec
         const string manifest = Manifests.AppendAccepted;
         MessageHeader? header = null;
         long matched = 0, round = 0, capacity = 0, lease = 0, applied = 0, replica = 0, room = 0, spare = 0;
-        ulong level = 0, release = 0, isSpare = 0, need = 0;
+        ulong level = 0, release = 0, isSpare = 0, need = 0, wantsCommits = 0;
 
         var reader = new ProtoReader(manifest, bytes);
         while (reader.Next(out var tag))
@@ -159,6 +161,7 @@ internal static class AppendCodec
                 case Room << 3 | ProtoReader.Varint: room = (long)reader.ReadVarint(); break;
                 case RoomWithSpare << 3 | ProtoReader.Varint: spare = (long)reader.ReadVarint(); break;
                 case Need << 3 | ProtoReader.Varint: need = reader.ReadVarint(); break;
+                case WantsCommits << 3 | ProtoReader.Varint: wantsCommits = reader.ReadVarint(); break;
                 case IsSpare << 3 | ProtoReader.Varint: isSpare = reader.ReadVarint(); break;
                 case Release << 3 | ProtoReader.Varint: release = reader.ReadVarint(); break;
                 case Level << 3 | ProtoReader.Varint: level = reader.ReadVarint(); break;
@@ -178,6 +181,7 @@ internal static class AppendCodec
             Replica = ReplicaMessages.State(replica),
             Need = Fields.Known((RepairNeed)byte.CreateSaturating(need), RepairNeed.None),
             IsSpare = isSpare != 0,
+            WantsCommits = wantsCommits != 0,
             Room = new(Fields.Number(manifest, "the room", room), Fields.Number(manifest, "the room", spare)),
         };
     }

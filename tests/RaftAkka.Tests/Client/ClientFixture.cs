@@ -83,6 +83,8 @@ internal sealed class ClientFixture : IServers, IClientFrame
         return ActorRefs.Nobody;
     }
 
+    void IClientFrame.Watch(IActorRef actor) => throw new NotSupportedException();
+
     void IClientFrame.Enter(ClientState state) => throw new NotSupportedException();
 
     void IClientFrame.ReceiveInEveryState(object message) => throw new NotSupportedException();

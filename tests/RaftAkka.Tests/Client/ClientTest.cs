@@ -33,6 +33,9 @@ public abstract class ClientTest : StillTestKit, IServers
 
     internal PlayedServer[] Servers => [N1, N2, N3];
 
+    /// <summary>The server in the client's process.</summary>
+    internal PlayedServer? Local { get; set; }
+
     internal IActorRef Client { get; private set; } = ActorRefs.Nobody;
 
     internal SubmissionQueue Submissions { get; } = new();
@@ -49,6 +52,8 @@ public abstract class ClientTest : StillTestKit, IServers
         new Term(term),
         leader?.Id,
         [.. Servers.Select(server => new MemberAddress(server.Id, server.Address))]);
+
+    bool IServers.IsLocal(string address) => address == Local?.Address;
 
     ICanTell IServers.At(string address)
     {

@@ -24,6 +24,50 @@ public sealed class LongPollTests : ClientTest
     }
 
     [Fact]
+    public void The_server_in_the_same_process_keeps_the_polls_through_a_change_of_leader()
+    {
+        StartClientBeside(N3);
+        var poll = Poll("p");
+        var sent = Expect(N3);
+
+        N1.Says(new KeepAliveReply(View(term: 2, leader: N2)));
+        N2.Takes(View(term: 2, leader: N2));
+        Pass(OpenPolls.CheckInterval);
+
+        AllHearNoQueries();
+        N3.AnswersDone(sent);
+        AssertResult("p!", poll);
+    }
+
+    [Fact]
+    public void The_leader_gets_a_poll_at_once_that_the_server_in_the_same_process_refuses()
+    {
+        StartClientBeside(N3);
+        Poll("p");
+
+        N3.Refuses(Expect(N3), RefusalReason.NotLeader);
+        N1.AnswersDone(Expect(N1));
+
+        Pass(TimeSpan.FromSeconds(1));
+        Poll("q");
+        Expect(N3);
+    }
+
+    [Fact]
+    public void The_leader_gets_the_polls_while_the_server_in_the_same_process_restarts()
+    {
+        StartClientBeside(N3);
+        Poll("p");
+        Expect(N3);
+
+        Sys.Stop(N3.Session.Ref);
+
+        Expect(N1);
+        Pass(OpenPolls.CheckInterval);
+        N3.ExpectConnect();
+    }
+
+    [Fact]
     public void Polls_leave_room_for_other_queries()
     {
         StartClientWithLeader();
@@ -170,6 +214,13 @@ public sealed class LongPollTests : ClientTest
 
     private static ClientCall NewPoll(string body) =>
         new(ClientCallKind.Query, Bytes(body), TimeSpan.FromDays(1)) { IsLongPoll = true };
+
+    private void StartClientBeside(PlayedServer local)
+    {
+        Local = local;
+        StartClientWithLeader();
+        local.Takes(View(term: 1, leader: N1));
+    }
 
     private ClientCall Poll(string body)
     {

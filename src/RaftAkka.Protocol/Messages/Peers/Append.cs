@@ -79,6 +79,9 @@ public sealed record AppendAccepted(
 
     /// <summary>Whether the follower's settings let it take over from a silent voter.</summary>
     internal bool IsSpare { get; init; }
+
+    /// <summary>Whether clients wait for the follower's state, so that it needs each commit index at once.</summary>
+    internal bool WantsCommits { get; init; }
 }
 
 /// <summary>

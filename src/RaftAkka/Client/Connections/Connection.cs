@@ -23,6 +23,10 @@ internal sealed class Connection(ClientContext context, IActorRef session, Clien
 
     public IActorRef Session => session;
 
+    /// <summary>Whether the server runs in the client's process.</summary>
+    public bool IsLocal { get; } = connected.View.Members.Any(
+        member => member.Server == connected.Server && context.Servers.IsLocal(member.Address));
+
     /// <summary>The requests on which the server was working when it accepted the client.</summary>
     public IReadOnlyList<long> InProgress { get; } = connected.InProgress;
 

@@ -15,15 +15,21 @@ internal interface IServers
     /// <summary>Finds the actor to tell. Messages may be lost; the method does not throw.</summary>
     /// <param name="address">A server's address, <c>host:port</c>.</param>
     ICanTell At(string address);
+
+    /// <summary>Whether the server at an address runs in this process.</summary>
+    bool IsLocal(string address) => false;
 }
 
 /// <summary>
 /// Finds the servers with the application's function. If the function throws for an address, that server counts as silent,
 /// and the log names it once: an exception at an actor's start would leave its callers without an answer.
 /// </summary>
-internal sealed class ServersByAddress(Func<string, ICanTell> at, ILoggingAdapter log) : IServers
+internal sealed class ServersByAddress(Func<string, ICanTell> at, ILoggingAdapter log, Predicate<string>? isLocal = null)
+    : IServers
 {
     private readonly ConcurrentDictionary<string, bool> _logged = new(StringComparer.Ordinal);
+
+    public bool IsLocal(string address) => isLocal?.Invoke(address) == true;
 
     public ICanTell At(string address)
     {

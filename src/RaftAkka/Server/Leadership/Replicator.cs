@@ -89,13 +89,24 @@ internal sealed class Replicator(
         }
     }
 
+    /// <summary>
+    /// Call before committed entries are applied. A follower then has the commit index before a client in its
+    /// process has a result, even if the leader dies right after that.
+    /// </summary>
+    public void AnnounceCommitWhereWanted()
+    {
+        foreach (var follower in followers.All)
+            if (follower.Report is { WantsCommits: true }) AnnounceCommit(follower);
+    }
+
     // Usually the commit index travels with the next entries, heartbeat or read round. When single commands
     // arrive one by one, a separate message per commit would be a fifth of all messages, without a benefit
     // for the clients. Followers do not answer this announcement, so it does not postpone the next heartbeat.
     public void AnnounceCommit(PeerProgress follower)
     {
         var committed = server.State.CommitIndex;
-        if (follower.Mode != PeerMode.Pipelining || follower.Window.CommitSent >= LogIndex.Min(committed, follower.Match)) return;
+        var has = follower.Report is { WantsCommits: true } ? follower.Next.Previous : follower.Match;
+        if (follower.Mode != PeerMode.Pipelining || follower.Window.CommitSent >= LogIndex.Min(committed, has)) return;
 
         follower.Window.OnAnnounced(committed);
         server.Tell(follower.Peer, new AppendEntries(

@@ -25,6 +25,25 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
     private readonly ReadQuota _polls = new(server.Memory.Polls.Wanted);
     private LogIndex _dispatched;   // The last index whose entry was passed to the machine.
     private ReadId _lastRequest = new(server.Parts.Start.Incarnation);
+    private TimeSpan? _lastPoll;
+    private TimeSpan? _behindSince;
+    private bool _isCatchingUp;
+
+    /// <summary>Whether polls or an endpoint's calls wait for this server's state.</summary>
+    public bool WantsCommits =>
+        server.Now - _lastPoll < 2 * ILongPolling.TimeMax || server.Parts.Group?.EndpointUrl.Length > 0;
+
+    /// <summary>
+    /// Call when a follower has handled a message of its leader. If it stays behind, it gives up its polls, so
+    /// that their clients get the changes from another server.
+    /// </summary>
+    public void OnLeaderCommit(LogIndex committed)
+    {
+        _behindSince = server.State.CommitIndex >= committed ? null : _behindSince ?? server.Now;
+        var wasCatchingUp = _isCatchingUp;
+        _isCatchingUp = _behindSince is { } since && server.Now - since > server.Settings.ElectionTimeoutMax;
+        if (_isCatchingUp && !wasCatchingUp && _lastPoll is not null) server.Parts.Machine.Tell(new EndPolls());
+    }
 
     /// <summary>A new id for a request to the leader, unique across restarts of this server.</summary>
     public ReadId NextRequest() => _lastRequest = _lastRequest.Next;
@@ -42,6 +61,7 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
         queued = new QueuedRead(from, read.Batch, read.Payload) { Polls = read.IsLongPoll ? _polls : null };
         if (read.IsLongPoll)
         {
+            _lastPoll = server.Now;
             var limit = server.Memory.Polls.Bytes;
             if (_polls.Bytes < limit && _polls.TryTake(QueuedRead.BytesOfPoll(read.Payload.Length))) return true;
 
@@ -104,7 +124,8 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
     {
         if (_ahead.Count == 0) return;
 
-        var byOverdue = _ahead.UnorderedItems.ToLookup(item => server.Now - item.Element.Since >= EntriesTimeout);
+        var byOverdue = _ahead.UnorderedItems.ToLookup(item => server.Now - item.Element.Since >= EntriesTimeout
+            || (_isCatchingUp && item.Element.Reads.Any(read => read.Polls is not null)));
         _ahead.Clear();
         _ahead.EnqueueRange(byOverdue[false]);
         foreach (var (waiting, _) in byOverdue[true]) Refuse(waiting.Reads);
@@ -139,6 +160,8 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
         if (server.View.Current.Leader == server.Id) return null;
         if (server.MachineHealth.IsImpaired)
             return server.MachineHealth.Problem ?? $"{server.Id} is restoring a snapshot";
+        if (read.IsLongPoll && _isCatchingUp && server.View.Current.Leader is not null)
+            return $"{server.Id} is catching up";
 
         var needsEntries = read.IsLongPoll || read.Consistency != ReadConsistency.Stale;
         return needsEntries && disk is { State: DiskState.Full } ? $"the disk of {server.Id} is full" : null;

@@ -130,6 +130,8 @@ internal sealed class Follower : Role
                 Commit(append.LeaderCommit, proven: known.Through);
                 break;
         }
+
+        Context.Reads.OnLeaderCommit(append.LeaderCommit);
     }
 
     private AppendAccepted Accepted(ReadRound round, LogIndex matched) =>
@@ -143,6 +145,7 @@ internal sealed class Follower : Role
             Release = Server.Rules.Release,
             FeatureLevel = Server.Parts.FeatureLevel,
             IsSpare = Server.Settings.IsSpare,
+            WantsCommits = Context.Reads.WantsCommits,
         };
 
     private void AcceptKnown(ServerId leader, ReadRound round, LogIndex through)

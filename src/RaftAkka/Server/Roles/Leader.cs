@@ -272,6 +272,7 @@ internal sealed class Leader : Role
         State.Commit(commit);
         Server.Pace.OnCommitted(commit, Server.Now);
         Members.OnCommitted();
+        _replicator.AnnounceCommitWhereWanted();
         Context.Applier.Dispatch();
         _reads.BeginRoundSoon();
         if (!_changes.OnCommitted() || Identity.IsVoter || _transfer.IsPending) return true;

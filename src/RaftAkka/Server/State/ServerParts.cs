@@ -1,4 +1,5 @@
 using Akka.Actor;
+using RaftAkka.Hosts;
 using RaftAkka.Log;
 using RaftAkka.Machine;
 using RaftAkka.Peers;
@@ -42,4 +43,6 @@ internal sealed record ServerParts(
     public DiskMeter? Meter { get; init; }
 
     public GroupMemory? Memory { get; init; }
+
+    public LocalGroup? Group { get; init; }
 }

@@ -32,6 +32,9 @@ internal class Listener(TestProbe probe, Func<IActorRef> server)
 
     public void Says(object message) => server().Tell(message, probe.Ref);
 
+    public void Polls(long batch) => Says(new ValidatedQueries(
+        new SendQueries(batch, new byte[3], ReadConsistency.Stale) { IsLongPoll = true }));
+
     public void Reads(long batch, ReadConsistency consistency = ReadConsistency.Linearizable, int bytes = 3) =>
         Says(new ValidatedQueries(new SendQueries(batch, new byte[bytes], consistency)));
 

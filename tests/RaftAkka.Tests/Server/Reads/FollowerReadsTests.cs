@@ -41,6 +41,43 @@ public sealed class FollowerReadsTests : ServerStory
     }
 
     [Fact]
+    public void A_follower_with_a_poll_asks_for_each_commit_index()
+    {
+        FollowsAnn(term: 5, log: [5], commit: 1);
+        Ann.Beats(term: 5, Id(1, 5), commit: 1);
+        Assert.False(Ann.Hears<AppendAccepted>().WantsCommits);
+
+        Cora.Polls(batch: 7);
+        Ann.Beats(term: 5, Id(1, 5), commit: 1);
+
+        Assert.True(Ann.Hears<AppendAccepted>().WantsCommits);
+    }
+
+    [Fact]
+    public void A_follower_that_stays_behind_gives_up_its_polls_until_it_has_caught_up()
+    {
+        FollowsAnn(term: 5, log: [5], commit: 1);
+        MachineApplies();
+        Cora.Polls(batch: 7);
+        Machine.Hears<AnswerQueries>();
+
+        for (var beat = 0; beat < 12; beat++)
+        {
+            Ann.Beats(term: 5, Id(1, 5), commit: 2);
+            Wait(50);
+        }
+
+        Machine.Hears<EndPolls>();
+        Cora.Polls(batch: 8);
+        Assert.Contains("is catching up", Cora.Hears<ProposalRefused>().Facts);
+
+        Ann.Appends(term: 5, Id(1, 5), Entries(2, 5), commit: 2);
+        MachineApplies();
+        Cora.Polls(batch: 9);
+        Machine.Hears<AnswerQueries>();
+    }
+
+    [Fact]
     public void Queued_reads_share_one_request_and_later_ones_wait_for_the_next()
     {
         FollowsAnn(term: 5);

@@ -118,6 +118,21 @@ public sealed class LeaderTests : ServerStory
     }
 
     [Fact]
+    public void A_follower_with_waiting_clients_gets_the_commit_index_before_its_own_answer_counts()
+    {
+        LeadsInHarmony(term: 5);
+        Bea.Says(new AppendAccepted(Bea.Header(term: 5), At(1), ReadRound.None) { WantsCommits = true });
+        Cora.Proposes(batch: 1);
+        Disk.CatchesUp();
+        ForgetAllThatWasSaid();
+
+        Ann.Accepts(term: 5, matched: 2);
+
+        Assert.Equal(At(2), Bea.Hears<AppendEntries>().LeaderCommit);
+        Ann.HearsNothing();
+    }
+
+    [Fact]
     public void A_commit_index_is_announced_once()
     {
         LeadsInHarmony(term: 5);

@@ -1,0 +1,39 @@
+using Akka.Actor;
+using RaftAkka.Client.Connections;
+
+namespace RaftAkka.Client;
+
+/// <summary>
+/// The server in the client's own process. It gets the client's polls, because the log already brings it every
+/// change. It refuses them while it is cut off or behind, and then other servers get them.
+/// </summary>
+internal sealed class LocalReader(ClientContext context, CommandSession session, Action<IActorRef> watch)
+{
+    private Connection? _server;
+
+    /// <summary>The server; null if there is none, or if it has just refused a poll.</summary>
+    public Connection? Ready => _server?.AvoidedUntil <= context.Now ? _server : null;
+
+    public bool Is(IActorRef actor) => _server?.Session.Equals(actor) == true;
+
+    public void OnConnected(Connection server)
+    {
+        if (!server.IsLocal || _server is not null) return;
+
+        _server = server;
+        watch(server.Session);   // No connection breaks when this server stops, or restarts for a repair.
+    }
+
+    public void OnStopped() => _server = null;
+
+    public void KeepAlive()
+    {
+        if (_server is { IsIdle: true }) _server.SendKeepAlive(session.Id);
+    }
+
+    public void ConnectIfMissing()
+    {
+        if (_server is null && context.Map.Addresses.FirstOrDefault(context.Servers.IsLocal) is { } address)
+            context.Connect(address);
+    }
+}
