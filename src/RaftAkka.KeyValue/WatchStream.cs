@@ -91,8 +91,7 @@ internal sealed class WatchStream
     {
         // A watch that begins with the current revision needs a current one.
         var reads = cursor.After < 0 || !waits ? ReadConsistency.Linearizable : _reads;
-        var refusesFuture = reads == ReadConsistency.Linearizable && !_query.MayBeginInFuture;
-        var request = new WatchRequest(_query, cursor, refusesFuture);
+        var request = new WatchRequest(_query, cursor, IsCurrent: reads == ReadConsistency.Linearizable);
         var reply = await SendAsync(request).ConfigureAwait(false);
         if (!_isRunning || ReplyReader.Status(reply) != ReplyStatus.Compacted) return reply;
 

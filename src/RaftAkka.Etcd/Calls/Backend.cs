@@ -56,6 +56,8 @@ internal sealed class Backend : IAsyncDisposable
         var pages = calls.Planned / (EndpointCall.Copies * KeyValueLimits.PageBytesMax);
         AnswerSlots = new SemaphoreSlim(int.CreateSaturating(Math.Max(1, pages)));
         Opened = OpenAsync();
+        Reads = new SerializableReads(Member, Client, Opened);
+        Feed = new ChangeFeed(Client, Member.Floor, Stopping);
     }
 
     public EtcdOptions Options { get; }
@@ -70,6 +72,10 @@ internal sealed class Backend : IAsyncDisposable
     public RaftClient Client { get; }
 
     public EndpointRecords Records { get; }
+
+    public SerializableReads Reads { get; }
+
+    public ChangeFeed Feed { get; }
 
     /// <summary>Writes that also read queue here, as many as the memory has room for their results.</summary>
     public SemaphoreSlim AnswerSlots { get; }
@@ -137,7 +143,7 @@ internal sealed class Backend : IAsyncDisposable
                 var leader = status.Servers.FirstOrDefault(one => one.Server == status.Leader)?.Status;
                 if (older is null && leader?.SharedRelease is null or >= ReleaseLevel.V020)
                 {
-                    await new EtcdStore(Client).OpenAsync(Stopping).ConfigureAwait(false);
+                    Member.Floor.Raise(await new EtcdStore(Client).OpenAsync(Stopping).ConfigureAwait(false));
                     return;
                 }
 

@@ -2,6 +2,7 @@ using Grpc.Core;
 using RaftAkka.Access;
 using RaftAkka.Client;
 using RaftAkka.Etcd.Proto;
+using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Etcd;
 using RaftAkka.Protocol;
 
@@ -143,32 +144,26 @@ internal sealed class EndpointCall(
         return await backend.Client.ExecuteUrgentlyAsync(command, timeout ?? Timeout, cancellationToken);
     }
 
-    public Task<ReadOnlyMemory<byte>> QueryAsync(
+    /// <summary>Throws unless the caller may read the changes of a watch now.</summary>
+    public void CheckWatch(WatchQuery watch) => Check(Roles.Read, EtcdStore.RequestOf(watch));
+
+    /// <summary>Takes memory for events of a size, if that leaves room for those of others.</summary>
+    public bool TryHoldEvents(long bytes) => IsFair(Copies * bytes) && TryReserve(Copies * bytes);
+
+    public async Task<ReadOnlyMemory<byte>> QueryAsync(
         ReadOnlyMemory<byte> query, ReadConsistency consistency, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) =>
-        ReadAsync(query, consistency, isPoll: false, cancellationToken);
-
-    public Task<ReadOnlyMemory<byte>> LongPollAsync(
-        ReadOnlyMemory<byte> query, ReadConsistency consistency = ReadConsistency.Linearizable,
-        CancellationToken cancellationToken = default) =>
-        ReadAsync(query, consistency, isPoll: true, cancellationToken);
-
-    private async Task<ReadOnlyMemory<byte>> ReadAsync(
-        ReadOnlyMemory<byte> query, ReadConsistency consistency, bool isPoll, CancellationToken stop)
+        CancellationToken cancellationToken = default)
     {
         Check(Roles.Read, query);
-
-        // Opening needs a leader, and a serializable read is how operators reach the data without one.
-        if (!isPoll && (consistency != ReadConsistency.Stale || backend.Member.View.Leader is not null))
-            await backend.Opened.WaitAsync(Timeout, stop);
+        if (consistency != ReadConsistency.Stale) await backend.Opened.WaitAsync(Timeout, cancellationToken);
         while (true)
         {
-            var answer = await (isPoll
-                ? backend.Client.LongPollAsync(query, consistency, stop)
+            var answer = await (consistency == ReadConsistency.Stale
+                ? backend.Reads.QueryAsync(query, Timeout, cancellationToken)
                 : Queueing.WithinTimeout.RunAsync(
-                    () => backend.Client.QueryAsync(query, consistency, Timeout, stop)));
+                    () => backend.Client.QueryAsync(query, consistency, Timeout, cancellationToken)));
 
-            // An idle watch gets a small answer every few seconds, and would never return its memory.
+            // The size of a call or a watcher includes a small answer.
             var bytes = (long)Copies * answer.Length;
             if (answer.Length < UncountedBytesMax || ((!_isPart || IsFair(bytes)) && TryReserve(bytes)))
                 return answer;
@@ -176,7 +171,7 @@ internal sealed class EndpointCall(
             // A watcher waits. So does a call that has written, which its caller must not repeat.
             if (!_isPart && !WaitsForMemory) throw EtcdErrors.TooManyRequests;
             answer = default;
-            await WaitForRoomAsync(bytes, stop);
+            await WaitForRoomAsync(bytes, cancellationToken);
         }
     }
 

@@ -6,6 +6,7 @@ using Akka.Actor;
 using RaftAkka.Client;
 using RaftAkka.Etcd.Proto;
 using RaftAkka.Hosts;
+using RaftAkka.KeyValue.Etcd;
 using RaftAkka.Machine;
 using RaftAkka.Peers;
 using RaftAkka.Protocol;
@@ -33,7 +34,6 @@ internal sealed class LocalMember : IRaftClient, IDisposable
     private readonly Timer _grace;
     private CancellationTokenSource _leaderless = new();
     private bool _hadLeader = true;
-    private long _revision;
 
     public LocalMember(ActorSystem system, RaftNodeSettings settings, TimeSpan timeout)
     {
@@ -55,15 +55,17 @@ internal sealed class LocalMember : IRaftClient, IDisposable
     /// <summary>Canceled when the server has known no leader for longer than an election takes.</summary>
     public CancellationToken Leaderless => Volatile.Read(ref _leaderless).Token;
 
-    /// <summary>A revision that the store has reached: about the latest in any header.</summary>
-    public long Revision => Volatile.Read(ref _revision);
+    public RevisionFloor Floor { get; } = new();
+
+    /// <summary>A revision that the store has reached: at least the latest in any header.</summary>
+    public long Revision => Floor.Revision;
 
     /// <summary>The member id, which a server keeps through its repairs.</summary>
     public ulong IdOf(ServerId server) => Number($"{_settings.Cluster}/{server.WithoutGeneration()}");
 
     public ResponseHeader Header(long revision)
     {
-        if (revision > Revision) Volatile.Write(ref _revision, revision);
+        Floor.Raise(revision);
         return new ResponseHeader
         {
             ClusterId = _clusterId,
@@ -81,21 +83,29 @@ internal sealed class LocalMember : IRaftClient, IDisposable
         ReadOnlyMemory<byte> query, ReadConsistency consistency, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default)
     {
-        var payload = CommandBatch.Encode(
-            new SessionId(0), new SequenceNumber(0), [new Command(new SequenceNumber(1), query)]);
-        var queries = new ValidatedQueries(new SendQueries(Batch: 1, payload) { Consistency = consistency });
         var limit = timeout ?? _timeout;
         for (var began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began) < limit;)
         {
-            if (await _server.Ask<object>(queries, limit, cancellationToken)
-                is QueriesAnswered { Results: [{ Status: CommandStatus.Done } answer] })
-                return answer.Result;
+            if (await TryQueryAsync(query, consistency, limit, cancellationToken) is { } answer) return answer;
 
             // The server refuses queries while it recovers its log, and linearizable ones during an election.
             await Task.Delay(RetryDelay, cancellationToken);
         }
 
         throw View.Leader is null ? EtcdErrors.NoLeader : EtcdErrors.TimedOut;
+    }
+
+    /// <returns>The answer; null if the server refuses the query.</returns>
+    public async Task<ReadOnlyMemory<byte>?> TryQueryAsync(
+        ReadOnlyMemory<byte> query, ReadConsistency consistency, TimeSpan timeout, CancellationToken stop)
+    {
+        var payload = CommandBatch.Encode(
+            new SessionId(0), new SequenceNumber(0), [new Command(new SequenceNumber(1), query)]);
+        var queries = new ValidatedQueries(new SendQueries(Batch: 1, payload) { Consistency = consistency });
+        return await _server.Ask<object>(queries, timeout, stop)
+            is QueriesAnswered { Results: [{ Status: CommandStatus.Done } answer] }
+            ? (ReadOnlyMemory<byte>?)answer.Result
+            : null;
     }
 
     Task<ReadOnlyMemory<byte>> IRaftClient.ExecuteAsync(

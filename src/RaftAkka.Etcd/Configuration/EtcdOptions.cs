@@ -18,7 +18,7 @@ public sealed partial class EtcdOptions
     private static readonly string[] Keys =
     [
         "listen", "advertise", "insecure", "version", "timeout", "request-bytes-max", "memory-max",
-        "connections-max",
+        "connections-max", "progress-interval",
     ];
 
     /// <summary>The address, <c>host:port</c>, for gRPC and JSON. Default: null, no endpoint.</summary>
@@ -56,6 +56,11 @@ public sealed partial class EtcdOptions
     /// </summary>
     public int ConnectionsMax { get; set; }
 
+    /// <summary>
+    /// How often an idle watcher with <c>progress_notify</c> hears of its progress. Default: 10 s.
+    /// </summary>
+    public TimeSpan ProgressInterval { get; set; } = TimeSpan.FromSeconds(10);
+
     internal int Connections =>
         ConnectionsMax > 0 ? ConnectionsMax : (int)Math.Min(10_000, 2 * MemoryPlan.ProcessHeap / MiB);
 
@@ -92,6 +97,7 @@ public sealed partial class EtcdOptions
         Insecure = reader.Boolean("insecure", Insecure);
         Version = reader.Text("version") ?? Version;
         Timeout = reader.Duration("timeout", Timeout);
+        ProgressInterval = reader.Duration("progress-interval", ProgressInterval);
         RequestBytesMax = reader.Bytes("request-bytes-max", RequestBytesMax);
         MemoryMax = reader.LongBytes("memory-max", MemoryMax);
         ConnectionsMax = reader.Count("connections-max", ConnectionsMax);
@@ -109,6 +115,8 @@ public sealed partial class EtcdOptions
             reader.Refuse("version", $"is '{Version}'. Expected a version like 3.5.13.");
         if (Timeout < TimeSpan.FromSeconds(2) || Timeout > TimeSpan.FromHours(1))
             reader.Refuse("timeout", $"is {Timeout}. Expected 2 s to 1 hour.");
+        if (ProgressInterval < TimeSpan.FromMilliseconds(100) || ProgressInterval > TimeSpan.FromDays(1))
+            reader.Refuse("progress-interval", $"is {ProgressInterval}. Expected 100 ms to 1 day.");
         if (RequestBytesMax is < 1024 or > 2 * MiB)
             reader.Refuse("request-bytes-max", $"is {RequestBytesMax} bytes. Expected 1 KiB to 2 MiB.");
         if (MemoryMax is not 0 and < MemoryMin)

@@ -76,16 +76,12 @@ internal static class ElectionService
         CancellationToken stop)
     {
         using var part = call.Part();
-        var (query, told) = (new WatchQuery(leader.Key) { From = after + 1 }, leader.ModRevision);
+        using var watch = LockLine.Watch(new WatchQuery(leader.Key), after, part);
+        var told = leader.ModRevision;
         try
         {
-            await foreach (var (revision, changes) in part.Store.WatchAsync(query, stop))
-            {
-                if (changes is not [{ IsDelete: false } change]) break;
-
-                await stream.WriteAsync(Response(change.Entry, told = revision, call));
-                part.Release(part.Held);
-            }
+            while (await watch.NextAsync(stop) is { IsDelete: false } change)
+                await stream.WriteAsync(Response(change.Entry, told = change.Revision, call));
         }
         catch (EtcdStoreException lost) when (lost.Error == EtcdError.Compacted)
         {

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using RaftAkka.Etcd.Calls;
 using RaftAkka.Etcd.Proto;
 using RaftAkka.KeyValue.Data;
@@ -6,98 +5,90 @@ using FilterType = RaftAkka.Etcd.Proto.WatchCreateRequest.Types.FilterType;
 
 namespace RaftAkka.Etcd.Services;
 
-/// <summary>
-/// One watcher of a stream. It has no queue: it reads the store's history as fast as its client reads.
-/// </summary>
+/// <summary>One watcher of a stream. It has no queue: it takes changes as fast as its client reads.</summary>
 /// <param name="id">Its id in the stream.</param>
 /// <param name="request">What it watches.</param>
-/// <param name="from">The first revision.</param>
+/// <param name="query">The same for the store, with the first revision.</param>
 /// <param name="call">Its rights and its memory.</param>
-internal sealed class EtcdWatcher(long id, WatchCreateRequest request, long from, EndpointCall call)
+internal sealed class EtcdWatcher(long id, WatchCreateRequest request, WatchQuery query, EndpointCall call)
 {
     // Responses stay far below the 4 MB that gRPC clients accept by default, unless one revision is larger.
     private const int BatchBytesMax = 512 * 1024;
 
-    // The store reports on an idle range every 10 s, and sometimes more often.
-    private static readonly TimeSpan ProgressIntervalMin = TimeSpan.FromSeconds(5);
+    private volatile LocalWatch? _watch;
+    private volatile bool _hasSentEvents;
+    private long _progressDue = long.MaxValue;
 
-    private readonly Queue<RevisionChanges> _unsent = new();
-    private readonly bool _wantsPuts = !request.Filters.Contains(FilterType.Noput);
-    private readonly bool _wantsDeletes = !request.Filters.Contains(FilterType.Nodelete);
-    private long _lastResponse = Stopwatch.GetTimestamp();
-
-    public WatcherCursor Cursor { get; } = new(from - 1);
+    public WatcherCursor Cursor { get; } = new(query.From - 1);
 
     /// <summary>The first revision.</summary>
-    public long From => from;
+    public long From => query.From;
+
+    public static ChangeKind? KindOf(WatchCreateRequest request) =>
+        request.Filters.Contains(FilterType.Noput) ? ChangeKind.Delete
+        : request.Filters.Contains(FilterType.Nodelete) ? ChangeKind.Put
+        : null;
 
     /// <summary>Sends events until the token is canceled or the store ends the watch.</summary>
-    public async Task RunAsync(
-        KeyRange keys, WatchResponses responses, ProgressRequests progress, CancellationToken stop)
+    public async Task RunAsync(WatchResponses responses, CancellationToken stop)
     {
-        var query = new WatchQuery(keys)
+        // Fragments let a client take any size, so one response may have many large revisions.
+        using var watch = _watch = new LocalWatch(call, query, isRunning: request.StartRevision == 0)
         {
-            From = from,
-            Only = !_wantsPuts ? ChangeKind.Delete : !_wantsDeletes ? ChangeKind.Put : null,
-            WithPrevious = request.PrevKv,
-            WithProgress = request.ProgressNotify,
-            ProgressRequests = progress,
+            ReadAheadBytes = request.Fragment ? call.Backend.Streams.Max / 8 : 0,
         };
-
-        // It is not disposed, because a read ahead may still run. The token ends that read.
-        var revisions = call.Store.WatchAsync(query, stop).GetAsyncEnumerator(stop);
-        for (var next = revisions.MoveNextAsync().AsTask(); await next;)
+        while (true)
         {
-            // The revisions of one answer of the store share responses.
-            var (held, through) = (call.Held, 0L);
-            do
-            {
-                _unsent.Enqueue(revisions.Current);
-                through = revisions.Current.Revision;
-                next = revisions.MoveNextAsync().AsTask();
-            }
-            while (call.Held == held && next.IsCompletedSuccessfully && await next);
-
-            await responses.AdvanceAsync(Cursor, through, Take, stop);
-            call.Release(held);
+            await watch.WaitAsync(stop);
+            await responses.AdvanceAsync(Cursor, watch.Take, ResponsesUntil, stop);
+            call.Release(call.Held);
         }
     }
 
-    private IEnumerable<WatchResponse> Take(long until)
-    {
-        var (response, bytes, reached) = (new WatchResponse(), 0L, 0L);
-        while (_unsent.TryPeek(out var revision) && revision.Revision <= until)
-        {
-            reached = _unsent.Dequeue().Revision;
-            foreach (var change in revision.Changes.Where(one => one.IsDelete ? _wantsDeletes : _wantsPuts))
-            {
-                var added = KeyResponses.Change(change);
-                var size = added.CalculateSize();
-                if (request.Fragment && bytes > 0 && bytes + size > call.Backend.Options.RequestBytesMax)
-                {
-                    response.Fragment = true;
-                    yield return Finish(response, reached);
-                    (response, bytes) = (new WatchResponse(), 0);
-                }
+    /// <summary>Lets the cursor reach a revision of the store, even without events.</summary>
+    public void Reach(long revision) => _watch?.Reach(revision);
 
-                response.Events.Add(added);
-                bytes += size;
+    /// <summary>Notifies a watcher of its progress if it has asked for that, and has been idle.</summary>
+    public void OnProgressInterval(long revision)
+    {
+        if (!request.ProgressNotify || Interlocked.Exchange(ref _hasSentEvents, false) || From > revision + 1)
+            return;
+
+        Volatile.Write(ref _progressDue, revision);
+        Reach(revision);
+    }
+
+    private IEnumerable<WatchResponse> ResponsesUntil(long until)
+    {
+        var (changes, response, bytes, reached) = (_watch!.Changes, new WatchResponse(), 0L, 0L);
+        while (changes.TryPeek(out var change) && change.Revision <= until)
+        {
+            changes.Dequeue();
+            if (change.IsDelete && request.Filters.Contains(FilterType.Nodelete)) continue;
+
+            var added = KeyResponses.Change(change);
+            var size = added.CalculateSize();
+            if (request.Fragment
+                ? bytes > 0 && bytes + size > call.Backend.Options.RequestBytesMax
+                : bytes >= BatchBytesMax && change.Revision > reached)
+            {
+                response.Fragment = request.Fragment;
+                yield return Finish(response, reached);
+                (response, bytes) = (new WatchResponse(), 0);
             }
 
-            if (bytes < BatchBytesMax) continue;
-            yield return Finish(response, reached);
-            (response, bytes) = (new WatchResponse(), 0);
+            response.Events.Add(added);
+            (bytes, reached, _hasSentEvents) = (bytes + size, change.Revision, true);
         }
 
-        var isProgressDue = request.ProgressNotify && reached > 0 && reached >= Cursor.Revision
-            && Stopwatch.GetElapsedTime(_lastResponse) >= ProgressIntervalMin;
-        if (bytes > 0 || isProgressDue) yield return Finish(response, reached);
+        var isProgressDue = until >= Volatile.Read(ref _progressDue);
+        if (isProgressDue) Volatile.Write(ref _progressDue, long.MaxValue);
+        if (bytes > 0 || isProgressDue) yield return Finish(response, bytes > 0 ? reached : until);
     }
 
     private WatchResponse Finish(WatchResponse response, long revision)
     {
         (response.Header, response.WatchId) = (call.Header(revision), id);
-        _lastResponse = Stopwatch.GetTimestamp();
         return response;
     }
 }

@@ -68,14 +68,21 @@ internal sealed class LockLine(ByteString name, EndpointCall call)
         }
     }
 
+    /// <summary>Watches the changes after the revision of a linearizable read.</summary>
+    public static LocalWatch Watch(WatchQuery query, long after, EndpointCall call)
+    {
+        call.Backend.Member.Floor.Raise(after);   // A feed that starts now begins there.
+        return new LocalWatch(call, query with { From = after + 1 });
+    }
+
     /// <summary>Waits for a change after a revision, or until the history no longer shows one.</summary>
     public async Task WaitForChangeAsync(KeyRange keys, ChangeKind only, long after, CancellationToken stop)
     {
         using var part = call.Part();
+        using var watch = Watch(new WatchQuery(keys) { Only = only }, after, part);
         try
         {
-            await part.Store.WatchAsync(new WatchQuery(keys) { From = after + 1, Only = only }, stop)
-                .AnyAsync(revision => revision.Changes.Count > 0, stop);
+            await watch.NextAsync(stop);
         }
         catch (EtcdStoreException lost) when (lost.Error == EtcdError.Compacted)
         {

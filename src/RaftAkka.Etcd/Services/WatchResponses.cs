@@ -31,21 +31,24 @@ internal sealed class WatchResponses(CallStream<WatchRequest, WatchResponse> str
     /// Writes what a watcher has up to a revision, and then lets it advance to that revision.
     /// </summary>
     /// <param name="cursor">The watcher's cursor.</param>
-    /// <param name="through">The revision.</param>
+    /// <param name="fetch">
+    /// Gets the watcher's changes, and returns that revision. It runs when the watcher may write, so the
+    /// watchers of a slow client hold no memory while they wait.
+    /// </param>
     /// <param name="take">Removes the watcher's responses up to a revision, and returns them.</param>
     /// <param name="stop">Ends the wait.</param>
     public async Task AdvanceAsync(
-        WatcherCursor cursor, long through, Func<long, IEnumerable<WatchResponse>> take,
+        WatcherCursor cursor, Func<long> fetch, Func<long, IEnumerable<WatchResponse>> take,
         CancellationToken stop)
     {
-        while (true)
+        for (long? through = null; ;)
         {
             Barrier? barrier;
             await _turn.WaitAsync(stop);
             try
             {
-                barrier = _barrier;
-                var until = Math.Min(through, barrier?.Revision ?? long.MaxValue);
+                (barrier, through) = (_barrier, through ?? fetch());
+                var until = Math.Min(through.Value, barrier?.Revision ?? long.MaxValue);
                 foreach (var response in take(until))
                 {
                     _latest = Math.Max(_latest, response.Header.Revision);

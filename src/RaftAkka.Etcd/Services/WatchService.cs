@@ -22,9 +22,9 @@ internal sealed class WatchService : IDisposable
     private readonly WatchResponses _responses;
     private readonly MemoryBudget _events;
     private readonly CancellationTokenSource _ended;
-    private readonly ProgressRequests _progress = new();
     private readonly ConcurrentDictionary<long, Running> _watchers = new();
     private readonly TaskCompletionSource _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Timer? _progress;
     private long _nextId;
 
     private WatchService(
@@ -57,6 +57,7 @@ internal sealed class WatchService : IDisposable
 
     public void Dispose()
     {
+        _progress?.Dispose();
         _ended.Dispose();
         _responses.Dispose();
     }
@@ -78,12 +79,13 @@ internal sealed class WatchService : IDisposable
     {
         var key = request.Key.IsEmpty ? ByteString.CopyFrom(0) : request.Key;
         var keys = KeyRequests.Keys(key, request.RangeEnd);
+        var query = new WatchQuery(keys) { Only = EtcdWatcher.KindOf(request), WithPrevious = request.PrevKv };
         var cost = WatcherBytes + (EndpointCall.Copies * request.CalculateSize());
         var (revision, refusal) = (_call.Backend.Member.Revision, (string?)null);
         try
         {
-            using var part = _call.Part();
-            revision = await part.Store.RevisionAsync(keys, _ended.Token);
+            _call.CheckWatch(query);
+            revision = await _call.Backend.Reads.RevisionAsync(_call.Timeout, _ended.Token);
             refusal = RefusalOf(request, keys);
             if (refusal is null) _call.Reserve(cost);
         }
@@ -105,10 +107,19 @@ internal sealed class WatchService : IDisposable
         await _responses.WriteAsync(response, _ended.Token);
 
         var memory = _call.Part(_events);
-        var from = request.StartRevision > 0 ? request.StartRevision : revision + 1;
-        var running = new Running(new EtcdWatcher(id, request, from, memory), memory, cost, _ended.Token);
+        query = query with { From = request.StartRevision > 0 ? request.StartRevision : revision + 1 };
+        var running = new Running(new EtcdWatcher(id, request, query, memory), memory, cost, _ended.Token);
         _watchers[id] = running;
-        running.Done = RunAsync(id, running, keys);
+        running.Done = RunAsync(id, running);
+
+        var interval = _call.Backend.Options.ProgressInterval;
+        if (request.ProgressNotify) _progress ??= new Timer(OnProgressInterval, null, interval, interval);
+    }
+
+    private void OnProgressInterval(object? _)
+    {
+        var revision = _call.Backend.Member.Revision;
+        foreach (var (_, running) in _watchers) running.Watcher.OnProgressInterval(revision);
     }
 
     private string? RefusalOf(WatchCreateRequest request, KeyRange keys) =>
@@ -128,11 +139,11 @@ internal sealed class WatchService : IDisposable
         return _nextId++;
     }
 
-    private async Task RunAsync(long id, Running running, KeyRange keys)
+    private async Task RunAsync(long id, Running running)
     {
         try
         {
-            if (await WatchAsync(running, keys) is { } last)
+            if (await WatchAsync(running) is { } last)
             {
                 (last.Header, last.WatchId, last.Canceled) = (_call.Header(0), id, true);
                 await _responses.WriteAsync(last, _ended.Token);
@@ -155,11 +166,11 @@ internal sealed class WatchService : IDisposable
     }
 
     // Returns the last response of a watcher that the store has ended.
-    private async Task<WatchResponse?> WatchAsync(Running running, KeyRange keys)
+    private async Task<WatchResponse?> WatchAsync(Running running)
     {
         try
         {
-            await running.Watcher.RunAsync(keys, _responses, _progress, running.Stopping);
+            await running.Watcher.RunAsync(_responses, running.Stopping);
             return null;
         }
         catch (OperationCanceledException) when (running.Stopping.IsCancellationRequested)
@@ -195,10 +206,9 @@ internal sealed class WatchService : IDisposable
     private async Task ReportProgressAsync()
     {
         _call.Require(Roles.Read);
-        if (_call.Backend.Member.View.Leader is null) return;
 
         // Every response names the store's revision, so it needs no right to a key.
-        var current = await new EtcdStore(_call.Backend.Client).RevisionAsync(KeyRange.All, _ended.Token);
+        var current = await _call.Backend.Reads.RevisionAsync(_call.Timeout, _ended.Token);
         var revision = await _responses.PauseAsync(current, _ended.Token);
         try
         {
@@ -207,7 +217,7 @@ internal sealed class WatchService : IDisposable
             if (watchers.Any(running => running.Watcher.From > revision + 1)) return;
 
             var arrived = Task.WhenAll(watchers.Select(one => one.Watcher.Cursor.ReachAsync(revision)));
-            if (!arrived.IsCompleted) _progress.Request();
+            foreach (var running in watchers) running.Watcher.Reach(revision);
             await arrived.WaitAsync(ProgressTimeout, _ended.Token)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (arrived.IsCompleted)

@@ -24,9 +24,6 @@ public sealed record WatchQuery(KeyRange Keys)
 
     /// <summary>Lets the application ask for such a report at any time. Default: null.</summary>
     public ProgressRequests? ProgressRequests { get; init; }
-
-    /// <summary>Whether the watch waits for a first revision that the store has not reached.</summary>
-    internal bool MayBeginInFuture { get; init; }
 }
 
 /// <summary>How far a watch has come.</summary>

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using RaftAkka.Client;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Wire;
@@ -23,9 +22,11 @@ internal sealed class EtcdStore(IRaftClient raft)
     public long AnswerBytesMax { get; init; } = long.MaxValue;
 
     /// <summary>Opens the store for clients of etcd. Call it before all else; it may be repeated.</summary>
-    public async Task OpenAsync(CancellationToken stop) =>
+    /// <returns>The store's revision.</returns>
+    public async Task<long> OpenAsync(CancellationToken stop) => ReplyReader.RevisionOf(
+        RequestKind.Transaction,
         await Call(stop).ExecuteAsync(Request.Transact(new Transaction(), Dialect.Etcd), "etcd's rules")
-            .ConfigureAwait(false);
+            .ConfigureAwait(false));
 
     /// <summary>Reads a range. Its limit may be any positive number.</summary>
     public async Task<RangeResult> RangeAsync(RangeQuery query, ReadConsistency reads, CancellationToken stop)
@@ -135,34 +136,43 @@ internal sealed class EtcdStore(IRaftClient raft)
         return HashCodec.Read(reply) ?? throw KeyValueClient.NoAnswerTo("a hash");
     }
 
-    /// <summary>The store's revision, for a client with the right to some keys.</summary>
-    public async Task<long> RevisionAsync(KeyRange keys, CancellationToken stop)
-    {
-        CheckKeys(keys);
-        return RevisionIn(await Call(stop).QueryAsync(RevisionQuery(keys), "a watch").ConfigureAwait(false));
-    }
-
-    /// <summary>As <see cref="KeyValueClient.WatchAsync"/>, but the watch may begin in the future.</summary>
-    public async IAsyncEnumerable<RevisionChanges> WatchAsync(
-        WatchQuery query, [EnumeratorCancellation] CancellationToken stop)
+    /// <summary>The request by which a policy judges a watch. Throws if its keys are too long.</summary>
+    public static byte[] RequestOf(WatchQuery query)
     {
         CheckKeys(query.Keys);
-        ArgumentOutOfRangeException.ThrowIfNegative(query.From);
-        query = query with { MayBeginInFuture = true };
-        var (reads, reached) = (ReadConsistency.Linearizable, 0L);
-        var stream = WatchStream.ReadAsync(raft, query, reads, query.ProgressRequests?.Next, stop)
-            .GetAsyncEnumerator(stop);
-        await using var disposal = stream.ConfigureAwait(false);
-        while (await MoveAsync(stream).ConfigureAwait(false))
+        return Request.Watching(new WatchRequest(query, default));
+    }
+
+    /// <summary>Reads the next whole revisions of a watch from the history, by stale reads.</summary>
+    /// <param name="query">The changes. The store has reached its first revision.</param>
+    /// <param name="isRunning">As in <see cref="WatchRequest.IsRunning"/>.</param>
+    /// <param name="changes">Gets the changes.</param>
+    /// <param name="stop">Ends the call.</param>
+    /// <returns>The revision up to which there are no others.</returns>
+    public async Task<long> ReadChangesAsync(
+        WatchQuery query, bool isRunning, Queue<KeyValueChange> changes, CancellationToken stop)
+    {
+        var progress = new WatchProgress(query);
+        IReadOnlyList<RevisionChanges> revisions;
+        do
         {
-            // Until its first revision, a watch reports the one before that, which may not exist yet.
-            var next = stream.Current;
-            if (next.Revision >= query.From) reached = next.Revision;
-            else if (next.Revision > reached)
-                reached = RevisionIn(
-                    await raft.LongPollAsync(RevisionQuery(query.Keys), reads, stop).ConfigureAwait(false));
-            yield return next.Revision > reached ? next with { Revision = reached } : next;
+            var request = new WatchRequest(query, progress.Cursor)
+            {
+                IsRunning = isRunning || progress.Cursor.Skipped > 0,
+            };
+            revisions = progress.Take(await ReadAsync(request, stop).ConfigureAwait(false))
+                ?? throw KeyValueClient.NoAnswerTo("a watch");
         }
+        while (progress.Cursor.After < query.From && progress.Cursor.Skipped > 0);
+
+        // As in etcd, a compaction removes the values before its revision. Kubernetes expects that.
+        var lacksPrevious = !isRunning && revisions is [var first, ..] && first.Revision == query.From
+            && first.Changes.Any(change => change.Previous is not null)
+            && await IsCompactedAsync(query.Keys, query.From - 1, stop).ConfigureAwait(false);
+        foreach (var change in revisions.SelectMany(revision => revision.Changes))
+            changes.Enqueue(
+                lacksPrevious && change.Revision == query.From ? change with { Previous = null } : change);
+        return progress.Cursor.After;
     }
 
     /// <summary>Grants a lease, with a random id unless one is given.</summary>
@@ -194,23 +204,29 @@ internal sealed class EtcdStore(IRaftClient raft)
         if (!keys.Fits(EtcdLimits.KeyBytesMax)) EtcdStoreException.ThrowIfInvalid(ReplyStatus.KeyOutOfLimits);
     }
 
-    private static byte[] RevisionQuery(KeyRange keys) =>
-        Request.Watching(new WatchRequest(new WatchQuery(keys), new WatchCursor(-1)));
-
-    private static long RevisionIn(ReadOnlyMemory<byte> reply) =>
-        ReplyReader.Watch(reply)?.Next.After ?? throw KeyValueClient.NoAnswerTo("a watch");
-
-    private static async ValueTask<bool> MoveAsync(IAsyncEnumerator<RevisionChanges> stream)
+    private async Task<WatchAnswer> ReadAsync(WatchRequest watch, CancellationToken stop)
     {
+        var reply = await QueryAsync(watch, stop).ConfigureAwait(false);
         try
         {
-            return await stream.MoveNextAsync().ConfigureAwait(false);
+            return ReplyReader.Watch(KeyValueClient.Done(reply, "a watch"))
+                ?? throw KeyValueClient.NoAnswerTo("a watch");
         }
         catch (KeyValueRefusedException refused)
         {
             throw EtcdStoreException.From(refused, compactRevision: refused.CompactedRevision + 1);
         }
     }
+
+    // A watch without keys misses nothing when the store drops history by itself.
+    private async Task<bool> IsCompactedAsync(KeyRange keys, long revision, CancellationToken stop)
+    {
+        var watch = new WatchRequest(new(KeyRange.Between(keys.First, keys.First)), new(revision - 1));
+        return ReplyReader.Status(await QueryAsync(watch, stop).ConfigureAwait(false)) == ReplyStatus.Compacted;
+    }
+
+    private Task<ReadOnlyMemory<byte>> QueryAsync(WatchRequest watch, CancellationToken stop) =>
+        raft.QueryAsync(Request.Watching(watch), ReadConsistency.Stale, timeout: null, stop);
 
     private async Task<OperationResult> RunAsync(Operation operation, CancellationToken stop) =>
         (await TransactAsync(new Transaction { Then = [operation] }, ReadConsistency.Linearizable, stop)

@@ -14,6 +14,21 @@ internal readonly record struct WatchItem(ChangeKind? Kind, KeyValueEntry Entry)
 
 internal static partial class ReplyReader
 {
+    /// <summary>The cursor of an answer to a watch.</summary>
+    public static WatchCursor NextCursor(ReadOnlyMemory<byte> bytes)
+    {
+        var reader = Body(bytes);
+        return WatchCodec.ReadCursor(ref reader);
+    }
+
+    /// <summary>The revision with which the answer to a query or a transaction begins.</summary>
+    public static long RevisionOf(RequestKind kind, ReadOnlyMemory<byte> bytes)
+    {
+        var reader = Body(bytes);
+        if (kind == RequestKind.Transaction) reader.Flag();
+        return reader.I64();
+    }
+
     public static WatchAnswer? Watch(ReadOnlyMemory<byte> bytes)
     {
         var reader = Body(bytes);

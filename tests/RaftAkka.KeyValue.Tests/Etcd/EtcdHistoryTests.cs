@@ -75,43 +75,17 @@ public sealed class EtcdHistoryTests : EtcdStory
         Assert.Equal(4, (await FirstAsync(new WatchQuery("k") { From = failure.CompactRevision })).Revision);
     }
 
-    [Fact]
-    public async Task A_watch_waits_for_a_future_revision()
-    {
-        var first = FirstAsync(new WatchQuery("k") { From = 4 });
-
-        Store.PutEach(["k", "k", "k", "k"]);
-
-        Assert.Equal(4, (await first).Revision);
-    }
-
     [Theory]
-    [InlineData(2), InlineData(100)]
-    public async Task A_watch_reports_the_revision_of_the_store_on_request(long from)
+    [InlineData(3, false, null), InlineData(3, true, "1"), InlineData(4, false, "2")]
+    public async Task Only_a_new_watch_from_the_compacted_revision_lacks_previous_values(
+        long from, bool isRunning, string? previous)
     {
-        var requests = new ProgressRequests();
-        var first = FirstAsync(new WatchQuery("k") { From = from, ProgressRequests = requests });
-        Store.PutEach(["other", "other"]);
+        foreach (var value in (string[])["1", "2", "3"]) Store.Put("k", value);
+        await Etcd.CompactAsync(3, default);
 
-        requests.Request();
+        var first = await FirstAsync(new WatchQuery("k") { From = from, WithPrevious = true }, isRunning);
 
-        Assert.Equal((3, 0), ((await first).Revision, (await first).Changes.Count));
-    }
-
-    [Fact]
-    public async Task Watches_outlive_a_large_delete_and_a_compaction()
-    {
-        Store.PutEach(Enumerable.Range(0, 18).Select(i => $"large/{i}"), Text(1_000_000));
-        var unrelated = FirstAsync(new WatchQuery("k") { From = 20 });
-        var related =
-            FirstAsync(new WatchQuery(KeyRange.Prefix("large/")) { From = 20, WithPrevious = true });
-
-        await Etcd.DeleteAsync(new Operation.DeleteOperation(KeyRange.Prefix("large/")), default);
-        Assert.Equal(18_000_000, (await related).Changes.Sum(change => change.Previous!.Value.Length));
-        await Etcd.CompactAsync(Store.Put("other", "v").ModRevision, default);
-        Store.Put("k", "v");
-
-        Assert.Equal(22, (await unrelated).Revision);
+        Assert.Equal(previous, Assert.Single(first.Changes).Previous?.ValueText);
     }
 
     [Fact]

@@ -44,6 +44,11 @@ public abstract class EtcdStory
     private protected Task<TransactionResult> RunAsync(params Operation[] operations) =>
         Etcd.TransactAsync(new Transaction { Then = operations }, Reads, default);
 
-    private protected Task<RevisionChanges> FirstAsync(WatchQuery query) =>
-        Etcd.WatchAsync(query, default).FirstAsync().AsTask();
+    private protected async Task<RevisionChanges> FirstAsync(WatchQuery query, bool isRunning = false)
+    {
+        var changes = new Queue<KeyValueChange>();
+        await Etcd.ReadChangesAsync(query, isRunning, changes, default);
+        var first = changes.Peek().Revision;
+        return new RevisionChanges(first, [.. changes.TakeWhile(change => change.Revision == first)]);
+    }
 }

@@ -1,0 +1,70 @@
+using RaftAkka.Client;
+using RaftAkka.Etcd.Calls;
+using RaftAkka.KeyValue.Data;
+using RaftAkka.KeyValue.Etcd;
+
+namespace RaftAkka.Etcd.Services;
+
+/// <summary>
+/// The changes for a watcher, a waiting lock or an observer: from the endpoint's feed, or from the history
+/// while it is behind.
+/// </summary>
+/// <param name="call">The rights, and the memory for the changes.</param>
+/// <param name="query">The changes. Its first revision is positive.</param>
+/// <param name="isRunning">Whether it follows a current revision, so that no compaction refuses it.</param>
+internal sealed class LocalWatch(EndpointCall call, WatchQuery query, bool isRunning = true) : IDisposable
+{
+    private readonly Subscription _subscription = call.Backend.Feed.Subscribe(query);
+
+    /// <summary>Whole revisions, in order, for the owner to remove.</summary>
+    public Queue<KeyValueChange> Changes { get; } = new();
+
+    /// <summary>It reads further pages of the history while its call holds fewer bytes.</summary>
+    public long ReadAheadBytes { get; init; }
+
+    /// <summary>Waits until <see cref="Take"/> may have something new.</summary>
+    public async Task WaitAsync(CancellationToken stop)
+    {
+        isRunning |= _subscription.MissingFrom is null;
+        await _subscription.Woken.WaitAsync(stop);
+        while (_subscription.MissingFrom is { } from && (Changes.Count == 0 || call.Held < ReadAheadBytes))
+        {
+            if (Changes.Count == 0) call.Release(call.Held);
+            try
+            {
+                _subscription.OnRead(
+                    await call.Store.ReadChangesAsync(query with { From = from }, isRunning, Changes, stop));
+                isRunning = true;
+            }
+            catch (QueryFailedException failed) when (!failed.IsFinal && !stop.IsCancellationRequested)
+            {
+                if (Changes.Count > 0) return;   // The own server is behind, and there is no leader yet.
+            }
+        }
+    }
+
+    /// <summary>Adds what the feed has. Every change passes the check of the caller's rights here.</summary>
+    /// <returns>The revision up to which there are no other changes.</returns>
+    public long Take()
+    {
+        call.CheckWatch(query);
+        return _subscription.Take(Changes, call.TryHoldEvents);
+    }
+
+    /// <summary>Waits for the next change, and releases the memory of the earlier ones.</summary>
+    public async Task<KeyValueChange> NextAsync(CancellationToken stop)
+    {
+        for (; Changes.Count == 0; Take())
+        {
+            call.Release(call.Held);
+            await WaitAsync(stop);
+        }
+
+        return Changes.Dequeue();
+    }
+
+    /// <summary>Ends the wait, so that <see cref="Take"/> soon reaches a revision of the store.</summary>
+    public void Reach(long revision) => _subscription.Reach(revision);
+
+    public void Dispose() => _subscription.Dispose();
+}
