@@ -9,6 +9,7 @@
 #   kubernetes     kube-apiserver 1.34, with and without its watch cache
 #   failover       two kube-apiservers and kube-controller-manager, with 20 kills of the Raft leader
 #   patroni        Patroni with PostgreSQL
+#   speed          watches, renewals and STM beside etcd, with its Go client; not in the default
 #   quick          clients, and 2000 requests of differential
 #
 # It installs what is missing: Debian's packages, and with micromamba Kubernetes from conda-forge (600 MB) into
@@ -54,6 +55,7 @@ run() {
     kubernetes) kubernetes && python kube_checks.py ;;
     failover) kubernetes && python kube_failover.py ;;
     patroni) debian patroni python3-etcd python3-psycopg2 postgresql && python patroni_checks.py ;;
+    speed) debian etcd-server golang-go golang-etcd-server-dev && python speed.py ;;
     quick) run clients && differential 2000 ;;
     *) echo "Unknown part '$1'. The parts are listed in $0." >&2; exit 2 ;;
   esac

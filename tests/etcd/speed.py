@@ -1,0 +1,63 @@
+"""Compares RaftAkka with etcd through etcd's Go client (speed.go), in alternating pairs of runs.
+
+Three servers each, with default settings. PAIRS (default 3) counts the pairs after one that warms up, and
+WORKLOADS selects some by name. It prints medians, and judges nothing: rates need an idle machine.
+"""
+import os
+import statistics
+import subprocess
+import time
+from pathlib import Path
+from typing import Sequence
+
+from harness import Cluster, Stage, call, eventually, run
+
+OPERATIONS = {"watches": 15_000, "renewals": 15_000, "stm-reads": 10_000, "stm-writes": 8_000}
+
+
+class Etcd:
+    """Three processes of etcd."""
+
+    def __init__(self, stage: Stage) -> None:
+        peers = [f"http://127.0.0.1:{stage.port()}" for _ in range(3)]
+        members = ",".join(f"e{at}={peer}" for at, peer in enumerate(peers))
+        self.ports = [stage.port() for _ in peers]
+        self.processes = [stage.start(f"etcd-{at}", [
+            "etcd", "--name", f"e{at}", "--initial-cluster", members, "--listen-peer-urls", peer,
+            "--initial-advertise-peer-urls", peer, "--listen-client-urls", f"http://127.0.0.1:{port}",
+            "--advertise-client-urls", f"http://127.0.0.1:{port}"])
+            for at, (peer, port) in enumerate(zip(peers, self.ports))]
+        eventually(60, lambda: all(call(port, "/health")[0] == 200 for port in self.ports))
+
+
+def cpu_seconds(processes: Sequence[subprocess.Popen[bytes]]) -> float:
+    fields = [Path(f"/proc/{one.pid}/stat").read_text().rsplit(")", 1)[1].split() for one in processes]
+    return sum(int(one[11]) + int(one[12]) for one in fields) / os.sysconf("SC_CLK_TCK")
+
+
+def measure(servers: Cluster | Etcd, workload: str) -> tuple[float, float]:
+    """Returns the operations per second, and the servers' microseconds of CPU time for each."""
+    operations, before = OPERATIONS[workload], cpu_seconds(servers.processes)
+    rate = float(run(client, workload, operations, *(f"127.0.0.1:{port}" for port in servers.ports)))
+    time.sleep(0.3)   # The servers end the streams of the client.
+    return rate, (cpu_seconds(servers.processes) - before) / operations * 1e6
+
+
+with Stage() as stage:
+    client = stage.path / "speed-client"
+    subprocess.run(
+        ["go", "build", "-o", client, Path(__file__).with_suffix(".go")], check=True,
+        env=os.environ | {"GO111MODULE": "off", "GOPATH": "/usr/share/gocode", "CGO_ENABLED": "0"})
+    ours, theirs = Cluster(stage, "speed"), Etcd(stage)
+    ours.wait_until_healthy()
+    print(f"{'':12}{'per second':>20}{'ratio':>7}{'its range':>13}{'µs of CPU':>18}")
+    print(f"{'':12}{'RaftAkka':>11}{'etcd':>9}{'':20}{'RaftAkka':>11}{'etcd':>7}")
+    for name in os.environ.get("WORKLOADS", " ".join(OPERATIONS)).split():
+        pairs = []
+        for number in range(1 + int(os.environ.get("PAIRS", "3"))):
+            runs = {one: measure(one, name) for one in ((ours, theirs) if number % 2 == 0 else (theirs, ours))}
+            pairs.append((*runs[ours], *runs[theirs]))
+        ratios = [pair[0] / pair[2] for pair in pairs[1:]]
+        our_rate, our_cpu, their_rate, their_cpu = map(statistics.median, zip(*pairs[1:]))
+        print(f"{name:12}{our_rate:11.0f}{their_rate:9.0f}{statistics.median(ratios):7.2f}"
+              f"{f'{min(ratios):.2f}-{max(ratios):.2f}':>13}{our_cpu:11.0f}{their_cpu:7.0f}")
