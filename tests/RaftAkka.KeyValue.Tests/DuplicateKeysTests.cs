@@ -1,5 +1,3 @@
-using RaftAkka.KeyValue.Data;
-
 namespace RaftAkka.KeyValue.Tests;
 
 public sealed class DuplicateKeysTests
