@@ -31,6 +31,17 @@ public sealed class EtcdLeaseAndLockTests(EndpointCluster cluster)
     }
 
     [Fact]
+    public async Task The_leases_of_one_endpoint_are_listed_in_the_order_of_their_grants()
+    {
+        var granted = new List<long>();
+        while (granted.Count < 10) granted.Add(await _etcd.GrantAsync());
+
+        var listed = (await _etcd.Leases.LeaseLeasesAsync(new())).Leases.Select(lease => lease.ID);
+
+        Assert.Equal(granted, listed.Where(granted.Contains));
+    }
+
+    [Fact]
     public async Task A_time_to_live_has_limits()
     {
         Assert.Equal(2, (await _etcd.Leases.LeaseGrantAsync(new() { TTL = 0 })).TTL);

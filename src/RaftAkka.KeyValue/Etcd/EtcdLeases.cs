@@ -8,6 +8,10 @@ internal sealed class EtcdLeases(EtcdCall call, ReadOnlyMemory<byte> prefix)
 {
     private const string Name = "a request for a lease";
 
+    // Ids rise, so that a list has the leases of one endpoint in the order of their grants, as in etcd.
+    // The random steps keep them off the ids that a client derives from one that it got.
+    private static long _lastId = Random.Shared.NextInt64(long.MaxValue / 2);
+
     public async Task<(long Revision, LeaseId Id)> GrantAsync(LeaseId id, TimeSpan timeToLive)
     {
         if (!KeyValueLimits.IsTimeToLive(timeToLive))
@@ -16,7 +20,7 @@ internal sealed class EtcdLeases(EtcdCall call, ReadOnlyMemory<byte> prefix)
                 $"The lease would live for {timeToLive}; the limits are 100 ms and 365 days. Nothing was "
                 + "granted. Renew a shorter lease instead.");
 
-        if (id.IsNone) id = new LeaseId(Random.Shared.NextInt64(1, long.MaxValue));
+        if (id.IsNone) id = new LeaseId(Interlocked.Add(ref _lastId, Random.Shared.Next(1, 1 << 24)));
         var reply = await call.ExecuteAsync(Encode(new GrantLease(id, timeToLive)), Name)
             .ConfigureAwait(false);
         return (ReplyReader.Revision(reply) ?? throw KeyValueClient.NoAnswerTo(Name), id);
