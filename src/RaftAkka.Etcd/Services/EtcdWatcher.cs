@@ -11,11 +11,17 @@ namespace RaftAkka.Etcd.Services;
 /// <param name="query">The same for the store, with the first revision.</param>
 /// <param name="call">Its rights and its memory.</param>
 internal sealed class EtcdWatcher(long id, WatchCreateRequest request, WatchQuery query, EndpointCall call)
+    : IDisposable
 {
     // Responses stay far below the 4 MB that gRPC clients accept by default, unless one revision is larger.
     private const int BatchBytesMax = 512 * 1024;
 
-    private volatile LocalWatch? _watch;
+    // Fragments let a client take any size, so one response may have many large revisions.
+    private readonly LocalWatch _watch = new(call, query, isRunning: request.StartRevision == 0)
+    {
+        ReadAheadBytes = request.Fragment ? call.Backend.Streams.Max / 8 : 0,
+    };
+
     private volatile bool _hasSentEvents;
     private long _progressDue = long.MaxValue;
 
@@ -32,21 +38,16 @@ internal sealed class EtcdWatcher(long id, WatchCreateRequest request, WatchQuer
     /// <summary>Sends events until the token is canceled or the store ends the watch.</summary>
     public async Task RunAsync(WatchResponses responses, CancellationToken stop)
     {
-        // Fragments let a client take any size, so one response may have many large revisions.
-        using var watch = _watch = new LocalWatch(call, query, isRunning: request.StartRevision == 0)
-        {
-            ReadAheadBytes = request.Fragment ? call.Backend.Streams.Max / 8 : 0,
-        };
         while (true)
         {
-            await watch.WaitAsync(stop);
-            await responses.AdvanceAsync(Cursor, watch.Take, ResponsesUntil, stop);
+            await _watch.WaitAsync(stop);
+            await responses.AdvanceAsync(Cursor, _watch.Take, ResponsesUntil, stop);
             call.Release(call.Held);
         }
     }
 
     /// <summary>Lets the cursor reach a revision of the store, even without events.</summary>
-    public void Reach(long revision) => _watch?.Reach(revision);
+    public void Reach(long revision) => _watch.Reach(revision);
 
     /// <summary>Notifies a watcher of its progress if it has asked for that, and has been idle.</summary>
     public void OnProgressInterval(long revision)
@@ -58,9 +59,11 @@ internal sealed class EtcdWatcher(long id, WatchCreateRequest request, WatchQuer
         Reach(revision);
     }
 
+    public void Dispose() => _watch.Dispose();
+
     private IEnumerable<WatchResponse> ResponsesUntil(long until)
     {
-        var (changes, response, bytes, reached) = (_watch!.Changes, new WatchResponse(), 0L, 0L);
+        var (changes, response, bytes, reached) = (_watch.Changes, new WatchResponse(), 0L, 0L);
         while (changes.TryPeek(out var change) && change.Revision <= until)
         {
             changes.Dequeue();

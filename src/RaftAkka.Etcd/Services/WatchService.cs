@@ -168,9 +168,10 @@ internal sealed class WatchService : IDisposable
     // Returns the last response of a watcher that the store has ended.
     private async Task<WatchResponse?> WatchAsync(Running running)
     {
+        using var watcher = running.Watcher;
         try
         {
-            await running.Watcher.RunAsync(_responses, running.Stopping);
+            await watcher.RunAsync(_responses, running.Stopping);
             return null;
         }
         catch (OperationCanceledException) when (running.Stopping.IsCancellationRequested)
@@ -185,7 +186,7 @@ internal sealed class WatchService : IDisposable
             when (EtcdErrors.From(failure) is { StatusCode: not StatusCode.Unavailable } error)
         {
             // Clients only report the end with a compacted revision. They then read the current state.
-            var next = running.Watcher.Cursor.Revision + 1;
+            var next = watcher.Cursor.Revision + 1;
             return new() { CancelReason = ReasonOf(error), CompactRevision = next + 1 };
         }
     }
