@@ -1,4 +1,3 @@
-using RaftAkka.Log;
 using RaftAkka.Peers;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
@@ -12,7 +11,8 @@ namespace RaftAkka;
 /// the log may have a later generation, and a repair brings the next.
 /// </summary>
 internal sealed class NodeIdentity(
-    RaftNodeSettings configured, Func<Task<IReadOnlyList<string>>>? discover, AddressBook? book)
+    RaftNodeSettings configured, Func<Task<IReadOnlyList<string>>>? discover, AddressBook? book,
+    ServerRules rules)
 {
     // A disk that damages each new log must not keep the leader busy with snapshots.
     private const int RepairsPerHourMax = 20;
@@ -60,13 +60,11 @@ internal sealed class NodeIdentity(
     /// <returns>Whether to start the server again. Otherwise the node has to stop.</returns>
     public bool TryHeal(Exception cause)
     {
-        if (cause is not UnusableLogException { IsDamage: true } || !configured.Heals || discover is null)
-            return false;
+        if (!rules.IsDamage(cause) || !configured.Heals || discover is null) return false;
 
-        // A lone server has nobody to ask.
-        if (Remembered.Concat(configured.Servers).Concat(configured.Members.Select(member => member.Address))
-            .All(address => Addresses.Canonical(address) == configured.OwnAddress))
-            return false;
+        var known =
+            Remembered.Concat(configured.Servers).Concat(configured.Members.Select(one => one.Address));
+        if (!rules.HasPeer(known.Select(Addresses.Canonical), configured.OwnAddress)) return false;
 
         // The first line has the facts after the server's name, and the others say that the node stops.
         var facts = cause.Message.Split('\n')[0];

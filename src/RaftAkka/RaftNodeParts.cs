@@ -90,7 +90,7 @@ internal sealed record RaftNodeParts
     /// <summary>The rules of the protocol.</summary>
     public ServerRules Rules { get; init; } = ServerRules.Default;
 
-    public NodeIdentity IdentityOf(RaftNodeSettings settings) => new(settings, Discover, Addresses);
+    public NodeIdentity IdentityOf(RaftNodeSettings settings) => new(settings, Discover, Addresses, Rules);
 
     public static RaftNodeParts OfProduction(RaftNodeSettings settings, Func<IStateMachine> machine) =>
         OfProduction(settings, machine, new(settings.DataDirectory, StateStorage.DirectoryIn(settings.DataDirectory)));

@@ -13,6 +13,15 @@ internal sealed record WrongHealing : ServerRules
 
     public bool DeletesAtOnce { get; init; }
 
+    public bool HealsAnyFailure { get; init; }
+
+    public bool HealsAlone { get; init; }
+
+    public override bool IsDamage(Exception cause) => HealsAnyFailure || base.IsDamage(cause);
+
+    public override bool HasPeer(IEnumerable<string?> addresses, string? own) =>
+        HealsAlone || base.HasPeer(addresses, own);
+
     public override JoinDecision Join(JoinFacts own, Member? seat) => base.Join(Mistakes(own), seat);
 
     public override bool IsCurrent(LogIndex seen, LogIndex present) =>

@@ -141,17 +141,6 @@ public sealed class Healing
     }
 
     [Fact]
-    public void A_lone_server_stops_and_discards_nothing()
-    {
-        var cluster = new HealingStory(servers: 1).InUse();
-
-        cluster.Damages(cluster.World[1]);
-        cluster.Story.RunUntil(() => cluster.World[1].Failure is not null, "it stops");
-
-        Assert.Equal(0, cluster.World[1].Repairs.SetAsides);
-    }
-
-    [Fact]
     public void A_failed_sync_and_a_full_disk_cost_no_identity()
     {
         var cluster = new HealingStory().InUse();

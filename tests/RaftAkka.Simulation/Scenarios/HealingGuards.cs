@@ -3,6 +3,8 @@ using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Simulation.Breaks;
 using RaftAkka.Simulation.Workloads;
 using RaftAkka.Testing.Judging;
+using RaftAkka.TestKit.Disks;
+using RaftAkka.TestKit.Worlds;
 using Xunit.Sdk;
 
 namespace RaftAkka.Simulation.Scenarios;
@@ -14,6 +16,10 @@ public sealed class HealingGuards
 {
     private static readonly Dictionary<string, Action<bool>> Stories = new()
     {
+        ["a foreign file is no damage"] = ForeignFile,
+        ["a failing disk is no damage"] = FailingDisk,
+        ["a lone server stops"] = LoneServer,
+        ["repeated divergence stops the repairs"] = RepeatedDivergence,
         ["a member that answers is not replaced"] = MemberThatAnswers,
         ["a late request does nothing"] = LateRequest,
         ["a repair needs a healthy majority"] = HealthyMajority,
@@ -45,6 +51,59 @@ public sealed class HealingGuards
         isPlanted ? new WrongHealing { Mistakes = mistake } : null;
 
     private static bool IsRequest(string to, object message) => message is AskToJoin { Request: not null };
+
+    private static void ForeignFile(bool isPlanted) =>
+        StopsWithItsData(isPlanted, "does not belong to a log", server =>
+        {
+            server.Disk.Change("notes.txt", new Inode());
+            server.Disk.SyncNames();
+        });
+
+    private static void FailingDisk(bool isPlanted) =>
+        StopsWithItsData(isPlanted, "could not be opened", server => server.Disk.Faults.ReadErrorRate = 1);
+
+    private static void StopsWithItsData(bool isPlanted, string error, Action<SimulatedServer> mishap)
+    {
+        var cluster = new HealingStory(rules: new WrongHealing { HealsAnyFailure = isPlanted }).InUse();
+        var server = cluster.Story.Followers[0];
+        server.Kill("before its mishap");
+        server.IsDamaged = true;   // It may stop.
+
+        mishap(server);
+        server.Start();
+        cluster.Story.RunFor(3 * Story.Second);
+
+        Assert.Equal(("(s1 s2 s3)", 0), (cluster.Members, server.Repairs.SetAsides));
+        Assert.Contains(error, server.Failure?.Message, StringComparison.Ordinal);
+    }
+
+    private static void LoneServer(bool isPlanted)
+    {
+        var cluster = new HealingStory(servers: 1, new WrongHealing { HealsAlone = isPlanted }).InUse();
+
+        cluster.Damages(cluster.World[1]);
+        cluster.Story.RunUntil(() => cluster.World[1].Failure is not null, "it stops");
+
+        Assert.Equal(0, cluster.World[1].Repairs.SetAsides);
+    }
+
+    // The planted server asks for a repair however often it had one.
+    private static void RepeatedDivergence(bool isPlanted)
+    {
+        var cluster = new HealingStory().InUse();
+        var server = cluster.Story.Followers[0];
+        if (isPlanted)
+            cluster.Changes = message => message is AppendAccepted { Replica: ReplicaState.Outvoted } accepted
+                ? accepted with { Need = RepairNeed.Diverged }
+                : message;
+
+        for (var time = 1; time <= 3; time++)
+        {
+            server.Corrupt();
+            cluster.InUse().Story.RunFor(5 * Story.Second);
+            Assert.Equal(time == 3, server.IsOutvoted);
+        }
+    }
 
     // An operator puts the file back while the request is on its way.
     private static void MemberThatAnswers(bool isPlanted)

@@ -1,6 +1,7 @@
 using RaftAkka.Log;
 using RaftAkka.Operations;
 using RaftAkka.Peers;
+using RaftAkka.Server.State;
 using RaftAkka.Settings;
 using RaftAkka.Snapshots;
 using RaftAkka.Testing.Disks;
@@ -177,6 +178,7 @@ public sealed class SetAsideTests : IDisposable
             Members = members,
             DataDirectory = "d",
         };
-        return new NodeIdentity(settings, () => Task.FromResult<IReadOnlyList<string>>([]), book: null);
+        return new NodeIdentity(
+            settings, () => Task.FromResult<IReadOnlyList<string>>([]), book: null, ServerRules.Default);
     }
 }

@@ -1,3 +1,4 @@
+using RaftAkka.Log;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Entries;
 using RaftAkka.Protocol.Membership;
@@ -43,6 +44,13 @@ internal record ServerRules
     public Func<DiskId, DiskId, bool> IsDisk { get; init; } = (known, spoken) => known == spoken;
 
     public Func<HardState, EntryId, ServerId, Term, EntryId, bool> Vote { get; init; } = VoteRule.Grants;
+
+    /// <summary>Whether a failure shows damage to the log, the only reason to give that up.</summary>
+    public virtual bool IsDamage(Exception cause) => cause is UnusableLogException { IsDamage: true };
+
+    /// <summary>Whether a server knows somebody whom it can ask for a repair.</summary>
+    public virtual bool HasPeer(IEnumerable<string?> addresses, string? own) =>
+        addresses.Any(address => address != own);
 
     public virtual JoinDecision Join(JoinFacts own, Member? seat) => JoinRule.Decide(own, seat);
 
