@@ -82,7 +82,7 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
             system, $"akka://{system.Name}/user/{Backend.ClientName(server)}");
         var ofCluster = TlsSettings.From(system.Settings.Config);
         var access = RaftHost.Of(system).Groups[server.Group.Value].Access;
-        var tls = options.Insecure ? null : ofCluster?.ForClients();
+        var tls = options.Insecure ? null : options.OwnTls ?? ofCluster?.ForClients();
         var warnings = new RemoteWarnings(log, () => system.Scheduler.MonotonicClock);
         var (files, max) = (new FileReserve(LibC.OpenFilesMax, warnings), options.Connections);
         var listeners = new WebListeners(
@@ -90,15 +90,16 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
             $"the limit is {max} connections, and three quarters of them for one host "
                 + "(raft.etcd.connections-max)",
             (socket, _) => files.RefusalOf(socket), warnings);
-        (TlsHandshakes, AccessRules)? secured = tls is null
+        (TlsHandshakes, AccessRules?)? secured = tls is null
             ? null
             : (new(tls, RaftHost.Of(system).Certificates.Load(tls, isForClients: true, log)),
-                access ?? tls.Access);
+                options.ClientCertificates ? access ?? tls.Access : null);
 
         var backend = new Backend(system, server, options, log);
         var connections = new EtcdConnections(secured, backend.Memory, warnings);
         var cluster = new ClusterService(backend, ofCluster is null ? "http" : "https");
-        var web = Build(backend, cluster, tls is not null, host => host
+        var auth = new AuthService(ofCluster is null ? null : access ?? ofCluster.Access, warnings);
+        var web = Build(backend, cluster, auth, host => host
             .ConfigureKestrel(kestrel => connections.Configure(kestrel, addresses))
             .ConfigureServices(services => services.AddSingleton<IConnectionListenerFactory>(listeners)));
         var endpoint = new EtcdEndpoint(web, backend);
@@ -115,13 +116,13 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
         var url = $"{(tls is null ? "http" : "https")}://{advertised}";
         RaftHost.Of(system).Groups[server.Group.Value].EndpointUrl = url;
         log.Info(LogId.EtcdListening, "raft {0}: serving etcd's API at {1}", server.Server, url);
-        if (tls is null
+        if ((tls is null || !options.ClientCertificates)
             && (ofCluster is not null || !addresses.All(one => IPAddress.IsLoopback(one.Address))))
             log.Warning(
                 LogId.SettingDoubtful,
-                "raft {0}: the etcd endpoint at {1} has no TLS, so everyone who can connect may read and "
-                + "change all data. Let only trusted machines reach the port.",
-                server.Server, options.Listen);
+                "raft {0}: the etcd endpoint at {1} {2}, so everyone who can connect may read and change all "
+                + "data, unless etcd's authentication is on. Let only trusted machines reach the port.",
+                server.Server, options.Listen, tls is null ? "has no TLS" : "asks for no certificates");
         return endpoint;
     }
 
@@ -136,11 +137,11 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
     }
 
     private static WebApplication Build(
-        Backend backend, ClusterService cluster, bool usesTls, Action<IWebHostBuilder> listen)
+        Backend backend, ClusterService cluster, AuthService auth, Action<IWebHostBuilder> listen)
     {
         var (grpc, gateway) = (new GrpcMethods(), new JsonGateway());
-        new EtcdRoutes(cluster, grpc).BindAll();
-        new EtcdRoutes(cluster, gateway).BindAll();
+        new EtcdRoutes(cluster, auth, grpc).BindAll();
+        new EtcdRoutes(cluster, auth, gateway).BindAll();
 
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         listen(builder.WebHost.UseKestrelCore());
@@ -160,7 +161,7 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
             options => options.CompressionProviders.Clear());
 
         var web = builder.Build();
-        web.Use(new CallDispatch(backend, grpc, gateway, usesTls).DispatchAsync);
+        web.Use(new CallDispatch(backend, grpc, gateway).DispatchAsync);
         web.UseRouting();
         web.MapGrpcService<SingleRequests>();
         web.MapGrpcService<StreamedRequests>();

@@ -2,8 +2,10 @@ using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using RaftAkka.Client;
 using RaftAkka.Etcd.Configuration;
 using RaftAkka.Hosting;
+using RaftAkka.Hosts;
 using RaftAkka.KeyValue;
 using RaftAkka.Testing;
 using RaftAkka.Tool.Certificates;
@@ -37,6 +39,8 @@ public class EndpointCluster : IAsyncLifetime
 
     /// <summary>A native client.</summary>
     internal IKeyValueClient Native => _hosts[0]!.Services.GetRequiredService<IKeyValueClient>();
+
+    internal RaftClient Raft => _hosts[0]!.Services.GetRequiredService<RaftClient>();
 
     private CertificateDirectory Certificates => new(_directory, TimeProvider.System);
 
@@ -110,13 +114,20 @@ public class EndpointCluster : IAsyncLifetime
             await host.DisposeAsync();
     }
 
+    /// <summary>From now on, an endpoint learns of new records as if its own server lagged.</summary>
+    internal void HideRecords(int server)
+    {
+        var hosted = _hosts[server]!.Services.GetRequiredKeyedService<HostedServer>("");
+        RaftHost.Of(hosted.Group!.System).Groups[hosted.Settings.Group.Value].Machine = null;
+    }
+
     private EtcdCaller Keep(EtcdCaller caller)
     {
         _callers.Add(caller);
         return caller;
     }
 
-    private Task StartAsync(int server)
+    internal Task StartAsync(int server)
     {
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
         builder.Services

@@ -2,6 +2,7 @@ using System.Net.Security;
 using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
+using Grpc.Core.Interceptors;
 using Grpc.Net.Client;
 using RaftAkka.Testing;
 
@@ -23,17 +24,25 @@ internal sealed class EtcdCaller : IDisposable
 
     public GrpcChannel Channel { get; }
 
-    public KV.KVClient Keys => new(Channel);
+    /// <summary>The token that each call sends; null for none.</summary>
+    public string? Token { get; set; }
 
-    public Lease.LeaseClient Leases => new(Channel);
+    public Etcdserverpb.Auth.AuthClient Users => new(Calls);
 
-    public Maintenance.MaintenanceClient Maintenance => new(Channel);
+    public KV.KVClient Keys => new(Calls);
 
-    public Cluster.ClusterClient Cluster => new(Channel);
+    public Lease.LeaseClient Leases => new(Calls);
 
-    public V3Lockpb.Lock.LockClient Locks => new(Channel);
+    public Maintenance.MaintenanceClient Maintenance => new(Calls);
 
-    public V3Electionpb.Election.ElectionClient Elections => new(Channel);
+    public Cluster.ClusterClient Cluster => new(Calls);
+
+    public V3Lockpb.Lock.LockClient Locks => new(Calls);
+
+    public V3Electionpb.Election.ElectionClient Elections => new(Calls);
+
+    private CallInvoker Calls =>
+        Channel.Intercept(metadata => Token is null ? metadata : [.. metadata, new("token", Token)]);
 
     public static ByteString Bytes(string text) => ByteString.CopyFromUtf8(text);
 
@@ -74,7 +83,7 @@ internal sealed class EtcdCaller : IDisposable
     public async Task<long> GrantAsync(long seconds = 600) =>
         (await Leases.LeaseGrantAsync(new() { TTL = seconds })).ID;
 
-    public OpenWatch Watch(Metadata? metadata = null) => new(new Watch.WatchClient(Channel).Watch(metadata));
+    public OpenWatch Watch(Metadata? metadata = null) => new(new Watch.WatchClient(Calls).Watch(metadata));
 
     /// <summary>Posts text as curl does, and returns the status and the body.</summary>
     public async Task<string> PostAsync(string path, string body, string? origin = null)
@@ -82,6 +91,7 @@ internal sealed class EtcdCaller : IDisposable
         using var request =
             new HttpRequestMessage(HttpMethod.Post, path) { Content = new StringContent(body) };
         request.Content.Headers.ContentType = new("application/x-www-form-urlencoded");
+        if (Token is not null) request.Headers.TryAddWithoutValidation("Authorization", Token);
         if (origin is not null) request.Headers.Add("Origin", origin);
         return await TextOf(await Http.SendAsync(request));
     }

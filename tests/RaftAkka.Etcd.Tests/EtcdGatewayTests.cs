@@ -45,7 +45,7 @@ public sealed partial class EtcdGatewayTests(EndpointCluster cluster)
     [InlineData("/v3/kv/put", """{"key":""", """400 {"error":"raftakka: the body ends before""")]
     [InlineData("/v3/kv/put", "[]", """400 {"error":"raftakka: the body is not a valid request""")]
     [InlineData("/v3/kv/txn", """{"compare":[{"key":"Z3c=","target":"MODE"}]}""", "400 ")]
-    [InlineData("/v3/auth/authenticate", "{}", """501 {"error":"raftakka: there are no users""")]
+    [InlineData("/v3/auth/authenticate", "{}", """412 {"error":"etcdserver: authentication is not en""")]
     [InlineData("/v2/keys/a", "", """501 {"error":"raftakka: the v2 API is not served""")]
     [InlineData("/v3/kv/nothing", "{}", "404 ")]
     public async Task A_bad_request_gets_its_reason(string path, string body, string answer) =>

@@ -162,9 +162,6 @@ public sealed class EtcdKeyTests(EndpointCluster cluster)
         using var snapshot = _etcd.Maintenance.Snapshot(new());
 
         Assert.Matches(
-            "^Unimplemented: .*client certificates",
-            await ErrorOf(new Auth.AuthClient(_etcd.Channel).AuthenticateAsync(new())));
-        Assert.Matches(
             "^Unimplemented: .*raftakka member", await ErrorOf(_etcd.Cluster.MemberAddAsync(new())));
         Assert.Matches(
             "^Unimplemented: .*raftakka backup", await ErrorOf(NextAsync(snapshot.ResponseStream)));

@@ -81,9 +81,10 @@ public sealed partial class FolderTests
             """,
         ["RaftAkka.Etcd"] = """
             .             : Http Services Calls Configuration
-            Http          : Services Calls
-            Services      : Calls
-            Calls         : Configuration
+            Http          : Services Calls Auth
+            Services      : Calls Auth
+            Calls         : Auth Configuration
+            Auth          :
             Configuration :
             """,
         ["RaftAkka.Persistence"] = """

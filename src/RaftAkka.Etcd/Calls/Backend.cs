@@ -10,6 +10,7 @@ using RaftAkka.Memory;
 using RaftAkka.Protocol;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
+using RaftAkka.Tls;
 
 namespace RaftAkka.Etcd.Calls;
 
@@ -41,7 +42,9 @@ internal sealed class Backend : IAsyncDisposable
         (Options, Log, Stopping) = (options, log, _stopping.Token);
         Member = new LocalMember(system, server, options.Timeout);
         Client = RaftClient.Start(system, settings, ClientName(server));
-        Records = new EndpointRecords(Client, RaftHost.Of(system).Groups[server.Group.Value]);
+        var group = RaftHost.Of(system).Groups[server.Group.Value];
+        Records = new EndpointRecords(Client, group);
+        Auth = new Authenticator(Records, options, group, log, !TlsSettings.IsOn(system.Settings.Config));
         _plan = RaftHost.Of(system).Memory;
         var (calls, renewals) = options.SharesOf(_plan.Heap);
         _plan.Claim(this, calls, renewals);
@@ -57,7 +60,7 @@ internal sealed class Backend : IAsyncDisposable
         AnswerSlots = new SemaphoreSlim(int.CreateSaturating(Math.Max(1, pages)));
         Opened = OpenAsync();
         Reads = new SerializableReads(Member, Client, Opened);
-        Feed = new ChangeFeed(Client, Member.Floor, Stopping);
+        Feed = new ChangeFeed(query => Records.PollAsync(query, Opened, Stopping), Member.Floor);
     }
 
     public EtcdOptions Options { get; }
@@ -72,6 +75,8 @@ internal sealed class Backend : IAsyncDisposable
     public RaftClient Client { get; }
 
     public EndpointRecords Records { get; }
+
+    public Authenticator Auth { get; }
 
     public SerializableReads Reads { get; }
 
@@ -102,7 +107,7 @@ internal sealed class Backend : IAsyncDisposable
     /// </summary>
     public static string ClientName(RaftNodeSettings server) => $"{server.Group}-etcd";
 
-    /// <summary>Completes when the store has etcd's first revision and its length of history.</summary>
+    /// <summary>Completes when the store has etcd's first revision, and the users are known.</summary>
     public Task Opened { get; }
 
     public CancellationToken Stopping { get; }
@@ -125,6 +130,7 @@ internal sealed class Backend : IAsyncDisposable
         _plan.Release(this);
         await BeginStopAsync().ConfigureAwait(false);
         await Client.StopAsync().ConfigureAwait(false);
+        Auth.Dispose();
         Member.Dispose();
     }
 
@@ -144,6 +150,7 @@ internal sealed class Backend : IAsyncDisposable
                 if (older is null && leader?.SharedRelease is null or >= ReleaseLevel.V020)
                 {
                     Member.Floor.Raise(await new EtcdStore(Client).OpenAsync(Stopping).ConfigureAwait(false));
+                    await Records.RefreshAsync(Stopping).ConfigureAwait(false);
                     return;
                 }
 

@@ -9,15 +9,15 @@ using RaftAkka.Protocol;
 namespace RaftAkka.Etcd.Calls;
 
 /// <summary>
-/// One call of one caller, and its only way to the cluster. It checks each request with the rules for native
-/// clients, and counts each answer against a budget until the call is disposed.
+/// One call of one caller, and its only way to the cluster. It checks each request with the caller's
+/// rights, and counts each answer against a budget until the call is disposed.
 /// </summary>
 /// <param name="backend">The endpoint's client.</param>
-/// <param name="grant">What the caller may do; null without TLS, when everything is permitted.</param>
+/// <param name="caller">Who calls.</param>
 /// <param name="memory">The budget.</param>
 /// <param name="aborted">Canceled when the caller has gone.</param>
 internal sealed class EndpointCall(
-    Backend backend, Grant? grant, MemoryBudget memory, CancellationToken aborted)
+    Backend backend, Caller caller, MemoryBudget memory, CancellationToken aborted)
     : IRaftClient, IUrgentClient, IDisposable
 {
     /// <summary>The memory for each byte of a message: as it was sent, as objects, and translated.</summary>
@@ -39,6 +39,8 @@ internal sealed class EndpointCall(
 
     public Backend Backend => backend;
 
+    public Caller Caller => caller;
+
     public CancellationToken Aborted => aborted;
 
     /// <summary>Whether the caller has asked for an error instead of a wait without a leader.</summary>
@@ -48,7 +50,7 @@ internal sealed class EndpointCall(
     public TimeSpan Timeout { get; init; } = backend.Options.Timeout;
 
     /// <summary>Whether the caller has shown no role, and so has little memory.</summary>
-    public bool IsGuest { get; init; }
+    public bool IsGuest => caller.IsGuest;
 
     public int MessageBytesMax => IsGuest ? GuestMessageBytesMax : backend.Options.MessageBytesMax;
 
@@ -66,7 +68,7 @@ internal sealed class EndpointCall(
     public EtcdStore Store => field ??= new EtcdStore(this)
     {
         // Revoking a lease deletes its keys, so a caller's leases only hold keys that it may write.
-        LeasePrefix = grant?.FirstPrefixOf(grant.Has(Roles.Write) ? Roles.Write : Roles.Read),
+        LeasePrefix = caller.Rights.LeasePrefix,
         AnswerBytesMax = Math.Min(backend.Memory.Max / (Copies + 1), int.MaxValue - (1 << 20)),
     };
 
@@ -74,19 +76,29 @@ internal sealed class EndpointCall(
 
     /// <summary>A part of a stream's work, with the same rights, whose memory is returned earlier.</summary>
     public EndpointCall Part(MemoryBudget? budget = null) =>
-        new(backend, grant, budget ?? backend.Streams, aborted) { _isPart = true };
+        new(backend, caller, budget ?? backend.Streams, aborted) { _isPart = true };
 
     /// <summary>Links everything that ends a lasting call.</summary>
-    public CancellationTokenSource LinkEnds() => CancellationTokenSource.CreateLinkedTokenSource(
-        aborted, backend.Stopping, RequiresLeader ? backend.Member.Leaderless : default);
+    public CancellationTokenSource LinkEnds(bool withRights = true) =>
+        CancellationTokenSource.CreateLinkedTokenSource(
+            aborted, backend.Stopping, withRights ? caller.Ended : default,
+            RequiresLeader ? backend.Member.Leaderless : default);
 
-    public void Require(Roles role)
-    {
-        if (grant?.Has(role) is false) throw EtcdErrors.PermissionDenied;
-    }
+    public void Require(Roles role) => caller.Require(role);
 
     /// <summary>Whether the caller may read all keys, and so learn about the whole store.</summary>
-    public bool ReadsAllKeys => grant?.DependsOnRequest(Roles.Read) is not true;
+    public bool ReadsAllKeys => caller.Rights.Grant?.DependsOnRequest(Roles.Read) is not true;
+
+    /// <summary>Moves the call to another budget, before it has read its request.</summary>
+    public void MoveTo(MemoryBudget budget)
+    {
+        if (budget == memory) return;
+
+        var held = Held;
+        Release(held);
+        memory = budget;
+        Reserve(held);
+    }
 
     /// <summary>Takes memory, or ends the call.</summary>
     public void Reserve(long bytes)
@@ -124,10 +136,12 @@ internal sealed class EndpointCall(
     public async Task<ReadOnlyMemory<byte>> ExecuteAsync(
         ReadOnlyMemory<byte> command, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
-        Check(Roles.Command, command);
         await backend.Opened.WaitAsync(Timeout, cancellationToken);
-        var result = await Queueing.WithinTimeout.RunAsync(
-            () => backend.Client.ExecuteAsync(command, timeout ?? Timeout, cancellationToken));
+        var result = await caller.SendAsync(
+            Roles.Command, command,
+            guarded => Queueing.WithinTimeout.RunAsync(
+                () => backend.Client.ExecuteAsync(guarded, timeout ?? Timeout, cancellationToken)),
+            cancellationToken);
         WaitsForMemory = true;
 
         // Even beyond the budget, because a write's result cannot be read again: see QueueForAnswerAsync.
@@ -139,13 +153,15 @@ internal sealed class EndpointCall(
     public async Task<ReadOnlyMemory<byte>> ExecuteUrgentlyAsync(
         ReadOnlyMemory<byte> command, TimeSpan? timeout, CancellationToken cancellationToken)
     {
-        Check(Roles.Command, command);
         await backend.Opened.WaitAsync(Timeout, cancellationToken);
-        return await backend.Client.ExecuteUrgentlyAsync(command, timeout ?? Timeout, cancellationToken);
+        return await caller.SendAsync(
+            Roles.Command, command,
+            guarded => backend.Client.ExecuteUrgentlyAsync(guarded, timeout ?? Timeout, cancellationToken),
+            cancellationToken);
     }
 
     /// <summary>Throws unless the caller may read the changes of a watch now.</summary>
-    public void CheckWatch(WatchQuery watch) => Check(Roles.Read, EtcdStore.RequestOf(watch));
+    public void CheckWatch(WatchQuery watch) => caller.Check(Roles.Read, EtcdStore.RequestOf(watch));
 
     /// <summary>Takes memory for events of a size, if that leaves room for those of others.</summary>
     public bool TryHoldEvents(long bytes) => IsFair(Copies * bytes) && TryReserve(Copies * bytes);
@@ -154,14 +170,16 @@ internal sealed class EndpointCall(
         ReadOnlyMemory<byte> query, ReadConsistency consistency, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default)
     {
-        Check(Roles.Read, query);
         if (consistency != ReadConsistency.Stale) await backend.Opened.WaitAsync(Timeout, cancellationToken);
         while (true)
         {
-            var answer = await (consistency == ReadConsistency.Stale
-                ? backend.Reads.QueryAsync(query, Timeout, cancellationToken)
-                : Queueing.WithinTimeout.RunAsync(
-                    () => backend.Client.QueryAsync(query, consistency, Timeout, cancellationToken)));
+            var answer = await caller.SendAsync(
+                Roles.Read, query,
+                guarded => consistency == ReadConsistency.Stale
+                    ? backend.Reads.QueryAsync(guarded, Timeout, cancellationToken)
+                    : Queueing.WithinTimeout.RunAsync(
+                        () => backend.Client.QueryAsync(guarded, consistency, Timeout, cancellationToken)),
+                cancellationToken);
 
             // The size of a call or a watcher includes a small answer.
             var bytes = (long)Copies * answer.Length;
@@ -196,13 +214,6 @@ internal sealed class EndpointCall(
         }
 
         memory.Return(bytes);
-    }
-
-    private void Check(Roles role, ReadOnlyMemory<byte> request)
-    {
-        if (grant is not null && grant.DependsOnRequest(role)
-            && grant.MissingFor(role, request.Span) != Roles.None)
-            throw EtcdErrors.PermissionDenied;
     }
 
     private bool TryReserve(long bytes)

@@ -46,6 +46,19 @@ internal sealed class EndpointRecords(RaftClient client, LocalGroup server)
         return Current;
     }
 
+    /// <summary>Polls for changes, and has the records of their time before it returns them.</summary>
+    public async Task<ReadOnlyMemory<byte>> PollAsync(byte[] query, Task opened, CancellationToken stop)
+    {
+        await opened;
+        while (true)
+        {
+            var guarded = Current.Version is > 0 and var version ? new Guard(version).Around(query) : query;
+            var reply = await client.LongPollAsync(guarded, ReadConsistency.Stale, stop);
+            if (Guard.NewerVersionIn(reply) is not { } newer) return reply;
+            await CatchUpAsync(newer, stop);
+        }
+    }
+
     /// <summary>Changes a record atomically.</summary>
     /// <param name="name">The record's name.</param>
     /// <param name="change">Maps the old value to the new one, perhaps repeatedly. Null is no record.</param>

@@ -1,8 +1,11 @@
+using System.Net;
 using System.Text.RegularExpressions;
 using Akka.Configuration;
 using RaftAkka.Hocon;
 using RaftAkka.Memory;
+using RaftAkka.Protocol.Membership;
 using RaftAkka.Settings;
+using RaftAkka.Tls;
 
 namespace RaftAkka.Etcd.Configuration;
 
@@ -19,6 +22,7 @@ public sealed partial class EtcdOptions
     [
         "listen", "advertise", "insecure", "version", "timeout", "request-bytes-max", "memory-max",
         "connections-max", "progress-interval",
+        "client-certificates", "token-ttl", "skip-auth",
     ];
 
     /// <summary>The address, <c>host:port</c>, for gRPC and JSON. Default: null, no endpoint.</summary>
@@ -35,6 +39,21 @@ public sealed partial class EtcdOptions
     /// change all data. Default: no.
     /// </summary>
     public bool Insecure { get; set; }
+
+    /// <summary>
+    /// Whether clients need certificates if the cluster has TLS. If not, the endpoint has TLS even if the
+    /// cluster has none, and only users and passwords limit its callers. Default: yes.
+    /// </summary>
+    public bool ClientCertificates { get; set; } = true;
+
+    /// <summary>How long a login's token lasts. Default: 0, until its user's rights change.</summary>
+    public TimeSpan TokenTtl { get; set; }
+
+    /// <summary>
+    /// Whether this endpoint ignores users, so that a lost root password can be replaced. It must then listen
+    /// on a loopback address. Default: no.
+    /// </summary>
+    public bool SkipAuth { get; set; }
 
     /// <summary>The version of etcd that the endpoint reports. Default: 3.5.13.</summary>
     public string Version { get; set; } = "3.5.13";
@@ -60,6 +79,9 @@ public sealed partial class EtcdOptions
     /// How often an idle watcher with <c>progress_notify</c> hears of its progress. Default: 10 s.
     /// </summary>
     public TimeSpan ProgressInterval { get; set; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>The TLS of an endpoint without client certificates; otherwise null.</summary>
+    internal TlsSettings? OwnTls { get; private set; }
 
     internal int Connections =>
         ConnectionsMax > 0 ? ConnectionsMax : (int)Math.Min(10_000, 2 * MemoryPlan.ProcessHeap / MiB);
@@ -87,6 +109,7 @@ public sealed partial class EtcdOptions
         options.Read(reader);
         configure?.Invoke(options);
         options.Check(reader);
+        if (options.Listen is not null) options.CheckAccess(config, reader);
         SettingRules.Require(Section, mistakes);
         return options;
     }
@@ -95,6 +118,9 @@ public sealed partial class EtcdOptions
     {
         (Listen, Advertise) = (reader.Text("listen"), reader.Text("advertise"));
         Insecure = reader.Boolean("insecure", Insecure);
+        ClientCertificates = reader.Boolean("client-certificates", ClientCertificates);
+        TokenTtl = reader.Duration("token-ttl", TokenTtl);
+        SkipAuth = reader.Boolean("skip-auth", SkipAuth);
         Version = reader.Text("version") ?? Version;
         Timeout = reader.Duration("timeout", Timeout);
         ProgressInterval = reader.Duration("progress-interval", ProgressInterval);
@@ -122,6 +148,26 @@ public sealed partial class EtcdOptions
         if (MemoryMax is not 0 and < MemoryMin)
             reader.Refuse("memory-max", $"is {MemoryMax} bytes. Expected 0, or at least 32 MiB.");
         if (ConnectionsMax < 0) reader.Refuse("connections-max", $"is {ConnectionsMax}. Expected 0 or more.");
+    }
+
+    private void CheckAccess(Config config, SettingReader reader)
+    {
+        if (TokenTtl != TimeSpan.Zero && TokenTtl < TimeSpan.FromSeconds(1))
+            reader.Refuse("token-ttl", $"is {TokenTtl}. Expected 0, or at least 1 s.");
+        if (SkipAuth && AddressRules.MistakeOfForm(Listen!) is null && Addresses.HostOf(Listen!) is var host
+            && host != "localhost"
+            && !(IPAddress.TryParse(host, out var address) && IPAddress.IsLoopback(address)))
+            reader.Refuse("skip-auth", $"is on, which would open {Listen} to all. Listen on 127.0.0.1.");
+        if (ClientCertificates) return;
+
+        if (Insecure)
+            reader.Refuse(
+                "client-certificates", "is off, which asks for TLS, but insecure is on. Choose one.");
+        else if ((OwnTls = TlsSettings.WithoutClientCertificates(config)) is null)
+            reader.Refuse(
+                "client-certificates",
+                "is off, which asks for TLS. Set raft.tls.clients.certificate and key.");
+        else TlsCredentials.Require(OwnTls);
     }
 
     [GeneratedRegex(@"^3\.[0-9]{1,4}\.[0-9]{1,4}\z")]

@@ -1,7 +1,8 @@
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
-using RaftAkka.Access;
+using RaftAkka.Etcd.Auth;
 using RaftAkka.Etcd.Calls;
 using RaftAkka.Etcd.Services;
 
@@ -11,12 +12,13 @@ namespace RaftAkka.Etcd.Http;
 /// <param name="backend">The endpoint's client.</param>
 /// <param name="grpc">The gRPC methods.</param>
 /// <param name="gateway">The JSON gateway.</param>
-/// <param name="usesTls">Whether every connection has a grant.</param>
-internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGateway gateway, bool usesTls)
+internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGateway gateway)
 {
     // What an HTTP stream and a call take, without their messages.
     private const int CallBytes = 8 * 1024;
     private const int LastingCallBytes = 16 * 1024;
+
+    private const string Bearer = "Bearer ";
 
     private static readonly Status FromBrowser = new(
         StatusCode.PermissionDenied,
@@ -73,29 +75,39 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
         return Task.CompletedTask;
     }
 
+    private static string? TokenIn(IHeaderDictionary headers) =>
+        (headers["token"].FirstOrDefault() ?? headers["Grpc-Metadata-token"].FirstOrDefault()
+            ?? headers.Authorization.FirstOrDefault()) is { Length: > 0 } token
+            ? token.StartsWith(Bearer, StringComparison.Ordinal) ? token[Bearer.Length..] : token
+            : null;
+
+    private MemoryBudget BudgetOf(EtcdRoute route, Caller caller) =>
+        caller.IsGuest ? route.IsLasting ? backend.GuestStreams : backend.Guests
+        : route.Renews ? backend.Renewals
+        : route.IsLasting ? backend.OpenStreams : backend.Memory;
+
     private async Task ServeAsync(
         HttpContext context, EtcdRoute route, RequestDelegate toGrpc,
         Func<HttpContext, EndpointCall, Task>? toJson)
     {
-        var grant = usesTls ? context.Features.Get<Grant>() ?? throw EtcdErrors.PermissionDenied : null;
+        var (headers, origin) = (context.Request.Headers, context.Features.GetRequiredFeature<Origin>());
+        var timeout = GrpcTimeout.Lengthen(backend.Options.Timeout, headers["grpc-timeout"]);
+        var needsRole = route.Paths.Length > 0;   // gRPC's health needs none.
+        var caller = new Caller(backend, origin, TokenIn(headers), route.IsLasting && needsRole, timeout);
         var leader = context.Request.Headers[toJson is null ? "hasleader" : "Grpc-Metadata-hasleader"];
-        var isGuest = grant?.Has(Roles.Client) is false;
-        var memory = isGuest ? route.IsLasting ? backend.GuestStreams : backend.Guests
-            : route.Renews ? backend.Renewals
-            : route.IsLasting ? backend.OpenStreams : backend.Memory;
-        if (!isGuest) ConnectionBuffers.Trust(context);
         using var closing =
             route is { IsLasting: true, Renews: false } ? HalfClose.Aborts(context) : default;
-        using var call = new EndpointCall(backend, grant, memory, context.RequestAborted)
+        using var call = new EndpointCall(backend, caller, BudgetOf(route, caller), context.RequestAborted)
         {
-            IsGuest = isGuest,
             RequiresLeader = leader == "true",
-            Timeout = GrpcTimeout.Lengthen(backend.Options.Timeout, context.Request.Headers["grpc-timeout"]),
+            Timeout = timeout,
         };
         try
         {
-            if (route.Paths.Length > 0) call.Require(Roles.Client);   // gRPC's health needs no role.
-            call.Reserve((route.IsLasting ? LastingCallBytes : CallBytes) + BytesOf(context.Request.Headers));
+            call.Reserve((route.IsLasting ? LastingCallBytes : CallBytes) + BytesOf(headers));
+            if (needsRole) await EtcdRoutes.AdmitAsync(route, call);
+            call.MoveTo(BudgetOf(route, caller));
+            if (!caller.IsGuest) ConnectionBuffers.Trust(context);
 
             // Before the first read. HTTP/2 measures the rate for all calls of a connection together.
             if (route.IsLasting && context.Features.Get<IHttpMinRequestBodyDataRateFeature>() is { } rate)

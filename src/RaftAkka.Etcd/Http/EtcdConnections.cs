@@ -8,6 +8,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using RaftAkka.Access;
+using RaftAkka.Etcd.Auth;
 using RaftAkka.Etcd.Calls;
 using RaftAkka.Inbound;
 using RaftAkka.Memory;
@@ -17,11 +18,11 @@ using RaftAkka.Wire;
 namespace RaftAkka.Etcd.Http;
 
 /// <summary>Finds the protocol of connections, and what their certificates permit.</summary>
-/// <param name="tls">The handshakes and the rules; null without TLS.</param>
+/// <param name="tls">The handshakes, and the rules if clients have certificates; null without TLS.</param>
 /// <param name="memory">The budget of the calls, to which the connections' buffers are in proportion.</param>
 /// <param name="warnings">The log for refused connections.</param>
 internal sealed class EtcdConnections(
-    (TlsHandshakes Handshakes, AccessRules Rules)? tls, MemoryBudget memory, RemoteWarnings warnings)
+    (TlsHandshakes Handshakes, AccessRules? Rules)? tls, MemoryBudget memory, RemoteWarnings warnings)
 {
     private static readonly TimeSpan FirstBytesTimeout = TimeSpan.FromSeconds(30);
 
@@ -62,6 +63,7 @@ internal sealed class EtcdConnections(
         listen.Use(next => connection => HalfClose.ServeAsync(connection, next));
         if (tls is not var (handshakes, rules))
         {
+            listen.Use(next => connection => IdentifyAsync(connection, rules: null, next));
             listen.Use(next => connection => DetectProtocolAsync(connection, next));
             return;
         }
@@ -71,13 +73,19 @@ internal sealed class EtcdConnections(
             OnConnection = hello => new ValueTask<SslServerAuthenticationOptions>(handshakes.ServerOptions(
                 refusal => Warn(hello.Connection, refusal))),
         });
-        listen.Use(next => connection =>
+        listen.Use(next => connection => IdentifyAsync(connection, rules, next));
+    }
+
+    private static Task IdentifyAsync(
+        ConnectionContext connection, AccessRules? rules, ConnectionDelegate next)
+    {
+        var certificate = connection.Features.Get<ITlsConnectionFeature>()?.ClientCertificate;
+        connection.Features.Set(new Origin(HostOf(connection))
         {
-            var certificate =
-                connection.Features.GetRequiredFeature<ITlsConnectionFeature>().ClientCertificate;
-            connection.Features.Set(rules.GrantOf(certificate!));
-            return next(connection);
+            Grant = rules?.GrantOf(certificate!),
+            CommonName = rules is null ? null : Origin.CommonNameOf(certificate!),
         });
+        return next(connection);
     }
 
     private void Warn(ConnectionContext connection, string reason) => warnings.Warn(

@@ -73,6 +73,8 @@ internal sealed class ClusterService(Backend backend, string peerScheme)
     // A full store recovers by itself, so there never is an alarm to list or to disarm.
     public async Task<AlarmResponse> AlarmAsync(AlarmRequest request, EndpointCall call)
     {
+        if (request.Action != AlarmRequest.Types.AlarmAction.Get)
+            await call.Caller.RefreshAsync(call.Aborted);
         call.Require(request.Action == AlarmRequest.Types.AlarmAction.Get ? Roles.Client : Roles.Admin);
         if (request.Action == AlarmRequest.Types.AlarmAction.Activate)
             throw EtcdErrors.Of(
@@ -99,6 +101,7 @@ internal sealed class ClusterService(Backend backend, string peerScheme)
             : ReadConsistency.Linearizable;
         var (revision, hash, compacted) =
             await new EtcdStore(Local).HashAsync(Math.Max(0, request.Revision), reads, call.Aborted);
+        if (!call.ReadsAllKeys) call.Require(Roles.Admin);   // The server may have caught up meanwhile.
         return new HashKVResponse
         {
             Header = call.Header(revision),

@@ -19,6 +19,9 @@ internal sealed record EtcdRoute(string Service, string Name, params string[] Pa
 
     /// <summary>Whether the method renews leases.</summary>
     public bool Renews { get; init; }
+
+    /// <summary>Whether a call begins without a login and without a leader. The method checks it.</summary>
+    public bool AdmitsGuests { get; init; }
 }
 
 /// <summary>A protocol that serves the methods.</summary>
@@ -35,7 +38,7 @@ internal interface IRouteBinder
 }
 
 /// <summary>Lists the methods of etcd's API, and gives each one etcd's errors.</summary>
-internal sealed class EtcdRoutes(ClusterService cluster, IRouteBinder binder)
+internal sealed class EtcdRoutes(ClusterService cluster, AuthService auth, IRouteBinder binder)
 {
     private const string Keys = "etcdserverpb.KV";
     private const string Leases = "etcdserverpb.Lease";
@@ -47,8 +50,6 @@ internal sealed class EtcdRoutes(ClusterService cluster, IRouteBinder binder)
     // The beginnings of gRPC paths and gateway paths, and what to use instead.
     private static readonly (string Grpc, string Json, string Advice)[] Unserved =
     [
-        ("/etcdserverpb.Auth/", "/auth/",
-            "there are no users and passwords. Use client certificates, with roles in raft.tls.access"),
         ("/etcdserverpb.Cluster/", "/cluster/", "change members with 'raftakka member'"),
         ("/etcdserverpb.Maintenance/Snapshot", "/maintenance/snapshot",
             "there are no etcd snapshots. Use 'raftakka backup'"),
@@ -65,6 +66,21 @@ internal sealed class EtcdRoutes(ClusterService cluster, IRouteBinder binder)
             ? EtcdErrors.Of(StatusCode.Unimplemented, $"raftakka: {advice}.")
             : null;
 
+    /// <summary>Finds out who calls, and refuses a caller who may not begin the call.</summary>
+    public static async ValueTask AdmitAsync(EtcdRoute route, EndpointCall call)
+    {
+        using var stop = call.Backend.Opened.IsCompleted ? null : call.LinkEnds(withRights: false);
+        try
+        {
+            await call.Caller.AdmitAsync(
+                route.AdmitsGuests, isUnguarded: route.Service == Maintenance, stop?.Token ?? call.Aborted);
+        }
+        catch (Exception failure)
+        {
+            throw Translate(failure, route, call);
+        }
+    }
+
     public void BindAll()
     {
         Add<RangeRequest, RangeResponse>(new(Keys, "Range", "kv/range"), KeyService.RangeAsync);
@@ -79,6 +95,7 @@ internal sealed class EtcdRoutes(ClusterService cluster, IRouteBinder binder)
         BindLeases();
         BindLocks();
         BindCluster();
+        auth.Bind(this);
     }
 
     private void BindLeases()
@@ -88,7 +105,7 @@ internal sealed class EtcdRoutes(ClusterService cluster, IRouteBinder binder)
         Add<LeaseRevokeRequest, LeaseRevokeResponse>(
             new(Leases, "LeaseRevoke", "lease/revoke", "kv/lease/revoke"), LeaseService.RevokeAsync);
         Add<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse>(
-            new(Leases, "LeaseTimeToLive", "lease/timetolive", "kv/lease/timetolive"),
+            new(Leases, "LeaseTimeToLive", "lease/timetolive", "kv/lease/timetolive") { AdmitsGuests = true },
             LeaseService.TimeToLiveAsync);
         Add<LeaseLeasesRequest, LeaseLeasesResponse>(
             new(Leases, "LeaseLeases", "lease/leases", "kv/lease/leases"), LeaseService.ListAsync);
@@ -116,22 +133,25 @@ internal sealed class EtcdRoutes(ClusterService cluster, IRouteBinder binder)
     private void BindCluster()
     {
         Add<MemberListRequest, MemberListResponse>(
-            new("etcdserverpb.Cluster", "MemberList", "cluster/member/list"), cluster.ListMembersAsync);
+            Open("etcdserverpb.Cluster", "MemberList", "cluster/member/list"), cluster.ListMembersAsync);
         Add<StatusRequest, StatusResponse>(
-            new(Maintenance, "Status", "maintenance/status"), cluster.StatusAsync);
-        Add<AlarmRequest, AlarmResponse>(new(Maintenance, "Alarm", "maintenance/alarm"), cluster.AlarmAsync);
+            Open(Maintenance, "Status", "maintenance/status"), cluster.StatusAsync);
+        Add<AlarmRequest, AlarmResponse>(Open(Maintenance, "Alarm", "maintenance/alarm"), cluster.AlarmAsync);
         Add<DefragmentRequest, DefragmentResponse>(
-            new(Maintenance, "Defragment", "maintenance/defragment"), cluster.DefragmentAsync);
-        Add<HashRequest, HashResponse>(new(Maintenance, "Hash", "maintenance/hash"), cluster.HashAsync);
+            Open(Maintenance, "Defragment", "maintenance/defragment"), cluster.DefragmentAsync);
+        Add<HashRequest, HashResponse>(Open(Maintenance, "Hash", "maintenance/hash"), cluster.HashAsync);
         Add<HashKVRequest, HashKVResponse>(
-            new(Maintenance, "HashKV", "maintenance/hashkv"), cluster.HashKeysAsync);
+            Open(Maintenance, "HashKV", "maintenance/hashkv"), cluster.HashKeysAsync);
         Add<MoveLeaderRequest, MoveLeaderResponse>(
             new(Maintenance, "MoveLeader", "maintenance/transfer-leadership"), cluster.MoveLeaderAsync);
         Add<HealthCheckRequest, HealthCheckResponse>(new(Health, "Check"), cluster.CheckHealthAsync);
         AddStream<HealthCheckRequest, HealthCheckResponse>(new(Health, "Watch"), cluster.WatchHealthAsync);
+
+        static EtcdRoute Open(string service, string name, string path) =>
+            new(service, name, path) { AdmitsGuests = true };
     }
 
-    private void Add<TRequest, TResponse>(
+    public void Add<TRequest, TResponse>(
         EtcdRoute route, Func<TRequest, EndpointCall, Task<TResponse>> serve)
         where TRequest : class, IMessage<TRequest>, new()
         where TResponse : class, IMessage =>
@@ -184,7 +204,9 @@ internal sealed class EtcdRoutes(ClusterService cluster, IRouteBinder binder)
         if (call.Aborted.IsCancellationRequested || failure is IOException)
             return EtcdErrors.Of(StatusCode.Cancelled, "context canceled");
         if (wasStopped || failure is OperationCanceledException)
-            return call.Backend.Stopping.IsCancellationRequested ? EtcdErrors.Stopped : EtcdErrors.NoLeader;
+            return call.Backend.Stopping.IsCancellationRequested ? EtcdErrors.Stopped
+                : call.Caller.Ended.IsCancellationRequested ? Caller.RightsEnded
+                : EtcdErrors.NoLeader;
 
         var error = EtcdErrors.From(failure) ?? call.Backend.Unexpected(route.Name, failure);
 

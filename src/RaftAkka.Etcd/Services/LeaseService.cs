@@ -39,6 +39,7 @@ internal static class LeaseService
 
         response.TTL = Math.Max(0, (long)found.Lease.Remaining.TotalSeconds);
         response.GrantedTTL = Seconds(found.Lease.TimeToLive);
+        foreach (var key in found.Keys) call.CheckWatch(new WatchQuery(key));   // Its name is data, too.
         if (request.Keys) response.Keys.AddRange(found.Keys.Select(KeyResponses.Bytes));
         return response;
     }

@@ -47,8 +47,9 @@ internal sealed class LocalWatch(EndpointCall call, WatchQuery query, bool isRun
     /// <returns>The revision up to which there are no other changes.</returns>
     public long Take()
     {
-        call.CheckWatch(query);
-        return _subscription.Take(Changes, call.TryHoldEvents);
+        var through = _subscription.Take(Changes, call.TryHoldEvents);
+        call.CheckWatch(query);   // Afterwards, when the rights are at least as new as the changes.
+        return through;
     }
 
     /// <summary>Waits for the next change, and releases the memory of the earlier ones.</summary>

@@ -63,7 +63,10 @@ internal sealed class LockLine(ByteString name, EndpointCall call)
         {
             var leave =
                 new Transaction { If = [CreatedAt(key, own.CreateRevision)], Then = [Operation.Delete(key)] };
-            await call.Store.TransactAsync(leave, ReadConsistency.Linearizable, CancellationToken.None);
+
+            // With the endpoint's rights, because the caller's may have ended.
+            await new EtcdStore(call.Backend.Client)
+                .TransactAsync(leave, ReadConsistency.Linearizable, CancellationToken.None);
             throw;
         }
     }

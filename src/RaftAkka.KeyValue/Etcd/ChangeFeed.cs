@@ -1,8 +1,6 @@
-using RaftAkka.Client;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Storage;
 using RaftAkka.KeyValue.Wire;
-using RaftAkka.Protocol;
 
 namespace RaftAkka.KeyValue.Etcd;
 
@@ -10,10 +8,9 @@ namespace RaftAkka.KeyValue.Etcd;
 /// Reads all changes of the store with one poll, for as long as it has subscriptions, and wakes those that a
 /// change concerns. They share its copies of the latest changes. Thread-safe.
 /// </summary>
-/// <param name="raft">The client, which prefers the server in its own process.</param>
+/// <param name="poll">Sends a stale long poll. Its failure ends the feed.</param>
 /// <param name="floor">It is kept at or above each revision that the feed has begun to read.</param>
-/// <param name="stop">Ends the feed.</param>
-internal sealed class ChangeFeed(IRaftClient raft, RevisionFloor floor, CancellationToken stop)
+internal sealed class ChangeFeed(Func<byte[], Task<ReadOnlyMemory<byte>>> poll, RevisionFloor floor)
 {
     // Enough for a value and its previous one, both of the maximum size.
     private const long KeptBytesMax = 5 * 1024 * 1024;
@@ -96,8 +93,8 @@ internal sealed class ChangeFeed(IRaftClient raft, RevisionFloor floor, Cancella
         }
     }
 
-    private Task<ReadOnlyMemory<byte>> PollAsync(WatchCursor cursor) => raft.LongPollAsync(
-        Request.Watching(new WatchRequest(All, cursor) { IsRunning = true }), ReadConsistency.Stale, stop);
+    private Task<ReadOnlyMemory<byte>> PollAsync(WatchCursor cursor) =>
+        poll(Request.Watching(new WatchRequest(All, cursor) { IsRunning = true }));
 
     private void Publish(WatchAnswer answer)
     {

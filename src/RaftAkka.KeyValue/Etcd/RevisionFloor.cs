@@ -18,11 +18,13 @@ internal sealed class RevisionFloor
         if (ReplyReader.Status(reply) is not ReplyStatus.Done and var status)
             return status != ReplyStatus.FutureRevision;
 
-        var kind = Request.KindOf(query.Span);
+        var bytes = query.Span;
+        Guard.Remove(ref bytes);
+        var kind = Request.KindOf(bytes);
         if (ReplyReader.RevisionOf(kind, reply) >= revision) return true;
 
         // All servers have the same changes, so any next part of them will do.
-        return kind == RequestKind.Watch && Request.TryDecode(query.Span, out var request)
+        return kind == RequestKind.Watch && Request.TryDecode(bytes, out var request)
             && request.Watch.Cursor is { After: >= 0 } cursor && ReplyReader.NextCursor(reply) != cursor;
     }
 

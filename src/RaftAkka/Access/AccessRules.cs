@@ -28,6 +28,9 @@ internal sealed class AccessRules
     /// <summary>Whether any certificate can have a role.</summary>
     public bool Give(Roles role) => _rules.Any(rule => rule.Roles.HasFlag(role));
 
+    /// <summary>Whether no certificate can send the commands of administrators with the role write.</summary>
+    public bool LimitsWriters => _policy is not null || !Give(Roles.Write);
+
     /// <summary>What the owner of a certificate may do.</summary>
     public Grant GrantOf(X509Certificate2 certificate)
     {

@@ -35,6 +35,9 @@ internal sealed class LocalGroup
     /// <summary>The URL of the server's endpoint for another protocol; empty if it has none.</summary>
     public string EndpointUrl { get; set; } = "";
 
+    /// <summary>What that endpoint adds to the problems in the server's status; null for nothing.</summary>
+    public string? EndpointWarning { get; set; }
+
     /// <summary>Whether the actor system at an address runs a member.</summary>
     public bool IsMember(Address address) => _isMember(address);
 

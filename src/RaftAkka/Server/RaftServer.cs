@@ -269,7 +269,10 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
             case VerifyReplicas: return true;   // The client repeats it to the next leader.
             case RequestBackupSnapshot: _context.Snapshots.OnBackupRequest(Sender); return true;
             case AskStatus ask:
-                Sender.Tell(ServerReports.Status(_context, _role) with { Clients = ask.Clients, EndpointUrl = ask.EndpointUrl });
+                var status = ServerReports.Status(_context, _role);
+                if (ask.EndpointWarning is { } warning)
+                    status = status with { Problems = [.. status.Problems, warning] };
+                Sender.Tell(status with { Clients = ask.Clients, EndpointUrl = ask.EndpointUrl });
                 return true;
             case AskProblems ask:
                 Sender.Tell(ServerReports.ForHealth(_context, _role, isOwn: ask == AskProblems.Own));

@@ -157,6 +157,7 @@ internal sealed class ClientSessions : UntypedActor
         {
             Clients = _clients.Count,
             EndpointUrl = RaftHost.Of(Context.System).Groups[_settings.Group.Value].EndpointUrl,
+            EndpointWarning = RaftHost.Of(Context.System).Groups[_settings.Group.Value].EndpointWarning,
         });
 
     // The server answers the client directly.

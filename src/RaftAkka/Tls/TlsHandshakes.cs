@@ -51,6 +51,9 @@ internal sealed class TlsHandshakes(TlsSettings settings, TlsCredentialStore cre
     {
         var current = credentials.Current;
         var options = ServerOptions(current);
+        options.ClientCertificateRequired = settings.AsksForCertificate;
+        if (!settings.AsksForCertificate) return options;
+
         options.RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
         {
             var refusal = RefusalOf(

@@ -30,6 +30,9 @@ internal sealed record TlsSettings(
 
     private static readonly string[] KeysOfClients = ["certificate", "key", "password", "authorities", "revoked"];
 
+    /// <summary>Whether a web server's clients need a certificate.</summary>
+    public bool AsksForCertificate { get; private init; } = true;
+
     private TlsSettings? Clients { get; init; }
 
     /// <summary>The settings for connections at <c>raft.listen-clients</c>. Those that are not set are the same.</summary>
@@ -79,6 +82,22 @@ internal sealed record TlsSettings(
         RefuseWithoutEffect(clients);
         SettingRules.Require(Section, mistakes);
         return isOn ? settings : null;
+    }
+
+    /// <summary>The settings for an address without client certificates, even if TLS is off.</summary>
+    /// <returns>Null if no certificate is set.</returns>
+    public static TlsSettings? WithoutClientCertificates(Config config)
+    {
+        var mistakes = new List<string>();
+        var tls = new SettingReader(SectionOf(config), Section, mistakes);
+        var clients = new SettingReader(tls.Find(ClientsSection), $"{Section}.{ClientsSection}", mistakes);
+        var home = tls.Text("directory") ?? "";
+        var own = new TlsSettings("", null, null, [], [], false, new([], null))
+            .WithFiles(tls, home).WithFiles(clients, home);
+        SettingRules.Require(Section, mistakes);
+        return own.Certificate is ""
+            ? null
+            : own with { Authorities = [own.Certificate], Revoked = [], AsksForCertificate = false };
     }
 
     /// <summary>Whether a configuration turns TLS on, even if other settings of TLS are missing.</summary>

@@ -4,7 +4,7 @@ using RaftAkka.KeyValue.Etcd;
 namespace RaftAkka.KeyValue.Tests.Etcd;
 
 /// <summary>One poll serves all watchers. The test decides when the store answers that poll.</summary>
-public sealed class ChangeFeedTests : EtcdStory, IRaftClient
+public sealed class ChangeFeedTests : EtcdStory
 {
     private readonly RevisionFloor _floor = new();
     private readonly ChangeFeed _feed;
@@ -13,7 +13,7 @@ public sealed class ChangeFeedTests : EtcdStory, IRaftClient
     public ChangeFeedTests()
     {
         _floor.Raise(1);
-        _feed = new ChangeFeed(this, _floor, default);
+        _feed = new ChangeFeed(PollAsync, _floor);
     }
 
     [Fact]
@@ -126,21 +126,12 @@ public sealed class ChangeFeedTests : EtcdStory, IRaftClient
         Assert.All(watchers, watcher => watcher.HasAllOfHistory(Store.Machine.Revision));
     }
 
-    public Task<ReadOnlyMemory<byte>> LongPollAsync(
-        ReadOnlyMemory<byte> query, ReadConsistency consistency, CancellationToken cancellationToken)
+    private Task<ReadOnlyMemory<byte>> PollAsync(byte[] query)
     {
         Assert.Null(_poll);
         _poll = (query, new TaskCompletionSource<ReadOnlyMemory<byte>>());
         return _poll.Value.Answer.Task;
     }
-
-    Task<ReadOnlyMemory<byte>> IRaftClient.ExecuteAsync(
-        ReadOnlyMemory<byte> command, TimeSpan? timeout, CancellationToken cancellationToken) =>
-        throw new NotSupportedException();
-
-    Task<ReadOnlyMemory<byte>> IRaftClient.QueryAsync(
-        ReadOnlyMemory<byte> query, ReadConsistency consistency, TimeSpan? timeout,
-        CancellationToken cancellationToken) => throw new NotSupportedException();
 
     // Without xunit's context, the feed continues on the test's thread.
     private static void Inline(Action complete)

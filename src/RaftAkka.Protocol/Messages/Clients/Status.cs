@@ -21,6 +21,9 @@ public sealed record AskStatus(ClusterId Cluster, GroupName Group) : IClusterReq
 
     /// <summary>The URL of the endpoint, which the <c>sessions</c> actor also sets. Not on the wire.</summary>
     internal string EndpointUrl { get; init; } = "";
+
+    /// <summary>The endpoint's problems, which that actor also sets. Not on the wire.</summary>
+    internal string? EndpointWarning { get; init; }
 }
 
 /// <summary>The status of a server.</summary>

@@ -1,0 +1,133 @@
+using System.Security.Cryptography;
+using Google.Protobuf;
+using RaftAkka.Etcd.Proto;
+using RaftAkka.KeyValue.Data;
+using Role = RaftAkka.Etcd.Proto.Accounts.Types.Role;
+using User = RaftAkka.Etcd.Proto.Accounts.Types.User;
+
+namespace RaftAkka.Etcd.Auth;
+
+/// <summary>etcd's rules for changes of users and roles. A change ends the tokens that it affects.</summary>
+internal static class AccountChanges
+{
+    // A token holds the name, and must fit into an HTTP header.
+    private const int NameLengthMax = 512;
+
+    /// <summary>Reads the record. Only a native administrator can spoil it, which locks all out.</summary>
+    public static Accounts Parse(byte[]? record)
+    {
+        try
+        {
+            return Accounts.Parser.ParseFrom(record ?? []);
+        }
+        catch (InvalidProtocolBufferException)
+        {
+            return new Accounts { Enabled = true };
+        }
+    }
+
+    public static User User(this Accounts all, string name) =>
+        all.Users.GetValueOrDefault(name) ?? throw AuthErrors.Unmet("user name not found");
+
+    public static Role Role(this Accounts all, string name) =>
+        all.Roles.GetValueOrDefault(name) ?? throw AuthErrors.Unmet("role name not found");
+
+    public static void Enable(this Accounts all, bool isEnabled)
+    {
+        if (isEnabled == all.Enabled) return;
+        if (isEnabled && !all.Users.ContainsKey(Rights.Root))
+            throw AuthErrors.Unmet("root user does not exist");
+        if (isEnabled && !all.Users[Rights.Root].Roles.Contains(Rights.Root))
+            throw AuthErrors.Unmet("root user does not have root role");
+
+        all.Enabled = isEnabled;
+        foreach (var user in all.Users.Values) EndTokens(user);
+    }
+
+    public static void AddUser(this Accounts all, string name, string? hash)
+    {
+        CheckName("user", name, all.Users.ContainsKey(name));
+        all.Users.Add(name, EndTokens(new User { Hash = hash ?? "", NoPassword = hash is null }));
+    }
+
+    public static void DeleteUser(this Accounts all, string name)
+    {
+        if (all.Enabled && name == Rights.Root) throw AuthErrors.InvalidChange;
+        all.User(name);
+        all.Users.Remove(name);
+    }
+
+    public static void SetPassword(this Accounts all, string name, string hash)
+    {
+        if (!EndTokens(all.User(name)).NoPassword) all.User(name).Hash = hash;
+    }
+
+    public static void GrantRole(this Accounts all, string name, string role)
+    {
+        var user = all.User(name);
+        if (role != Rights.Root) all.Role(role);
+        if (!user.Roles.Contains(role)) EndTokens(user).Roles.Add(role);
+    }
+
+    public static void RevokeRole(this Accounts all, string name, string role)
+    {
+        if (all.Enabled && (name, role) is (Rights.Root, Rights.Root)) throw AuthErrors.InvalidChange;
+        if (!EndTokens(all.User(name)).Roles.Remove(role))
+            throw AuthErrors.Unmet("role is not granted to the user");
+    }
+
+    public static void AddRole(this Accounts all, string name)
+    {
+        CheckName("role", name, all.Roles.ContainsKey(name));
+        all.Roles.Add(name, new Role());
+    }
+
+    public static void DeleteRole(this Accounts all, string name)
+    {
+        if (all.Enabled && name == Rights.Root) throw AuthErrors.InvalidChange;
+        all.Role(name);
+        all.Roles.Remove(name);
+        foreach (var user in all.Users.Values)
+            if (user.Roles.Remove(name)) EndTokens(user);
+    }
+
+    public static void GrantPermission(this Accounts all, string role, Permission? granted)
+    {
+        var keys = UserPolicy.KeysOf(granted ?? throw AuthErrors.Invalid("permission not given"));
+        if (!keys.Fits(EtcdLimits.KeyBytesMax) || !keys.EndsAfter(keys.First.Span)
+            || !Enum.IsDefined(granted.PermType))
+            throw AuthErrors.InvalidChange;
+        if (all.Role(role).Permissions.Contains(granted)) return;
+
+        all.RemovePermission(role, granted.Key, granted.RangeEnd);
+        var list = all.Role(role).Permissions;
+        list.Insert(list.Count(one => one.Key.Span.SequenceCompareTo(granted.Key.Span) <= 0), granted);
+    }
+
+    public static void RevokePermission(this Accounts all, string role, ByteString key, ByteString end)
+    {
+        if (!all.RemovePermission(role, key, end))
+            throw AuthErrors.Unmet("permission is not granted to the role");
+    }
+
+    private static bool RemovePermission(this Accounts all, string role, ByteString key, ByteString end)
+    {
+        foreach (var user in all.Users.Values.Where(user => user.Roles.Contains(role))) EndTokens(user);
+        var list = all.Role(role).Permissions;
+        return list.FirstOrDefault(one => one.Key == key && one.RangeEnd == end) is { } old
+            && list.Remove(old);
+    }
+
+    private static void CheckName(string kind, string name, bool exists)
+    {
+        if (name.Length == 0) throw AuthErrors.Invalid($"{kind} name is empty");
+        if (name.Length > NameLengthMax) throw AuthErrors.InvalidChange;
+        if (exists) throw AuthErrors.Unmet($"{kind} name already exists");
+    }
+
+    private static User EndTokens(User user)
+    {
+        user.Secret = ByteString.CopyFrom(RandomNumberGenerator.GetBytes(32));
+        return user;
+    }
+}

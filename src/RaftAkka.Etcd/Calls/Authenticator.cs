@@ -1,0 +1,115 @@
+using Akka.Event;
+using RaftAkka.Etcd.Auth;
+using RaftAkka.Etcd.Configuration;
+using RaftAkka.Etcd.Proto;
+using RaftAkka.Hosts;
+using RaftAkka.Telemetry;
+
+namespace RaftAkka.Etcd.Calls;
+
+/// <summary>Follows the replicated accounts, and finds the rights of callers. Thread-safe.</summary>
+internal sealed class Authenticator : IDisposable
+{
+    public const string RecordName = "auth";
+
+    private const string OpenPortWarning =
+        "etcd's authentication is on, but passwords do not guard the port of native clients: whoever "
+        + "reaches it may read and change all keys and users. Turn on raft.tls, or let only trusted machines "
+        + "reach it.";
+
+    private const string SkipWarning =
+        "raft.etcd.skip-auth is on, so this server's etcd endpoint ignores users. Set root's password, and "
+        + "restart the server without that setting.";
+
+    // Calls notice a change at once. This is for idle streams, and for the warning.
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
+
+    private readonly EndpointRecords _records;
+    private readonly EtcdOptions _options;
+    private readonly LocalGroup _server;
+    private readonly ILoggingAdapter _log;
+    private readonly bool _isNativePortOpen;
+    private readonly Lock _gate = new();
+    private readonly Dictionary<string, (Rights Rights, CancellationTokenSource End)> _users = [];
+    private readonly Timer _timer;
+    private CancellationTokenSource _sameMode = new();
+    private volatile Accounts _accounts = new();
+    private long _version;
+
+    public Authenticator(
+        EndpointRecords records, EtcdOptions options, LocalGroup server, ILoggingAdapter log,
+        bool isNativePortOpen)
+    {
+        (_records, _options, _server, _log) = (records, options, server, log);
+        _isNativePortOpen = isNativePortOpen;
+        Warn();
+        _timer = new Timer(_ => Update(), null, CheckInterval, CheckInterval);
+    }
+
+    /// <summary>The accounts at the last <see cref="Update"/>. Do not change them.</summary>
+    public Accounts Accounts => _accounts;
+
+    private static long Now => DateTimeOffset.UtcNow.ToUnixTimeSeconds();
+
+    /// <summary>Takes over the newest known accounts, and ends the rights that they outdate.</summary>
+    /// <returns>The version of the records that is now in effect.</returns>
+    public long Update()
+    {
+        var table = _records.Current;
+        if (table.Version <= Volatile.Read(ref _version)) return table.Version;
+
+        lock (_gate)
+        {
+            if (table.Version > _version) Replace(AccountChanges.Parse(table.Find(RecordName)?.Value));
+            Volatile.Write(ref _version, Math.Max(_version, table.Version));
+            return _version;
+        }
+    }
+
+    /// <summary>As in etcd, a token names the user, or else the certificate does.</summary>
+    public Rights RightsOf(Origin origin, string? token)
+    {
+        lock (_gate)
+        {
+            if (!_accounts.Enabled || _options.SkipAuth) return new Rights(origin.Grant, _sameMode.Token);
+
+            var name = token is null ? origin.CommonName : Tokens.UserOf(token, _accounts, Now);
+            if (name is null || !_accounts.Users.ContainsKey(name))
+                return Rights.OfGuest(
+                    token is not null ? AuthErrors.InvalidToken
+                    : name is null ? AuthErrors.NoUser
+                    : EtcdErrors.PermissionDenied);
+            if (_users.TryGetValue(name, out var known)) return known.Rights;
+
+            var end = new CancellationTokenSource();
+            return (_users[name] = (Rights.OfUser(name, _accounts, end.Token), end)).Rights;
+        }
+    }
+
+    public string TokenOf(string name, Accounts.Types.User user) => Tokens.Issue(
+        name, user, _options.TokenTtl is { Ticks: > 0 } ttl ? Now + (long)ttl.TotalSeconds : long.MaxValue);
+
+    public void Dispose() => _timer.Dispose();
+
+    // CancelAsync runs the callbacks outside the lock.
+    private void Replace(Accounts next)
+    {
+        var old = _accounts;
+        _accounts = next;
+        foreach (var (name, (_, end)) in _users)
+            if (next.Users.GetValueOrDefault(name)?.Secret != old.Users[name].Secret && _users.Remove(name))
+                _ = end.CancelAsync();
+        if (next.Enabled == old.Enabled) return;
+
+        _ = Interlocked.Exchange(ref _sameMode, new()).CancelAsync();
+        if (!_options.SkipAuth) Warn();
+    }
+
+    private void Warn()
+    {
+        _server.EndpointWarning = _options.SkipAuth ? SkipWarning
+            : _accounts.Enabled && _isNativePortOpen ? OpenPortWarning
+            : null;
+        if (_server.EndpointWarning is { } warning) _log.Warning(LogId.SettingDoubtful, "{0}", warning);
+    }
+}

@@ -1,0 +1,115 @@
+using Grpc.Core;
+using RaftAkka.Access;
+using RaftAkka.Etcd.Auth;
+using RaftAkka.KeyValue.Wire;
+using RaftAkka.Protocol;
+
+namespace RaftAkka.Etcd.Calls;
+
+/// <summary>
+/// Who makes a call. The rights come from the endpoint's copy of the accounts, which may lag. So a refusal
+/// first asks the leader, and a permitted request has a <see cref="Guard"/>.
+/// </summary>
+/// <param name="backend">The endpoint's client and accounts.</param>
+/// <param name="origin">The connection.</param>
+/// <param name="token">The call's token; null if it has none.</param>
+/// <param name="isLasting">Whether the call ends with its rights, so that its client begins it again.</param>
+/// <param name="timeout">How long the call waits for the endpoint to open.</param>
+internal sealed class Caller(Backend backend, Origin origin, string? token, bool isLasting, TimeSpan timeout)
+{
+    private Rights _rights = Find(backend, origin, token);
+
+    /// <summary>Ends a lasting call. After this code, etcd's clients log in again and resume.</summary>
+    public static RpcException RightsEnded => AuthErrors.Of(StatusCode.Unavailable, "invalid auth token");
+
+    public Origin Origin => origin;
+
+    /// <summary>Canceled when a lasting call must end with <see cref="RightsEnded"/>.</summary>
+    public CancellationToken Ended => isLasting ? _rights.Ended : default;
+
+    /// <summary>Whether the caller has shown neither a user nor a certificate with a role.</summary>
+    public bool IsGuest => _rights.Refusal is not null || _rights.Grant?.Has(Roles.Client) is false;
+
+    /// <summary>The rights now.</summary>
+    public Rights Rights
+    {
+        get
+        {
+            backend.Auth.Update();
+            if (Ended.IsCancellationRequested) throw RightsEnded;
+            return _rights.Ended.IsCancellationRequested ? _rights = Find(backend, origin, token) : _rights;
+        }
+    }
+
+    private bool HasLeader => backend.Member.View.Leader is not null;
+
+    /// <summary>Settles the rights at the start of a call. Most calls do not wait here.</summary>
+    /// <param name="admitsGuests">Whether the method checks its caller itself, and must not wait.</param>
+    /// <param name="isUnguarded">Whether it acts without a request to the store.</param>
+    /// <param name="stop">Ends the waits.</param>
+    public async ValueTask AdmitAsync(bool admitsGuests, bool isUnguarded, CancellationToken stop)
+    {
+        if (admitsGuests && (!IsGuest || _rights.Refusal is not null)) return;
+
+        // A restarted server has only its snapshot, until a leader commits the rest of its log. One that
+        // has never had a leader has no data, and SendAsync checks what it gets from others.
+        if (!backend.Opened.IsCompletedSuccessfully && !backend.Options.SkipAuth && !admitsGuests
+            && (isUnguarded || backend.Member.View.Term != Term.Zero))
+        {
+            await backend.Opened.WaitAsync(timeout, stop);
+            _rights = Find(backend, origin, token);
+        }
+
+        if (HasLeader && (IsGuest || isUnguarded)) await RefreshAsync(stop);
+        if (IsGuest && !(admitsGuests && _rights.Refusal is not null)) throw _rights.Denial;
+    }
+
+    /// <summary>Gets the rights from the leader's accounts.</summary>
+    public async Task RefreshAsync(CancellationToken stop)
+    {
+        await backend.Opened.WaitAsync(timeout, stop);
+        await backend.Records.RefreshAsync(stop);
+        _rights = Find(backend, origin, token);
+    }
+
+    public void Require(Roles role)
+    {
+        if (Rights is { Grant: { } grant } rights && !grant.Has(role)) throw rights.Denial;
+    }
+
+    /// <summary>The one check of a request to the store, for users and for certificates.</summary>
+    public void Check(Roles role, ReadOnlySpan<byte> request)
+    {
+        if (Rights is var rights && !rights.Permit(role, request)) throw rights.Denial;
+    }
+
+    /// <summary>Checks a request and sends it, again if the store has had newer accounts.</summary>
+    public async ValueTask<ReadOnlyMemory<byte>> SendAsync(
+        Roles role, ReadOnlyMemory<byte> request, Func<ReadOnlyMemory<byte>, Task<ReadOnlyMemory<byte>>> send,
+        CancellationToken stop)
+    {
+        for (var mayLag = HasLeader; ; mayLag = false)
+        {
+            var (version, rights) = (backend.Auth.Update(), Rights);
+            if (!rights.Permit(role, request.Span))
+            {
+                if (rights.User is null || !mayLag) throw rights.Denial;
+                await backend.Records.RefreshAsync(stop);
+                continue;
+            }
+
+            // Until the first record, a member may run release 0.2.0, which knows no guards.
+            var ofLeases = rights.LeaseKeys is { } keys && Guard.LeasesOf(request.Span).Any() ? keys : null;
+            var reply =
+                await send(version == 0 ? request : new Guard(version, ofLeases).Around(request.Span));
+            if (Guard.NewerVersionIn(reply) is { } newer) await backend.Records.CatchUpAsync(newer, stop);
+            else if (version > 0 || role != Roles.Read || backend.Auth.Update() == 0) return reply;
+        }
+    }
+
+    private static Rights Find(Backend backend, Origin origin, string? token)
+    {
+        backend.Auth.Update();
+        return backend.Auth.RightsOf(origin, token);
+    }
+}

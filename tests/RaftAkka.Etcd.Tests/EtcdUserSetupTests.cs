@@ -1,0 +1,81 @@
+using RaftAkka.Client;
+using RaftAkka.KeyValue.Wire;
+using RaftAkka.Testing;
+using static RaftAkka.Etcd.Tests.EtcdCaller;
+using static RaftAkka.Etcd.Tests.UserCalls;
+
+namespace RaftAkka.Etcd.Tests;
+
+/// <summary>Users with certificates, and across restarts. Each test needs a cluster of its own.</summary>
+public sealed class EtcdUserSetupTests : IAsyncLifetime
+{
+    private EndpointCluster _cluster = null!;
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => _cluster.DisposeAsync();
+
+    [Fact]
+    public async Task The_common_name_is_the_user_once_authentication_is_on()
+    {
+        _cluster = new EndpointCluster(servers: 1)
+        {
+            Rules = """
+                { names = ["CN=operator"], roles = [admin, read, write] }
+                { names = ["CN=server", "CN=writer"], roles = [read, write] }
+                """,
+        };
+        await _cluster.InitializeAsync();
+        var (ann, writer) = (_cluster.ConnectAs("ann"), _cluster.ConnectAs("writer"));
+        Assert.Equal(Denied, await ErrorOf(writer.AddUserAsync("writer")));
+
+        await (await _cluster.ConnectAs("operator").EnableAuthAsync()).AddUserAsync("ann", MayUse("a/"));
+
+        await ann.PutAsync("a/1");
+        Assert.Equal(Denied, await ErrorOf(ann.PutAsync("b")));
+        Assert.Equal(Denied, await ErrorOf(writer.PutAsync("a/1")));
+        await Assert.ThrowsAsync<NotPermittedException>(
+            () => _cluster.Raft.ExecuteAsync(RecordChange.None.Encode()));
+        Assert.Empty((await _cluster.Raft.StatusAsync(Within.Deadline)).Servers[0].Status!.Problems);
+    }
+
+    [Fact]
+    public async Task An_endpoint_with_TLS_can_do_without_client_certificates()
+    {
+        _cluster = new EndpointCluster(servers: 1)
+        {
+            Rules = "", Configure = etcd => etcd.ClientCertificates = false,
+        };
+        await _cluster.InitializeAsync();
+
+        await (await _cluster.ConnectAs(null).EnableAuthAsync()).PutAsync("k");
+
+        Assert.Equal(NoUser, await ErrorOf(_cluster.ConnectAs("root").PutAsync("k")));
+    }
+
+    [Fact]
+    public async Task A_restarted_endpoint_lets_nobody_in_before_it_knows_the_users()
+    {
+        var skipsAuth = false;
+        _cluster = new EndpointCluster(servers: 2) { Configure = etcd => etcd.SkipAuth = skipsAuth };
+        await _cluster.InitializeAsync();
+        var root = await _cluster.Connect().EnableAuthAsync();
+        await Task.WhenAll(_cluster.StopAsync(0), _cluster.StopAsync(1));
+        await _cluster.StartAsync(0);
+        var guest = _cluster.Connect();
+
+        var read = guest.Keys.RangeAsync(new(Prefix("k")) { Serializable = true });
+        var move = guest.Maintenance.MoveLeaderAsync(new());
+        await guest.Maintenance.StatusAsync(new());
+        skipsAuth = true;
+        await _cluster.StartAsync(1);
+
+        Assert.Equal((NoUser, NoUser), (await ErrorOf(read), await ErrorOf(move)));
+        guest.Token = root.Token;
+        await guest.PutAsync("k");
+
+        // This is the way back in after a lost password.
+        await _cluster.Connect(1).ResetPasswordAsync("root");
+        Assert.Equal(InvalidToken, await ErrorOf(guest.PutAsync("k")));
+    }
+}

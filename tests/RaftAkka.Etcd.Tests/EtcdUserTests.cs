@@ -1,0 +1,190 @@
+using Etcdserverpb;
+using RaftAkka.Testing;
+using static Authpb.Permission.Types.Type;
+using static RaftAkka.Etcd.Tests.EtcdCaller;
+using static RaftAkka.Etcd.Tests.UserCalls;
+
+namespace RaftAkka.Etcd.Tests;
+
+/// <summary>Two servers without TLS, with authentication. The second endpoint always lags.</summary>
+public sealed class ClusterWithUsers() : EndpointCluster(servers: 2), IAsyncLifetime
+{
+    internal EtcdCaller Root { get; private set; } = null!;
+
+    async Task IAsyncLifetime.InitializeAsync()
+    {
+        await InitializeAsync();
+        await Connect(1).Users.RoleAddAsync(new() { Name = "first" });
+        HideRecords(server: 1);
+        Root = await Connect().EnableAuthAsync();
+    }
+
+    internal async Task<EtcdCaller> NewUserAsync(string name, params Authpb.Permission[] permissions)
+    {
+        await Root.AddUserAsync(name, permissions);
+        return await Connect().LogInAsync(name);
+    }
+
+    internal EtcdCaller AtLaggingEndpoint(EtcdCaller user)
+    {
+        var caller = Connect(1);
+        caller.Token = user.Token;
+        return caller;
+    }
+}
+
+public sealed class EtcdUserTests(ClusterWithUsers cluster) : IClassFixture<ClusterWithUsers>
+{
+    private EtcdCaller Root => cluster.Root;
+
+    [Fact]
+    public async Task A_guest_gets_the_status_and_nothing_else()
+    {
+        var guest = cluster.Connect();
+        using var watch = guest.Watch();
+
+        Assert.Equal(NoUser, await ErrorOf(guest.PutAsync("k")));
+        Assert.Equal(NoUser, await ErrorOf(guest.Keys.RangeAsync(new(Prefix("k")) { Serializable = true })));
+        Assert.Equal(NoUser, await ErrorOf(guest.GrantAsync()));
+        Assert.Equal(NoUser, await ErrorOf(guest.Users.UserListAsync(new())));
+        Assert.Equal(NoUser, await ErrorOf(guest.Maintenance.HashKVAsync(new())));
+        Assert.Equal(NoUser, await ErrorOf(watch.NextAsync()));
+        Assert.True((await guest.Users.AuthStatusAsync(new())).Enabled);
+        Assert.Empty((await guest.Maintenance.StatusAsync(new())).Errors);
+        Assert.Equal(2, (await guest.Cluster.MemberListAsync(new())).Members.Count);
+    }
+
+    [Fact]
+    public async Task Ranges_limit_every_call_for_keys()
+    {
+        var ann = await cluster.NewUserAsync(
+            "ann", MayUse("a/"), May(Read, "r", "s"), May(Read, "s", "t"), May(Write, "w", ""));
+        var compare = new TxnRequest { Compare = { new Compare { Key = Bytes("w") } } };
+        using var watch = ann.Watch();
+
+        await ann.Keys.TxnAsync(Nested(new() { RequestPut = Put("a/1") }, depth: 3));
+        await ann.Keys.RangeAsync(new() { Key = Bytes("r"), RangeEnd = Bytes("t"), Serializable = true });
+        await ann.PutAsync("w");
+        await ann.Locks.LockAsync(new() { Name = Bytes("a/lock") });
+
+        Assert.Equal(Denied, await ErrorOf(ann.PutAsync("r")));
+        Assert.Equal(Denied, await ErrorOf(ann.PutAsync("w2")));
+        Assert.Equal(Denied, await ErrorOf(ann.Keys.RangeAsync(new() { Key = Bytes("w") })));
+        Assert.Equal(
+            Denied, await ErrorOf(ann.Keys.RangeAsync(new() { Key = Bytes("r"), RangeEnd = Bytes("\0") })));
+        Assert.Equal(Denied, await ErrorOf(ann.Keys.PutAsync(new(Put("w")) { PrevKv = true })));
+        Assert.Equal(
+            Denied, await ErrorOf(ann.Keys.DeleteRangeAsync(new() { Key = Bytes("w"), PrevKv = true })));
+        Assert.Equal(Denied, await ErrorOf(ann.Keys.TxnAsync(Nested(new() { RequestTxn = compare }, 3))));
+        Assert.Equal(Denied, await ErrorOf(ann.Keys.TxnAsync(Nested(new() { RequestPut = Put("r") }, 3))));
+        Assert.Equal(Denied, await ErrorOf(ann.Locks.LockAsync(new() { Name = Bytes("r") })));
+        Assert.Equal(Denied, await ErrorOf(ann.Elections.LeaderAsync(new() { Name = Bytes("w") })));
+        Assert.Equal(Denied, await ErrorOf(ann.Keys.CompactAsync(new() { Revision = 1 })));
+        Assert.Equal(Denied, await ErrorOf(ann.Maintenance.DefragmentAsync(new())));
+        Assert.EndsWith("etcdserver: permission denied", (await watch.CreateAsync("w")).CancelReason);
+        Assert.False((await watch.CreateAsync("r")).Canceled);
+    }
+
+    [Fact]
+    public async Task A_lease_needs_the_right_to_all_its_keys()
+    {
+        var bea = await cluster.NewUserAsync("bea", MayUse("b/"));
+        var (own, shared) = (await bea.GrantAsync(), await bea.GrantAsync());
+        await bea.PutAsync("b/1", lease: own);
+        await Root.PutAsync("foreign", lease: shared);
+        using var renewals = bea.Leases.LeaseKeepAlive();
+        await renewals.RequestStream.WriteAsync(new() { ID = shared });
+
+        Assert.Equal(Denied, await ErrorOf(NextAsync(renewals.ResponseStream)));
+        Assert.Equal(Denied, await ErrorOf(bea.PutAsync("b/2", lease: shared)));
+        Assert.Equal(Denied, await ErrorOf(bea.Leases.LeaseRevokeAsync(new() { ID = shared })));
+        Assert.Equal(
+            Denied, await ErrorOf(bea.Leases.LeaseTimeToLiveAsync(new() { ID = shared, Keys = true })));
+        Assert.Equal(
+            NoUser,
+            await ErrorOf(cluster.Connect().Leases.LeaseTimeToLiveAsync(new() { ID = own, Keys = true })));
+        Assert.Single((await bea.Leases.LeaseTimeToLiveAsync(new() { ID = own, Keys = true })).Keys);
+        await bea.Leases.LeaseRevokeAsync(new() { ID = own });
+    }
+
+    [Fact]
+    public async Task A_user_sees_only_the_own_account_and_changes_none()
+    {
+        var cora = await cluster.NewUserAsync("cora", MayUse("c/"));
+
+        Assert.Equal(["cora"], (await cora.Users.UserGetAsync(new() { Name = "cora" })).Roles);
+        Assert.Equal([MayUse("c/")], (await cora.Users.RoleGetAsync(new() { Role = "cora" })).Perm);
+        Assert.Equal(Denied, await ErrorOf(cora.Users.UserGetAsync(new() { Name = "root" })));
+        Assert.Equal(Denied, await ErrorOf(cora.Users.RoleGetAsync(new() { Role = "root" })));
+        Assert.Equal(
+            Denied, await ErrorOf(cora.Users.UserGrantRoleAsync(new() { User = "cora", Role = "root" })));
+        Assert.Equal(Denied, await ErrorOf(cora.ResetPasswordAsync("root")));
+        Assert.Equal(Denied, await ErrorOf(cora.Users.AuthDisableAsync(new())));
+        Assert.Equal(
+            "InvalidArgument: etcdserver: invalid auth management",
+            await ErrorOf(Root.Users.UserDeleteAsync(new() { Name = "root" })));
+    }
+
+    [Theory, InlineData("password"), InlineData("permission"), InlineData("role"), InlineData("user")]
+    public async Task A_change_ends_a_token_also_at_an_endpoint_that_lags(string name)
+    {
+        var user = cluster.AtLaggingEndpoint(await cluster.NewUserAsync(name, MayUse("d/")));
+        await user.PutAsync($"d/{name}");
+
+        await (name switch
+        {
+            "password" => Root.ResetPasswordAsync(name),
+            "permission" => Root.Users.RoleGrantPermissionAsync(new() { Name = name, Perm = MayUse("e/") })
+                .ResponseAsync,
+            "role" => Root.Users.RoleDeleteAsync(new() { Role = name }).ResponseAsync,
+            _ => Root.Users.UserDeleteAsync(new() { Name = name }).ResponseAsync,
+        });
+
+        Assert.Equal(
+            InvalidToken, await ErrorOf(name == "role" ? user.CountAsync("d/") : user.PutAsync("d/late")));
+        Assert.Equal(0, await Root.CountAsync("d/late"));
+    }
+
+    [Fact]
+    public async Task A_watch_ends_with_its_token_before_it_gets_a_later_event()
+    {
+        var eve = await cluster.NewUserAsync("eve", MayUse("e/"));
+        using var watch = eve.Watch();
+        using var lagging = cluster.AtLaggingEndpoint(eve).Watch();
+        await watch.CreateAsync("e/");
+        await lagging.CreateAsync("e/");
+
+        await Root.ResetPasswordAsync("eve");
+        await Root.PutAsync("e/secret");
+
+        Assert.Equal("Unavailable: etcdserver: invalid auth token", await ErrorOf(lagging.NextAsync()));
+        Assert.Equal("Unavailable: etcdserver: invalid auth token", await ErrorOf(watch.NextAsync()));
+    }
+
+    [Fact]
+    public async Task The_gateway_takes_passwords_and_tokens()
+    {
+        var fay = cluster.Connect();
+        await Root.PostAsync("/v3/auth/user/add", """{"name":"fay","password":"plain"}""");
+        await Root.PostAsync("/v3/auth/user/add", """{"name":"gus","options":{"no_password":true}}""");
+
+        var login = await fay.PostAsync("/v3/auth/authenticate", """{"name":"fay","password":"plain"}""");
+
+        fay.Token =
+            System.Text.Json.JsonDocument.Parse(login[4..]).RootElement.GetProperty("token").GetString();
+        Assert.StartsWith("200 ", await fay.PostAsync("/v3/auth/user/get", """{"name":"fay"}"""));
+        fay.Token = fay.Token!.Replace("ZmF5", "cm9vdA", StringComparison.Ordinal);   // "fay" becomes "root".
+        Assert.StartsWith("401 ", await fay.PostAsync("/v3/auth/user/list", "{}"));
+        Assert.Contains(
+            "authentication failed", await fay.PostAsync("/v3/auth/authenticate", """{"name":"gus"}"""));
+    }
+
+    [Fact]
+    public async Task The_status_warns_that_the_native_port_is_open()
+    {
+        var status = await cluster.Raft.StatusAsync(Within.Deadline);
+
+        Assert.Contains(
+            status.Find(new("n0"))!.Status!.Problems, one => one.Contains("passwords do not guard"));
+    }
+}
