@@ -71,7 +71,7 @@ public sealed partial class KeyValueMachine : IStateMachine, IManagedState, ITim
 
         if (!Request.TryDecode(body, out var request)) return Reply.Refused(ReplyStatus.Malformed);
         if (request.Kind == RequestKind.Hash) return Reply.Refused(ReplyStatus.Malformed);
-        if (request.Dialect == Dialect.Etcd) _state.OpenForEtcd();
+        if (request.Dialect != Dialect.Native) _state.OpenForEtcd();
         if (request.Lease is { } lease) return new LeaseScope(_state, request.Key.ToArray()).Apply(lease, request.Dialect);
 
         switch (request.Kind)

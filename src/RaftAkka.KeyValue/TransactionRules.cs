@@ -8,10 +8,13 @@ internal static class TransactionRules
 {
     public static ReplyStatus Check(Transaction transaction, Dialect dialect = Dialect.Native)
     {
-        var total = 0;
-        var fits = dialect == Dialect.Etcd
-            ? FitsEachPath(transaction, KeyValueLimits.OperationsMax, ref total)
-            : CountOf(transaction) <= KeyValueLimits.OperationsMax;
+        var left = EtcdLimits.LongOperationsMax;
+        var fits = dialect switch
+        {
+            Dialect.Native => CountOf(transaction) <= KeyValueLimits.OperationsMax,
+            Dialect.Etcd => !IsLong(transaction),
+            _ => FitsEachPath(transaction, EtcdLimits.LongOperationsMax, ref left),
+        };
         if (!fits) return ReplyStatus.TooManyOperations;
 
         var status = CheckSizes(transaction, dialect);
@@ -19,6 +22,17 @@ internal static class TransactionRules
             : DuplicateKeys.AreIn(transaction) ? ReplyStatus.DuplicateKey
             : ReplyStatus.Done;
     }
+
+    /// <summary>Whether a transaction has more operations than <see cref="Dialect.Etcd"/> permits.</summary>
+    public static bool IsLong(Transaction transaction)
+    {
+        var left = EtcdLimits.AllOperationsMax;
+        return !FitsEachPath(transaction, KeyValueLimits.OperationsMax, ref left);
+    }
+
+    public static bool HasPuts(Transaction transaction) => OperationsOf(transaction).Any(operation =>
+        operation is Operation.PutOperation
+        || (operation is Operation.NestedOperation nested && HasPuts(nested.Transaction)));
 
     /// <summary>Whether a transaction cannot change anything, so that it can be a query.</summary>
     public static bool OnlyReads(Transaction transaction) => OperationsOf(transaction).All(operation =>
@@ -56,21 +70,22 @@ internal static class TransactionRules
     }
 
     // Each nested transaction has what its ancestors have left, whatever its siblings take.
-    private static bool FitsEachPath(Transaction transaction, int left, ref int total)
+    private static bool FitsEachPath(Transaction transaction, int left, ref int leftInAll)
     {
         left -= LongestListOf(transaction);
-        total += transaction.If.Count + transaction.Then.Count + transaction.Else.Count;
-        if (left < 0 || total > EtcdLimits.AllOperationsMax) return false;
+        leftInAll -= transaction.If.Count + transaction.Then.Count + transaction.Else.Count;
+        if (left < 0 || leftInAll < 0) return false;
 
         foreach (var nested in OperationsOf(transaction).OfType<Operation.NestedOperation>())
-            if (!FitsEachPath(nested.Transaction, left, ref total)) return false;
+            if (!FitsEachPath(nested.Transaction, left, ref leftInAll)) return false;
         return true;
     }
 
     private static int LongestListOf(Transaction transaction) =>
         Math.Max(transaction.If.Count, Math.Max(transaction.Then.Count, transaction.Else.Count));
 
-    private static int KeyBytesMax(Dialect dialect) => dialect == Dialect.Etcd ? EtcdLimits.KeyBytesMax : KeyValueLimits.KeyBytesMax;
+    private static int KeyBytesMax(Dialect dialect) =>
+        dialect != Dialect.Native ? EtcdLimits.KeyBytesMax : KeyValueLimits.KeyBytesMax;
 
     private static ReplyStatus CheckSizes(Transaction transaction, Dialect dialect)
     {

@@ -18,7 +18,7 @@ internal sealed class TransactionRun(KeyValueState state, Dialect dialect, long 
     private readonly GrowingWriter _results = new();
 
     // Beside thousands of other results, an entry larger than a page would exceed the limit of a result.
-    private int _rangeBytes = dialect == Dialect.Etcd ? 1 : 0;
+    private int _rangeBytes = dialect != Dialect.Native ? 1 : 0;
     private Footprint _growth;
     private long _scanned;
     private ReplyStatus? _putRefusal;

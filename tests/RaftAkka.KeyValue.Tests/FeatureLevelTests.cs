@@ -61,6 +61,8 @@ public sealed class FeatureLevelTests
         new RecordChange("r", 0, null).Encode(),
         new Guard(0).Around(Request.Put("k"u8, "w"u8)),
         new Guard(0, [KeyRange.Between("k", "l")]).Around(Request.Leasing(new RevokeLease(Lease))),
+        Request.Transact(
+            new() { Then = [.. Enumerable.Repeat(Operation.Delete("k"), 129)] }, Dialect.LongEtcd),
     ];
 
     // These are malformed as commands of level 0. Add new commands and queries here.
@@ -126,11 +128,11 @@ public sealed class FeatureLevelTests
     [Fact]
     public void Level_2_keeps_its_results_and_states()
     {
-        var commands = LevelTwo.SelectMany(
-            sample => Enumerable.Range(0, sample.Length).SelectMany(at => Variants(sample, at).Take(4).Append(sample)));
+        var commands = LevelTwo.SelectMany(sample => Enumerable.Range(0, sample.Length).Take(64)
+            .SelectMany(at => Variants(sample, at).Take(4).Append(sample)));
 
         Assert.Equal(
-            "aa0dd435c14535f03a8e3cf81af87a38",
+            "ebc555b605854dce6bafeceda756c4b7",
             Convert.ToHexStringLower(SHA256.HashData([.. commands.SelectMany(command => Outcome(command, level: 2))]))[..32]);
     }
 

@@ -13,6 +13,12 @@ internal static class EtcdLimits
     public const int AllOperationsMax = 4096;
 
     /// <summary>
+    /// The same for a transaction of feature level 2. Each operation adds up to 48 bytes to a result, which
+    /// also has a page of entries. An endpoint applies its own limit before it proposes a transaction.
+    /// </summary>
+    public const int LongOperationsMax = 32_768;
+
+    /// <summary>
     /// Replaces the default of <see cref="KeyValueSettings.HistoryBytesMax"/>, because Kubernetes expects ten
     /// minutes of history. The store's memory limit applies as well.
     /// </summary>

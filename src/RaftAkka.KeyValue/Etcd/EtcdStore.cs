@@ -84,11 +84,15 @@ internal sealed class EtcdStore(IRaftClient raft)
 
     /// <summary>Runs a transaction. One that only reads is a query with the given consistency.</summary>
     public async Task<TransactionResult> TransactAsync(
-        Transaction transaction, ReadConsistency reads, CancellationToken stop)
+        Transaction transaction, ReadConsistency reads, CancellationToken stop, Dialect rules = Dialect.Etcd)
     {
         const string Name = "a transaction";
-        EtcdStoreException.ThrowIfInvalid(TransactionRules.Check(transaction, Dialect.Etcd));
-        var request = Request.Transact(transaction, Dialect.Etcd);
+        EtcdStoreException.ThrowIfInvalid(TransactionRules.Check(transaction, rules));
+        var request = Request.Transact(transaction, rules);
+
+        // Many small operations take more bytes here than they did in their call.
+        if (rules == Dialect.LongEtcd && request.Length > KeyValueLimits.ValueBytesMax)
+            EtcdStoreException.ThrowIfInvalid(ReplyStatus.ValueOutOfLimits);
         var onlyReads = TransactionRules.OnlyReads(transaction);
         if (!onlyReads) reads = ReadConsistency.Linearizable;
         for (var attempt = 1; ; attempt++, reads = ReadConsistency.Linearizable)

@@ -25,6 +25,7 @@ internal sealed partial class KeyValueState
     private EntryRecycler? _recycler;
     private bool _hasChanged;
     private Footprint _size;
+    private Refusal? _refused;
 
     public KeyValueState()
         : this(new EntryTree(), new History(), new EntryTree(), compacted: 0)
@@ -79,10 +80,20 @@ internal sealed partial class KeyValueState
 
     public StoredEntry? Find(ReadOnlySpan<byte> key, out EntryTree.Place place) => _entries.Find(key, out place);
 
+    /// <summary>
+    /// While the data that was refused last does not fit: the version of the records at that refusal.
+    /// Only reports may depend on it, because snapshots lack it. Any thread may read it.
+    /// </summary>
+    public long? FullSince => _refused is { } last && !Fits(last.Growth) ? last.RecordsVersion : null;
+
     /// <summary>Whether there is room for more data. A change that adds none always fits.</summary>
-    public bool HasRoomFor(Footprint growth) => IsLimitedByMemory
-        ? growth.Fits(Memory, MemoryLimit)
-        : growth.Bytes <= 0 || Bytes + growth.Bytes <= Settings.StoreBytesMax;
+    public bool HasRoomFor(Footprint growth)
+    {
+        var fits = Fits(growth);
+        if (!fits) _refused = new(growth, Records.Version);
+        else if (_refused is { } last && Fits(last.Growth)) _refused = null;
+        return fits;
+    }
 
     /// <summary>
     /// Sets a key's value. Copies key and value, because a request's bytes are only valid during the call.
@@ -178,6 +189,10 @@ internal sealed partial class KeyValueState
             Settings = Settings with { HistoryBytesMax = EtcdLimits.HistoryBytesMax };
     }
 
+    private bool Fits(Footprint growth) => IsLimitedByMemory
+        ? growth.Fits(Memory, MemoryLimit)
+        : growth.Bytes <= 0 || Bytes + growth.Bytes <= Settings.StoreBytesMax;
+
     private KeyVersion Create(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, LeaseId lease)
     {
         var created = new KeyVersion(NextRevision, NextRevision, 1) { Lease = lease };
@@ -216,4 +231,6 @@ internal sealed partial class KeyValueState
             Compact(revision);
         }
     }
+
+    private sealed record Refusal(Footprint Growth, long RecordsVersion);
 }

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using RaftAkka.KeyValue.Data;
 
 namespace RaftAkka.KeyValue.Wire;
 
@@ -10,6 +11,7 @@ internal ref struct ByteReader(ReadOnlySpan<byte> bytes)
 {
     private ReadOnlySpan<byte> _rest = bytes;
     private bool _failed;
+    private int _longListsLeft = bytes.Length;
 
     /// <summary>Whether all reads succeeded and no bytes are left.</summary>
     public readonly bool EndsHere => !_failed && _rest.IsEmpty;
@@ -58,6 +60,19 @@ internal ref struct ByteReader(ReadOnlySpan<byte> bytes)
 
         _failed = true;
         return 0;
+    }
+
+    /// <summary>Reads the length of a list in a <see cref="TransactionCodec"/> or its result.</summary>
+    public int ListLength(int max)
+    {
+        var first = U8();
+        var count = first == byte.MaxValue ? Count(max, bytesEach: 1) : first;
+
+        // Nested lists are allocated together, so they must not all claim the same remaining bytes.
+        if (first == byte.MaxValue) _longListsLeft -= count;
+        _failed |= count > max || _longListsLeft < 0
+            || (count > KeyValueLimits.OperationsMax) != (first == byte.MaxValue);
+        return _failed ? 0 : count;
     }
 
     private ReadOnlySpan<byte> Take(uint length)

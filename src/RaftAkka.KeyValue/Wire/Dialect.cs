@@ -10,4 +10,7 @@ internal enum Dialect : byte
     /// to count operations and to compact. The first such command opens the store for clients of etcd.
     /// </summary>
     Etcd = 1,
+
+    /// <summary>The same, for a transaction with more operations: see <c>EtcdLimits</c>.</summary>
+    LongEtcd = 2,
 }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using RaftAkka.KeyValue.Data;
 
 namespace RaftAkka.KeyValue.Wire;
 
@@ -25,6 +26,13 @@ internal sealed class GrowingWriter
     {
         BinaryPrimitives.WriteInt64LittleEndian(_bytes.GetSpan(sizeof(long)), value);
         _bytes.Advance(sizeof(long));
+    }
+
+    /// <summary>Writes what <see cref="ByteReader.ListLength"/> reads.</summary>
+    public void ListLength(int count)
+    {
+        U8(count > KeyValueLimits.OperationsMax ? byte.MaxValue : (byte)count);
+        if (count > KeyValueLimits.OperationsMax) U32(count);
     }
 
     public void Flag(bool value) => U8(value ? (byte)1 : (byte)0);

@@ -49,10 +49,12 @@ internal static partial class Reply
 
     public static byte[] Transaction(bool succeeded, long revision, int count, ReadOnlySpan<byte> results)
     {
-        var writer = Begin(1 + sizeof(long) + 1 + results.Length);
+        var head = new GrowingWriter();
+        head.ListLength(count);
+        var writer = Begin(1 + sizeof(long) + head.Length + results.Length);
         writer.Flag(succeeded);
         writer.I64(revision);
-        writer.U8((byte)count);
+        writer.Encoded(head.Done());
         writer.Encoded(results);
         return writer.Done();
     }
@@ -88,7 +90,7 @@ internal static partial class Reply
     {
         writer.U8(NestedResult);
         writer.Flag(succeeded);
-        writer.U8((byte)count);
+        writer.ListLength(count);
     }
 
     public static GrowingWriter BeginGrowing(long revision)

@@ -36,7 +36,7 @@ internal static partial class ReplyReader
 
     private static TransactionResult TransactionOf(ref ByteReader reader, bool succeeded, long revision, int levels)
     {
-        var results = new OperationResult[reader.U8(max: levels > 0 ? KeyValueLimits.OperationsMax : 0)];
+        var results = new OperationResult[reader.ListLength(levels > 0 ? EtcdLimits.LongOperationsMax : 0)];
         for (var i = 0; i < results.Length; i++) results[i] = ResultOf(ref reader, revision, levels - 1);
         return new TransactionResult(succeeded, revision, results);
     }

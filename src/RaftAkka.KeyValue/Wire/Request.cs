@@ -54,7 +54,8 @@ internal enum RequestKind : byte
 /// Hash            i64 revision (0: the current one); only in version 2
 /// </code>
 /// Version 2 is for etcd's rules (<see cref="Dialect"/>), and also has Transaction, Compact and RenewLeases.
-/// Version 3 has <see cref="RecordChange"/> and <see cref="Guard"/>, which decode their own bytes.
+/// Version 3 has <see cref="RecordChange"/> and <see cref="Guard"/>, which decode their own bytes, and a
+/// Transaction with long lists.
 /// </summary>
 internal readonly ref struct Request
 {
@@ -279,7 +280,8 @@ internal readonly ref struct Request
         bytes.Length < HeaderBytes ? RequestKind.None : (bytes[0], (RequestKind)bytes[1]) switch
         {
             (FormatVersion, not RequestKind.Hash)
-                or (EtcdVersion, RequestKind.Transaction or RequestKind.Compact or RequestKind.RenewLeases or RequestKind.Hash) =>
+                or (EtcdVersion, RequestKind.Transaction or RequestKind.Compact or RequestKind.RenewLeases or RequestKind.Hash)
+                or (RecordsVersion, RequestKind.Transaction) =>
                 (RequestKind)bytes[1],
             _ => RequestKind.None,
         };

@@ -4,7 +4,8 @@ namespace RaftAkka.KeyValue.Wire;
 
 /// <summary>
 /// The format of a transaction, with ranges and queries as in <see cref="RangeCodec"/>. Each of its three lists starts with a u8,
-/// the number of its members:
+/// the number of its members; for more than 128, which only <see cref="Dialect.LongEtcd"/> permits,
+/// that is 255, and a u32 follows:
 /// <code>
 /// If          range, u8 target, u8 comparison, then the expected value or, for other targets, an i64
 /// Then, Else  u8 operation: 1 put (key, value), 2 delete (range), 3 range query, 4 nested transaction,
@@ -25,7 +26,7 @@ internal static class TransactionCodec
 
     public static void Write(GrowingWriter writer, Transaction transaction)
     {
-        writer.U8((byte)transaction.If.Count);
+        writer.ListLength(transaction.If.Count);
         foreach (var condition in transaction.If)
         {
             RangeCodec.Write(writer, condition.Keys);
@@ -47,7 +48,7 @@ internal static class TransactionCodec
     /// </param>
     public static Transaction Read(ref ByteReader reader, Dialect dialect, int levels = KeyValueLimits.OperationsMax)
     {
-        var conditions = new Condition[reader.U8(max: KeyValueLimits.OperationsMax)];
+        var conditions = new Condition[reader.ListLength(ListMax(dialect))];
         for (var i = 0; i < conditions.Length; i++) conditions[i] = ReadCondition(ref reader);
 
         // Initializers run in their written order, which must be the order of the fields on the wire.
@@ -59,7 +60,7 @@ internal static class TransactionCodec
 
     private static void Write(GrowingWriter writer, IReadOnlyList<Operation> operations)
     {
-        writer.U8((byte)operations.Count);
+        writer.ListLength(operations.Count);
         foreach (var operation in operations)
         {
             switch (operation)
@@ -95,6 +96,9 @@ internal static class TransactionCodec
         }
     }
 
+    private static int ListMax(Dialect dialect) =>
+        dialect == Dialect.LongEtcd ? EtcdLimits.LongOperationsMax : KeyValueLimits.OperationsMax;
+
     private static Condition ReadCondition(ref ByteReader reader)
     {
         var keys = RangeCodec.ReadRange(ref reader);
@@ -107,10 +111,10 @@ internal static class TransactionCodec
 
     private static Operation[] ReadOperations(ref ByteReader reader, Dialect dialect, int levels)
     {
-        var operations = new Operation[reader.U8(max: levels > 0 ? KeyValueLimits.OperationsMax : 0)];
+        var operations = new Operation[reader.ListLength(levels > 0 ? ListMax(dialect) : 0)];
         for (var i = 0; i < operations.Length; i++)
         {
-            operations[i] = reader.U8(max: dialect == Dialect.Etcd ? DeleteWithPrevious : LeasedPut) switch
+            operations[i] = reader.U8(max: dialect != Dialect.Native ? DeleteWithPrevious : LeasedPut) switch
             {
                 Put => Operation.Put(reader.Key().ToArray(), reader.Value().ToArray()),
                 LeasedPut => Operation.Put(reader.Key().ToArray(), reader.Value().ToArray(), LeaseCodec.ReadId(ref reader)),

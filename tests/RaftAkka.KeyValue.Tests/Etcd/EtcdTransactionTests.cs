@@ -112,6 +112,23 @@ public sealed class EtcdTransactionTests : EtcdStory
     }
 
     [Fact]
+    public void The_largest_result_of_a_long_transaction_fits_and_one_more_operation_is_refused()
+    {
+        var (lease, count) = (Store.Grant(7, seconds: 10), EtcdLimits.LongOperationsMax);
+        var puts = Enumerable.Range(0, count)
+            .Select(key => new Operation.PutOperation(BitConverter.GetBytes(key), new byte[9], lease));
+        Transaction transaction = new() { Then = [.. puts.Select(put => put with { WithPrevious = true })] };
+        Store.Apply(Request.Transact(transaction, Dialect.LongEtcd), level: 2);
+
+        var reply = Store.Apply(Request.Transact(transaction, Dialect.LongEtcd), level: 2);
+
+        Assert.Equal(count, ReplyReader.Transaction(reply)!.Results.Count);
+        Assert.InRange(reply.Length, 0, IStateMachine.ResultBytesMax);
+        var more = Request.Transact(transaction with { Else = [Put("k")] }, Dialect.LongEtcd);
+        Assert.Equal(ReplyStatus.TooManyOperations, ReplyReader.Status(Store.Apply(more, level: 2)));
+    }
+
+    [Fact]
     public async Task A_key_has_up_to_60_KiB_also_with_the_largest_value()
     {
         var key = Text(EtcdLimits.KeyBytesMax);
