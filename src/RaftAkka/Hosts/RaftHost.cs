@@ -64,6 +64,9 @@ internal sealed class RaftHost : IExtension
     /// </summary>
     public ConcurrentDictionary<string, TimeSpan> PeerAnswers { get; } = [];
 
+    /// <summary>The transport counts the bytes of the peers that an endpoint has added here.</summary>
+    public ConcurrentDictionary<(string Host, int? Port), PeerTraffic> Traffic { get; } = [];
+
     public static RaftHost Of(ActorSystem system) => system.WithExtension<RaftHost, Provider>();
 
     public bool IsAt(string address) =>

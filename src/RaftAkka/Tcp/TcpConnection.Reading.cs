@@ -120,9 +120,14 @@ internal sealed partial class TcpConnection
             return false;
         }
 
+        Traffic?.OnReceived(_channel.ReceivedBytes);
         _input.Add(_channel.ReceivedBytes);
         return ProcessFrames() && NoteProgress(_input.IsInsideFrame);
     }
+
+    private PeerTraffic? Traffic => field ??= _hasHandshake && (Origin ?? RemoteAddress) is var peer
+        ? RaftHost.Of(_transport.System).Traffic.GetValueOrDefault((peer.Host, peer.Port))
+        : null;
 
     /// <returns>Whether the connection is still open.</returns>
     private bool NoteProgress(bool isInsideFrame)

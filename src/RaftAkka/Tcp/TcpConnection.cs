@@ -212,6 +212,7 @@ internal sealed partial class TcpConnection : AssociationHandle, RunQueue.IBuffe
         {
             do
             {
+                Traffic?.OnSent(_inFlight.Count);
                 if (_channel.Send(_inFlight.Bytes, _inFlight.Count)) return;   // OnSent is called when it completes.
             }
             while (HasSent() && TryTakeWaiting(sends: true));
