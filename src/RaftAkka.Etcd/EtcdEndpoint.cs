@@ -115,6 +115,7 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
 
         var url = $"{(tls is null ? "http" : "https")}://{advertised}";
         RaftHost.Of(system).Groups[server.Group.Value].EndpointUrl = url;
+        _ = backend.Urls.ReplicateAsync();
         log.Info(LogId.EtcdListening, "raft {0}: serving etcd's API at {1}", server.Server, url);
         if ((tls is null || !options.ClientCertificates)
             && (ofCluster is not null || !addresses.All(one => IPAddress.IsLoopback(one.Address))))
@@ -139,7 +140,7 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
     private static WebApplication Build(
         Backend backend, ClusterService cluster, AuthService auth, Action<IWebHostBuilder> listen)
     {
-        var (grpc, gateway) = (new GrpcMethods(), new JsonGateway());
+        var (grpc, gateway) = (new GrpcMethods(backend.CallMetrics), new JsonGateway());
         new EtcdRoutes(cluster, auth, grpc).BindAll();
         new EtcdRoutes(cluster, auth, gateway).BindAll();
 

@@ -115,11 +115,14 @@ public class EndpointCluster : IAsyncLifetime
     }
 
     /// <summary>From now on, an endpoint learns of new records as if its own server lagged.</summary>
-    internal void HideRecords(int server)
-    {
-        var hosted = _hosts[server]!.Services.GetRequiredKeyedService<HostedServer>("");
-        RaftHost.Of(hosted.Group!.System).Groups[hosted.Settings.Group.Value].Machine = null;
-    }
+    internal void HideRecords(int server) => GroupOf(server).Machine = null;
+
+    internal KeyValue.Storage.RecordTable RecordsOf(int server) =>
+        ((KeyValueMachine)GroupOf(server).Machine!).State.Records;
+
+    private LocalGroup GroupOf(int server) =>
+        RaftHost.Of(_hosts[server]!.Services.GetRequiredKeyedService<HostedServer>("").Group!.System)
+            .Groups["raft"];
 
     private EtcdCaller Keep(EtcdCaller caller)
     {

@@ -86,7 +86,10 @@ public sealed class EtcdAccessTests(ClusterWithTls cluster) : IClassFixture<Clus
         Assert.Equal(Denied, await ErrorOf(orders.Keys.CompactAsync(new() { Revision = 1 })));
         Assert.Equal(Denied, await ErrorOf(orders.Maintenance.MoveLeaderAsync(new())));
         Assert.Equal(Denied, await ErrorOf(orders.Maintenance.HashKVAsync(new())));
-        Assert.Equal(0, (await orders.Maintenance.StatusAsync(new())).DbSize);
+        Assert.Equal(1, (await orders.Maintenance.StatusAsync(new())).DbSize);
+        Assert.DoesNotContain("etcd_mvcc_db_total_size", await orders.GetAsync("/metrics"));
+        using var snapshot = orders.Maintenance.Snapshot(new());
+        Assert.StartsWith("PermissionDenied", await ErrorOf(NextAsync(snapshot.ResponseStream)));
         Assert.Equal(2, (await orders.Cluster.MemberListAsync(new())).Members.Count);
     }
 

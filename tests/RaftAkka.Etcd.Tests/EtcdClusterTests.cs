@@ -1,8 +1,10 @@
+using System.Text.RegularExpressions;
 using Etcdserverpb;
 using Grpc.Core;
 using RaftAkka.Settings;
 using RaftAkka.Testing;
 using static RaftAkka.Etcd.Tests.EtcdCaller;
+using AlarmAction = Etcdserverpb.AlarmRequest.Types.AlarmAction;
 
 namespace RaftAkka.Etcd.Tests;
 
@@ -72,6 +74,47 @@ public sealed class EtcdClusterTests : IAsyncLifetime
         Assert.Equal("Unavailable: etcdserver: no leader", await ErrorOf(strict.NextAsync()));
         Assert.Equal("""503 {"health":"false","reason":"RAFT NO LEADER"}""", await etcd.GetAsync("/health"));
         Assert.Contains("etcdserver: no leader", (await etcd.Maintenance.StatusAsync(new())).Errors);
+    }
+
+    [Fact]
+    public async Task A_member_that_is_down_keeps_its_URL_after_a_restart_of_the_others()
+    {
+        var callers = await StartThreeAsync();
+        await Within.Eventually("three records", () => _cluster.RecordsOf(0).Records.Count == 3);
+        await Within.Eventually(
+            "traffic", () => callers[0].GetAsync("/metrics"),
+            text => Regex.Count(text, @"etcd_network_peer_(sent|received)_bytes_total\S+ [1-9]") == 4);
+
+        await Task.WhenAll(Enumerable.Range(0, 3).Select(_cluster.StopAsync));
+        await Task.WhenAll(Enumerable.Range(0, 2).Select(_cluster.StartAsync));
+        var etcd = _cluster.Connect();
+        await Within.Eventually("health", () => etcd.GetAsync("/health"), text => text[0] == '2');
+
+        var members = (await etcd.Cluster.MemberListAsync(new())).Members;
+        Assert.Equal([$"http://{_cluster.AddressOf(2)}"], members[2].ClientURLs);
+    }
+
+    [Fact]
+    public async Task An_alarm_that_an_operator_raises_stops_puts_at_all_members_until_it_is_disarmed()
+    {
+        var callers = await StartThreeAsync();
+        var alarm =
+            new AlarmRequest { Action = AlarmAction.Activate, Alarm = AlarmType.Nospace, MemberID = 123 };
+        await callers[0].PutAsync("old");
+
+        Assert.Equal(123u, (await callers[0].Maintenance.AlarmAsync(alarm)).Alarms.Single().MemberID);
+
+        Assert.EndsWith("database space exceeded", await ErrorOf(callers[1].PutAsync("new")));
+        Assert.Equal(1, (await callers[1].Keys.DeleteRangeAsync(new() { Key = Bytes("old") })).Deleted);
+        Assert.Equal(123u, (await callers[2].Maintenance.AlarmAsync(new())).Alarms.Single().MemberID);
+        Assert.StartsWith("503 ", await callers[2].GetAsync("/health"));
+        Assert.StartsWith("200 ", await callers[2].GetAsync("/health?exclude=NOSPACE"));
+
+        alarm.Action = AlarmAction.Deactivate;
+        Assert.Single((await callers[0].Maintenance.AlarmAsync(alarm)).Alarms);
+
+        await callers[1].PutAsync("new");
+        Assert.Empty((await callers[2].Maintenance.AlarmAsync(alarm)).Alarms);
     }
 
     [Fact]

@@ -157,13 +157,7 @@ public sealed class EtcdKeyTests(EndpointCluster cluster)
     }
 
     [Fact]
-    public async Task A_method_that_is_not_served_names_what_to_use_instead()
-    {
-        using var snapshot = _etcd.Maintenance.Snapshot(new());
-
+    public async Task A_method_that_is_not_served_names_what_to_use_instead() =>
         Assert.Matches(
             "^Unimplemented: .*raftakka member", await ErrorOf(_etcd.Cluster.MemberAddAsync(new())));
-        Assert.Matches(
-            "^Unimplemented: .*raftakka backup", await ErrorOf(NextAsync(snapshot.ResponseStream)));
-    }
 }

@@ -45,6 +45,8 @@ internal sealed class Backend : IAsyncDisposable
         var group = RaftHost.Of(system).Groups[server.Group.Value];
         Records = new EndpointRecords(Client, group);
         Auth = new Authenticator(Records, options, group, log, !TlsSettings.IsOn(system.Settings.Config));
+        (Alarms, Urls) = (new Alarms(Records, group, Member), new ClientUrls(this));
+        (System, Server, MemberMetrics) = (system, server, new MemberMetrics(system, server, Member));
         _plan = RaftHost.Of(system).Memory;
         var (calls, renewals) = options.SharesOf(_plan.Heap);
         _plan.Claim(this, calls, renewals);
@@ -77,6 +79,18 @@ internal sealed class Backend : IAsyncDisposable
     public EndpointRecords Records { get; }
 
     public Authenticator Auth { get; }
+
+    public Alarms Alarms { get; }
+
+    public ClientUrls Urls { get; }
+
+    public CallMetrics CallMetrics { get; } = new();
+
+    public MemberMetrics MemberMetrics { get; }
+
+    public ActorSystem System { get; }
+
+    public RaftNodeSettings Server { get; }
 
     public SerializableReads Reads { get; }
 
@@ -131,6 +145,7 @@ internal sealed class Backend : IAsyncDisposable
         await BeginStopAsync().ConfigureAwait(false);
         await Client.StopAsync().ConfigureAwait(false);
         Auth.Dispose();
+        MemberMetrics.Dispose();
         Member.Dispose();
     }
 

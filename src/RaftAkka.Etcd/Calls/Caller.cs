@@ -91,9 +91,11 @@ internal sealed class Caller(Backend backend, Origin origin, string? token, bool
         for (var mayLag = HasLeader; ; mayLag = false)
         {
             var (version, rights) = (backend.Auth.Update(), Rights);
-            if (!rights.Permit(role, request.Span))
+            var isPermitted = rights.Permit(role, request.Span);
+            if (!isPermitted || backend.Alarms.Forbid(request.Span))
             {
-                if (rights.User is null || !mayLag) throw rights.Denial;
+                if (!isPermitted && (rights.User is null || !mayLag)) throw rights.Denial;
+                if (!mayLag) throw EtcdErrors.NoSpace;
                 await backend.Records.RefreshAsync(stop);
                 continue;
             }

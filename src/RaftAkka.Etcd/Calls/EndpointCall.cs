@@ -60,6 +60,9 @@ internal sealed class EndpointCall(
     /// <summary>The rest of the list in the call's only response; null if the response is whole.</summary>
     public LongList? Rest { get; set; }
 
+    /// <summary>The code of the call's error; null while it has none.</summary>
+    public StatusCode? Failure { get; private set; }
+
     public bool LacksLeader => RequiresLeader && backend.Member.Leaderless.IsCancellationRequested;
 
     public long Held => Interlocked.Read(ref _held);
@@ -71,6 +74,13 @@ internal sealed class EndpointCall(
         LeasePrefix = caller.Rights.LeasePrefix,
         AnswerBytesMax = Math.Min(backend.Memory.Max / (Copies + 1), int.MaxValue - (1 << 20)),
     };
+
+    /// <summary>Notes the error that ends the call, and returns it.</summary>
+    public RpcException Fail(RpcException error)
+    {
+        Failure = error.StatusCode;
+        return error;
+    }
 
     public ResponseHeader Header(long revision) => backend.Member.Header(revision);
 
@@ -139,8 +149,8 @@ internal sealed class EndpointCall(
         await backend.Opened.WaitAsync(Timeout, cancellationToken);
         var result = await caller.SendAsync(
             Roles.Command, command,
-            guarded => Queueing.WithinTimeout.RunAsync(
-                () => backend.Client.ExecuteAsync(guarded, timeout ?? Timeout, cancellationToken)),
+            guarded => backend.CallMetrics.CountFailureAsync(Queueing.WithinTimeout.RunAsync(
+                () => backend.Client.ExecuteAsync(guarded, timeout ?? Timeout, cancellationToken))),
             cancellationToken);
         WaitsForMemory = true;
 

@@ -28,6 +28,9 @@ internal static class EtcdErrors
     public static RpcException TooManyRequests =>
         Of(StatusCode.ResourceExhausted, "etcdserver: too many requests");
 
+    public static RpcException NoSpace =>
+        Of(StatusCode.ResourceExhausted, "etcdserver: mvcc: database space exceeded");
+
     public static RpcException NoLeader => Of(StatusCode.Unavailable, "etcdserver: no leader");
 
     public static RpcException TimedOut => Of(StatusCode.Unavailable, "etcdserver: request timed out");
@@ -62,7 +65,7 @@ internal static class EtcdErrors
         EtcdError.LeaseExists => Of(StatusCode.FailedPrecondition, "etcdserver: lease already exists"),
         EtcdError.TooManyOperations => TooManyOperations,
         EtcdError.DuplicateKey => Invalid("etcdserver: duplicate key given in txn request"),
-        EtcdError.StoreFull => Of(StatusCode.ResourceExhausted, "etcdserver: mvcc: database space exceeded"),
+        EtcdError.StoreFull => NoSpace,
         EtcdError.TimeToLiveOutOfLimits => LeaseTooLong,
         EtcdError.RequestTooLarge => RequestTooLarge,
         EtcdError.KeyOutsideLease => PermissionDenied,

@@ -34,6 +34,7 @@ internal sealed class LocalMember : IRaftClient, IDisposable
     private readonly Timer _grace;
     private CancellationTokenSource _leaderless = new();
     private bool _hadLeader = true;
+    private Term _ledTerm;
 
     public LocalMember(ActorSystem system, RaftNodeSettings settings, TimeSpan timeout)
     {
@@ -51,6 +52,9 @@ internal sealed class LocalMember : IRaftClient, IDisposable
     public ClusterView View => _group.View;
 
     public bool IsLeader => View.Leader is { } leader && IdOf(leader) == Id;
+
+    /// <summary>The number of terms in which the server has known a leader.</summary>
+    public int LeadersSeen { get; private set; }
 
     /// <summary>Canceled when the server has known no leader for longer than an election takes.</summary>
     public CancellationToken Leaderless => Volatile.Read(ref _leaderless).Token;
@@ -131,6 +135,8 @@ internal sealed class LocalMember : IRaftClient, IDisposable
     {
         lock (_gate)
         {
+            if (View is { Leader: not null, Term: var term } && term != _ledTerm)
+                (_ledTerm, LeadersSeen) = (term, LeadersSeen + 1);
             if (_hadLeader == (View.Leader is not null)) return;
 
             _hadLeader = !_hadLeader;

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.RegularExpressions;
 using Akka.Configuration;
 using RaftAkka.Hocon;
+using RaftAkka.KeyValue.Data;
 using RaftAkka.Memory;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Settings;
@@ -21,7 +22,7 @@ public sealed partial class EtcdOptions
     private static readonly string[] Keys =
     [
         "listen", "advertise", "insecure", "version", "timeout", "request-bytes-max", "memory-max",
-        "connections-max", "progress-interval",
+        "connections-max", "progress-interval", "transaction-operations-max",
         "client-certificates", "token-ttl", "skip-auth",
     ];
 
@@ -55,14 +56,17 @@ public sealed partial class EtcdOptions
     /// </summary>
     public bool SkipAuth { get; set; }
 
-    /// <summary>The version of etcd that the endpoint reports. Default: 3.5.13.</summary>
-    public string Version { get; set; } = "3.5.13";
+    /// <summary>The version of etcd that the endpoint reports. Default: 3.5.24.</summary>
+    public string Version { get; set; } = "3.5.24";
 
     /// <summary>How long a call waits for the cluster. Default: 10 s.</summary>
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(10);
 
     /// <summary>The maximum size of a request, up to 2 MiB. Default: 1.5 MiB, as in etcd.</summary>
     public int RequestBytesMax { get; set; } = 3 * MiB / 2;
+
+    /// <summary>The longest list in a transaction, up to 32,768. Default: 128, as in etcd.</summary>
+    public int TransactionOperationsMax { get; set; } = KeyValueLimits.OperationsMax;
 
     /// <summary>
     /// The bytes of memory for open calls and watches, at least 32 MiB. One answer can have a fifth of
@@ -82,6 +86,8 @@ public sealed partial class EtcdOptions
 
     /// <summary>The TLS of an endpoint without client certificates; otherwise null.</summary>
     internal TlsSettings? OwnTls { get; private set; }
+
+    internal string MinorVersion => $"{Version[..Version.LastIndexOf('.')]}.0";
 
     internal int Connections =>
         ConnectionsMax > 0 ? ConnectionsMax : (int)Math.Min(10_000, 2 * MemoryPlan.ProcessHeap / MiB);
@@ -125,6 +131,7 @@ public sealed partial class EtcdOptions
         Timeout = reader.Duration("timeout", Timeout);
         ProgressInterval = reader.Duration("progress-interval", ProgressInterval);
         RequestBytesMax = reader.Bytes("request-bytes-max", RequestBytesMax);
+        TransactionOperationsMax = reader.Count("transaction-operations-max", TransactionOperationsMax);
         MemoryMax = reader.LongBytes("memory-max", MemoryMax);
         ConnectionsMax = reader.Count("connections-max", ConnectionsMax);
     }
@@ -138,13 +145,17 @@ public sealed partial class EtcdOptions
         if (Advertise is not null && AddressRules.Mistake(Advertise) is { } advertise)
             reader.Refuse("advertise", $"is '{Advertise}', which {advertise}");
         if (!VersionForm().IsMatch(Version))
-            reader.Refuse("version", $"is '{Version}'. Expected a version like 3.5.13.");
+            reader.Refuse("version", $"is '{Version}'. Expected a version like 3.5.24.");
         if (Timeout < TimeSpan.FromSeconds(2) || Timeout > TimeSpan.FromHours(1))
             reader.Refuse("timeout", $"is {Timeout}. Expected 2 s to 1 hour.");
         if (ProgressInterval < TimeSpan.FromMilliseconds(100) || ProgressInterval > TimeSpan.FromDays(1))
             reader.Refuse("progress-interval", $"is {ProgressInterval}. Expected 100 ms to 1 day.");
         if (RequestBytesMax is < 1024 or > 2 * MiB)
             reader.Refuse("request-bytes-max", $"is {RequestBytesMax} bytes. Expected 1 KiB to 2 MiB.");
+        if (TransactionOperationsMax is < 1 or > EtcdLimits.LongOperationsMax)
+            reader.Refuse(
+                "transaction-operations-max",
+                $"is {TransactionOperationsMax}. Expected 1 to {EtcdLimits.LongOperationsMax}.");
         if (MemoryMax is not 0 and < MemoryMin)
             reader.Refuse("memory-max", $"is {MemoryMax} bytes. Expected 0, or at least 32 MiB.");
         if (ConnectionsMax < 0) reader.Refuse("connections-max", $"is {ConnectionsMax}. Expected 0 or more.");

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -81,6 +82,12 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
             ? token.StartsWith(Bearer, StringComparison.Ordinal) ? token[Bearer.Length..] : token
             : null;
 
+    // gRPC itself refuses a request that is too large.
+    private static StatusCode OutcomeOf(HttpContext context, EndpointCall call) => call.Failure
+        ?? (Enum.TryParse<StatusCode>(context.Response.Headers.GrpcStatus, out var code) ? code
+            : call.Aborted.IsCancellationRequested && !context.Response.HasStarted ? StatusCode.Cancelled
+            : StatusCode.OK);
+
     private MemoryBudget BudgetOf(EtcdRoute route, Caller caller) =>
         caller.IsGuest ? route.IsLasting ? backend.GuestStreams : backend.Guests
         : route.Renews ? backend.Renewals
@@ -102,6 +109,8 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
             RequiresLeader = leader == "true",
             Timeout = timeout,
         };
+        var (metrics, began) = (backend.CallMetrics[route.Service, route.Name], Stopwatch.GetTimestamp());
+        metrics.Started.Add();
         try
         {
             call.Reserve((route.IsLasting ? LastingCallBytes : CallBytes) + BytesOf(headers));
@@ -132,11 +141,16 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
         }
         catch (RpcException error) when (!context.Response.HasStarted)
         {
-            await Refuse(context, toJson is null, error.Status);
+            await Refuse(context, toJson is null, call.Fail(error).Status);
         }
         catch (TimeoutException)
         {
             context.Abort();
+        }
+        finally
+        {
+            var duration = Stopwatch.GetElapsedTime(began);
+            metrics.OnEnded(OutcomeOf(context, call), route.IsLasting ? null : duration);
         }
     }
 }

@@ -23,18 +23,23 @@ internal sealed class StreamedRequests
 }
 
 /// <summary>Serves etcd's methods over gRPC.</summary>
-internal sealed class GrpcMethods
+internal sealed class GrpcMethods(CallMetrics metrics)
     : IRouteBinder, IServiceMethodProvider<SingleRequests>, IServiceMethodProvider<StreamedRequests>
 {
-    // A request stays bytes until its call has reserved the memory for its objects.
-    private static readonly Marshaller<StrongBox<byte[]>> Requests = Marshallers.Create<StrongBox<byte[]>>(
-        (_, _) => throw new NotSupportedException("Servers write no requests."),
-        context => new(context.PayloadAsNewBuffer()));
-
-    private static readonly Marshaller<IMessage> Responses = Marshallers.Create<IMessage>(
-        Write, _ => throw new NotSupportedException("Servers read no responses."));
-
     private static readonly WriteOptions WithTrailers = new(WriteFlags.BufferHint);
+
+    // A request stays bytes until its call has reserved the memory for its objects.
+    private readonly Marshaller<StrongBox<byte[]>> _requests = Marshallers.Create<StrongBox<byte[]>>(
+        (_, _) => throw new NotSupportedException("Servers write no requests."),
+        context =>
+        {
+            metrics.ReceivedBytes.Add(context.PayloadLength);
+            return new(context.PayloadAsNewBuffer());
+        });
+
+    private readonly Marshaller<IMessage> _responses = Marshallers.Create<IMessage>(
+        (message, context) => metrics.SentBytes.Add(Write(message, context)),
+        _ => throw new NotSupportedException("Servers read no responses."));
 
     private readonly Dictionary<string, EtcdRoute> _routes = new(StringComparer.Ordinal);
     private Action<ServiceMethodProviderContext<SingleRequests>>? _single;
@@ -103,18 +108,22 @@ internal sealed class GrpcMethods
     private Method<StrongBox<byte[]>, IMessage> Add(EtcdRoute route, MethodType type)
     {
         _routes.Add($"/{route.Service}/{route.Name}", route);
-        return new(type, route.Service, route.Name, Requests, Responses);
+        var kind = type == MethodType.ServerStreaming ? "unary" : "server_stream";
+        metrics.Add(route.Service, route.Name, route.IsDuplex ? "bidi_stream" : kind);
+        return new(type, route.Service, route.Name, _requests, _responses);
     }
 
-    private static void Write(IMessage message, SerializationContext context)
+    private static int Write(IMessage message, SerializationContext context)
     {
-        context.SetPayloadLength(message.CalculateSize());
+        var bytes = message.CalculateSize();
+        context.SetPayloadLength(bytes);
         message.WriteTo(context.GetBufferWriter());
         context.Complete();
+        return bytes;
     }
 
     // Messages that follow each other without a prefix are read as one, with their lists joined.
-    private static Task WriteAsync(
+    private Task WriteAsync(
         IMessage response, LongList? rest, IServerStreamWriter<IMessage> responses, ServerCallContext context)
     {
         if (rest is null) return responses.WriteAsync(response);
@@ -123,6 +132,7 @@ internal sealed class GrpcMethods
         if (bytes > int.MaxValue)
             throw EtcdErrors.Of(StatusCode.ResourceExhausted, "raftakka: gRPC ends at 2 GiB. Use a limit.");
 
+        metrics.SentBytes.Add(bytes);
         Span<byte> prefix = stackalloc byte[GrpcRequests.PrefixBytes];
         BinaryPrimitives.WriteInt32BigEndian(prefix[1..], (int)bytes);
         http.Response.BodyWriter.Write(prefix);

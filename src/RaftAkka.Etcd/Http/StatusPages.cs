@@ -1,4 +1,6 @@
 using Microsoft.AspNetCore.Http;
+using RaftAkka.Access;
+using RaftAkka.Etcd.Auth;
 using RaftAkka.Etcd.Calls;
 using RaftAkka.KeyValue;
 using RaftAkka.Protocol;
@@ -6,7 +8,7 @@ using RaftAkka.Protocol.Membership;
 
 namespace RaftAkka.Etcd.Http;
 
-/// <summary>etcd's pages for probes. They need no role, and tell nothing about the data.</summary>
+/// <summary>etcd's pages for probes and metrics. They need no role, and tell no key or value.</summary>
 internal sealed class StatusPages(Backend backend)
 {
     private const string LocalRead = "serializable_read";
@@ -28,23 +30,17 @@ internal sealed class StatusPages(Backend backend)
         [$"/readyz/{NonLearner}"] = [NonLearner],
     };
 
-    public static bool Has(string path) => path is "/version" or "/health" || Checks.ContainsKey(path);
+    public static bool Has(string path) =>
+        path is "/version" or "/health" or "/metrics" || Checks.ContainsKey(path);
 
     public async Task AnswerAsync(string path, HttpContext context)
     {
+        var options = backend.Options;
         if (path == "/version")
-        {
-            var version = backend.Options.Version;
-            var ofCluster = $"{version[..version.LastIndexOf('.')]}.0";
-            Answer(context, true, ("etcdserver", version), ("etcdcluster", ofCluster));
-            return;
-        }
-
-        var isLocal = context.Request.Query["serializable"] == "true";
-        if (path != "/health") await AnswerChecksAsync(Checks[path], context);
-        else if (await FindObstacleAsync(isLocal, context.RequestAborted) is { } obstacle)
-            Answer(context, false, ("health", "false"), ("reason", obstacle));
-        else Answer(context, true, ("health", "true"));
+            Answer(context, true, ("etcdserver", options.Version), ("etcdcluster", options.MinorVersion));
+        else if (path == "/metrics") await AnswerMetricsAsync(context);
+        else if (path == "/health") await AnswerHealthAsync(context);
+        else await AnswerChecksAsync(Checks[path], context);
     }
 
     private static int StatusOf(bool isGood) =>
@@ -58,6 +54,29 @@ internal sealed class StatusPages(Backend backend)
             foreach (var (name, value) in fields) json.WriteString(name, value);
             json.WriteEndObject();
         });
+
+    private Task AnswerMetricsAsync(HttpContext context)
+    {
+        var (text, grant) = (new MetricsText(), context.Features.Get<Origin>()!.Grant);
+        backend.CallMetrics.WriteTo(text);
+        backend.MemberMetrics.WriteTo(
+            text, withSize: grant is null || grant.Has(Roles.Admin) || !grant.DependsOnRequest(Roles.Read));
+        text.Add("etcd_debugging_mvcc_watcher_total", backend.Feed.Count, type: "gauge");
+        context.Response.ContentType = "text/plain; version=0.0.4; charset=utf-8";
+        return context.Response.WriteAsync(text.ToString(), context.RequestAborted);
+    }
+
+    // Deviation: a full store stays healthy, or probes would keep away the deletes that cure it.
+    private async Task AnswerHealthAsync(HttpContext context)
+    {
+        var (query, alarms) = (context.Request.Query, backend.Alarms);
+        var obstacle = await FindObstacleAsync(query["serializable"] == "true", context.RequestAborted);
+        var alarm = alarms.Members.Any() && !query["exclude"].Contains("NOSPACE") ? "ALARM NOSPACE" : null;
+        var isGood = obstacle is null && (alarm is null || !alarms.IsRaised);
+        (isGood ? backend.CallMetrics.HealthSuccesses : backend.CallMetrics.HealthFailures).Add();
+        var health = ("health", isGood ? "true" : "false");
+        Answer(context, isGood, (obstacle ?? alarm) is { } reason ? [health, ("reason", reason)] : [health]);
+    }
 
     private async Task AnswerChecksAsync(string[] checks, HttpContext context)
     {
@@ -84,6 +103,11 @@ internal sealed class StatusPages(Backend backend)
         try
         {
             if (!isLocal) await backend.Opened.WaitAsync(HealthTimeout, aborted);
+
+            // A member that has passed a check keeps its URL in the list, even if it dies right afterwards.
+            if (!isLocal)
+                await backend.Urls.Tried.WaitAsync(HealthTimeout / 2, aborted)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await new KeyValueClient(backend.Member)
                 .WithReads(isLocal ? ReadConsistency.Stale : ReadConsistency.Linearizable)
                 .StatusAsync(HealthTimeout, aborted);

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Grpc.Core;
 using RaftAkka.Access;
 using RaftAkka.Client;
@@ -9,6 +8,8 @@ using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Etcd;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
+using AlarmAction = RaftAkka.Etcd.Proto.AlarmRequest.Types.AlarmAction;
+using AlarmType = RaftAkka.Etcd.Proto.AlarmRequest.Types.AlarmType;
 using ServingStatus = RaftAkka.Etcd.Proto.HealthCheckResponse.Types.ServingStatus;
 
 namespace RaftAkka.Etcd.Services;
@@ -27,9 +28,6 @@ internal sealed class ClusterService(Backend backend, string peerScheme)
     private static readonly TimeSpan FirstAnswerTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan HealthInterval = TimeSpan.FromSeconds(1);
 
-    // The URL that each server reported last. A client must not forget a server that restarts.
-    private readonly ConcurrentDictionary<ServerId, string> _urls = new();
-
     private LocalMember Local => backend.Member;
 
     public async Task<MemberListResponse> ListMembersAsync(MemberListRequest request, EndpointCall call)
@@ -37,12 +35,10 @@ internal sealed class ClusterService(Backend backend, string peerScheme)
         call.Require(Roles.Client);
         if (request.Linearizable) await new RaftAdminClient(backend.Client).MembersAsync(null, call.Aborted);
 
-        var knowsAll = Local.View.Members.All(member => _urls.ContainsKey(member.Server));
-        var timeout = knowsAll ? MembersTimeout : FirstAnswerTimeout;
-        var servers = (await backend.Client.StatusAsync(timeout, call.Aborted)).Servers
-            .Select(server => server.Status).Where(status => status is not null).ToList();
-        foreach (var status in servers) _urls[status!.Server] = status.EndpointUrl;
-        var view = servers.Find(status => status!.Role == ServerRole.Leader)?.View ?? Local.View;
+        var knowsAll = Local.View.Members.All(member => backend.Urls.Of(member.Server) is not null);
+        var servers =
+            await backend.Urls.AskAsync(knowsAll ? MembersTimeout : FirstAnswerTimeout, call.Aborted);
+        var view = servers.Find(status => status.Role == ServerRole.Leader)?.View ?? Local.View;
         return new() { Header = call.Header(0), Members = { view.Members.Select(ToMember) } };
     }
 
@@ -51,36 +47,54 @@ internal sealed class ClusterService(Backend backend, string peerScheme)
         call.Require(Roles.Client);
         var store = await StoreAsync(call);
         var status = await Local.StatusAsync(call.Aborted);
-        var bytes = call.ReadsAllKeys ? store.Bytes + store.HistoryBytes : 0;
+        var (bytes, limit) = call.ReadsAllKeys ? backend.MemberMetrics.Size() : (1, null);
+        var alarms = backend.Alarms.Members.Select(id => $"memberID:{id} alarm:NOSPACE ");
         var response = new StatusResponse
         {
             Header = call.Header(store.Revision),
             Version = backend.Options.Version,
             DbSize = bytes,
             DbSizeInUse = bytes,
+            DbSizeQuota = limit ?? 0,
+            StorageVersion = backend.Options.MinorVersion,
             Leader = status.View.Leader is { } leader ? Local.IdOf(leader) : 0,
             RaftIndex = (ulong)status.CommitIndex.Value,
             RaftTerm = (ulong)status.View.Term.Value,
             RaftAppliedIndex = (ulong)status.AppliedIndex.Value,
             IsLearner =
                 status.View.Members.Any(one => one.Server == status.Server && one.Role != MemberRole.Voter),
-            Errors = { status.Problems },
+            Errors = { alarms, status.Problems },
         };
         if (response.Leader == 0) response.Errors.Insert(0, EtcdErrors.NoLeader.Status.Detail);
         return response;
     }
 
-    // A full store recovers by itself, so there never is an alarm to list or to disarm.
     public async Task<AlarmResponse> AlarmAsync(AlarmRequest request, EndpointCall call)
     {
-        if (request.Action != AlarmRequest.Types.AlarmAction.Get)
-            await call.Caller.RefreshAsync(call.Aborted);
-        call.Require(request.Action == AlarmRequest.Types.AlarmAction.Get ? Roles.Client : Roles.Admin);
-        if (request.Action == AlarmRequest.Types.AlarmAction.Activate)
+        if (request.Action != AlarmAction.Get) await call.Caller.RefreshAsync(call.Aborted);
+        call.Require(request.Action == AlarmAction.Get ? Roles.Client : Roles.Admin);
+        if (request is { Action: AlarmAction.Activate, Alarm: AlarmType.Corrupt })
             throw EtcdErrors.Of(
-                StatusCode.Unimplemented,
-                "raftakka: there are no alarms. Limit the store with 'raftakka store set'.");
-        return new AlarmResponse { Header = call.Header((await StoreAsync(call)).Revision) };
+                StatusCode.Unimplemented, "raftakka: there is no alarm CORRUPT. Use 'raftakka verify'.");
+
+        // This server's state tells whether the store is full, so it has to be up to date.
+        if (Local.View.Leader is not null) await new KeyValueClient(Local).StatusAsync(null, call.Aborted);
+        var (alarms, id) = (backend.Alarms, request.MemberID);
+        if (request is { Action: AlarmAction.Activate, Alarm: AlarmType.Nospace })
+            await alarms.RaiseAsync(id, call.Aborted);
+        IEnumerable<ulong> ids = (request.Action, request.Alarm) switch
+        {
+            (AlarmAction.Get, AlarmType.None or AlarmType.Nospace) => alarms.Members,
+            (AlarmAction.Activate, AlarmType.Nospace) => [id],
+            (AlarmAction.Deactivate, AlarmType.Nospace) =>
+                await alarms.DisarmAsync(id, call.Aborted) ? [id] : [],
+            _ => [],
+        };
+        return new AlarmResponse
+        {
+            Header = call.Header((await StoreAsync(call)).Revision),
+            Alarms = { ids.Select(one => new AlarmMember { MemberID = one, Alarm = AlarmType.Nospace }) },
+        };
     }
 
     // The store is in memory, so there is no file with unused pages.
@@ -180,7 +194,7 @@ internal sealed class ClusterService(Backend backend, string peerScheme)
             PeerURLs = { $"{peerScheme}://{member.Address}" },
             IsLearner = member.Role != MemberRole.Voter,
         };
-        if (_urls.GetValueOrDefault(member.Server) is { Length: > 0 } url) listed.ClientURLs.Add(url);
+        if (backend.Urls.Of(member.Server) is { } url) listed.ClientURLs.Add(url);
         return listed;
     }
 }

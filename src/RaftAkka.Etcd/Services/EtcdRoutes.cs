@@ -51,8 +51,6 @@ internal sealed class EtcdRoutes(ClusterService cluster, AuthService auth, IRout
     private static readonly (string Grpc, string Json, string Advice)[] Unserved =
     [
         ("/etcdserverpb.Cluster/", "/cluster/", "change members with 'raftakka member'"),
-        ("/etcdserverpb.Maintenance/Snapshot", "/maintenance/snapshot",
-            "there are no etcd snapshots. Use 'raftakka backup'"),
         ("/etcdserverpb.Maintenance/Downgrade", "/maintenance/downgrade",
             "there are no downgrades. Restore a backup with 'raftakka restore'"),
         ("/etcdserverpb.KV/RangeStream", "/kv/rangestream", "use Range, with a limit for large ranges"),
@@ -139,6 +137,8 @@ internal sealed class EtcdRoutes(ClusterService cluster, AuthService auth, IRout
         Add<AlarmRequest, AlarmResponse>(Open(Maintenance, "Alarm", "maintenance/alarm"), cluster.AlarmAsync);
         Add<DefragmentRequest, DefragmentResponse>(
             Open(Maintenance, "Defragment", "maintenance/defragment"), cluster.DefragmentAsync);
+        AddStream<SnapshotRequest, SnapshotResponse>(
+            new(Maintenance, "Snapshot", "maintenance/snapshot"), SnapshotService.SendAsync);
         Add<HashRequest, HashResponse>(Open(Maintenance, "Hash", "maintenance/hash"), cluster.HashAsync);
         Add<HashKVRequest, HashKVResponse>(
             Open(Maintenance, "HashKV", "maintenance/hashkv"), cluster.HashKeysAsync);
@@ -166,7 +166,7 @@ internal sealed class EtcdRoutes(ClusterService cluster, AuthService auth, IRout
             }
             catch (Exception failure)
             {
-                throw Translate(failure, route, call);
+                throw call.Fail(Translate(failure, route, call));
             }
         });
 
@@ -194,7 +194,7 @@ internal sealed class EtcdRoutes(ClusterService cluster, AuthService auth, IRout
             }
             catch (Exception failure)
             {
-                throw Translate(failure, route, call, stop.IsCancellationRequested);
+                throw call.Fail(Translate(failure, route, call, stop.IsCancellationRequested));
             }
         });
 

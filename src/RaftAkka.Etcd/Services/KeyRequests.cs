@@ -63,8 +63,8 @@ internal static class KeyRequests
     public static Operation.DeleteOperation Delete(DeleteRangeRequest request) =>
         new(Keys(request.Key, request.RangeEnd)) { WithPrevious = request.PrevKv };
 
-    public static Transaction Transaction(TxnRequest request) =>
-        Transaction(request, KeyValueLimits.OperationsMax, depth: 0);
+    public static Transaction Transaction(TxnRequest request, int operationsMax) =>
+        Transaction(request, operationsMax, depth: 0);
 
     /// <summary>Whether a transaction only has reads that need no leader.</summary>
     public static bool IsSerializable(TxnRequest request) =>

@@ -1,6 +1,8 @@
 using RaftAkka.Etcd.Calls;
 using RaftAkka.Etcd.Proto;
+using RaftAkka.KeyValue;
 using RaftAkka.KeyValue.Data;
+using RaftAkka.KeyValue.Wire;
 using RaftAkka.Protocol;
 
 namespace RaftAkka.Etcd.Services;
@@ -34,10 +36,17 @@ internal static class KeyService
 
     public static async Task<TxnResponse> TransactAsync(TxnRequest request, EndpointCall call)
     {
-        var transaction = KeyRequests.Transaction(request);
+        var (max, records) = (call.Backend.Options.TransactionOperationsMax, call.Backend.Records);
+        var transaction = KeyRequests.Transaction(request, max);
+        var isLong = max > KeyValueLimits.OperationsMax && TransactionRules.IsLong(transaction);
+
+        // Release 0.2.0 could not apply it. A record is only written once no member has that release.
+        if (isLong && records.Current.Version == 0)
+            await records.ChangeAsync("long-transactions", _ => [], call.Aborted);
         if (KeyRequests.ReturnsEntries(request)) await call.QueueForAnswerAsync();
         var result = await call.Store.TransactAsync(
-            transaction, Reads(KeyRequests.IsSerializable(request)), call.Aborted);
+            transaction, Reads(KeyRequests.IsSerializable(request)), call.Aborted,
+            isLong ? Dialect.LongEtcd : Dialect.Etcd);
         return KeyResponses.Transaction(result, call.Header(result.Revision));
     }
 
