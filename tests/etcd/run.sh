@@ -6,6 +6,7 @@
 #   clients        etcdctl, python3-etcd3 and curl, with and without TLS; make-mirror from etcd
 #   openstack      the tests of etcd3gw, a client of the JSON gateway
 #   runbook        backups, alarms, metrics and health; NEWER_ETCDCTL names a second etcdctl to use
+#   users          etcdctl with passwords: restarts, a backup, a lost root password, TLS without certificates
 #   differential   the same random requests for etcd and for RaftAkka; REQUESTS of them, default 100000
 #   limits         large and slow callers of a server with a heap of 256 MiB
 #   kubernetes     kube-apiserver 1.34, with and without its watch cache
@@ -54,6 +55,7 @@ run() {
     clients) debian etcd-client etcd-server python3-etcd3 curl && python clients.py ;;
     openstack) debian python3-etcd3gw python3-oslotest && python openstack.py ;;
     runbook) debian etcd-client etcd-server && python runbook.py ;;
+    users) debian etcd-client openssl && python users.py ;;
     differential) differential "${REQUESTS:-100000}" ;;
     limits) debian python3-etcd3 && python limits.py ;;
     kubernetes) kubernetes && python kube_checks.py ;;
@@ -70,7 +72,7 @@ if [ -z "${RAFTAKKA:-}" ]; then
   export RAFTAKKA=$root/src/RaftAkka.Tool/bin/Release/net10.0/raftakka
 fi
 
-[ $# != 0 ] || set -- clients openstack runbook differential limits kubernetes failover patroni
+[ $# != 0 ] || set -- clients openstack runbook users differential limits kubernetes failover patroni
 status=0
 for part in "$@"; do
   echo "== $part"
