@@ -162,6 +162,42 @@ public sealed class EtcdUserTests(ClusterWithUsers cluster) : IClassFixture<Clus
     }
 
     [Fact]
+    public async Task A_wait_for_a_lock_ends_with_its_token_and_leaves_the_line()
+    {
+        var hana = await cluster.NewUserAsync("hana", MayUse("h/"));
+        await Root.Locks.LockAsync(new() { Name = Bytes("h") });
+        var waiting = hana.Locks.LockAsync(new() { Name = Bytes("h") });
+        await Within.Eventually("the waiter's key", () => Root.CountAsync("h/"), keys => keys == 2);
+
+        await Root.ResetPasswordAsync("hana");
+
+        Assert.Equal("Unavailable: etcdserver: invalid auth token", await ErrorOf(waiting));
+        Assert.Equal(1, await Root.CountAsync("h/"));
+    }
+
+    [Fact]
+    public async Task Snapshots_and_alarms_need_root_also_at_an_endpoint_that_lags()
+    {
+        await Root.AddUserAsync("ida");
+        await Root.Users.UserGrantRoleAsync(new() { User = "ida", Role = "root" });
+        var ida = await cluster.Connect(1).LogInAsync("ida");
+        var raise = new AlarmRequest
+        {
+            Action = AlarmRequest.Types.AlarmAction.Activate, Alarm = AlarmType.Nospace,
+        };
+
+        await Root.Users.UserRevokeRoleAsync(new() { Name = "ida", Role = "root" });
+
+        using var late = ida.Maintenance.Snapshot(new());
+        Assert.Equal(InvalidToken, await ErrorOf(NextAsync(late.ResponseStream)));
+        Assert.Equal(NoUser, await ErrorOf(cluster.Connect().Maintenance.AlarmAsync(raise)));
+        using var limited = (await ida.LogInAsync("ida")).Maintenance.Snapshot(new());
+        Assert.Equal(Denied, await ErrorOf(NextAsync(limited.ResponseStream)));
+        Assert.Equal(Denied, await ErrorOf(ida.Maintenance.AlarmAsync(raise)));
+        Assert.Empty((await cluster.Connect().Maintenance.AlarmAsync(new())).Alarms);
+    }
+
+    [Fact]
     public async Task The_gateway_takes_passwords_and_tokens()
     {
         var fay = cluster.Connect();

@@ -67,17 +67,18 @@ public sealed class PasswordTests
     {
         var accounts = new Accounts();
         accounts.AddUser("ann", Hash);
-        var token = Tokens.Issue("ann", accounts.User("ann"), end: 100);
+        var token = LoginTokens.Issue("ann", accounts.User("ann"), end: 100);
 
-        Assert.Equal("ann", Tokens.UserOf(token, accounts, now: 100));
-        Assert.Null(Tokens.UserOf(token, accounts, now: 101));
-        Assert.Null(Tokens.UserOf(token.Replace(".100.", ".200."), accounts, now: 101));
-        Assert.All(["", "lol", "..", "=.1.", "A.1.x"], text => Assert.Null(Tokens.UserOf(text, accounts, 0)));
+        Assert.Equal("ann", LoginTokens.UserOf(token, accounts, now: 100));
+        Assert.Null(LoginTokens.UserOf(token, accounts, now: 101));
+        Assert.Null(LoginTokens.UserOf(token.Replace(".100.", ".200."), accounts, now: 101));
+        Assert.All(
+            ["", "lol", "..", "=.1.", "A.1.x"], text => Assert.Null(LoginTokens.UserOf(text, accounts, 0)));
     }
 
-    private static Origin Host(byte number) => new(new IPAddress([192, 0, 2, number]));
+    private static CallOrigin Host(byte number) => new(new IPAddress([192, 0, 2, number]));
 
-    private Task<bool> LogInAsync(Origin origin, string password) =>
+    private Task<bool> LogInAsync(CallOrigin origin, string password) =>
         _passwords.VerifyAsync(origin, "ann", password, Hash, CancellationToken.None)
             .WaitAsync(Within.Deadline);
 }

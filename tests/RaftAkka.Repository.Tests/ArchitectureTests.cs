@@ -12,7 +12,9 @@ public sealed class ArchitectureTests
         ["RaftAkka"] = new(["RaftAkka.Protocol"], ["Akka", "Akka.Remote", "Google.Protobuf", "Grpc.Tools"]),
         ["RaftAkka.KeyValue"] = new(["RaftAkka.Protocol", "RaftAkka"], []),
         ["RaftAkka.Coordination"] = new(["RaftAkka.Hosting", "RaftAkka.KeyValue"], ["Akka.Coordination"]),
-        ["RaftAkka.Etcd"] = new(["RaftAkka.Hosting", "RaftAkka.KeyValue"], ["Grpc.AspNetCore.Server", "Grpc.Tools"]),
+        ["RaftAkka.Etcd"] = new(
+            ["RaftAkka.Hosting", "RaftAkka.KeyValue"],
+            ["BCrypt.Net-Next", "Grpc.AspNetCore.Server", "Grpc.Tools"]),
         ["RaftAkka.Hosting"] = new(["RaftAkka"], ["Akka.Hosting", "Akka.Remote.Hosting"]),
         ["RaftAkka.Persistence"] = new(
             ["RaftAkka.Hosting"],

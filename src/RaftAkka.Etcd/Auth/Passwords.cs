@@ -47,7 +47,7 @@ internal sealed partial class Passwords(Func<Task> penalty)
 
     /// <summary>Whether a password has a hash. An empty hash has no password.</summary>
     public async Task<bool> VerifyAsync(
-        Origin origin, string name, string password, string hash, CancellationToken stop)
+        CallOrigin origin, string name, string password, string hash, CancellationToken stop)
     {
         var signature = HMACSHA256.HashData(_key, Encoding.UTF8.GetBytes($"{hash} {password}"));
         var (entered, isRight) = (new List<object>(), false);

@@ -67,13 +67,13 @@ internal sealed class Authenticator : IDisposable
     }
 
     /// <summary>As in etcd, a token names the user, or else the certificate does.</summary>
-    public Rights RightsOf(Origin origin, string? token)
+    public Rights RightsOf(CallOrigin origin, string? token)
     {
         lock (_gate)
         {
             if (!_accounts.Enabled || _options.SkipAuth) return new Rights(origin.Grant, _sameMode.Token);
 
-            var name = token is null ? origin.CommonName : Tokens.UserOf(token, _accounts, Now);
+            var name = token is null ? origin.CommonName : LoginTokens.UserOf(token, _accounts, Now);
             if (name is null || !_accounts.Users.ContainsKey(name))
                 return Rights.OfGuest(
                     token is not null ? AuthErrors.InvalidToken
@@ -86,7 +86,7 @@ internal sealed class Authenticator : IDisposable
         }
     }
 
-    public string TokenOf(string name, Accounts.Types.User user) => Tokens.Issue(
+    public string TokenOf(string name, Accounts.Types.User user) => LoginTokens.Issue(
         name, user, _options.TokenTtl is { Ticks: > 0 } ttl ? Now + (long)ttl.TotalSeconds : long.MaxValue);
 
     public void Dispose() => _timer.Dispose();

@@ -17,7 +17,7 @@ namespace RaftAkka.Etcd.Calls;
 /// <param name="memory">The budget.</param>
 /// <param name="aborted">Canceled when the caller has gone.</param>
 internal sealed class EndpointCall(
-    Backend backend, Caller caller, MemoryBudget memory, CancellationToken aborted)
+    Backend backend, EndpointCaller caller, MemoryBudget memory, CancellationToken aborted)
     : IRaftClient, IUrgentClient, IDisposable
 {
     /// <summary>The memory for each byte of a message: as it was sent, as objects, and translated.</summary>
@@ -39,7 +39,7 @@ internal sealed class EndpointCall(
 
     public Backend Backend => backend;
 
-    public Caller Caller => caller;
+    public EndpointCaller Caller => caller;
 
     public CancellationToken Aborted => aborted;
 

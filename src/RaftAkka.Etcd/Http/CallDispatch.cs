@@ -88,7 +88,7 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
             : call.Aborted.IsCancellationRequested && !context.Response.HasStarted ? StatusCode.Cancelled
             : StatusCode.OK);
 
-    private MemoryBudget BudgetOf(EtcdRoute route, Caller caller) =>
+    private MemoryBudget BudgetOf(EtcdRoute route, EndpointCaller caller) =>
         caller.IsGuest ? route.IsLasting ? backend.GuestStreams : backend.Guests
         : route.Renews ? backend.Renewals
         : route.IsLasting ? backend.OpenStreams : backend.Memory;
@@ -97,10 +97,11 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
         HttpContext context, EtcdRoute route, RequestDelegate toGrpc,
         Func<HttpContext, EndpointCall, Task>? toJson)
     {
-        var (headers, origin) = (context.Request.Headers, context.Features.GetRequiredFeature<Origin>());
+        var (headers, origin) = (context.Request.Headers, context.Features.GetRequiredFeature<CallOrigin>());
         var timeout = GrpcTimeout.Lengthen(backend.Options.Timeout, headers["grpc-timeout"]);
         var needsRole = route.Paths.Length > 0;   // gRPC's health needs none.
-        var caller = new Caller(backend, origin, TokenIn(headers), route.IsLasting && needsRole, timeout);
+        var caller =
+            new EndpointCaller(backend, origin, TokenIn(headers), route.IsLasting && needsRole, timeout);
         var leader = context.Request.Headers[toJson is null ? "hasleader" : "Grpc-Metadata-hasleader"];
         using var closing =
             route is { IsLasting: true, Renews: false } ? HalfClose.Aborts(context) : default;

@@ -80,10 +80,10 @@ internal sealed class EtcdConnections(
         ConnectionContext connection, AccessRules? rules, ConnectionDelegate next)
     {
         var certificate = connection.Features.Get<ITlsConnectionFeature>()?.ClientCertificate;
-        connection.Features.Set(new Origin(HostOf(connection))
+        connection.Features.Set(new CallOrigin(HostOf(connection))
         {
             Grant = rules?.GrantOf(certificate!),
-            CommonName = rules is null ? null : Origin.CommonNameOf(certificate!),
+            CommonName = rules is null ? null : CallOrigin.CommonNameOf(certificate!),
         });
         return next(connection);
     }

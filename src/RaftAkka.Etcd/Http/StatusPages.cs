@@ -57,7 +57,7 @@ internal sealed class StatusPages(Backend backend)
 
     private Task AnswerMetricsAsync(HttpContext context)
     {
-        var (text, grant) = (new MetricsText(), context.Features.Get<Origin>()!.Grant);
+        var (text, grant) = (new MetricsText(), context.Features.Get<CallOrigin>()!.Grant);
         backend.CallMetrics.WriteTo(text);
         backend.MemberMetrics.WriteTo(
             text, withSize: grant is null || grant.Has(Roles.Admin) || !grant.DependsOnRequest(Roles.Read));

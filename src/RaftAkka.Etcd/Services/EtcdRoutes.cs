@@ -205,7 +205,7 @@ internal sealed class EtcdRoutes(ClusterService cluster, AuthService auth, IRout
             return EtcdErrors.Of(StatusCode.Cancelled, "context canceled");
         if (wasStopped || failure is OperationCanceledException)
             return call.Backend.Stopping.IsCancellationRequested ? EtcdErrors.Stopped
-                : call.Caller.Ended.IsCancellationRequested ? Caller.RightsEnded
+                : call.Caller.Ended.IsCancellationRequested ? EndpointCaller.RightsEnded
                 : EtcdErrors.NoLeader;
 
         var error = EtcdErrors.From(failure) ?? call.Backend.Unexpected(route.Name, failure);

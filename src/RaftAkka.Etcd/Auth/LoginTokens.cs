@@ -10,7 +10,7 @@ namespace RaftAkka.Etcd.Auth;
 /// A token is <c>NAME.END.SIGNATURE</c>, signed with the user's secret. So every endpoint can check it, a
 /// login writes nothing, and a new secret ends all tokens of its user.
 /// </summary>
-internal static class Tokens
+internal static class LoginTokens
 {
     /// <summary>Makes a token that is valid until a second of Unix time.</summary>
     public static string Issue(string name, Accounts.Types.User user, long end)

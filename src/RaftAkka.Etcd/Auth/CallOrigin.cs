@@ -6,7 +6,7 @@ namespace RaftAkka.Etcd.Auth;
 
 /// <summary>The other side of one connection.</summary>
 /// <param name="host">Its address, or for IPv6 its network.</param>
-internal sealed class Origin(IPAddress host)
+internal sealed class CallOrigin(IPAddress host)
 {
     public IPAddress Host => host;
 

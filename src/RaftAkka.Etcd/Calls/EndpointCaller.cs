@@ -15,14 +15,15 @@ namespace RaftAkka.Etcd.Calls;
 /// <param name="token">The call's token; null if it has none.</param>
 /// <param name="isLasting">Whether the call ends with its rights, so that its client begins it again.</param>
 /// <param name="timeout">How long the call waits for the endpoint to open.</param>
-internal sealed class Caller(Backend backend, Origin origin, string? token, bool isLasting, TimeSpan timeout)
+internal sealed class EndpointCaller(
+    Backend backend, CallOrigin origin, string? token, bool isLasting, TimeSpan timeout)
 {
     private Rights _rights = Find(backend, origin, token);
 
     /// <summary>Ends a lasting call. After this code, etcd's clients log in again and resume.</summary>
     public static RpcException RightsEnded => AuthErrors.Of(StatusCode.Unavailable, "invalid auth token");
 
-    public Origin Origin => origin;
+    public CallOrigin Origin => origin;
 
     /// <summary>Canceled when a lasting call must end with <see cref="RightsEnded"/>.</summary>
     public CancellationToken Ended => isLasting ? _rights.Ended : default;
@@ -109,7 +110,7 @@ internal sealed class Caller(Backend backend, Origin origin, string? token, bool
         }
     }
 
-    private static Rights Find(Backend backend, Origin origin, string? token)
+    private static Rights Find(Backend backend, CallOrigin origin, string? token)
     {
         backend.Auth.Update();
         return backend.Auth.RightsOf(origin, token);
