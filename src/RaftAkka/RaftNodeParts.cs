@@ -104,7 +104,7 @@ internal sealed record RaftNodeParts
             new LogSettings
             {
                 SegmentBytes = settings.SegmentBytes, TailBytesMax = settings.CacheBytesMax, Meter = meter,
-                OldData = new OldDataFolder(settings.DataDirectory, [SnapshotFileNames.Directory, StateStorage.Directory]),
+                OldData = DamagedDirectory.OldDataOf(settings.DataDirectory),
                 RefuseForeign = owner => DamagedDirectory.RefuseForeign(settings.DataDirectory, owner),
             },
             () => ReadOnlyDisk.NamesIn(Path.Combine(settings.DataDirectory, SnapshotFileNames.Directory)).Any(SnapshotFileNames.IsAny)),

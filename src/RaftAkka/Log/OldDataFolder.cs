@@ -5,11 +5,13 @@ namespace RaftAkka.Log;
 
 /// <summary>
 /// Old data in <c>set-aside/LABEL</c> below the data directory, laid out like a data directory. Files are
-/// only renamed, so a subdirectory on another volume gets a <c>set-aside</c> of its own.
+/// only renamed. A subdirectory on another volume, or with foreign files, gets a <c>set-aside</c> of its own.
 /// </summary>
 /// <param name="directory">The data directory.</param>
 /// <param name="subdirectories">Its subdirectories with snapshots and states.</param>
-internal sealed class OldDataFolder(string directory, IReadOnlyList<string> subdirectories) : IOldData
+/// <param name="isForeign">Whether an entry of a subdirectory, given both names, is not ours.</param>
+internal sealed class OldDataFolder(
+    string directory, IReadOnlyList<string> subdirectories, Func<string, string, bool> isForeign) : IOldData
 {
     public const string Name = "set-aside";
 
@@ -29,10 +31,13 @@ internal sealed class OldDataFolder(string directory, IReadOnlyList<string> subd
         foreach (var name in subdirectories)
         {
             var below = new DirectoryInfo(Path.Combine(directory, name));
-            if (below.Exists && (below.LinkTarget is not null || !TryMove(below, Path.Combine(place, name))))
-                MoveInto(
-                    Path.Combine(below.FullName, Name, label), below.FullName,
-                    below.GetFileSystemInfos().Select(entry => entry.Name).Where(entry => entry != Name));
+            if (!below.Exists) continue;
+
+            var entries = below.GetFileSystemInfos().Select(entry => entry.Name).ToList();
+            var own = entries.Where(entry => entry != Name && !isForeign(name, entry)).ToList();
+            var isWhole = below.LinkTarget is null && own.Count == entries.Count;
+            if (!isWhole || !TryMove(below, Path.Combine(place, name)))
+                MoveInto(Path.Combine(below.FullName, Name, label), below.FullName, own);
         }
 
         MoveInto(place, directory, logFiles);

@@ -6,6 +6,11 @@ namespace RaftAkka.Operations;
 /// <summary>Checks a data directory whose log does not open, before it is repaired.</summary>
 internal static class DamagedDirectory
 {
+    /// <summary>Where a repair keeps the old data. Other people's files among the snapshots stay.</summary>
+    public static OldDataFolder OldDataOf(string directory) => new(
+        directory, [SnapshotFileNames.Directory, StateStorage.Directory],
+        (below, name) => below == SnapshotFileNames.Directory && !SnapshotStore.IsOwnFile(name));
+
     /// <summary>
     /// Throws if any readable file is a stranger's or of a newer format. A recovery stops at the first
     /// damage, and a repair would delete such files.

@@ -20,8 +20,7 @@ internal static class DataDirectory
             using var snapshots = log.HasDirectory(SnapshotFileNames.Directory)
                 ? ReadOnlyDisk.At(Path.Combine(log.Location, SnapshotFileNames.Directory))
                 : null;
-            var oldData = new OldDataFolder(directory, [SnapshotFileNames.Directory, StateStorage.Directory]);
-            return Inspect(log, snapshots) with { OldData = oldData.Find() };
+            return Inspect(log, snapshots) with { OldData = DamagedDirectory.OldDataOf(directory).Find() };
         }
         catch (DiskException e) when (e.Failure == DiskFailure.NotFound)
         {

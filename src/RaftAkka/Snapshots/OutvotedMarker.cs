@@ -17,6 +17,9 @@ internal static class OutvotedMarker
     public static string NameOf(LogIndex index) =>
         Prefix + index.Value.ToString(CultureInfo.InvariantCulture);
 
+    public static bool IsAny(string name) =>
+        (NumberIn(name, Prefix) ?? NumberIn(name, HistoryPrefix)) is not null;
+
     /// <summary>The index at which the server was outvoted; null if it was not.</summary>
     public static LogIndex? Find(IEnumerable<string> names) =>
         names.Select(IndexIn).FirstOrDefault(index => index is not null);

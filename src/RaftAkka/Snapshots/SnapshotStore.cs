@@ -29,6 +29,11 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     private IDiskFile? _endFile;
     private volatile DiskException? _endFailure;
 
+    /// <summary>Whether a server writes a file of this name beside its snapshots.</summary>
+    public static bool IsOwnFile(string name) =>
+        name is OnDiskMarker or OffsetMarker.Name
+        || SnapshotFileNames.IsAny(name) || OutvotedMarker.IsAny(name);
+
     /// <summary>The server to which the snapshots belong.</summary>
     public ServerId Server => Identity.Server;
 

@@ -38,7 +38,7 @@ public sealed class SetAsideTests : IDisposable
 
     private string Data => _folder["data"];
 
-    private OldDataFolder OldData => new(Data, ["snapshots", "state"]);
+    private OldDataFolder OldData => DamagedDirectory.OldDataOf(Data);
 
     public void Dispose() => _folder.Dispose();
 
@@ -70,7 +70,7 @@ public sealed class SetAsideTests : IDisposable
     public void The_old_data_keeps_its_layout_and_other_files_stay()
     {
         Create(
-            "data/00000001.seg", "data/00000000.new", "data/snapshots/a", "data/state/c/1.sst",
+            "data/00000001.seg", "data/00000000.new", "data/snapshots/last-offset", "data/state/c/1.sst",
             "data/journal/00000001.seg");
 
         Run(new DiskId(10));
@@ -79,21 +79,52 @@ public sealed class SetAsideTests : IDisposable
         Assert.Equal(
             [
                 "data/journal/00000001.seg", $"{Place}/00000000.new", $"{Place}/00000001.seg",
-                $"{Place}/snapshots/a", $"{Place}/state/c/1.sst",
+                $"{Place}/snapshots/last-offset", $"{Place}/state/c/1.sst",
             ],
             Files());
         Assert.Equal(_folder[Place], OldData.Find());
     }
 
     [Fact]
+    public void Other_peoples_files_among_the_snapshots_stay()
+    {
+        var last = new EntryId(new Term(2), new LogIndex(7));
+        string[] own =
+        [
+            SnapshotFileNames.Of(last), SnapshotFileNames.UnfinishedOf(last), "receive-7-2-100-0000abcd",
+            SnapshotFileNames.SetAsideOf(last), "outvoted-at-7", "diverged-at-1", "state-on-disk",
+        ];
+        string[] foreign = ["data/snapshots/lost+found/1", "data/snapshots/my.backup"];
+        Create(["data/00000001.seg", .. foreign, .. own.Select(name => $"data/snapshots/{name}")]);
+
+        Run(new DiskId(10));
+
+        Assert.Equal(foreign, Files().Where(file => !file.Contains("set-aside", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void After_twenty_repairs_within_an_hour_the_next_one_waits()
+    {
+        var identity = ServerWithPeer();
+        for (var minute = 1; minute <= 20; minute++)
+        {
+            Assert.Equal(TimeSpan.Zero, identity.NextStart(TimeSpan.FromMinutes(minute)).RejoinsAfter);
+            identity.Change(new RestartAs(Owner.Server, new DiskId(10)), TimeSpan.FromMinutes(minute));
+        }
+
+        Assert.Equal(TimeSpan.FromMinutes(30), identity.NextStart(TimeSpan.FromMinutes(21)).RejoinsAfter);
+        Assert.Equal(TimeSpan.Zero, identity.NextStart(TimeSpan.FromMinutes(62)).RejoinsAfter);
+    }
+
+    [Fact]
     public void Snapshots_on_another_volume_stay_there_behind_their_link()
     {
-        Create("data/00000001.seg", "volume/a");
+        Create("data/00000001.seg", "volume/last-offset");
         Directory.CreateSymbolicLink(Path.Combine(Data, "snapshots"), _folder["volume"]);
 
         Run(new DiskId(10));
 
-        Assert.True(File.Exists(_folder["volume/set-aside/000000000000000a/a"]));
+        Assert.True(File.Exists(_folder["volume/set-aside/000000000000000a/last-offset"]));
         Assert.Equal(["set-aside"], new DirectoryInfo(Path.Combine(Data, "snapshots"))
             .GetFileSystemInfos().Select(one => one.Name));
     }
