@@ -10,7 +10,7 @@ internal static class HealingTexts
         + "servers, and run 'raftakka init'.";
 
     public const string WaitsForLeader =
-        "It waits for a leader of 0.3.0 or later, which needs a majority of the voters. "
+        "It waits for a leader of 0.3.0 or later, which needs a majority of sound voters. "
         + "Its data is unchanged.";
 
     public const string NeedsReplaceEmpty =

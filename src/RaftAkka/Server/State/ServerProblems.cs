@@ -62,7 +62,8 @@ internal static class ServerProblems
     public static string ElectionWaits(IEnumerable<ServerId> doubtful, IEnumerable<ServerId> missing) =>
         $"The election waits for the votes of {string.Join(", ", missing)}, which may have acknowledged writes that the "
         + $"doubtful logs of {string.Join(", ", doubtful)} have lost. Start or reconnect these voters. If they are gone for good, "
-        + $"stop each doubtful server, delete {ControlFile.Name} in its data directory, and start it: this gives up any such writes.";
+        + $"or their logs are damaged, stop each doubtful server, delete {ControlFile.Name} in its data directory, and start it: "
+        + "this gives up any such writes.";
 
     public static string MemberIsRolledBack(ServerId member) =>
         $"The disk of {member} has lost acknowledged entries, so {member} does not count, and one more failure may cost "
