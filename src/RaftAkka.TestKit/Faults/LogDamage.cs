@@ -24,7 +24,8 @@ internal static class LogDamage
 
     /// <summary>
     /// A damaged server may never vote again. Then the operator takes the way out that the status names, but
-    /// only on servers whose logs have lost nothing. Without damage, the cluster gets no help.
+    /// only on servers whose logs have lost nothing. Without damage, the cluster gets no help, and one that
+    /// heals gets none while a majority is sound.
     /// </summary>
     public static void WatchElections(World world)
     {
@@ -39,6 +40,8 @@ internal static class LogDamage
     private static void FollowAdvice(World world, string[] problems)
     {
         if (!problems.Any(problem => problem.Contains(ControlFile.Name, StringComparison.Ordinal))) return;
+        if (world.Settings.Node.Heals && world.Protocol.Members.HasMajority(
+            voter => world[voter] is { IsDamaged: false, IsDoubtful: false, IsGone: false })) return;
 
         foreach (var server in world.Servers.Where(server => server.IsDoubtful && !server.IsDamaged))
         {
