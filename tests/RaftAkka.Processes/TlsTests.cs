@@ -145,7 +145,7 @@ public sealed class TlsTests : IDisposable
         [
             ["get", "app/k"], ["put", "a", "1"], ["cas", "app/k", "w", "w"], ["list"], ["txn", "--then", "put b 1"], ["compact"],
             ["status"], ["snapshot", "n1"], ["backup", _folder["backup"]], ["member", "list"],
-            ["member", "update", firstSeed, "--priority", "-1"], ["bench", "--seconds", "200ms", "--warm-up", "100ms", "--keys", "10"],
+            ["member", "update", firstSeed, "--priority", "-1"], ["bench", "--seconds", "2s", "--warm-up", "1ms", "--keys", "10"],
         ];
 
         var ended = await Task.WhenAll(verbs.Select(verb => EmbeddedTool.RunAsync([.. verb, "--config", file])));
