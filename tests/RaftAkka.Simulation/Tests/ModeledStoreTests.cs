@@ -1,6 +1,5 @@
 using RaftAkka.KeyValue;
 using RaftAkka.KeyValue.Wire;
-using RaftAkka.Simulation.Cli;
 using RaftAkka.Simulation.Workloads;
 using RaftAkka.TestKit;
 using RaftAkka.TestKit.Runs;
@@ -10,30 +9,6 @@ namespace RaftAkka.Simulation.Tests;
 
 public sealed class ModeledStoreTests
 {
-    internal static readonly Dictionary<string, string> Promises = new()
-    {
-        ["compaction-eats-delete"] = ModeledStore.WatchGuarantees,
-        ["compare-sees-own-writes"] = ModeledStore.MatchesModel,
-        ["fast-ticks"] = LeaseHolders.NeverEarly,
-        ["lease-expires-early"] = ModeledStore.MatchesModel,
-        ["revision-used-twice"] = ModeledStore.MatchesModel,
-        ["store-ignores-limit"] = ModeledStore.MatchesModel,
-        ["tokens-repeat"] = Disaster.TokensNeverRepeat,
-        ["watch-skips-after-install"] = ModeledStore.WatchGuarantees,
-    };
-
-    public static TheoryData<string> Bugs => [.. Promises.Keys];
-
-    [Theory, MemberData(nameof(Bugs))]
-    public void Each_known_bug_breaks_the_promise_that_it_is_meant_to_test(string bug)
-    {
-        var campaign = new Campaign(SimulatorArguments.Parse(["--break", bug]).Run, 1, 200) { Workers = 1 };
-
-        campaign.Run();
-
-        Assert.Equal(Promises[bug], campaign.Broken[0].Violations[0].Promise);
-    }
-
     [Fact]
     public async Task A_seed_with_leases_and_watches_repeats()
     {

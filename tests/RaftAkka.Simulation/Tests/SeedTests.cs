@@ -1,42 +1,15 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
-using RaftAkka.Simulation.Breaks;
 using RaftAkka.Simulation.Cli;
 using RaftAkka.Simulation.Workloads;
 using RaftAkka.Telemetry;
 using RaftAkka.TestKit.Faults;
 using RaftAkka.TestKit.Runs;
-using Xunit.Abstractions;
 
 namespace RaftAkka.Simulation.Tests;
 
-public sealed class SeedTests(ITestOutputHelper testOutput)
+public sealed class SeedTests
 {
-    private const int SeedsToCatchIn = 200;
-
-    // Where the search for a rare bug begins. An outdated seed only costs time, and the test's output
-    // then names a better one.
-    private static readonly Dictionary<string, ulong> LikelySeeds = new()
-    {
-        ["client-keeps-term"] = 30,
-        ["commit-with-one-majority"] = 6,
-        ["hung-leader-stays"] = 17,
-        ["install-goes-backwards"] = 5,
-        ["learner-counts"] = 7,
-        ["read-without-quorum"] = 25,
-        ["removed-server-campaigns"] = 7,
-        ["session-by-index"] = 13,
-        ["skip-prev-check"] = 25,
-        ["slow-messages-lost"] = 5,
-        ["stale-ticket"] = 10,
-        ["stop-leaves-no-proof"] = 4,
-        ["twin-counts"] = 13,
-        ["wiped-disk-votes"] = 28,
-    };
-
-    // ModeledStoreTests catches the others, and also checks which promise they break.
-    public static TheoryData<string> EveryBreak => [.. AllBreaks.Names.Except(ModeledStoreTests.Promises.Keys)];
-
     public static TheoryData<string> OtherWorkloads => [.. AllWorkloads.Names.Where(name => name != AllWorkloads.Default)];
 
     [Fact]
@@ -69,19 +42,6 @@ public sealed class SeedTests(ITestOutputHelper testOutput)
 
         Assert.Contains("linearizability: ", output.ToString(), StringComparison.Ordinal);
         Assert.Contains("--workload counters --break stale-read", output.ToString(), StringComparison.Ordinal);
-    }
-
-    [Theory, MemberData(nameof(EveryBreak))]
-    public void Every_known_bug_is_caught_within_two_hundred_seeds(string name)
-    {
-        var likely = LikelySeeds.GetValueOrDefault(name, 1ul);
-        Assert.InRange(likely, 1ul, (ulong)SeedsToCatchIn);
-
-        var seed = FirstToCatch(name, likely, SeedsToCatchIn)
-            ?? (likely > 1 ? FirstToCatch(name, 1, likely - 1) : null);
-
-        Assert.NotNull(seed);
-        testOutput.WriteLine($"Seed {seed} catches {name}.");
     }
 
     [Fact]
@@ -170,13 +130,6 @@ public sealed class SeedTests(ITestOutputHelper testOutput)
         public override void Write(string? value) => Write(' ');
 
         public override void WriteLine(string? value) => Write(' ');
-    }
-
-    private static ulong? FirstToCatch(string bug, ulong first, ulong last)
-    {
-        var campaign = new Campaign(SimulatorArguments.Parse(["--break", bug]).Run, first, last);
-        campaign.Run();
-        return campaign.Broken is [var broken, ..] ? broken.Seed : null;
     }
 
     private static ulong Fingerprint(int seed, RunSettings settings) =>

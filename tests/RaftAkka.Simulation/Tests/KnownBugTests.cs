@@ -1,0 +1,73 @@
+using RaftAkka.Simulation.Breaks;
+using RaftAkka.Simulation.Cli;
+using RaftAkka.Simulation.Workloads;
+using RaftAkka.TestKit.Runs;
+using Xunit.Abstractions;
+
+namespace RaftAkka.Simulation.Tests;
+
+/// <summary>The simulator finds each bug that <c>--break</c> plants.</summary>
+public sealed class KnownBugTests(ITestOutputHelper testOutput)
+{
+    private const ulong SeedsToCatchIn = 200;
+
+    // Where the search for a rare bug begins. An outdated seed only costs time, and the test's output
+    // then names a better one.
+    private static readonly Dictionary<string, ulong> LikelySeeds = new()
+    {
+        ["client-keeps-term"] = 30,
+        ["commit-old-term"] = 3,
+        ["commit-with-one-majority"] = 7,
+        ["hung-leader-stays"] = 17,
+        ["install-goes-backwards"] = 7,
+        ["learner-counts"] = 7,
+        ["read-without-quorum"] = 35,
+        ["removed-server-campaigns"] = 7,
+        ["session-by-index"] = 13,
+        ["skip-prev-check"] = 58,
+        ["slow-messages-lost"] = 5,
+        ["stale-ticket"] = 19,
+        ["stop-leaves-no-proof"] = 4,
+        ["twin-counts"] = 13,
+        ["two-changes-at-once"] = 3,
+        ["wiped-disk-votes"] = 39,
+    };
+
+    // A bug of the store has to break the promise that it is meant to test.
+    private static readonly Dictionary<string, string> Promises = new()
+    {
+        ["compaction-eats-delete"] = ModeledStore.WatchGuarantees,
+        ["compare-sees-own-writes"] = ModeledStore.MatchesModel,
+        ["fast-ticks"] = LeaseHolders.NeverEarly,
+        ["lease-expires-early"] = ModeledStore.MatchesModel,
+        ["revision-used-twice"] = ModeledStore.MatchesModel,
+        ["store-ignores-limit"] = ModeledStore.MatchesModel,
+        ["tokens-repeat"] = Disaster.TokensNeverRepeat,
+        ["watch-skips-after-install"] = ModeledStore.WatchGuarantees,
+    };
+
+    public static TheoryData<string> Bugs => [.. AllBreaks.Names.Union(Promises.Keys)];
+
+    [Theory, MemberData(nameof(Bugs))]
+    public void Every_known_bug_is_caught_within_two_hundred_seeds(string bug)
+    {
+        var likely = LikelySeeds.GetValueOrDefault(bug, 1ul);
+        Assert.InRange(likely, 1ul, SeedsToCatchIn);
+
+        var caught = FirstToCatch(bug, likely, SeedsToCatchIn)
+            ?? (likely > 1 ? FirstToCatch(bug, 1, likely - 1) : null);
+
+        Assert.NotNull(caught);
+        testOutput.WriteLine($"Seed {caught.Seed} catches {bug}.");
+        if (Promises.TryGetValue(bug, out var promise)) Assert.Equal(promise, caught.Violations[0].Promise);
+    }
+
+    // A second worker would mostly run a seed that is no longer needed.
+    private static RunResult? FirstToCatch(string bug, ulong first, ulong last)
+    {
+        var settings = SimulatorArguments.Parse(["--break", bug]).Run;
+        var campaign = new Campaign(settings, first, last) { Workers = 1 };
+        campaign.Run();
+        return campaign.Broken is [var broken, ..] ? broken : null;
+    }
+}
