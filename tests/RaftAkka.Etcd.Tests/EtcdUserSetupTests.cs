@@ -54,6 +54,21 @@ public sealed class EtcdUserSetupTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_endpoint_that_loses_its_quorum_still_logs_in_and_refuses()
+    {
+        _cluster = new EndpointCluster(servers: 2);
+        await _cluster.InitializeAsync();
+        await (await _cluster.Connect().EnableAuthAsync()).PutAsync("k");
+        var (caller, read) = (_cluster.Connect(), Prefix("k"));
+        read.Serializable = true;
+
+        await _cluster.StopAsync(1);
+
+        Assert.Equal(NoUser, await ErrorOf(caller.Keys.RangeAsync(read)));
+        Assert.Equal(1, (await (await caller.LogInAsync("root")).Keys.RangeAsync(read)).Count);
+    }
+
+    [Fact]
     public async Task A_restarted_endpoint_lets_nobody_in_before_it_knows_the_users()
     {
         var skipsAuth = false;

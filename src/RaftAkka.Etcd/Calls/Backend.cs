@@ -126,6 +126,22 @@ internal sealed class Backend : IAsyncDisposable
 
     public CancellationToken Stopping { get; }
 
+    /// <summary>Gets the leader's records. It waits for an election, but not for a lost quorum.</summary>
+    public async Task CatchUpAsync(CancellationToken stop)
+    {
+        using var wait = CancellationTokenSource.CreateLinkedTokenSource(stop, Member.Leaderless);
+        try
+        {
+            if (!wait.IsCancellationRequested) await Records.RefreshAsync(wait.Token);
+        }
+        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+        {
+            // The known records stay in effect.
+        }
+
+        Auth.Update();
+    }
+
     /// <summary>Ends streams, and calls that wait for a lock.</summary>
     public Task BeginStopAsync() => _stopping.CancelAsync();
 

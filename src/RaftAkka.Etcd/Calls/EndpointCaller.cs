@@ -42,8 +42,6 @@ internal sealed class EndpointCaller(
         }
     }
 
-    private bool HasLeader => backend.Member.View.Leader is not null;
-
     /// <summary>Settles the rights at the start of a call. Most calls do not wait here.</summary>
     /// <param name="admitsGuests">Whether the method checks its caller itself, and must not wait.</param>
     /// <param name="isUnguarded">Whether it acts without a request to the store.</param>
@@ -61,7 +59,12 @@ internal sealed class EndpointCaller(
             _rights = Find(backend, origin, token);
         }
 
-        if (HasLeader && (IsGuest || isUnguarded)) await RefreshAsync(stop);
+        if (IsGuest || isUnguarded)
+        {
+            await backend.CatchUpAsync(stop);
+            _rights = Find(backend, origin, token);
+        }
+
         if (IsGuest && !(admitsGuests && _rights.Refusal is not null)) throw _rights.Denial;
     }
 
@@ -89,7 +92,7 @@ internal sealed class EndpointCaller(
         Roles role, ReadOnlyMemory<byte> request, Func<ReadOnlyMemory<byte>, Task<ReadOnlyMemory<byte>>> send,
         CancellationToken stop)
     {
-        for (var mayLag = HasLeader; ; mayLag = false)
+        for (var mayLag = true; ; mayLag = false)
         {
             var (version, rights) = (backend.Auth.Update(), Rights);
             var isPermitted = rights.Permit(role, request.Span);
@@ -97,7 +100,7 @@ internal sealed class EndpointCaller(
             {
                 if (!isPermitted && (rights.User is null || !mayLag)) throw rights.Denial;
                 if (!mayLag) throw EtcdErrors.NoSpace;
-                await backend.Records.RefreshAsync(stop);
+                await backend.CatchUpAsync(stop);
                 continue;
             }
 

@@ -101,8 +101,8 @@ internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
     private async Task<AuthenticateResponse> AuthenticateAsync(AuthenticateRequest request, EndpointCall call)
     {
         // Without a leader, a watch or a serializable read still needs its token.
-        if (call.Backend.Member.View.Leader is not null || !call.Backend.Opened.IsCompletedSuccessfully)
-            await call.Caller.RefreshAsync(call.Aborted);
+        await call.Backend.Opened.WaitAsync(call.Timeout, call.Aborted);
+        await call.Backend.CatchUpAsync(call.Aborted);
         if (!All(call).Enabled) throw AuthErrors.Unmet("authentication is not enabled");
 
         var (name, origin) = (request.Name, call.Caller.Origin);
