@@ -44,7 +44,8 @@ public sealed class EtcdUserSetupTests : IAsyncLifetime
     {
         _cluster = new EndpointCluster(servers: 1)
         {
-            Rules = "", Configure = etcd => etcd.ClientCertificates = false,
+            Rules = "",
+            Configure = etcd => etcd.ClientCertificates = false,
         };
         await _cluster.InitializeAsync();
 

@@ -183,7 +183,8 @@ public sealed class EtcdUserTests(ClusterWithUsers cluster) : IClassFixture<Clus
         var ida = await cluster.Connect(1).LogInAsync("ida");
         var raise = new AlarmRequest
         {
-            Action = AlarmRequest.Types.AlarmAction.Activate, Alarm = AlarmType.Nospace,
+            Action = AlarmRequest.Types.AlarmAction.Activate,
+            Alarm = AlarmType.Nospace,
         };
 
         await Root.Users.UserRevokeRoleAsync(new() { Name = "ida", Role = "root" });

@@ -21,7 +21,9 @@ internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
         Read(Route("AuthStatus", "status") with { AdmitsGuests = true }, (AuthRequest _, EndpointCall call) =>
             new AuthStatusResponse
             {
-                Header = Header(call), Enabled = All(call).Enabled, AuthRevision = All(call).Revision + 1,
+                Header = Header(call),
+                Enabled = All(call).Enabled,
+                AuthRevision = All(call).Revision + 1,
             });
         Read(Route("UserList", "user/list"), (AuthRequest _, EndpointCall call) =>
             new AuthUsersResponse { Header = Header(call), Users = { Sorted(AsAdmin(call).Users.Keys) } });
@@ -90,11 +92,13 @@ internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
         var role = (isOwn ? All(call) : AsAdmin(call)).Role(request.Role);
         var everything = new Permission
         {
-            PermType = Permission.Types.Type.Readwrite, RangeEnd = ByteString.CopyFrom(0),
+            PermType = Permission.Types.Type.Readwrite,
+            RangeEnd = ByteString.CopyFrom(0),
         };
         return new()
         {
-            Header = Header(call), Perm = { request.Role == Rights.Root ? [everything] : role.Permissions },
+            Header = Header(call),
+            Perm = { request.Role == Rights.Root ? [everything] : role.Permissions },
         };
     }
 
