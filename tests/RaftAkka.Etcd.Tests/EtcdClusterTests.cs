@@ -74,6 +74,12 @@ public sealed class EtcdClusterTests : IAsyncLifetime
         Assert.Equal("Unavailable: etcdserver: no leader", await ErrorOf(strict.NextAsync()));
         Assert.Equal("""503 {"health":"false","reason":"RAFT NO LEADER"}""", await etcd.GetAsync("/health"));
         Assert.Contains("etcdserver: no leader", (await etcd.Maintenance.StatusAsync(new())).Errors);
+
+        // The endpoint's own server still serves all that the endpoint has reported.
+        var read = await etcd.Keys.RangeAsync(new(Prefix("count")) { Serializable = true });
+        Assert.Equal(acknowledged, read.Kvs[0].Version);
+        Assert.False((await watch.CreateAsync("count", new() { StartRevision = 1 })).Canceled);
+        Assert.Equal(events, await watch.EventsAsync(acknowledged));
     }
 
     [Fact]
@@ -150,6 +156,26 @@ public sealed class EtcdClusterTests : IAsyncLifetime
         var read = await _cluster.Connect().Keys.RangeAsync(new(Prefix("a")) { Serializable = true });
 
         Assert.Empty(read.Kvs);
+    }
+
+    [Fact]
+    public async Task Only_a_watcher_that_asks_is_told_of_its_progress()
+    {
+        _cluster = new(servers: 1) { Configure = etcd => etcd.ProgressInterval = TimeSpan.FromSeconds(0.1) };
+        await _cluster.InitializeAsync();
+        var etcd = _cluster.Connect();
+        using var watch = etcd.Watch();
+        await watch.CreateAsync("idle");
+        await watch.CreateAsync("idle", new() { ProgressNotify = true });
+
+        var revision = await etcd.PutAsync("other");
+
+        for (var told = 0L; told != revision;)
+        {
+            var response = await watch.NextAsync();
+            Assert.Equal((1, 0), (response.WatchId, response.Events.Count));
+            told = response.Header.Revision;
+        }
     }
 
     [Fact]

@@ -16,38 +16,51 @@ internal sealed class SerializableReads(LocalMember member, IRaftClient client, 
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(50);
 
+    // A server that restarts for a repair loses its queries.
+    private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(1);
+
     // An answer may be large, and no budget counts it before its call has it.
     private SemaphoreSlim Slots { get; } = new(16);
 
-    public async Task<ReadOnlyMemory<byte>> QueryAsync(
-        ReadOnlyMemory<byte> query, TimeSpan timeout, CancellationToken stop)
+    public Task<ReadOnlyMemory<byte>> QueryAsync(
+        ReadOnlyMemory<byte> query, TimeSpan timeout, CancellationToken stop) =>
+        QueryAsync(query, mayLag: false, timeout, stop);
+
+    /// <summary>Raises the floor to the own server's revision, and returns the floor.</summary>
+    public async Task<long> RevisionAsync(TimeSpan timeout, CancellationToken stop)
     {
-        if (await TryOwnAsync(query, timeout, stop) is { } answer) return answer;
+        var status = await QueryAsync(Request.Status(), mayLag: true, timeout, stop);
+        member.Floor.Raise(ReplyReader.FirstRevision(status));
+        return member.Revision;
+    }
+
+    private async Task<ReadOnlyMemory<byte>> QueryAsync(
+        ReadOnlyMemory<byte> query, bool mayLag, TimeSpan timeout, CancellationToken stop)
+    {
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var own = TryOwnAsync(query, mayLag, ended.Token);
+        await ((Task)own.WaitAsync(SilenceMax, stop)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (own.IsCompleted && await own is { } answer) return answer;
 
         // Without a leader, the own server may still catch up, with the entries that it has received.
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var fromLeader = AskLeaderAsync(query, timeout, ended.Token);
         try
         {
-            while (await Task.WhenAny(fromLeader, Task.Delay(RetryDelay, stop)) != fromLeader)
-                if (await TryOwnAsync(query, timeout, stop) is { } later) return later;
+            for (; await Task.WhenAny(fromLeader, own) != fromLeader; own = RetryAsync())
+                if (await own is { } later) return later;
             return await fromLeader;
         }
         finally
         {
             await ended.CancelAsync();
-            await ((Task)fromLeader).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.WhenAll((Task)fromLeader, own).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
-    }
 
-    /// <summary>Raises the floor to the store's revision, as far as that is known, and returns it.</summary>
-    public async Task<long> RevisionAsync(TimeSpan timeout, CancellationToken stop)
-    {
-        var status = opened.IsCompletedSuccessfully && member.View.Leader is null
-            ? await TryOwnAsync(Request.Status(), timeout, stop)
-            : await QueryAsync(Request.Status(), timeout, stop);
-        if (status is { } known) member.Floor.Raise(ReplyReader.FirstRevision(known));
-        return member.Revision;
+        async Task<ReadOnlyMemory<byte>?> RetryAsync()
+        {
+            await Task.Delay(RetryDelay, ended.Token);
+            return await TryOwnAsync(query, mayLag, ended.Token);
+        }
     }
 
     private async Task<ReadOnlyMemory<byte>> AskLeaderAsync(
@@ -58,8 +71,9 @@ internal sealed class SerializableReads(LocalMember member, IRaftClient client, 
             () => client.QueryAsync(query, ReadConsistency.Linearizable, timeout, stop));
     }
 
+    // It needs no time limit, because the query to the leader has one.
     private async Task<ReadOnlyMemory<byte>?> TryOwnAsync(
-        ReadOnlyMemory<byte> query, TimeSpan timeout, CancellationToken stop)
+        ReadOnlyMemory<byte> query, bool mayLag, CancellationToken stop)
     {
         var (isOpen, floor) = (opened.IsCompletedSuccessfully, member.Revision);
         if ((!isOpen && !member.Leaderless.IsCancellationRequested) || await AskAsync(query) is not { } answer)
@@ -68,7 +82,7 @@ internal sealed class SerializableReads(LocalMember member, IRaftClient client, 
         // A restarted server has only its last snapshot until a leader commits its log again. Only a server
         // that has never had a leader cannot have reported more.
         if (!isOpen && (await member.StatusAsync(stop)).View.Term != Term.Zero) return null;
-        if (RevisionFloor.IsRecent(query, answer, floor)) return answer;
+        if (mayLag || RevisionFloor.IsRecent(query, answer, floor)) return answer;
 
         // This refusal does not name the state's revision.
         return ReplyReader.Status(answer) == ReplyStatus.FutureRevision
@@ -78,10 +92,11 @@ internal sealed class SerializableReads(LocalMember member, IRaftClient client, 
 
         async Task<ReadOnlyMemory<byte>?> AskAsync(ReadOnlyMemory<byte> request)
         {
-            if (!await Slots.WaitAsync(timeout, stop)) throw EtcdErrors.TimedOut;
+            await Slots.WaitAsync(stop);
             try
             {
-                return await member.TryQueryAsync(request, ReadConsistency.Stale, timeout, stop);
+                return await member.TryQueryAsync(
+                    request, ReadConsistency.Stale, Timeout.InfiniteTimeSpan, stop);
             }
             finally
             {
