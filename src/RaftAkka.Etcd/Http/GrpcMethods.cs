@@ -88,6 +88,7 @@ internal sealed class GrpcMethods(CallMetrics metrics)
             async Task<TRequest?> ReadAsync(CancellationToken stop)
             {
                 memory.Release();
+                if (await GrpcRequests.IsResetAsync(context.GetHttpContext(), stop)) return null;
                 if (!await requests.MoveNext(stop)) return null;
 
                 memory.Add(EndpointCall.Copies * requests.Current.Value!.Length);

@@ -28,6 +28,21 @@ internal static class GrpcRequests
         else if (call.IsGuest) throw EtcdErrors.RequestTooLarge;
     }
 
+    /// <summary>
+    /// Waits until a stream has more to read, or its client has reset it. Most streams end so, and passing
+    /// that exception through gRPC and all callers would cost more than a whole renewal.
+    /// </summary>
+    public static async ValueTask<bool> IsResetAsync(HttpContext http, CancellationToken stop)
+    {
+        var read = http.Request.BodyReader.ReadAsync(stop).AsTask();
+        await ((Task)read).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (read.Exception?.InnerException is IOException) return true;
+        if (read.IsCanceled && http.RequestAborted.IsCancellationRequested) return true;
+
+        http.Request.BodyReader.AdvanceTo((await read).Buffer.Start);
+        return false;
+    }
+
     /// <summary>Parses a request, and empties its box. Unknown fields are dropped.</summary>
     /// <param name="payload">The bytes.</param>
     /// <param name="reserve">Takes the memory for the nested messages, before they are created.</param>

@@ -1,4 +1,3 @@
-using System.Threading.Channels;
 using RaftAkka.Etcd.Calls;
 using RaftAkka.Etcd.Proto;
 using RaftAkka.KeyValue.Data;
@@ -13,6 +12,10 @@ internal static class LeaseService
 
     // A client renews all its leases on one stream. Renewals in flight together share a write to the disk.
     private const int RenewalsInFlightMax = 128;
+
+    // The memory of a stream covers a few renewals. It gets no more while other streams could lack memory.
+    private const int CoveredRenewals = 4;
+    private const int RenewalBytes = 2048;
 
     public static async Task<LeaseGrantResponse> GrantAsync(LeaseGrantRequest request, EndpointCall call)
     {
@@ -58,33 +61,39 @@ internal static class LeaseService
         CallStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse> stream, EndpointCall call,
         CancellationToken stop)
     {
-        var renewals = Channel.CreateBounded<Task<LeaseKeepAliveResponse>>(RenewalsInFlightMax);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var reading = ReadAsync(ended.Token);
+        var (answers, last, memory) = (new Queue<Task>(), Task.CompletedTask, call.Backend.Renewals);
         try
         {
-            await foreach (var renewal in renewals.Reader.ReadAllAsync(stop))
-                await stream.WriteAsync(await renewal);
+            while (await stream.ReadAsync(ended.Token) is { } request)
+            {
+                var max = memory.Used < memory.Max / 2 ? RenewalsInFlightMax : CoveredRenewals;
+                while (answers.TryPeek(out var oldest) && (oldest.IsCompleted || answers.Count >= max))
+                    await answers.Dequeue();
+                answers.Enqueue(last = AnswerAsync(request.ID, last, answers.Count >= CoveredRenewals));
+            }
         }
         finally
         {
-            await ended.CancelAsync();
-            await reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await last;   // If its failure has canceled the read, the caller gets that failure.
         }
 
-        await reading;
-
-        async Task ReadAsync(CancellationToken token)
+        async Task AnswerAsync(long id, Task earlier, bool isCounted)
         {
+            if (isCounted) call.Charge(RenewalBytes);
             try
             {
-                while (await stream.ReadAsync(token) is { } request)
-                    await renewals.Writer.WriteAsync(RenewAsync(request.ID, call, token), token);
+                var renewal = RenewAsync(id, call, ended.Token);
+                await earlier;
+                await stream.WriteAsync(await renewal);
             }
-            finally
+            catch
             {
-                renewals.Writer.Complete();
+                await ended.CancelAsync();
+                throw;
             }
+
+            if (isCounted) call.Release(RenewalBytes);
         }
     }
 
