@@ -30,6 +30,14 @@ internal sealed class WatchProgress(WatchQuery query)
         return query.WithProgress && isNews ? [new RevisionChanges(Cursor.After, [])] : [];
     }
 
+    /// <summary>Takes the held changes except the last one, whose previous entry may follow.</summary>
+    public IReadOnlyList<KeyValueChange> TakePart()
+    {
+        var part = _held[..Math.Max(0, _held.Count - 1)];
+        _held.RemoveRange(0, part.Count);
+        return part;
+    }
+
     private bool TryHold(IReadOnlyList<WatchItem> items)
     {
         foreach (var (kind, entry) in items)

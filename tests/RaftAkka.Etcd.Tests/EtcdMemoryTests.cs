@@ -37,6 +37,35 @@ public sealed class EtcdMemoryTests : IAsyncLifetime
         Assert.Equal(answers.Length, (await etcd.Keys.RangeAsync(Prefix("count"))).Kvs[0].Version);
     }
 
+    // The revision counts as 32 MiB for each watcher, and all events of a stream may take 12.
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task A_revision_beyond_the_memory_reaches_each_watcher_whole_and_in_order(bool fragment)
+    {
+        var (etcd, keys) = (_cluster.Connect(), Enumerable.Range(10, 20).Select(key => $"a/{key}").ToList());
+        var lease = await etcd.GrantAsync();
+        foreach (var key in keys) await etcd.PutAsync(key, key.PadRight(420_000), lease);
+        using var watch = etcd.Watch();
+        for (var watcher = 0; watcher < 2; watcher++)
+            await watch.CreateAsync("a/", new() { PrevKv = true, Fragment = fragment });
+
+        var revision = (await etcd.Leases.LeaseRevokeAsync(new() { ID = lease })).Header.Revision;
+        await etcd.PutAsync("a/next");
+
+        var seen = new List<string>[] { [], [] };
+        while (seen.Any(events => events is not [.., "a/next "]))
+        {
+            var response = await watch.NextAsync();
+            var events = seen[response.WatchId];
+            events.AddRange(response.Events.Select(
+                one => $"{one.Kv.Key.ToStringUtf8()} {one.PrevKv?.Value.ToStringUtf8().TrimEnd()}"));
+            Assert.InRange(response.Header.Revision, revision, revision + 1);
+            Assert.Equal(events.Count < keys.Count, response.Fragment);
+            if (fragment) Assert.InRange(response.CalculateSize(), 0, 2 << 20);
+        }
+
+        Assert.All(seen, events => Assert.Equal([.. keys.Select(key => $"{key} {key}"), "a/next "], events));
+    }
+
     [Fact]
     public async Task Watchers_up_to_their_limit_leave_room_for_events_renewals_and_other_calls()
     {

@@ -4,6 +4,7 @@ Arguments name the steps to run; by default all."""
 import base64
 import collections
 import contextlib
+import http.client
 import json
 import socket
 import ssl
@@ -262,6 +263,29 @@ def a_full_store_is_listed() -> str:
     return f"{count} values of 20 KB"
 
 
+def one_large_delete_is_watched() -> str:
+    """As Kubernetes watches: with previous values, and without fragments."""
+    expected = [(f"gone/{number:03}".encode(), bytes([number]) * 100_000) for number in range(120)]
+    for key, value in expected:
+        put(key.decode(), value).result()
+    create = etcdrpc.WatchCreateRequest(key=b"gone/", range_end=b"gone0", prev_kv=True)
+    stream = etcdrpc.WatchStub(channel()).Watch(iter([etcdrpc.WatchRequest(create_request=create)] * 3), 120)
+    watch = {"create_request": {"key": encoded("gone/"), "range_end": encoded("gone0"), "prev_kv": True}}
+    lines = http.client.HTTPResponse(connection := post_without_reading("/v3/watch", json.dumps(watch)))
+    lines.begin()
+    assert all(next(stream).created for _ in range(3)) and b"created" in lines.readline()
+    with ThreadPoolExecutor(1) as thread:
+        line = thread.submit(lines.readline)
+        keys.DeleteRange(etcdrpc.DeleteRangeRequest(key=b"gone/", range_end=b"gone0"), timeout=60)
+        for _ in range(3):
+            assert [(one.kv.key, one.prev_kv.value) for one in next(stream).events] == expected
+        events = json.loads(line.result())["result"]["events"]
+    assert [base64.b64decode(one["prev_kv"]["value"]) for one in events] == [value for _, value in expected]
+    stream.cancel()
+    connection.close()
+    return "12 MB in one response"
+
+
 def many_connections() -> None:
     connections = [socket.create_connection(("127.0.0.1", port), timeout=30) for _ in range(600)]
     assert connections[-1].recv(1) == b""
@@ -285,8 +309,8 @@ with Stage() as stage:
                  unknown_fields, tiny_nested_messages, small_answers_that_nobody_reads,
                  refusals_and_pages_that_nobody_reads, large_headers, unfinished_requests,
                  requests_that_the_server_does_not_read, renewals_whose_answers_nobody_reads,
-                 an_observer_does_not_end_its_connection, callers_without_a_role, a_full_store_is_listed,
-                 many_connections, the_server_still_serves):
+                 an_observer_does_not_end_its_connection, callers_without_a_role, one_large_delete_is_watched,
+                 a_full_store_is_listed, many_connections, the_server_still_serves):
         if sys.argv[1:] and step.__name__ not in sys.argv:
             continue
         stage.check(step)

@@ -36,6 +36,7 @@ internal sealed class EndpointCall(
     private long _held;
     private bool _hasAnswerSlot;
     private bool _isPart;
+    private bool _isPrepaid;
 
     public Backend Backend => backend;
 
@@ -87,6 +88,21 @@ internal sealed class EndpointCall(
     /// <summary>A part of a stream's work, with the same rights, whose memory is returned earlier.</summary>
     public EndpointCall Part(MemoryBudget? budget = null) =>
         new(backend, caller, budget ?? backend.Streams, aborted) { _isPart = true };
+
+    /// <summary>A part that reads one page at a time, after <see cref="HoldPageAsync"/>.</summary>
+    public EndpointCall Prepaid()
+    {
+        var part = Part();
+        part._isPrepaid = true;
+        return part;
+    }
+
+    /// <summary>Waits for the memory of a page of events, which can be the largest value.</summary>
+    public async Task HoldPageAsync(CancellationToken stop)
+    {
+        var bytes = Math.Min(KeyValueLimits.ValueBytesMax, memory.Max / 2 / Copies);
+        while (!TryHoldEvents(bytes)) await WaitForRoomAsync(Copies * bytes, stop);
+    }
 
     /// <summary>Links everything that ends a lasting call.</summary>
     public CancellationTokenSource LinkEnds(bool withRights = true) =>
@@ -193,8 +209,8 @@ internal sealed class EndpointCall(
 
             // The size of a call or a watcher includes a small answer.
             var bytes = (long)Copies * answer.Length;
-            if (answer.Length < UncountedBytesMax || ((!_isPart || IsFair(bytes)) && TryReserve(bytes)))
-                return answer;
+            if (_isPrepaid || answer.Length < UncountedBytesMax) return answer;
+            if ((!_isPart || IsFair(bytes)) && TryReserve(bytes)) return answer;
 
             // A watcher waits. So does a call that has written, which its caller must not repeat.
             if (!_isPart && !WaitsForMemory) throw EtcdErrors.TooManyRequests;

@@ -1,3 +1,4 @@
+using Grpc.Core;
 using RaftAkka.Etcd.Calls;
 using RaftAkka.Etcd.Proto;
 using RaftAkka.KeyValue.Data;
@@ -10,7 +11,9 @@ namespace RaftAkka.Etcd.Services;
 /// <param name="request">What it watches.</param>
 /// <param name="query">The same for the store, with the first revision.</param>
 /// <param name="call">Its rights and its memory.</param>
-internal sealed class EtcdWatcher(long id, WatchCreateRequest request, WatchQuery query, EndpointCall call)
+/// <param name="responses">The stream.</param>
+internal sealed class EtcdWatcher(
+    long id, WatchCreateRequest request, WatchQuery query, EndpointCall call, WatchResponses responses)
     : IDisposable
 {
     // Responses stay far below the 4 MB that gRPC clients accept by default, unless one revision is larger.
@@ -20,8 +23,12 @@ internal sealed class EtcdWatcher(long id, WatchCreateRequest request, WatchQuer
     private readonly LocalWatch _watch = new(call, query, isRunning: request.StartRevision == 0)
     {
         ReadAheadBytes = request.Fragment ? call.Backend.Streams.Max / 8 : 0,
+        ReadsPages = true,
     };
 
+    private LongList? _longList;
+    private WatchResponse? _batch;
+    private long _batchBytes;
     private volatile bool _hasSentEvents;
     private long _progressDue = long.MaxValue;
 
@@ -36,12 +43,13 @@ internal sealed class EtcdWatcher(long id, WatchCreateRequest request, WatchQuer
         : null;
 
     /// <summary>Sends events until the token is canceled or the store ends the watch.</summary>
-    public async Task RunAsync(WatchResponses responses, CancellationToken stop)
+    public async Task RunAsync(CancellationToken stop)
     {
         while (true)
         {
             await _watch.WaitAsync(stop);
-            await responses.AdvanceAsync(Cursor, _watch.Take, ResponsesUntil, stop);
+            if (_watch.LongRevision is { } revision) await PrepareAsync(revision, stop);
+            await responses.AdvanceAsync(Cursor, _watch.Take, SendUntilAsync, stop);
             call.Release(call.Held);
         }
     }
@@ -61,32 +69,78 @@ internal sealed class EtcdWatcher(long id, WatchCreateRequest request, WatchQuer
 
     public void Dispose() => _watch.Dispose();
 
-    private IEnumerable<WatchResponse> ResponsesUntil(long until)
+    // The memory comes first, because the stream's other watchers keep theirs while this one writes.
+    private async Task PrepareAsync(long revision, CancellationToken stop)
     {
-        var (changes, response, bytes, reached) = (_watch.Changes, new WatchResponse(), 0L, 0L);
-        while (changes.TryPeek(out var change) && change.Revision <= until)
+        call.Release(call.Held);
+        await call.HoldPageAsync(stop);
+        if (request.Fragment) return;
+
+        // Canceling a watcher in the middle of a message would break its whole stream.
+        _longList = await LongList.MeasureAsync(PagesOf(revision, stop)) with
         {
-            changes.Dequeue();
-            if (change.IsDelete && request.Filters.Contains(FilterType.Nodelete)) continue;
+            Parts = PagesOf(revision, call.Aborted),
+        };
+        if (_longList.Bytes > int.MaxValue - BatchBytesMax)
+            throw EtcdErrors.Of(StatusCode.ResourceExhausted, "raftakka: gRPC ends at 2 GiB. Use fragments.");
+    }
 
-            var added = KeyResponses.Change(change);
-            var size = added.CalculateSize();
-            if (request.Fragment
-                ? bytes > 0 && bytes + size > call.Backend.Options.RequestBytesMax
-                : bytes >= BatchBytesMax && change.Revision > reached)
-            {
-                response.Fragment = request.Fragment;
-                yield return Finish(response, reached);
-                (response, bytes) = (new WatchResponse(), 0);
-            }
+    private IAsyncEnumerable<WatchResponse> PagesOf(long revision, CancellationToken stop) =>
+        call.Prepaid().Store.ReadRevisionAsync(query with { From = revision }, stop).Select(
+            page => new WatchResponse { Events = { page.Where(IsWanted).Select(KeyResponses.Change) } });
 
-            response.Events.Add(added);
-            (bytes, reached, _hasSentEvents) = (bytes + size, change.Revision, true);
-        }
+    private bool IsWanted(KeyValueChange change) =>
+        !change.IsDelete || !request.Filters.Contains(FilterType.Nodelete);
+
+    private async Task SendUntilAsync(long until)
+    {
+        if (_watch.LongRevision is { } revision && revision <= until) await SendLongAsync(revision);
+        while (_watch.Changes.TryPeek(out var change) && change.Revision <= until)
+            if (IsWanted(_watch.Changes.Dequeue())) await AddAsync(KeyResponses.Change(change));
 
         var isProgressDue = until >= Volatile.Read(ref _progressDue);
         if (isProgressDue) Volatile.Write(ref _progressDue, long.MaxValue);
-        if (bytes > 0 || isProgressDue) yield return Finish(response, bytes > 0 ? reached : until);
+        if (_batch is not null) await FlushAsync(isFragment: false);
+        else if (isProgressDue) await responses.SendAsync(Finish(new(), until));
+    }
+
+    private async Task SendLongAsync(long revision)
+    {
+        (_watch.LongRevision, _hasSentEvents) = (null, true);
+        try
+        {
+            if (request.Fragment)
+                await foreach (var added in PagesOf(revision, call.Aborted).SelectMany(page => page.Events))
+                    await AddAsync(added);
+            else if (_longList!.Bytes > 0)
+                await responses.SendAsync(Finish(new(), revision), _longList);
+        }
+        catch (Exception failure) when (EtcdErrors.From(failure) is { } error)
+        {
+            // A client would take the end of its watcher for the last fragment. It repeats a broken stream.
+            throw EtcdErrors.Of(
+                StatusCode.Unavailable, $"raftakka: revision {revision} broke off: {error.Status.Detail}");
+        }
+    }
+
+    private async ValueTask AddAsync(Event added)
+    {
+        var size = added.CalculateSize();
+        if (_batch is { Events: [.., var last] } && (request.Fragment
+            ? _batchBytes + size > call.Backend.Options.RequestBytesMax
+                || _batch.Events.Count == KeyValueLimits.PageEntriesMax
+            : _batchBytes >= BatchBytesMax && added.Kv.ModRevision > last.Kv.ModRevision))
+            await FlushAsync(request.Fragment);
+
+        (_batch ??= new()).Events.Add(added);
+        _batchBytes += size;
+    }
+
+    private Task FlushAsync(bool isFragment)
+    {
+        var batch = _batch!;
+        (batch.Fragment, _batch, _batchBytes, _hasSentEvents) = (isFragment, null, 0, true);
+        return responses.SendAsync(Finish(batch, batch.Events[^1].Kv.ModRevision));
     }
 
     private WatchResponse Finish(WatchResponse response, long revision)

@@ -22,6 +22,12 @@ internal sealed class LocalWatch(EndpointCall call, WatchQuery query, bool isRun
     /// <summary>It reads further pages of the history while its call holds fewer bytes.</summary>
     public long ReadAheadBytes { get; init; }
 
+    /// <summary>Whether the owner can read a revision page by page, when memory is short.</summary>
+    public bool ReadsPages { get; init; }
+
+    /// <summary>Such a revision, which precedes all changes. The owner resets it.</summary>
+    public long? LongRevision { get; set; }
+
     /// <summary>Waits until <see cref="Take"/> may have something new.</summary>
     public async Task WaitAsync(CancellationToken stop)
     {
@@ -32,9 +38,16 @@ internal sealed class LocalWatch(EndpointCall call, WatchQuery query, bool isRun
             if (Changes.Count == 0) call.Release(call.Held);
             try
             {
-                _subscription.OnRead(
-                    await call.Store.ReadChangesAsync(query with { From = from }, isRunning, Changes, stop));
+                var rest = query with { From = from };
+                var through = await call.Store.ReadChangesAsync(rest, isRunning, Changes, OnPage, stop);
                 isRunning = true;
+                if (through is null && Changes.Count > 0) return;
+
+                _subscription.OnRead(through ?? from);
+                if (through is not null) continue;
+
+                LongRevision = from;
+                return;
             }
             catch (QueryFailedException failed) when (!failed.IsFinal && !stop.IsCancellationRequested)
             {
@@ -68,4 +81,12 @@ internal sealed class LocalWatch(EndpointCall call, WatchQuery query, bool isRun
     public void Reach(long revision) => _subscription.Reach(revision);
 
     public void Dispose() => _subscription.Dispose();
+
+    // Watchers only collect the pages of a revision while few events are unsent, so none blocks another.
+    private bool OnPage(int items)
+    {
+        call.Charge(EndpointCall.ItemBytes * items);
+        var (all, open) = (call.Backend.Streams, call.Backend.OpenStreams);
+        return !ReadsPages || all.Used - open.Used <= all.Max / 8;
+    }
 }

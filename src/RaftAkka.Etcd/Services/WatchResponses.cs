@@ -35,11 +35,10 @@ internal sealed class WatchResponses(CallStream<WatchRequest, WatchResponse> str
     /// Gets the watcher's changes, and returns that revision. It runs when the watcher may write, so the
     /// watchers of a slow client hold no memory while they wait.
     /// </param>
-    /// <param name="take">Removes the watcher's responses up to a revision, and returns them.</param>
+    /// <param name="send">Writes the watcher's responses up to a revision.</param>
     /// <param name="stop">Ends the wait.</param>
     public async Task AdvanceAsync(
-        WatcherCursor cursor, Func<long> fetch, Func<long, IEnumerable<WatchResponse>> take,
-        CancellationToken stop)
+        WatcherCursor cursor, Func<long> fetch, Func<long, Task> send, CancellationToken stop)
     {
         for (long? through = null; ;)
         {
@@ -49,12 +48,7 @@ internal sealed class WatchResponses(CallStream<WatchRequest, WatchResponse> str
             {
                 (barrier, through) = (_barrier, through ?? fetch());
                 var until = Math.Min(through.Value, barrier?.Revision ?? long.MaxValue);
-                foreach (var response in take(until))
-                {
-                    _latest = Math.Max(_latest, response.Header.Revision);
-                    await stream.WriteAsync(response);
-                }
-
+                await send(until);
                 cursor.AdvanceTo(until);
                 if (until == through) return;
             }
@@ -65,6 +59,13 @@ internal sealed class WatchResponses(CallStream<WatchRequest, WatchResponse> str
 
             await barrier!.Lifted.Task.WaitAsync(stop);
         }
+    }
+
+    /// <summary>Writes a response from within <see cref="AdvanceAsync"/>.</summary>
+    public Task SendAsync(WatchResponse response, LongList? rest = null)
+    {
+        _latest = Math.Max(_latest, response.Header.Revision);
+        return stream.WriteAsync(response, rest);
     }
 
     /// <summary>Holds back events after a revision until <see cref="Resume"/>.</summary>

@@ -108,8 +108,8 @@ internal sealed class WatchService : IDisposable
 
         var memory = _call.Part(_events);
         query = query with { From = request.StartRevision > 0 ? request.StartRevision : revision + 1 };
-        var running = new Running(new EtcdWatcher(id, request, query, memory), memory, cost, _ended.Token);
-        _watchers[id] = running;
+        var watcher = new EtcdWatcher(id, request, query, memory, _responses);
+        var running = _watchers[id] = new Running(watcher, memory, cost, _ended.Token);
         running.Done = RunAsync(id, running);
 
         var interval = _call.Backend.Options.ProgressInterval;
@@ -166,12 +166,12 @@ internal sealed class WatchService : IDisposable
     }
 
     // Returns the last response of a watcher that the store has ended.
-    private async Task<WatchResponse?> WatchAsync(Running running)
+    private static async Task<WatchResponse?> WatchAsync(Running running)
     {
         using var watcher = running.Watcher;
         try
         {
-            await watcher.RunAsync(_responses, running.Stopping);
+            await watcher.RunAsync(running.Stopping);
             return null;
         }
         catch (OperationCanceledException) when (running.Stopping.IsCancellationRequested)
@@ -195,7 +195,7 @@ internal sealed class WatchService : IDisposable
     {
         if (!_watchers.TryGetValue(id, out var running)) return;
 
-        running.Dispose();
+        running.Stop();
         await running.Done;
         if (running.HasSentEnd || _failed.Task.IsCompleted) return;
 
@@ -253,11 +253,12 @@ internal sealed class WatchService : IDisposable
 
         public bool HasSentEnd { get; set; }
 
-        // A source without a timer needs no disposal, so both the stream and the watcher can call this.
+        // A source without a timer needs no disposal, so the stream can call this at any time.
+        public void Stop() => _stop.Cancel();
+
         public void Dispose()
         {
             _ended.Unregister();
-            _stop.Cancel();
             _memory.Dispose();
         }
     }

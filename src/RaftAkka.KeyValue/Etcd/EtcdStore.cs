@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using RaftAkka.Client;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Wire;
@@ -151,23 +152,27 @@ internal sealed class EtcdStore(IRaftClient raft)
     /// <param name="query">The changes. The store has reached its first revision.</param>
     /// <param name="isRunning">As in <see cref="WatchRequest.IsRunning"/>.</param>
     /// <param name="changes">Gets the changes.</param>
+    /// <param name="onPage">Gets the number of items in a page, and says whether to read on.</param>
     /// <param name="stop">Ends the call.</param>
-    /// <returns>The revision up to which there are no others.</returns>
-    public async Task<long> ReadChangesAsync(
-        WatchQuery query, bool isRunning, Queue<KeyValueChange> changes, CancellationToken stop)
+    /// <returns>The revision up to which there are no others; null if the first has more pages.</returns>
+    public async Task<long?> ReadChangesAsync(
+        WatchQuery query, bool isRunning, Queue<KeyValueChange> changes, Predicate<int> onPage,
+        CancellationToken stop)
     {
         var progress = new WatchProgress(query);
         IReadOnlyList<RevisionChanges> revisions;
-        do
+        while (true)
         {
             var request = new WatchRequest(query, progress.Cursor)
             {
                 IsRunning = isRunning || progress.Cursor.Skipped > 0,
             };
-            revisions = progress.Take(await ReadAsync(request, stop).ConfigureAwait(false))
-                ?? throw KeyValueClient.NoAnswerTo("a watch");
+            var page = await ReadAsync(request, stop).ConfigureAwait(false);
+            revisions = progress.Take(page) ?? throw KeyValueClient.NoAnswerTo("a watch");
+            var mayContinue = onPage(page.Items.Count);
+            if (progress.Cursor.After >= query.From || progress.Cursor.Skipped == 0) break;
+            if (!mayContinue) return null;
         }
-        while (progress.Cursor.After < query.From && progress.Cursor.Skipped > 0);
 
         // As in etcd, a compaction removes the values before its revision. Kubernetes expects that.
         var lacksPrevious = !isRunning && revisions is [var first, ..] && first.Revision == query.From
@@ -177,6 +182,19 @@ internal sealed class EtcdStore(IRaftClient raft)
             changes.Enqueue(
                 lacksPrevious && change.Revision == query.From ? change with { Previous = null } : change);
         return progress.Cursor.After;
+    }
+
+    /// <summary>Reads the first revision of a watch, which has changes for it, page by page.</summary>
+    public async IAsyncEnumerable<IReadOnlyList<KeyValueChange>> ReadRevisionAsync(
+        WatchQuery query, [EnumeratorCancellation] CancellationToken stop)
+    {
+        for (var progress = new WatchProgress(query); progress.Cursor.After < query.From;)
+        {
+            var request = new WatchRequest(query, progress.Cursor) { IsRunning = true };
+            var whole = progress.Take(await ReadAsync(request, stop).ConfigureAwait(false))
+                ?? throw KeyValueClient.NoAnswerTo("a watch");
+            yield return whole is [var rest, ..] ? rest.Changes : progress.TakePart();
+        }
     }
 
     /// <summary>Grants a lease, with a random id unless one is given.</summary>

@@ -200,7 +200,7 @@ public sealed class ChangeFeedTests : EtcdStory
             $"{change.Revision} {change.Kind} {change.KeyText} {change.Previous?.ModRevision}";
 
         private long Read(long from, Queue<KeyValueChange> changes) => store
-            .ReadChangesAsync(query with { From = from }, isRunning: true, changes, default)
-            .GetAwaiter().GetResult();
+            .ReadChangesAsync(query with { From = from }, isRunning: true, changes, _ => true, default)
+            .GetAwaiter().GetResult()!.Value;
     }
 }

@@ -47,7 +47,7 @@ public abstract class EtcdStory
     private protected async Task<RevisionChanges> FirstAsync(WatchQuery query, bool isRunning = false)
     {
         var changes = new Queue<KeyValueChange>();
-        await Etcd.ReadChangesAsync(query, isRunning, changes, default);
+        await Etcd.ReadChangesAsync(query, isRunning, changes, _ => true, default);
         var first = changes.Peek().Revision;
         return new RevisionChanges(first, [.. changes.TakeWhile(change => change.Revision == first)]);
     }
