@@ -1,6 +1,6 @@
 """Compares RaftAkka with etcd through etcd's Go client (speed.go), in alternating pairs of runs.
 
-Three servers each, with default settings. PAIRS (default 3) counts the pairs after one that warms up, and
+Three servers each, with default settings. PAIRS (default 3) counts the pairs after two that warm up, and
 WORKLOADS selects some by name. It prints medians, and judges nothing: rates need an idle machine.
 """
 import os
@@ -54,10 +54,10 @@ with Stage() as stage:
     print(f"{'':12}{'RaftAkka':>11}{'etcd':>9}{'':20}{'RaftAkka':>11}{'etcd':>7}")
     for name in os.environ.get("WORKLOADS", " ".join(OPERATIONS)).split():
         pairs = []
-        for number in range(1 + int(os.environ.get("PAIRS", "3"))):
+        for number in range(2 + int(os.environ.get("PAIRS", "3"))):
             runs = {one: measure(one, name) for one in ((ours, theirs) if number % 2 == 0 else (theirs, ours))}
             pairs.append((*runs[ours], *runs[theirs]))
-        ratios = [pair[0] / pair[2] for pair in pairs[1:]]
-        our_rate, our_cpu, their_rate, their_cpu = map(statistics.median, zip(*pairs[1:]))
+        ratios = [pair[0] / pair[2] for pair in pairs[2:]]
+        our_rate, our_cpu, their_rate, their_cpu = map(statistics.median, zip(*pairs[2:]))
         print(f"{name:12}{our_rate:11.0f}{their_rate:9.0f}{statistics.median(ratios):7.2f}"
               f"{f'{min(ratios):.2f}-{max(ratios):.2f}':>13}{our_cpu:11.0f}{their_cpu:7.0f}")
