@@ -23,7 +23,11 @@ public sealed class DuplicateKeysTests
         Operation[] nested =
         [
             .. Enumerable.Range(0, 50_000).Select(key => Operation.Run(
-                new Transaction { Then = [Operation.Put($"{key}", "a")], Else = [Operation.Put($"{key}", "b")] })),
+                new Transaction
+                {
+                    Then = [Operation.Put($"{key}", "a")],
+                    Else = [Operation.Put($"{key}", "b")],
+                })),
         ];
 
         Assert.False(DuplicateKeys.AreIn(new Transaction { Then = [.. nested, Operation.Delete("x")] }));

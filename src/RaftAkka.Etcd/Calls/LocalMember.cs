@@ -90,7 +90,8 @@ internal sealed class LocalMember : IRaftClient, IDisposable
         var limit = timeout ?? _timeout;
         for (var began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began) < limit;)
         {
-            if (await TryQueryAsync(query, consistency, limit, cancellationToken) is { } answer) return answer;
+            if (await TryQueryAsync(query, consistency, limit, cancellationToken) is { } answer)
+                return answer;
 
             // The server refuses queries while it recovers its log, and linearizable ones during an election.
             await Task.Delay(RetryDelay, cancellationToken);

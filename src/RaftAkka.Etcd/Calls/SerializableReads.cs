@@ -76,8 +76,8 @@ internal sealed class SerializableReads(LocalMember member, IRaftClient client, 
         ReadOnlyMemory<byte> query, bool mayLag, CancellationToken stop)
     {
         var (isOpen, floor) = (opened.IsCompletedSuccessfully, member.Revision);
-        if ((!isOpen && !member.Leaderless.IsCancellationRequested) || await AskAsync(query) is not { } answer)
-            return null;
+        if (!isOpen && !member.Leaderless.IsCancellationRequested) return null;
+        if (await AskAsync(query) is not { } answer) return null;
 
         // A restarted server has only its last snapshot until a leader commits its log again. Only a server
         // that has never had a leader cannot have reported more.

@@ -79,7 +79,8 @@ internal sealed class WatchService : IDisposable
     {
         var key = request.Key.IsEmpty ? ByteString.CopyFrom(0) : request.Key;
         var keys = KeyRequests.Keys(key, request.RangeEnd);
-        var query = new WatchQuery(keys) { Only = EtcdWatcher.KindOf(request), WithPrevious = request.PrevKv };
+        var query =
+            new WatchQuery(keys) { Only = EtcdWatcher.KindOf(request), WithPrevious = request.PrevKv };
         var cost = WatcherBytes + (EndpointCall.Copies * request.CalculateSize());
         var (revision, refusal) = (_call.Backend.Member.Revision, (string?)null);
         try

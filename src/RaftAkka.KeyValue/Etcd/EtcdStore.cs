@@ -244,7 +244,8 @@ internal sealed class EtcdStore(IRaftClient raft)
     private async Task<bool> IsCompactedAsync(KeyRange keys, long revision, CancellationToken stop)
     {
         var watch = new WatchRequest(new(KeyRange.Between(keys.First, keys.First)), new(revision - 1));
-        return ReplyReader.Status(await QueryAsync(watch, stop).ConfigureAwait(false)) == ReplyStatus.Compacted;
+        var reply = await QueryAsync(watch, stop).ConfigureAwait(false);
+        return ReplyReader.Status(reply) == ReplyStatus.Compacted;
     }
 
     private Task<ReadOnlyMemory<byte>> QueryAsync(WatchRequest watch, CancellationToken stop) =>

@@ -5,8 +5,8 @@ using RaftAkka.KeyValue.Storage;
 namespace RaftAkka.KeyValue.Etcd;
 
 /// <summary>
-/// One watcher's place in a <see cref="ChangeFeed"/>. It has no queue. If the feed lacks its next changes, the
-/// watcher reads them from the store's history. Thread-safe.
+/// One watcher's place in a <see cref="ChangeFeed"/>. It has no queue. If the feed lacks its next changes,
+/// the watcher reads them from the store's history. Thread-safe.
 /// </summary>
 internal sealed class Subscription(ChangeFeed feed, WatchQuery query) : IDisposable
 {
@@ -115,7 +115,8 @@ internal sealed class Subscription(ChangeFeed feed, WatchQuery query) : IDisposa
         {
             if (!HasKind(change) || !query.Keys.Contains(change.Entry.Key.Span)) continue;
 
-            found.Add(query.WithPrevious || change.Previous is null ? change : change with { Previous = null });
+            found.Add(
+                query.WithPrevious || change.Previous is null ? change : change with { Previous = null });
             bytes += ChangeFeed.BytesOf(found[^1]);
             if (bytes >= KeyValueLimits.PageBytesMax) until = change.Revision;
         }

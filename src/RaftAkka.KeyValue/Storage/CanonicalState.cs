@@ -4,7 +4,8 @@ using RaftAkka.Protocol;
 namespace RaftAkka.KeyValue.Storage;
 
 /// <summary>
-/// The bytes by which servers compare their stores: revision, settings, records, leases, and every key with its value.
+/// The bytes by which servers compare their stores: revision, settings, records, leases, and every key with
+/// its value.
 /// The history is left out: a snapshot of format 1 has none, so correct servers can differ in it.
 /// </summary>
 internal sealed class CanonicalState(KeyValueState state, CapturedLease[] leases) : ISnapshotSource

@@ -55,7 +55,8 @@ internal sealed record RecordTable(long Version, ImmutableSortedDictionary<strin
 
     /// <summary>The next version of the table. A value of null deletes the record.</summary>
     public RecordTable With(string name, byte[]? value) =>
-        new(Version + 1, value is null ? Records.Remove(name) : Records.SetItem(name, new(Version + 1, value)));
+        new(Version + 1,
+            value is null ? Records.Remove(name) : Records.SetItem(name, new(Version + 1, value)));
 
     public void WriteTo(Stream destination)
     {
