@@ -195,11 +195,11 @@ public sealed class RaftNode : UntypedActor
             {
                 Incarnation = (_parts.Incarnation + (_restarts << 40)) % (1L << 59),
                 NewFounding = _parts.Founding ?? new(_parts.Incarnation),
+                HasEndpoint = () => group.EndpointUrl.Length > 0,
             },
             Features = stateMachine,
             Meter = _parts.Meter,
             Memory = memory,
-            Group = Group,
         };
         _server.Run(
             RaftServer.Props(Settings, parts),

@@ -16,7 +16,7 @@ internal sealed class LocalServers(RaftHost own, RaftClientSettings settings)
 {
     private readonly RemoteServers _remote = new(own.System, settings.ServerSystem, settings.Group);
 
-    /// <summary>Whether a server runs in the client's host or, if that has none, in another one here.</summary>
+    /// <summary>Whether a server runs in the client's host or, if that has none, in this process.</summary>
     public bool IsLocal(string address) =>
         own.Groups.HasServer ? IsInOwnHost(address) : At(address) is LocalLink;
 

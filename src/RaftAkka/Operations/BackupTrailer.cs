@@ -30,7 +30,8 @@ internal static class BackupTrailer
     /// <exception cref="DamagedSnapshotException">The hash is wrong.</exception>
     public static long Verify(IDiskFile file, SnapshotFileErrors errors)
     {
-        var (hashed, end) = (file.Length - SHA256.HashSizeInBytes, new byte[FieldBytes + SHA256.HashSizeInBytes]);
+        var hashed = file.Length - SHA256.HashSizeInBytes;
+        var end = new byte[FieldBytes + SHA256.HashSizeInBytes];
         if (hashed > 0 && hashed % Sector == 0) file.Read(hashed - FieldBytes, end);
         var length = BinaryPrimitives.ReadInt64LittleEndian(end.AsSpan(Magic.Length));
         if (!end.AsSpan().StartsWith(Magic) || length < 0 || length > hashed) return file.Length;
@@ -38,7 +39,8 @@ internal static class BackupTrailer
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var buffer = new byte[64 * 1024];
         for (var at = 0L; at < hashed; at += buffer.Length)
-            hash.AppendData(buffer, 0, file.Read(at, buffer.AsSpan(0, (int)Math.Min(buffer.Length, hashed - at))));
+            hash.AppendData(
+                buffer, 0, file.Read(at, buffer.AsSpan(0, (int)Math.Min(buffer.Length, hashed - at))));
         return end.AsSpan(FieldBytes).SequenceEqual(hash.GetHashAndReset())
             ? length
             : throw errors.Damaged(hashed, "it does not have the SHA-256 hash with which it ends");

@@ -24,7 +24,8 @@ internal static class FirstEntries
         if ((isRestored || IsRecovered(server, members)) && server.Parts.Features?.Value.IsLossAware == true)
         {
             var now = (server.CalendarTime - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
-            var number = server.Parts.Managed?.NumberAfterLoss(now, server.Stored.StateStart, server.Stored.LastLoss);
+            var (stateStart, lastLoss) = server.State.Stored;
+            var number = server.Parts.Managed?.NumberAfterLoss(now, stateStart, lastLoss);
             var notice = new LeaderCommand(LeaderCommandKind.SkipRevisions, number ?? now);
 
             // A marker from before the log has missed what release 0.2.0 applied.

@@ -31,7 +31,7 @@ internal sealed class WaitingReads(ServerContext server, DiskMonitor? disk = nul
 
     /// <summary>Whether polls or an endpoint's calls wait for this server's state.</summary>
     public bool WantsCommits =>
-        server.Now - _lastPoll < 2 * ILongPolling.TimeMax || server.Parts.Group?.EndpointUrl.Length > 0;
+        server.Now - _lastPoll < 2 * ILongPolling.TimeMax || server.Parts.Start.HasEndpoint?.Invoke() == true;
 
     /// <summary>
     /// Call when a follower has handled a message of its leader. If it stays behind, it gives up its polls, so

@@ -87,7 +87,7 @@ internal sealed class Recovering(RoleContext context) : Role(context)
         Context.Doubt.Recover(opened);
         Context.Replica.Recover(snapshots, isLost: lost is not null);
         Context.Applier.EarlierEnd = snapshots.JournalEnd;
-        Server.Stored = (snapshots.Newest?.StateStart ?? 0, opened.LastLoss);
+        Server.State.Stored = (snapshots.Newest?.StateStart ?? 0, opened.LastLoss);
         if (Members.AddressProblem is { } problem) Server.Events.AddressesDiffer(problem);
 
         Context.Applicant.Begin(opened.OldData);

@@ -35,6 +35,9 @@ internal sealed class RaftState(IActorRef log, ITimeProvider clock)
 
     public LogIndex CommitIndex { get; private set; }
 
+    /// <summary>What snapshot and log told at the start, before the machine has them.</summary>
+    public (UInt128 StateStart, long LastLoss) Stored { get; set; }
+
     /// <summary>
     /// Whether an entry of this term is committed. Only then does the commit index cover everything that was
     /// acknowledged in earlier terms.

@@ -50,9 +50,6 @@ internal sealed class ServerContext(
     /// <summary>The calendar time, for people and state machines. Nothing in Raft depends on it.</summary>
     public DateTimeOffset CalendarTime => clock.Now;
 
-    /// <summary>What snapshot and log told at the start. A server can lead before its machine has them.</summary>
-    public (UInt128 StateStart, long LastLoss) Stored { get; set; }
-
     public RaftState State { get; } = new(parts.Log, clock);
 
     /// <summary>The health of the state machine.</summary>

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using RaftAkka.Hosts;
 using RaftAkka.Log;
 using RaftAkka.Machine;
 using RaftAkka.Peers;
@@ -43,6 +42,4 @@ internal sealed record ServerParts(
     public DiskMeter? Meter { get; init; }
 
     public GroupMemory? Memory { get; init; }
-
-    public LocalGroup? Group { get; init; }
 }

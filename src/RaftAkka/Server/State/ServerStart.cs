@@ -13,6 +13,9 @@ internal sealed record ServerStart
     /// <summary>The founding id that this server gives a cluster without one, if it leads.</summary>
     public FoundingId NewFounding { get; init; }
 
+    /// <summary>Whether an endpoint in this process reads the server's state. It may start later.</summary>
+    public Func<bool>? HasEndpoint { get; init; }
+
     /// <summary>
     /// Finds the addresses of the servers. Without it, a server neither joins nor heals by itself.
     /// </summary>
