@@ -66,7 +66,7 @@ internal sealed class EndpointCall(
 
     public bool LacksLeader => RequiresLeader && backend.Member.Leaderless.IsCancellationRequested;
 
-    public long Held => Interlocked.Read(ref _held);
+    public long Held => Math.Max(0, Interlocked.Read(ref _held));
 
     /// <summary>The store, with the caller's rights.</summary>
     public EtcdStore Store => field ??= new EtcdStore(this)
