@@ -67,6 +67,21 @@ public sealed class EtcdMemoryTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_watcher_that_is_canceled_while_it_sends_returns_only_its_own_memory()
+    {
+        var etcd = _cluster.Connect();
+        for (var round = 0; round < 8; round++) await etcd.PutAsync("large", new string('v', 1_000_000));
+        using var watch = etcd.Watch();
+        await watch.CreateAsync("large", new() { StartRevision = 1 });
+        var response = await watch.NextAsync();
+
+        await watch.SendAsync(new() { CancelRequest = new() });
+        while (!response.Canceled) response = await watch.NextAsync();
+
+        Assert.Equal(1, await etcd.CountAsync("large"));
+    }
+
+    [Fact]
     public async Task Watchers_up_to_their_limit_leave_room_for_events_renewals_and_other_calls()
     {
         var etcd = _cluster.Connect();
