@@ -21,7 +21,7 @@ internal interface IManagedState : ILossAware
     /// <summary>The heap shares that its node claims. The first is a <see cref="StateShare"/>.</summary>
     IReadOnlyList<MemoryShare> Shares { get; }
 
-    /// <summary>The number for the notice of a loss. It must not use the state, which may be loading.</summary>
+    /// <summary>The number for the notice of a loss. The state may be loading: do not use it.</summary>
     /// <param name="now">The leader's time, in microseconds since 1970.</param>
     /// <param name="stateStart">The first 16 bytes of the state in the snapshot, little-endian; or 0.</param>
     /// <param name="lastLoss">The highest number of such a notice in the log; or 0.</param>
