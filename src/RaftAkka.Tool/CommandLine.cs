@@ -72,9 +72,16 @@ internal sealed class CommandLine
     public async Task<int> RunAsync(IReadOnlyList<string> arguments, CancellationToken stop = default)
     {
         var parsed = ParseLine(arguments);
-        if (!AsksForHelp(parsed) && parsed.CommandResult.Command.Name == "node"
-            && EtcdSetup.Mistakes(UnknownOptions.In(parsed, arguments)) is [_, ..] ofEtcd)
-            return UsageError(parsed, ofEtcd);
+        if (_root.HelpName == "raftakka" && parsed.CommandResult.Command.Name == "node"
+            && !AsksForHelp(parsed))
+        {
+            // A setup of etcd may have only variables, and then no server starts that could log this.
+            if (parsed.Action is ParseErrorAction && EtcdSetup.Warning() is { } unread)
+                _console.Error.WriteLine($"{_root.HelpName}: {unread}");
+            if (EtcdSetup.Mistakes(UnknownOptions.In(parsed, arguments)) is [_, ..] ofEtcd)
+                return UsageError(parsed, ofEtcd);
+        }
+
         if (!AsksForHelp(parsed)
             && (UnknownCommands.Mistake(parsed, arguments) ?? UnknownOptions.Mistake(parsed, arguments)) is { } mistake)
             return UsageError(parsed, [mistake]);

@@ -92,6 +92,15 @@ with Stage() as stage:
         assert "make-mirror" in fails(
             RAFTAKKA, "node", stage.path / "old.conf", "--id", "n0", "--data", stage.path / "etcd")
 
+    def flags_and_variables_of_etcd_are_answered() -> str:
+        usage = subprocess.run(["etcd", "--help"], capture_output=True, text=True, check=False)
+        flags = set(re.findall(r"^  (--[a-z0-9-]+)", usage.stdout + usage.stderr, re.MULTILINE))
+        flags.remove("--log-level")
+        assert flags and flags == set(re.findall(r"For (\S+), use", fails(RAFTAKKA, "node", *flags)))
+        for file in ([], [stage.path / "missing.conf"]):
+            assert "For ETCD_NAME, use --id." in fails("env", "ETCD_NAME=a", RAFTAKKA, "node", *file)
+        return f"{len(flags)} flags"
+
     def a_dead_member_fails_the_health_check_after_a_restart() -> None:
         cluster.stop()
         cluster.restart(0)
@@ -107,5 +116,5 @@ with Stage() as stage:
             status_of_an_empty_store, a_full_store_has_an_alarm_until_it_has_room,
             metrics_name_the_leader_the_peers_and_a_nearly_full_store,
             saved_snapshots_restore_with_growing_revisions, files_of_etcd_are_refused,
-            a_dead_member_fails_the_health_check_after_a_restart):
+            flags_and_variables_of_etcd_are_answered, a_dead_member_fails_the_health_check_after_a_restart):
         stage.check(step)

@@ -46,11 +46,14 @@ internal static class EtcdSetup
         ("client-crl-file", "raft.tls.clients.revoked"),
         ("auto-tls peer-auto-tls", "'raftakka cert'"),
         ("metrics listen-metrics-urls", "/metrics at the address of --etcd, or --http HOST:PORT"),
-        ("log-level debug", "--log-level"),
-        ("logger log-format log-outputs", "--log-format; the log goes to standard error"),
+        ("log-level log-package-levels debug", "--log-level"),
+        ("logger log-format log-outputs log-rotation-", "--log-format; the log goes to standard error"),
         ("experimental- enable- backend- grpc- socket- proxy proxy- tls- compaction- feature-gates pre-vote "
             + "strict-reconfig-check initial-election-tick-advance max-wals max-concurrent-streams cors "
-            + "cipher-suites host-whitelist auth-token bcrypt-cost unsafe-no-fsync", "nothing; leave it out"),
+            + "cipher-suites host-whitelist auth-token bcrypt-cost unsafe-no-fsync client-cert-file "
+            + "client-key-file self-signed- peer-skip- snapshot-catchup- max-learners warning- corrupt- "
+            + "compact- downgrade- bootstrap- distributed- memory-mlock v2- raft-read-timeout "
+            + "raft-write-timeout", "nothing; leave it out"),
     ];
 
     /// <summary>Translates the flags of etcd among unknown options; empty if there are none.</summary>
@@ -65,6 +68,9 @@ internal static class EtcdSetup
         name => name["ETCD_".Length..].Replace('_', '-').ToLowerInvariant()) is [_, ..] lines
         ? $"etcd's environment variables have no effect. {string.Join(' ', lines)} {Guide}"
         : null;
+
+    /// <summary>The same for the variables of this process.</summary>
+    public static string? Warning() => Warning(Environment.GetEnvironmentVariables().Keys.Cast<string>());
 
     /// <summary>Refuses etcd's database, and its data directory, where a server would start empty.</summary>
     public static void RefuseData(string path)

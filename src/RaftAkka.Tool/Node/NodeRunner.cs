@@ -69,13 +69,13 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
 
     private async Task<int> RunAsync(NodeArguments arguments, LogFormat format)
     {
+        if (Machine == NodeMachine.Store && EtcdSetup.Warning() is { } unread)
+            Log(format, LogLevel.WarningLevel, unread, LogId.SettingDoubtful);
         var search = new AddressSearch { Stop = stop, Log = text => Log(format, LogLevel.WarningLevel, text, LogId.AwaitingCluster) };
         var file = NodeFile.Load(arguments with { Search = search }, Machine);
         var settings = file.Settings;
         if (stop.IsCancellationRequested) return ExitCode.Done;
         foreach (var warning in file.Warnings) Log(format, LogLevel.WarningLevel, warning, LogId.SettingDoubtful);
-        if (Machine == NodeMachine.Store && EtcdSetup.Warning(Environment.GetEnvironmentVariables().Keys.Cast<string>()) is { } unread)
-            Log(format, LogLevel.WarningLevel, unread, LogId.SettingDoubtful);
         EtcdSetup.RefuseData(settings.DataDirectory);
         WarnIfOpen(file, format);
         var observers = arguments.Http is { } address ? await HttpEndpoint.FindFreeAsync(address) : null;
