@@ -44,6 +44,16 @@ public sealed class EtcdMaintenanceTests : IAsyncLifetime
         Assert.InRange(Backup.Open(disk, "saved.db").Snapshot.Bytes, 3_000_000, bytes.Length);
     }
 
+    [Theory]
+    [InlineData(null), InlineData("http://127.0.0.1")]
+    public async Task A_WebSocket_is_told_what_to_use_instead(string? origin)
+    {
+        Etcd.Http.DefaultRequestHeaders.Add("Sec-WebSocket-Key", "AAAAAAAAAAAAAAAAAAAAAA==");
+        if (origin is not null) Etcd.Http.DefaultRequestHeaders.Add("Origin", origin);
+
+        Assert.Matches("^405 .*WebSocket is not served", await Etcd.GetAsync("/v3/watch"));
+    }
+
     [Fact]
     public async Task A_full_store_has_an_alarm_until_it_has_room_or_is_disarmed()
     {

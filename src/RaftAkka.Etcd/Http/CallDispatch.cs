@@ -48,8 +48,10 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
             return _pages.AnswerAsync(path, context);
         }
 
-        // A browser sends this header with every POST, even if the page's own host name leads here.
-        if (request.Headers.Origin.Count > 0) return Refuse(context, isGrpc, FromBrowser);
+        // A browser sends this header with every POST, even if the page's own host name leads here. Programs
+        // send it with the GET of a WebSocket, which is refused below.
+        if (request.Headers.Origin.Count > 0 && (isGrpc || !HttpMethods.IsGet(request.Method)))
+            return Refuse(context, isGrpc, FromBrowser);
         if (isGrpc && grpc.Find(path) is { } method) return ServeAsync(context, method, toGrpc, null);
         if (isGrpc || gateway.Find(path) is not var (route, serve))
             return Refuse(context, isGrpc, Unserved(path, isGrpc));
