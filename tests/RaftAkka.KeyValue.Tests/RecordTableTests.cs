@@ -107,6 +107,19 @@ public sealed class RecordTableTests
             StatusOf(new Guard(0, [KeyRange.Prefix(prefix)]).Around(request))));
     }
 
+    [Theory, InlineData("b2", true), InlineData("d", true), InlineData("z", true)]
+    [InlineData("a", false), InlineData("c", false), InlineData("d1", false), InlineData("f", false)]
+    public void A_guard_finds_a_key_of_a_lease_in_every_gap_of_its_ranges(string key, bool holds)
+    {
+        var lease = _store.Grant(7, seconds: 10);
+        foreach (var one in (string[])["b", "b1", "e1", "e2", "x", key]) _store.Put(one, "v", lease);
+        var guard = new Guard(0, [KeyRange.Prefix("b"), "d", KeyRange.Prefix("e"), KeyRange.From("x")]);
+
+        var status = StatusOf(guard.Around(Request.Leasing(new RenewLeases([lease]))));
+
+        Assert.Equal(holds ? ReplyStatus.Done : ReplyStatus.KeyOutsideLease, status);
+    }
+
     [Fact]
     public void Records_need_the_role_admin_and_a_guard_hides_nothing()
     {

@@ -26,6 +26,21 @@ internal sealed class StoredLease(LeaseId id, TimeSpan timeToLive, byte[] prefix
     public IEnumerable<byte[]> KeysAfter(byte[] key) =>
         _keys?.Max is { } last && ByteOrder.Instance.Compare(key, last) < 0 ? _keys.GetViewBetween([.. key, 0], last) : [];
 
+    /// <summary>Whether all keys are in some sorted ranges. It looks at one key for each range.</summary>
+    public bool IsWithin(IReadOnlyList<KeyRange> ranges)
+    {
+        if (_keys is not { Min: { } key, Max: { } last }) return true;
+
+        foreach (var range in ranges)
+        {
+            if (!range.Contains(key)) continue;
+            if (range.EndsAfter(last)) return true;
+            key = _keys.GetViewBetween(range.End!.Value.ToArray(), last).Min!;
+        }
+
+        return false;
+    }
+
     public void Attach(byte[] key) => (_keys ??= new SortedSet<byte[]>(ByteOrder.Instance)).Add(key);
 
     public void Detach(byte[] key) => _keys?.Remove(key);

@@ -11,7 +11,7 @@ namespace RaftAkka.KeyValue.Wire;
 /// </summary>
 /// <param name="Version">The <see cref="RecordTable"/> has no later version.</param>
 /// <param name="LeaseKeys">
-/// The keys of each lease that the request renews, revokes or attaches to are in these ranges; null for any.
+/// Sorted ranges with all keys of each lease that the request renews, revokes or attaches to; null for any.
 /// </param>
 internal readonly record struct Guard(long Version, IReadOnlyList<KeyRange>? LeaseKeys = null)
 {
@@ -67,8 +67,7 @@ internal readonly record struct Guard(long Version, IReadOnlyList<KeyRange>? Lea
             return [.. Reply.Refused(ReplyStatus.Outdated), .. Reply.Revision(state.Records.Version)[2..]];
 
         return LeaseKeys is { } ranges
-            && LeasesOf(request).SelectMany(id => state.Leases.Find(id)?.KeysAfter([]) ?? [])
-                .Any(key => !ranges.Any(range => range.Contains(key)))
+            && LeasesOf(request).Any(id => state.Leases.Find(id)?.IsWithin(ranges) is false)
             ? Reply.Refused(ReplyStatus.KeyOutsideLease)
             : null;
     }
