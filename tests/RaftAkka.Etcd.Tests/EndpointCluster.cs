@@ -71,6 +71,8 @@ public class EndpointCluster : IAsyncLifetime
 
     internal string AddressOf(int server) => $"127.0.0.1:{_ports[_hosts.Length + server]}";
 
+    internal string PathOf(string file) => Path.Combine(_directory, file);
+
     /// <summary>Connects without TLS.</summary>
     internal EtcdCaller Connect(int server = 0) => Keep(new EtcdCaller($"http://{AddressOf(server)}", new()));
 

@@ -1,6 +1,13 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json;
+using Akka.Configuration;
 using RaftAkka.Client;
+using RaftAkka.Etcd.Auth;
+using RaftAkka.Etcd.Configuration;
 using RaftAkka.KeyValue.Wire;
 using RaftAkka.Testing;
+using RaftAkka.Tls;
 using static RaftAkka.Etcd.Tests.EtcdCaller;
 using static RaftAkka.Etcd.Tests.UserCalls;
 
@@ -52,6 +59,45 @@ public sealed class EtcdUserSetupTests : IAsyncLifetime
         await (await _cluster.ConnectAs(null).EnableAuthAsync()).PutAsync("k");
 
         Assert.Equal(NoUser, await ErrorOf(_cluster.ConnectAs("root").PutAsync("k")));
+    }
+
+    [Fact]
+    public void Such_an_endpoint_takes_a_PKCS_12_file()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var own = new CertificateRequest("CN=etcd", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(100));
+        var file = (_cluster = new EndpointCluster()).PathOf("etcd.p12");
+        File.WriteAllBytes(file, own.Export(X509ContentType.Pkcs12, "pw"));
+        var config = ConfigurationFactory.ParseString($$"""
+            raft.etcd { listen = "127.0.0.1:2379", client-certificates = off }
+            raft.tls.clients { certificate = {{JsonSerializer.Serialize(file)}}, password = pw }
+            """);
+
+        var credentials = TlsCredentials.Require(EtcdOptions.From(config, null).OwnTls!);
+
+        Assert.Equal(own.Thumbprint, credentials.Own.TargetCertificate.Thumbprint);
+    }
+
+    [Fact]
+    public async Task A_time_to_live_also_ends_the_tokens_from_before_it_was_set()
+    {
+        var timeToLive = TimeSpan.Zero;
+        _cluster = new EndpointCluster(servers: 1) { Configure = etcd => etcd.TokenTtl = timeToLive };
+        await _cluster.InitializeAsync();
+        await _cluster.Connect().EnableAuthAsync();
+        var root = AccountChanges.Parse(_cluster.RecordsOf(0).Find("auth")!.Value).User("root");
+        var yesterday = DateTimeOffset.UtcNow.AddDays(-1).ToUnixTimeSeconds();
+        var (before, after) = (_cluster.Connect(), _cluster.Connect());
+        before.Token = after.Token = LoginTokens.Issue("root", root, yesterday);
+        await before.PutAsync("k");
+
+        timeToLive = TimeSpan.FromHours(1);
+        await _cluster.StopAsync(0);
+        await _cluster.StartAsync(0);
+
+        Assert.Equal(InvalidToken, await ErrorOf(after.PutAsync("k")));
+        await (await after.LogInAsync("root")).PutAsync("k");
     }
 
     [Fact]

@@ -63,15 +63,15 @@ public sealed class PasswordTests
         Assert.ThrowsAsync<RpcException>(() => _passwords.HashAsync("", hashed));
 
     [Fact]
-    public void A_token_ends_at_its_time_and_that_time_cannot_be_changed()
+    public void A_token_ends_with_its_age_and_its_time_cannot_be_changed()
     {
         var accounts = new Accounts();
         accounts.AddUser("ann", Hash);
-        var token = LoginTokens.Issue("ann", accounts.User("ann"), end: 100);
+        var token = LoginTokens.Issue("ann", accounts.User("ann"), time: 100);
 
-        Assert.Equal("ann", LoginTokens.UserOf(token, accounts, now: 100));
-        Assert.Null(LoginTokens.UserOf(token, accounts, now: 101));
-        Assert.Null(LoginTokens.UserOf(token.Replace(".100.", ".200."), accounts, now: 101));
+        Assert.Equal("ann", LoginTokens.UserOf(token, accounts, earliest: 100));
+        Assert.Null(LoginTokens.UserOf(token, accounts, earliest: 101));
+        Assert.Null(LoginTokens.UserOf(token.Replace(".100.", ".200."), accounts, earliest: 101));
         Assert.All(
             ["", "lol", "..", "=.1.", "A.1.x"], text => Assert.Null(LoginTokens.UserOf(text, accounts, 0)));
     }

@@ -73,7 +73,8 @@ internal sealed class Authenticator : IDisposable
         {
             if (!_accounts.Enabled || _options.SkipAuth) return new Rights(origin.Grant, _sameMode.Token);
 
-            var name = token is null ? origin.CommonName : LoginTokens.UserOf(token, _accounts, Now);
+            var earliest = _options.TokenTtl is { Ticks: > 0 } ttl ? Now - (long)ttl.TotalSeconds : 0;
+            var name = token is null ? origin.CommonName : LoginTokens.UserOf(token, _accounts, earliest);
             if (name is null || !_accounts.Users.ContainsKey(name))
                 return Rights.OfGuest(
                     token is not null ? AuthErrors.InvalidToken
@@ -86,8 +87,7 @@ internal sealed class Authenticator : IDisposable
         }
     }
 
-    public string TokenOf(string name, Accounts.Types.User user) => LoginTokens.Issue(
-        name, user, _options.TokenTtl is { Ticks: > 0 } ttl ? Now + (long)ttl.TotalSeconds : long.MaxValue);
+    public static string TokenOf(string name, Accounts.Types.User user) => LoginTokens.Issue(name, user, Now);
 
     public void Dispose() => _timer.Dispose();
 

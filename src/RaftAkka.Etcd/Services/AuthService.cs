@@ -117,7 +117,7 @@ internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
         call.Backend.Auth.Update();
         var user = All(call).Users.GetValueOrDefault(name);
         if (isRight && user?.Hash == hash)
-            return new() { Header = Header(call), Token = call.Backend.Auth.TokenOf(name, user) };
+            return new() { Header = Header(call), Token = Authenticator.TokenOf(name, user) };
 
         var whom = user is null ? "an unknown user" : $"the user '{name}'";
         warnings.Warn(origin.Host, $"etcd endpoint: refused a password from {origin.Host} for {whom}.");

@@ -91,7 +91,6 @@ internal sealed class TlsCredentials
         var authorities = settings.Authorities
             .SelectMany(file => Open(file).Certificates().Select(one => (File: file, Certificate: one)))
             .ToList();
-        var trusted = new TrustedAuthorities([.. authorities.Select(one => one.Certificate)]);
         var revoked = new RevocationList();
         foreach (var file in settings.Revoked)
             Parse(file, () =>
@@ -112,6 +111,10 @@ internal sealed class TlsCredentials
                     settings.Certificate, $"this machine's TLS library refuses it ({failure})",
                     "Use RSA with at least 2048 bits or ECDSA with P-256 or P-384, signed with SHA-256");
 
+            // Such an address has no CAs, so its review goes by its own chain.
+            if (!settings.AsksForCertificate)
+                authorities = [.. own.Issuers.Prepend(own.Leaf).Select(one => (settings.Certificate, one))];
+            var trusted = new TrustedAuthorities([.. authorities.Select(one => one.Certificate)]);
             var review = new CertificateReview(settings, own, trusted, authorities, revoked);
             return new TlsCredentials { Own = context, Authorities = trusted, Revoked = revoked, Review = review };
         });

@@ -97,7 +97,7 @@ internal sealed record TlsSettings(
         SettingRules.Require(Section, mistakes);
         return own.Certificate is ""
             ? null
-            : own with { Authorities = [own.Certificate], Revoked = [], AsksForCertificate = false };
+            : own with { Authorities = [], Revoked = [], AsksForCertificate = false };
     }
 
     /// <summary>Whether a configuration turns TLS on, even if other settings of TLS are missing.</summary>
