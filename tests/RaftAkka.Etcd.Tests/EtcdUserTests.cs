@@ -146,6 +146,33 @@ public sealed class EtcdUserTests(ClusterWithUsers cluster) : IClassFixture<Clus
     }
 
     [Fact]
+    public async Task A_new_token_counts_at_an_endpoint_that_lags_also_where_guests_may_call()
+    {
+        var jo = await cluster.NewUserAsync("jo", MayUse("j/"));
+        var lease = await jo.GrantAsync();
+        await jo.PutAsync("j/1", lease: lease);
+
+        var found = await cluster.AtLaggingEndpoint(jo).Leases
+            .LeaseTimeToLiveAsync(new() { ID = lease, Keys = true });
+
+        Assert.Single(found.Keys);
+    }
+
+    [Fact]
+    public async Task Simultaneous_changes_take_one_entry_of_the_log_each()
+    {
+        const int Count = 40;
+        var before = (await Root.Maintenance.StatusAsync(new())).RaftIndex;
+
+        await Task.WhenAll(Enumerable.Range(0, Count)
+            .Select(number => Root.Users.RoleAddAsync(new() { Name = $"r{number}" }).ResponseAsync));
+
+        var roles = (await Root.Users.RoleListAsync(new())).Roles;
+        Assert.All(Enumerable.Range(0, Count), number => Assert.Contains($"r{number}", roles));
+        Assert.True((await Root.Maintenance.StatusAsync(new())).RaftIndex - before < 2 * Count);
+    }
+
+    [Fact]
     public async Task A_watch_ends_with_its_token_before_it_gets_a_later_event()
     {
         var eve = await cluster.NewUserAsync("eve", MayUse("e/"));

@@ -43,12 +43,12 @@ internal sealed class EndpointCaller(
     }
 
     /// <summary>Settles the rights at the start of a call. Most calls do not wait here.</summary>
-    /// <param name="admitsGuests">Whether the method checks its caller itself, and must not wait.</param>
+    /// <param name="admitsGuests">Whether the method checks its caller. Only a new token waits.</param>
     /// <param name="isUnguarded">Whether it acts without a request to the store.</param>
     /// <param name="stop">Ends the waits.</param>
     public async ValueTask AdmitAsync(bool admitsGuests, bool isUnguarded, CancellationToken stop)
     {
-        if (admitsGuests && (!IsGuest || _rights.Refusal is not null)) return;
+        if (admitsGuests && (!IsGuest || (_rights.Refusal is not null && token is null))) return;
 
         // A restarted server has only its snapshot, until a leader commits the rest of its log. One that
         // has never had a leader has no data, and SendAsync checks what it gets from others.

@@ -23,18 +23,21 @@ internal sealed class EndpointRecords(RaftClient client, LocalGroup server)
     /// <summary>The newest table that the own server has applied, or the leader has sent.</summary>
     public RecordTable Current => Learn((server.Machine as KeyValueMachine)?.State.Records ?? _newest);
 
+    // Simultaneous changes would each hold a copy of the table, and all but one would have to be repeated.
+    private SemaphoreSlim Turn { get; } = new(1);
+
     /// <summary>Reads the table linearizably.</summary>
-    public async Task<RecordTable> RefreshAsync(CancellationToken stop)
+    public async Task RefreshAsync(CancellationToken stop)
     {
         var reply = await Queueing.WithinTimeout.RunAsync(
             () => client.QueryAsync(RecordChange.VersionQuery, ReadConsistency.Linearizable, null, stop));
 
         // Release 0.2.0 refuses the query, and only answers at all while there has never been a record.
-        return await CatchUpAsync(ReplyReader.Revision(reply) ?? 0, stop);
+        await CatchUpAsync(ReplyReader.Revision(reply) ?? 0, stop);
     }
 
     /// <summary>Gets a version that the cluster has. If the own server lags, a command reads it.</summary>
-    public async Task<RecordTable> CatchUpAsync(long version, CancellationToken stop)
+    public async Task CatchUpAsync(long version, CancellationToken stop)
     {
         while (Current.Version < version)
         {
@@ -42,8 +45,6 @@ internal sealed class EndpointRecords(RaftClient client, LocalGroup server)
                 if (_fetch.IsCompleted) _fetch = SendAsync(RecordChange.None, CancellationToken.None);
             await _fetch.WaitAsync(stop);
         }
-
-        return Current;
     }
 
     /// <summary>Polls for changes, and has the records of their time before it returns them.</summary>
@@ -65,14 +66,23 @@ internal sealed class EndpointRecords(RaftClient client, LocalGroup server)
     /// <param name="stop">Ends the wait. The change may still be applied.</param>
     public async Task ChangeAsync(string name, Func<byte[]?, byte[]?> change, CancellationToken stop)
     {
-        for (var table = await RefreshAsync(stop); ; table = Current)
+        await RefreshAsync(stop);
+        await Turn.WaitAsync(stop);
+        try
         {
-            var old = table.Find(name);
-            var value = change(old?.Value);
-            if (value is null ? old is null : old?.Value.SequenceEqual(value) is true) return;
+            for (var table = Current; ; table = Current)
+            {
+                var old = table.Find(name);
+                var value = change(old?.Value);
+                if (value is null ? old is null : old?.Value.SequenceEqual(value) is true) return;
 
-            if (table.Version == 0) await RequireThisReleaseAsync(stop);
-            if (await SendAsync(new RecordChange(name, old?.Version ?? 0, value), stop)) return;
+                if (table.Version == 0) await RequireThisReleaseAsync(stop);
+                if (await SendAsync(new RecordChange(name, old?.Version ?? 0, value), stop)) return;
+            }
+        }
+        finally
+        {
+            Turn.Release();
         }
     }
 

@@ -146,6 +146,7 @@ internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
     private async Task<AuthResponse> ChangeAsync(EndpointCall call, Action<Accounts> change)
     {
         await call.Caller.RefreshAsync(call.Aborted);
+        call.Require(Roles.Admin);   // Others take no place in the queue of changes.
         await call.Backend.Records.ChangeAsync(Authenticator.RecordName, Changed, call.Aborted);
         call.Backend.Auth.Update();
         return new AuthResponse { Header = Header(call) };
