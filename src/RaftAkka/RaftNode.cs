@@ -187,7 +187,7 @@ public sealed class RaftNode : UntypedActor
         var streams = Start(
             SnapshotStreams.Props(
                 Settings.Server, _snapshots, peers, new SendingPace(Settings.ElectionTimeoutMax, _parts.SnapshotChunkBytes),
-                (server, client) => BackupSender.Props(Settings.Server, _snapshots, server, client, _parts.SnapshotChunkBytes)),
+                start => BackupSender.Props(Settings.Server, _snapshots, start, _parts.SnapshotChunkBytes)),
             "streams");
         var parts = new ServerParts(log, _machine, snapshots, streams, Self, peers, _parts.Random, _parts.Rules)
         {

@@ -44,6 +44,29 @@ public sealed class EtcdMaintenanceTests : IAsyncLifetime
         Assert.InRange(Backup.Open(disk, "saved.db").Snapshot.Bytes, 3_000_000, bytes.Length);
     }
 
+    [Fact]
+    public async Task A_server_without_a_majority_saves_its_own_state()
+    {
+        var pair = new EndpointCluster(servers: 2);
+        try
+        {
+            await pair.InitializeAsync();
+            var etcd = pair.Connect();
+            await etcd.PutAsync("key", "the last value");
+            await etcd.Maintenance.HashKVAsync(new());   // It waits until this server has applied the put.
+            await pair.StopAsync(1);
+            using var call = etcd.Maintenance.Snapshot(new());
+
+            var bytes = await call.ResponseStream.ReadAllAsync().SelectMany(one => one.Blob).ToArrayAsync();
+
+            Assert.NotEqual(-1, bytes.AsSpan().IndexOf("the last value"u8));
+        }
+        finally
+        {
+            await pair.DisposeAsync();
+        }
+    }
+
     [Theory]
     [InlineData(null), InlineData("http://127.0.0.1")]
     public async Task A_WebSocket_is_told_what_to_use_instead(string? origin)

@@ -6,8 +6,11 @@ using Grpc.Core;
 using RaftAkka.Access;
 using RaftAkka.Etcd.Calls;
 using RaftAkka.Etcd.Proto;
+using RaftAkka.KeyValue;
 using RaftAkka.Operations;
+using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Clients;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Etcd.Services;
 
@@ -67,15 +70,30 @@ internal static class SnapshotService
     private static RpcException Failed(string reason) =>
         EtcdErrors.Of(StatusCode.FailedPrecondition, $"raftakka: {reason}.");
 
+    // etcd's runbook for a lost majority saves a survivor's state. It must have all that its endpoint has
+    // reported, and a server that has restarted since has not applied its log.
+    private static async Task<bool> IsSurvivorAsync(Backend backend, CancellationToken stop)
+    {
+        if (!backend.Member.Leaderless.IsCancellationRequested || !backend.Opened.IsCompletedSuccessfully)
+            return false;
+
+        var own = new KeyValueClient(backend.Member).WithReads(ReadConsistency.Stale);
+        return (await own.StatusAsync(null, stop)).Revision >= backend.Member.Revision;
+    }
+
     private static async Task<(BackupOpened, IActorRef)> OpenAsync(
         IActorRef inbox, ChannelReader<(object, IActorRef)> answers, EndpointCall call,
         CancellationToken stop)
     {
         var (system, server) = (call.Backend.System, call.Backend.Server);
         var sessions = system.ActorSelection($"/user/{server.Group}/{RaftNode.SessionsName}");
-        using var reminder = new Timer(
-            _ => sessions.Tell(new OpenBackup(server.Cluster, server.Group), inbox), null, TimeSpan.Zero,
-            ReminderInterval);
+        var mayLag = await IsSurvivorAsync(call.Backend, stop);
+        var open = new OpenBackup(server.Cluster, server.Group) { MayLag = mayLag };
+        if (mayLag)
+            call.Backend.Log.Warning(
+                LogId.BackupStarted, "etcd endpoint: without a leader, a snapshot may lack recent writes.");
+        using var reminder =
+            new Timer(_ => sessions.Tell(open, inbox), null, TimeSpan.Zero, ReminderInterval);
         for (var began = TimeProvider.System.GetTimestamp(); ;)
         {
             var (answer, sender) = await answers.ReadAsync(stop);

@@ -16,7 +16,7 @@ namespace RaftAkka.Sessions;
 /// Sends one backup to one client, on its own thread. First it confirms an empty linearizable read. Then the
 /// server provides a snapshot that includes at least what this read saw, and so everything that was
 /// acknowledged before. Then it sends the snapshot's file, with a limited number of unacknowledged chunks. The
-/// server does not delete the snapshot meanwhile.
+/// server does not delete the snapshot meanwhile. A backup that may lag begins without the read.
 /// </summary>
 internal sealed class BackupSender : UntypedActor
 {
@@ -29,6 +29,7 @@ internal sealed class BackupSender : UntypedActor
     private readonly SnapshotStore _store;
     private readonly IActorRef _server;
     private readonly IActorRef _client;
+    private readonly bool _mayLag;
     private readonly int _chunkBytes;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private IOutgoingSnapshot? _file;
@@ -40,11 +41,11 @@ internal sealed class BackupSender : UntypedActor
     private TimeSpan _lastProgress;
     private ICancelable _timer = Cancelable.CreateCanceled();
 
-    public BackupSender(ServerId id, SnapshotStore store, IActorRef server, IActorRef client, int chunkBytes) =>
-        (_id, _store, _server, _client, _chunkBytes) = (id, store, server, client, chunkBytes);
+    public BackupSender(ServerId id, SnapshotStore store, StartBackup start, int chunkBytes) =>
+        (_id, _store, (_client, _, _server, _mayLag), _chunkBytes) = (id, store, start, chunkBytes);
 
-    public static Props Props(ServerId id, SnapshotStore store, IActorRef server, IActorRef client, int chunkBytes) =>
-        Akka.Actor.Props.Create(() => new BackupSender(id, store, server, client, chunkBytes))
+    public static Props Props(ServerId id, SnapshotStore store, StartBackup start, int chunkBytes) =>
+        Akka.Actor.Props.Create(() => new BackupSender(id, store, start, chunkBytes))
             .WithDispatcher(SnapshotWriter.Dispatcher);
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
@@ -56,7 +57,7 @@ internal sealed class BackupSender : UntypedActor
     {
         _lastProgress = Now;
         CheckIdleAfter(IdleTimeout);
-        _server.Tell(ValidatedQueries.Barrier);
+        _server.Tell(_mayLag ? RequestBackupSnapshot.Instance : ValidatedQueries.Barrier);
     }
 
     protected override void PostStop()

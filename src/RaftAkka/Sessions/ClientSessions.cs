@@ -173,7 +173,8 @@ internal sealed class ClientSessions : UntypedActor
     private void OnOpenBackup(OpenBackup open)
     {
         if (IsForThisGroup(open.Cluster, open.Group))
-            _snapshots.Tell(new StartBackup(Sender, ClientAddress.HostOf(Sender, open.Identity), _server));
+            _snapshots.Tell(
+                new StartBackup(Sender, ClientAddress.HostOf(Sender, open.Identity), _server, open.MayLag));
     }
 
     private void OnViewChanged(ViewChanged changed)

@@ -10,7 +10,9 @@ namespace RaftAkka.Snapshots;
 /// <param name="Client">The client that gets the backup.</param>
 /// <param name="Host">The host or certificate that the client's limits apply to; empty in the server's own process.</param>
 /// <param name="Server">The server whose snapshot is sent.</param>
-internal sealed record StartBackup(IActorRef Client, string Host, IActorRef Server) : INoSerializationVerificationNeeded;
+/// <param name="MayLag">As in <see cref="OpenBackup.MayLag"/>.</param>
+internal sealed record StartBackup(IActorRef Client, string Host, IActorRef Server, bool MayLag = false)
+    : INoSerializationVerificationNeeded;
 
 /// <summary>The client has repeated its request, so the sender announces the backup again.</summary>
 internal sealed record AnnounceAgain

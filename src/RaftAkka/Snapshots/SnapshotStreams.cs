@@ -12,7 +12,8 @@ namespace RaftAkka.Snapshots;
 /// snapshot, and a <see cref="SnapshotReceiver"/>. Their failures are disk failures, and stop the node.
 /// </summary>
 internal sealed class SnapshotStreams(
-    ServerId server, SnapshotStore store, IPeers peers, SendingPace pace, Func<IActorRef, IActorRef, Props> backup) : UntypedActor
+    ServerId server, SnapshotStore store, IPeers peers, SendingPace pace, Func<StartBackup, Props> backup)
+    : UntypedActor
 {
     /// <summary>
     /// The maximum number of concurrent backups on one server, each to a different host. Each occupies a thread
@@ -37,9 +38,10 @@ internal sealed class SnapshotStreams(
     /// <param name="store">The snapshot store, which is used only after the server has had it opened.</param>
     /// <param name="peers">Sends messages to the other servers.</param>
     /// <param name="pace">The parameters for sending snapshots.</param>
-    /// <param name="backup">The props of the actor that sends a backup, for a server and a client.</param>
+    /// <param name="backup">The props of the actor that sends a backup.</param>
     public static Props Props(
-        ServerId server, SnapshotStore store, IPeers peers, SendingPace pace, Func<IActorRef, IActorRef, Props> backup) =>
+        ServerId server, SnapshotStore store, IPeers peers, SendingPace pace,
+        Func<StartBackup, Props> backup) =>
         Akka.Actor.Props.Create(() => new SnapshotStreams(server, store, peers, pace, backup));
 
     // A BackupSender handles all errors that concern only its client, so an exception concerns the node.
@@ -102,7 +104,7 @@ internal sealed class SnapshotStreams(
         }
 
         var name = string.Create(CultureInfo.InvariantCulture, $"backup-{++_senderCount}");
-        var sender = Context.ActorOf(backup(start.Server, client), name);
+        var sender = Context.ActorOf(backup(start), name);
         _backups[client] = (Context.Watch(sender), start.Host);   // The sender is a local child, so watching it is safe.
 
         void Refuse(string reason) => client.Tell(new ClientRefused(server, reason, IsFinal: false));

@@ -60,7 +60,7 @@ public abstract class StreamRig : StillTestKit
 
     internal IActorRef StartStreams(SnapshotStore store) => Start(SnapshotStreams.Props(
         Ann, store, new Post(this), new SendingPace(Milliseconds(500), ChunkBytes),
-        (server, client) => BackupSender.Props(Ann, store, server, client, ChunkBytes)));
+        start => BackupSender.Props(Ann, store, start, ChunkBytes)));
 
     /// <summary>The chunks that were sent since the last call.</summary>
     internal IReadOnlyList<InstallSnapshot> Sent()

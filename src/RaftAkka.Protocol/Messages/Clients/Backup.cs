@@ -20,6 +20,9 @@ public sealed record OpenBackup(ClusterId Cluster, GroupName Group) : IClusterRe
     /// The client's certificate, or its IP address without TLS. Set like <see cref="ConnectClient.Identity"/>.
     /// </summary>
     public string Identity { get; init; } = "";
+
+    /// <summary>Whether the server's own state will do, without a leader. Never on the wire.</summary>
+    internal bool MayLag { get; init; }
 }
 
 /// <summary>
