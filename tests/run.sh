@@ -115,6 +115,7 @@ idle="RaftAkka.Simulation $sweeps"
 # These start many servers at once, with time limits. So only the idle jobs run beside them.
 alone='RaftAkka.Processes RaftAkka.Coordination.Tests'
 # The others often wait, so they run in two lanes. Each lane begins with long projects, then takes what is left.
+# The tests that build applications come early, because the compiler's server ends after ten idle minutes.
 first='RaftAkka.Repository.Tests RaftAkka.Persistence.Tests'
 second=RaftAkka.Tests
 rest=$(printf '%s\n' $projects | grep -vxFf <(printf '%s\n' $idle $alone $first $second))
@@ -127,13 +128,15 @@ done
 $all && stage format $when_idle .ci/format &
 stage publish publish
 export RAFTAKKA=${RAFTAKKA:-$published/raftakka}
-run_tests $alone
 run_tests $second $rest &
+second_lane=$!
 run_tests $first
 # etcd's own clients, and random requests beside a real etcd. The script installs them from Debian.
 # These servers map and recompile their code as those of users do.
 $all && stage etcd env -u DOTNET_EnableWriteXorExecute -u DOTNET_TC_CallCountThreshold BUILT=1 tests/etcd/run.sh quick
 run_tests $rest
+wait $second_lane
+run_tests $alone
 wait
 
 printf '\n%-28s %6s %6s %6s %6s\n' 'stage (in seconds)' start time CPU status

@@ -23,13 +23,16 @@ public sealed class KnownBugTests(ITestOutputHelper testOutput)
         ["learner-counts"] = 7,
         ["read-without-quorum"] = 35,
         ["removed-server-campaigns"] = 7,
+        ["revision-used-twice"] = 8,
         ["session-by-index"] = 13,
-        ["skip-prev-check"] = 58,
+        ["skip-prev-check"] = 65,
         ["slow-messages-lost"] = 5,
         ["stale-ticket"] = 19,
         ["stop-leaves-no-proof"] = 4,
+        ["store-ignores-limit"] = 3,
         ["twin-counts"] = 13,
         ["two-changes-at-once"] = 3,
+        ["watch-skips-after-install"] = 11,
         ["wiped-disk-votes"] = 39,
     };
 
