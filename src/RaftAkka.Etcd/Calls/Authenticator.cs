@@ -13,8 +13,8 @@ internal sealed class Authenticator : IDisposable
     public const string RecordName = "auth";
 
     private const string OpenPortWarning =
-        "etcd's authentication is on, but passwords do not guard the port of native clients: whoever "
-        + "reaches it may read and change all keys and users. Turn on raft.tls, or let only trusted machines "
+        "etcd's authentication is on, but passwords do not guard the port of native clients: every caller "
+        + "there may read and change all keys and users. Turn on raft.tls, or let only trusted machines "
         + "reach it.";
 
     private const string SkipWarning =

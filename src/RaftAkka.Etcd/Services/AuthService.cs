@@ -119,8 +119,8 @@ internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
         if (isRight && user?.Hash == hash)
             return new() { Header = Header(call), Token = Authenticator.TokenOf(name, user) };
 
-        var whom = user is null ? "an unknown user" : $"the user '{name}'";
-        warnings.Warn(origin.Host, $"etcd endpoint: refused a password from {origin.Host} for {whom}.");
+        var account = user is null ? "an unknown user" : $"the user '{name}'";
+        warnings.Warn(origin.Host, $"etcd endpoint: refused a password from {origin.Host} for {account}.");
         throw AuthErrors.Invalid("authentication failed, invalid user ID or password");
     }
 

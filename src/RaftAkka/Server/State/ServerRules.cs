@@ -48,7 +48,7 @@ internal record ServerRules
     /// <summary>Whether a failure shows damage to the log, the only reason to give that up.</summary>
     public virtual bool IsDamage(Exception cause) => cause is UnusableLogException { IsDamage: true };
 
-    /// <summary>Whether a server knows somebody whom it can ask for a repair.</summary>
+    /// <summary>Whether a server knows another server that it can ask for a repair.</summary>
     public virtual bool HasPeer(IEnumerable<string?> addresses, string? own) =>
         addresses.Any(address => address != own);
 
