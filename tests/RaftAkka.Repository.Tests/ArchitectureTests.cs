@@ -11,6 +11,7 @@ public sealed class ArchitectureTests
         ["RaftAkka.Protocol"] = new([], []),
         ["RaftAkka"] = new(["RaftAkka.Protocol"], ["Akka", "Akka.Remote", "Google.Protobuf", "Grpc.Tools"]),
         ["RaftAkka.KeyValue"] = new(["RaftAkka.Protocol", "RaftAkka"], []),
+        ["RaftAkka.Cluster"] = new(["RaftAkka.Coordination", "RaftAkka.Persistence"], ["Akka.Cluster.Hosting"]),
         ["RaftAkka.Coordination"] = new(["RaftAkka.Hosting", "RaftAkka.KeyValue"], ["Akka.Coordination"]),
         ["RaftAkka.Etcd"] = new(
             ["RaftAkka.Hosting", "RaftAkka.KeyValue"],
