@@ -77,6 +77,10 @@ public sealed class ConfigurationHistory
         for (var i = _known.Count - 1; i >= 0; i--)
         {
             var (index, configuration) = _known[i];
+
+            // The settings of a server that joined call it a voter, although the cluster never did. A real
+            // voter loses its vote through a joint configuration, which is in the log.
+            if (index == LogIndex.Zero && _known.Count > 1) break;
             if (configuration.IsVoter(server))
                 return configuration.HasSameVoters(Latest) ? CampaignRight.Full : CampaignRight.LastResort;
             if (index <= committed || !configuration.HasSameVoters(Latest)) break;

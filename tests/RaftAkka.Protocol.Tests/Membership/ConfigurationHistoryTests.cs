@@ -59,9 +59,25 @@ public sealed class ConfigurationHistoryTests
     [Fact]
     public void A_voter_that_the_first_change_removes_can_campaign_as_a_last_resort()
     {
-        _history.OnAppended(new(3), Of("b"));
+        var history = new ConfigurationHistory(LogIndex.Zero, Of("a b"));
+        history.OnAppended(new(3), After(Of("a b"), new MemberChange.Remove(Id("a"))));
+        history.OnAppended(new(4), Of("b"));
 
-        Assert.Equal(CampaignRight.LastResort, _history.RightOf(Id("a"), LogIndex.Zero));
+        Assert.Equal(CampaignRight.LastResort, history.RightOf(Id("a"), LogIndex.Zero));
+    }
+
+    // After a restart the commit index is 0, so no configuration in the log counts as committed.
+    [Theory]
+    [InlineData("a b")]
+    [InlineData("a b c~")]
+    [InlineData("a b c+")]
+    public void A_server_that_only_its_own_settings_call_a_voter_cannot_campaign(string latest)
+    {
+        var history = new ConfigurationHistory(LogIndex.Zero, Of("a b c"));
+        history.OnAppended(new(1), Of("a b"));
+        history.OnAppended(new(9), Of(latest));
+
+        Assert.Equal(CampaignRight.None, history.RightOf(Id("c"), LogIndex.Zero));
     }
 
     [Theory]
