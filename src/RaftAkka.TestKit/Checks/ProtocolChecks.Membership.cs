@@ -45,7 +45,8 @@ internal sealed partial class ProtocolChecks
     /// <summary>The committed configurations, in order.</summary>
     public List<Configuration> History { get; } = [];
 
-    public bool WasAdmitted(ServerId server, DiskId disk) => History.Exists(members => members.Find(server)?.Disk == disk);
+    public bool WasAdmitted(ServerId server, DiskId disk) =>
+        WasCommitted(members => members.Find(server)?.Disk == disk);
 
     /// <summary>Whether configurations have named a disk for a server, and never this one.</summary>
     public bool HasOnlyOtherDisks(ServerId server, DiskId disk) =>
@@ -53,7 +54,13 @@ internal sealed partial class ProtocolChecks
         && History.Exists(members => members.Find(server) is not null);
 
     public bool WasFullMember(ServerId server) =>
-        History.Exists(members => members.Find(server)?.Role is MemberRole.Voter or MemberRole.Replica);
+        WasCommitted(members => members.Find(server)?.Role is MemberRole.Voter or MemberRole.Replica);
+
+    // The history shows a commit only once a server applies it, which may wait for a slow disk.
+    private bool WasCommitted(Predicate<Configuration> matches) =>
+        History.Exists(matches) || _servers.Values.Any(server =>
+            _configurations.Latest(server.Submitted) is var (entry, latest) && matches(latest)
+            && IsDecided(server, entry, latest, server.State.Term));
 
     /// <summary>Adds a server, unless it is known.</summary>
     public void AddServer(ServerId server) => _servers.TryAdd(server, new ServerShadow(server, StampOf));
