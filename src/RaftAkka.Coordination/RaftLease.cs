@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Coordination;
 using Akka.Event;
 using RaftAkka.Coordination.Store;
+using RaftAkka.Hosting.Systems;
 using RaftAkka.KeyValue.Data;
 
 namespace RaftAkka.Coordination;
@@ -23,6 +24,7 @@ public sealed class RaftLease : Lease
     private readonly LeaseStore _store;
     private readonly LeaseKey _key;
     private readonly LeaseOperations _operations;
+    private readonly MembershipGate _gate = new();
     private volatile Acquisition? _acquisition;
     private int _releases;
 
@@ -30,9 +32,8 @@ public sealed class RaftLease : Lease
     /// <exception cref="ConfigurationException">A setting of the lease is invalid.</exception>
     /// <exception cref="RaftAkka.Settings.RaftConfigurationException">A setting of the Raft client is missing or invalid.</exception>
     public RaftLease(LeaseSettings settings, ExtendedActorSystem system)
-        : this(RaftLeases.Get(system).Resolver.Extend(settings), RaftLeases.Get(system).Store)
-    {
-    }
+        : this(RaftLeases.Get(system).Resolver.Extend(settings), RaftLeases.Get(system).Store) =>
+        _gate = MembershipGate.Of(system);
 
     internal RaftLease(LeaseSettings settings, LeaseStore store)
         : base(settings)
@@ -103,6 +104,7 @@ public sealed class RaftLease : Lease
 
     private async Task<Acquisition?> TryAcquireAsync(OperationDeadline deadline)
     {
+        await _gate.PassAsync(deadline.Remaining, CancellationToken.None).ConfigureAwait(false);
         if (await _key.TryCreateAsync(deadline).ConfigureAwait(false) is not { } acquisition) return null;
 
         _store.Add(Settings.LeaseName, acquisition);

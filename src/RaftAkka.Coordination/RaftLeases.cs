@@ -26,10 +26,10 @@ public sealed class RaftLeases : IExtension
 
     private readonly ExtendedActorSystem _system;
     private readonly TimeoutSettings _timeouts;
-    private readonly OwnClient? _ownClient;
+    private readonly Action? _stopClient;
     private readonly TaskCompletionSource<Done> _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private RaftLeases(ExtendedActorSystem system)
+    private RaftLeases(ExtendedActorSystem system, (IRaftClient Client, Action Stop)? given)
     {
         var section = (system.Settings.Config.GetConfig(RaftLease.ConfigPath) ?? Config.Empty)
             .WithFallback(system.Settings.Config.WithFallback(LeaseProvider.DefaultConfig()).GetConfig("akka.coordination.lease"));
@@ -41,8 +41,9 @@ public sealed class RaftLeases : IExtension
         (_system, _timeouts) = (system, TimeoutSettings.Create(section));
         var log = Logging.GetLogger(system, typeof(RaftLease));
         var setup = system.Settings.Setup.Get<LeaseClientSetup>();
-        _ownClient = setup.HasValue ? null : OwnClient.Beside(system, system.Settings.Config, "The Raft lease");
-        Store = new LeaseStore(new KeyValueClient(_ownClient?.Client ?? setup.Value.Client), prefix, TimeProvider.System, log);
+        var own = given is null && !setup.HasValue ? OwnClient.Beside(system, system.Settings.Config, "The Raft lease") : null;
+        (Raft, _stopClient) = (given?.Client ?? own?.Client ?? setup.Value.Client, own is null ? given?.Stop : own.Stop);
+        Store = new LeaseStore(new KeyValueClient(Raft), prefix, TimeProvider.System, log);
 
         Resolver = new ResolverLease(system);
         if (Resolver.IsUsed)
@@ -60,7 +61,11 @@ public sealed class RaftLeases : IExtension
         _ = TestUntilItWorksAsync(NewTestLease());
     }
 
+    internal IRaftClient Raft { get; }
+
     internal LeaseStore Store { get; }
+
+    internal TimeSpan HeartbeatTimeout => _timeouts.HeartbeatTimeout;
 
     internal ResolverLease Resolver { get; }
 
@@ -72,6 +77,10 @@ public sealed class RaftLeases : IExtension
         ArgumentNullException.ThrowIfNull(system);
         return system.WithExtension<RaftLeases, Provider>();
     }
+
+    /// <summary>Starts the extension with a client that it stops after the last release, unless it already runs.</summary>
+    internal static RaftLeases Start(ActorSystem system, IRaftClient client, Action stop) =>
+        (RaftLeases)system.RegisterExtension(new Provider { Given = (client, stop) });
 
     /// <summary>The fencing token of a lease; null unless this actor system holds the lease now.</summary>
     public long? TokenOf(string leaseName) => Store.Find(leaseName)?.Token;
@@ -116,12 +125,14 @@ public sealed class RaftLeases : IExtension
         Store.Find(Resolver.Name)?.Abandon();
 
         Store.DisposeAsync().AsTask().Wait(ReleaseTimeout);
-        _ownClient?.Stop();
+        _stopClient?.Invoke();
         _stopped.SetResult(Done.Instance);
     }
 
     private sealed class Provider : ExtensionIdProvider<RaftLeases>
     {
-        public override RaftLeases CreateExtension(ExtendedActorSystem system) => new(system);
+        public (IRaftClient, Action)? Given { get; init; }
+
+        public override RaftLeases CreateExtension(ExtendedActorSystem system) => new(system, Given);
     }
 }

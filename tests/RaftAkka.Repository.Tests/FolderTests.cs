@@ -75,6 +75,11 @@ public sealed partial class FolderTests
             Storage          : Data
             Data             :
             """,
+        ["RaftAkka.Cluster"] = """
+            .           : Formation Groups
+            Formation   :
+            Groups      :
+            """,
         ["RaftAkka.Coordination"] = """
             .     : Store
             Store :

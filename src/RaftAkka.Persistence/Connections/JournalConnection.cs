@@ -6,6 +6,7 @@ using RaftAkka.Hosting.Configuration;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Hosts;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Storage;
 using RaftAkka.Persistence.Wire;
 
 namespace RaftAkka.Persistence.Connections;
@@ -34,7 +35,13 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     /// <summary>The journal's server in this process; null if there is none.</summary>
     public IRaftServer? Server => Start().Host.Server;
 
+    /// <summary>Why the server in this process has failed; null if it has not, or if there is none.</summary>
+    public Exception? Failure => _started?.Host.Failure;
+
     public SkippedSnapshots Skipped { get; } = new();
+
+    /// <summary>Whether no other node can join the application's Akka cluster.</summary>
+    public bool IsOnlyNode { get; set; }
 
     /// <param name="system">The application's actor system.</param>
     /// <param name="plugin">The path of the journal's section.</param>
@@ -99,7 +106,7 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         }
         catch (Exception e)
         {
-            var cause = _started?.Host.Failure ?? e;
+            var cause = Failure ?? e;
             return new(
                 PersistenceHealthStatus.Unhealthy, $"The journal cannot write: {cause.Message}", cause);
         }
@@ -129,8 +136,8 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     private Started StartHost()
     {
         var plan = JournalPlan.Read(application.Settings.Config, plugin);
-        var host = new JournalHost(application, plan);
-        if (plan.IsEmbedded && application.Settings.HasCluster)
+        var host = new JournalHost(application, plan, () => new JournalMachine(), JournalMemory.Share);
+        if (plan.IsEmbedded && application.Settings.HasCluster && !IsOnlyNode)
             SettingWarnings.Log(application, [
                 $"{plugin} is embedded, so no other node of the Akka cluster sees its events. Unless this is "
                 + "the only node, set id and members, or client.seeds.",
@@ -145,7 +152,9 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         }
 
         Func<Exception?>? failure = plan.IsEmbedded ? () => host.Failure : null;
-        return new Started(host, new JournalClient(host.Client, failure));
+        var gated =
+            new GatedClient(host.Client, MembershipGate.Of(application), plan.Client.Settings.Timeout);
+        return new Started(host, new JournalClient(gated, failure));
     }
 
     private sealed record Started(JournalHost Host, JournalClient Client);

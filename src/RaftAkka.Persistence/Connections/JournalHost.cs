@@ -3,14 +3,15 @@ using RaftAkka.Client;
 using RaftAkka.Hosting.Configuration;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Hosts;
-using RaftAkka.Persistence.Storage;
+using RaftAkka.Memory;
+using RaftAkka.Protocol;
 using RaftAkka.Tls;
 
 namespace RaftAkka.Persistence.Connections;
 
 /// <summary>
 /// A journal's client, and perhaps one of its servers. They run in a host beside the application's actor
-/// system, which keeps its serializers and its remoting.
+/// system, which keeps its serializers and its remoting. The store beside a journal is hosted likewise.
 /// </summary>
 internal sealed class JournalHost
 {
@@ -19,7 +20,8 @@ internal sealed class JournalHost
     private volatile OwnClient? _client;
     private volatile Exception? _refusal;
 
-    public JournalHost(ActorSystem application, JournalPlan plan)
+    public JournalHost(
+        ActorSystem application, JournalPlan plan, Func<IStateMachine> machine, MemoryShare? memory = null)
     {
         (_plan, _owner) = (plan, HostOwner.Of(application));
         Client = new RaftClient(plan.Client.Settings.Timeout);
@@ -31,8 +33,7 @@ internal sealed class JournalHost
                 plan.IsEmbedded
                     ? ServerHosts.WithoutPort(settings, config, _owner)
                     : ServerHosts.AtAddress(settings, config, _owner),
-                config, () => new JournalMachine(),
-                plan.IsEmbedded ? OnEmbeddedEvent : EmbeddedAddress.OnNodeEvent, JournalMemory.Share);
+                config, machine, plan.IsEmbedded ? OnEmbeddedEvent : EmbeddedAddress.OnNodeEvent, memory);
         }
 
         try

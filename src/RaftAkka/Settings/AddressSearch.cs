@@ -23,6 +23,9 @@ internal sealed record AddressSearch
     /// <summary>Ends a wait with an <see cref="OperationCanceledException"/>.</summary>
     public CancellationToken Stop { get; init; }
 
+    /// <summary>Whether a machine that no listed address names is a client, and stays unresolved.</summary>
+    public bool AllowsClient { get; init; }
+
     public TimeSpan RetryDelay { get; init; } = TimeSpan.FromSeconds(1);
 
     public Func<string> HostName { get; init; } = Dns.GetHostName;
@@ -44,6 +47,7 @@ internal sealed record AddressSearch
         var (list, isDerived) = (new ServerList(settings.Servers), settings.Server == default);
         var known = isDerived ? StoredIdentity.ServerIn(settings.DataDirectory) : settings.Server;
         var local = settings.Address is { } set ? [Addresses.Canonical(set)] : Await(list, settings, source);
+        if (local.Count == 0) return settings;
 
         // The address from which the known id was derived. Another server on this host need not be listed.
         var name = known?.WithoutGeneration();
@@ -94,6 +98,7 @@ internal sealed record AddressSearch
         {
             var (local, missing) = FindAsync(list).GetAwaiter().GetResult();
             Stop.ThrowIfCancellationRequested();
+            if (AllowsClient && local.Count == 0 && list.DnsNames.Count == 0) return local;
 
             // A server that knows its name still needs the record, unless it listens on another address.
             if (local.Count > 0) missing = settings.Listen is null ? [.. missing.Intersect(local)] : [];

@@ -1,0 +1,56 @@
+using Akka.Actor;
+using Akka.Cluster;
+
+namespace RaftAkka.Cluster.Formation;
+
+/// <summary>One node of Akka.Cluster. Its name is <c>ADDRESS#UID</c>, so a restart changes it.</summary>
+internal interface IAkkaNode
+{
+    string Name { get; }
+
+    /// <summary>The members of this node's Akka cluster, with itself; none before it has joined.</summary>
+    IReadOnlyDictionary<string, MemberStatus> Members { get; }
+
+    /// <summary>Whether this node has been downed. That is final.</summary>
+    bool IsDowned { get; }
+
+    /// <summary>Begins a new Akka cluster. Like <see cref="Join"/>, it does nothing after a join.</summary>
+    void JoinSelf();
+
+    void Join(IEnumerable<string> seeds);
+
+    void Down(string node);
+}
+
+/// <inheritdoc/>
+internal sealed class AkkaNode(Akka.Cluster.Cluster cluster) : IAkkaNode
+{
+    private readonly CoordinatedShutdown _shutdown = CoordinatedShutdown.Get(cluster.System);
+
+    public string Name { get; } = NameOf(cluster.SelfUniqueAddress);
+
+    public IReadOnlyDictionary<string, MemberStatus> Members =>
+        cluster.State.Members.ToDictionary(member => NameOf(member.UniqueAddress), member => member.Status);
+
+    public bool IsDowned => _shutdown.ShutdownReason is CoordinatedShutdown.ClusterDowningReason
+        || cluster.SelfMember.Status == MemberStatus.Down;
+
+    public void JoinSelf() => cluster.Join(cluster.SelfAddress);
+
+    // With its own address, which its earlier process may have had, the node would begin a cluster.
+    public void Join(IEnumerable<string> seeds)
+    {
+        if (seeds.Select(AddressOf).Where(seed => seed != cluster.SelfAddress).ToList() is [_, ..] others)
+            cluster.JoinSeedNodes(others);
+    }
+
+    // Akka downs an address, which a new node may have by now.
+    public void Down(string node)
+    {
+        if (Members.ContainsKey(node)) cluster.Down(AddressOf(node));
+    }
+
+    private static string NameOf(UniqueAddress node) => $"{node.Address}#{node.Uid}";
+
+    private static Address AddressOf(string node) => Address.Parse(node[..node.LastIndexOf('#')]);
+}

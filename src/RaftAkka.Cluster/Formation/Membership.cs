@@ -1,0 +1,123 @@
+using Akka.Cluster;
+using Akka.Event;
+using RaftAkka.KeyValue;
+
+namespace RaftAkka.Cluster.Formation;
+
+/// <summary>
+/// Brings one node's view of the Akka cluster in line with the <see cref="Roster"/>, one step at a time. A
+/// step may fail at any point, because the next one starts from what the store and Akka then say.
+/// </summary>
+internal sealed class Membership(
+    IAkkaNode node, Roster roster, LeaseKeeper keeper, TimeSpan timeToLive, ILoggingAdapter log)
+{
+    private readonly HashSet<string> _seen = [];
+    private HashSet<string> _seeds = [];
+    private KeptLease? _lease;
+
+    // The lease during which the roster has shown this node as a member. The store keeps the node's keys
+    // for longer than the node holds it, so until then no other Akka cluster can form.
+    private volatile KeptLease? _confirmed;
+    private volatile string? _ending;
+
+    /// <summary>Why this node may not write now; null if it may. Thread-safe.</summary>
+    public string? Obstacle => _ending ?? (node.IsDowned ? "This node has been downed." : _confirmed switch
+    {
+        null => "This node has not joined its Akka cluster yet.",
+        { IsHeld: false } => "This node could not renew its membership of the Akka cluster in time.",
+        _ => null,
+    });
+
+    public async Task StepAsync()
+    {
+        // Before the read: a node registers before it joins, so a known node without a key has lost it.
+        var known = node.Members;
+        var lease = await HoldLeaseAsync().ConfigureAwait(false);
+        var view = await roster.ReadAsync().ConfigureAwait(false);
+
+        if (_ending is not null || view.Evicted.Contains(node.Name))
+            End("Another member has downed this node.");
+        else if (!view.Nodes.Contains(node.Name) && known.Count > 0)
+            End($"This node's membership has expired after {timeToLive.TotalSeconds} s without a renewal.");
+        else if (!view.Nodes.Contains(node.Name))
+            await roster.RegisterAsync(lease.Id).ConfigureAwait(false);
+        else if (!view.Members.Contains(node.Name))
+            await EnterAsync(known, view).ConfigureAwait(false);
+        else if (known.Count == 0)
+            Found(lease);
+        else
+        {
+            _confirmed = lease;
+            await RemoveOthersAsync(known, view).ConfigureAwait(false);
+        }
+    }
+
+    // A lease that has only lapsed here still has its keys, so an outage of the store downs no node.
+    private async Task<KeptLease> HoldLeaseAsync()
+    {
+        if (_lease is { IsHeld: true }) return _lease;
+
+        try
+        {
+            if (_lease is not null)
+                return _lease = await keeper.KeepAsync(_lease.Id, timeToLive / 2).ConfigureAwait(false);
+        }
+        catch (KeyValueRefusedException refused) when (refused.Reason == KeyValueRefusal.LeaseNotFound)
+        {
+            _lease = null;
+        }
+
+        return _lease = await keeper.GrantAsync(timeToLive, timeToLive / 2).ConfigureAwait(false);
+    }
+
+    private async Task EnterAsync(IReadOnlyDictionary<string, MemberStatus> known, RosterView view)
+    {
+        var active = view.ActiveMembers.ToHashSet();
+        if (view.Members.Count == 0)
+            await roster.FoundAsync().ConfigureAwait(false);
+        else if (active.FirstOrDefault(known.ContainsKey) is { } member)
+            await roster.EnterBesideAsync(member).ConfigureAwait(false);
+        else if (active.Count > 0 && known.Count > 0)
+            End("This node has joined an Akka cluster that has no live member, and another one exists.");
+        else if (active.Count > 0 && !active.SetEquals(_seeds))
+        {
+            log.Info("Joining the Akka cluster of {0}.", string.Join(", ", active));
+            node.Join(_seeds = active);
+        }
+    }
+
+    private void Found(KeptLease lease)
+    {
+        if (!lease.IsHeld) return;
+
+        log.Info("No Akka cluster has a live member, so this node begins one.");
+        node.JoinSelf();
+    }
+
+    private async Task RemoveOthersAsync(IReadOnlyDictionary<string, MemberStatus> known, RosterView view)
+    {
+        var alive = known.Where(member => member.Value != MemberStatus.Down).ToDictionary();
+        foreach (var (other, status) in alive)
+        {
+            // A member that exits has given up its lease, and Akka removes it.
+            var isEvicted = view.Evicted.Contains(other);
+            if (status == MemberStatus.Exiting || (view.Nodes.Contains(other) && !isEvicted)) continue;
+
+            log.Warning("Downing {0}: {1}.", other, isEvicted ? "it is evicted" : "its membership has ended");
+            node.Down(other);
+        }
+
+        // The resolver can leave two sides of a split alive, and both may reach the store.
+        _seen.UnionWith(known.Keys);
+        _seen.IntersectWith(view.Nodes.Except(view.Evicted));
+        if (_seen.Except(alive.Keys).ToList() is [_, ..] downed && alive.ContainsKey(node.Name))
+            await roster.EvictAsync(downed).ConfigureAwait(false);
+    }
+
+    private void End(string reason)
+    {
+        if (_ending is null) log.Error("{0} The node downs itself. Restart its process.", reason);
+        _ending ??= reason;
+        node.Down(node.Name);
+    }
+}

@@ -1,0 +1,115 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Event;
+using RaftAkka.Coordination;
+using RaftAkka.Hosting.Systems;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Cluster.Formation;
+
+/// <summary>
+/// The extension that forms Akka.Cluster without seed nodes, in the store of the <see cref="RaftLease"/>. A
+/// new Akka cluster begins only when every member of the previous one has stopped or lost its lease.
+/// </summary>
+public sealed class RaftFormation : IExtension
+{
+    private static readonly TimeSpan JoiningInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan MemberInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan WarningInterval = TimeSpan.FromSeconds(10);
+
+    private static readonly Config Defaults = ConfigurationFactory.FromResource(
+        "RaftAkka.Cluster.Formation.reference.conf", typeof(RaftFormation).Assembly);
+
+    private readonly Akka.Cluster.Cluster _cluster;
+    private readonly ILoggingAdapter _log;
+    private readonly Membership _membership;
+
+    internal RaftFormation(ExtendedActorSystem system)
+    {
+        _cluster = CheckedCluster(system);
+        _log = Logging.GetLogger(system, typeof(RaftFormation));
+        var (leases, node) = (RaftLeases.Get(system), new AkkaNode(_cluster));
+
+        // No lease has such a key, because names that begin with # are hashed.
+        var prefix = $"{leases.Store.Prefix}#cluster/{system.Name}/";
+        var roster = new Roster(leases.Store.Client, prefix, node.Name);
+        _membership = new Membership(node, roster, leases.Store.Keeper, leases.HeartbeatTimeout, _log);
+        MembershipGate.Of(system).CloseWhile(() => _membership.Obstacle);
+        _ = RunAsync();
+    }
+
+    /// <summary>
+    /// Whether this node belongs to the one Akka cluster now. Otherwise its journal writes and its lease
+    /// acquisitions wait. It reads the clock, and sends nothing.
+    /// </summary>
+    public bool IsMember => Obstacle is null;
+
+    internal string? Obstacle => _membership.Obstacle;
+
+    /// <summary>
+    /// The settings of the lease, the resolver, singletons and shards. Make them the fallback of your own
+    /// before you create the actor system.
+    /// </summary>
+    public static Config DefaultConfiguration() => Defaults;
+
+    /// <summary>Returns the extension of an actor system. The first call starts it.</summary>
+    /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
+    public static RaftFormation Get(ActorSystem system) =>
+        system.WithExtension<RaftFormation, RaftFormationProvider>();
+
+    /// <exception cref="RaftConfigurationException">The actor system cannot use the formation.</exception>
+    internal static Akka.Cluster.Cluster CheckedCluster(ActorSystem system)
+    {
+        var cluster = system.Settings.HasCluster ? Akka.Cluster.Cluster.Get(system) : null;
+        var mistake = cluster switch
+        {
+            null => "akka.actor.provider is not cluster. Set it, or call WithClustering.",
+            { Settings.SeedNodes.Count: > 0 } =>
+                "akka.cluster.seed-nodes could begin a second cluster. Remove the seed nodes.",
+            { SelfAddress.Host: "0.0.0.0" or "[::]" } =>
+                $"No other node can reach its address {cluster.SelfAddress}. Set hostname or "
+                + "public-hostname in akka.remote.dot-netty.tcp.",
+            _ => null,
+        };
+        return mistake is null
+            ? cluster!
+            : throw new RaftConfigurationException($"The actor system '{system.Name}'", [mistake]);
+    }
+
+    private async Task RunAsync()
+    {
+        var quietSince = TimeProvider.System.GetTimestamp();
+        while (!_cluster.IsTerminated)
+        {
+            try
+            {
+                await _membership.StepAsync().ConfigureAwait(false);
+                quietSince = TimeProvider.System.GetTimestamp();
+            }
+            catch (Exception e) when (TimeProvider.System.GetElapsedTime(quietSince) > WarningInterval)
+            {
+                quietSince = TimeProvider.System.GetTimestamp();
+                _log.Warning(
+                    "{0} It keeps trying. The store's last error: {1}",
+                    Obstacle ?? "This node cannot check the other members.", e.Message);
+            }
+            catch (Exception e)
+            {
+                _log.Debug("A step of the formation has failed: {0}", e.Message);
+            }
+
+            await Task.Delay(IsMember ? MemberInterval : JoiningInterval).ConfigureAwait(false);
+        }
+    }
+}
+
+/// <summary>Name it in <c>akka.extensions</c> in place of calling <see cref="RaftFormation.Get"/>.</summary>
+public sealed class RaftFormationProvider : ExtensionIdProvider<RaftFormation>
+{
+    /// <inheritdoc/>
+    public override RaftFormation CreateExtension(ExtendedActorSystem system)
+    {
+        ArgumentNullException.ThrowIfNull(system);
+        return new RaftFormation(system);
+    }
+}

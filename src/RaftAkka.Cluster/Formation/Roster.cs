@@ -1,0 +1,73 @@
+using RaftAkka.KeyValue;
+using RaftAkka.KeyValue.Data;
+
+namespace RaftAkka.Cluster.Formation;
+
+/// <summary>The names of the nodes in the roster, at one read.</summary>
+/// <param name="Nodes">All live nodes, including those that only want to join.</param>
+/// <param name="Members">The nodes that belong to the one Akka cluster.</param>
+/// <param name="Evicted">The nodes that have to stop.</param>
+internal sealed record RosterView(
+    IReadOnlySet<string> Nodes, IReadOnlySet<string> Members, IReadOnlySet<string> Evicted)
+{
+    public IEnumerable<string> ActiveMembers => Members.Where(member => !Evicted.Contains(member));
+}
+
+/// <summary>
+/// The keys of an Akka cluster in the store, as one node changes them. All keys of a node have its lease, so
+/// they disappear together.
+/// </summary>
+/// <remarks>
+/// All members belong to the same Akka cluster. A node becomes a member only if there is none, or beside a
+/// member that it sees in its own Akka cluster; and an actor system never moves to another Akka cluster.
+/// </remarks>
+internal sealed class Roster(IKeyValueClient store, string prefix, string self)
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
+
+    private readonly string _nodes = $"{prefix}nodes/";
+    private readonly string _members = $"{prefix}members/";
+    private readonly string _evicted = $"{prefix}evicted/";
+    private Dictionary<string, LeaseId> _leases = [];
+
+    public async Task<RosterView> ReadAsync()
+    {
+        _leases = await store.ListAsync(prefix, timeout: Timeout)
+            .ToDictionaryAsync(entry => entry.KeyText, entry => entry.Lease).ConfigureAwait(false);
+        return new RosterView(Below(_nodes), Below(_members), Below(_evicted));
+
+        HashSet<string> Below(string folder) =>
+        [
+            .. _leases.Keys.Where(key => key.StartsWith(folder, StringComparison.Ordinal))
+                .Select(key => key[folder.Length..]),
+        ];
+    }
+
+    public Task RegisterAsync(LeaseId lease) => PutIfAsync([], _nodes, [self], _ => lease);
+
+    /// <summary>Makes this node a member if there is none.</summary>
+    public Task FoundAsync() =>
+        PutIfAsync([Condition.Absent(KeyRange.Prefix(_members))], _members, [self], LeaseOf);
+
+    /// <summary>Makes this node a member beside another one.</summary>
+    public Task EnterBesideAsync(string member) => PutIfAsync(IsActive(member), _members, [self], LeaseOf);
+
+    /// <summary>Evicts nodes of the last read. Of two sides that evict each other, one succeeds.</summary>
+    public Task EvictAsync(IEnumerable<string> nodes) =>
+        PutIfAsync(IsActive(self), _evicted, nodes.Take(KeyValueLimits.OperationsMax / 2), LeaseOf);
+
+    private LeaseId LeaseOf(string node) => _leases[_nodes + node];
+
+    private Condition[] IsActive(string member) =>
+    [
+        Condition.Exists(KeyRange.Key(_members + member)), Condition.Absent(KeyRange.Key(_evicted + member)),
+    ];
+
+    // The store refuses a put with an expired lease.
+    private Task<TransactionResult> PutIfAsync(
+        Condition[] conditions, string folder, IEnumerable<string> nodes, Func<string, LeaseId> leaseOf)
+    {
+        Operation[] puts = [.. nodes.Select(node => Operation.Put(folder + node, "", leaseOf(node)))];
+        return store.TransactAsync(new Transaction { If = conditions, Then = puts }, Timeout);
+    }
+}

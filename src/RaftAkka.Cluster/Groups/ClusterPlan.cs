@@ -1,0 +1,157 @@
+using System.Net;
+using System.Net.Sockets;
+using Akka.Configuration;
+using Akka.Configuration.Hocon;
+using RaftAkka.Hocon;
+using RaftAkka.Hosting;
+using RaftAkka.KeyValue;
+using RaftAkka.Log;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Membership;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Cluster.Groups;
+
+/// <summary>What the section <c>akka.raft-cluster</c> asks of this node.</summary>
+internal sealed class ClusterPlan
+{
+    public const string Section = "akka.raft-cluster";
+    public const string Owner = $"The section {Section} (here called raft)";
+    public const string JournalFolder = "journal";
+    public const string StoreGroup = "leases";
+
+    private readonly HoconValue? _section;
+    private readonly ServerList _servers;
+    private readonly string? _directory;
+    private readonly string? _listen;
+
+    /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
+    public ClusterPlan(Config application, string systemName, AddressSearch? search = null)
+    {
+        var mistakes = new List<string>();
+        _section = application.GetConfig(Section)?.Root;
+        var own = new SettingReader(_section, "raft", mistakes);
+        var path = own.Text("config-file");
+        var loaded = HoconFile.Load(path, mistakes).Config;
+        var file = new SettingReader(loaded.GetConfig("raft")?.Root, "raft", mistakes);
+        var entries = ServerList.Split(Source("servers").Texts("servers"));
+        (ClusterId, Address, _listen) = (Text("cluster-id") ?? systemName, Text("address"), Text("listen"));
+        _directory = own.Text("data-directory") ?? (file.Text("data-directory") is { } inFile
+            ? Path.Combine(RaftConfigFile.HomeOf(path!), inFile)
+            : null);
+        var id = Source("id").Name("id", default, text => new ServerId(text));
+        MayFound = own.Boolean("auto-initialize", true);
+
+        mistakes.AddRange(ServerList.Mistakes(entries, "raft.servers"));
+        mistakes.AddRange(SettingRules.Address(Address, "raft.address"));
+        mistakes.AddRange(SettingRules.Listen(_listen, "raft.listen"));
+        mistakes.AddRange(((string[])["members", "group", "join", "client.seeds"])
+            .Where(key => Source(key).Has(key))
+            .Select(key => $"raft.{key} has no use here. Set only servers."));
+        if (entries.Count == 0 && (_directory is null || Address is not null))
+            mistakes.Add(
+                "raft.servers is missing. Set it, or set only data-directory for one embedded server.");
+        SettingRules.Require(Owner, mistakes);
+
+        _servers = new ServerList(entries);
+        if (!IsEmbedded && _directory is not null) (Address, IsListed) = Locate(entries, id, search);
+
+        SettingReader Source(string key) => own.Has(key) ? own : file;
+
+        string? Text(string key) => Source(key).Text(key);
+    }
+
+    public string ClusterId { get; }
+
+    /// <summary>This node's Raft address; null if it is embedded, or a client that has set none.</summary>
+    public string? Address { get; }
+
+    /// <summary>Whether the only server runs in this process, without a port.</summary>
+    public bool IsEmbedded => _servers.Seeds.Count == 0;
+
+    /// <summary>Whether this node is one of the servers in the list.</summary>
+    public bool IsListed { get; }
+
+    /// <summary>
+    /// Whether the servers found their groups by themselves. Never from DNS records: two servers that each
+    /// see only a part of them would found two clusters.
+    /// </summary>
+    public bool MayFound { get => field && IsListed && _servers.DnsNames.Count == 0; }
+
+    /// <summary>The journal's section, at a path.</summary>
+    public Config JournalAt(string path) => SectionAt(path, JournalFolder);
+
+    /// <summary>The section of the leases' store, at <see cref="Section"/>.</summary>
+    public Config Store => SectionAt(
+        Section, StoreGroup, ("group", StoreGroup),
+        ("tls.key-policy", typeof(KeyValuePolicy).AssemblyQualifiedName));
+
+    /// <summary>The hosts on which Akka.Remote listens, and at which other nodes reach it.</summary>
+    public (string Bound, string Public) RemotingHosts()
+    {
+        var host = IsEmbedded ? $"{IPAddress.Loopback}"
+            : Address is null ? HostTowards(_servers.Seeds[0])
+            : Addresses.HostOf(Address);
+        return (_listen is null ? host : Addresses.HostOf(_listen), host);
+    }
+
+    // Connecting a UDP socket chooses the route, and sends nothing.
+    private static string HostTowards(string server)
+    {
+        try
+        {
+            var target = Dns.GetHostAddresses(Addresses.HostOf(server)).MinBy(ip => ip.AddressFamily)!;
+            using var socket = new Socket(target.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
+            socket.Connect(target, Addresses.PortOf(server));
+            return $"{((IPEndPoint)socket.LocalEndPoint!).Address}";
+        }
+        catch (SocketException)
+        {
+            return Dns.GetHostName();
+        }
+    }
+
+    private (string? Address, bool IsListed) Locate(
+        IReadOnlyList<string> entries, ServerId id, AddressSearch? search)
+    {
+        var journal = Path.Combine(_directory!, JournalFolder);
+        var wanted = new RaftNodeSettings
+        {
+            Cluster = default, Server = id, Members = [], DataDirectory = journal, Servers = entries,
+            Address = Address, Listen = _listen,
+        };
+        var address = ((search ?? new()) with { AllowsClient = true }).Resolve(wanted, Owner).Address;
+        if (address is not null && (_servers.Listed.Contains(address) || _servers.DnsNames.Count > 0))
+            return (address, true);
+
+        // As a client, it would leave the others with one voter less, and nothing would say so.
+        if (StoredIdentity.ServerIn(journal) is { } server)
+            throw new RaftConfigurationException(Owner, [
+                $"{Path.GetFullPath(_directory!)} has the data of server {server}, but this node "
+                + $"({address ?? Dns.GetHostName()}) is not in raft.servers. Correct the list or "
+                + "raft.address. To make the node a client, remove the member, and then the directory.",
+            ]);
+        return (address, false);
+    }
+
+    private Config SectionAt(string path, string folder, params (string Key, string? Text)[] more)
+    {
+        var isServer = IsEmbedded || IsListed;
+        (string Key, string? Text)[] decided =
+        [
+            ("cluster-id", ClusterId),
+            ("data-directory", isServer ? Path.Combine(_directory!, folder) : ""),
+            ("address", IsListed ? Address : ""),
+            ("listen", isServer ? _listen ?? "" : ""),
+            .. more,
+        ];
+
+        // The empty defaults must not hide the values of config-file.
+        var set = HoconTree.EmptySection();
+        var reader = new SettingReader(_section, "raft", []);
+        foreach (var (key, value) in _section!.GetObject().Items.Where(item => reader.Has(item.Key)))
+            set.GetObject().Items[key] = value;
+        return HoconTree.FromPaths(decided.Select(one => ($"{path}.{one.Key}", HoconTree.FromText(one.Text))))
+            .ToConfig().WithFallback(HoconTree.FromPaths([(path, set)]).ToConfig());
+    }
+}

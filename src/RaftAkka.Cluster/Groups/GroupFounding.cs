@@ -1,0 +1,51 @@
+using Akka.Event;
+using RaftAkka.Client;
+using RaftAkka.Coordination.Store;
+using RaftAkka.KeyValue;
+
+namespace RaftAkka.Cluster.Groups;
+
+/// <summary>
+/// Founds the store and the journal in an operator's place. The servers agree only if all of them answer
+/// with empty directories, so no partition and no lost disk of a minority or majority founds a second group.
+/// </summary>
+internal sealed class GroupFounding(RaftClient store, RaftClient journal, ILoggingAdapter log)
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+
+    public async Task RunAsync(LeaseStore leases, string clusterId)
+    {
+        // The store remembers the journal, so that an empty one never replaces it while the store survives.
+        var founded = $"{leases.Prefix}#journal/{clusterId}";
+        while (!leases.IsDisposed)
+        {
+            try
+            {
+                await InitAsync(store, "the store of the leases").ConfigureAwait(false);
+                if (await leases.Client.GetAsync(founded).ConfigureAwait(false) is not null) return;
+
+                await InitAsync(journal, "the journal").ConfigureAwait(false);
+                await leases.Client.PutAsync(founded, "").ConfigureAwait(false);
+                return;
+            }
+            catch (RaftClientException e) when (e is NotPermittedException || e.Kind == FailureKind.Permanent)
+            {
+                log.Warning("This node founds no Raft group: {0}", e.Message);
+                return;
+            }
+            catch (Exception e)
+            {
+                if (!leases.IsDisposed) log.Warning("The Raft groups do not serve yet: {0}", e.Message);
+            }
+
+            await Task.Delay(RetryDelay).ConfigureAwait(false);
+        }
+    }
+
+    private async Task InitAsync(RaftClient group, string name)
+    {
+        if (await new RaftAdminClient(group).InitAsync(timeout: Timeout).ConfigureAwait(false))
+            log.Info("All servers were empty, and have founded {0}.", name);
+    }
+}

@@ -1,0 +1,137 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Event;
+using RaftAkka.Client;
+using RaftAkka.Cluster.Formation;
+using RaftAkka.Cluster.Groups;
+using RaftAkka.Coordination;
+using RaftAkka.Coordination.Store;
+using RaftAkka.KeyValue;
+using RaftAkka.Persistence;
+using RaftAkka.Persistence.Connections;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Cluster;
+
+/// <summary>
+/// The extension that gives a node its journal, its lease and its Akka cluster, from the section
+/// <c>akka.raft-cluster</c>. It hosts two Raft groups on one port: the journal, and the store of the leases.
+/// </summary>
+public sealed class RaftCluster : IExtension
+{
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(30);
+
+    private static readonly Config Defaults = ConfigurationFactory
+        .FromResource("RaftAkka.Cluster.Groups.reference.conf", typeof(RaftCluster).Assembly);
+
+    private readonly JournalHost _store;
+    private readonly JournalConnection _journal;
+
+    internal RaftCluster(ExtendedActorSystem system)
+    {
+        RequireSettings(system);
+        var plan = new ClusterPlan(system.Settings.Config, system.Name);
+        var store = JournalPlan.Read(
+            plan.Store.WithFallback($"akka.loglevel = {system.Settings.LogLevel}"), ClusterPlan.Section);
+        var log = Logging.GetLogger(system, typeof(RaftCluster));
+        log.Info(
+            plan.IsEmbedded ? "This node is alone, with embedded Raft servers."
+            : plan.IsListed ? $"This node hosts Raft servers at {plan.Address}."
+            : "This node is a Raft client: it is not in the list of servers, or has no data directory.");
+
+        system.Settings.InjectTopLevelFallback(plan.JournalAt(RaftPersistence.JournalPluginId));
+        _journal = JournalConnection.Of(system, RaftPersistence.JournalPluginId);
+        _journal.IsOnlyNode = plan.IsEmbedded;
+        var journal = RaftPersistence.Get(system).GetClient();
+
+        _store = new JournalHost(system, store, () => new KeyValueMachine());
+        var leases = StartLeases(system);
+        if (plan.MayFound)
+            _ = new GroupFounding(_store.Client, journal, log).RunAsync(leases.Store, plan.ClusterId);
+        IsServer = plan.IsEmbedded || plan.IsListed;
+        RaftFormation.Get(system);
+    }
+
+    /// <summary>Whether this node hosts Raft servers. Otherwise it is a client.</summary>
+    public bool IsServer { get; }
+
+    /// <summary>
+    /// The client of the leases' store, for its status, backups and members. Do not dispose it. <see
+    /// cref="RaftPersistence.GetClient"/> returns that of the journal.
+    /// </summary>
+    public RaftClient StoreClient => _store.Client;
+
+    internal bool IsEmbedded => _store.IsEmbedded;
+
+    /// <summary>Why a server in this process has failed; null if none has.</summary>
+    internal Exception? Failure => _store.Failure ?? _journal.Failure;
+
+    /// <summary>
+    /// The defaults of all parts, which also start this extension. Make them the fallback of your own
+    /// settings before you create the actor system.
+    /// </summary>
+    public static Config DefaultConfiguration() => Defaults
+        .WithFallback(RaftFormation.DefaultConfiguration())
+        .WithFallback(RaftPersistence.DefaultConfiguration());
+
+    /// <summary>Returns the extension of an actor system. The first call starts it.</summary>
+    /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
+    /// <exception cref="InvalidOperationException">A server cannot start; the message says why.</exception>
+    public static RaftCluster Get(ActorSystem system) =>
+        system.WithExtension<RaftCluster, RaftClusterProvider>();
+
+    private static void RequireSettings(ActorSystem system)
+    {
+        var (config, mistakes) = (system.Settings.Config, new List<string>());
+        if (!config.HasPath($"{RaftLease.ConfigPath}.lease-class"))
+            mistakes.Add("The defaults are missing. Make RaftCluster.DefaultConfiguration() the fallback.");
+        if (JournalPlan.IsSet(config.GetConfig(RaftPersistence.JournalPluginId)))
+            mistakes.Add(
+                $"{ClusterPlan.Section} already says where the journal is. Remove that from "
+                + $"{RaftPersistence.JournalPluginId}, or give your other journal another Identifier.");
+        if (system.HasExtension<RaftLeases>() || system.Settings.Setup.Get<LeaseClientSetup>().HasValue)
+            mistakes.Add("The lease has another store. Remove its Client, or use only WithRaftFormation.");
+        SettingRules.Require($"The actor system '{system.Name}'", mistakes);
+        RaftFormation.CheckedCluster(system);
+    }
+
+    // The leases stop the store, because they are released after all actors have stopped.
+    private RaftLeases StartLeases(ActorSystem system)
+    {
+        try
+        {
+            if (_store.IsEmbedded) RevokeLeasesAsync().GetAwaiter().GetResult();
+            return RaftLeases.Start(system, _store.Client, Stop);
+        }
+        catch (Exception e)
+        {
+            var cause = _store.Failure;
+            Stop();
+            if (cause is null) throw;
+
+            throw new InvalidOperationException($"The server of the leases has failed: {cause.Message}", e);
+        }
+
+        void Stop() => _store.StopAsync().Wait(StopTimeout);
+    }
+
+    // Only this process can reach an embedded store, so the holders are dead, and nobody has to wait.
+    private async Task RevokeLeasesAsync()
+    {
+        var store = new KeyValueClient(_store.Client);
+        while (await store.ListLeasesPageAsync().ConfigureAwait(false) is [_, ..] leases)
+            await Task.WhenAll(leases.Select(lease => store.RevokeLeaseAsync(lease.Id)))
+                .ConfigureAwait(false);
+    }
+}
+
+/// <summary>Name it in <c>akka.extensions</c> in place of a call of <see cref="RaftCluster.Get"/>.</summary>
+public sealed class RaftClusterProvider : ExtensionIdProvider<RaftCluster>
+{
+    /// <inheritdoc/>
+    public override RaftCluster CreateExtension(ExtendedActorSystem system)
+    {
+        ArgumentNullException.ThrowIfNull(system);
+        return new RaftCluster(system);
+    }
+}

@@ -1,0 +1,138 @@
+using Akka.Actor;
+using Akka.Cluster.Hosting;
+using Akka.Cluster.Sharding;
+using Akka.Cluster.Tools.Singleton;
+using Akka.Configuration;
+using Akka.Discovery;
+using Akka.Hosting;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using RaftAkka.Cluster.Formation;
+using RaftAkka.Cluster.Groups;
+using RaftAkka.Hocon;
+using RaftAkka.Hosting.Systems;
+using RaftAkka.Persistence;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Cluster;
+
+/// <summary>
+/// Adds a cluster in <c>AddAkka</c>. Mistakes make the start fail with a <see
+/// cref="RaftConfigurationException"/> that lists them.
+/// </summary>
+public static class RaftClusterHosting
+{
+    /// <summary>For development: a cluster of one node, with embedded servers.</summary>
+    /// <param name="builder">The builder of the application's actor system.</param>
+    /// <param name="dataDirectory">The directory. It is created if it is missing.</param>
+    /// <returns>The same builder.</returns>
+    public static AkkaConfigurationBuilder WithRaftCluster(
+        this AkkaConfigurationBuilder builder, string dataDirectory)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(dataDirectory);
+        return builder.WithRaftCluster(options => options.DataDirectory = dataDirectory);
+    }
+
+    /// <summary>Gives a node the journal, the lease, reminders and its Akka cluster.</summary>
+    /// <param name="builder">The builder of the application's actor system.</param>
+    /// <param name="dataDirectory">The directory of this node's servers. A client does not use it.</param>
+    /// <param name="servers">The servers' addresses, with commas between them; the same on all nodes.</param>
+    /// <param name="address">This node's address; null for the entry that names this machine.</param>
+    /// <returns>The same builder.</returns>
+    public static AkkaConfigurationBuilder WithRaftCluster(
+        this AkkaConfigurationBuilder builder, string dataDirectory, string servers, string? address = null)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(dataDirectory);
+
+        // After a missing variable, each copy would be a cluster of its own.
+        ArgumentNullException.ThrowIfNull(servers);
+        if (ServerList.Split([servers]).Count == 0)
+            throw new ArgumentException("The list of servers is empty.", nameof(servers));
+
+        return builder.WithRaftCluster(options =>
+        {
+            (options.DataDirectory, options.Address) = (dataDirectory, address);
+            options.Servers.Add(servers);
+        });
+    }
+
+    /// <summary>
+    /// Gives a node the journal, the lease, reminders and its Akka cluster. Akka.Remote gets a free port on
+    /// this node's host, unless you call <c>WithRemoting</c>. Add HOCON with addresses before this call.
+    /// </summary>
+    /// <param name="builder">The builder of the application's actor system.</param>
+    /// <param name="configure">Sets the options; null if all come from HOCON.</param>
+    /// <returns>The same builder.</returns>
+    public static AkkaConfigurationBuilder WithRaftCluster(
+        this AkkaConfigurationBuilder builder, Action<RaftClusterOptions>? configure = null)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        var options = new RaftClusterOptions();
+        configure?.Invoke(options);
+        builder.AddHocon(options.ToSection(), HoconAddMode.Prepend);
+
+        var plan = new ClusterPlan(builder.Configuration.Value, systemName: "");
+        var (bound, reached) = plan.RemotingHosts();
+        var published = bound == reached ? "" : $", public-hostname = \"{reached}\"";
+        return builder
+            .AddHocon(
+                $$"""akka.remote.dot-netty.tcp { hostname = "{{bound}}", port = 0{{published}} }""",
+                HoconAddMode.Append)
+            .WithExtension<RaftClusterProvider>()
+            .WithRaftFormation()
+            .WithRaftPersistence(journal => journal.Journal = options.Journal)
+            .WithStart((system, _) =>
+            {
+                if (plan.IsEmbedded && !RaftCluster.Get(system).IsEmbedded)
+                    throw new RaftConfigurationException(ClusterPlan.Owner, [
+                        "raft.servers was added after WithRaftCluster, which has given Akka.Remote a "
+                        + "loopback address. Add the HOCON before that call.",
+                    ]);
+            });
+    }
+
+    /// <summary>
+    /// Forms Akka.Cluster without seed nodes, in the store of <c>WithRaftLease</c>. It makes singletons and
+    /// shards use the lease, and adds the health check <c>raft-cluster</c>. <c>WithRaftCluster</c> calls it.
+    /// </summary>
+    /// <param name="builder">The builder of the application's actor system.</param>
+    /// <returns>The same builder.</returns>
+    public static AkkaConfigurationBuilder WithRaftFormation(this AkkaConfigurationBuilder builder)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+
+        // An earlier WithClustering or WithShardRegion has added Akka's defaults, which would hide ours.
+        var ours = RaftFormation.DefaultConfiguration();
+        var present = builder.Configuration.GetOrElse(Config.Empty);
+        var akkas = ClusterSharding.DefaultConfig().WithFallback(ClusterSingleton.DefaultConfig());
+        var hidden = HoconTree.Leaves(ours.GetValue("akka"), "akka").Where(
+            leaf => akkas.HasPath(leaf.Path) && present.GetString(leaf.Path) == akkas.GetString(leaf.Path));
+        return builder
+            .AddHocon(HoconTree.FromPaths(hidden).ToConfig(), HoconAddMode.Prepend)
+            .AddHocon(ours, HoconAddMode.Append)
+            .WithClustering()
+            .WithStart((system, _) => RaftFormation.Get(system))
+            .WithHealthCheck("raft-cluster", (system, _, _) => Task.FromResult(HealthOf(system)));
+    }
+
+    /// <summary>
+    /// Makes <see cref="RaftServiceDiscovery"/> the default of Akka.Discovery, and announces this node. It
+    /// needs <c>WithRaftCluster</c> or <c>WithRaftLease</c>.
+    /// </summary>
+    /// <param name="builder">The builder of the application's actor system.</param>
+    /// <returns>The same builder.</returns>
+    public static AkkaConfigurationBuilder WithRaftDiscovery(this AkkaConfigurationBuilder builder)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        var defaults = ConfigSections.Part(RaftFormation.DefaultConfiguration(), "akka.discovery");
+        return builder
+            .AddHocon("akka.discovery.method = raft", HoconAddMode.Prepend)
+            .AddHocon(defaults, HoconAddMode.Append)
+            .WithStart((system, _) => Discovery.Get(system).LoadServiceDiscovery("raft"));
+    }
+
+    private static HealthCheckResult HealthOf(ActorSystem system) =>
+        RaftFormation.Get(system).Obstacle is { } obstacle ? HealthCheckResult.Unhealthy(obstacle)
+        : system.HasExtension<RaftCluster>() && RaftCluster.Get(system).Failure is { } cause
+            ? HealthCheckResult.Degraded($"A Raft server in this process has failed: {cause.Message}", cause)
+        : HealthCheckResult.Healthy("This node is a member of the Akka cluster.");
+}

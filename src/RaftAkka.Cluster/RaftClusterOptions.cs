@@ -1,0 +1,58 @@
+using Akka.Configuration;
+using Akka.Persistence.Hosting;
+using RaftAkka.Cluster.Groups;
+using RaftAkka.Hocon;
+using RaftAkka.Hosting.Configuration;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Cluster;
+
+/// <summary>
+/// The options of <c>WithRaftCluster</c>. They take precedence over the section <c>akka.raft-cluster</c> of
+/// the application's HOCON, and that over <see cref="ConfigFile"/>.
+/// </summary>
+public sealed class RaftClusterOptions
+{
+    /// <summary>The directory of this node's servers; empty for a client.</summary>
+    public string DataDirectory { get; set; } = "";
+
+    /// <summary>
+    /// The Raft addresses of the nodes that host the servers: see <see cref="RaftNodeSettings.Servers"/>.
+    /// Other nodes are clients. Default: none, for one embedded server.
+    /// </summary>
+    public IList<string> Servers { get; } = [];
+
+    /// <summary>
+    /// This node's Raft address. Default: the entry of <see cref="Servers"/> that names this machine.
+    /// </summary>
+    public string? Address { get; set; }
+
+    /// <summary>The address to listen on, if it differs from <see cref="Address"/>.</summary>
+    public string? Listen { get; set; }
+
+    /// <summary>The cluster's name, which is stored with the data. Default: the actor system's.</summary>
+    public string? Cluster { get; set; }
+
+    /// <summary>A HOCON file with a section <c>raft</c>, for TLS and other settings. Default: none.</summary>
+    public string? ConfigFile { get; set; }
+
+    /// <summary>Whether servers that are all empty begin a new journal. Default true.</summary>
+    public bool? AutoInitialize { get; set; }
+
+    /// <summary>Adds event adapters and a health check to the journal. Default: none.</summary>
+    public Action<AkkaPersistenceJournalBuilder>? Journal { get; set; }
+
+    internal Config ToSection()
+    {
+        var values = new SettingValues();
+        values.AddIfSet("data-directory", nameof(DataDirectory), DataDirectory);
+        values.AddIfSet("servers", nameof(Servers), Servers);
+        values.AddIfSet("address", nameof(Address), Address);
+        values.AddIfSet("listen", nameof(Listen), Listen);
+        values.AddIfSet("cluster-id", nameof(Cluster), Cluster);
+        values.AddIfSet("config-file", nameof(ConfigFile), ConfigFile);
+        if (AutoInitialize is { } isOn)
+            values.Add("auto-initialize", nameof(AutoInitialize), isOn ? "on" : "off");
+        return HoconTree.FromPaths([(ClusterPlan.Section, values.Config.GetValue("raft"))]).ToConfig();
+    }
+}

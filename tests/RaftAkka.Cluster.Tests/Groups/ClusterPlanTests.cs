@@ -1,0 +1,79 @@
+using System.Net;
+using Akka.Configuration;
+using RaftAkka.Cluster.Groups;
+using RaftAkka.Settings;
+using RaftAkka.Testing.Disks;
+
+namespace RaftAkka.Cluster.Tests.Groups;
+
+public sealed class ClusterPlanTests : IDisposable
+{
+    private const string Three = "servers = \"shop-{0..2}:4051\", data-directory = data";
+
+    private readonly TempFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public void A_listed_machine_hosts_both_groups_in_one_directory()
+    {
+        var plan = Plan(Three, hostName: "shop-1");
+
+        Assert.Equal(("shop-1:4051", true, true), (plan.Address, plan.IsListed, plan.MayFound));
+        Assert.Equal(("shop-1", "shop-1"), plan.RemotingHosts());
+        Assert.Equal(Path.Combine("data", "journal"), plan.JournalAt("j").GetString("j.data-directory"));
+        Assert.Equal(
+            Path.Combine("data", "leases"), plan.Store.GetString("akka.raft-cluster.data-directory"));
+    }
+
+    [Theory, InlineData("web-7a"), InlineData("shop-3"), InlineData("frontend")]
+    public void Another_machine_is_a_client(string hostName)
+    {
+        var plan = Plan(Three, hostName);
+
+        Assert.Equal((false, false), (plan.IsListed, plan.MayFound));
+        Assert.Equal("", plan.JournalAt("j").GetString("j.data-directory"));
+    }
+
+    [Theory]
+    [InlineData($"{Three}, auto-initialize = off")]
+    [InlineData("servers = \"dns:shop-1:4051\", data-directory = data")]
+    public void Some_servers_leave_the_founding_to_an_operator(string section) =>
+        Assert.True(Plan(section, hostName: "shop-1") is { IsListed: true, MayFound: false });
+
+    [Fact]
+    public void A_file_can_have_the_list_and_the_directory()
+    {
+        File.WriteAllText(
+            _folder["raft.conf"], $"raft {{ {Three}, cluster-id = sales, listen = \"0.0.0.0:4051\" }}");
+
+        var plan = Plan($"config-file = \"{_folder["raft.conf"].Replace('\\', '/')}\"", hostName: "shop-1");
+
+        Assert.Equal(("sales", ("0.0.0.0", "shop-1")), (plan.ClusterId, plan.RemotingHosts()));
+        Assert.Equal(
+            Path.Combine(_folder["data"], "journal"), plan.JournalAt("j").GetString("j.data-directory"));
+    }
+
+    [Theory]
+    [InlineData("", "raft.servers is missing")]
+    [InlineData("data-directory = data, address = \"shop-1:4051\"", "raft.servers is missing")]
+    [InlineData("servers = [shop-1], data-directory = data", "raft.servers: \"shop-1\"")]
+    [InlineData($"{Three}, address = shop-1", "raft.address")]
+    [InlineData($"{Three}, group = orders", "raft.group has no use here")]
+    [InlineData("servers = \"127.0.0.1:{4051..4053}\", data-directory = data", "Several of raft.servers")]
+    public void A_mistake_is_named(string section, string expected) => Assert.Contains(
+        expected, Assert.Throws<RaftConfigurationException>(() => Plan(section, "shop-1")).Message,
+        StringComparison.Ordinal);
+
+    private static ClusterPlan Plan(string section, string hostName) => new(
+        ConfigurationFactory.ParseString($"akka.raft-cluster {{ {section} }}")
+            .WithFallback(RaftCluster.DefaultConfiguration()),
+        "shop",
+        new AddressSearch
+        {
+            HostName = () => hostName,
+            Interfaces = () => [IPAddress.Parse("192.0.2.1")],
+            Lookup = host => Task.FromResult<IPAddress[]>(
+                [IPAddress.Parse(host == hostName ? "192.0.2.1" : "192.0.2.2")]),
+        });
+}

@@ -1,0 +1,171 @@
+using System.Net;
+using System.Net.Sockets;
+using Akka.Actor;
+using Akka.Cluster.Hosting;
+using Akka.Configuration;
+using Akka.Discovery;
+using Akka.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using RaftAkka.Client;
+using RaftAkka.Cluster.Formation;
+using RaftAkka.Hosting.Systems;
+using RaftAkka.Persistence;
+using RaftAkka.Persistence.Connections;
+using RaftAkka.Persistence.Wire;
+using RaftAkka.Protocol.Membership;
+using RaftAkka.Settings;
+using RaftAkka.Testing;
+using MemberStatus = Akka.Cluster.MemberStatus;
+using RaftAkka.Testing.Disks;
+
+namespace RaftAkka.Cluster.Tests.Groups;
+
+/// <summary>Whole applications in this process.</summary>
+public sealed class RaftClusterTests : IAsyncLifetime, IDisposable
+{
+    private readonly TempFolder _folder = new();
+    private readonly List<IHost> _hosts = [];
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => StopAllAsync();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task An_embedded_node_grows_to_three_servers_and_a_client_with_the_same_code()
+    {
+        var alone = await StartAsync(akka => akka.WithRaftCluster(_folder["0"]));
+        Assert.Equal(1, await CountingEntity.AddAsync(alone, "a"));
+        await StopAllAsync();
+
+        var addresses = FreeAddresses(4);
+        var nodes = await StartCopiesAsync(addresses);
+        var client = SystemOf(nodes[3]);
+        await Within.Eventually("all are members", () => nodes.All(IsMember));
+        await Within.Eventually("four are up", () => Akka.Cluster.Cluster.Get(client).State.Members
+            .Count(member => member.Status == MemberStatus.Up) == 4);
+
+        Assert.Equal(2, await CountingEntity.AddAsync(nodes[3], "a"));
+        Assert.Equal(
+            [true, true, true, false], nodes.Select(node => RaftCluster.Get(SystemOf(node)).IsServer));
+        Assert.False(Directory.Exists(_folder["3"]));
+        RaftClient[] groups = [RaftCluster.Get(client).StoreClient, RaftPersistence.Get(client).GetClient()];
+        foreach (var group in groups)
+            await Within.Eventually(
+                "three vote", () => new RaftAdminClient(group).MembersAsync(),
+                found => found.Members.Count(member => member.Role == MemberRole.Voter) == 3);
+
+        var found = await Within.Eventually(
+            "all are announced", () => Discovery.Get(client).Default.Lookup("shop", Within.Deadline),
+            resolved => resolved.Addresses.Count == 4);
+        Assert.Equal(
+            nodes.Select(node => Akka.Cluster.Cluster.Get(SystemOf(node)).SelfAddress.Port).Order(),
+            found.Addresses.Select(target => target.Port).Order());
+    }
+
+    [Fact]
+    public async Task Empty_servers_found_their_groups_and_stay_servers()
+    {
+        var addresses = FreeAddresses(3);
+        var nodes = await StartCopiesAsync(addresses);
+
+        Assert.Equal(1, await CountingEntity.AddAsync(nodes[1], "a"));
+        var health = await nodes[1].Services.GetRequiredService<HealthCheckService>()
+            .CheckHealthAsync(check => check.Name == "raft-cluster");
+        Assert.Equal(HealthStatus.Healthy, Assert.Single(health.Entries).Value.Status);
+
+        await StopAllAsync();
+        var refusal = await Assert.ThrowsAsync<RaftConfigurationException>(() => StartAsync(
+            akka => akka.WithRaftCluster(_folder["2"], string.Join(',', addresses[..2]), addresses[2])));
+        Assert.Contains("is not in raft.servers", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Plain_hocon_starts_all_parts_and_a_closed_gate_holds_back_writes()
+    {
+        using var system = ActorSystem.Create("shop", ConfigurationFactory.ParseString($$"""
+            akka.loglevel = ERROR
+            akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
+            akka.raft-cluster.data-directory = "{{_folder.Path.Replace('\\', '/')}}"
+            """).WithFallback(RaftCluster.DefaultConfiguration()));
+        var journal = JournalConnection.Of(system, RaftPersistence.JournalPluginId).Client;
+        var write = new JournalCall(CallKind.Stage, []).Encode();
+        await journal.ExecuteAsync(write, default);
+        Assert.True(RaftFormation.Get(system).IsMember);
+
+        MembershipGate.Of(system).CloseWhile(() => "It is closed.");
+        var held = journal.ExecuteAsync(write, default);
+        var lease = Akka.Coordination.LeaseProvider.Get(system)
+            .GetLease("l", Coordination.RaftLease.ConfigPath, "me").Acquire();
+        await journal.QueryAsync(new JournalCall(CallKind.Ping, []).Encode(), default);
+        await Coordination.RaftLeases.Get(system).SelfTestAsync();
+        Assert.False(held.IsCompleted || lease.IsCompleted);
+
+        MembershipGate.Of(system).CloseWhile(() => null);
+        await held;
+        Assert.True(await lease);
+        await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance);
+    }
+
+    [Theory]
+    [InlineData("akka.cluster.seed-nodes = [\"akka.tcp://shop@127.0.0.1:1\"]", "Remove the seed nodes")]
+    [InlineData("akka.persistence.journal.raft.data-directory = x", "already says where the journal is")]
+    [InlineData("akka.raft-cluster.election-timout.min = 1 s", "raft.election-timout is not a setting")]
+    public async Task A_mistake_stops_the_start(string hocon, string expected)
+    {
+        var refusal = await Assert.ThrowsAsync<RaftConfigurationException>(() => StartAsync(
+            akka => akka.WithRaftCluster(_folder.Path).AddHocon(hocon, HoconAddMode.Prepend)));
+
+        Assert.Contains(expected, refusal.Message, StringComparison.Ordinal);
+        Assert.Empty(Directory.EnumerateFileSystemEntries(_folder.Path));
+    }
+
+    [Fact]
+    public void Akkas_defaults_do_not_hide_ours_but_the_applications_settings_do()
+    {
+        var akka = new AkkaConfigurationBuilder(new ServiceCollection(), "shop")
+            .AddHocon("akka.cluster.sharding.lease-retry-interval = 7 s", HoconAddMode.Prepend)
+            .WithClustering().WithRaftFormation();
+
+        var cluster = akka.Configuration.Value.GetConfig("akka.cluster");
+        Assert.Equal(Coordination.RaftLease.ConfigPath, cluster.GetString("singleton.use-lease"));
+        Assert.Equal("ddata", cluster.GetString("sharding.state-store-mode"));
+        Assert.Equal(TimeSpan.FromSeconds(7), cluster.GetTimeSpan("sharding.lease-retry-interval"));
+    }
+
+    private static string[] FreeAddresses(int count)
+    {
+        var listeners =
+            Enumerable.Range(0, count).Select(_ => new TcpListener(IPAddress.Loopback, 0)).ToList();
+        listeners.ForEach(listener => listener.Start());
+        string[] addresses = [.. listeners.Select(listener => $"{listener.LocalEndpoint}")];
+        listeners.ForEach(listener => listener.Dispose());
+        return addresses;
+    }
+
+    private static ActorSystem SystemOf(IHost host) => host.Services.GetRequiredService<ActorSystem>();
+
+    private static bool IsMember(IHost host) => RaftFormation.Get(SystemOf(host)).IsMember;
+
+    private Task<IHost[]> StartCopiesAsync(string[] addresses) => Task.WhenAll(addresses.Select(
+        (address, number) => StartAsync(akka => akka
+            .WithRaftCluster(_folder[$"{number}"], string.Join(',', addresses[..3]), address)
+            .WithRaftDiscovery())));
+
+    private async Task<IHost> StartAsync(Action<AkkaConfigurationBuilder> configure)
+    {
+        var host = await CountingEntity.StartAsync(configure);
+        lock (_hosts) _hosts.Add(host);
+        return host;
+    }
+
+    private async Task StopAllAsync()
+    {
+        await Task.WhenAll(_hosts.Select(host => host.StopAsync()));
+        _hosts.ForEach(host => host.Dispose());
+        _hosts.Clear();
+    }
+}
