@@ -14,8 +14,8 @@ internal static class CopyVerbs
 
     public static Verb Export(ToolConsole console) => Make(
         console, "export",
-        "Writes all events, highest sequence numbers and snapshots to a new file of JSON lines. If the "
-            + "journal changes meanwhile, it fails and leaves no file.",
+        "Writes all events, highest sequence numbers, snapshots, reminders and projections to a new file of "
+            + "JSON lines. If the journal changes meanwhile, it fails and leaves no file.",
         (journal, path, stop) =>
         {
             using var file = new ExportFile(path);

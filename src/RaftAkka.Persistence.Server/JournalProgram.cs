@@ -31,7 +31,7 @@ internal static class JournalProgram
             [
                 node, InitVerb.Make(console, Name, ClientVerb.Cluster),
                 CheckVerb.Make(console, machine, Name),
-                read.Ids(), read.Events(), read.Snapshots(), read.LastOffset(),
+                read.Ids(), read.Events(), read.Snapshots(), read.LastOffset(), ReminderVerb.Make(console),
                 EraseVerbs.Erase(console), EraseVerbs.Purge(console),
                 CopyVerbs.Export(console), CopyVerbs.Import(console),
             ],

@@ -131,7 +131,7 @@ internal sealed class ReadVerbs(ToolConsole console)
         _ => Encoding.UTF8.GetString(record.ToJson()),
     };
 
-    private static string Columns(params object[] cells) => string.Join('\t', cells.Select(cell => cell switch
+    public static string Columns(params object[] cells) => string.Join('\t', cells.Select(cell => cell switch
     {
         byte[] payload => Readable.Line(payload),
         DateTime time => time.ToString("O", CultureInfo.InvariantCulture),

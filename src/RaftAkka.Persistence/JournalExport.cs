@@ -16,6 +16,12 @@ public sealed class JournalExport(ActorSystem system, string sourcePluginId = Ra
     /// </summary>
     public bool DropMetadata { get; init; }
 
+    /// <summary>Leaves the reminders out of a copy to SQL, which has no table for them.</summary>
+    public bool DropReminders { get; init; }
+
+    /// <summary>Leaves the projections' offsets, totals and skipped events out of a copy to SQL.</summary>
+    public bool DropProjections { get; init; }
+
     /// <summary>Writes a new file, as <c>raftakka-journal export</c> does.</summary>
     public Task<JournalImportResult> ToFileAsync(
         string path, CancellationToken cancellationToken = default) =>
@@ -38,7 +44,12 @@ public sealed class JournalExport(ActorSystem system, string sourcePluginId = Ra
             new PluginRecords(system, journalPluginId).Start(snapshotPluginId);
             using var journal = new SqlLayout(system, journalPluginId, null);
             using var snapshots = new SqlLayout(system, snapshotPluginId, journal);
-            return CopyTo(new SqlTarget(journal, snapshots, DropMetadata), cancellationToken);
+            var target = new SqlTarget(journal, snapshots, DropMetadata)
+            {
+                DropsReminders = DropReminders,
+                DropsProjections = DropProjections,
+            };
+            return CopyTo(target, cancellationToken);
         });
 
     private JournalImportResult CopyTo(IRawTarget target, CancellationToken token) =>

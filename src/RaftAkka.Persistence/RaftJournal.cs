@@ -46,8 +46,8 @@ public sealed class RaftJournal : AsyncWriteJournal
         CancellationToken cancellationToken = default) => _connection.CheckHealthAsync(cancellationToken);
 
     /// <inheritdoc/>
-    protected override bool AroundReceive(Receive receive, object message) =>
-        ActorHistory.Receive(message, Sender, () => base.AroundReceive(receive, message));
+    protected override bool AroundReceive(Receive receive, object message) => WrittenReminders.Receive(
+        message, plain => ActorHistory.Receive(plain, Sender, () => base.AroundReceive(receive, plain)));
 
     /// <inheritdoc/>
     protected override Task<IImmutableList<Exception?>?> WriteMessagesAsync(

@@ -36,12 +36,13 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
         var (commands, rejections) = Encode([.. writes]);
         if (commands.TrueForAll(command => command.Id == commands[0].Id))
         {
-            if (commands.Count > 0) await SendAsync(commands, token).ConfigureAwait(false);
+            if (commands.Count > 0) await SendAsync(commands, rejections, token).ConfigureAwait(false);
         }
         else
         {
             var ids = commands.GroupBy(command => command.Id);
-            await Task.WhenAll(ids.Select(ofId => SendAsync([.. ofId], token))).ConfigureAwait(false);
+            await Task.WhenAll(ids.Select(ofId => SendAsync([.. ofId], rejections, token)))
+                .ConfigureAwait(false);
         }
 
         return rejections?.ToImmutableList();
@@ -80,20 +81,28 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
     }
 
     // One after the other, so that a failed command leaves no hole before a later one.
-    private Task SendAsync(List<WriteCommand> commands, CancellationToken token) =>
+    private Task SendAsync(List<WriteCommand> commands, Exception?[]? rejections, CancellationToken token) =>
         _writes.RunAsync(commands[0].Id, async () =>
         {
             var stored = 0L;
+            WriteCommand? refused = null;
             try
             {
-                foreach (var command in commands)
+                foreach (var next in commands)
                 {
+                    // A refused write leaves its numbers unused, as one that is rejected before it is sent.
+                    var command = refused is { } before ? next.After(before.Known) : next;
                     var result = await client().ExecuteAsync(command.Bytes, token).ConfigureAwait(false);
                     if (result.Status == Status.Conflict)
                         throw new WriterConflictException(command.Id, command.Known, result.Value);
 
-                    _stored.Set(command.Id, stored = command.Last);
+                    refused =
+                        result.Status is Status.UnknownRecipient or Status.TooManyReminders ? command : null;
+                    if (refused is null) _stored.Set(command.Id, stored = command.Last);
+                    else rejections![command.Reminding!.Index] = command.Reminding.Explain(result);
                 }
+
+                if (refused is { } last) _rejected.Add(last.Id, last.Reminding!.Writer, last.Known);
             }
             catch (CommandNotAppliedException e) when (stored > 0)
             {
@@ -107,7 +116,7 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
         var commands = new List<WriteCommand>(1);
         Exception?[]? rejections = null;
         using var events = new Packer();
-        (string Id, byte[] Name, long Known, long Last) open = ("", [], 0, 0);
+        (string Id, byte[] Name, long Known, long Last, Reminding? Reminding) open = ("", [], 0, 0, null);
         for (var index = 0; index < writes.Count; index++)
         {
             var (write, start) = (writes[index], events.Length);
@@ -117,10 +126,17 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
             {
                 var name = Packer.Name(write.PersistenceId, "persistence id", JournalLimits.IdBytesMax);
                 encoder.Write(events, all);
+                var reminding = WrittenReminders.Of(write) is { } attached
+                    ? new Reminding(attached.Encode(), attached.Explain, index, all[0].WriterGuid)
+                    : null;
+                reminding?.RequireSpace(events.Length - start);
+                if (reminding is not null) rejections ??= new Exception?[writes.Count];
+
+                // The servers may refuse reminders, and must then store the other writes.
                 var joins = write.PersistenceId == open.Id && known >= open.Last
-                    && events.Length <= SharedBytesMax;
+                    && events.Length <= SharedBytesMax && (reminding ?? open.Reminding) is null;
                 if (start > 0 && !joins) Close(start);
-                if (start == 0 || !joins) open = (write.PersistenceId, name, known, 0);
+                if (start == 0 || !joins) open = (write.PersistenceId, name, known, 0, reminding);
                 open.Last = write.HighestSequenceNr;
             }
             catch (Exception e)
@@ -141,13 +157,31 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
             {
                 From = open.Known,
                 To = Math.Min(_stored.Of(open.Id), open.Known),
+                Reminders = open.Reminding?.Edits,
                 Data = events.Written[..length],
             };
-            commands.Add(new WriteCommand(open.Id, open.Known, open.Last, request.Encode()));
+            commands.Add(new WriteCommand(open.Id, open.Known, open.Last, request.Encode(), open.Reminding));
             var others = events.Written[length..];
             events.Clear().Raw(others);
         }
     }
 
-    private readonly record struct WriteCommand(string Id, long Known, long Last, byte[] Bytes);
+    private readonly record struct WriteCommand(
+        string Id, long Known, long Last, byte[] Bytes, Reminding? Reminding)
+    {
+        public WriteCommand After(long known) =>
+            this with { Known = known, Bytes = (JournalCall.Decode(Bytes) with { From = known }).Encode() };
+    }
+
+    // The reminders of one write, and that write's place in its call.
+    private sealed record Reminding(byte[] Edits, Func<Result, Exception> Explain, int Index, string? Writer)
+    {
+        public void RequireSpace(int eventBytes)
+        {
+            if (eventBytes + Edits.Length > JournalLimits.WriteBytesMax)
+                throw new ArgumentException(
+                    $"The write has {eventBytes} bytes of events and {Edits.Length} of reminders; the limit "
+                    + $"for both is {JournalLimits.WriteBytesMax}. Nothing of it was stored. Split it.");
+        }
+    }
 }

@@ -104,10 +104,15 @@ internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFa
     public async Task<Page> PollAsync(Source source, byte[] name, long after, CancellationToken token)
     {
         var query = new JournalCall(CallKind.Poll, name) { Source = source, From = after }.Encode();
+        return Page.Decode(await PollAsync(query, token).ConfigureAwait(false));
+    }
+
+    public async Task<ReadOnlyMemory<byte>> PollAsync(byte[] query, CancellationToken token)
+    {
         try
         {
             var poll = raft.LongPollAsync(query, ReadConsistency.Linearizable, token);
-            return Page.Decode(await NameLossAsync(query, poll, token).ConfigureAwait(false));
+            return await NameLossAsync(query, poll, token).ConfigureAwait(false);
         }
         catch (RaftClientException e) when (serverFailure?.Invoke() is { } cause)
         {

@@ -13,18 +13,24 @@ internal sealed class RejectedNumbers
 
     public void Add(string id, string? writer, long known)
     {
-        if (_byId.Count == EntriesMax) _byId.Clear();
-        _byId[id] = (writer, known);
+        lock (_byId)
+        {
+            if (_byId.Count == EntriesMax) _byId.Clear();
+            _byId[id] = (writer, known);
+        }
     }
 
     /// <summary>The highest stored sequence number that the writer of an event knows.</summary>
     public long TakeKnown(string id, string? writer, long sequenceNr)
     {
         var before = Math.Max(sequenceNr, 1) - 1;
-        if (_byId.Count == 0 || !_byId.TryGetValue(id, out var entry) || entry.Writer != writer)
-            return before;
+        lock (_byId)
+        {
+            if (_byId.Count == 0 || !_byId.TryGetValue(id, out var entry) || entry.Writer != writer)
+                return before;
 
-        _byId.Remove(id);
-        return Math.Min(entry.Known, before);
+            _byId.Remove(id);
+            return Math.Min(entry.Known, before);
+        }
     }
 }

@@ -132,7 +132,8 @@ internal sealed class JournalCopy(IEnumerable<RawRecord> source, IRawTarget targ
                     && next.Tags.All(tag => tag is not null),
                 RawLastOffset last => lastOffset < 0 && (lastOffset = last.Offset) <= Gaps.OffsetMax,
                 RawGap gap => gap.Survived >= resumed && (resumed = gap.Resumed) > gap.Survived,
-                _ => record is RawId { HighestSequenceNr: > 0 } or RawSnapshot { SequenceNr: >= 0 },
+                _ => record is RawId { HighestSequenceNr: > 0 } or RawSnapshot { SequenceNr: >= 0 }
+                    or RawReminder or RawProjection,
             };
             if (!isValid)
                 throw new InvalidDataException(

@@ -29,6 +29,12 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
         yield return new RawLastOffset(_lastOffset = Wait(ReadAsync(read, Source.All, "", 0, 0)).Head);
         foreach (var (id, page) in ForIds(read, id => ReadAsync(read, Source.Id, id, 0, 0)))
             if (page.Head > 0) yield return new RawId(id, page.Head);
+
+        foreach (var reminder in client.ListRemindersAsync([], long.MaxValue, default).ToBlockingEnumerable())
+            yield return RawReminder.Of(reminder);
+
+        for (var pairs = ProjectionsAfter([]); pairs is [.., var last]; pairs = ProjectionsAfter(last.Key))
+            foreach (var (key, value) in pairs) yield return new RawProjection(key, value);
     }
 
     public IEnumerable<RawRecord> Snapshots(CallKind read)
@@ -47,7 +53,7 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
             Encode(record);
             return record;
         }
-        catch (ArgumentException e)
+        catch (Exception e) when (e is ArgumentException or InvalidDataException)
         {
             throw new InvalidDataException($"In the source, {record} is beyond a limit: {e.Message}", e);
         }
@@ -55,13 +61,15 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
 
     public void Write(IEnumerable<RawRecord> records)
     {
-        using var items = new Packer();
-        var saves = new List<Task>();
+        using Packer items = new(), reminders = new(), projections = new();
+        var (saves, edits) = (new List<Task>(), 0);
         var (isLocked, offset, bytes) = (false, 0L, 0L);
         foreach (var record in records)
         {
             // The first command closes the journal to applications.
-            if (!isLocked || bytes >= BatchBytes || saves.Count == CallsAtOnce) Flush();
+            if (!isLocked || bytes >= BatchBytes || saves.Count == CallsAtOnce
+                || edits == JournalLimits.ReminderEditsMax)
+                Flush();
 
             var encoded = Encode(record);
             (isLocked, bytes) = (true, bytes + encoded.Length);
@@ -69,7 +77,9 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
                 saves.Add(SnapshotCalls.SaveBytesAsync(
                     client, new(snapshot.PersistenceId, snapshot.SequenceNr, snapshot.Timestamp), encoded,
                     default));
-            else items.Raw(encoded);
+            else (record is RawReminder ? reminders : record is RawProjection ? projections : items)
+                .Raw(encoded);
+            if (record is RawReminder) edits++;
             offset = (record as RawEvent)?.Offset ?? (record as RawLastOffset)?.Offset ?? offset;
             if (record is RawGap gap) Flush(gap);
         }
@@ -81,7 +91,10 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
             Task.WhenAll(saves).GetAwaiter().GetResult();
             var to = Math.Max(Math.Max(offset, _lastOffset), gap?.Resumed ?? 0);
             Execute(CallKind.Import, to, items.Written, gap);
-            (saves, items.Length, bytes) = ([], 0, 0);
+            if (edits > 0) Store(new(CallKind.ChangeReminders, []) { Reminders = reminders.Written });
+            if (projections.Length > 0)
+                Store(new(CallKind.ImportProjections, []) { Data = projections.Written });
+            (saves, items.Length, reminders.Length, projections.Length, edits, bytes) = ([], 0, 0, 0, 0, 0);
         }
     }
 
@@ -91,13 +104,20 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
 
     private static byte[] NameOf(string id) => Packer.Name(id, "persistence id", JournalLimits.IdBytesMax);
 
-    // An item of CallKind.Import, or the bytes of a snapshot.
+    // An item of the command that imports the record, or the bytes of a snapshot.
     private static byte[] Encode(RawRecord record)
     {
+        if (record is RawReminder reminder) return reminder.ToEdit();
+
         using Packer item = new(), tags = new(), content = new();
         var (limit, before) = (JournalLimits.WriteBytesMax, 0);
         if (record is RawId id)
             EventFields.Write(item.Number(0).Bytes(NameOf(id.PersistenceId)), id.HighestSequenceNr, [], []);
+        else if (record is RawProjection pair)
+        {
+            ProjectionPairs.Decode(item.Bytes(pair.Key).Bytes(pair.Value).Written);
+            limit -= BatchBytes;
+        }
         else if (record is RawSnapshot snapshot)
         {
             (_, limit) = (NameOf(snapshot.PersistenceId), JournalLimits.SnapshotBytesMax);
@@ -133,6 +153,19 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
         _lastOffset = result.Status == Status.Done ? to : throw new InvalidDataException(
             $"The target refuses the records after offset {result.Value}: it has had a later one, or the "
             + "next event's sequence number. Copy into an empty target, while no application uses it.");
+    }
+
+    private void Store(JournalCall call)
+    {
+        var command = (call with { Source = Source.All }).Encode();
+        if (Wait(client.ExecuteAsync(command, default)).Status != Status.Done)
+            throw new InvalidDataException("Another import into the target has ended. Run only one.");
+    }
+
+    private List<(byte[] Key, byte[] Value)> ProjectionsAfter(byte[] key)
+    {
+        var query = new JournalCall(CallKind.ExportProjections, []) { Source = Source.All, Data = key };
+        return ProjectionPairs.Decode(Wait(client.QueryNewAsync(query.Encode(), default)).Span);
     }
 
     private async Task<Page> ReadAsync(CallKind read, Source source, string id, long after, long to)

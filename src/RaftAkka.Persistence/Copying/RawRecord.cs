@@ -12,7 +12,8 @@ namespace RaftAkka.Persistence.Copying;
 [JsonDerivedType(typeof(RawEvent), "event"), JsonDerivedType(typeof(RawSnapshot), "snapshot")]
 [JsonDerivedType(typeof(RawId), "id"), JsonDerivedType(typeof(RawLastOffset), "lastOffset")]
 [JsonDerivedType(typeof(RawHeader), "header"), JsonDerivedType(typeof(RawEnd), "end")]
-[JsonDerivedType(typeof(RawGap), "gap")]
+[JsonDerivedType(typeof(RawGap), "gap"), JsonDerivedType(typeof(RawReminder), "reminder")]
+[JsonDerivedType(typeof(RawProjection), "projection")]
 internal abstract record RawRecord
 {
     // Strict: a missing, unknown, repeated or null member is an error.
@@ -93,6 +94,12 @@ internal sealed record RawLastOffset(long Offset) : RawRecord
 internal sealed record RawGap(long Survived, long Resumed) : RawRecord
 {
     public override string ToString() => $"the gap after offset {Survived}";
+}
+
+/// <summary>A key and its value in the state of the projections, as they are stored.</summary>
+internal sealed record RawProjection(byte[] Key, byte[] Value) : RawRecord
+{
+    public override string ToString() => $"the projections' record {Convert.ToBase64String(Key)}";
 }
 
 /// <summary>The first line of a file.</summary>

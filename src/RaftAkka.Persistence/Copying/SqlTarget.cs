@@ -10,6 +10,10 @@ internal sealed class SqlTarget(SqlLayout journal, SqlLayout snapshots, bool dro
     private readonly bool _writesTagTable = !SqlRecords.TagModeIs(journal, "Csv");
     private readonly bool _writesTagColumn = !SqlRecords.TagModeIs(journal, "TagTable");
 
+    public bool DropsReminders { get; init; }
+
+    public bool DropsProjections { get; init; }
+
     // Not the counter: emptied tables may have given out the offsets that now come back.
     public IEnumerable<RawRecord> Read() => _tables.Events(() => 0).Concat(SqlRecords.Snapshots(snapshots));
 
@@ -21,6 +25,14 @@ internal sealed class SqlTarget(SqlLayout journal, SqlLayout snapshots, bool dro
                 $"The journal has lost events after offset {gap.Survived} in a restore or recovery, and SQL "
                 + "cannot stop a projection that knows of them. Reset each one whose offset is above that "
                 + $"and below {gap.Resumed}, and set DropMetadata.");
+        if (record is RawReminder)
+            return DropsReminders ? null : throw new InvalidDataException(
+                $"SQL has no table for {record}. Move the reminders to another scheduler, and set "
+                + "DropReminders; 'raftakka-journal reminders' lists them.");
+        if (record is RawProjection)
+            return DropsProjections ? null : throw new InvalidDataException(
+                "SQL has no table for the offsets and totals of the journal's projections. Note them, and "
+                + "set DropProjections; 'raftakka-journal projections' lists them.");
         if (record is not RawEvent stored) return record;
 
         if (!_writesTagTable

@@ -10,7 +10,8 @@ namespace RaftAkka.Persistence.Storage;
 /// An erase uses up an offset, so a <see cref="KnownOffset"/> tells the id from its successor.
 /// </summary>
 internal sealed class Erasures(
-    IStateWriter state, Counters counters, IdTable ids, EventCommands events, SnapshotCommands snapshots)
+    IStateWriter state, Counters counters, IdTable ids, EventCommands events, SnapshotCommands snapshots,
+    ReminderTable reminders)
 {
     private const int KeysMax = JournalLimits.DeleteKeysMax;
 
@@ -57,14 +58,16 @@ internal sealed class Erasures(
         if (id.Highest > 0) state.Put(Fence(name), offset.Number(++counters.LastOffset).Written);
 
         var erasure = new Keys(stackalloc byte[Keys.ShortBytes]).Erasure(id.Record.Number);
-        Continue(erasure, id.Record.DeletedTo, 0);
+        Continue(erasure, id.Record.DeletedTo, 0, []);
         return true;
     }
 
     private void DeleteKeys(ReadOnlySpan<byte> erasure, Unpacker progress)
     {
-        var (deletedTo, snapshotsFrom, keys) = (progress.Number(), progress.Number(), 0);
-        var id = new IdRecord(Keys.Position(erasure), deletedTo, 0);
+        var (deletedTo, snapshotsFrom) = (progress.Number(), progress.Number());
+        var (id, remindersFrom) =
+            (new IdRecord(Keys.Position(erasure), deletedTo, 0), progress.Rest.ToArray());
+        var keys = reminders.DeleteOf(id.Number, ref remindersFrom);
         using (var index = id.ScanEvents(state, 0, long.MaxValue))
             for (; keys < KeysMax && index.MoveNext(); deletedTo = Keys.Position(index.Key))
                 keys += events.DeleteEvent(index.Key, index.Value);
@@ -78,13 +81,14 @@ internal sealed class Erasures(
         }
 
         if (keys < KeysMax) state.Delete(erasure);
-        else Continue(erasure, deletedTo, snapshotsFrom);
+        else Continue(erasure, deletedTo, snapshotsFrom, remindersFrom);
     }
 
     // The engine skips deleted keys slowly, so the next step begins behind them.
-    private void Continue(ReadOnlySpan<byte> erasure, long deletedTo, long snapshotsFrom)
+    private void Continue(
+        ReadOnlySpan<byte> erasure, long deletedTo, long snapshotsFrom, byte[] remindersFrom)
     {
         using var progress = new Packer();
-        state.Put(erasure, progress.Number(deletedTo).Number(snapshotsFrom).Written);
+        state.Put(erasure, progress.Number(deletedTo).Number(snapshotsFrom).Raw(remindersFrom).Written);
     }
 }

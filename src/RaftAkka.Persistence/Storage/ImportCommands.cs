@@ -56,6 +56,25 @@ internal sealed class ImportCommands(
         return default;
     }
 
+    /// <inheritdoc cref="CallKind.ExportProjections"/>
+    public static byte[] ExportProjections(in JournalCall query, IStateReader view)
+    {
+        using var page = new Packer();
+        using var pairs = view.Scan(query.Data is [(byte)'P', ..] ? [.. query.Data, 0] : "P"u8, "Q"u8);
+        while (page.Length < Page.BytesMax && pairs.MoveNext()) page.Bytes(pairs.Key).Bytes(pairs.Value);
+        return page.ToArray();
+    }
+
+    /// <summary>An import keeps the offsets, so the state of projections stays valid as it is.</summary>
+    public Result ImportProjections(in JournalCall import)
+    {
+        if (!IsUnfinished) return new Result(Status.Conflict);
+
+        foreach (var (key, value) in ProjectionPairs.Decode(import.Data)) state.Put(key, value);
+        counters.HasNewKeys = true;
+        return default;
+    }
+
     public Result End(in JournalCall end)
     {
         if (counters.LastOffset != end.From) return new Result(Status.Conflict, end.From);

@@ -15,6 +15,7 @@ public sealed class JournalMachine :
     IGrowingMachine
 {
     private readonly Polls _polls = new();
+    private readonly ReminderPolls _reminderPolls = new();
     private JournalState? _state;
 
     /// <inheritdoc/>
@@ -32,7 +33,7 @@ public sealed class JournalMachine :
     public void Open(IStateWriter state)
     {
         ArgumentNullException.ThrowIfNull(state);
-        _state = new JournalState(state, _polls);
+        _state = new JournalState(state, _polls, _reminderPolls);
     }
 
     /// <inheritdoc/>
@@ -59,7 +60,7 @@ public sealed class JournalMachine :
         // An actor needs a snapshot before it can delete its events.
         { Kind: CallKind.SaveSnapshot } => new(command.Length, MayUseSpare: true),
         { Kind: CallKind.Stage } chunk => new(Math.Max(command.Length, chunk.Earliest), MayUseSpare: true),
-        var other => new(other.Data.Length),
+        var other => new(other.Data.Length + ReminderEdit.GrowthOf(other)),
     };
 
     /// <inheritdoc/>
@@ -95,9 +96,14 @@ public sealed class JournalMachine :
         var request = JournalCall.Decode(query.Span);
         var gaps = Counters.Read(view).Gaps;
         gaps.Check(request);
-        return request.Kind == CallKind.Gaps
-            ? (gaps with { ErasedAt = Erasures.OffsetOf(view, request.Name) }).Encode()
-            : Reads.Answer(request, view);
+        return request.Kind switch
+        {
+            CallKind.Gaps => (gaps with { ErasedAt = Erasures.OffsetOf(view, request.Name) }).Encode(),
+            CallKind.ListReminders => ReminderReads.List(request, view),
+            CallKind.ReadClaimed => ReminderReads.Claimed(request, view),
+            CallKind.ExportProjections => ImportCommands.ExportProjections(request, view),
+            _ => Reads.Answer(request, view),
+        };
     }
 
     /// <inheritdoc/>
@@ -114,6 +120,7 @@ public sealed class JournalMachine :
     public ILongPoll? BeginPoll(ReadOnlyMemory<byte> query, Action wake)
     {
         var request = JournalCall.Decode(query.Span);
+        if (request.Kind == CallKind.PollReminders) return _reminderPolls.Begin(request, wake);
         if (request.Kind != CallKind.Poll) return null;
 
         _state?.Counters.Gaps.Check(request);

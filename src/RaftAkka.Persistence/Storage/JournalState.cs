@@ -14,17 +14,22 @@ internal sealed class JournalState
     private readonly Losses _losses;
     private readonly Erasures _erasures;
     private readonly ImportCommands _import;
+    private readonly ReminderTable _reminderTable;
+    private readonly ReminderCommands _reminders;
 
-    public JournalState(IStateWriter state, Polls polls)
+    public JournalState(IStateWriter state, Polls polls, ReminderPolls reminderPolls)
     {
         (_state, _polls, _counters) = (state, polls, Counters.Read(state));
         var ids = new IdTable(state, _counters);
         _events = new EventCommands(state, _counters, ids, polls);
         _snapshots = new SnapshotCommands(state, _counters, ids);
-        _erasures = new Erasures(state, _counters, ids, _events, _snapshots);
+        _reminderTable = new ReminderTable(state, _counters, reminderPolls);
+        _reminders = new ReminderCommands(state, _reminderTable, ids, _events);
+        _erasures = new Erasures(state, _counters, ids, _events, _snapshots, _reminderTable);
         _import = new ImportCommands(state, _counters, ids, _events, polls);
         _losses = new Losses(state, _counters, ids, _events);
         polls.OnOpened(_counters);
+        reminderPolls.OnOpened(state);
     }
 
     public Counters Counters => _counters;
@@ -46,8 +51,12 @@ internal sealed class JournalState
             CallKind.Erase => _erasures.Erase(command),
             CallKind.Import => _import.Import(command),
             CallKind.EndImport => _import.End(command),
-            CallKind.Write when _import.IsUnfinished => new Result(Status.Conflict),
-            CallKind.Write => _events.Write(command),
+            CallKind.ImportProjections => _import.ImportProjections(command),
+            CallKind.Write or CallKind.ChangeReminders or CallKind.ClaimReminders
+                when _import.IsUnfinished != (command.Source == Source.All) => new Result(Status.Conflict),
+            CallKind.Write when command.Reminders.IsEmpty => _events.Write(command),
+            CallKind.Write or CallKind.ChangeReminders => _reminders.Change(command, now),
+            CallKind.ClaimReminders => _reminders.Claim(command, now),
             CallKind.DeleteEvents => _events.Delete(command),
             CallKind.Advance => _events.Advance(command),
             CallKind.Stage => _snapshots.Stage(command, now),
@@ -55,6 +64,7 @@ internal sealed class JournalState
             CallKind.DeleteSnapshots => _snapshots.Delete(command),
             _ => throw new ArgumentException($"{command.Kind} is no command.", nameof(command)),
         };
+        _reminderTable.EndCommand();
         if (_counters.LastId > lastId) _polls.OnIdAdded();
         if (command.Kind == CallKind.Erase && outcome.Count > 0) _polls.OnErased(command.Name);
         return outcome;

@@ -12,14 +12,18 @@ namespace RaftAkka.Persistence.Storage;
 /// !                   nothing, while an import is unfinished
 /// #                   format, last offset, last id number, last upload, gaps (Counters)
 /// C upload index      a chunk of a snapshot
+/// D queue time serial the name of a reminder                              (ReminderTable)
 /// E number sequence   the event's offset, then its tags
 /// H number offset     the id's highest number that survived the gap up to there (Losses)
 /// I id                the id's number, and what is left of deleted events (IdRecord)
 /// N number            the id
 /// O offset            the id, then the event                              (EventFields)
+/// Q queue             its reminders' count, last serial and first place   (ReminderTable)
+/// R name              a reminder's serial, its writer's number, its body  (StoredReminder)
 /// S number sequence   a snapshot                                          (SnapshotHeader)
 /// T length tag offset nothing
 /// U upload            the time of its last chunk, their count, the id
+/// W number name       nothing: the id's write has scheduled that reminder
 /// X number            how far the keys of an erased id are deleted        (Erasures)
 /// Y hash              the offset of the last erase of the id with that hash
 /// </code>

@@ -42,6 +42,25 @@ internal enum CallKind
     /// <summary>Opens the journal to applications again, if its last offset is <c>From</c>.</summary>
     EndImport = 12,
 
+    /// <summary>Only in bytes: a <see cref="Write"/> that has <see cref="JournalCall.Reminders"/>.</summary>
+    WriteWithReminders = 9,
+
+    /// <summary>Applies the <see cref="JournalCall.Reminders"/>.</summary>
+    ChangeReminders = 10,
+
+    /// <summary>
+    /// Claims up to <c>Earliest</c> reminders of the named queue that are due by the log's time and by
+    /// <c>Latest</c>; in a test, with <c>Upload</c> 1, by that alone. Each then waits for a back-off that
+    /// doubles from <c>From</c> to <c>To</c>. The result has the queue's first time, the log's time, and the
+    /// new places for <see cref="ReadClaimed"/>. It has no messages, because sessions keep results.
+    /// </summary>
+    ClaimReminders = 11,
+
+    /// <summary>
+    /// Stores the keys and values in the data, which <see cref="ExportProjections"/> has read.
+    /// </summary>
+    ImportProjections = 13,
+
     /// <summary>Reads a page of the source, after position <c>From</c> and up to <c>To</c>.</summary>
     Read = 16,
 
@@ -68,6 +87,20 @@ internal enum CallKind
 
     /// <summary>As <see cref="Read"/>, but also while an import is unfinished.</summary>
     ReadImported = 25,
+
+    /// <summary>
+    /// Reads up to <c>To</c> reminders whose names begin with the name, and follow the data.
+    /// </summary>
+    ListReminders = 23,
+
+    /// <summary>Waits until the first time of the named queue of reminders is not <c>From</c>.</summary>
+    PollReminders = 24,
+
+    /// <summary>Reads the reminders that are still at the places in the data, in the named queue.</summary>
+    ReadClaimed = 26,
+
+    /// <summary>Reads a page of the keys and values of all projections, after the key in the data.</summary>
+    ExportProjections = 27,
 }
 
 /// <summary>What a request concerns. The numbers are part of the format.</summary>
@@ -120,6 +153,9 @@ internal readonly ref struct JournalCall(CallKind kind, ReadOnlySpan<byte> name)
     /// <summary>The number that the servers gave to the chunks of one snapshot; 0 for none.</summary>
     public long Upload { get; init; }
 
+    /// <summary>The <see cref="ReminderEdit"/>s. Only the bytes of kinds for them have this member.</summary>
+    public ReadOnlySpan<byte> Reminders { get; init; }
+
     public ReadOnlySpan<byte> Data { get; init; }
 
     public bool IsCommand => Kind < CallKind.Read;
@@ -129,7 +165,7 @@ internal readonly ref struct JournalCall(CallKind kind, ReadOnlySpan<byte> name)
 
     /// <summary>Whether bytes claim to be a query that the machine answers from memory.</summary>
     public static bool IsFromMemory(ReadOnlySpan<byte> bytes) =>
-        bytes is [Mark, _, (byte)CallKind.Poll or (byte)CallKind.Ping, ..];
+        bytes is [Mark, _, (byte)CallKind.Poll or (byte)CallKind.Ping or (byte)CallKind.PollReminders, ..];
 
     /// <summary>The feature level of a request's kind; 0 for other bytes.</summary>
     public static byte FeatureLevelOf(ReadOnlySpan<byte> bytes) =>
@@ -156,7 +192,7 @@ internal readonly ref struct JournalCall(CallKind kind, ReadOnlySpan<byte> name)
             throw new InvalidDataException($"the request has the unknown kind {(int)kind}.{(int)source}");
 
         var name = fields.Bytes(source == Source.Tag ? JournalLimits.TagBytesMax : JournalLimits.IdBytesMax);
-        return new JournalCall(kind, name)
+        return new JournalCall(kind == CallKind.WriteWithReminders ? CallKind.Write : kind, name)
         {
             Source = source,
             From = fields.Number(),
@@ -164,6 +200,7 @@ internal readonly ref struct JournalCall(CallKind kind, ReadOnlySpan<byte> name)
             Earliest = fields.Number(),
             Latest = fields.Number(),
             Upload = fields.Number(),
+            Reminders = HasReminders(kind) ? fields.Bytes(JournalLimits.WriteBytesMax) : [],
             Data = fields.Rest,
         };
     }
@@ -175,7 +212,8 @@ internal readonly ref struct JournalCall(CallKind kind, ReadOnlySpan<byte> name)
         var request = Decode(bytes);
         var dataMax = request.Kind switch
         {
-            CallKind.Write => JournalLimits.WriteBytesMax,
+            CallKind.Write => JournalLimits.WriteBytesMax - request.Reminders.Length,
+            CallKind.ImportProjections => JournalLimits.WriteBytesMax,
             CallKind.Import => JournalLimits.WriteBytesMax + JournalLimits.ChunkBytesMax,
             CallKind.Stage or CallKind.SaveSnapshot => JournalLimits.ChunkBytesMax,
             _ when request.IsCommand => 0,
@@ -186,17 +224,24 @@ internal readonly ref struct JournalCall(CallKind kind, ReadOnlySpan<byte> name)
                 $"the data has {request.Data.Length} bytes; the limit is {dataMax}");
         if (request.Kind == CallKind.Write) CheckEvents(request);
         if (request.Kind == CallKind.Import) CheckImport(request);
+        if (request.Kind == CallKind.ImportProjections) ProjectionPairs.Decode(request.Data);
+        if (!request.Reminders.IsEmpty) ReminderEdit.AllOf(request);
         return request;
     }
 
     public byte[] Encode()
     {
         using var head = new Packer();
-        head.Raw([Mark, (byte)(Version + LevelOf(Kind))]);
-        head.Number((long)Kind).Number((long)Source).Bytes(Name);
+        var kind = Kind == CallKind.Write && !Reminders.IsEmpty ? CallKind.WriteWithReminders : Kind;
+        head.Raw([Mark, (byte)(Version + LevelOf(kind))]);
+        head.Number((long)kind).Number((long)Source).Bytes(Name);
         head.Number(From).Number(To).Number(Earliest).Number(Latest).Number(Upload);
+        if (HasReminders(kind)) head.Bytes(Reminders);
         return [.. head.Written, .. Data];
     }
+
+    private static bool HasReminders(CallKind kind) =>
+        kind is CallKind.WriteWithReminders or CallKind.ChangeReminders;
 
     private static byte LevelOf(CallKind kind) =>
         kind is <= CallKind.DeleteSnapshots or (>= CallKind.Read and <= CallKind.Ping) ? (byte)0 : (byte)1;
@@ -205,6 +250,8 @@ internal readonly ref struct JournalCall(CallKind kind, ReadOnlySpan<byte> name)
     {
         CallKind.Read or CallKind.ReadImported or CallKind.Poll => true,
         CallKind.Import or CallKind.EndImport => source == Source.All,
+        CallKind.ImportProjections or CallKind.ExportProjections => source == Source.All,
+        CallKind.ChangeReminders => source is Source.Id or Source.All,
         CallKind.Rewind => source is Source.Tag or Source.All,
         _ => source == Source.Id,
     };

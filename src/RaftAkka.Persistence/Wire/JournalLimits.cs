@@ -26,6 +26,17 @@ internal static class JournalLimits
     /// <summary>The maximum size of a snapshot.</summary>
     public const int SnapshotBytesMax = 1024 * 1024 * 1024;
 
+    /// <summary>The maximum size of a reminder's recipient, and of its key, in UTF-8.</summary>
+    public const int ReminderNameBytesMax = 1024;
+
+    /// <summary>
+    /// The maximum size of a reminder's message with its manifest. It fits Akka.Remote's frames.
+    /// </summary>
+    public const int ReminderBytesMax = 64 * 1024;
+
+    /// <summary>The maximum number of reminders that one command changes or claims.</summary>
+    public const int ReminderEditsMax = 1000;
+
     /// <summary>
     /// The number of keys after which a delete ends its command, so that others get a turn.
     /// </summary>

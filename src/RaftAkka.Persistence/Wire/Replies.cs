@@ -22,6 +22,12 @@ internal enum Status
 
     /// <summary>As <see cref="Outdated"/>, but the id was erased.</summary>
     Erased = 5,
+
+    /// <summary>No node has had the recipients of the queue in the data, and nothing was done.</summary>
+    UnknownRecipient = 16,
+
+    /// <summary>The queue in the data is full, and nothing was done. The value is its count.</summary>
+    TooManyReminders = 17,
 }
 
 /// <summary>The result of a command, or of a step back.</summary>
@@ -30,19 +36,27 @@ internal enum Status
 /// <param name="Count">The number of events that a step back has passed.</param>
 internal readonly record struct Result(Status Status, long Value = 0, long Count = 0)
 {
+    /// <summary>More, as the request's kind or the status says; null if there is none.</summary>
+    public byte[]? Data { get; init; }
+
     /// <summary>The usual result has no bytes.</summary>
     public byte[] Encode()
     {
         if (this == default) return [];
 
         using var fields = new Packer();
-        return fields.Number((long)Status).Number(Value).Number(Count).ToArray();
+        return fields.Number((long)Status).Number(Value).Number(Count).Raw(Data).ToArray();
     }
 
     public static Result Decode(ReadOnlySpan<byte> bytes)
     {
         var fields = new Unpacker(bytes);
-        return fields.HasMore ? new((Status)fields.Number(), fields.Number(), fields.Number()) : default;
+        if (!fields.HasMore) return default;
+
+        return new((Status)fields.Number(), fields.Number(), fields.Number())
+        {
+            Data = fields.HasMore ? fields.Rest.ToArray() : null,
+        };
     }
 }
 

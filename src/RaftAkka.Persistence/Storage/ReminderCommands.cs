@@ -1,0 +1,124 @@
+using System.Text;
+using RaftAkka.Persistence.Wire;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Storage;
+
+/// <summary>Applies the commands that change and claim reminders. Times are the log's, in ticks.</summary>
+internal sealed class ReminderCommands(
+    IStateWriter state, ReminderTable table, IdTable ids, EventCommands events)
+{
+    // A claim ends after so many bytes, so that one answer holds its reminders.
+    private const int ClaimBytesMax = 256 * 1024;
+
+    /// <summary>Applies a write with its reminders, or edits alone: everything, or nothing.</summary>
+    /// <returns>For edits alone, the count is the number of those that have found a reminder.</returns>
+    public Result Change(in JournalCall command, long now)
+    {
+        var edits = ReminderEdit.AllOf(command);
+        if (Refusal(edits) is { } refusal) return refusal;
+        if (command.Kind != CallKind.Write)
+            return new Result(Status.Done, Count: edits.Count(edit => Apply(edit, 0, now)));
+
+        var written = events.Write(command);
+        if (written.Status != Status.Done) return written;
+
+        var writer = ids.FindOrAdd(command.Name).Record.Number;
+        foreach (var edit in edits) Apply(edit, writer, now);
+        return written;
+    }
+
+    /// <inheritdoc cref="CallKind.ClaimReminders"/>
+    public Result Claim(in JournalCall claim, long leaderTime)
+    {
+        // With the earlier clock, one that jumps ahead neither fires a reminder nor strands its retry.
+        var now = Math.Min(claim.Latest, claim.Upload == 1 ? StoredReminder.TicksMax : leaderTime);
+        var countMax = Math.Min(claim.Earliest, JournalLimits.ReminderEditsMax);
+        var queue = table.Open(Encoding.UTF8.GetString(claim.Name));
+        using var places = new Packer();
+        using var due = state.Scan(
+            ReminderTable.DueKey(queue.Name, queue.First),
+            ReminderTable.DueKey(queue.Name, ReminderQueue.Empty));
+        queue.First = ReminderQueue.Empty;
+        for (var (count, bytes) = (0, 0); due.MoveNext(); count++)
+        {
+            var place = (Time: Keys.Position(due.Key[..^8]), Serial: Keys.Position(due.Key));
+            if (place.Time > now || count == countMax || bytes >= ClaimBytesMax)
+            {
+                if (place.CompareTo(queue.First) < 0) queue.First = place;
+                break;
+            }
+
+            var old = ReminderTable.Find(state, due.Value)!;
+            var attempts = Math.Min(old.Reminder.Attempts, int.MaxValue - 1);
+            var backoff = Int128.Min((Int128)claim.From << Math.Min(attempts, 62), claim.To);
+            var next = (long)Int128.Min(now + backoff, StoredReminder.TicksMax);
+            table.Put(
+                old, old.Reminder with { Attempts = attempts + 1, Claimed = now, Next = next }, old.Writer);
+            places.Number(next).Number(queue.LastSerial);
+            bytes += due.Value.Length + old.Reminder.Message.Length;
+        }
+
+        return new Result(Status.Done, queue.First.Time, leaderTime) { Data = places.ToArray() };
+    }
+
+    // Replacing a reminder is always possible.
+    private Result? Refusal(List<ReminderEdit> edits)
+    {
+        foreach (var some in edits.Where(edit => edit.Schedules).GroupBy(edit => edit.Reminder.Queue))
+        {
+            var queue = Encoding.UTF8.GetBytes(some.Key);
+            var count = ReminderTable.FindQueue(state, some.Key)?.Count;
+            if (count is null && some.All(edit => edit.Action == ReminderAction.Schedule))
+                return new Result(Status.UnknownRecipient) { Data = queue };
+
+            var free = Math.Max(0, some.Min(edit => edit.Limit) - (count ?? 0));
+            if (some.Count() > free && some.DistinctBy(edit => (edit.Reminder.Recipient, edit.Reminder.Key))
+                    .Count(edit => ReminderTable.Find(state, edit.Reminder.Name()) is null) > free)
+                return new Result(Status.TooManyReminders, count ?? 0) { Data = queue };
+        }
+
+        return null;
+    }
+
+    private bool Apply(ReminderEdit edit, long writer, long now)
+    {
+        var (wanted, old) = (edit.Reminder, ReminderTable.Find(state, edit.Reminder.Name()));
+        if (edit.Schedules)
+        {
+            // The log's time is rounded down to milliseconds, and the sender's supplies the rest.
+            var start = edit.Delay == 0
+                ? wanted.Due
+                : Math.Clamp(wanted.Due, now + edit.Delay, now + edit.Delay + TimeSpan.TicksPerMillisecond);
+            table.Put(old, DueAt(wanted, start), writer);
+        }
+        else if (edit.Action == ReminderAction.Import)
+            table.Put(old, wanted, wanted.Writer is { } id ? NumberOf(id) : 0);
+        else if (old is not null && edit.Action == ReminderAction.Cancel) table.Delete(old);
+        else if (old is not null && (old.Reminder.Token, old.Reminder.Due) == (wanted.Token, wanted.Due))
+            Acknowledge(old);
+        return old is not null;
+    }
+
+    // The next time follows the last claim, so the times that passed in an outage are skipped.
+    private void Acknowledge(ReminderRow old)
+    {
+        var (due, interval) = (old.Reminder.Due, old.Reminder.Interval);
+        if (interval == 0)
+        {
+            table.Delete(old);
+            return;
+        }
+
+        var skipped = Math.Max(0, old.Reminder.Claimed - due) / interval;
+        table.Put(old, DueAt(old.Reminder, due + (skipped * interval) + interval), old.Writer);
+    }
+
+    private static StoredReminder DueAt(StoredReminder reminder, long time)
+    {
+        var due = Math.Min(time, StoredReminder.TicksMax);
+        return reminder with { Due = due, Next = due, Attempts = 0, Claimed = 0 };
+    }
+
+    private long NumberOf(string id) => ids.FindOrAdd(Encoding.UTF8.GetBytes(id)).Record.Number;
+}

@@ -1,0 +1,63 @@
+namespace RaftAkka.Persistence.Wire;
+
+/// <summary>What a <see cref="ReminderEdit"/> does. The numbers are part of the format.</summary>
+internal enum ReminderAction
+{
+    /// <summary>Stores or replaces the reminder, if the journal knows its queue.</summary>
+    Schedule = 0,
+
+    /// <summary>As <see cref="Schedule"/>, from a node that has the recipient. It adds the queue.</summary>
+    ScheduleKnown = 1,
+
+    Cancel = 2,
+
+    /// <summary>Ends or repeats the reminder, if it still has that token and due time.</summary>
+    Acknowledge = 3,
+
+    /// <summary>Stores the reminder as it is. Only a request for <see cref="Source.All"/> has it.</summary>
+    Import = 4,
+}
+
+/// <summary>One change of a reminder. A command applies all of its edits in their order, or none.</summary>
+/// <param name="Action">What it does.</param>
+/// <param name="Reminder">The reminder, with the members that the action needs.</param>
+/// <param name="Delay">Unless it is 0, the reminder is due so many ticks after the command's time.</param>
+/// <param name="Limit">The number of reminders that the queue may have afterwards.</param>
+internal sealed record ReminderEdit(
+    ReminderAction Action, StoredReminder Reminder, long Delay = 0, long Limit = long.MaxValue)
+{
+    public bool Schedules => Action is ReminderAction.Schedule or ReminderAction.ScheduleKnown;
+
+    public static byte[] Encode(IEnumerable<ReminderEdit> edits)
+    {
+        using var fields = new Packer();
+        foreach (var edit in edits)
+            edit.Reminder.WriteTo(fields.Number((long)edit.Action).Number(edit.Delay).Number(edit.Limit));
+        return fields.ToArray();
+    }
+
+    /// <exception cref="InvalidDataException">The edits are invalid.</exception>
+    public static List<ReminderEdit> AllOf(in JournalCall call)
+    {
+        var all = new List<ReminderEdit>();
+        for (var fields = new Unpacker(call.Reminders); fields.HasMore;)
+        {
+            var action = (ReminderAction)fields.Number((long)ReminderAction.Import);
+            if ((action == ReminderAction.Import) != (call.Source == Source.All))
+                throw new InvalidDataException($"the action {action} does not fit the request");
+            if (all.Count == JournalLimits.ReminderEditsMax)
+                throw new InvalidDataException($"a command changes at most {all.Count} reminders");
+
+            var (delay, limit) = (fields.Number(StoredReminder.TicksMax), fields.Number());
+            all.Add(new ReminderEdit(action, StoredReminder.Read(ref fields), delay, limit));
+        }
+
+        return all;
+    }
+
+    /// <summary>The bytes that a command adds. Cancels and acknowledgements pass on a full disk.</summary>
+    public static int GrowthOf(in JournalCall call) => !call.Reminders.IsEmpty
+        && AllOf(call).Exists(edit => edit.Schedules || edit.Action == ReminderAction.Import)
+            ? call.Reminders.Length
+            : 0;
+}

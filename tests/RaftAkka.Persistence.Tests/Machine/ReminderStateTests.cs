@@ -1,0 +1,187 @@
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Wire;
+using RaftAkka.Protocol.Engines;
+using RaftAkka.Testing;
+using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
+
+namespace RaftAkka.Persistence.Tests.Machine;
+
+public sealed class ReminderStateTests : IDisposable
+{
+    private static readonly DateTimeOffset Start = DateTimeOffset.UnixEpoch;
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
+    private readonly DirectJournal _journal = new();
+
+    [Fact]
+    public void The_bytes_of_a_write_with_a_reminder_and_of_its_state_are_those_of_format_2()
+    {
+        var write = With(WriteOf("i", 0, (1, 0, [])), new ReminderEdit(
+            ReminderAction.ScheduleKnown, new("t/e", "k") { Token = 7, Due = 9, Message = [1, 0] }, 0, 5));
+        _journal.Apply(write);
+
+        Assert.Equal(1, _journal.Machine.FeatureLevelOf(write));
+        Assert.Equal(
+            "4A0209000169000000000013010005" + "03742F65016B00" + "070900000000020100" + "010000",
+            Convert.ToHexString(write));
+        Assert.Equal(
+            [
+                "# 23 4 02010100",
+                "D 44742FFF00000000000000090000000000000001 5 742F65FF6B",
+                "Q 51742F 4 01010901",
+                "R 52742F65FF6B 11 0101070900000009020100",
+                "W 570000000000000001742F65FF6B 0 ",
+            ],
+            _journal.Dump().Where(pair => "#DQRW".Contains(pair[0], StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task A_reminder_waits_for_the_clocks_of_both_the_leader_and_the_node()
+    {
+        _journal.Apply(Change(Due("a", "k", Start + Second)));
+
+        Assert.Empty(await ClaimAsync(leader: Start, node: Start.AddYears(1)));
+        Assert.Empty(await ClaimAsync(leader: Start.AddYears(1), node: Start));
+        Assert.Single(await ClaimAsync(leader: Start.AddYears(1), node: Start + Second));
+
+        // The leader's clock is corrected, and the retry has not jumped with it.
+        Assert.Equal(2, (await ClaimAsync(Start + (2 * Second), Start + (2 * Second))).Single().Attempts);
+    }
+
+    [Theory, InlineData(-1), InlineData(1)]
+    public async Task A_delay_counts_from_the_time_of_the_log_whatever_the_senders_clock_says(int years)
+    {
+        _journal.Apply(Change(Due("a", "k", Start.AddYears(years)) with { Delay = Second.Ticks }));
+
+        Assert.InRange((await ListAsync()).Single().Due - (Start + Second).UtcTicks, 0, 10_000);
+    }
+
+    [Fact]
+    public async Task A_poll_ends_for_an_earlier_reminder_of_its_queue_also_from_a_snapshot()
+    {
+        _journal.Apply(Change(Due("a", "k", Start + (9 * Second))));
+        var poll = PollAsync(Start + (9 * Second));
+
+        _journal.Apply(Change(Due("a", "later", Start + (10 * Second)), Due("b", "k", Start)));
+        Assert.Equal(1, _journal.WaitingPolls);
+        _journal.Apply(Change(Due("a", "sooner", Start + Second)));
+        Assert.Equal((Start + Second).UtcTicks, await poll);
+
+        poll = PollAsync(Start + Second);
+        _journal.Reopen(Change(Due("a", "now", Start)));
+        Assert.Equal(Start.UtcTicks, await poll);
+    }
+
+    [Fact]
+    public async Task An_erase_removes_the_reminders_of_the_ids_writes_at_once_and_their_keys_in_steps()
+    {
+        for (var known = 0; known < 3; known++)
+            _journal.Apply(With(
+                WriteOf("id", known, (known + 1, 0, [])),
+                [.. Enumerable.Range(known * 1000, 1000).Select(key => Due("a", $"{key}", Start))]));
+        _journal.Apply(Change(Due("a", "7", Start)));
+        Assert.Equal(3000, (await ListAsync()).Count);
+
+        _journal.Apply(new JournalCall(CallKind.Erase, "id"u8).Encode());
+        Assert.Equal("7", (await ListAsync()).Single().Key);
+
+        await _journal.Client.FinishErasesAsync([], default);
+        Assert.Equal("#DQRY", _journal.KindsOfKeys());
+    }
+
+    [Fact]
+    public void Only_scheduling_counts_against_a_filling_disk()
+    {
+        var (machine, cancel) =
+            ((IGrowingMachine)_journal.Machine, new ReminderEdit(ReminderAction.Cancel, new("a", "k")));
+
+        Assert.Equal(
+            0, machine.GrowthOf(Change(cancel, cancel with { Action = ReminderAction.Acknowledge })).Bytes);
+        Assert.Equal(0, machine.GrowthOf(Claim("a", Start)).Bytes);
+        Assert.NotEqual(0, machine.GrowthOf(Change(cancel, Due("a", "k", Start))).Bytes);
+    }
+
+    [Fact]
+    public void A_role_needs_the_id_and_every_recipient_among_its_prefixes()
+    {
+        var (own, foreign) = (Due("orders/1", "k", Start), Due("bills/1", "k", Start));
+        byte[][] permitted =
+        [
+            Change(own), With(WriteOf("order-1", 0, (1, 0, [])), own), Claim("orders/", Start),
+            new JournalCall(CallKind.ListReminders, "orders/1"u8).Encode(),
+        ];
+        byte[][] denied =
+        [
+            Change(
+                own, foreign), With(WriteOf("order-1", 0, (1, 0, [])), own, foreign), Claim("bills/", Start),
+            With(WriteOf("bill-1", 0, (1, 0, [])), own), new JournalCall(CallKind.ListReminders, []).Encode(),
+            new JournalCall(CallKind.ChangeReminders, "orders/"u8) { Source = Source.All }.Encode(),
+        ];
+
+        Assert.All(permitted, request => Assert.True(IsWithin(request)));
+        Assert.All(denied, request => Assert.False(IsWithin(request)));
+
+        static bool IsWithin(byte[] request) =>
+            new JournalPolicy().IsWithinAny(request, [Name("order-"), Name("orders/")]);
+    }
+
+    [Fact]
+    public async Task Damaged_commands_are_refused_or_valid_and_leave_the_indexes_whole()
+    {
+        var last = new StoredReminder(
+            "a", "k") { Due = StoredReminder.TicksMax, Interval = StoredReminder.TicksMax };
+        byte[][] commands =
+        [
+            With(WriteOf("id", 0, (1, 0, [])), Due("a", "k", Start)), Claim("a", Start),
+            Change(new(ReminderAction.Schedule, last, StoredReminder.TicksMax), new(
+                ReminderAction.Acknowledge, last)),
+        ];
+
+        foreach (var bytes in commands.SelectMany(
+            valid => Corrupted.InOneByte(valid, 0x01, 0x80).Prepend(valid)))
+            if (_journal.Machine.Validate(bytes) is null) _journal.Apply(bytes);
+
+        var count = (await ListAsync()).Count;
+        Assert.Equal((count, count), (Keys('D'), Keys('R')));
+
+        int Keys(char kind) => _journal.KindsOfKeys().Count(letter => letter == kind);
+    }
+
+    public void Dispose() => _journal.Dispose();
+
+    internal static ReminderEdit Due(string recipient, string key, DateTimeOffset due) =>
+        new(ReminderAction.ScheduleKnown, new(recipient, key) { Due = due.UtcTicks, Message = [1, 0, 65] });
+
+    internal static byte[] Change(params ReminderEdit[] edits) =>
+        new JournalCall(CallKind.ChangeReminders, []) { Reminders = ReminderEdit.Encode(edits) }.Encode();
+
+    internal static byte[] With(byte[] write, params ReminderEdit[] edits) =>
+        (JournalCall.Decode(write) with { Reminders = ReminderEdit.Encode(edits) }).Encode();
+
+    internal static byte[] Claim(string queue, DateTimeOffset now) =>
+        new JournalCall(CallKind.ClaimReminders, Name(queue))
+    {
+        From = Second.Ticks,
+        To = 60 * Second.Ticks,
+        Earliest = 10,
+        Latest = now.UtcTicks,
+    }.Encode();
+
+    private Task<List<StoredReminder>> ListAsync() =>
+        DirectJournal.ListAsync(_journal.Client.ListRemindersAsync([], long.MaxValue, default));
+
+    private async Task<List<StoredReminder>> ClaimAsync(DateTimeOffset leader, DateTimeOffset node)
+    {
+        _journal.Now = leader;
+        var read = new JournalCall(
+            CallKind.ReadClaimed, "a"u8) { Data = _journal.Apply(Claim("a", node)).Data }.Encode();
+        return StoredReminder.ReadAll((await _journal.Client.QueryAsync(read, default)).Span);
+    }
+
+    private async Task<long> PollAsync(DateTimeOffset known)
+    {
+        var poll = new JournalCall(CallKind.PollReminders, "a"u8) { From = known.UtcTicks }.Encode();
+        return Result.Decode((await _journal.Client.PollAsync(poll, default).WaitAsync(Within.Deadline)).Span)
+            .Value;
+    }
+}
