@@ -1,0 +1,95 @@
+using Akka.Actor;
+using Akka.Cluster.Sharding;
+
+namespace RaftAkka.Cluster.Reminders;
+
+/// <summary>Finds the named actors and shard regions of this node, and runs a delivery for each.</summary>
+/// <param name="system">The node.</param>
+/// <param name="create">Makes the delivery of a queue to an actor.</param>
+internal sealed class LocalRecipients(ActorSystem system, Func<string, IActorRef, ReminderDelivery> create)
+{
+    // Akka tells nobody that a region or an actor has started.
+    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(250);
+
+    private readonly Lock _changing = new();
+    private readonly Dictionary<string, ReminderDelivery> _deliveries = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Func<Task<IActorRef?>>> _expected = new(StringComparer.Ordinal);
+    private volatile bool _isStopped;
+
+    // The regions of RaftAkka's own workers get no reminders.
+    private IEnumerable<string> ShardTypes => system.HasExtension<ClusterSharding>()
+        ? ClusterSharding.Get(system).ShardTypeNames
+            .Where(type => !type.StartsWith("raft-", StringComparison.Ordinal))
+        : [];
+
+    /// <summary>Whether this node has had the recipients of a queue, or is configured to have them.</summary>
+    public bool Has(string queue)
+    {
+        lock (_changing)
+            if (_deliveries.ContainsKey(queue) || _expected.ContainsKey(queue)) return true;
+        return queue is [.. var type, '/'] && ShardTypes.Contains(type);
+    }
+
+    public void Add(string queue, IActorRef actor)
+    {
+        ReminderDelivery? old;
+        ReminderDelivery added;
+        lock (_changing)
+        {
+            if (_isStopped || (_deliveries.TryGetValue(queue, out old) && old.Target.Equals(actor))) return;
+
+            added = _deliveries[queue] = create(queue, actor);
+        }
+
+        old?.Stop();
+        _ = added.RunAsync();
+    }
+
+    /// <summary>Adds an actor once it is found, and its successor after it has terminated.</summary>
+    public void Expect(string name, Func<Task<IActorRef?>> find)
+    {
+        lock (_changing) _expected[name] = find;
+    }
+
+    public void Expect(string name, ActorSelection path) => Expect(name, async () =>
+    {
+        var asked = path.Ask<ActorIdentity>(new Identify(null), TimeSpan.FromSeconds(1));
+        await ((Task)asked).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return asked.IsCompletedSuccessfully ? (await asked.ConfigureAwait(false)).Subject : null;
+    });
+
+    public async Task RunAsync()
+    {
+        using var timer = new PeriodicTimer(LookInterval);
+        while (await timer.WaitForNextTickAsync().ConfigureAwait(false) && !_isStopped)
+            await LookAsync().ConfigureAwait(false);
+    }
+
+    public async Task DrainAsync(CancellationToken token)
+    {
+        await LookAsync().ConfigureAwait(false);
+        foreach (var delivery in Deliveries()) await delivery.DrainAsync(token).ConfigureAwait(false);
+    }
+
+    public void Stop()
+    {
+        _isStopped = true;
+        foreach (var delivery in Deliveries()) delivery.Stop();
+    }
+
+    private ReminderDelivery[] Deliveries()
+    {
+        lock (_changing) return [.. _deliveries.Values];
+    }
+
+    private async Task LookAsync()
+    {
+        foreach (var type in ShardTypes) Add($"{type}/", ClusterSharding.Get(system).ShardRegion(type));
+        KeyValuePair<string, Func<Task<IActorRef?>>>[] missing;
+        lock (_changing)
+            missing =
+                [.. _expected.Where(actor => _deliveries.GetValueOrDefault(actor.Key)?.IsStopped != false)];
+        foreach (var (name, find) in missing)
+            if (await find().ConfigureAwait(false) is { } actor) Add(name, actor);
+    }
+}

@@ -1,0 +1,70 @@
+using Akka.Actor;
+using Akka.Persistence;
+using RaftAkka.Persistence.Calls;
+
+namespace RaftAkka.Cluster.Reminders;
+
+/// <summary>
+/// Lets a persistent actor change reminders with its events: the journal stores both, or neither. Event
+/// adapters, handlers and recoveries see the plain events. A change that is invalid or refused rejects the
+/// write, so <c>OnPersistRejected</c> gets the exception that <see cref="RaftReminders.ApplyAsync"/> throws.
+/// </summary>
+public static class PersistWithReminders
+{
+    /// <summary>As the actor's <c>Persist</c>, with changes of reminders.</summary>
+    /// <exception cref="InvalidOperationException">The reminders are in another journal.</exception>
+    public static void Persist<TEvent>(
+        this Eventsourced actor, TEvent @event, IEnumerable<ReminderChange> reminders,
+        Action<TEvent> handler) =>
+        actor.PersistAll([@event], reminders, handler);
+
+    /// <summary>As the actor's <c>PersistAll</c>, with changes of reminders. It needs an event.</summary>
+    /// <exception cref="InvalidOperationException">The reminders are in another journal.</exception>
+    public static void PersistAll<TEvent>(
+        this Eventsourced actor, IEnumerable<TEvent> events, IEnumerable<ReminderChange> reminders,
+        Action<TEvent> handler)
+    {
+        ArgumentNullException.ThrowIfNull(actor);
+        actor.PersistAll(Attach(actor, events, reminders), stored => handler((TEvent)stored));
+    }
+
+    /// <summary>As the actor's <c>PersistAsync</c>, with changes of reminders.</summary>
+    /// <exception cref="InvalidOperationException">The reminders are in another journal.</exception>
+    public static void PersistAsync<TEvent>(
+        this Eventsourced actor, TEvent @event, IEnumerable<ReminderChange> reminders,
+        Action<TEvent> handler) =>
+        actor.PersistAllAsync([@event], reminders, handler);
+
+    /// <summary>
+    /// As the actor's <c>PersistAllAsync</c>, with changes of reminders. It needs an event.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The reminders are in another journal.</exception>
+    public static void PersistAllAsync<TEvent>(
+        this Eventsourced actor, IEnumerable<TEvent> events, IEnumerable<ReminderChange> reminders,
+        Action<TEvent> handler)
+    {
+        ArgumentNullException.ThrowIfNull(actor);
+        actor.PersistAllAsync(Attach(actor, events, reminders), stored => handler((TEvent)stored));
+    }
+
+    private static object[] Attach<TEvent>(
+        Eventsourced actor, IEnumerable<TEvent> events, IEnumerable<ReminderChange> reminders)
+    {
+        var (all, changes) = (events.Cast<object>().ToArray(), reminders.ToArray());
+        if (changes.Length == 0) return all;
+        if (all.Length == 0)
+            throw new ArgumentException(
+                "There is no event to store the reminders with. Use ApplyAsync.", nameof(events));
+
+        // Akka names a journal's actor after its section.
+        var extension = RaftReminders.Get(((ActorRefWithCell)actor.Journal).Underlying.System);
+        if (actor.Journal.Path.Name != extension.Settings.Journal)
+            throw new InvalidOperationException(
+                $"\"{actor.PersistenceId}\" uses the journal {actor.Journal.Path.Name}, but the reminders "
+                + $"are in {extension.Settings.Journal}, so one write cannot hold both. Nothing was stored. "
+                + $"Set the actor's JournalPluginId or {ReminderSettings.Section}.journal-plugin-id.");
+
+        all[0] = new EventWithReminders(all[0], () => extension.Encode(changes), ReminderRefusedException.Of);
+        return all;
+    }
+}

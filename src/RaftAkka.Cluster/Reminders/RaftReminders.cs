@@ -1,0 +1,189 @@
+using System.Security.Cryptography;
+using Akka.Actor;
+using Akka.Event;
+using RaftAkka.Client;
+using RaftAkka.Hosting.Systems;
+using RaftAkka.Hosts;
+using RaftAkka.Persistence;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Connections;
+using RaftAkka.Persistence.Wire;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Cluster.Reminders;
+
+/// <summary>
+/// The extension that stores reminders in the journal, and sends those that are due to the shard regions and
+/// named actors of this node. All members are thread-safe. Await a change before the next one of its key.
+/// </summary>
+public sealed class RaftReminders : IExtension
+{
+    private static readonly TimeSpan Century = TimeSpan.FromDays(36_525);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(1);
+
+    private readonly ReminderStore _store;
+
+    internal RaftReminders(ExtendedActorSystem system)
+    {
+        Settings = ReminderSettings.Read(system.Settings.Config);
+        RaftPersistence.Get(system).GetClient(Settings.Journal);
+        var (log, tests) = (Logging.GetLogger(system, typeof(RaftReminders)), TestHooks.Of(system));
+        var payloads =
+            Payloads.Of(system, Settings.Journal, system.Settings.Config.GetConfig(Settings.Journal));
+        _store = new ReminderStore(
+            JournalConnection.Of(system, Settings.Journal).Client, payloads, Settings, tests, log);
+        var serializer = new ReminderSerializer(system, _store);
+        system.Serialization.AddSerializer("raft-reminder", serializer);
+        system.Serialization.AddSerializationMap(typeof(Reminder), serializer);
+
+        Recipients = new(system, (queue, actor) => new ReminderDelivery(queue, actor, _store, Settings, log));
+        foreach (var (name, path) in Settings.Actors) Recipients.Expect(name, system.ActorSelection(path));
+        tests.DeliverReminders = async token =>
+        {
+            await _store.Acknowledged.WaitAsync(token).ConfigureAwait(false);
+            await Recipients.DrainAsync(token).ConfigureAwait(false);
+        };
+        SystemEnd.Run(system, Recipients.Stop);
+        ShutdownPhases.Add(system, CoordinatedShutdown.PhaseServiceUnbind, "raft-reminders", () =>
+        {
+            Recipients.Stop();
+            return Task.CompletedTask;
+        });
+        ShutdownPhases.Add(system, CoordinatedShutdown.PhaseClusterLeave, "raft-reminders",
+            () => Task.WhenAny(_store.Acknowledged, Task.Delay(StopTimeout)));
+        _ = Recipients.RunAsync();
+    }
+
+    internal ReminderSettings Settings { get; }
+
+    internal LocalRecipients Recipients { get; }
+
+    /// <summary>Starts the reminders of an actor system, and its journal, unless they run.</summary>
+    /// <exception cref="RaftConfigurationException">
+    /// Settings have mistakes; the message lists them.
+    /// </exception>
+    public static RaftReminders Get(ActorSystem system) =>
+        system.WithExtension<RaftReminders, RaftRemindersProvider>();
+
+    /// <summary>
+    /// Sends the reminders of <see cref="Recipient.Actor"/> with a name to an actor, until it terminates or
+    /// another gets the name here. If several nodes use the name, each attempt goes to one of their actors.
+    /// </summary>
+    public void Register(string name, IActorRef actor)
+    {
+        ArgumentNullException.ThrowIfNull(actor);
+        Recipients.Add(Recipient.Actor(name).Name, actor);
+    }
+
+    /// <summary>
+    /// Schedules or replaces a reminder. <see cref="ReminderChange"/> explains the arguments.
+    /// </summary>
+    /// <inheritdoc cref="ApplyAsync" path="/exception"/>
+    public Task ScheduleAsync(
+        Recipient recipient, string key, object message, TimeSpan delay, TimeSpan? interval = null,
+        CancellationToken cancellationToken = default) =>
+        ApplyAsync([ReminderChange.Schedule(recipient, key, message, delay, interval)], cancellationToken);
+
+    /// <summary>
+    /// Schedules or replaces a reminder. <see cref="ReminderChange"/> explains the arguments.
+    /// </summary>
+    /// <inheritdoc cref="ApplyAsync" path="/exception"/>
+    public Task ScheduleAsync(
+        Recipient recipient, string key, object message, DateTimeOffset due, TimeSpan? interval = null,
+        CancellationToken cancellationToken = default) =>
+        ApplyAsync([ReminderChange.Schedule(recipient, key, message, due, interval)], cancellationToken);
+
+    /// <summary>Removes a reminder. A delivery that is under way still arrives.</summary>
+    /// <returns>Whether there was one.</returns>
+    /// <exception cref="RaftClientException">The call has failed. It is safe to repeat.</exception>
+    public async Task<bool> CancelAsync(
+        Recipient recipient, string key, CancellationToken cancellationToken = default) =>
+        await _store.ChangeAsync(Encode([ReminderChange.Cancel(recipient, key)]), cancellationToken)
+            .ConfigureAwait(false) > 0;
+
+    /// <summary>Stores up to 1,000 changes of 2 MiB together: all in their order, or none.</summary>
+    /// <exception cref="ArgumentException">A time or a size is out of range.</exception>
+    /// <exception cref="System.Runtime.Serialization.SerializationException">
+    /// A message cannot be serialized or read back.
+    /// </exception>
+    /// <exception cref="ReminderRefusedException">A recipient is unknown, or has too many.</exception>
+    /// <exception cref="RaftClientException">
+    /// The call has failed; its type says whether it may apply.
+    /// </exception>
+    public async Task ApplyAsync(
+        IEnumerable<ReminderChange> changes, CancellationToken cancellationToken = default) =>
+        await _store.ChangeAsync(Encode([.. changes]), cancellationToken).ConfigureAwait(false);
+
+    /// <summary>The pending reminder with a key; null if there is none.</summary>
+    public async Task<Reminder?> FindAsync(
+        Recipient recipient, string key, CancellationToken cancellationToken = default)
+    {
+        var first = await _store.ListAsync(Named(ReminderChange.Cancel(recipient, key)), 1, cancellationToken)
+            .FirstOrDefaultAsync(cancellationToken).ConfigureAwait(false);
+        return first?.Key == key ? first : null;
+    }
+
+    /// <summary>The pending reminders of a recipient, in the order of their keys.</summary>
+    public IAsyncEnumerable<Reminder> ListAsync(
+        Recipient recipient, CancellationToken cancellationToken = default) =>
+        _store.ListAsync(Named(ReminderChange.Cancel(recipient, "")), long.MaxValue, cancellationToken);
+
+    internal byte[] Encode(ReminderChange[] changes)
+    {
+        var edits = changes.Length <= JournalLimits.ReminderEditsMax
+            ? ReminderEdit.Encode(changes.Select(ToEdit))
+            : null;
+        return edits is { Length: <= JournalLimits.WriteBytesMax } ? edits : throw new ArgumentException(
+            $"Too many reminders: these {changes.Length} changes exceed the limit of one call, which is "
+            + $"{JournalLimits.ReminderEditsMax} with 2 MiB. Nothing was stored. Split them.");
+    }
+
+    private static StoredReminder Named(ReminderChange change)
+    {
+        Packer.Name(change.Target.Recipient, "recipient", JournalLimits.ReminderNameBytesMax);
+        Packer.Name(change.Target.Key, "reminder's key", JournalLimits.ReminderNameBytesMax);
+        return change.Target;
+    }
+
+    private ReminderEdit ToEdit(ReminderChange change)
+    {
+        var (target, now) = (Named(change), _store.Now);
+        if (change.Message is null) return new ReminderEdit(change.Action, target);
+
+        Require(change.Due, DateTimeOffset.UnixEpoch, now + Century, "due", "1970 to 100 years ahead");
+        Require(change.Delay, TimeSpan.Zero, Century, "delay", "0 to 100 years");
+        Require(change.Interval, TimeSpan.FromMilliseconds(1), Century, "interval", "1 ms to 100 years");
+        var reminder = target with
+        {
+            Token = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(8)) & long.MaxValue,
+            Due = (change.Due ?? now + change.Delay).UtcTicks,
+            Interval = change.Interval?.Ticks ?? 0,
+            Message = _store.WriteMessage(target, change.Message),
+        };
+        return new ReminderEdit(
+            Recipients.Has(target.Queue) ? ReminderAction.ScheduleKnown : ReminderAction.Schedule, reminder,
+            change.Due is null && !_store.HasTestClock ? Math.Max(change.Delay.Ticks, 1) : 0,
+            Settings.MaxPending);
+
+        void Require<T>(T? value, T min, T max, string name, string range)
+            where T : struct, IComparable<T>
+        {
+            if (value is { } given && (given.CompareTo(min) < 0 || given.CompareTo(max) > 0))
+                throw new ArgumentOutOfRangeException(name, given, $"The reminder \"{target.Key}\" of "
+                    + $"{target.Recipient} has a time out of range: expected {range}. Nothing was stored.");
+        }
+    }
+}
+
+/// <summary>
+/// Name it in <c>akka.extensions</c> in place of a call of <see cref="RaftReminders.Get"/>.
+/// </summary>
+public sealed class RaftRemindersProvider : ExtensionIdProvider<RaftReminders>
+{
+    /// <inheritdoc/>
+    public override RaftReminders CreateExtension(ExtendedActorSystem system)
+    {
+        ArgumentNullException.ThrowIfNull(system);
+        return new RaftReminders(system);
+    }
+}

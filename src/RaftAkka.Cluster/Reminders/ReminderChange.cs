@@ -1,0 +1,70 @@
+using RaftAkka.Persistence.Wire;
+
+namespace RaftAkka.Cluster.Reminders;
+
+/// <summary>
+/// A change that <see cref="RaftReminders.ApplyAsync"/> stores, or a persistent actor with its events: see
+/// <see cref="PersistWithReminders"/>. Times, sizes and messages are checked then.
+/// </summary>
+public sealed class ReminderChange
+{
+    private ReminderChange(ReminderAction action, Recipient recipient, string key)
+    {
+        ArgumentNullException.ThrowIfNull(recipient);
+        ArgumentNullException.ThrowIfNull(key);
+        (Action, Target) = (action, new StoredReminder(recipient.ToString(), key));
+    }
+
+    private ReminderChange(Recipient recipient, string key, object message)
+        : this(ReminderAction.Schedule, recipient, key) =>
+        Message = message ?? throw new ArgumentNullException(nameof(message));
+
+    internal ReminderAction Action { get; }
+
+    internal StoredReminder Target { get; private init; }
+
+    internal object? Message { get; }
+
+    internal DateTimeOffset? Due { get; private init; }
+
+    internal TimeSpan Delay { get; private init; }
+
+    internal TimeSpan? Interval { get; private init; }
+
+    /// <summary>Schedules a reminder, in place of the recipient's reminder with that key.</summary>
+    /// <param name="recipient">Who gets it.</param>
+    /// <param name="key">Its name among the reminders of that recipient.</param>
+    /// <param name="message">Serialized as the journal's events are, to at most 64 KiB.</param>
+    /// <param name="delay">From 0 to 100 years, counted from when the journal stores it.</param>
+    /// <param name="interval">From 1 ms to 100 years between repetitions; null if it comes once.</param>
+    public static ReminderChange Schedule(
+        Recipient recipient, string key, object message, TimeSpan delay, TimeSpan? interval = null) =>
+        new(recipient, key, message) { Delay = delay, Interval = interval };
+
+    /// <summary>Schedules a reminder, in place of the recipient's reminder with that key.</summary>
+    /// <param name="recipient">Who gets it.</param>
+    /// <param name="key">Its name among the reminders of that recipient.</param>
+    /// <param name="message">Serialized as the journal's events are, to at most 64 KiB.</param>
+    /// <param name="due">From 1970 to 100 years ahead. If it is past, the reminder comes at once.</param>
+    /// <param name="interval">From 1 ms to 100 years between repetitions; null if it comes once.</param>
+    public static ReminderChange Schedule(
+        Recipient recipient, string key, object message, DateTimeOffset due, TimeSpan? interval = null) =>
+        new(recipient, key, message) { Due = due, Interval = interval };
+
+    /// <summary>Removes a reminder, if there is one. A delivery that is under way still arrives.</summary>
+    public static ReminderChange Cancel(Recipient recipient, string key) =>
+        new(ReminderAction.Cancel, recipient, key);
+
+    /// <summary>
+    /// Does what <see cref="Reminder.Acknowledge"/> does, together with other changes or events.
+    /// </summary>
+    public static ReminderChange Acknowledge(Reminder reminder)
+    {
+        ArgumentNullException.ThrowIfNull(reminder);
+        var stored = reminder.Stored;
+        return new(ReminderAction.Acknowledge, reminder.Recipient, stored.Key)
+        {
+            Target = new(stored.Recipient, stored.Key) { Token = stored.Token, Due = stored.Due },
+        };
+    }
+}

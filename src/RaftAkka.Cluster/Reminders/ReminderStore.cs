@@ -1,0 +1,159 @@
+using System.Runtime.Serialization;
+using Akka.Event;
+using RaftAkka.Hosts;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Wire;
+
+namespace RaftAkka.Cluster.Reminders;
+
+/// <summary>The reminders in the journal, as one node reaches them.</summary>
+internal sealed class ReminderStore(
+    JournalClient journal, Payloads payloads, ReminderSettings settings, TestHooks tests, ILoggingAdapter log)
+{
+    // So many fit a command, even with the longest names.
+    private const int BatchMax = 500;
+
+    private readonly Lock _acknowledging = new();
+    private List<ReminderEdit> _unsent = [];
+    private Task _sending = Task.CompletedTask;
+
+    public DateTimeOffset Now => tests.Clock?.Invoke() ?? DateTimeOffset.UtcNow;
+
+    /// <summary>Whether a test sets the time, which the journal's clock must then not limit.</summary>
+    public bool HasTestClock => tests.Clock is not null;
+
+    /// <summary>Ends when the acknowledgements so far are stored, or given up.</summary>
+    public Task Acknowledged
+    {
+        get
+        {
+            lock (_acknowledging) return _sending;
+        }
+    }
+
+    /// <returns>The number of edits that have found a reminder.</returns>
+    public async Task<long> ChangeAsync(byte[] edits, CancellationToken token)
+    {
+        var command = new JournalCall(CallKind.ChangeReminders, []) { Reminders = edits }.Encode();
+        return (await ExecuteAsync(command, token).ConfigureAwait(false)).Count;
+    }
+
+    /// <summary>Acknowledgements that come while a command is open share the next one.</summary>
+    public void Acknowledge(Reminder reminder)
+    {
+        var edit = new ReminderEdit(ReminderAction.Acknowledge, ReminderChange.Acknowledge(reminder).Target);
+        lock (_acknowledging)
+        {
+            _unsent.Add(edit);
+            if (_unsent.Count == 1) _sending = AcknowledgeAsync(_sending);
+        }
+    }
+
+    /// <summary>
+    /// Claims the due reminders of a tenth of a second, which nobody gets again for a back-off.
+    /// </summary>
+    /// <returns>Those, the queue's first time afterwards, and the time of the journal's leader.</returns>
+    public async Task<(List<StoredReminder> Due, long First, long LeaderTime)> ClaimAsync(
+        byte[] queue, CancellationToken token)
+    {
+        var claim = new JournalCall(CallKind.ClaimReminders, queue)
+        {
+            From = settings.MinBackoff.Ticks,
+            To = settings.MaxBackoff.Ticks,
+            Earliest = Math.Clamp(settings.MaxRate / 10, 1, BatchMax),
+            Latest = Now.UtcTicks,
+            Upload = HasTestClock ? 1 : 0,
+        }.Encode();
+        var claimed = await ExecuteAsync(claim, token).ConfigureAwait(false);
+        if (claimed.Data is null) return ([], claimed.Value, claimed.Count);
+
+        var read = new JournalCall(CallKind.ReadClaimed, queue) { Data = claimed.Data }.Encode();
+        var due = await journal.QueryAsync(read, token).ConfigureAwait(false);
+        return (StoredReminder.ReadAll(due.Span), claimed.Value, claimed.Count);
+    }
+
+    /// <summary>Returns the queue's first time when it is not the known one, or after some seconds.</summary>
+    public async Task<long> PollAsync(byte[] queue, long known, CancellationToken token)
+    {
+        var poll = new JournalCall(CallKind.PollReminders, queue) { From = known }.Encode();
+        return Result.Decode((await journal.PollAsync(poll, token).ConfigureAwait(false)).Span).Value;
+    }
+
+    public IAsyncEnumerable<Reminder> ListAsync(StoredReminder prefix, long count, CancellationToken token) =>
+        journal.ListRemindersAsync(prefix.Name(), count, token).Select(stored => new Reminder(stored, this));
+
+    /// <summary>
+    /// Reads the message back, so that a mistake shows now, and not when the reminder is due.
+    /// </summary>
+    public byte[] WriteMessage(StoredReminder target, object message)
+    {
+        using var bytes = new Packer();
+        try
+        {
+            bytes.Raw(payloads.Write(bytes, message));
+            var type = Read(bytes.Written).GetType();
+            if (type != message.GetType()) throw new SerializationException($"It is read back as {type}.");
+        }
+        catch (Exception e)
+        {
+            throw new SerializationException(
+                $"The message of the reminder \"{target.Key}\" of {target.Recipient}, a {message.GetType()}, "
+                + "cannot be serialized and read back. Nothing was stored. Correct its type or serializer: "
+                + e.Message, e);
+        }
+
+        return bytes.Length <= JournalLimits.ReminderBytesMax ? bytes.ToArray() : throw new ArgumentException(
+            $"The message of the reminder \"{target.Key}\" of {target.Recipient} has {bytes.Length} bytes; "
+            + $"the limit is {JournalLimits.ReminderBytesMax}. Nothing was stored. Make it smaller.");
+    }
+
+    public object ReadMessage(StoredReminder stored)
+    {
+        try
+        {
+            return Read(stored.Message);
+        }
+        catch (Exception e)
+        {
+            throw new SerializationException(
+                $"This node cannot read the message of the reminder \"{stored.Key}\" of {stored.Recipient}. "
+                + $"It stays pending. Restore its type and serializer, or cancel it: {e.Message}", e);
+        }
+    }
+
+    private object Read(ReadOnlySpan<byte> bytes)
+    {
+        var manifest = default(RepeatedText);
+        return payloads.Read(new Unpacker(bytes), ref manifest)
+            ?? throw new SerializationException("The serializer returns null.");
+    }
+
+    private async Task<Result> ExecuteAsync(byte[] command, CancellationToken token)
+    {
+        var result = await journal.ExecuteAsync(command, token).ConfigureAwait(false);
+        return result.Status switch
+        {
+            Status.Done => result,
+            Status.Conflict => throw new InvalidOperationException(
+                "An import into the journal is unfinished, so no reminder was changed. Run it to its end."),
+            _ => throw ReminderRefusedException.Of(result),
+        };
+    }
+
+    private async Task AcknowledgeAsync(Task earlier)
+    {
+        await earlier.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        List<ReminderEdit> edits;
+        lock (_acknowledging) (edits, _unsent) = (_unsent, []);
+        try
+        {
+            await Task.WhenAll(
+                edits.Chunk(BatchMax).Select(some => ChangeAsync(ReminderEdit.Encode(some), default)))
+                .ConfigureAwait(false);
+        }
+        catch (Exception e)
+        {
+            log.Warning("Up to {0} acknowledged reminders may come again: {1}", edits.Count, e.Message);
+        }
+    }
+}

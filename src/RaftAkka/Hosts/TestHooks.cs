@@ -1,0 +1,26 @@
+using Akka.Actor;
+
+namespace RaftAkka.Hosts;
+
+/// <summary>
+/// Connects RaftAkka.TestKit with the reminders and projections of an actor system, so that neither package
+/// depends on the other.
+/// </summary>
+internal sealed class TestHooks : IExtension
+{
+    /// <summary>The time of reminders, in place of all clocks; null outside tests.</summary>
+    public Func<DateTimeOffset>? Clock { get; set; }
+
+    /// <summary>Stores the acknowledgements so far, and sends all reminders that are due.</summary>
+    public Func<CancellationToken, Task>? DeliverReminders { get; set; }
+
+    /// <summary>Waits until the named projection has handled all events so far.</summary>
+    public Func<string, CancellationToken, Task>? RunProjection { get; set; }
+
+    public static TestHooks Of(ActorSystem system) => (TestHooks)system.RegisterExtension(new Provider());
+
+    private sealed class Provider : ExtensionIdProvider<TestHooks>
+    {
+        public override TestHooks CreateExtension(ExtendedActorSystem system) => new();
+    }
+}
