@@ -21,26 +21,22 @@ public sealed class RaftReminders : IExtension
     private static readonly TimeSpan Century = TimeSpan.FromDays(36_525);
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(1);
 
-    private readonly ReminderStore _store;
-
     internal RaftReminders(ExtendedActorSystem system)
     {
+        system.Settings.InjectTopLevelFallback(ReminderSettings.Defaults);
         Settings = ReminderSettings.Read(system.Settings.Config);
         RaftPersistence.Get(system).GetClient(Settings.Journal);
         var (log, tests) = (Logging.GetLogger(system, typeof(RaftReminders)), TestHooks.Of(system));
         var payloads =
             Payloads.Of(system, Settings.Journal, system.Settings.Config.GetConfig(Settings.Journal));
-        _store = new ReminderStore(
+        Store = new ReminderStore(
             JournalConnection.Of(system, Settings.Journal).Client, payloads, Settings, tests, log);
-        var serializer = new ReminderSerializer(system, _store);
-        system.Serialization.AddSerializer("raft-reminder", serializer);
-        system.Serialization.AddSerializationMap(typeof(Reminder), serializer);
 
-        Recipients = new(system, (queue, actor) => new ReminderDelivery(queue, actor, _store, Settings, log));
+        Recipients = new(system, (queue, actor) => new ReminderDelivery(queue, actor, Store, Settings, log));
         foreach (var (name, path) in Settings.Actors) Recipients.Expect(name, system.ActorSelection(path));
         tests.DeliverReminders = async token =>
         {
-            await _store.Acknowledged.WaitAsync(token).ConfigureAwait(false);
+            await Store.Acknowledged.WaitAsync(token).ConfigureAwait(false);
             await Recipients.DrainAsync(token).ConfigureAwait(false);
         };
         SystemEnd.Run(system, Recipients.Stop);
@@ -50,11 +46,13 @@ public sealed class RaftReminders : IExtension
             return Task.CompletedTask;
         });
         ShutdownPhases.Add(system, CoordinatedShutdown.PhaseClusterLeave, "raft-reminders",
-            () => Task.WhenAny(_store.Acknowledged, Task.Delay(StopTimeout)));
+            () => Task.WhenAny(Store.Acknowledged, Task.Delay(StopTimeout)));
         _ = Recipients.RunAsync();
     }
 
     internal ReminderSettings Settings { get; }
+
+    internal ReminderStore Store { get; }
 
     internal LocalRecipients Recipients { get; }
 
@@ -98,7 +96,7 @@ public sealed class RaftReminders : IExtension
     /// <exception cref="RaftClientException">The call has failed. It is safe to repeat.</exception>
     public async Task<bool> CancelAsync(
         Recipient recipient, string key, CancellationToken cancellationToken = default) =>
-        await _store.ChangeAsync(Encode([ReminderChange.Cancel(recipient, key)]), cancellationToken)
+        await Store.ChangeAsync(Encode([ReminderChange.Cancel(recipient, key)]), cancellationToken)
             .ConfigureAwait(false) > 0;
 
     /// <summary>Stores up to 1,000 changes of 2 MiB together: all in their order, or none.</summary>
@@ -112,13 +110,13 @@ public sealed class RaftReminders : IExtension
     /// </exception>
     public async Task ApplyAsync(
         IEnumerable<ReminderChange> changes, CancellationToken cancellationToken = default) =>
-        await _store.ChangeAsync(Encode([.. changes]), cancellationToken).ConfigureAwait(false);
+        await Store.ChangeAsync(Encode([.. changes]), cancellationToken).ConfigureAwait(false);
 
     /// <summary>The pending reminder with a key; null if there is none.</summary>
     public async Task<Reminder?> FindAsync(
         Recipient recipient, string key, CancellationToken cancellationToken = default)
     {
-        var first = await _store.ListAsync(Named(ReminderChange.Cancel(recipient, key)), 1, cancellationToken)
+        var first = await Store.ListAsync(Named(ReminderChange.Cancel(recipient, key)), 1, cancellationToken)
             .FirstOrDefaultAsync(cancellationToken).ConfigureAwait(false);
         return first?.Key == key ? first : null;
     }
@@ -126,7 +124,7 @@ public sealed class RaftReminders : IExtension
     /// <summary>The pending reminders of a recipient, in the order of their keys.</summary>
     public IAsyncEnumerable<Reminder> ListAsync(
         Recipient recipient, CancellationToken cancellationToken = default) =>
-        _store.ListAsync(Named(ReminderChange.Cancel(recipient, "")), long.MaxValue, cancellationToken);
+        Store.ListAsync(Named(ReminderChange.Cancel(recipient, "")), long.MaxValue, cancellationToken);
 
     internal byte[] Encode(ReminderChange[] changes)
     {
@@ -147,7 +145,7 @@ public sealed class RaftReminders : IExtension
 
     private ReminderEdit ToEdit(ReminderChange change)
     {
-        var (target, now) = (Named(change), _store.Now);
+        var (target, now) = (Named(change), Store.Now);
         if (change.Message is null) return new ReminderEdit(change.Action, target);
 
         Require(change.Due, DateTimeOffset.UnixEpoch, now + Century, "due", "1970 to 100 years ahead");
@@ -158,11 +156,11 @@ public sealed class RaftReminders : IExtension
             Token = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(8)) & long.MaxValue,
             Due = (change.Due ?? now + change.Delay).UtcTicks,
             Interval = change.Interval?.Ticks ?? 0,
-            Message = _store.WriteMessage(target, change.Message),
+            Message = Store.WriteMessage(target, change.Message),
         };
         return new ReminderEdit(
             Recipients.Has(target.Queue) ? ReminderAction.ScheduleKnown : ReminderAction.Schedule, reminder,
-            change.Due is null && !_store.HasTestClock ? Math.Max(change.Delay.Ticks, 1) : 0,
+            change.Due is null && !Store.HasTestClock ? Math.Max(change.Delay.Ticks, 1) : 0,
             Settings.MaxPending);
 
         void Require<T>(T? value, T min, T max, string name, string range)

@@ -91,7 +91,8 @@ internal sealed class ReminderDelivery(
             if (!poll.IsCompleted) continue;
 
             var told = await poll.ConfigureAwait(false);
-            (first, poll, isOutdated, _isFailing) = (isOutdated ? first : told, null, false, false);
+            (first, poll, isOutdated) = (isOutdated ? first : told, null, false);
+            _isFailing &= told <= now;   // If one is due, its claim shows whether the failure has ended.
         }
     }
 

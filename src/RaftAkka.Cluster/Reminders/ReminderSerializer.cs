@@ -7,8 +7,7 @@ namespace RaftAkka.Cluster.Reminders;
 /// <summary>
 /// Carries a <see cref="Reminder"/> to an entity on another node, which can acknowledge it there.
 /// </summary>
-internal sealed class ReminderSerializer(ExtendedActorSystem system, ReminderStore store)
-    : SerializerWithStringManifest(system)
+internal sealed class ReminderSerializer(ExtendedActorSystem owner) : SerializerWithStringManifest(owner)
 {
     public override int Identifier => 4712;
 
@@ -23,7 +22,7 @@ internal sealed class ReminderSerializer(ExtendedActorSystem system, ReminderSto
     public override object FromBinary(byte[] bytes, string manifest)
     {
         var fields = new Unpacker(bytes);
-        var reminder = new Reminder(StoredReminder.Read(ref fields), store);
+        var reminder = new Reminder(StoredReminder.Read(ref fields), RaftReminders.Get(system).Store);
 
         // Akka logs this exception, and drops the message. Later, it would restart the entity.
         _ = reminder.Message;

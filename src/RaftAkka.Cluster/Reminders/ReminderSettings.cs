@@ -10,7 +10,7 @@ internal sealed record ReminderSettings(
 {
     public const string Section = "akka.raft-reminders";
 
-    private static readonly Config Defaults = ConfigurationFactory.FromResource(
+    public static readonly Config Defaults = ConfigurationFactory.FromResource(
         "RaftAkka.Cluster.Reminders.reference.conf", typeof(ReminderSettings).Assembly);
 
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
