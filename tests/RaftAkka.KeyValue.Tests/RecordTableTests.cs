@@ -51,6 +51,21 @@ public sealed class RecordTableTests
     }
 
     [Fact]
+    public void A_restored_store_is_full_until_the_refused_data_fits()
+    {
+        Change("a", expected: 0, [1]);
+        _store.Apply(Request.Configure(new KeyValueSettings { StoreBytesMax = 10 }));
+        _store.Put("k", "1234");
+        Assert.Equal(ReplyStatus.StoreFull, StatusOf(Request.Put("l"u8, "12345"u8)));
+
+        var restored = _store.Restored();
+
+        Assert.Equal(1, restored.Machine.State.FullSince);
+        restored.Put("k", "123");
+        Assert.Null(restored.Machine.State.FullSince);
+    }
+
+    [Fact]
     public void The_table_has_a_limit()
     {
         var value = new byte[RecordTable.ValueBytesMax];

@@ -41,7 +41,7 @@ internal sealed class CanonicalState(KeyValueState state, CapturedLease[] leases
 
     public void Dispose() => state.Claim!.Dispose();
 
-    private static void Write(Stream destination, params ReadOnlySpan<long> numbers)
+    public static void Write(Stream destination, params ReadOnlySpan<long> numbers)
     {
         Span<byte> bytes = stackalloc byte[numbers.Length * sizeof(long)];
         for (var i = 0; i < numbers.Length; i++)

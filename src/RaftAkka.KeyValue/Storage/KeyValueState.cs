@@ -25,7 +25,6 @@ internal sealed partial class KeyValueState
     private EntryRecycler? _recycler;
     private bool _hasChanged;
     private Footprint _size;
-    private Refusal? _refused;
 
     public KeyValueState()
         : this(new EntryTree(), new History(), new EntryTree(), compacted: 0)
@@ -46,6 +45,8 @@ internal sealed partial class KeyValueState
 
     /// <summary>The records of etcd endpoints. Any thread may read them.</summary>
     public RecordTable Records { get; set; } = RecordTable.Empty;
+
+    public Refusal? Refused { get; set; }
 
     public KeyValueSettings Settings { get; private set; } = new();
 
@@ -82,16 +83,16 @@ internal sealed partial class KeyValueState
 
     /// <summary>
     /// While the data that was refused last does not fit: the version of the records at that refusal.
-    /// Only reports may depend on it, because snapshots lack it. Any thread may read it.
+    /// Only reports may depend on it, because older snapshots lack it. Any thread may read it.
     /// </summary>
-    public long? FullSince => _refused is { } last && !Fits(last.Growth) ? last.RecordsVersion : null;
+    public long? FullSince => Refused is { } last && !Fits(last.Growth) ? last.RecordsVersion : null;
 
     /// <summary>Whether there is room for more data. A change that adds none always fits.</summary>
     public bool HasRoomFor(Footprint growth)
     {
         var fits = Fits(growth);
-        if (!fits) _refused = new(growth, Records.Version);
-        else if (_refused is { } last && Fits(last.Growth)) _refused = null;
+        if (!fits) Refused = new(Records.Version, growth);
+        else if (growth != default && FullSince is null) Refused = null;   // A query changes nothing.
         return fits;
     }
 
@@ -231,6 +232,4 @@ internal sealed partial class KeyValueState
             Compact(revision);
         }
     }
-
-    private sealed record Refusal(Footprint Growth, long RecordsVersion);
 }

@@ -56,11 +56,12 @@ internal sealed class SnapshotReader
         EtcdState? etcd = version > 4 ? ReadEtcd() : null;
         var records = version > 5 ? RecordTable.Read(_snapshot) : RecordTable.Empty;
         Require(version <= 5 || records.Version > 0, "has records without a version");
+        var refused = version > 5 ? Refusal.Read(_snapshot) : null;
         if (version > 2) ReadLeases();
         var entries = EntryTree.FromSorted((int)count, ReadCurrent);
         var state = new KeyValueState(_revision, _compacted, settings, entries, _size)
         {
-            Leases = _leases, MemoryLimit = limit, Etcd = etcd, Records = records,
+            Leases = _leases, MemoryLimit = limit, Etcd = etcd, Records = records, Refused = refused,
         };
         if (version > 1) ReadHistory(state);
         Require(_snapshot.ReadByte() < 0, "continues after its end");

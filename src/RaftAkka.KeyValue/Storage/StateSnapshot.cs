@@ -18,7 +18,7 @@ namespace RaftAkka.KeyValue.Storage;
 ///        53  i64  memory limit, or 0
 ///        61  i64  revision at the first command by etcd's rules
 ///        69  i64  revision of the last compaction by etcd's rules, or -1
-///        77  the records, as in <see cref="RecordTable"/>
+///        77  the records, as in <see cref="RecordTable"/>, and the last <see cref="Refusal"/>
 ///            u32  number of leases; for each, sorted by their ids:
 ///                 i64  id
 ///                 i64  time to live in ticks of 100 ns
@@ -40,7 +40,7 @@ namespace RaftAkka.KeyValue.Storage;
 ///                 u8   whether it deleted the key: 0 or 1
 ///                      the entry before the change, as above; with zeros and without a value if the key did not exist
 /// </code>
-/// Earlier versions are still read. Version 5 has no records.
+/// Earlier versions are still read. Version 5 has no records and no refusal.
 /// Version 4 lacks the two numbers for etcd, and has no long keys. Version 3 has no memory limit,
 /// and version 2 no leases either. Version 1 also ends its head at offset 13 and has no history. A store writes the earliest
 /// version from 2 on that holds its state, so that older servers can install its snapshots during an upgrade.
@@ -86,6 +86,7 @@ internal sealed class StateSnapshot(KeyValueState state, CapturedLease[] leases)
         }
 
         if (version > VersionWithoutRecords) state.Records.WriteTo(destination);
+        if (version > VersionWithoutRecords) Refusal.Write(destination, state.Refused);
         if (version > VersionWithoutLeases) WriteLeases(destination);
         foreach (var entry in state.Entries) Write(destination, entry.Key, entry.Value, entry.Version);
 
