@@ -84,7 +84,8 @@ internal sealed class WholeTransaction(WholeRanges ranges, long before)
         if (WholeRanges.IsWhole(query, first)) return first;
 
         var puts = _puts.FindAll(change => query.Keys.Contains(change.Put.Key.Span));
-        var deletes = _deletes.FindAll(query.Keys.Overlaps);
+        var deletes = new Queue<KeyRange>(
+            _deletes.Where(query.Keys.Overlaps).OrderBy(keys => keys.First, RangeReader.ByBytes));
         if (puts.Count + deletes.Count == 0)
             return await ranges.CompleteAsync(query with { Revision = before }, first).ConfigureAwait(false);
 
@@ -96,7 +97,13 @@ internal sealed class WholeTransaction(WholeRanges ranges, long before)
             KeysOnly = WholeRanges.ByKey(query).KeysOnly,
         };
         foreach (var entry in (await ranges.ReadAsync(all).ConfigureAwait(false)).Entries)
-            if (!deletes.Exists(keys => keys.Contains(entry.Key.Span))) entries.Add(entry.Key, entry);
+        {
+            // Entries and deletes are both sorted, so one pass finds the deleted entries.
+            while (deletes.TryPeek(out var passed) && !passed.EndsAfter(entry.Key.Span)) deletes.Dequeue();
+            if (!deletes.TryPeek(out var next) || !next.Contains(entry.Key.Span))
+                entries.Add(entry.Key, entry);
+        }
+
         foreach (var (put, version) in puts)
         {
             var value = put.KeepsValue ? entries[put.Key].Value : put.Value;
