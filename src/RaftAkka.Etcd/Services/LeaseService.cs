@@ -34,8 +34,9 @@ internal static class LeaseService
     public static async Task<LeaseTimeToLiveResponse> TimeToLiveAsync(
         LeaseTimeToLiveRequest request, EndpointCall call)
     {
+        var maySearch = call.Caller.Rights.User is null || call.ReadsAllKeys;
         var (revision, found) =
-            await call.Store.GetLeaseAsync(new LeaseId(request.ID), request.Keys, call.Aborted);
+            await call.Store.GetLeaseAsync(new LeaseId(request.ID), request.Keys, call.Aborted, maySearch);
         var response =
             new LeaseTimeToLiveResponse { Header = call.Header(revision), ID = request.ID, TTL = -1 };
         if (found is null) return response;

@@ -44,13 +44,13 @@ internal sealed class EtcdLeases(EtcdCall call, ReadOnlyMemory<byte> prefix)
             : throw EtcdStoreException.From(KeyValueRefusedException.LeaseNotFound(), 0);
     }
 
-    public async Task<(long Revision, LeaseDetails? Lease)> GetAsync(LeaseId id, bool withKeys)
+    public async Task<(long Revision, LeaseDetails? Lease)> GetAsync(LeaseId id, bool withKeys, bool maySearch)
     {
         var (revision, details) = await ReadPageAsync(id, afterKey: []).ConfigureAwait(false);
         if (details is null || (withKeys && !details.HasMore)) return (revision, details);
 
-        var keys = withKeys ? await AllKeysAsync(details, revision).ConfigureAwait(false) : [];
-        return (revision, new LeaseDetails(details.Lease, keys, HasMore: false));
+        var keys = withKeys ? await AllKeysAsync(details, revision, maySearch).ConfigureAwait(false) : [];
+        return (revision, keys is null ? null : new LeaseDetails(details.Lease, keys, HasMore: false));
     }
 
     public async Task<(long Revision, IReadOnlyList<LeaseId> Leases)> ListAsync()
@@ -75,16 +75,20 @@ internal sealed class EtcdLeases(EtcdCall call, ReadOnlyMemory<byte> prefix)
             : throw KeyValueClient.NoAnswerTo(Name);
     }
 
-    private async Task<List<ReadOnlyMemory<byte>>> AllKeysAsync(LeaseDetails first, long revision)
+    // Null if the lease has ended meanwhile, and the caller may not search.
+    private async Task<List<ReadOnlyMemory<byte>>?> AllKeysAsync(
+        LeaseDetails first, long revision, bool maySearch)
     {
         var keys = first.Keys.ToList();
         for (var page = first; page is { HasMore: true };)
         {
             (_, page) = await ReadPageAsync(first.Lease.Id, keys[^1].ToArray()).ConfigureAwait(false);
+            if (page is null && !maySearch) return null;
+
             keys.AddRange(page?.Keys ?? []);
         }
 
-        return keys.Count == first.Lease.KeyCount
+        return keys.Count == first.Lease.KeyCount || !maySearch
             ? keys
             : await SearchKeysAsync(first, revision).ConfigureAwait(false);
     }

@@ -209,10 +209,13 @@ internal sealed class EtcdStore(IRaftClient raft)
     /// <returns>The store's revision afterwards.</returns>
     public Task<long> RevokeAsync(LeaseId id, CancellationToken stop) => Leases(stop).RevokeAsync(id);
 
-    /// <summary>Reads a lease, and if asked, all its keys.</summary>
+    /// <summary>
+    /// Reads a lease, and if asked, all its keys. If they change between two pages, it searches all keys of
+    /// the prefix. A caller who may not gets at least the keys that the lease has throughout the call.
+    /// </summary>
     public Task<(long Revision, LeaseDetails? Lease)> GetLeaseAsync(
-        LeaseId id, bool withKeys, CancellationToken stop) =>
-        Leases(stop).GetAsync(id, withKeys);
+        LeaseId id, bool withKeys, CancellationToken stop, bool maySearch = true) =>
+        Leases(stop).GetAsync(id, withKeys, maySearch);
 
     /// <summary>Lists at least the leases that exist throughout the call.</summary>
     public Task<(long Revision, IReadOnlyList<LeaseId> Leases)> ListLeasesAsync(CancellationToken stop) =>

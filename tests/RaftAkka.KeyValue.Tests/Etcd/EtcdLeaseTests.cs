@@ -93,6 +93,23 @@ public sealed class EtcdLeaseTests : EtcdStory
         Assert.Equal(keys, lease!.Keys.Select(ResultText.Key));
     }
 
+    [Theory]
+    [InlineData(false), InlineData(true)]
+    public async Task A_caller_who_may_not_search_gets_what_a_large_lease_has_on_its_last_page(bool ends)
+    {
+        var id = Store.Grant(7, seconds: 10);
+        for (var key = 100; key < 120; key++) await RunAsync(Put($"{key}{Text(30_000)}", lease: id));
+        Client.AfterQuery = () =>
+        {
+            if (ends) Store.Apply(Request.Leasing(new RevokeLease(id)));
+            else Store.Put("late", "v", id);
+        };
+
+        var (_, lease) = await Etcd.GetLeaseAsync(id, withKeys: true, default, maySearch: false);
+
+        Assert.Equal(ends ? null : 21, lease?.Keys.Count);
+    }
+
     [Fact]
     public async Task A_list_has_the_leases_of_all_pages()
     {
