@@ -122,9 +122,14 @@ public class EndpointCluster : IAsyncLifetime
     internal KeyValue.Storage.RecordTable RecordsOf(int server) =>
         ((KeyValueMachine)GroupOf(server).Machine!).State.Records;
 
-    private LocalGroup GroupOf(int server) =>
-        RaftHost.Of(_hosts[server]!.Services.GetRequiredKeyedService<HostedServer>("").Group!.System)
-            .Groups["raft"];
+    /// <summary>What the calls of an endpoint share, for the first server, which must have none.</summary>
+    internal Calls.Backend NewBackend() =>
+        new(ServerOf(0).Group!.System, ServerOf(0).Settings, new(), Akka.Event.NoLogger.Instance);
+
+    private HostedServer ServerOf(int server) =>
+        _hosts[server]!.Services.GetRequiredKeyedService<HostedServer>("");
+
+    private LocalGroup GroupOf(int server) => RaftHost.Of(ServerOf(server).Group!.System).Groups["raft"];
 
     private EtcdCaller Keep(EtcdCaller caller)
     {

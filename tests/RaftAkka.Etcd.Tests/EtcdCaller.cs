@@ -85,6 +85,14 @@ internal sealed class EtcdCaller : IDisposable
 
     public OpenWatch Watch(Metadata? metadata = null) => new(new Watch.WatchClient(Calls).Watch(metadata));
 
+    /// <summary>Begins a call whose requests are any bytes.</summary>
+    public AsyncClientStreamingCall<byte[], byte[]> Begin(string service, string name)
+    {
+        var bytes = Marshallers.Create(message => message, message => message);
+        return Calls.AsyncClientStreamingCall(
+            new Method<byte[], byte[]>(MethodType.ClientStreaming, service, name, bytes, bytes), null, new());
+    }
+
     /// <summary>Posts text as curl does, and returns the status and the body.</summary>
     public async Task<string> PostAsync(string path, string body, string? origin = null)
     {

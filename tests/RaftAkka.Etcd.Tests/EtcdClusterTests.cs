@@ -148,14 +148,17 @@ public sealed class EtcdClusterTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_server_that_starts_without_a_majority_answers_serializable_reads()
+    public async Task A_server_that_starts_without_a_majority_serves_serializable_reads_and_refuses_hasleader()
     {
         _cluster = new EndpointCluster(servers: 3) { Absent = 2 };
         await _cluster.InitializeAsync();
+        var etcd = _cluster.Connect();
 
-        var read = await _cluster.Connect().Keys.RangeAsync(new(Prefix("a")) { Serializable = true });
+        var put = etcd.Keys.PutAsync(Put("a"), new Metadata { { "hasleader", "true" } });
+        var read = await etcd.Keys.RangeAsync(new(Prefix("a")) { Serializable = true });
 
         Assert.Empty(read.Kvs);
+        Assert.Equal("Unavailable: etcdserver: no leader", await ErrorOf(put));
     }
 
     [Fact]

@@ -1,11 +1,17 @@
+using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using Akka.Configuration;
+using Google.Protobuf;
 using RaftAkka.Client;
 using RaftAkka.Etcd.Auth;
+using RaftAkka.Etcd.Calls;
 using RaftAkka.Etcd.Configuration;
+using RaftAkka.Etcd.Services;
+using RaftAkka.KeyValue;
 using RaftAkka.KeyValue.Wire;
+using RaftAkka.Protocol;
 using RaftAkka.Testing;
 using RaftAkka.Tls;
 using static RaftAkka.Etcd.Tests.EtcdCaller;
@@ -98,6 +104,49 @@ public sealed class EtcdUserSetupTests : IAsyncLifetime
 
         Assert.Equal(InvalidToken, await ErrorOf(after.PutAsync("k")));
         await (await after.LogInAsync("root")).PutAsync("k");
+    }
+
+    [Theory, InlineData("put"), InlineData("revoke"), InlineData("range"), InlineData("watch")]
+    public async Task An_endpoint_that_has_seen_no_record_yet_obeys_authentication(string kind)
+    {
+        // Without a listener, the endpoint writes no record itself.
+        _cluster = new EndpointCluster(servers: 1) { Configure = etcd => etcd.Listen = null };
+        await _cluster.InitializeAsync();
+        await using var backend = _cluster.NewBackend();
+        await backend.Opened;
+        _cluster.HideRecords(server: 0);
+        var caller = new EndpointCaller(backend, new(IPAddress.Loopback), null, false, Within.Deadline);
+        using var guest = new EndpointCall(backend, caller, backend.Memory, default);
+        using var watch = kind == "watch" ? new LocalWatch(guest, new("secret") { From = 2 }) : null;
+
+        var accounts = new Proto.Accounts { Enabled = true }.ToByteArray();
+        await _cluster.Raft.ExecuteAsync(new RecordChange("auth", 0, accounts).Encode());
+        await _cluster.Native.PutAsync("secret", "v");
+
+        Assert.Equal(NoUser, await ErrorOf(kind switch
+        {
+            "put" => guest.Store.PutAsync(new("k"u8.ToArray(), default, default), default),
+            "revoke" => guest.Store.RevokeAsync(new(7), default),
+            "range" => guest.Store.RangeAsync(new("secret"), ReadConsistency.Linearizable, default),
+            _ => watch!.NextAsync(default),
+        }));
+    }
+
+    [Fact]
+    public async Task A_flood_of_guests_keeps_nobody_from_logging_in()
+    {
+        _cluster = new EndpointCluster(servers: 1) { Configure = etcd => etcd.MemoryMax = 32 << 20 };
+        await _cluster.InitializeAsync();
+        await _cluster.Connect().EnableAuthAsync();
+        var flood = _cluster.Connect();
+
+        // These logins never send their request, and together count as more than the 2 MiB of all guests.
+        var stalled = Enumerable.Range(0, 300)
+            .Select(_ => flood.Begin("etcdserverpb.Auth", "Authenticate").ResponseAsync).ToList();
+        Assert.Equal(
+            "ResourceExhausted: etcdserver: too many requests", await ErrorOf(await Task.WhenAny(stalled)));
+
+        await (await _cluster.Connect().LogInAsync("root")).PutAsync("k");
     }
 
     [Fact]

@@ -159,6 +159,22 @@ public sealed class EtcdUserTests(ClusterWithUsers cluster) : IClassFixture<Clus
     }
 
     [Fact]
+    public async Task An_endpoint_that_lags_does_not_refuse_a_watch_that_a_new_permission_allows()
+    {
+        var kim = cluster.AtLaggingEndpoint(await cluster.NewUserAsync("kim", MayUse("k/")));
+        await kim.PutAsync("k/1");
+        using var watch = kim.Watch();
+        Assert.EndsWith("permission denied", (await watch.CreateAsync("l/")).CancelReason);
+
+        await Root.Users.RoleGrantPermissionAsync(new() { Name = "kim", Perm = MayUse("l/") });
+
+        // After this error, a client logs in and repeats the request.
+        Assert.Equal("Unavailable: etcdserver: invalid auth token", await ErrorOf(watch.CreateAsync("l/")));
+        using var again = (await kim.LogInAsync("kim")).Watch();
+        Assert.False((await again.CreateAsync("l/")).Canceled);
+    }
+
+    [Fact]
     public async Task Simultaneous_changes_take_one_entry_of_the_log_each()
     {
         const int Count = 40;

@@ -61,7 +61,7 @@ internal sealed class Backend : IAsyncDisposable
         var pages = calls.Planned / (EndpointCall.Copies * KeyValueLimits.PageBytesMax);
         AnswerSlots = new SemaphoreSlim(int.CreateSaturating(Math.Max(1, pages)));
         Opened = OpenAsync();
-        Reads = new SerializableReads(Member, Client, Opened);
+        Reads = new SerializableReads(this, Member);
         Feed = new ChangeFeed(query => Records.PollAsync(query, Opened, Stopping), Member.Floor);
     }
 
@@ -125,6 +125,16 @@ internal sealed class Backend : IAsyncDisposable
     public Task Opened { get; }
 
     public CancellationToken Stopping { get; }
+
+    /// <summary>
+    /// Call before a caller's request goes to the leader. Until the first record, a member may run release
+    /// 0.2.0, so requests have no guard, and only the leader can tell that there still are no users.
+    /// </summary>
+    public async ValueTask PrepareAsync(TimeSpan timeout, CancellationToken stop)
+    {
+        await Opened.WaitAsync(timeout, stop);
+        if (Records.Current.Version == 0) await Records.RefreshAsync(stop, timeout);
+    }
 
     /// <summary>Gets the leader's records. It waits for an election, but not for a lost quorum.</summary>
     public async Task CatchUpAsync(CancellationToken stop)

@@ -4,6 +4,7 @@ using RaftAkka.Client;
 using RaftAkka.Etcd.Proto;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Etcd;
+using RaftAkka.KeyValue.Wire;
 using RaftAkka.Protocol;
 
 namespace RaftAkka.Etcd.Calls;
@@ -63,8 +64,6 @@ internal sealed class EndpointCall(
 
     /// <summary>The code of the call's error; null while it has none.</summary>
     public StatusCode? Failure { get; private set; }
-
-    public bool LacksLeader => RequiresLeader && backend.Member.Leaderless.IsCancellationRequested;
 
     public long Held => Math.Max(0, Interlocked.Read(ref _held));
 
@@ -162,7 +161,7 @@ internal sealed class EndpointCall(
     public async Task<ReadOnlyMemory<byte>> ExecuteAsync(
         ReadOnlyMemory<byte> command, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
-        await backend.Opened.WaitAsync(Timeout, cancellationToken);
+        await backend.PrepareAsync(Timeout, cancellationToken);
         var result = await caller.SendAsync(
             Roles.Command, command,
             guarded => backend.CallMetrics.CountFailureAsync(Queueing.WithinTimeout.RunAsync(
@@ -179,7 +178,9 @@ internal sealed class EndpointCall(
     public async Task<ReadOnlyMemory<byte>> ExecuteUrgentlyAsync(
         ReadOnlyMemory<byte> command, TimeSpan? timeout, CancellationToken cancellationToken)
     {
-        await backend.Opened.WaitAsync(Timeout, cancellationToken);
+        if (Request.KindOf(command.Span) == RequestKind.RenewLeases)
+            await backend.Opened.WaitAsync(Timeout, cancellationToken);
+        else await backend.PrepareAsync(Timeout, cancellationToken);
         return await caller.SendAsync(
             Roles.Command, command,
             guarded => backend.Client.ExecuteUrgentlyAsync(guarded, timeout ?? Timeout, cancellationToken),
@@ -196,7 +197,7 @@ internal sealed class EndpointCall(
         ReadOnlyMemory<byte> query, ReadConsistency consistency, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default)
     {
-        if (consistency != ReadConsistency.Stale) await backend.Opened.WaitAsync(Timeout, cancellationToken);
+        if (consistency != ReadConsistency.Stale) await backend.PrepareAsync(Timeout, cancellationToken);
         while (true)
         {
             var answer = await caller.SendAsync(

@@ -87,6 +87,14 @@ internal sealed class EndpointCaller(
         if (Rights is var rights && !rights.Permit(role, request)) throw rights.Denial;
     }
 
+    /// <summary>The same, but only the leader's accounts refuse a user.</summary>
+    public async ValueTask CheckAsync(Roles role, byte[] request, CancellationToken stop)
+    {
+        if (Rights is { User: not null } known && !known.Permit(role, request))
+            await backend.CatchUpAsync(stop);
+        Check(role, request);
+    }
+
     /// <summary>Checks a request and sends it, again if the store has had newer accounts.</summary>
     public async ValueTask<ReadOnlyMemory<byte>> SendAsync(
         Roles role, ReadOnlyMemory<byte> request, Func<ReadOnlyMemory<byte>, Task<ReadOnlyMemory<byte>>> send,

@@ -27,10 +27,10 @@ internal sealed class EndpointRecords(RaftClient client, LocalGroup server)
     private SemaphoreSlim Turn { get; } = new(1);
 
     /// <summary>Reads the table linearizably.</summary>
-    public async Task RefreshAsync(CancellationToken stop)
+    public async Task RefreshAsync(CancellationToken stop, TimeSpan? timeout = null)
     {
         var reply = await Queueing.WithinTimeout.RunAsync(
-            () => client.QueryAsync(RecordChange.VersionQuery, ReadConsistency.Linearizable, null, stop));
+            () => client.QueryAsync(RecordChange.VersionQuery, ReadConsistency.Linearizable, timeout, stop));
 
         // Release 0.2.0 refuses the query, and only answers at all while there has never been a record.
         await CatchUpAsync(ReplyReader.Revision(reply) ?? 0, stop);
@@ -55,8 +55,19 @@ internal sealed class EndpointRecords(RaftClient client, LocalGroup server)
         {
             var guarded = Current.Version is > 0 and var version ? new Guard(version).Around(query) : query;
             var reply = await client.LongPollAsync(guarded, ReadConsistency.Stale, stop);
-            if (Guard.NewerVersionIn(reply) is not { } newer) return reply;
-            await CatchUpAsync(newer, stop);
+            if (Guard.NewerVersionIn(reply) is { } newer)
+            {
+                await CatchUpAsync(newer, stop);
+                continue;
+            }
+
+            // Without a guard, changes that the own server lacks may be from after the first record.
+            var (next, own) = (ReplyReader.NextCursor(reply), (server.Machine as KeyValueMachine)?.Revision);
+            if (guarded != query || next.After + Math.Sign(next.Skipped) <= own) return reply;
+
+            var refresh = RefreshAsync(stop);
+            await refresh.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (refresh.IsCompletedSuccessfully) return reply;
         }
     }
 

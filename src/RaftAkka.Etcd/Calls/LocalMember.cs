@@ -79,6 +79,13 @@ internal sealed class LocalMember : IRaftClient, IDisposable
         };
     }
 
+    /// <summary>Waits for an election, and throws if the server has known no leader for longer.</summary>
+    public async Task RequireLeaderAsync(CancellationToken stop)
+    {
+        for (; View.Leader is null; await Task.Delay(RetryDelay, stop))
+            if (Leaderless.IsCancellationRequested) throw EtcdErrors.NoLeader;
+    }
+
     public Task<ServerStatus> StatusAsync(CancellationToken cancellationToken) =>
         _server.Ask<ServerStatus>(
             new AskStatus(_settings.Cluster, _settings.Group), _timeout, cancellationToken);

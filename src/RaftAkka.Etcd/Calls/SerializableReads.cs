@@ -9,10 +9,7 @@ namespace RaftAkka.Etcd.Calls;
 /// Lets the endpoint's own server answer queries, but never from before a revision that the endpoint has
 /// reported. While that server is behind, as in a repair, the leader answers.
 /// </summary>
-/// <param name="member">The own server.</param>
-/// <param name="client">Reaches the leader.</param>
-/// <param name="opened">Completes when the floor covers all that was reported before a restart.</param>
-internal sealed class SerializableReads(LocalMember member, IRaftClient client, Task opened)
+internal sealed class SerializableReads(Backend backend, LocalMember member)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(50);
 
@@ -66,16 +63,17 @@ internal sealed class SerializableReads(LocalMember member, IRaftClient client, 
     private async Task<ReadOnlyMemory<byte>> AskLeaderAsync(
         ReadOnlyMemory<byte> query, TimeSpan timeout, CancellationToken stop)
     {
-        await opened.WaitAsync(timeout, stop);
+        await backend.PrepareAsync(timeout, stop);
         return await Queueing.WithinTimeout.RunAsync(
-            () => client.QueryAsync(query, ReadConsistency.Linearizable, timeout, stop));
+            () => backend.Client.QueryAsync(query, ReadConsistency.Linearizable, timeout, stop));
     }
 
     // It needs no time limit, because the query to the leader has one.
     private async Task<ReadOnlyMemory<byte>?> TryOwnAsync(
         ReadOnlyMemory<byte> query, bool mayLag, CancellationToken stop)
     {
-        var (isOpen, floor) = (opened.IsCompletedSuccessfully, member.Revision);
+        // Once the endpoint is open, the floor covers all that it has reported before a restart.
+        var (isOpen, floor) = (backend.Opened.IsCompletedSuccessfully, member.Revision);
         if (!isOpen && !member.Leaderless.IsCancellationRequested) return null;
         if (await AskAsync(query) is not { } answer) return null;
 

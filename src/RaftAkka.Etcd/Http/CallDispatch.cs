@@ -90,10 +90,15 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
             : call.Aborted.IsCancellationRequested && !context.Response.HasStarted ? StatusCode.Cancelled
             : StatusCode.OK);
 
-    private MemoryBudget BudgetOf(EtcdRoute route, EndpointCaller caller) =>
-        caller.IsGuest ? route.IsLasting ? backend.GuestStreams : backend.Guests
-        : route.Renews ? backend.Renewals
-        : route.IsLasting ? backend.OpenStreams : backend.Memory;
+    private MemoryBudget BudgetOf(EtcdRoute route) =>
+        route.Renews ? backend.Renewals : route.IsLasting ? backend.OpenStreams : backend.Memory;
+
+    // While other guests crowd their budget, each connection still has room for one login.
+    private MemoryBudget GuestBudgetOf(EtcdRoute route, HttpContext context) =>
+        route.IsLasting ? backend.GuestStreams
+        : backend.Guests.Used > backend.Guests.Max / 2
+            && context.Features.Get<MemoryBudget>() is { Used: 0 } own ? own
+        : backend.Guests;
 
     private async Task ServeAsync(
         HttpContext context, EtcdRoute route, RequestDelegate toGrpc,
@@ -107,7 +112,8 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
         var leader = context.Request.Headers[toJson is null ? "hasleader" : "Grpc-Metadata-hasleader"];
         using var closing =
             route is { IsLasting: true, Renews: false } ? HalfClose.Aborts(context) : default;
-        using var call = new EndpointCall(backend, caller, BudgetOf(route, caller), context.RequestAborted)
+        var memory = caller.IsGuest ? GuestBudgetOf(route, context) : BudgetOf(route);
+        using var call = new EndpointCall(backend, caller, memory, context.RequestAborted)
         {
             RequiresLeader = leader == "true",
             Timeout = timeout,
@@ -118,7 +124,7 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
         {
             call.Reserve((route.IsLasting ? LastingCallBytes : CallBytes) + BytesOf(headers));
             if (needsRole) await EtcdRoutes.AdmitAsync(route, call);
-            call.MoveTo(BudgetOf(route, caller));
+            if (!caller.IsGuest) call.MoveTo(BudgetOf(route));
             if (!caller.IsGuest) ConnectionBuffers.Trust(context);
 
             // Before the first read. HTTP/2 measures the rate for all calls of a connection together.

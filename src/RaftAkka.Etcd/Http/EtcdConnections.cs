@@ -24,6 +24,9 @@ namespace RaftAkka.Etcd.Http;
 internal sealed class EtcdConnections(
     (TlsHandshakes Handshakes, AccessRules? Rules)? tls, MemoryBudget memory, RemoteWarnings warnings)
 {
+    // What a connection has for one call of a guest, beside the budget of all guests.
+    private const int LoginBytes = 16 * 1024;
+
     private static readonly TimeSpan FirstBytesTimeout = TimeSpan.FromSeconds(30);
 
     // Large requests and answers in these buffers count for their calls, too.
@@ -80,6 +83,7 @@ internal sealed class EtcdConnections(
         ConnectionContext connection, AccessRules? rules, ConnectionDelegate next)
     {
         var certificate = connection.Features.Get<ITlsConnectionFeature>()?.ClientCertificate;
+        connection.Features.Set(new MemoryBudget(() => LoginBytes));
         connection.Features.Set(new CallOrigin(HostOf(connection))
         {
             Grant = rules?.GrantOf(certificate!),

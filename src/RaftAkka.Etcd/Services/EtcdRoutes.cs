@@ -161,7 +161,7 @@ internal sealed class EtcdRoutes(ClusterService cluster, AuthService auth, IRout
             {
                 if (request.CalculateSize() > call.Backend.Options.RequestBytesMax)
                     throw EtcdErrors.RequestTooLarge;
-                if (call.LacksLeader) throw EtcdErrors.NoLeader;
+                if (call.RequiresLeader) await call.Backend.Member.RequireLeaderAsync(call.Aborted);
                 return await serve(request, call);
             }
             catch (Exception failure)

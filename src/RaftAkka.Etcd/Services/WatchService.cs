@@ -85,7 +85,7 @@ internal sealed class WatchService : IDisposable
         var (revision, refusal) = (_call.Backend.Member.Revision, (string?)null);
         try
         {
-            _call.CheckWatch(query);
+            await _call.Caller.CheckAsync(Roles.Read, EtcdStore.RequestOf(query), _ended.Token);
             revision = await _call.Backend.Reads.RevisionAsync(_call.Timeout, _ended.Token);
             refusal = RefusalOf(request, keys);
             if (refusal is null) _call.Reserve(cost);
