@@ -39,6 +39,7 @@ public sealed partial class KeyValueMachine : ILongRequests, IReadViews
                 !TransactionRules.HasFewKeys(decoded.Transaction!) && !RangeReads.IsIndexed(_state, decoded.Transaction!)),
             RequestKind.Hash => RequestCost.LongOnView,
             RequestKind.Status => RequestCost.Short,
+            RequestKind.RenewLeases when decoded.Lease is RenewLeases { Ids.Count: 1 } => RequestCost.Short,
             _ => RequestCost.Long,
         };
 

@@ -148,7 +148,7 @@ public sealed class EtcdClusterTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_server_that_starts_without_a_majority_serves_serializable_reads_and_refuses_hasleader()
+    public async Task A_server_without_a_majority_serves_serializable_reads_and_refuses_hasleader()
     {
         _cluster = new EndpointCluster(servers: 3) { Absent = 2 };
         await _cluster.InitializeAsync();

@@ -4,8 +4,10 @@ using System.Security.Cryptography;
 using System.Text;
 using Akka.Actor;
 using RaftAkka.Client;
+using RaftAkka.Dispatch;
 using RaftAkka.Etcd.Proto;
 using RaftAkka.Hosts;
+using RaftAkka.KeyValue;
 using RaftAkka.KeyValue.Etcd;
 using RaftAkka.Machine;
 using RaftAkka.Peers;
@@ -64,6 +66,10 @@ internal sealed class LocalMember : IRaftClient, IDisposable
     /// <summary>A revision that the store has reached: at least the latest in any header.</summary>
     public long Revision => Floor.Revision;
 
+    /// <summary>The revision that the server has applied; null if that is before the floor.</summary>
+    public long? Applied =>
+        (_group.Machine as KeyValueMachine)?.Revision is { } own && own >= Revision ? own : null;
+
     /// <summary>The member id, which a server keeps through its repairs.</summary>
     public ulong IdOf(ServerId server) => Number($"{_settings.Cluster}/{server.WithoutGeneration()}");
 
@@ -114,8 +120,20 @@ internal sealed class LocalMember : IRaftClient, IDisposable
         var payload = CommandBatch.Encode(
             new SessionId(0), new SequenceNumber(0), [new Command(new SequenceNumber(1), query)]);
         var queries = new ValidatedQueries(new SendQueries(Batch: 1, payload) { Consistency = consistency });
-        return await _server.Ask<object>(queries, timeout, stop)
-            is QueriesAnswered { Results: [{ Status: CommandStatus.Done } answer] }
+
+        // An idle server answers a short query on this thread, which saves waking two others.
+        Task<object> asked;
+        var actors = RunQueue.TryEnter();
+        try
+        {
+            asked = _server.Ask<object>(queries, timeout, stop);
+        }
+        finally
+        {
+            actors?.Drain();
+        }
+
+        return await asked is QueriesAnswered { Results: [{ Status: CommandStatus.Done } answer] }
             ? (ReadOnlyMemory<byte>?)answer.Result
             : null;
     }

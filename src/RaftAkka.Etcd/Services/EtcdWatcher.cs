@@ -48,6 +48,8 @@ internal sealed class EtcdWatcher(
         while (true)
         {
             await _watch.WaitAsync(stop);
+            if (stop.IsCancellationRequested) return;
+
             if (_watch.LongRevision is { } revision) await PrepareAsync(revision, stop);
             await responses.AdvanceAsync(Cursor, _watch.Take, SendUntilAsync, stop);
             call.Release(call.Held);

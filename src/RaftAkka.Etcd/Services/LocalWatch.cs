@@ -28,11 +28,15 @@ internal sealed class LocalWatch(EndpointCall call, WatchQuery query, bool isRun
     /// <summary>Such a revision, which precedes all changes. The owner resets it.</summary>
     public long? LongRevision { get; set; }
 
-    /// <summary>Waits until <see cref="Take"/> may have something new.</summary>
+    /// <summary>Waits until <see cref="Take"/> may have something new, or the token is canceled.</summary>
     public async Task WaitAsync(CancellationToken stop)
     {
         isRunning |= _subscription.MissingFrom is null;
-        await _subscription.Woken.WaitAsync(stop);
+
+        // A stream may end with thousands of idle watchers, and an exception costs more than their creation.
+        await _subscription.Woken.WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (stop.IsCancellationRequested) return;
+
         while (_subscription.MissingFrom is { } from && (Changes.Count == 0 || call.Held < ReadAheadBytes))
         {
             if (Changes.Count == 0) call.Release(call.Held);
@@ -72,6 +76,7 @@ internal sealed class LocalWatch(EndpointCall call, WatchQuery query, bool isRun
         {
             call.Release(call.Held);
             await WaitAsync(stop);
+            stop.ThrowIfCancellationRequested();
         }
 
         return Changes.Dequeue();

@@ -86,7 +86,9 @@ internal sealed class WatchService : IDisposable
         try
         {
             await _call.Caller.CheckAsync(Roles.Read, EtcdStore.RequestOf(query), _ended.Token);
-            revision = await _call.Backend.Reads.RevisionAsync(_call.Timeout, _ended.Token);
+            revision = _call.Backend.Opened.IsCompletedSuccessfully && _call.Backend.Member.Applied is { } own
+                ? own
+                : await _call.Backend.Reads.RevisionAsync(_call.Timeout, _ended.Token);
             refusal = RefusalOf(request, keys);
             if (refusal is null) _call.Reserve(cost);
         }

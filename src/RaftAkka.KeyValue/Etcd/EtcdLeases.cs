@@ -44,7 +44,8 @@ internal sealed class EtcdLeases(EtcdCall call, ReadOnlyMemory<byte> prefix)
             : throw EtcdStoreException.From(KeyValueRefusedException.LeaseNotFound(), 0);
     }
 
-    public async Task<(long Revision, LeaseDetails? Lease)> GetAsync(LeaseId id, bool withKeys, bool maySearch)
+    public async Task<(long Revision, LeaseDetails? Lease)> GetAsync(
+        LeaseId id, bool withKeys, bool maySearch)
     {
         var (revision, details) = await ReadPageAsync(id, afterKey: []).ConfigureAwait(false);
         if (details is null || (withKeys && !details.HasMore)) return (revision, details);
