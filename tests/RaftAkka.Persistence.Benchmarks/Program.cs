@@ -8,6 +8,7 @@ const string Usage = """
       journal [ROUNDS]          three servers beside Akka.Persistence.Sql on PostgreSQL (default: 3 rounds)
       size [MB] [DIRECTORY]     a cluster with MB of events (default: 5000) beside one with a tenth of that
       fill MB DIRECTORY         only fills those two clusters, for a later 'size' in the same directory
+      projection [SECONDS]      1, 4 and 16 workers at the full write rate (default: 20 s each)
       sharding [SECONDS] [SEED] Akka.Cluster.Sharding under kills and partitions (default: 600 s)
       healing store|journal [ROUNDS] [MB] [SEED]
                                 damages three servers in turn, under load (default: 10 rounds, 100 MB)
@@ -20,6 +21,8 @@ switch (args)
         return 0;
     case ["size", ..] or ["fill", _, _] when args.Length <= 3 && Number(1, 5000) is >= 10 and var size:
         return await SizeRun.RunAsync(size, args.ElementAtOrDefault(2), onlyFills: args[0] == "fill");
+    case ["projection", ..] when args.Length <= 2 && Number(1, 20) is > 0 and var duration:
+        return await ProjectionRun.RunAsync(TimeSpan.FromSeconds(duration));
     case ["sharding", ..]
         when args.Length <= 3 && (Number(1, 600), Number(2, 1)) is ( > 0 and var seconds, > 0 and var seed):
         return await ShardingCampaign.RunAsync(TimeSpan.FromSeconds(seconds), seed);

@@ -79,6 +79,7 @@ public sealed partial class FolderTests
             .           : Formation Groups
             Formation   :
             Groups      :
+            Projections :
             """,
         ["RaftAkka.Coordination"] = """
             .     : Store

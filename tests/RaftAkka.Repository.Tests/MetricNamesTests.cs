@@ -14,6 +14,7 @@ public sealed partial class MetricNamesTests
     private static readonly Lazy<List<string>> Quoted = new(() =>
     [
         .. Repository.Files(Repository.PathOf("src", "RaftAkka"), ".cs")
+            .Concat(Repository.Files(Repository.PathOf("src", "RaftAkka.Cluster", "Projections"), ".cs"))
             .SelectMany(file => QuotedName().Matches(File.ReadAllText(file))).Select(name => name.Groups[1].Value),
     ]);
 

@@ -57,6 +57,8 @@ public sealed class JournalMachine :
     {
         { Kind: CallKind.Advance } or { IsWriteProbe: true } => new(command.Length),
 
+        { Kind: CallKind.ClaimSlices } => new(0),
+
         // An actor needs a snapshot before it can delete its events.
         { Kind: CallKind.SaveSnapshot } => new(command.Length, MayUseSpare: true),
         { Kind: CallKind.Stage } chunk => new(Math.Max(command.Length, chunk.Earliest), MayUseSpare: true),
@@ -121,6 +123,8 @@ public sealed class JournalMachine :
     {
         var request = JournalCall.Decode(query.Span);
         if (request.Kind == CallKind.PollReminders) return _reminderPolls.Begin(request, wake);
+        if (request.Kind == CallKind.PollSlices)
+            return _polls.BeginSlices(request, wake, () => _state?.Projections);
         if (request.Kind != CallKind.Poll) return null;
 
         _state?.Counters.Gaps.Check(request);

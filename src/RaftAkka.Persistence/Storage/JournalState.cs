@@ -28,11 +28,15 @@ internal sealed class JournalState
         _erasures = new Erasures(state, _counters, ids, _events, _snapshots, _reminderTable);
         _import = new ImportCommands(state, _counters, ids, _events, polls);
         _losses = new Losses(state, _counters, ids, _events);
+        Projections = new ProjectionCommands(state, _counters, ids, _events, _losses, polls);
+        Projections.Load();
         polls.OnOpened(_counters);
         reminderPolls.OnOpened(state);
     }
 
     public Counters Counters => _counters;
+
+    public ProjectionCommands Projections { get; }
 
     /// <param name="command">A valid command.</param>
     /// <param name="now">Its time in the log, in ticks.</param>
@@ -57,16 +61,22 @@ internal sealed class JournalState
             CallKind.Write when command.Reminders.IsEmpty => _events.Write(command),
             CallKind.Write or CallKind.ChangeReminders => _reminders.Change(command, now),
             CallKind.ClaimReminders => _reminders.Claim(command, now),
-            CallKind.DeleteEvents => _events.Delete(command),
+            CallKind.DeleteEvents => _events.Delete(command, Projections.OnDeleting),
             CallKind.Advance => _events.Advance(command),
             CallKind.Stage => _snapshots.Stage(command, now),
             CallKind.SaveSnapshot => _snapshots.Save(command),
             CallKind.DeleteSnapshots => _snapshots.Delete(command),
+            _ when command.ChangesProjection =>
+                _import.IsUnfinished ? new Result(Status.Gone) : Projections.Apply(command),
             _ => throw new ArgumentException($"{command.Kind} is no command.", nameof(command)),
         };
         _reminderTable.EndCommand();
         if (_counters.LastId > lastId) _polls.OnIdAdded();
-        if (command.Kind == CallKind.Erase && outcome.Count > 0) _polls.OnErased(command.Name);
+        if (command.Kind == CallKind.ImportProjections) Projections.Load();
+        if (command.Kind != CallKind.Erase || outcome.Count == 0) return outcome;
+
+        _polls.OnErased(command.Name);
+        Projections.OnErased(command.Name);
         return outcome;
     }
 
@@ -74,7 +84,8 @@ internal sealed class JournalState
     public Result OnLoss(long now, long? committed)
     {
         _polls.OnOpened(_counters);
-        _losses.AddGap(now, committed ?? _counters.LastOffset);
+        var (gap, moved) = _losses.AddGap(now, committed ?? _counters.LastOffset);
+        Projections.OnLoss(gap, moved);
         return default;
     }
 

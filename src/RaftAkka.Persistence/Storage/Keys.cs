@@ -18,6 +18,9 @@ namespace RaftAkka.Persistence.Storage;
 /// I id                the id's number, and what is left of deleted events (IdRecord)
 /// N number            the id
 /// O offset            the id, then the event                              (EventFields)
+/// Pp name             a projection                                        (ProjectionRecord)
+/// Ps length name length id sequence  an event that it has skipped         (EffectKind)
+/// Pt length name key  one of its totals                                   (ProjectionEffect)
 /// Q queue             its reminders' count, last serial and first place   (ReminderTable)
 /// R name              a reminder's serial, its writer's number, its body  (StoredReminder)
 /// S number sequence   a snapshot                                          (SnapshotHeader)
@@ -48,6 +51,21 @@ internal readonly ref struct Keys(Span<byte> buffer)
 
     /// <summary>The number after a position. The highest wraps around to bytes that sort after all.</summary>
     public static long After(long position) => unchecked(position + 1);
+
+    /// <summary>The key after all that continue a prefix with UTF-8 or with a number.</summary>
+    public static byte[] EndOf(ReadOnlySpan<byte> prefix) => [.. prefix, 0xFF];
+
+    public static byte[] Projection(ReadOnlySpan<byte> name) => [.. "Pp"u8, .. name];
+
+    public static byte[] Totals(ReadOnlySpan<byte> name) => [.. "Pt"u8, (byte)name.Length, .. name];
+
+    public static byte[] Skipped(ReadOnlySpan<byte> name) => [.. "Ps"u8, (byte)name.Length, .. name];
+
+    public static byte[] Skipped(ReadOnlySpan<byte> name, ReadOnlySpan<byte> id) =>
+        [.. Skipped(name), (byte)(id.Length >> 8), (byte)id.Length, .. id];
+
+    public static byte[] Skipped(ReadOnlySpan<byte> name, ReadOnlySpan<byte> id, long sequenceNr) =>
+        [.. Skipped(name, id), .. new Keys(new byte[8]).Ending(0, sequenceNr)];
 
     public ReadOnlySpan<byte> Chunk(long upload, long index) => Of('C', upload, index);
 

@@ -16,7 +16,8 @@ internal sealed class Losses(IStateWriter state, Counters counters, IdTable ids,
     /// The last offset that was surely committed. Another leader may have given the later ones to other
     /// events, so the events that have them here move behind the gap.
     /// </param>
-    public void AddGap(long now, long committed)
+    /// <returns>The gap, and the former offsets of the events that have moved.</returns>
+    public (Gap Gap, List<long> Moved) AddGap(long now, long committed)
     {
         // A journal stores less than one event per microsecond, so the time is ahead of all lost offsets, and
         // differs each time that a backup is restored. Where the journal is ahead of the clock, it takes a
@@ -32,15 +33,20 @@ internal sealed class Losses(IStateWriter state, Counters counters, IdTable ids,
         counters.AddGap(gap);
         counters.LastId = counters.LastUpload = resumed;
 
+        var moved = new List<long>();
         using var doubtful = state.Scan(
             new Keys(stackalloc byte[Keys.ShortBytes]).Offset(gap.Survived + 1),
             new Keys(stackalloc byte[Keys.ShortBytes]).Offset(resumed + 1));
         while (doubtful.MoveNext())
         {
             var next = EventFields.OfRecord(doubtful.Value, out var name);
-            if (events.Move(name, next, Keys.Position(doubtful.Key)) is { } id)
-                KeepHighest(id, gap, next.SequenceNr - 1);
+            if (events.Move(name, next, Keys.Position(doubtful.Key)) is not { } id) continue;
+
+            KeepHighest(id, gap, next.SequenceNr - 1);
+            moved.Add(Keys.Position(doubtful.Key));
         }
+
+        return (gap, moved);
     }
 
     /// <summary>Call before each command.</summary>
@@ -61,8 +67,14 @@ internal sealed class Losses(IStateWriter state, Counters counters, IdTable ids,
         // For clients of 0.2.0, and snapshots in other stores.
         if (ids.Lacks(command.Name, command.From)) return new Result(Status.Conflict, id?.Highest ?? 0);
 
-        if (id is not null) KeepHighest(id, last, id.Highest);
+        if (id is not null) BeforeWrite(id);
         return null;
+    }
+
+    /// <summary>Call before an id gets new events.</summary>
+    public void BeforeWrite(KnownId id)
+    {
+        if (counters.Gaps.All is [.., var last]) KeepHighest(id, last, id.Highest);
     }
 
     // The first write after a loss keeps the number that survived, so the loss itself visits no id.

@@ -44,14 +44,30 @@ internal sealed class Polls
 
     public void OnIdAdded() => Wake(Source.Ids, [], 0);
 
-    public ILongPoll Begin(in JournalCall request, Action wake)
+    /// <summary>Begins the poll of a projection's worker. The state may be replaced while it waits.</summary>
+    public ILongPoll BeginSlices(in JournalCall request, Action wake, Func<ProjectionCommands?> projections)
+    {
+        var (name, worker, token) = (request.Name.ToArray(), request.Earliest, request.Upload);
+
+        // A worker that owns nothing gets its answer before the record matters.
+        var owned = projections()?.OwnedBy(name, worker, token);
+        var record = owned ?? new([], [default], []);
+        var pending = new PendingEvents(name, record, Slices.OfWorker(worker, record.Owners.Length))
+        {
+            IsOwned = () => owned is not null && projections()?.OwnedBy(name, worker, token) is not null,
+        };
+        return Begin(
+            new(CallKind.Poll, record.Tag) { Source = record.Source, From = request.To }, wake, pending);
+    }
+
+    public ILongPoll Begin(in JournalCall request, Action wake, PendingEvents? pending = null)
     {
         _tail ??= new EventTail(_counters.LastOffset);
         var name = request.Source is Source.Id or Source.Tag ? request.Name.ToArray() : [];
-        return new Poll(this, request.Source, name, request.From, wake);
+        return new Poll(this, request.Source, name, request.From, wake, pending);
     }
 
-    private void Wake(Source source, ReadOnlySpan<byte> name, long offset)
+    public void Wake(Source source, ReadOnlySpan<byte> name, long offset)
     {
         var table = _waiting[(int)source];
         if (table.Dictionary.Count == 0 || !table.Remove(name, out _, out var polls)) return;
@@ -59,7 +75,8 @@ internal sealed class Polls
         foreach (var poll in polls) poll.Wake(offset);
     }
 
-    private sealed class Poll(Polls owner, Source source, byte[] name, long after, Action wake) : ILongPoll
+    private sealed class Poll(
+        Polls owner, Source source, byte[] name, long after, Action wake, PendingEvents? pending) : ILongPoll
     {
         // While the poll waits, no event concerns it. So it never looks at the events of that time.
         private bool _waits;
@@ -78,11 +95,12 @@ internal sealed class Polls
         public bool TryAnswer(out ReadOnlyMemory<byte> answer)
         {
             answer = default;
+            if (pending?.IsOwned() == false) return true;
             if (_waits) return false;
 
             using var items = new Packer();
             Collect(items);
-            if (items.Length > 0 || after < Head)
+            if (items.Length > 0 || after < Head || pending?.Passed >= Page.PassedMax)
             {
                 answer = Encode(items);
                 return true;
@@ -97,6 +115,8 @@ internal sealed class Polls
 
         public ReadOnlyMemory<byte> Answer()
         {
+            if (pending?.IsOwned() == false) return default;
+
             using var items = new Packer();
             if (_waits) after = Math.Max(after, Head);
             else Collect(items);
@@ -113,10 +133,12 @@ internal sealed class Polls
         {
             if (source == Source.Ids || owner._tail is not { } tail || after < tail.Before) return;
 
+            var bytesMax = pending is null ? Page.BytesMax : Page.SliceBytesMax;
             for (var head = Head; after < head; after++)
             {
                 var record = tail[after + 1];
-                if (Concerns(record) && !Page.TryAdd(items, after + 1, record)) return;
+                if (!Concerns(record) || pending?.Selects(after + 1, record) == false) continue;
+                if (!Page.TryAdd(items, after + 1, record, bytesMax)) return;
             }
         }
 
@@ -128,6 +150,6 @@ internal sealed class Polls
         }
 
         private byte[] Encode(Packer items) =>
-            Page.Encode(after, Head, owner._counters.LastOffset, 0, items.Written);
+            Page.Encode(after, Head, owner._counters.LastOffset, pending?.Passed ?? 0, items.Written);
     }
 }

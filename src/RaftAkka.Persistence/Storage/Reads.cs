@@ -13,6 +13,8 @@ internal static class Reads
         CallKind.Read when ImportCommands.IsUnfinishedIn(view) => throw ImportCommands.Refusal(),
         CallKind.Read or CallKind.ReadImported =>
             query.Source == Source.Id ? EventsOfId(query, view) : InOrder(query, view),
+        CallKind.ReadProjection or CallKind.ListProjection or CallKind.ReadSlices =>
+            ProjectionReads.Answer(query, view),
         CallKind.Rewind => Rewind(query, view),
         CallKind.LoadSnapshot => Snapshot(query, view),
         CallKind.ReadChunk => Chunk(query, view),
@@ -117,7 +119,7 @@ internal static class Reads
                 : [];
     }
 
-    private static IStateCursor Scan(
+    public static IStateCursor Scan(
         in JournalCall query, IStateReader view, long after, long to, bool descending)
     {
         var bytes = Keys.ShortBytes + query.Name.Length;
@@ -135,7 +137,7 @@ internal static class Reads
             _ => keys.Number(position),
         };
 
-    private static byte[] RecordAt(long offset, IStateReader view) =>
+    public static byte[] RecordAt(long offset, IStateReader view) =>
         view.Find(new Keys(stackalloc byte[Keys.ShortBytes]).Offset(offset))
         ?? throw new InvalidDataException(
             $"an index names the event at offset {offset}, which this server lacks: run 'raftakka verify'");

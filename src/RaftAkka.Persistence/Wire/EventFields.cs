@@ -39,12 +39,7 @@ internal readonly ref struct EventFields
         return Read(ref fields);
     }
 
-    public bool HasTag(ReadOnlySpan<byte> tag)
-    {
-        for (var tags = new Unpacker(Tags); tags.HasMore;)
-            if (tags.Bytes().SequenceEqual(tag)) return true;
-        return false;
-    }
+    public bool HasTag(ReadOnlySpan<byte> tag) => new Unpacker(Tags).Contains(tag);
 
     /// <exception cref="InvalidDataException">The tags are beyond the limits.</exception>
     public void CheckTags()

@@ -101,6 +101,44 @@ internal enum CallKind
 
     /// <summary>Reads a page of the keys and values of all projections, after the key in the data.</summary>
     ExportProjections = 27,
+
+    /// <summary>Adds the named projection of the tag in the data, or gives it <c>To</c> workers.</summary>
+    RegisterProjection = 32,
+
+    /// <summary>
+    /// Makes the token <c>Upload</c> the owner of worker <c>Earliest</c>, if the data is the projection's
+    /// tag. The result has the offset to continue after, and a count of 1 after a loss.
+    /// </summary>
+    ClaimSlices = 33,
+
+    /// <summary>
+    /// For that owner, stores the offset <c>To</c> with the data's <see cref="ProjectionEffect"/>s.
+    /// </summary>
+    StoreOffset = 34,
+
+    /// <summary>Pauses the named projection, or resumes it if <c>To</c> is 0.</summary>
+    PauseProjection = 35,
+
+    /// <summary>Lets the named projection begin again after offset <c>To</c>.</summary>
+    ResetProjection = 36,
+
+    /// <summary>Removes the named projection.</summary>
+    RemoveProjection = 37,
+
+    /// <summary>Reads the progress of worker <c>Earliest</c>, or of all if there is no such worker.</summary>
+    ReadProjection = 40,
+
+    /// <summary>
+    /// Reads up to <c>To</c> pairs from the key in the data on: what the <see cref="EffectKind"/> <c>From</c>
+    /// has stored for the named projection, or without a name the projections.
+    /// </summary>
+    ListProjection = 41,
+
+    /// <summary>Reads a page of an owner's events after offset <c>To</c>. Others get no bytes.</summary>
+    ReadSlices = 42,
+
+    /// <summary>As <see cref="ReadSlices"/>, but waits for events.</summary>
+    PollSlices = 43,
 }
 
 /// <summary>What a request concerns. The numbers are part of the format.</summary>
@@ -158,14 +196,17 @@ internal readonly ref struct JournalCall(CallKind kind, ReadOnlySpan<byte> name)
 
     public ReadOnlySpan<byte> Data { get; init; }
 
-    public bool IsCommand => Kind < CallKind.Read;
+    public bool IsCommand => Kind < CallKind.Read || ChangesProjection;
+
+    public bool ChangesProjection => Kind is >= CallKind.RegisterProjection and <= CallKind.RemoveProjection;
 
     /// <summary>Whether it is a health check: a chunk without data, which no version stores.</summary>
     public bool IsWriteProbe => Kind == CallKind.Stage && Data.IsEmpty;
 
     /// <summary>Whether bytes claim to be a query that the machine answers from memory.</summary>
     public static bool IsFromMemory(ReadOnlySpan<byte> bytes) =>
-        bytes is [Mark, _, (byte)CallKind.Poll or (byte)CallKind.Ping or (byte)CallKind.PollReminders, ..];
+        bytes is [Mark, _, var kind, ..]
+        && (CallKind)kind is CallKind.Poll or CallKind.Ping or CallKind.PollReminders or CallKind.PollSlices;
 
     /// <summary>The feature level of a request's kind; 0 for other bytes.</summary>
     public static byte FeatureLevelOf(ReadOnlySpan<byte> bytes) =>
@@ -214,7 +255,9 @@ internal readonly ref struct JournalCall(CallKind kind, ReadOnlySpan<byte> name)
         {
             CallKind.Write => JournalLimits.WriteBytesMax - request.Reminders.Length,
             CallKind.ImportProjections => JournalLimits.WriteBytesMax,
-            CallKind.Import => JournalLimits.WriteBytesMax + JournalLimits.ChunkBytesMax,
+            CallKind.RegisterProjection or CallKind.ClaimSlices => JournalLimits.TagBytesMax,
+            CallKind.Import or CallKind.StoreOffset =>
+                JournalLimits.WriteBytesMax + JournalLimits.ChunkBytesMax,
             CallKind.Stage or CallKind.SaveSnapshot => JournalLimits.ChunkBytesMax,
             _ when request.IsCommand => 0,
             _ => throw new InvalidDataException($"{request.Kind} is a query, not a command"),
@@ -224,6 +267,7 @@ internal readonly ref struct JournalCall(CallKind kind, ReadOnlySpan<byte> name)
                 $"the data has {request.Data.Length} bytes; the limit is {dataMax}");
         if (request.Kind == CallKind.Write) CheckEvents(request);
         if (request.Kind == CallKind.Import) CheckImport(request);
+        if (request.ChangesProjection) ProjectionEffect.Check(request);
         if (request.Kind == CallKind.ImportProjections) ProjectionPairs.Decode(request.Data);
         if (!request.Reminders.IsEmpty) ReminderEdit.AllOf(request);
         return request;
@@ -252,6 +296,7 @@ internal readonly ref struct JournalCall(CallKind kind, ReadOnlySpan<byte> name)
         CallKind.Import or CallKind.EndImport => source == Source.All,
         CallKind.ImportProjections or CallKind.ExportProjections => source == Source.All,
         CallKind.ChangeReminders => source is Source.Id or Source.All,
+        >= CallKind.RegisterProjection and <= CallKind.PollSlices => source == Source.All,
         CallKind.Rewind => source is Source.Tag or Source.All,
         _ => source == Source.Id,
     };

@@ -37,6 +37,15 @@ internal static class JournalLimits
     /// <summary>The maximum number of reminders that one command changes or claims.</summary>
     public const int ReminderEditsMax = 1000;
 
+    /// <summary>The maximum number of projections. Servers keep their offsets in memory.</summary>
+    public const int ProjectionsMax = 256;
+
+    /// <summary>The maximum length of a projection's name.</summary>
+    public const int ProjectionNameMax = 64;
+
+    /// <summary>The maximum size of what a projection stores about a failed event.</summary>
+    public const int FailureBytesMax = 1536;
+
     /// <summary>
     /// The number of keys after which a delete ends its command, so that others get a turn.
     /// </summary>

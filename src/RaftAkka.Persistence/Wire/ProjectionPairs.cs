@@ -10,7 +10,11 @@ internal static class ProjectionPairs
         for (var fields = new Unpacker(bytes); fields.HasMore;)
         {
             all.Add((fields.Bytes(ushort.MaxValue).ToArray(), fields.Bytes().ToArray()));
-            if (all[^1].Key is not [(byte)'P', ..]) throw new InvalidDataException("a key is not of a projection");
+            var (key, value) = all[^1];
+            if (key is [(byte)'P', (byte)'t', ..]) ProjectionEffect.AmountOf(value);
+            else if (key is [(byte)'P', (byte)'p', ..]) ProjectionRecord.Decode(value);
+            else if (key is not [(byte)'P', (byte)'s', ..])
+                throw new InvalidDataException("a key is not of a projection");
         }
 
         return all;

@@ -64,7 +64,8 @@ internal readonly record struct Result(Status Status, long Value = 0, long Count
 /// <param name="Reached">The page has all items after the request's position, up to this one.</param>
 /// <param name="Head">The source's last position.</param>
 /// <param name="LastOffset">The offset of the journal's last event.</param>
-/// <param name="DeletedTo">For an id, the sequence number up to which its events are deleted.</param>
+/// <param name="DeletedTo">For an id, the sequence number up to which its events are deleted.
+/// For a worker of a projection, the number of events that were passed over.</param>
 /// <param name="Items">For each item, its offset or position, and its record or id after the length.</param>
 internal readonly record struct Page(
     long Reached, long Head, long LastOffset, long DeletedTo, ReadOnlyMemory<byte> Items)
@@ -74,10 +75,16 @@ internal readonly record struct Page(
     /// </summary>
     public const int BytesMax = 64 * 1024;
 
+    /// <summary>That size for projections, whose workers must keep up with all writers together.</summary>
+    public const int SliceBytesMax = 1024 * 1024;
+
+    /// <summary>A worker stores its offset once it has passed over so many events of others.</summary>
+    public const int PassedMax = 256;
+
     /// <summary>Adds an item, unless the page is full.</summary>
-    public static bool TryAdd(Packer items, long position, ReadOnlySpan<byte> item)
+    public static bool TryAdd(Packer items, long position, ReadOnlySpan<byte> item, int bytesMax = BytesMax)
     {
-        if (items.Length > 0 && items.Length + item.Length > BytesMax) return false;
+        if (items.Length > 0 && items.Length + item.Length > bytesMax) return false;
 
         items.Number(position).Bytes(item);
         return true;

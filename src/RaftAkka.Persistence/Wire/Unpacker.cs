@@ -46,5 +46,13 @@ internal ref struct Unpacker(ReadOnlySpan<byte> bytes)
         return field;
     }
 
+    /// <summary>Whether one of the remaining fields of bytes is this one.</summary>
+    public readonly bool Contains(ReadOnlySpan<byte> field)
+    {
+        for (var rest = this; rest.HasMore;)
+            if (rest.Bytes().SequenceEqual(field)) return true;
+        return false;
+    }
+
     public string Text() => System.Text.Encoding.UTF8.GetString(Bytes());
 }

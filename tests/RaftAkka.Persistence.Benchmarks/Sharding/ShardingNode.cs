@@ -63,7 +63,7 @@ internal sealed record ShardingNode(
         var system = host.Services.GetRequiredService<ActorSystem>();
         var region = host.Services.GetRequiredService<ActorRegistry>().Get<Entity>();
 
-        _ = ReportMembersAsync(Cluster.Get(system));
+        _ = ReportMembersAsync(Akka.Cluster.Cluster.Get(system));
         for (var sender = 0; Writes && sender < Senders; sender++) _ = SendAsync(region);
         await await Task.WhenAny(
             system.WhenTerminated,
@@ -102,7 +102,7 @@ internal sealed record ShardingNode(
         }
     }
 
-    private async Task ReportMembersAsync(Cluster cluster)
+    private async Task ReportMembersAsync(Akka.Cluster.Cluster cluster)
     {
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(500));
         while (await timer.WaitForNextTickAsync())

@@ -1,0 +1,129 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using Akka.Actor;
+using Akka.Event;
+using RaftAkka.Persistence.Queries;
+using RaftAkka.Persistence.Wire;
+using RaftAkka.Telemetry;
+using Status = RaftAkka.Persistence.Wire.Status;
+
+namespace RaftAkka.Cluster.Projections;
+
+/// <summary>
+/// Looks after a projection on one node: registers it, keeps its workers alive, and measures its lag. All
+/// nodes follow the number of workers in the journal, so an old and a new number never compete for slices.
+/// </summary>
+internal sealed class ProjectionMonitor(ActorSystem system, ProjectionPlan plan)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private static readonly ConcurrentDictionary<ProjectionMonitor, ProjectionStatus> Latest = new();
+    private static readonly Meter Meter = NewMeter();
+
+    private readonly TaskCompletionSource _tried = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private bool _isRegistered;
+    private bool _warnedOfDeletes;
+
+    public ProjectionPlan Plan => plan;
+
+    /// <summary>Ends after the first attempt to register.</summary>
+    public Task Tried => _tried.Task;
+
+    /// <summary>Why the last look has failed; null if it has not.</summary>
+    public Exception? Failure { get; private set; }
+
+    public async Task RunAsync(CancellationToken stop)
+    {
+        GC.KeepAlive(Meter);
+        try
+        {
+            for (Action<int>? start = null; ; await plan.DelayAsync(Interval, stop).ConfigureAwait(false))
+            {
+                try
+                {
+                    var status = await RegisterAsync(stop).ConfigureAwait(false);
+
+                    // Only a node that can run the projection gets workers.
+                    start ??= await WorkerPlacement.StartAsync(system, plan, stop).ConfigureAwait(false);
+                    for (var worker = 0; worker < status.Workers; worker++) start(worker);
+                    Observe(status);
+                }
+                catch (Exception e) when (!stop.IsCancellationRequested)
+                {
+                    if (e.GetType() != Failure?.GetType())
+                        plan.Log.Error(
+                            e, "The projection {0} cannot run, and waits: {1}", plan.Name, e.Message);
+                    Latest.TryRemove(this, out _);
+                    Failure = e;
+                }
+
+                _tried.TrySetResult();
+            }
+        }
+        finally
+        {
+            Latest.TryRemove(this, out _);
+            _tried.TrySetResult();
+        }
+    }
+
+    /// <summary>Why this node cannot run the journal's projection of its name; null if it can.</summary>
+    public string? Mismatch(ProjectionStatus stored) => stored.Tag == plan.Options.Tag ? null
+        : $"The projection '{plan.Name}' has offsets for {Describe(stored.Tag)}, and this node wants "
+        + $"{Describe(plan.Options.Tag)}. Give the new projection another name. Or stop the old one "
+        + $"everywhere, and run 'raftakka-journal projections remove {plan.Name}'.";
+
+    private static string Describe(string? tag) => tag is null ? "all events" : $"the tag '{tag}'";
+
+    private static Meter NewMeter()
+    {
+        var meter = new Meter(RaftTelemetry.MeterName);
+        Add("raft.projection.lag", "s", "The age of the oldest unhandled event.", p => p.Lag.TotalSeconds);
+        Add("raft.projection.skipped", "{event}", "Events skipped since the last reset.", p => p.Skipped);
+        return meter;
+
+        void Add(string name, string unit, string description, Func<ProjectionStatus, double> read) =>
+            meter.CreateObservableGauge(
+                name,
+                () => from p in Latest.Values
+                      select new Measurement<double>(read(p), [new("raft.projection", p.Name)]),
+                unit, description);
+    }
+
+    // Only a start sets the number of workers. Later looks register again if the projection was removed.
+    private async Task<ProjectionStatus> RegisterAsync(CancellationToken stop)
+    {
+        while (true)
+        {
+            if (await plan.Client.ReadAsync(plan.Key, stop).ConfigureAwait(false) is { } progress)
+            {
+                var status = ProjectionClient.StatusOf(plan.Name, progress);
+                if (Mismatch(status) is { } mismatch) throw new InvalidOperationException(mismatch);
+                if (_isRegistered |= status.Workers == plan.Options.Workers) return status;
+            }
+
+            var command = new JournalCall(CallKind.RegisterProjection, plan.Key)
+            {
+                Source = Source.All,
+                To = plan.Options.Workers,
+                Data = plan.Tag,
+            }.Encode();
+            var result = await plan.Client.Journal.ExecuteAsync(command, stop).ConfigureAwait(false);
+            _isRegistered = result.Status == Status.Conflict
+                ? throw new ArgumentException(
+                    $"The journal has its limit of {JournalLimits.ProjectionsMax} projections. Remove one.")
+                : true;
+        }
+    }
+
+    private void Observe(ProjectionStatus status)
+    {
+        (Latest[this], Failure) = (status, null);
+        if (status.Deleted == 0 || _warnedOfDeletes) return;
+
+        _warnedOfDeletes = true;
+        plan.Log.Warning(
+            "The projection {0} may have missed {1} events: they were deleted before it had stored their "
+            + "offset. Delete events only after projections have passed them.",
+            plan.Name, status.Deleted);
+    }
+}

@@ -1,0 +1,93 @@
+using System.Text;
+using RaftAkka.Persistence;
+using RaftAkka.Persistence.Wire;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Cluster.Projections;
+
+/// <summary>What a projection does with an event whose handler throws, or which it cannot read.</summary>
+public enum ProjectionFailure
+{
+    /// <summary>Retries it until it succeeds. Only the events of the same worker wait.</summary>
+    Retry,
+
+    /// <summary>Skips and records it after <see cref="ProjectionOptions.Attempts"/>.</summary>
+    Skip,
+}
+
+/// <summary>The settings of a projection. In HOCON, their names are like <c>on-failure</c>.</summary>
+public sealed record ProjectionOptions
+{
+    /// <summary>The tag of the events; by default null, for all events. It cannot change later.</summary>
+    public string? Tag { get; set; }
+
+    /// <summary>
+    /// The number of workers, from 1 to 1,024. Default 4. The node that starts last decides.
+    /// </summary>
+    public int Workers { get; set; } = 4;
+
+    /// <summary>Default <see cref="ProjectionFailure.Retry"/>.</summary>
+    public ProjectionFailure OnFailure { get; set; }
+
+    /// <summary>With <see cref="ProjectionFailure.Skip"/>, how often an event is tried. Default 3.</summary>
+    public int Attempts { get; set; } = 3;
+
+    /// <summary>
+    /// The wait after the first failure, which doubles with each further one. Default 100 ms.
+    /// </summary>
+    public TimeSpan MinBackoff { get; set; } = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>The longest wait after a failure, at most a day. Default 10 s.</summary>
+    public TimeSpan MaxBackoff { get; set; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>The lag above which the health check is degraded. Default 1 minute.</summary>
+    public TimeSpan MaxLag { get; set; } = TimeSpan.FromMinutes(1);
+
+    /// <summary>
+    /// The role of the Akka.Cluster nodes that run the workers; by default that of sharding.
+    /// </summary>
+    public string? Role { get; set; }
+
+    /// <summary>The path of the journal's section. Default <c>akka.persistence.journal.raft</c>.</summary>
+    public string JournalPluginId { get; set; } = RaftPersistence.JournalPluginId;
+
+    internal byte[] TagBytes => Packer.Name(Tag ?? "", "tag", JournalLimits.TagBytesMax);
+
+    internal static ProjectionOptions Read(SettingReader section)
+    {
+        section.RefuseUnknown([
+            "handler", "tag", "workers", "on-failure", "attempts", "min-backoff", "max-backoff", "max-lag",
+            "role", "journal-plugin-id",
+        ]);
+        var usual = new ProjectionOptions();
+        return new ProjectionOptions
+        {
+            Tag = section.ExactText("tag"),
+            Workers = section.Count("workers", usual.Workers),
+            OnFailure = section.OneOf(
+                "on-failure", usual.OnFailure, ("retry", ProjectionFailure.Retry),
+                ("skip", ProjectionFailure.Skip)),
+            Attempts = section.Count("attempts", usual.Attempts),
+            MinBackoff = section.Duration("min-backoff", usual.MinBackoff),
+            MaxBackoff = section.Duration("max-backoff", usual.MaxBackoff),
+            MaxLag = section.Duration("max-lag", usual.MaxLag),
+            Role = section.Text("role"),
+            JournalPluginId = section.Text("journal-plugin-id") ?? usual.JournalPluginId,
+        };
+    }
+
+    internal IEnumerable<string> Mistakes()
+    {
+        if (Tag is not null && Encoding.UTF8.GetByteCount(Tag) is 0 or > JournalLimits.TagBytesMax)
+            yield return "The tag is empty or too long. Expected 1 to 1024 bytes, or null for all events.";
+        if (Workers is < 1 or > Slices.Count) yield return $"It has {Workers} workers. Expected 1 to 1024.";
+        if (!Enum.IsDefined(OnFailure)) yield return $"OnFailure is {OnFailure}. Expected Retry or Skip.";
+        if (Attempts < 1) yield return $"It has {Attempts} attempts. Expected at least 1.";
+        if (MinBackoff <= TimeSpan.Zero || MinBackoff > MaxBackoff || MaxBackoff > TimeSpan.FromDays(1))
+            yield return $"The back-off is {MinBackoff} to {MaxBackoff}. Expected above 0, up to a day.";
+        if (MaxLag <= TimeSpan.Zero) yield return $"The maximum lag is {MaxLag}. Expected more than 0.";
+    }
+
+    internal TimeSpan Backoff(int failures) =>
+        TimeSpan.FromTicks((long)Math.Min(MinBackoff.Ticks * Math.Pow(2, failures - 1), MaxBackoff.Ticks));
+}

@@ -1,0 +1,37 @@
+using Akka.Event;
+using Akka.Persistence.Journal;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Queries;
+
+namespace RaftAkka.Cluster.Projections;
+
+/// <summary>What the workers of a projection share in one process.</summary>
+/// <param name="Name">The projection's name.</param>
+/// <param name="Options">Its valid options.</param>
+/// <param name="NewHandler">Gives a worker a handler, and what to dispose when it is done with that.</param>
+/// <param name="Client">Its journal.</param>
+/// <param name="Payloads">The journal's serializers.</param>
+/// <param name="Adapters">The journal's event adapters.</param>
+/// <param name="Log">The application's log.</param>
+internal sealed record ProjectionPlan(
+    string Name, ProjectionOptions Options, Func<(IProjectionHandler, IAsyncDisposable?)> NewHandler,
+    ProjectionClient Client, Payloads Payloads, EventAdapters Adapters, ILoggingAdapter Log)
+{
+    public byte[] Key { get; } = ProjectionClient.KeyOf(Name);
+
+    public byte[] Tag { get; } = Options.TagBytes;
+
+    /// <summary>
+    /// The last error of a worker that was not about an event; null once an offset is stored.
+    /// </summary>
+    public string? WorkerError { get; set; }
+
+    // The simulator replaces these three.
+    public TimeProvider Clock { get; init; } = TimeProvider.System;
+
+    public Random Random { get; init; } = Random.Shared;
+
+    /// <summary>Waits, and continues in a work item of its own, also after no time.</summary>
+    public Func<TimeSpan, CancellationToken, Task> DelayAsync { get; init; } = static async (delay, token) =>
+        await Task.Delay(delay, token).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+}

@@ -1,0 +1,186 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Akka.Event;
+using Akka.Persistence.Query;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using RaftAkka.Client;
+using RaftAkka.Persistence;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Connections;
+using RaftAkka.Persistence.Queries;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Cluster.Projections;
+
+/// <summary>Starts projections, and reads and administers those of one journal.</summary>
+public sealed class RaftProjections : ProjectionClient, IExtension
+{
+    private static readonly TimeSpan HealthTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly ExtendedActorSystem _system;
+
+    // The instances for all journals of a system share it.
+    private readonly ConcurrentDictionary<string, ProjectionMonitor> _started;
+
+    internal RaftProjections(
+        ExtendedActorSystem system, string plugin, ConcurrentDictionary<string, ProjectionMonitor> started)
+        : base(() => JournalConnection.Of(system, plugin).Client) => (_system, _started) = (system, started);
+
+    /// <summary>The first call starts the projections in the section <c>akka.raft-projections</c>.</summary>
+    /// <param name="system">The application's actor system.</param>
+    /// <param name="journalPluginId">The path of the journal's section.</param>
+    /// <exception cref="RaftConfigurationException">The settings have mistakes.</exception>
+    public static RaftProjections Get(
+        ActorSystem system, string journalPluginId = RaftPersistence.JournalPluginId)
+    {
+        var usual = system.WithExtension<RaftProjections, RaftProjectionsProvider>();
+        return journalPluginId == RaftPersistence.JournalPluginId ? usual : usual.Of(journalPluginId);
+    }
+
+    /// <summary>
+    /// Starts a projection in the background, until the actor system ends. With Akka.Cluster, start it on
+    /// every node of its role, and sharding places its workers. Otherwise they run in this process.
+    /// </summary>
+    /// <param name="name">1 to 64 letters, digits, dots, dashes or underscores. Offsets belong to it.</param>
+    /// <param name="handler">The handler, which all workers of this process share.</param>
+    /// <param name="options">The options; null for the defaults.</param>
+    /// <exception cref="RaftConfigurationException">The options have mistakes.</exception>
+    /// <exception cref="ArgumentException">The name is invalid, or was started already.</exception>
+    public void Start(string name, IProjectionHandler handler, ProjectionOptions? options = null)
+    {
+        ArgumentNullException.ThrowIfNull(handler);
+        Start(name, () => (handler, null), options ?? new());
+    }
+
+    /// <inheritdoc cref="Start(string, IProjectionHandler, ProjectionOptions?)"/>
+    public void Start(
+        string name, Func<EventEnvelope, ProjectionContext, Task> handler, ProjectionOptions? options = null)
+    {
+        ArgumentNullException.ThrowIfNull(handler);
+        Start(name, new FunctionHandler(handler), options);
+    }
+
+    /// <summary>
+    /// Waits until a projection has handled all events that the journal has now, and has stored its effects.
+    /// </summary>
+    /// <param name="name">The projection's name.</param>
+    /// <param name="timeout">The longest wait, in real time. Default 30 s.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <exception cref="TimeoutException">The message says how far it has got, and what fails.</exception>
+    /// <exception cref="InvalidOperationException">It is paused, or cannot run on this node.</exception>
+    public async Task<ProjectionStatus> WaitForEndAsync(
+        string name, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(timeout ?? TimeSpan.FromSeconds(30));
+        ProjectionStatus? status = null;
+        try
+        {
+            status = await RunnableStatusAsync(name, limit.Token).ConfigureAwait(false);
+            for (var (end, wait) = (status.LastOffset, 2); status.Offset < Math.Min(end, status.LastOffset);)
+            {
+                if (status.IsPaused) throw new InvalidOperationException($"{Describe(status)} Resume it.");
+
+                await Task.Delay(wait = Math.Min(2 * wait, 100), limit.Token).ConfigureAwait(false);
+                status = await GetStatusAsync(name, limit.Token).ConfigureAwait(false);
+            }
+
+            return status;
+        }
+        catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new TimeoutException(
+                status is null ? "The journal has not answered." : Describe(status), e);
+        }
+    }
+
+    /// <summary>
+    /// Degraded if a projection is paused, retries an event, lags more than its <see
+    /// cref="ProjectionOptions.MaxLag"/>, or has no answer from the journal within 2 s. Unhealthy only if
+    /// this node has another tag for it, or its embedded server has failed: with a lag, it can still serve.
+    /// </summary>
+    public async Task<HealthCheckResult> CheckHealthAsync(
+        string name, CancellationToken cancellationToken = default)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(HealthTimeout);
+        var monitor = _started.GetValueOrDefault(name);
+        try
+        {
+            var status = await RunnableStatusAsync(name, limit.Token).ConfigureAwait(false);
+            var isLate = status.Lag > (monitor?.Plan.Options ?? new()).MaxLag;
+            return isLate || status.IsPaused || status.Failures.Count > 0
+                ? HealthCheckResult.Degraded(Describe(status))
+                : HealthCheckResult.Healthy(Describe(status));
+        }
+        catch (InvalidOperationException e)
+        {
+            return HealthCheckResult.Unhealthy(e.Message, e);
+        }
+        catch (Exception e) when (!cancellationToken.IsCancellationRequested
+            && e is RaftClientException or KeyNotFoundException or OperationCanceledException)
+        {
+            return HealthCheckResult.Degraded($"The projection '{name}' has no status: {e.Message}", e);
+        }
+    }
+
+    internal void Start(
+        string name, Func<(IProjectionHandler, IAsyncDisposable?)> handler, ProjectionOptions options)
+    {
+        var (plugin, config) = (options.JournalPluginId, _system.Settings.Config);
+        List<string> mistakes = [.. options.Mistakes()];
+        if (string.IsNullOrEmpty(plugin) || !JournalPlan.IsSet(config.GetConfig(plugin)))
+            mistakes.Add(
+                $"Its journal '{plugin}' is not configured. Call WithRaftPersistence, or set that section.");
+        if (mistakes.Count > 0) throw new RaftConfigurationException($"The projection '{name}'", mistakes);
+
+        var monitor = new ProjectionMonitor(_system, new ProjectionPlan(
+            name, options with { }, handler, Of(plugin),
+            Payloads.Of(_system, plugin, config.GetConfig(plugin)),
+            Akka.Persistence.Persistence.Instance.Apply(_system).AdaptersFor(plugin),
+            Logging.GetLogger(_system, typeof(RaftProjections))));
+        if (!_started.TryAdd(name, monitor))
+            throw new ArgumentException($"This actor system has started the projection '{name}' already.");
+
+        _system.SystemActorOf(TaskActor.Of(monitor.RunAsync), $"raft-projection-{name}");
+    }
+
+    internal override async Task RegisteredAsync(string name)
+    {
+        if (_started.TryGetValue(name, out var monitor)) await monitor.Tried.ConfigureAwait(false);
+    }
+
+    private string Describe(ProjectionStatus status) =>
+        $"The projection '{status.Name}' is {(status.IsPaused ? "paused " : "")}at offset {status.Offset} of "
+        + $"{status.LastOffset}, with a lag of {status.Lag.TotalSeconds:0} s."
+        + string.Concat(status.Failures.Select(failure => $" It retries {failure.TrimEnd('.')}."))
+        + (status.Offset < status.LastOffset && _started.GetValueOrDefault(status.Name) is { } own
+            && (own.Failure?.Message ?? own.Plan.WorkerError) is { } error
+                ? $" The last error on this node: {error}"
+                : "");
+
+    private RaftProjections Of(string plugin) => new(_system, plugin, _started);
+
+    private async Task<ProjectionStatus> RunnableStatusAsync(string name, CancellationToken token)
+    {
+        var monitor = _started.GetValueOrDefault(name);
+        try
+        {
+            var status = await GetStatusAsync(name, token).ConfigureAwait(false);
+            if (monitor?.Mismatch(status) is { } mismatch) throw new InvalidOperationException(mismatch);
+
+            return status;
+        }
+        catch (KeyNotFoundException e) when (monitor?.Failure is { } cause)
+        {
+            throw new KeyNotFoundException($"The projection '{name}' is not registered: {cause.Message}", e);
+        }
+    }
+
+    private sealed class FunctionHandler(Func<EventEnvelope, ProjectionContext, Task> handle)
+        : IProjectionHandler
+    {
+        public Task HandleAsync(EventEnvelope envelope, ProjectionContext context) =>
+            handle(envelope, context);
+    }
+}

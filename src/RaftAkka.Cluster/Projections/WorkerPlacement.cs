@@ -1,0 +1,74 @@
+using System.Globalization;
+using Akka.Actor;
+using Akka.Cluster.Sharding;
+
+namespace RaftAkka.Cluster.Projections;
+
+/// <summary>Decides where the workers of a projection run.</summary>
+internal static class WorkerPlacement
+{
+    /// <returns>Starts the worker with a number, unless it runs.</returns>
+    public static async Task<Action<int>> StartAsync(
+        ActorSystem system, ProjectionPlan plan, CancellationToken stop)
+    {
+        if (!system.Settings.HasCluster)
+        {
+            var running = new Task?[RaftAkka.Persistence.Wire.Slices.Count];
+            return worker => running[worker] = running[worker] is { IsCompleted: false } same
+                ? same
+                : Task.Run(() => new ProjectionWorker(plan, worker).RunAsync(stop), stop);
+        }
+
+        // Akka's ShardedDaemonProcess works alike, but cannot change its number of workers. The journal
+        // fences workers and knows their number, so shards need neither a lease nor remembered entities.
+        var sharding = ClusterSharding.Get(system);
+        var usual = ClusterShardingSettings.Create(system);
+        var role = plan.Options.Role ?? usual.Role;
+        if (!string.IsNullOrEmpty(role) && !Akka.Cluster.Cluster.Get(system).SelfRoles.Contains(role))
+            return static _ => { };
+
+        var settings = new ClusterShardingSettings(
+            role, rememberEntities: false, "", "", passivateIdleEntityAfter: TimeSpan.Zero,
+            StateStoreMode.DData,
+            usual.TuningParameters, usual.CoordinatorSingletonSettings, leaseSettings: null);
+        var region = await sharding.StartAsync(
+            $"raft-projection-{plan.Name}",
+            id => TaskActor.Of(token =>
+                new ProjectionWorker(plan, int.Parse(id, CultureInfo.InvariantCulture)).RunAsync(token)),
+            settings, new ShardPerWorker(), sharding.DefaultShardAllocationStrategy(settings), TaskActor.Stop)
+            .ConfigureAwait(false);
+        return worker => region.Tell(worker.ToString(CultureInfo.InvariantCulture), ActorRefs.NoSender);
+    }
+
+    private sealed class ShardPerWorker() : HashCodeMessageExtractor(1)
+    {
+        public override string? EntityId(object message) => message as string;
+
+        public override string ShardId(string entityId, object? messageHint = null) => entityId;
+    }
+}
+
+/// <summary>Runs a task for as long as the actor lives, and stops when the task ends.</summary>
+internal sealed class TaskActor(Func<CancellationToken, Task> run) : UntypedActor, IDisposable
+{
+    /// <summary>Cancels the task, and waits for it. So a worker that moves never overlaps itself.</summary>
+    public const string Stop = "stop";
+
+    private readonly CancellationTokenSource _stop = new();
+
+    public static Props Of(Func<CancellationToken, Task> run) =>
+        Props.Create<TaskActor>(run).WithDeploy(Deploy.Local);
+
+    // The task may outlast the actor, and the source has no timer to free.
+    public void Dispose() => _ = _stop.CancelAsync();
+
+    protected override void PreStart() => Task.Run(() => run(_stop.Token)).PipeTo(
+        Self, success: () => PoisonPill.Instance, failure: _ => PoisonPill.Instance);
+
+    protected override void OnReceive(object message)
+    {
+        if (message is Stop) Dispose();
+    }
+
+    protected override void PostStop() => Dispose();
+}

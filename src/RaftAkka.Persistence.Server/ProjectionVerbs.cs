@@ -1,0 +1,121 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Text.Json;
+using RaftAkka.Persistence.Queries;
+using RaftAkka.Settings;
+using RaftAkka.Tool.Cli;
+using RaftAkka.Tool.Output;
+
+namespace RaftAkka.Persistence.Server;
+
+/// <summary>The verb <c>projections</c>, with the verbs below it.</summary>
+internal sealed class ProjectionVerbs(ToolConsole console)
+{
+    private const string Statuses = " Exit status 0: done; 1: no such projection, or refused; 2: wrong "
+        + "usage; 3: no answer, so the outcome is unknown; 4: not permitted.";
+
+    private readonly Option<string> _after = new("--after")
+    {
+        Description = "Begin after this offset, or with 'end' after the last event.",
+        HelpName = "OFFSET",
+        DefaultValueFactory = _ => "0",
+    };
+
+    private delegate Task Work(VerbRun run, ProjectionClient client, string name);
+
+    public Verb Make()
+    {
+        var reset = Change(
+            "reset", "reset", "Lets a projection begin again, without its totals and skipped events. It "
+                + "emits its events a second time.",
+            (run, client, name) =>
+                client.ResetAsync(name, Offset(run.Line.GetRequiredValue(_after)), run.Stop));
+        reset.Add(_after);
+        return new Verb(
+            "projections", "Lists, pauses and resets projections.",
+            "raftakka-journal projections list --seed 127.0.0.1:4051")
+        {
+            new Verb(
+                "list",
+                "Lists the projections. A line has name, tag (* for all events), state, workers, offset, "
+                    + "lag in seconds, skipped events, deleted events and failures, with tabs between them."
+                    + Statuses,
+                "raftakka-journal projections list --seed 127.0.0.1:4051").WithJournal(console, ListAsync),
+            Named(
+                "skipped", "Shows the events that a projection has skipped. A line has offset, id, sequence "
+                    + "number, time and error, with tabs between them.",
+                async (run, client, name) =>
+                {
+                    await foreach (var e in client.GetSkippedAsync(name, run.Stop))
+                        Write(run, e, e.Offset, e.PersistenceId, e.SequenceNr, e.Time.UtcDateTime, e.Error);
+                }),
+            Named("totals", "Shows a projection's keys with their totals.", async (run, client, name) =>
+            {
+                foreach (var (key, total) in await client.GetTotalsAsync(name, run.Stop))
+                    Write(run, new { key, total }, key, total.ToString(CultureInfo.InvariantCulture));
+            }),
+            Change("pause", "paused", "Pauses a projection, also across restarts.",
+                (run, client, name) => client.PauseAsync(name, run.Stop)),
+            Change("resume", "resumed", "Lets a paused projection continue.",
+                (run, client, name) => client.ResumeAsync(name, run.Stop)),
+            reset,
+            Change("remove", "removed", "Removes a projection. A node that still runs it begins it anew.",
+                (run, client, name) => client.RemoveAsync(name, run.Stop)),
+        };
+    }
+
+    private static long Offset(string text) => text == "end" ? long.MaxValue
+        : long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var offset) ? offset
+        : throw ToolException.Usage($"invalid --after '{MessageText.Line(text)}': expected a number or end.");
+
+    private async Task<int> ListAsync(VerbRun run)
+    {
+        foreach (var p in await new ProjectionClient(() => run.Journal).ListAsync(run.Stop))
+        {
+            var state = p.IsPaused ? "paused"
+                : p.Failures.Count > 0 ? "failing"
+                : p.Offset < p.LastOffset ? "behind" : "current";
+            var lagSeconds = Math.Round(p.Lag.TotalSeconds, 3);
+            var (name, tag, workers, _, offset, _, _, skipped, deleted, failures) = p;
+            Write(
+                run, new { name, tag, state, workers, offset, lagSeconds, skipped, deleted, failures },
+                name, tag ?? "*", state, workers, offset, lagSeconds.ToString(CultureInfo.InvariantCulture),
+                skipped, deleted, string.Join(" | ", failures));
+        }
+
+        return ExitCode.Done;
+    }
+
+    private Verb Change(string verb, string done, string description, Work work) =>
+        Named(verb, description, async (run, client, name) =>
+        {
+            await work(run, client, name);
+            Write(run, new { name, done }, $"The projection '{name}' is {done}.");
+        });
+
+    private Verb Named(string verb, string description, Work work)
+    {
+        var name = new Argument<string>("NAME") { Description = "The projection's name." };
+        var example = $"raftakka-journal projections {verb} --seed 127.0.0.1:4051 sales";
+        return new Verb(verb, description + Statuses, example) { name }.WithJournal(console, async run =>
+        {
+            try
+            {
+                await work(run, new ProjectionClient(() => run.Journal), run.Line.GetRequiredValue(name));
+                return ExitCode.Done;
+            }
+            catch (Exception e) when (e is KeyNotFoundException or ArgumentException)
+            {
+                throw ToolException.Failed(e.Message);
+            }
+        });
+    }
+
+    private void Write(VerbRun run, object json, params object[] columns)
+    {
+        console.Out.WriteLine(run.IsJson
+            ? JsonSerializer.Serialize(json, JsonSerializerOptions.Web)
+            : ReadVerbs.Columns(columns));
+        console.RequireReader();
+    }
+}

@@ -1,0 +1,195 @@
+using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
+using System.Text;
+using RaftAkka.Client;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Wire;
+
+namespace RaftAkka.Persistence.Queries;
+
+/// <summary>
+/// Reads and administers the projections of a journal, wherever they run. A method that takes a name throws a
+/// <see cref="KeyNotFoundException"/> if the journal has no such projection. All methods throw a <see
+/// cref="RaftClientException"/> if no majority answers, or if the call is not permitted.
+/// </summary>
+public class ProjectionClient
+{
+    private readonly Func<JournalClient> _journal;
+
+    internal ProjectionClient(Func<JournalClient> journal) => _journal = journal;
+
+    internal JournalClient Journal => _journal();
+
+    /// <summary>All projections, in the order of their names.</summary>
+    public async Task<IReadOnlyList<ProjectionStatus>> ListAsync(
+        CancellationToken cancellationToken = default)
+    {
+        var all = new List<ProjectionStatus>();
+        await foreach (var (key, _) in PairsAsync(null, default, cancellationToken).ConfigureAwait(false))
+            if (await ReadAsync(key, cancellationToken).ConfigureAwait(false) is { } progress)
+                all.Add(StatusOf(Encoding.UTF8.GetString(key), progress));
+        return all;
+    }
+
+    /// <summary>How far a projection has got.</summary>
+    public async Task<ProjectionStatus> GetStatusAsync(
+        string name, CancellationToken cancellationToken = default)
+    {
+        var key = await KeyAsync(name, cancellationToken).ConfigureAwait(false);
+        var progress = await ReadAsync(key, cancellationToken).ConfigureAwait(false);
+        return StatusOf(name, progress ?? throw Unknown(name));
+    }
+
+    /// <summary>One total of a projection; 0 if nothing was added to it.</summary>
+    public async Task<decimal> GetTotalAsync(
+        string name, string key, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        ArgumentNullException.ThrowIfNull(key);
+        var wanted = Packer.Name(key, "key", JournalLimits.IdBytesMax);
+        var first = PairsAsync(name, EffectKind.Add, cancellationToken, wanted);
+        await foreach (var pair in first.ConfigureAwait(false))
+            return pair.Key.SequenceEqual(wanted) ? ProjectionEffect.AmountOf(pair.Value) : 0;
+        return 0;
+    }
+
+    /// <summary>All totals of a projection. Up to 1 MiB of them are from the same moment.</summary>
+    public async Task<IReadOnlyDictionary<string, decimal>> GetTotalsAsync(
+        string name, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        var totals = new SortedDictionary<string, decimal>(StringComparer.Ordinal);
+        var all = PairsAsync(name, EffectKind.Add, cancellationToken);
+        await foreach (var (key, value) in all.ConfigureAwait(false))
+            totals[Encoding.UTF8.GetString(key)] = ProjectionEffect.AmountOf(value);
+        return totals;
+    }
+
+    /// <summary>The events that a projection has skipped since its last reset, id by id.</summary>
+    public IAsyncEnumerable<SkippedEvent> GetSkippedAsync(
+        string name, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        return PairsAsync(name, EffectKind.Skip, cancellationToken).Select(pair =>
+        {
+            var value = new Unpacker(pair.Value);
+            return new SkippedEvent(
+                Encoding.UTF8.GetString(pair.Key.AsSpan(2..^8)),
+                BinaryPrimitives.ReadInt64BigEndian(pair.Key.AsSpan(^8)), value.Number(),
+                new DateTimeOffset(value.Number(), TimeSpan.Zero), value.Text());
+        });
+    }
+
+    /// <summary>
+    /// Pauses a projection, also across restarts. Its workers then read and store nothing, but a handler may
+    /// still get some events that were read before. Safe to repeat.
+    /// </summary>
+    public Task PauseAsync(string name, CancellationToken cancellationToken = default) =>
+        ChangeAsync(CallKind.PauseProjection, name, 1, cancellationToken);
+
+    /// <summary>Lets a paused projection continue. Safe to repeat.</summary>
+    public Task ResumeAsync(string name, CancellationToken cancellationToken = default) =>
+        ChangeAsync(CallKind.PauseProjection, name, 0, cancellationToken);
+
+    /// <summary>
+    /// Lets a projection begin again, and deletes its totals and its records of skipped events. The events
+    /// that it has emitted stay, so it emits them a second time. A paused projection stays paused.
+    /// </summary>
+    /// <param name="name">The projection's name.</param>
+    /// <param name="afterOffset">It begins after it; <see cref="long.MaxValue"/> for the end.</param>
+    /// <param name="cancellationToken">Ends the call unless it was sent.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The journal has no such offset.</exception>
+    public Task ResetAsync(string name, long afterOffset = 0, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(afterOffset);
+        return ChangeAsync(CallKind.ResetProjection, name, afterOffset, cancellationToken);
+    }
+
+    /// <summary>
+    /// Removes all of a projection but its emitted events. A node that still runs it begins it anew.
+    /// </summary>
+    public Task RemoveAsync(string name, CancellationToken cancellationToken = default) =>
+        ChangeAsync(CallKind.RemoveProjection, name, 0, cancellationToken);
+
+    internal static byte[] KeyOf(string name)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        return name.Length is > 0 and <= JournalLimits.ProjectionNameMax
+            && name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.')
+                ? Encoding.ASCII.GetBytes(name)
+                : throw new ArgumentException(
+                    $"The projection's name is '{name}'. Expected 1 to {JournalLimits.ProjectionNameMax} "
+                    + "letters, digits, dots, dashes or underscores.");
+    }
+
+    internal static ProjectionStatus StatusOf(string name, ProjectionProgress progress)
+    {
+        var (record, offset, last, ticks) = progress;
+        return new(
+            name, record.Source == Source.All ? null : Encoding.UTF8.GetString(record.Tag),
+            record.Owners.Length,
+            record.IsPaused, offset, last,
+            TimeSpan.FromTicks(offset == last ? 0 : Math.Max(DateTime.UtcNow.Ticks - ticks, 1)),
+            record.Skipped, record.Deleted,
+            [.. from owner in record.Owners
+                where !owner.Failure.IsEmpty
+                select Encoding.UTF8.GetString(owner.Failure.Span)]);
+    }
+
+    /// <returns>Null if the journal has no such projection.</returns>
+    internal async Task<ProjectionProgress?> ReadAsync(
+        byte[] name, CancellationToken token, int worker = Slices.Count)
+    {
+        var query = new JournalCall(CallKind.ReadProjection, name) { Source = Source.All, Earliest = worker };
+        return ProjectionProgress.Decode(
+            (await Journal.QueryAsync(query.Encode(), token).ConfigureAwait(false)).Span);
+    }
+
+    /// <summary>Ends once this process has tried to register a projection that it has started.</summary>
+    internal virtual Task RegisteredAsync(string name) => Task.CompletedTask;
+
+    private static KeyNotFoundException Unknown(string name) =>
+        new($"The journal has no projection '{name}'. A projection appears when a node first starts it.");
+
+    private async Task<byte[]> KeyAsync(string name, CancellationToken token)
+    {
+        var key = KeyOf(name);
+        await RegisteredAsync(name).WaitAsync(token).ConfigureAwait(false);
+        return key;
+    }
+
+    private async Task ChangeAsync(CallKind kind, string name, long to, CancellationToken token)
+    {
+        var key = await KeyAsync(name, token).ConfigureAwait(false);
+        var command = new JournalCall(kind, key) { Source = Source.All, To = to }.Encode();
+        var result = await Journal.ExecuteAsync(command, token).ConfigureAwait(false);
+        if (result.Status == Status.Gone) throw Unknown(name);
+        if (result.Status == Status.Conflict)
+            throw new ArgumentOutOfRangeException(
+                null, $"The offset {to} is beyond the journal's end, or was lost. Nothing was reset.");
+    }
+
+    // Without a name, the projections themselves. With a key, at most the first pair from there on.
+    private async IAsyncEnumerable<(byte[] Key, byte[] Value)> PairsAsync(
+        string? name, EffectKind kind, [EnumeratorCancellation] CancellationToken token, byte[]? key = null)
+    {
+        if (name is not null) await GetStatusAsync(name, token).ConfigureAwait(false);
+        for (var (from, isFull) = (key ?? [], true); isFull;)
+        {
+            var query = new JournalCall(CallKind.ListProjection, name is null ? [] : KeyOf(name))
+            {
+                Source = Source.All,
+                From = (long)kind,
+                To = key is null ? long.MaxValue : 1,
+                Data = from,
+            }.Encode();
+            var page = await Journal.QueryAsync(query, token).ConfigureAwait(false);
+            var pairs = new List<(byte[] Key, byte[] Value)>();
+            for (var fields = new Unpacker(page.Span); fields.HasMore;)
+                pairs.Add((fields.Bytes().ToArray(), fields.Bytes().ToArray()));
+            foreach (var pair in pairs) yield return pair;
+
+            if (isFull = page.Length >= Page.SliceBytesMax) from = [.. pairs[^1].Key, 0];
+        }
+    }
+}

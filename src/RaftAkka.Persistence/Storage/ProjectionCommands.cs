@@ -1,0 +1,202 @@
+using RaftAkka.Persistence.Wire;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Storage;
+
+/// <summary>
+/// Applies the commands of projections. Only the owner of a worker's slices reads them and stores their
+/// offset. Whatever else changes offsets or slices ends all claims, so an owner's position is never outdated.
+/// </summary>
+internal sealed class ProjectionCommands(
+    IStateWriter state, Counters counters, IdTable ids, EventCommands events, Losses losses, Polls polls)
+{
+    private static readonly Result Gone = new(Status.Gone), Conflict = new(Status.Conflict);
+
+    private readonly Dictionary<byte[], ProjectionRecord>.AlternateLookup<ReadOnlySpan<byte>> _records =
+        NameComparer.NewTable<ProjectionRecord>();
+
+    /// <summary>Reads the projections from the state. Call it before the first command.</summary>
+    public void Load()
+    {
+        var prefix = Keys.Projection([]);
+        using var all = state.Scan(prefix, Keys.EndOf(prefix));
+        while (all.MoveNext()) _records[all.Key[prefix.Length..]] = ProjectionRecord.Decode(all.Value);
+    }
+
+    public ProjectionRecord? OwnedBy(ReadOnlySpan<byte> name, long worker, long token) =>
+        _records.TryGetValue(name, out var record) && record.IsOwner(worker, token) ? record : null;
+
+    public Result Apply(in JournalCall command)
+    {
+        _records.TryGetValue(command.Name, out var record);
+        if (command.Kind == CallKind.RegisterProjection) return Register(command, record);
+
+        return record is null ? Gone : command.Kind switch
+        {
+            CallKind.StoreOffset => Store(command, record),
+            CallKind.ClaimSlices => Claim(command, record),
+            CallKind.PauseProjection when record.IsPaused == command.To > 0 => default,
+            CallKind.PauseProjection =>
+                Replace(command.Name, record.WithoutOwners() with { IsPaused = command.To > 0 }),
+            _ => Reset(command, record),
+        };
+    }
+
+    /// <param name="gap">The new gap.</param>
+    /// <param name="moved">The former offsets of the events behind the gap, in ascending order.</param>
+    public void OnLoss(Gap gap, List<long> moved)
+    {
+        foreach (var (name, record) in _records.Dictionary.ToArray())
+        {
+            long[] offsets = [.. record.Offsets.Select(Move)];
+            Replace(name, record.WithoutOwners() with { Offsets = offsets, HasLoss = true });
+        }
+
+        // An event that was handled under its former offset must not be handled again under its new one.
+        long Move(long offset) => offset <= gap.Survived
+            ? offset
+            : gap.Resumed + (moved.BinarySearch(offset) is var at && at >= 0 ? at + 1 : ~at);
+    }
+
+    /// <summary>Call before an event is deleted, with its entry in the id's index.</summary>
+    public void OnDeleting(ReadOnlySpan<byte> id, ReadOnlySpan<byte> index)
+    {
+        if (_records.Dictionary.Count == 0) return;
+
+        var fields = new Unpacker(index);
+        var (offset, slice) = (fields.Number(), Slices.Of(id));
+
+        // Replacing a value does not disturb the enumeration.
+        foreach (var (name, record) in _records.Dictionary)
+            if (offset > record.Offsets[slice] && (record.Source == Source.All || fields.Contains(record.Tag))
+                && state.Find(new Keys(new byte[Keys.ShortBytes]).Offset(offset)) is { } stored
+                && new PendingEvents(name, record, new Slices(slice, slice + 1)).Selects(offset, stored))
+                Put(name, record with { Deleted = record.Deleted + 1 });
+    }
+
+    /// <summary>The records of skipped events name their id, and may quote the event.</summary>
+    public void OnErased(ReadOnlySpan<byte> id)
+    {
+        foreach (var (name, record) in _records.Dictionary)
+            if (record.Skipped > 0) DeleteAll(Keys.Skipped(name, id));
+    }
+
+    private Result Register(in JournalCall command, ProjectionRecord? record)
+    {
+        if (record is null && _records.Dictionary.Count >= JournalLimits.ProjectionsMax) return Conflict;
+
+        record ??= new ProjectionRecord(command.Data.ToArray(), [], new long[Slices.Count]);
+        if (!command.Data.SequenceEqual(record.Tag) || record.Owners.Length == command.To) return default;
+
+        counters.HasNewKeys = true;
+        return Replace(command.Name, record with { Owners = new SliceOwner[command.To] });
+    }
+
+    private Result Claim(in JournalCall claim, ProjectionRecord record)
+    {
+        if (record.IsPaused || claim.Earliest >= record.Owners.Length
+            || !claim.Data.SequenceEqual(record.Tag))
+            return Gone;
+
+        Replace(claim.Name, record.WithOwner(claim.Earliest, new(claim.Upload)) with { HasLoss = false });
+        var after = record.LowestOffset(Slices.OfWorker(claim.Earliest, record.Owners.Length));
+        return new Result(Status.Done, after, record.HasLoss ? 1 : 0);
+    }
+
+    private Result Store(in JournalCall store, ProjectionRecord record)
+    {
+        if (!record.IsOwner(store.Earliest, store.Upload)) return Gone;
+        if (store.To > counters.LastOffset || !HasNumbersLeft(store.Data)) return Conflict;
+
+        var (skipped, failure) = (record.Skipped, Array.Empty<byte>());
+        using var value = new Packer();
+        for (var effects = new Unpacker(store.Data); effects.HasMore;)
+        {
+            var next = ProjectionEffect.Read(ref effects);
+            switch (next.Kind)
+            {
+                case EffectKind.Emit:
+                    Emit(next.Name, ProjectionEffect.EventOf(next.Value), value.Clear());
+                    break;
+                case EffectKind.Add:
+                    Add(store.Name, next, value);
+                    break;
+                case EffectKind.Skip:
+                    skipped++;
+                    if (ids.Find(next.Name) is not null)
+                        state.Put(Keys.Skipped(store.Name, next.Name, next.SequenceNr), next.Value);
+                    break;
+                default:
+                    failure = next.Value.ToArray();
+                    break;
+            }
+        }
+
+        // After a change of the workers, some of these slices may be further already.
+        long[] offsets = [.. record.Offsets];
+        var (first, end) = Slices.OfWorker(store.Earliest, record.Owners.Length);
+        foreach (ref var offset in offsets.AsSpan(first..end)) offset = Math.Max(offset, store.To);
+        record = record.WithOwner(store.Earliest, new(store.Upload, failure));
+        Put(store.Name, record with { Offsets = offsets, Skipped = skipped });
+        return default;
+    }
+
+    private bool HasNumbersLeft(ReadOnlySpan<byte> data)
+    {
+        for (var effects = new Unpacker(data); effects.HasMore;)
+            if (ProjectionEffect.Read(ref effects) is { Kind: EffectKind.Emit } next
+                && ids.Find(next.Name)?.Highest >= long.MaxValue - JournalLimits.WriteEventsMax)
+                return false;
+        return true;
+    }
+
+    private void Emit(ReadOnlySpan<byte> name, EventFields emitted, Packer numbered)
+    {
+        var id = ids.FindOrAdd(name);
+        losses.BeforeWrite(id);
+        EventFields.Write(numbered, id.Highest + 1, emitted.Tags, emitted.Content);
+        events.Store(name, id, ProjectionEffect.EventOf(numbered.Written), counters.LastOffset + 1);
+    }
+
+    private void Add(ReadOnlySpan<byte> name, ProjectionEffect add, Packer value)
+    {
+        byte[] key = [.. Keys.Totals(name), .. add.Name];
+        var amount = ProjectionEffect.AmountOf(add.Value);
+        if (state.Find(key) is { } total) amount += ProjectionEffect.AmountOf(total);
+        amount = Math.Clamp(amount, -ProjectionEffect.TotalMax, ProjectionEffect.TotalMax);
+        state.Put(key, ProjectionEffect.WriteAmount(value, amount));
+    }
+
+    private Result Reset(in JournalCall reset, ProjectionRecord record)
+    {
+        var offset = reset.To == long.MaxValue ? counters.LastOffset : reset.To;
+        if (offset > counters.LastOffset
+            || counters.Gaps.All.Any(gap => offset > gap.Survived && offset < gap.Resumed))
+            return Conflict;
+
+        DeleteAll(Keys.Totals(reset.Name));
+        DeleteAll(Keys.Skipped(reset.Name));
+        long[] offsets = [.. Enumerable.Repeat(offset, Slices.Count)];
+        var owners = new SliceOwner[record.Owners.Length];
+        Replace(reset.Name, new(record.Tag, owners, offsets) { IsPaused = record.IsPaused });
+        if (reset.Kind == CallKind.RemoveProjection && _records.Remove(reset.Name))
+            state.Delete(Keys.Projection(reset.Name));
+        return default;
+    }
+
+    // The polls of former owners end at once.
+    private Result Replace(ReadOnlySpan<byte> name, ProjectionRecord record)
+    {
+        Put(name, record);
+        polls.Wake(record.Source, record.Tag, counters.LastOffset + 1);
+        return default;
+    }
+
+    private void Put(ReadOnlySpan<byte> name, ProjectionRecord record)
+    {
+        using var fields = new Packer();
+        state.Put(Keys.Projection(name), (_records[name] = record).WriteTo(fields).Written);
+    }
+
+    private void DeleteAll(byte[] prefix) => state.DeleteRange(prefix, Keys.EndOf(prefix));
+}

@@ -1,0 +1,182 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Sockets;
+using Akka.Actor;
+using Akka.Hosting;
+using Akka.Persistence.Query;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using RaftAkka.Cluster.Projections;
+using RaftAkka.Persistence;
+using RaftAkka.Settings;
+using RaftAkka.Testing;
+using RaftAkka.Testing.Disks;
+using RaftAkka.TestKit;
+using static RaftAkka.Cluster.Tests.Projections.ProjectingApplication;
+
+namespace RaftAkka.Cluster.Tests.Projections;
+
+/// <summary>Projections across restarts, versions and nodes.</summary>
+public sealed class DeployedProjectionTests : IDisposable
+{
+    private const string InCluster = """
+        akka.actor.provider = cluster
+        akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
+        akka.cluster { gossip-interval = 50ms, leader-actions-interval = 50ms }
+        akka.cluster.periodic-tasks-initial-delay = 0s
+        akka.cluster.sharding { retry-interval = 100ms, rebalance-interval = 200ms }
+        akka.cluster.sharding.distributed-data.durable.keys = []
+        akka.cluster.sharding.least-shard-allocation-strategy.rebalance-absolute-limit = 8
+        akka.cluster.sharding.least-shard-allocation-strategy.rebalance-relative-limit = 1
+        """;
+
+    private readonly TempFolder _folder = new();
+    private readonly string _members = $"members = [{{ id = n1, address = \"127.0.0.1:{FreePort()}\" }}]";
+
+    private string Server => $"{At(_folder["n1"])}id = n1, {_members}";
+
+    [Fact]
+    public async Task Sharding_spreads_the_workers_while_their_number_changes_and_a_node_leaves()
+    {
+        var nodes = new ConcurrentDictionary<string, bool>();
+        await using var old = new ProjectingApplication(Server, InCluster);
+        await using var client = new ProjectingApplication(_members, InCluster);
+        Join(old, workers: 2);
+        await old.WriteNumbersAsync("s", ids: 12, first: 1, count: 2);
+        await old.AssertCopiedAsync("s", ids: 12, count: 2);
+
+        Join(client, workers: 5);
+        var count = 2;
+        await Within.Eventually("the new node has workers", async () =>
+        {
+            await old.WriteNumbersAsync("s", ids: 12, first: ++count, count: 1);
+            return nodes.Count;
+        }, seen => seen == 2);
+        var leaving = CoordinatedShutdown.Get(client.System).Run(CoordinatedShutdown.ClrExitReason.Instance);
+        await old.WriteNumbersAsync("s", ids: 12, first: count + 1, count: 3);
+        await leaving;
+
+        await old.AssertCopiedAsync("s", ids: 12, count + 3);
+        Assert.Equal(5, (await old.Projections.GetStatusAsync("s")).Workers);
+
+        void Join(ProjectingApplication node, int workers)
+        {
+            var cluster = Akka.Cluster.Cluster.Get(node.System);
+            cluster.Join(Akka.Cluster.Cluster.Get(old.System).SelfAddress);
+            node.Projections.Start("s", (envelope, context) =>
+            {
+                nodes[$"{cluster.SelfAddress}"] = true;
+                return Copy(envelope, context);
+            }, new() { Tag = "s", Workers = workers });
+        }
+    }
+
+    [Fact]
+    public async Task A_replaced_worker_stores_nothing_and_a_changed_tag_is_refused()
+    {
+        TaskCompletionSource entered = new(), released = new();
+        await using var first = new ProjectingApplication(Server);
+        await using var second = new ProjectingApplication(_members);
+        await using var changed = new ProjectingApplication(_members);
+        first.Projections.Start("r", async (_, context) =>
+        {
+            entered.TrySetResult();
+            await released.Task;
+            context.Add("count", 100);
+        }, new() { Tag = "r", Workers = 1 });
+        await first.WriteNumbersAsync("r", ids: 1, first: 1, count: 1);
+        await entered.Task.WaitAsync(Within.Deadline);
+
+        second.Projections.Start("r", Copy, new() { Tag = "r", Workers = 1 });
+        await second.Projections.WaitForEndAsync("r");
+        released.SetResult();
+        changed.Projections.Start("r", Copy, new() { Workers = 3 });
+        var health = await Within.Eventually(
+            "the node has its answer", () => changed.Projections.CheckHealthAsync("r"),
+            seen => seen.Status != HealthStatus.Degraded);
+        await first.WriteNumbersAsync("r", ids: 1, first: 2, count: 2);
+
+        await second.AssertCopiedAsync("r", ids: 1, count: 3);
+        Assert.Equal(HealthStatus.Unhealthy, health.Status);
+        Assert.Contains("offsets for the tag 'r', and this node wants all events", health.Description);
+        Assert.Equal(1, (await first.Projections.GetStatusAsync("r")).Workers);
+    }
+
+    [Fact]
+    public async Task A_projection_from_hocon_continues_with_hosting_and_injected_services()
+    {
+        var section = $"akka.raft-projections.h.handler = \"{typeof(Counting).AssemblyQualifiedName}\"";
+        await using (var plain = new ProjectingApplication(At(_folder["n1"]), section))
+        {
+            await plain.WriteNumbersAsync("h", ids: 3, first: 1, count: 2);
+            await plain.AssertCopiedAsync("h", ids: 3, count: 2);
+            await plain.Projections.PauseAsync("h");
+            await plain.WriteAsync("h0", "h", 3);
+        }
+
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        var seen = new ConcurrentQueue<object>();
+        builder.Services.AddLogging().AddScoped(_ => seen).AddHealthChecks();
+        builder.Services.AddAkka("shop", akka => akka
+            .AddHocon("akka { loglevel = OFF, stdout-loglevel = OFF }", HoconAddMode.Prepend)
+            .WithProjection<Counting>("h", options => options.Workers = 3)
+            .WithRaftPersistence(_folder["n1"]));
+        using var host = builder.Build();
+        await host.StartAsync();
+        var projections = RaftProjections.Get(host.Services.GetRequiredService<ActorSystem>());
+        await projections.ResumeAsync("h");
+        await projections.WaitForEndAsync("h");
+
+        var report = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
+        Assert.Equal(HealthStatus.Healthy, report.Entries["raft-projection-h"].Status);
+        Assert.Equal([3], seen);
+        Assert.Equal(7, await projections.GetTotalAsync("h", "count"));
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task The_test_kit_runs_a_projection_to_its_end()
+    {
+        await using var application = new ProjectingApplication(JournalTestKit.Config());
+        application.Projections.Start("k", Copy);
+        await application.WriteNumbersAsync("k", ids: 2, first: 1, count: 2);
+
+        await JournalTestKit.Get(application.System).RunProjectionAsync("k");
+
+        Assert.Equal(4, await application.Projections.GetTotalAsync("k", "count"));
+    }
+
+    [Fact]
+    public async Task Mistakes_in_hocon_are_listed()
+    {
+        var system = ActorSystem.Create("shop", """
+            akka { loglevel = OFF, stdout-loglevel = OFF }
+            akka.raft-projections.sales { handler = "No.Such", worker = 2, on-failure = ignore, attempts = 0 }
+            """);
+
+        var mistakes = Assert.Throws<RaftConfigurationException>(() => RaftProjections.Get(system)).Mistakes;
+        await system.Terminate();
+
+        Assert.Equal(4, mistakes.Count);
+        Assert.Contains("Did you mean akka.raft-projections.sales.workers?", mistakes[0]);
+    }
+
+    public void Dispose() => _folder.Dispose();
+
+    private static int FreePort()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        return ((IPEndPoint)listener.LocalEndpoint).Port;
+    }
+
+    internal sealed class Counting(ConcurrentQueue<object>? seen = null) : IProjectionHandler
+    {
+        public Task HandleAsync(EventEnvelope envelope, ProjectionContext context)
+        {
+            seen?.Enqueue(envelope.Event);
+            return Copy(envelope, context);
+        }
+    }
+}

@@ -1,0 +1,215 @@
+using System.Text;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Event;
+using Akka.Persistence;
+using Akka.Persistence.Journal;
+using Akka.Persistence.Query;
+using RaftAkka.Client;
+using RaftAkka.Cluster.Projections;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Queries;
+using RaftAkka.Persistence.Storage;
+using RaftAkka.Persistence.Wire;
+using RaftAkka.Protocol;
+using RaftAkka.TestKit;
+using Xunit.Abstractions;
+
+namespace RaftAkka.Cluster.Tests.Projections;
+
+/// <summary>
+/// The real workers against simulated servers, under all faults. Workers crash, stall, fail and replace each
+/// other, while their number changes. JOURNAL_SEEDS sets the number of seeds.
+/// </summary>
+public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDisposable
+{
+    private const string ExactlyOnce = "each event is emitted and counted once, in order";
+
+    private static readonly string[] Ids = ["a", "b", "e"];   // In the slices 300, 485 and 736.
+    private static readonly byte[] Name = "copy"u8.ToArray();
+
+    // Only for its serializers.
+    private readonly ActorSystem _system = ActorSystem.Create(
+        "simulated", "akka { loglevel = OFF, stdout-loglevel = OFF }");
+    private long _checked;
+
+    public enum PlantedBug { None, IgnoresTheOwner, StoresInTwoCommands }
+
+    private Payloads Payloads => new((ExtendedActorSystem)_system, null);
+
+    [Fact]
+    public void Emitted_events_and_totals_are_exact()
+    {
+        var seeds =
+            int.TryParse(Environment.GetEnvironmentVariable("JOURNAL_SEEDS"), out var count) ? count : 3;
+
+        var report = Run(seeds, PlantedBug.None);
+
+        output.WriteLine($"{report}, {_checked} checked");
+        Assert.True(report.Elections > seeds && _checked > 20 * seeds);
+    }
+
+    [Theory, InlineData(PlantedBug.IgnoresTheOwner), InlineData(PlantedBug.StoresInTwoCommands)]
+    public void The_simulator_catches_a_planted_bug(PlantedBug bug)
+    {
+        var broken = Assert.Throws<BrokenPromiseException>(() => Run(20, bug));
+
+        output.WriteLine(broken.Message[..300]);
+        Assert.Contains(ExactlyOnce, broken.Message);
+    }
+
+    [Fact]
+    public void An_idle_worker_sends_no_command() => Simulator.Run(
+        () => new JournalMachine(),
+        cluster => cluster.AddUsers(1, async user =>
+        {
+            await AdministerAsync(user, workers: 1, pauses: false);
+            var servers = new BuggyServers(user.Client, PlantedBug.None, []);
+            await WorkAsync(user, servers, worker: 0, TimeSpan.FromSeconds(25));
+            cluster.Require("the worker only claims", servers.Commands == 1, $"{servers.Commands} commands");
+        }),
+        new SimulationOptions { Seeds = 1, Servers = 1, Faults = SimulatedFaults.None });
+
+    public void Dispose() => _system.Dispose();
+
+    private SimulationReport Run(int seeds, PlantedBug bug) => Simulator.Run(
+        () => new JournalMachine(),
+        cluster =>
+        {
+            var claims = new Dictionary<long, long>();
+            cluster.AddUsers(1, WriteAsync);
+            cluster.AddUsers(1, async user =>
+            {
+                await AdministerAsync(user, workers: user.Pick(1, 2, 3), pauses: user.Random.Next(4) == 0);
+                await user.DelayAsync(TimeSpan.FromSeconds(2 * user.Random.NextDouble()), user.Stopping);
+            });
+            cluster.AddUsers(3, user => WorkAsync(
+                user, new BuggyServers(user.Client, bug, claims), worker: user.Pick(0, 0, 1, 2),
+                life: TimeSpan.FromSeconds(2 * user.Random.NextDouble())));
+            Array.ForEach(Ids, id => cluster.AddUsers(1, user => CheckAsync(user, id, cluster)));
+        },
+        new SimulationOptions { Seeds = seeds, Workers = 1 });
+
+    // An event's payload is its sequence number.
+    private async Task WriteAsync(SimulatedUser user)
+    {
+        var (journal, id) = (new JournalClient(user.Client), user.Pick(Ids));
+        var highest = (await ReadAsync(journal, id, long.MaxValue)).Head;
+        using var events = new Packer();
+        new EventEncoder(Payloads, user.Clock.GetUtcNow).Write(
+            events,
+            from number in (long[])[highest + 1, highest + 2, highest + 3]
+            select new Persistent(new Tagged(number, ["t"]), number, id));
+        var write = new JournalCall(CallKind.Write, [(byte)id[0]]) { From = highest, Data = events.Written };
+        await journal.ExecuteAsync(write.Encode(), default);
+    }
+
+    private static async Task AdministerAsync(SimulatedUser user, int workers, bool pauses)
+    {
+        var client = new ProjectionClient(() => new JournalClient(user.Client));
+        var register = new JournalCall(CallKind.RegisterProjection, Name)
+        {
+            Source = Source.All,
+            To = workers,
+            Data = "t"u8,
+        };
+        await client.Journal.ExecuteAsync(register.Encode(), default);
+        if (pauses) await client.PauseAsync("copy");
+        await client.ResumeAsync("copy");
+    }
+
+    private async Task WorkAsync(SimulatedUser user, IRaftClient servers, int worker, TimeSpan life)
+    {
+        var plan = new ProjectionPlan(
+            "copy", new() { Tag = "t" }, () => (new Copier(user), null),
+            new(() => new JournalClient(servers)),
+            Payloads, EventAdapters.Create((ExtendedActorSystem)_system, Config.Empty), NoLogger.Instance)
+        {
+            Clock = user.Clock,
+            Random = user.Random,
+            DelayAsync = user.DelayAsync,
+        };
+        using var crash = new CancellationTokenSource(life, user.Clock);
+        try
+        {
+            await new ProjectionWorker(plan, worker).RunAsync(crash.Token);
+        }
+        catch (Exception) when (crash.IsCancellationRequested)
+        {
+            return;   // The next round is its successor.
+        }
+    }
+
+    private async Task CheckAsync(SimulatedUser user, string id, SimulatedCluster<JournalMachine> cluster)
+    {
+        var client = new ProjectionClient(() => new JournalClient(user.Client));
+        if (await client.ReadAsync(Name, default) is not { } progress) return;
+
+        var handled = (await ReadAsync(client.Journal, id, 0)).ReadItems().Count(
+            item => item.Position <= progress.Offset);
+        var before = await client.GetTotalAsync("copy", id);
+        var copies = (await ReadAsync(client.Journal, $"copy-{id}", 0)).ReadItems()
+            .Select(item => (long)new EventDecoder(Payloads).Read(item.Bytes.Span).Payload).ToList();
+        var after = await client.GetTotalAsync("copy", id);
+
+        cluster.Require(
+            ExactlyOnce,
+            copies.Index().All(copy => copy.Item == copy.Index + 1)
+                && handled <= before && before <= copies.Count && copies.Count <= after,
+            $"{id}: {handled} handled, totals {before} and {after}, copies {string.Join(' ', copies)}");
+        _checked += copies.Count;
+        await user.DelayAsync(TimeSpan.FromMilliseconds(500), user.Stopping);
+    }
+
+    private static Task<Page> ReadAsync(JournalClient journal, string id, long after) =>
+        journal.ReadAsync(Source.Id, Encoding.UTF8.GetBytes(id), after, long.MaxValue, default);
+
+    private sealed class Copier(SimulatedUser user) : IProjectionHandler
+    {
+        public async Task HandleAsync(EventEnvelope envelope, ProjectionContext context)
+        {
+            context.Emit($"copy-{envelope.PersistenceId}", envelope.Event);
+            context.Add(envelope.PersistenceId, 1);
+            if (user.Random.Next(20) == 0)
+                await user.DelayAsync(TimeSpan.FromSeconds(0.5), context.CancellationToken);
+            if (user.Random.Next(30) == 0) throw new IOException("The handler fails.");
+        }
+    }
+
+    /// <summary>Changes the commands of workers, as if the servers or the workers had a bug.</summary>
+    private sealed class BuggyServers(IRaftClient servers, PlantedBug bug, Dictionary<long, long> claims)
+        : IRaftClient
+    {
+        public int Commands { get; private set; }
+
+        public async Task<ReadOnlyMemory<byte>> ExecuteAsync(
+            ReadOnlyMemory<byte> command, TimeSpan? timeout = null,
+            CancellationToken cancellationToken = default)
+        {
+            Commands++;
+            var call = JournalCall.Decode(command.Span);
+            if (call.Kind == CallKind.ClaimSlices) claims[call.Earliest] = call.Upload;
+            byte[][] steps = (call.Kind, bug) switch
+            {
+                (CallKind.StoreOffset, PlantedBug.IgnoresTheOwner) =>
+                    [(call with { Upload = claims[call.Earliest] }).Encode()],
+                (CallKind.StoreOffset, PlantedBug.StoresInTwoCommands) =>
+                    [(call with { To = 0 }).Encode(), (call with { Data = [] }).Encode()],
+                _ => [command.ToArray()],
+            };
+            ReadOnlyMemory<byte> result = default;
+            foreach (var step in steps) result = await servers.ExecuteAsync(step, timeout, cancellationToken);
+            return result;
+        }
+
+        public Task<ReadOnlyMemory<byte>> QueryAsync(
+            ReadOnlyMemory<byte> query, ReadConsistency consistency, TimeSpan? timeout = null,
+            CancellationToken cancellationToken = default) =>
+            servers.QueryAsync(query, consistency, timeout, cancellationToken);
+
+        public Task<ReadOnlyMemory<byte>> LongPollAsync(
+            ReadOnlyMemory<byte> query, ReadConsistency consistency = ReadConsistency.Linearizable,
+            CancellationToken cancellationToken = default) =>
+            servers.LongPollAsync(query, consistency, cancellationToken);
+    }
+}

@@ -1,0 +1,59 @@
+using Akka.Persistence.Journal;
+using RaftAkka.Persistence.Tests.Plugins;
+using RaftAkka.Persistence.Wire;
+using RaftAkka.Testing.Disks;
+using RaftAkka.Tool.Up;
+
+namespace RaftAkka.Persistence.Tests.Tool;
+
+public sealed class ProjectionVerbsTests
+{
+    [Fact]
+    public async Task The_verbs_show_pause_reset_and_remove_a_projection()
+    {
+        using var folder = new TempFolder();
+        var address = $"127.0.0.1:{FreePorts.Find(1)[0]}";
+        await using var application = DiaryApplication.Start(
+            DiaryApplication.At(folder["n1"])
+            + $"id = n1, members = [{{ id = n1, address = \"{address}\" }}]");
+        var tool = new JournalTool("--seed", address);
+        await application.WriteAsync("a", new Tagged(1, ["t"]), new Tagged(2, ["t"]));
+        foreach (var command in SkipTheFirstEvent()) await application.Client.ExecuteAsync(command);
+
+        Assert.Matches("^sales\tt\tfailing\t1\t1\t[0-9.]+\t1\t0\tno database$", await LineAsync("list"));
+        Assert.Matches("^1\ta\t1\t0001[^\t]+\tbad\\\\n$", await LineAsync("skipped", "sales"));
+        Assert.Equal("""{"key":"tea","total":2.50}""", await LineAsync("totals", "sales", "--json"));
+        Assert.Equal("The projection 'sales' is paused.", await LineAsync("pause", "sales"));
+        await LineAsync("reset", "sales", "--after", "end");
+        Assert.Equal("sales\tt\tpaused\t1\t2\t0\t0\t0\t", await LineAsync("list"));
+        await LineAsync("resume", "sales");
+        Assert.Contains("\"state\":\"current\"", await LineAsync("list", "--json"));
+
+        await tool.FailsAsync(1, "beyond the journal's end", "projections", "reset", "sales", "--after", "3");
+        await tool.FailsAsync(2, "invalid --after", "projections", "reset", "sales", "--after", "soon");
+        await LineAsync("remove", "sales");
+        await tool.FailsAsync(1, "has no projection 'sales'", "projections", "pause", "sales");
+
+        async Task<string> LineAsync(params string[] words) =>
+            Assert.Single(await tool.LinesAsync(["projections", .. words]));
+    }
+
+    private static byte[][] SkipTheFirstEvent()
+    {
+        using Packer effects = new(), value = new();
+        new ProjectionEffect(EffectKind.Skip, "a"u8, value.Number(1).Number(0).Text("bad\n").Written, 1)
+            .WriteTo(effects);
+        new ProjectionEffect(EffectKind.Add, "tea"u8, ProjectionEffect.WriteAmount(value, 2.50m))
+            .WriteTo(effects);
+        new ProjectionEffect(EffectKind.Fail, [], "no database"u8).WriteTo(effects);
+        return
+        [
+            Call(CallKind.RegisterProjection, "t"u8), Call(CallKind.ClaimSlices, "t"u8),
+            Call(CallKind.StoreOffset, effects.Written),
+        ];
+
+        static byte[] Call(CallKind kind, ReadOnlySpan<byte> data) =>
+            new JournalCall(kind, "sales"u8) { Source = Source.All, To = 1, Upload = 1, Data = data }
+                .Encode();
+    }
+}
