@@ -114,12 +114,10 @@ public class ProjectionClient
     internal static byte[] KeyOf(string name)
     {
         ArgumentNullException.ThrowIfNull(name);
-        return name.Length is > 0 and <= JournalLimits.ProjectionNameMax
-            && name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.')
-                ? Encoding.ASCII.GetBytes(name)
-                : throw new ArgumentException(
-                    $"The projection's name is '{name}'. Expected 1 to {JournalLimits.ProjectionNameMax} "
-                    + "letters, digits, dots, dashes or underscores.");
+        var key = Encoding.UTF8.GetBytes(name);
+        return ProjectionRecord.IsName(key) ? key : throw new ArgumentException(
+            $"The projection's name is '{name}'. Expected 1 to {JournalLimits.ProjectionNameMax} "
+            + "letters, digits, dots, dashes or underscores.");
     }
 
     internal static ProjectionStatus StatusOf(string name, ProjectionProgress progress)

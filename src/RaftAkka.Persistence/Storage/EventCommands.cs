@@ -54,7 +54,7 @@ internal sealed class EventCommands(IStateWriter state, Counters counters, IdTab
     /// <summary>
     /// Deletes from the lowest number upwards, so each step leaves the state of a smaller delete.
     /// </summary>
-    public Result Delete(in JournalCall delete, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> onDeleting)
+    public Result Delete(in JournalCall delete, Action<ReadOnlySpan<byte>> onDeleting)
     {
         if (ids.Find(delete.Name) is not { } id) return default;
 
@@ -66,7 +66,7 @@ internal sealed class EventCommands(IStateWriter state, Counters counters, IdTab
         using (var events = id.Record.ScanEvents(state, 0, to))
             while (events.MoveNext())
             {
-                onDeleting(delete.Name, events.Value);
+                onDeleting(events.Value);
                 deleted += DeleteEvent(events.Key, events.Value);
                 if (deleted < JournalLimits.DeleteKeysMax) continue;
 

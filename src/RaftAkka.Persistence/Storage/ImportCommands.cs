@@ -68,9 +68,13 @@ internal sealed class ImportCommands(
     /// <summary>An import keeps the offsets, so the state of projections stays valid as it is.</summary>
     public Result ImportProjections(in JournalCall import)
     {
-        if (!IsUnfinished) return new Result(Status.Conflict);
+        // A projection beyond the end would skip later events.
+        var pairs = ProjectionPairs.Decode(import.Data);
+        if (!IsUnfinished || pairs.Exists(pair => pair.Key.StartsWith(Keys.Projection([]))
+            && ProjectionRecord.Decode(pair.Value).Offsets.Max() > counters.LastOffset))
+            return new Result(Status.Conflict);
 
-        foreach (var (key, value) in ProjectionPairs.Decode(import.Data)) state.Put(key, value);
+        foreach (var (key, value) in pairs) state.Put(key, value);
         counters.HasNewKeys = true;
         return default;
     }

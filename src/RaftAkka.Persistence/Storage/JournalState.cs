@@ -61,7 +61,7 @@ internal sealed class JournalState
             CallKind.Write when command.Reminders.IsEmpty => _events.Write(command),
             CallKind.Write or CallKind.ChangeReminders => _reminders.Change(command, now),
             CallKind.ClaimReminders => _reminders.Claim(command, now),
-            CallKind.DeleteEvents => _events.Delete(command, Projections.OnDeleting),
+            CallKind.DeleteEvents => Projections.DeleteEvents(command),
             CallKind.Advance => _events.Advance(command),
             CallKind.Stage => _snapshots.Stage(command, now),
             CallKind.SaveSnapshot => _snapshots.Save(command),

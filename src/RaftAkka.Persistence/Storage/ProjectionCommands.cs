@@ -58,20 +58,24 @@ internal sealed class ProjectionCommands(
             : gap.Resumed + (moved.BinarySearch(offset) is var at && at >= 0 ? at + 1 : ~at);
     }
 
-    /// <summary>Call before an event is deleted, with its entry in the id's index.</summary>
-    public void OnDeleting(ReadOnlySpan<byte> id, ReadOnlySpan<byte> index)
+    /// <summary>Deletes events, and counts those that a projection has yet to handle.</summary>
+    public Result DeleteEvents(in JournalCall delete)
     {
-        if (_records.Dictionary.Count == 0) return;
-
-        var fields = new Unpacker(index);
-        var (offset, slice) = (fields.Number(), Slices.Of(id));
-
-        // Replacing a value does not disturb the enumeration.
-        foreach (var (name, record) in _records.Dictionary)
-            if (offset > record.Offsets[slice] && (record.Source == Source.All || fields.Contains(record.Tag))
-                && state.Find(new Keys(new byte[Keys.ShortBytes]).Offset(offset)) is { } stored
-                && new PendingEvents(name, record, new Slices(slice, slice + 1)).Selects(offset, stored))
-                Put(name, record with { Deleted = record.Deleted + 1 });
+        var (all, slice) = (_records.Dictionary.ToArray(), Slices.Of(delete.Name));
+        var missed = new int[all.Length];
+        var result = events.Delete(delete, index =>
+        {
+            var fields = new Unpacker(index);
+            var offset = fields.Number();
+            foreach (var (at, (name, record)) in all.Index())
+                if (offset > record.Offsets[slice] && (record.Tag is [] || fields.Contains(record.Tag))
+                    && state.Find(new Keys(new byte[Keys.ShortBytes]).Offset(offset)) is { } stored
+                    && new PendingEvents(name, record, new Slices(slice, slice + 1)).Selects(offset, stored))
+                    missed[at]++;
+        });
+        foreach (var ((name, record), count) in all.Zip(missed))
+            if (count > 0) Put(name, record with { Deleted = record.Deleted + count });
+        return result;
     }
 
     /// <summary>The records of skipped events name their id, and may quote the event.</summary>

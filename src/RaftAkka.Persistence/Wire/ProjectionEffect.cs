@@ -1,3 +1,5 @@
+using System.Text.Unicode;
+
 namespace RaftAkka.Persistence.Wire;
 
 /// <summary>The kinds of <see cref="ProjectionEffect"/>. The numbers are part of the format.</summary>
@@ -66,8 +68,8 @@ internal readonly ref struct ProjectionEffect(
     /// <exception cref="InvalidDataException">The command of a projection is invalid.</exception>
     public static void Check(in JournalCall command)
     {
-        if (command.Name.Length is 0 or > JournalLimits.ProjectionNameMax)
-            throw new InvalidDataException($"a projection's name has {command.Name.Length} bytes");
+        if (!ProjectionRecord.IsName(command.Name))
+            throw new InvalidDataException("a projection's name is empty, too long, or has other characters");
         if (command.Kind == CallKind.RegisterProjection && command.To is 0 or > Slices.Count)
             throw new InvalidDataException($"a projection has {command.To} workers; expected 1 to 1024");
         if (command.Kind != CallKind.StoreOffset) return;
@@ -76,6 +78,7 @@ internal readonly ref struct ProjectionEffect(
         for (var effects = new Unpacker(command.Data); effects.HasMore;)
         {
             var next = Read(ref effects);
+            if (!Utf8.IsValid(next.Name)) throw new InvalidDataException("an id or a key is no UTF-8");
             if (next.Kind == EffectKind.Emit) EventOf(next.Value).CheckTags();
             else if (next.Kind == EffectKind.Add) AmountOf(next.Value);
             else if (next.Value.Length > JournalLimits.FailureBytesMax)

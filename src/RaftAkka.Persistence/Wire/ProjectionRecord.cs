@@ -1,3 +1,5 @@
+using System.Buffers;
+
 namespace RaftAkka.Persistence.Wire;
 
 /// <summary>Who owns one worker's slices.</summary>
@@ -14,6 +16,9 @@ internal readonly record struct SliceOwner(long Token, ReadOnlyMemory<byte> Fail
 /// <param name="Offsets">For each slice, the offset up to which its events are handled.</param>
 internal sealed record ProjectionRecord(byte[] Tag, SliceOwner[] Owners, long[] Offsets)
 {
+    private static readonly SearchValues<byte> NameBytes =
+        SearchValues.Create("-.0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz"u8);
+
     public bool IsPaused { get; init; }
 
     /// <summary>Whether the journal has lost events, and no worker has been told yet.</summary>
@@ -26,6 +31,10 @@ internal sealed record ProjectionRecord(byte[] Tag, SliceOwner[] Owners, long[] 
 
     public Source Source => Tag.Length == 0 ? Source.All : Source.Tag;
 
+    /// <summary>Whether bytes are a valid name: letters, digits, dots, dashes or underscores.</summary>
+    public static bool IsName(ReadOnlySpan<byte> name) =>
+        name.Length is > 0 and <= JournalLimits.ProjectionNameMax && !name.ContainsAnyExcept(NameBytes);
+
     /// <summary>The writer of the events that a projection emits.</summary>
     public static byte[] WriterOf(ReadOnlySpan<byte> name) => [.. "projection:"u8, .. name];
 
@@ -33,7 +42,8 @@ internal sealed record ProjectionRecord(byte[] Tag, SliceOwner[] Owners, long[] 
     {
         var fields = new Unpacker(bytes);
         var record = new ProjectionRecord(
-            fields.Bytes().ToArray(), new SliceOwner[fields.Number(Slices.Count)], new long[Slices.Count])
+            fields.Bytes(JournalLimits.TagBytesMax).ToArray(), new SliceOwner[fields.Number(Slices.Count)],
+            new long[Slices.Count])
         {
             IsPaused = fields.Number() > 0,
             HasLoss = fields.Number() > 0,
@@ -41,7 +51,7 @@ internal sealed record ProjectionRecord(byte[] Tag, SliceOwner[] Owners, long[] 
             Deleted = fields.Number(),
         };
         foreach (ref var owner in record.Owners.AsSpan())
-            owner = new(fields.Number(), fields.Bytes().ToArray());
+            owner = new(fields.Number(), fields.Bytes(JournalLimits.FailureBytesMax).ToArray());
         while (fields.HasMore) record.Offsets.AsSpan((int)fields.Number(Slices.Count)).Fill(fields.Number());
         return record;
     }

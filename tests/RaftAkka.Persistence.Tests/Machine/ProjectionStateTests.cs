@@ -76,6 +76,22 @@ public sealed class ProjectionStateTests : IDisposable
     }
 
     [Fact]
+    public async Task An_imported_projection_continues_unless_it_is_beyond_the_end()
+    {
+        _journal.Apply(new JournalCall(CallKind.Import, []) { Source = Source.All, To = 5 }.Encode());
+
+        Assert.Equal(Status.Conflict, _journal.Apply(Import(At(6))).Status);
+        _journal.Apply(Import(At(4)));
+        _journal.Apply(new JournalCall(CallKind.EndImport, []) { Source = Source.All, From = 5 }.Encode());
+
+        Assert.Equal(new Result(Status.Done, 4), Claim(worker: 0, token: 1));
+        Assert.Equal("t", (await Client.GetStatusAsync("p")).Tag);
+
+        static ProjectionRecord At(long offset) =>
+            new(Name("t"), [default], [.. Enumerable.Repeat(offset, Slices.Count)]);
+    }
+
+    [Fact]
     public async Task A_delete_ahead_of_a_projection_is_counted()
     {
         Array.ForEach([1, 2, 3], number => Write("a", number));
@@ -134,6 +150,10 @@ public sealed class ProjectionStateTests : IDisposable
             Call(CallKind.RegisterProjection, 0, 0, offset: 0),
             Call(CallKind.RegisterProjection, 0, 0, offset: 1025),
             new JournalCall(CallKind.PauseProjection, new byte[65]) { Source = Source.All }.Encode(),
+            new JournalCall(CallKind.RegisterProjection, [0xFF]) { Source = Source.All, To = 1 }.Encode(),
+            Import(new(new byte[2000], [default], new long[Slices.Count])),
+            Import(new([], [default], new long[Slices.Count]) { Skipped = long.MaxValue }),
+            Call(CallKind.StoreOffset, 0, 1, 0, Effect(new(EffectKind.Add, [0xFF], [1, 0, 0, 0, 0]))),
             Call(CallKind.StoreOffset, 0, 1, 0, Emit("out")[..^2]),
             Call(CallKind.StoreOffset, 0, 1, 0, Effect(new(EffectKind.Emit, "out"u8, [1]))),
             Call(CallKind.StoreOffset, 0, 1, 0, Effect(new(EffectKind.Fail, [], new byte[2000]))),
@@ -157,6 +177,14 @@ public sealed class ProjectionStateTests : IDisposable
             To = offset,
             Data = data,
         }.Encode();
+
+    private static byte[] Import(ProjectionRecord record)
+    {
+        using Packer value = new(), pairs = new();
+        pairs.Bytes("Ppp"u8).Bytes(record.WriteTo(value).Written);
+        return new JournalCall(CallKind.ImportProjections, []) { Source = Source.All, Data = pairs.Written }
+            .Encode();
+    }
 
     private static byte[] Emit(string id) => Effect(new(EffectKind.Emit, Name(id), [1, 0, 0]));
 
