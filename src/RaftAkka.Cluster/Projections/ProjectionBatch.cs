@@ -56,17 +56,17 @@ internal sealed class ProjectionBatch(ProjectionPlan plan, IProjectionHandler ha
     {
         var number = EventFields.OfRecord(record, out var id).SequenceNr;
         _value.Clear().Number(offset).Number(plan.Clock.GetUtcNow().UtcTicks).Bytes(TextOf("", error));
-        new ProjectionEffect(EffectKind.Skip, id, _value.Written, number).WriteTo(_effects);
+        new ProjectionEffect(EffectType.Skip, id, _value.Written, number).WriteTo(_effects);
     }
 
     public void Fail(string @event, Exception error) =>
-        new ProjectionEffect(EffectKind.Fail, [], TextOf($"{@event}: ", error)).WriteTo(_effects);
+        new ProjectionEffect(EffectType.Fail, [], TextOf($"{@event}: ", error)).WriteTo(_effects);
 
     /// <summary>The data of the command. The batch is empty afterwards.</summary>
     public byte[] Take()
     {
         foreach (var (key, amount) in _totals)
-            new ProjectionEffect(EffectKind.Add, KeyOf(key), ProjectionEffect.WriteAmount(_value, amount))
+            new ProjectionEffect(EffectType.Add, KeyOf(key), ProjectionEffect.WriteAmount(_value, amount))
                 .WriteTo(_effects);
         var data = _effects.ToArray();
         (_effects.Length, _totalsBytes) = (0, 0);
@@ -96,7 +96,7 @@ internal sealed class ProjectionBatch(ProjectionPlan plan, IProjectionHandler ha
             _encoder.Write(_value.Clear(), [new Persistent(
                 adapter.ToJournal(emitted), 1, id, adapter.Manifest(emitted), false, ActorRefs.NoSender,
                 _writer)]);
-            new ProjectionEffect(EffectKind.Emit, name, _value.Written).WriteTo(_effects);
+            new ProjectionEffect(EffectType.Emit, name, _value.Written).WriteTo(_effects);
         }
 
         var (bytes, count) = (

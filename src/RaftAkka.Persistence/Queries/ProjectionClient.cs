@@ -47,7 +47,7 @@ public class ProjectionClient
         ArgumentNullException.ThrowIfNull(name);
         ArgumentNullException.ThrowIfNull(key);
         var wanted = Packer.Name(key, "key", JournalLimits.IdBytesMax);
-        var first = PairsAsync(name, EffectKind.Add, cancellationToken, wanted);
+        var first = PairsAsync(name, EffectType.Add, cancellationToken, wanted);
         await foreach (var pair in first.ConfigureAwait(false))
             return pair.Key.SequenceEqual(wanted) ? ProjectionEffect.AmountOf(pair.Value) : 0;
         return 0;
@@ -59,7 +59,7 @@ public class ProjectionClient
     {
         ArgumentNullException.ThrowIfNull(name);
         var totals = new SortedDictionary<string, decimal>(StringComparer.Ordinal);
-        var all = PairsAsync(name, EffectKind.Add, cancellationToken);
+        var all = PairsAsync(name, EffectType.Add, cancellationToken);
         await foreach (var (key, value) in all.ConfigureAwait(false))
             totals[Encoding.UTF8.GetString(key)] = ProjectionEffect.AmountOf(value);
         return totals;
@@ -70,7 +70,7 @@ public class ProjectionClient
         string name, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(name);
-        return PairsAsync(name, EffectKind.Skip, cancellationToken).Select(pair =>
+        return PairsAsync(name, EffectType.Skip, cancellationToken).Select(pair =>
         {
             var value = new Unpacker(pair.Value);
             return new SkippedEvent(
@@ -169,7 +169,7 @@ public class ProjectionClient
 
     // Without a name, the projections themselves. With a key, at most the first pair from there on.
     private async IAsyncEnumerable<(byte[] Key, byte[] Value)> PairsAsync(
-        string? name, EffectKind kind, [EnumeratorCancellation] CancellationToken token, byte[]? key = null)
+        string? name, EffectType kind, [EnumeratorCancellation] CancellationToken token, byte[]? key = null)
     {
         if (name is not null) await GetStatusAsync(name, token).ConfigureAwait(false);
         for (var (from, isFull) = (key ?? [], true); isFull;)

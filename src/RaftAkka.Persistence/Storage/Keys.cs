@@ -19,7 +19,7 @@ namespace RaftAkka.Persistence.Storage;
 /// N number            the id
 /// O offset            the id, then the event                              (EventFields)
 /// Pp name             a projection                                        (ProjectionRecord)
-/// Ps length name length id sequence  an event that it has skipped         (EffectKind)
+/// Ps length name length id sequence  an event that it has skipped         (EffectType)
 /// Pt length name key  one of its totals                                   (ProjectionEffect)
 /// Q queue             its reminders' count, last serial and first place   (ReminderTable)
 /// R name              a reminder's serial, its writer's number, its body  (StoredReminder)

@@ -64,7 +64,7 @@ internal sealed class Polls
     {
         _tail ??= new EventTail(_counters.LastOffset);
         var name = request.Source is Source.Id or Source.Tag ? request.Name.ToArray() : [];
-        return new Poll(this, request.Source, name, request.From, wake, pending);
+        return new Poll(this, request.Source, name, request.From, wake) { Pending = pending };
     }
 
     public void Wake(Source source, ReadOnlySpan<byte> name, long offset)
@@ -75,11 +75,12 @@ internal sealed class Polls
         foreach (var poll in polls) poll.Wake(offset);
     }
 
-    private sealed class Poll(
-        Polls owner, Source source, byte[] name, long after, Action wake, PendingEvents? pending) : ILongPoll
+    private sealed class Poll(Polls owner, Source source, byte[] name, long after, Action wake) : ILongPoll
     {
         // While the poll waits, no event concerns it. So it never looks at the events of that time.
         private bool _waits;
+
+        public PendingEvents? Pending { get; init; }
 
         private Dictionary<byte[], HashSet<Poll>> Table => owner._waiting[(int)source].Dictionary;
 
@@ -95,12 +96,12 @@ internal sealed class Polls
         public bool TryAnswer(out ReadOnlyMemory<byte> answer)
         {
             answer = default;
-            if (pending?.IsOwned() == false) return true;
+            if (Pending?.IsOwned() == false) return true;
             if (_waits) return false;
 
             using var items = new Packer();
             Collect(items);
-            if (items.Length > 0 || after < Head || pending?.Passed >= Page.PassedMax)
+            if (items.Length > 0 || after < Head || Pending?.Passed >= Page.PassedMax)
             {
                 answer = Encode(items);
                 return true;
@@ -115,7 +116,7 @@ internal sealed class Polls
 
         public ReadOnlyMemory<byte> Answer()
         {
-            if (pending?.IsOwned() == false) return default;
+            if (Pending?.IsOwned() == false) return default;
 
             using var items = new Packer();
             if (_waits) after = Math.Max(after, Head);
@@ -133,11 +134,11 @@ internal sealed class Polls
         {
             if (source == Source.Ids || owner._tail is not { } tail || after < tail.Before) return;
 
-            var bytesMax = pending is null ? Page.BytesMax : Page.SliceBytesMax;
+            var bytesMax = Pending is null ? Page.BytesMax : Page.SliceBytesMax;
             for (var head = Head; after < head; after++)
             {
                 var record = tail[after + 1];
-                if (!Concerns(record) || pending?.Selects(after + 1, record) == false) continue;
+                if (!Concerns(record) || Pending?.Selects(after + 1, record) == false) continue;
                 if (!Page.TryAdd(items, after + 1, record, bytesMax)) return;
             }
         }
@@ -150,6 +151,6 @@ internal sealed class Polls
         }
 
         private byte[] Encode(Packer items) =>
-            Page.Encode(after, Head, owner._counters.LastOffset, pending?.Passed ?? 0, items.Written);
+            Page.Encode(after, Head, owner._counters.LastOffset, Pending?.Passed ?? 0, items.Written);
     }
 }

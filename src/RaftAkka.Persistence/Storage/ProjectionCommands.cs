@@ -119,13 +119,13 @@ internal sealed class ProjectionCommands(
             var next = ProjectionEffect.Read(ref effects);
             switch (next.Kind)
             {
-                case EffectKind.Emit:
+                case EffectType.Emit:
                     Emit(next.Name, ProjectionEffect.EventOf(next.Value), value.Clear());
                     break;
-                case EffectKind.Add:
+                case EffectType.Add:
                     Add(store.Name, next, value);
                     break;
-                case EffectKind.Skip:
+                case EffectType.Skip:
                     skipped++;
                     if (ids.Find(next.Name) is not null)
                         state.Put(Keys.Skipped(store.Name, next.Name, next.SequenceNr), next.Value);
@@ -148,7 +148,7 @@ internal sealed class ProjectionCommands(
     private bool HasNumbersLeft(ReadOnlySpan<byte> data)
     {
         for (var effects = new Unpacker(data); effects.HasMore;)
-            if (ProjectionEffect.Read(ref effects) is { Kind: EffectKind.Emit } next
+            if (ProjectionEffect.Read(ref effects) is { Kind: EffectType.Emit } next
                 && ids.Find(next.Name)?.Highest >= long.MaxValue - JournalLimits.WriteEventsMax)
                 return false;
         return true;

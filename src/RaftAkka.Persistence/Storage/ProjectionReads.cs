@@ -65,7 +65,7 @@ internal static class ProjectionReads
     private static byte[] List(in JournalCall query, IStateReader view)
     {
         var prefix = query.Name.IsEmpty ? Keys.Projection([])
-            : query.From == (long)EffectKind.Add ? Keys.Totals(query.Name)
+            : query.From == (long)EffectType.Add ? Keys.Totals(query.Name)
             : Keys.Skipped(query.Name);
         using var pairs = new Packer();
         using var cursor = view.Scan([.. prefix, .. query.Data], Keys.EndOf(prefix));

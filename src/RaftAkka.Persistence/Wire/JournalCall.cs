@@ -129,7 +129,7 @@ internal enum CallKind
     ReadProjection = 40,
 
     /// <summary>
-    /// Reads up to <c>To</c> pairs from the key in the data on: what the <see cref="EffectKind"/> <c>From</c>
+    /// Reads up to <c>To</c> pairs from the key in the data on: what the <see cref="EffectType"/> <c>From</c>
     /// has stored for the named projection, or without a name the projections.
     /// </summary>
     ListProjection = 41,

@@ -3,7 +3,7 @@ using System.Text.Unicode;
 namespace RaftAkka.Persistence.Wire;
 
 /// <summary>The kinds of <see cref="ProjectionEffect"/>. The numbers are part of the format.</summary>
-internal enum EffectKind
+internal enum EffectType
 {
     /// <summary>Appends the event in the value to the named id, with that id's next number.</summary>
     Emit = 0,
@@ -22,12 +22,12 @@ internal enum EffectKind
 
 /// <summary>One of the things that a worker stores with its offset.</summary>
 internal readonly ref struct ProjectionEffect(
-    EffectKind kind, ReadOnlySpan<byte> name, ReadOnlySpan<byte> value, long sequenceNr = 0)
+    EffectType kind, ReadOnlySpan<byte> name, ReadOnlySpan<byte> value, long sequenceNr = 0)
 {
     /// <summary>Totals stop at this magnitude, so adding two never overflows.</summary>
     public const decimal TotalMax = 1e28m;
 
-    public EffectKind Kind { get; } = kind;
+    public EffectType Kind { get; } = kind;
 
     public ReadOnlySpan<byte> Name { get; } = name;
 
@@ -36,7 +36,7 @@ internal readonly ref struct ProjectionEffect(
     public long SequenceNr { get; } = sequenceNr;
 
     public static ProjectionEffect Read(scoped ref Unpacker fields) => new(
-        (EffectKind)fields.Number((long)EffectKind.Fail), fields.Bytes(JournalLimits.IdBytesMax),
+        (EffectType)fields.Number((long)EffectType.Fail), fields.Bytes(JournalLimits.IdBytesMax),
         fields.Bytes(), fields.Number());
 
     public static EventFields EventOf(ReadOnlySpan<byte> value)
@@ -79,8 +79,8 @@ internal readonly ref struct ProjectionEffect(
         {
             var next = Read(ref effects);
             if (!Utf8.IsValid(next.Name)) throw new InvalidDataException("an id or a key is no UTF-8");
-            if (next.Kind == EffectKind.Emit) EventOf(next.Value).CheckTags();
-            else if (next.Kind == EffectKind.Add) AmountOf(next.Value);
+            if (next.Kind == EffectType.Emit) EventOf(next.Value).CheckTags();
+            else if (next.Kind == EffectType.Add) AmountOf(next.Value);
             else if (next.Value.Length > JournalLimits.FailureBytesMax)
                 throw new InvalidDataException($"an error's text has {next.Value.Length} bytes");
             if (++count > JournalLimits.WriteEventsMax)

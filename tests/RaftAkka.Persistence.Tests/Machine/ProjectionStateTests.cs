@@ -129,8 +129,8 @@ public sealed class ProjectionStateTests : IDisposable
         Claim(worker: 0, token: 1);
         using var amount = new Packer();
         Store(0, token: 1, offset: 1, [
-            .. Effect(new(EffectKind.Add, "sum"u8, ProjectionEffect.WriteAmount(amount, -1.5m))),
-            .. Effect(new(EffectKind.Skip, "a"u8, [1, 1, 0], 1))]);
+            .. Effect(new(EffectType.Add, "sum"u8, ProjectionEffect.WriteAmount(amount, -1.5m))),
+            .. Effect(new(EffectType.Skip, "a"u8, [1, 1, 0], 1))]);
         Assert.Equal(3, _journal.KindsOfKeys().Count(kind => kind == 'P'));
         Assert.Matches("^# 23 . 02", _journal.Dump()[0]);
 
@@ -153,11 +153,11 @@ public sealed class ProjectionStateTests : IDisposable
             new JournalCall(CallKind.RegisterProjection, [0xFF]) { Source = Source.All, To = 1 }.Encode(),
             Import(new(new byte[2000], [default], new long[Slices.Count])),
             Import(new([], [default], new long[Slices.Count]) { Skipped = long.MaxValue }),
-            Call(CallKind.StoreOffset, 0, 1, 0, Effect(new(EffectKind.Add, [0xFF], [1, 0, 0, 0, 0]))),
+            Call(CallKind.StoreOffset, 0, 1, 0, Effect(new(EffectType.Add, [0xFF], [1, 0, 0, 0, 0]))),
             Call(CallKind.StoreOffset, 0, 1, 0, Emit("out")[..^2]),
-            Call(CallKind.StoreOffset, 0, 1, 0, Effect(new(EffectKind.Emit, "out"u8, [1]))),
-            Call(CallKind.StoreOffset, 0, 1, 0, Effect(new(EffectKind.Fail, [], new byte[2000]))),
-            Call(CallKind.StoreOffset, 0, 1, 0, Effect(new(EffectKind.Add, [], huge))),
+            Call(CallKind.StoreOffset, 0, 1, 0, Effect(new(EffectType.Emit, "out"u8, [1]))),
+            Call(CallKind.StoreOffset, 0, 1, 0, Effect(new(EffectType.Fail, [], new byte[2000]))),
+            Call(CallKind.StoreOffset, 0, 1, 0, Effect(new(EffectType.Add, [], huge))),
         ];
         var valid = Call(CallKind.StoreOffset, 0, 1, 0, Emit("p"));
 
@@ -186,7 +186,7 @@ public sealed class ProjectionStateTests : IDisposable
             .Encode();
     }
 
-    private static byte[] Emit(string id) => Effect(new(EffectKind.Emit, Name(id), [1, 0, 0]));
+    private static byte[] Emit(string id) => Effect(new(EffectType.Emit, Name(id), [1, 0, 0]));
 
     private static byte[] Effect(ProjectionEffect effect)
     {

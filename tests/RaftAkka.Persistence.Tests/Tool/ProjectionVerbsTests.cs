@@ -41,11 +41,11 @@ public sealed class ProjectionVerbsTests
     private static byte[][] SkipTheFirstEvent()
     {
         using Packer effects = new(), value = new();
-        new ProjectionEffect(EffectKind.Skip, "a"u8, value.Number(1).Number(0).Text("bad\n").Written, 1)
+        new ProjectionEffect(EffectType.Skip, "a"u8, value.Number(1).Number(0).Text("bad\n").Written, 1)
             .WriteTo(effects);
-        new ProjectionEffect(EffectKind.Add, "tea"u8, ProjectionEffect.WriteAmount(value, 2.50m))
+        new ProjectionEffect(EffectType.Add, "tea"u8, ProjectionEffect.WriteAmount(value, 2.50m))
             .WriteTo(effects);
-        new ProjectionEffect(EffectKind.Fail, [], "no database"u8).WriteTo(effects);
+        new ProjectionEffect(EffectType.Fail, [], "no database"u8).WriteTo(effects);
         return
         [
             Call(CallKind.RegisterProjection, "t"u8), Call(CallKind.ClaimSlices, "t"u8),
