@@ -23,6 +23,8 @@ public sealed class JournalMachine :
 
     long? IJournalEnd.LastOffset => _state?.Counters.LastOffset;
 
+    byte IJournalEnd.FeatureLevelOfState => _state?.Counters.HasNewKeys == true ? (byte)1 : (byte)0;
+
     private JournalState State =>
         _state ?? throw new InvalidOperationException("The machine has no state yet.");
 

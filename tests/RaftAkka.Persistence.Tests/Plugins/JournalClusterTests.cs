@@ -2,6 +2,7 @@ using Akka.Persistence.Journal;
 using Akka.Persistence.Query;
 using Akka.Streams.Dsl;
 using RaftAkka.Client;
+using RaftAkka.Persistence.Tests.Machine;
 using RaftAkka.Protocol;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
@@ -27,6 +28,19 @@ public sealed class JournalClusterTests : IDisposable
         await client.WriteAsync("id", 7);
 
         Assert.Equal([7], await server.RecoverAsync("id"));
+    }
+
+    [Fact]
+    public async Task Two_of_three_servers_change_reminders_after_all_have_stopped()
+    {
+        var schedule = ReminderStateTests.Change(ReminderStateTests.Due("a", "k", DateTimeOffset.UnixEpoch));
+        await using (DiaryApplication n1 = Server(1, Members(3)), n2 = Server(2, Members(3)),
+            n3 = Server(3, Members(3)))
+            await n1.Client.ExecuteAsync(schedule);
+
+        await using DiaryApplication again = Server(1, Members(3)), other = Server(2, Members(3));
+
+        Assert.Equal(1, Wire.Result.Decode((await again.Client.ExecuteAsync(schedule)).Span).Count);
     }
 
     [Fact]

@@ -3,9 +3,11 @@ using RaftAkka.Machine;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Entries;
 using RaftAkka.Protocol.Messages.Clients;
+using RaftAkka.Protocol.Rules;
 using RaftAkka.Protocol.Sessions;
 using RaftAkka.Server.Messages;
 using RaftAkka.Server.State;
+using RaftAkka.Server.StateMachine;
 using RaftAkka.Wire;
 
 namespace RaftAkka.Server.Leadership;
@@ -15,8 +17,11 @@ namespace RaftAkka.Server.Leadership;
 /// the levels published before. Refuses the commands of a feature level until every member has that level, so
 /// that a rolling upgrade suspends no server. See <see cref="IFeatureLevels.FeatureLevelMax"/>.
 /// </summary>
-internal sealed class FeatureGate(ServerContext server, Followers followers)
+internal sealed class FeatureGate(ServerContext server, Followers followers, Applier applier)
 {
+    private IJournalEnd? Journal =>
+        server.Parts.Features is { IsValueCreated: true } created ? created.Value.Journal : null;
+
     /// <summary>Call with each heartbeat.</summary>
     public void Beat()
     {
@@ -41,7 +46,10 @@ internal sealed class FeatureGate(ServerContext server, Followers followers)
             return true;
 
         var facts = $"the command needs feature level {needed} on every member, and {member.Peer} ";
-        if (member.Report is null && server.Now - member.LastHeard < server.Settings.ElectionTimeoutMax)
+        var isStateBehind = Journal is not null
+            && !ReadRule.KnowsCommitted(server.State.Log.Terms, applier.AppliedIndex, server.State.Term);
+        if (member.Report is null
+            && (isStateBehind || server.Now - member.LastHeard < server.Settings.ElectionTimeoutMax))
         {
             server.Refuse(sender, propose.Batch, RefusalReason.Busy, facts + "has not told its level yet");
             return false;
@@ -65,6 +73,7 @@ internal sealed class FeatureGate(ServerContext server, Followers followers)
     private PeerProgress? Lowest() => followers.All.ToArray().Where(follower => !follower.IsBeingRemoved)
         .MinBy(follower => (LevelOf(follower), follower.Report is null));
 
-    private byte LevelOf(PeerProgress follower) =>
-        follower.Report?.FeatureLevel ?? server.View.SharedLevels.Feature;
+    // A restart of all servers forgets the published level, but the state shows that all members had it.
+    private byte LevelOf(PeerProgress follower) => follower.Report?.FeatureLevel
+        ?? Math.Max(server.View.SharedLevels.Feature, Journal?.FeatureLevelOfState ?? 0);
 }

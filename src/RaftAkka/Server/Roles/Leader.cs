@@ -56,7 +56,8 @@ internal sealed class Leader : Role
         var repairs = new AutomaticRepairs(server, members, _followers, context.Replica, Stream);
         var verifications = new VerifyRequests(server, _followers, context.Replica, comparisons, repairs, Stream);
         _upkeep = new MachineUpkeep(
-            sessions, memoryLimit, new FeatureGate(server, _followers), diskGate, comparisons, verifications);
+            sessions, memoryLimit, new FeatureGate(server, _followers, context.Applier), diskGate,
+            comparisons, verifications);
     }
 
     public override ServerRole Name => ServerRole.Leader;
