@@ -16,10 +16,10 @@ internal sealed class LocalRecipients(ActorSystem system, Func<string, IActorRef
     private readonly Dictionary<string, Func<Task<IActorRef?>>> _expected = new(StringComparer.Ordinal);
     private volatile bool _isStopped;
 
-    // The regions of RaftAkka's own workers get no reminders.
+    // The workers of projections get no reminders.
     private IEnumerable<string> ShardTypes => system.HasExtension<ClusterSharding>()
         ? ClusterSharding.Get(system).ShardTypeNames
-            .Where(type => !type.StartsWith("raft-", StringComparison.Ordinal))
+            .Where(type => !type.StartsWith("raft-projection-", StringComparison.Ordinal))
         : [];
 
     /// <summary>Whether this node has had the recipients of a queue, or is configured to have them.</summary>

@@ -35,7 +35,7 @@ public sealed class ReminderChange
     /// <param name="recipient">Who gets it.</param>
     /// <param name="key">Its name among the reminders of that recipient.</param>
     /// <param name="message">Serialized as the journal's events are, to at most 64 KiB.</param>
-    /// <param name="delay">From 0 to 100 years, counted from when the journal stores it.</param>
+    /// <param name="delay">From 0 to 100 years, counted from when it is stored.</param>
     /// <param name="interval">From 1 ms to 100 years between repetitions; null if it comes once.</param>
     public static ReminderChange Schedule(
         Recipient recipient, string key, object message, TimeSpan delay, TimeSpan? interval = null) =>

@@ -24,6 +24,9 @@ internal sealed class ReminderDelivery(
     // A jump of the wall clock is noticed after this time.
     private const long PauseMax = TimeSpan.TicksPerSecond;
 
+    // While so many messages wait for the target, more reminders and their retries would only fill the heap.
+    private const int MailboxMax = 5000;
+
     private readonly byte[] _queue = Encoding.UTF8.GetBytes(queue);
     private readonly CancellationTokenSource _stop = new();
     private readonly SemaphoreSlim _claiming = new(1);
@@ -70,6 +73,12 @@ internal sealed class ReminderDelivery(
         {
             token.ThrowIfCancellationRequested();
             var now = store.Now.UtcTicks;
+            if (first <= now && (target as ActorRefWithCell)?.Underlying.NumberOfMessages >= MailboxMax)
+            {
+                await Task.Delay(Whole(PauseMin), token).ConfigureAwait(false);
+                continue;
+            }
+
             if (first <= now)
             {
                 var start = Stopwatch.GetTimestamp();

@@ -12,11 +12,16 @@ internal static class ReminderCalls
     /// </summary>
     public static async IAsyncEnumerable<StoredReminder> ListRemindersAsync(
         this JournalClient client, byte[] prefix, long count,
-        [EnumeratorCancellation] CancellationToken token)
+        [EnumeratorCancellation] CancellationToken token, bool isImport = false)
     {
         for (byte[] after = []; count > 0;)
         {
-            var query = new JournalCall(CallKind.ListReminders, prefix) { To = count, Data = after }.Encode();
+            var query = new JournalCall(CallKind.ListReminders, prefix)
+            {
+                From = isImport ? 1 : 0,
+                To = count,
+                Data = after,
+            }.Encode();
             var page =
                 StoredReminder.ReadAll((await client.QueryNewAsync(query, token).ConfigureAwait(false)).Span);
             if (page.Count == 0) break;

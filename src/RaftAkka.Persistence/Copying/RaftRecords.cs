@@ -30,8 +30,8 @@ internal sealed class RaftRecords(JournalClient client) : IRawTarget
         foreach (var (id, page) in ForIds(read, id => ReadAsync(read, Source.Id, id, 0, 0)))
             if (page.Head > 0) yield return new RawId(id, page.Head);
 
-        foreach (var reminder in client.ListRemindersAsync([], long.MaxValue, default).ToBlockingEnumerable())
-            yield return RawReminder.Of(reminder);
+        var reminders = client.ListRemindersAsync([], long.MaxValue, default, read == CallKind.ReadImported);
+        foreach (var reminder in reminders.ToBlockingEnumerable()) yield return RawReminder.Of(reminder);
 
         for (var pairs = ProjectionsAfter([]); pairs is [.., var last]; pairs = ProjectionsAfter(last.Key))
             foreach (var (key, value) in pairs) yield return new RawProjection(key, value);

@@ -73,30 +73,41 @@ internal sealed class ReminderCommands(
                 return new Result(Status.UnknownRecipient) { Data = queue };
 
             var free = Math.Max(0, some.Min(edit => edit.Limit) - (count ?? 0));
-            if (some.Count() > free && some.DistinctBy(edit => (edit.Reminder.Recipient, edit.Reminder.Key))
-                    .Count(edit => ReminderTable.Find(state, edit.Reminder.Name()) is null) > free)
+            if (some.Count() > free && Added(edits.Where(edit => edit.Reminder.Queue == some.Key)) > free)
                 return new Result(Status.TooManyReminders, count ?? 0) { Data = queue };
         }
 
         return null;
     }
 
+    // The number of reminders that edits add, less those that they remove.
+    private int Added(IEnumerable<ReminderEdit> edits) =>
+        edits.GroupBy(edit => (edit.Reminder.Recipient, edit.Reminder.Key)).Sum(ofOne =>
+        {
+            var old = ReminderTable.Find(state, ofOne.First().Reminder.Name())?.Reminder;
+            if (ofOne.Any(edit => edit.Schedules)) return old is null ? 1 : 0;
+
+            var ends = old is not null && ofOne.Any(edit =>
+                edit.Action == ReminderAction.Cancel || (old.Interval == 0 && IsSame(old, edit.Reminder)));
+            return ends ? -1 : 0;
+        });
+
+    private static bool IsSame(StoredReminder one, StoredReminder other) =>
+        (one.Token, one.Due) == (other.Token, other.Due);
+
     private bool Apply(ReminderEdit edit, long writer, long now)
     {
         var (wanted, old) = (edit.Reminder, ReminderTable.Find(state, edit.Reminder.Name()));
         if (edit.Schedules)
         {
-            // The log's time is rounded down to milliseconds, and the sender's supplies the rest.
-            var start = edit.Delay == 0
-                ? wanted.Due
-                : Math.Clamp(wanted.Due, now + edit.Delay, now + edit.Delay + TimeSpan.TicksPerMillisecond);
+            // A delay ends by the clocks of both the sender and the leader, because either may be behind.
+            var start = edit.Delay == 0 ? wanted.Due : Math.Max(wanted.Due, now + edit.Delay);
             table.Put(old, DueAt(wanted, start), writer);
         }
         else if (edit.Action == ReminderAction.Import)
             table.Put(old, wanted, wanted.Writer is { } id ? NumberOf(id) : 0);
         else if (old is not null && edit.Action == ReminderAction.Cancel) table.Delete(old);
-        else if (old is not null && (old.Reminder.Token, old.Reminder.Due) == (wanted.Token, wanted.Due))
-            Acknowledge(old);
+        else if (old is not null && IsSame(old.Reminder, wanted)) Acknowledge(old);
         return old is not null;
     }
 

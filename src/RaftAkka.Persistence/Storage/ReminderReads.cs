@@ -10,6 +10,8 @@ internal static class ReminderReads
     /// <inheritdoc cref="CallKind.ListReminders"/>
     public static byte[] List(in JournalCall query, IStateReader view)
     {
+        if (query.From == 0 && ImportCommands.IsUnfinishedIn(view)) throw ImportCommands.Refusal();
+
         var prefix = ReminderTable.KeyOf(query.Name);
         byte[] after = [.. ReminderTable.KeyOf(query.Data), 0];
         using var rows = view.Scan(

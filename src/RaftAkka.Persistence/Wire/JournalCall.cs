@@ -89,7 +89,8 @@ internal enum CallKind
     ReadImported = 25,
 
     /// <summary>
-    /// Reads up to <c>To</c> reminders whose names begin with the name, and follow the data.
+    /// Reads up to <c>To</c> reminders whose names begin with the name, and follow the data. With
+    /// <c>From</c> 1, also while an import is unfinished.
     /// </summary>
     ListReminders = 23,
 

@@ -21,7 +21,7 @@ internal enum ReminderAction
 /// <summary>One change of a reminder. A command applies all of its edits in their order, or none.</summary>
 /// <param name="Action">What it does.</param>
 /// <param name="Reminder">The reminder, with the members that the action needs.</param>
-/// <param name="Delay">Unless it is 0, the reminder is due so many ticks after the command's time.</param>
+/// <param name="Delay">Unless it is 0, it is not due before so many ticks after the command's time.</param>
 /// <param name="Limit">The number of reminders that the queue may have afterwards.</param>
 internal sealed record ReminderEdit(
     ReminderAction Action, StoredReminder Reminder, long Delay = 0, long Limit = long.MaxValue)
@@ -50,6 +50,12 @@ internal sealed record ReminderEdit(
 
             var (delay, limit) = (fields.Number(StoredReminder.TicksMax), fields.Number());
             all.Add(new ReminderEdit(action, StoredReminder.Read(ref fields), delay, limit));
+            if (action is ReminderAction.Cancel or ReminderAction.Acknowledge) continue;
+
+            // Lists and exports read the serializer's id and the manifest.
+            var message = new Unpacker(all[^1].Reminder.Message);
+            message.SignedNumber();
+            message.Bytes();
         }
 
         return all;

@@ -29,8 +29,8 @@ public sealed class ReminderCopyTests : Moving
 
         var tool = new JournalTool("--data", Folder["target"]);
         Assert.Equal(
-            ["orders/1\tk\t2001-02-03T04:05:06.0000000Z\t01:00:00\t1\t\tA"], await tool.LinesAsync(
-                "reminders", "orders/1"));
+            ["orders/1\tk\t2001-02-03T04:05:06.0000000Z\t01:00:00\t1\t\tA"],
+            await tool.LinesAsync("reminders", "orders/1"));
         Assert.Equal(2, (await tool.LinesAsync("reminders", "orders/")).Length);
         Assert.Equal(
             lines.Where(line => line.Contains("\"reminder\"", StringComparison.Ordinal)),
@@ -45,20 +45,18 @@ public sealed class ReminderCopyTests : Moving
         await using var copier = Sql();
         await RemindAsync(RaftPersistence.Get(copier.System).GetClient());
 
-        await AssertRefusedAsync(
-            "DropReminders", new JournalExport(
-                copier.System) { DropMetadata = true }.ToSqlAsync(SqlJournal, SqlSnapshots));
+        var export = new JournalExport(copier.System) { DropMetadata = true };
+        await AssertRefusedAsync("DropReminders", export.ToSqlAsync(SqlJournal, SqlSnapshots));
 
-        var done = await new JournalExport(
-            copier.System) { DropReminders = true }.ToSqlAsync(SqlJournal, SqlSnapshots);
-        Assert.Equal(1, done.Events);
+        export = new JournalExport(copier.System) { DropReminders = true };
+        Assert.Equal(1, (await export.ToSqlAsync(SqlJournal, SqlSnapshots)).Events);
     }
 
     private static async Task RemindAsync(RaftAkka.Client.RaftClient client)
     {
         using Packer content = new(), events = new();
-        EventFields.Write(events, 1, [], content.Number(
-            1).Number(Past.Ticks).Text("w").Text("").Number(1).Text("").Written);
+        content.Number(1).Number(Past.Ticks).Text("w").Text("").Number(1).Text("");
+        EventFields.Write(events, 1, [], content.Written);
         var write = new JournalCall(CallKind.Write, "id"u8) { Data = events.Written }.Encode();
         var edit = Due("orders/1", "k", Past);
         var repeating = edit.Reminder with { Token = long.MaxValue, Interval = TimeSpan.TicksPerHour };

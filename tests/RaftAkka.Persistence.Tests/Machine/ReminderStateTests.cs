@@ -1,4 +1,5 @@
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Copying;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol.Engines;
 using RaftAkka.Testing;
@@ -49,11 +50,33 @@ public sealed class ReminderStateTests : IDisposable
     }
 
     [Theory, InlineData(-1), InlineData(1)]
-    public async Task A_delay_counts_from_the_time_of_the_log_whatever_the_senders_clock_says(int years)
+    public async Task A_delay_ends_by_the_later_of_the_clocks_of_sender_and_leader(int years)
     {
         _journal.Apply(Change(Due("a", "k", Start.AddYears(years)) with { Delay = Second.Ticks }));
 
-        Assert.InRange((await ListAsync()).Single().Due - (Start + Second).UtcTicks, 0, 10_000);
+        Assert.Equal((years < 0 ? Start + Second : Start.AddYears(1)).UtcTicks, (await ListAsync())[0].Due);
+    }
+
+    [Fact]
+    public void A_full_queue_takes_a_reminder_in_place_of_one_that_the_same_command_ends()
+    {
+        var (old, next) = (Due("a", "old", Start), Due("a", "next", Start) with { Limit = 1 });
+        var acknowledge = old with { Action = ReminderAction.Acknowledge };
+        var outdated = acknowledge with { Reminder = old.Reminder with { Token = 1 } };
+        _journal.Apply(Change(old));
+
+        Assert.Equal(Status.TooManyReminders, _journal.Apply(Change(outdated, next)).Status);
+        Assert.Equal(Status.Done, _journal.Apply(Change(acknowledge, next)).Status);
+    }
+
+    [Fact]
+    public async Task An_unfinished_import_neither_changes_nor_claims_nor_lists_reminders()
+    {
+        _journal.Apply(new JournalCall(CallKind.Import, []) { Source = Source.All }.Encode());
+
+        Assert.Equal(Status.Conflict, _journal.Apply(Change(Due("a", "k", Start))).Status);
+        Assert.Equal(Status.Conflict, _journal.Apply(Claim("a", Start)).Status);
+        await Assert.ThrowsAsync<InvalidDataException>(ListAsync);
     }
 
     [Fact]
@@ -112,8 +135,8 @@ public sealed class ReminderStateTests : IDisposable
         ];
         byte[][] denied =
         [
-            Change(
-                own, foreign), With(WriteOf("order-1", 0, (1, 0, [])), own, foreign), Claim("bills/", Start),
+            Change(own, foreign), Claim("bills/", Start),
+            With(WriteOf("order-1", 0, (1, 0, [])), own, foreign),
             With(WriteOf("bill-1", 0, (1, 0, [])), own), new JournalCall(CallKind.ListReminders, []).Encode(),
             new JournalCall(CallKind.ChangeReminders, "orders/"u8) { Source = Source.All }.Encode(),
         ];
@@ -128,20 +151,19 @@ public sealed class ReminderStateTests : IDisposable
     [Fact]
     public async Task Damaged_commands_are_refused_or_valid_and_leave_the_indexes_whole()
     {
-        var last = new StoredReminder(
-            "a", "k") { Due = StoredReminder.TicksMax, Interval = StoredReminder.TicksMax };
+        var end = StoredReminder.TicksMax;
+        var last = new StoredReminder("a", "k") { Due = end, Interval = end, Message = [1, 0] };
         byte[][] commands =
         [
             With(WriteOf("id", 0, (1, 0, [])), Due("a", "k", Start)), Claim("a", Start),
-            Change(new(ReminderAction.Schedule, last, StoredReminder.TicksMax), new(
-                ReminderAction.Acknowledge, last)),
+            Change(new(ReminderAction.Schedule, last, end), new(ReminderAction.Acknowledge, last)),
         ];
 
         foreach (var bytes in commands.SelectMany(
             valid => Corrupted.InOneByte(valid, 0x01, 0x80).Prepend(valid)))
             if (_journal.Machine.Validate(bytes) is null) _journal.Apply(bytes);
 
-        var count = (await ListAsync()).Count;
+        var count = (await ListAsync()).Select(RawReminder.Of).ToList().Count;
         Assert.Equal((count, count), (Keys('D'), Keys('R')));
 
         int Keys(char kind) => _journal.KindsOfKeys().Count(letter => letter == kind);
@@ -158,14 +180,14 @@ public sealed class ReminderStateTests : IDisposable
     internal static byte[] With(byte[] write, params ReminderEdit[] edits) =>
         (JournalCall.Decode(write) with { Reminders = ReminderEdit.Encode(edits) }).Encode();
 
-    internal static byte[] Claim(string queue, DateTimeOffset now) =>
-        new JournalCall(CallKind.ClaimReminders, Name(queue))
-    {
-        From = Second.Ticks,
-        To = 60 * Second.Ticks,
-        Earliest = 10,
-        Latest = now.UtcTicks,
-    }.Encode();
+    internal static byte[] Claim(string to, DateTimeOffset now) =>
+        new JournalCall(CallKind.ClaimReminders, Name(to))
+        {
+            From = Second.Ticks,
+            To = 60 * Second.Ticks,
+            Earliest = 10,
+            Latest = now.UtcTicks,
+        }.Encode();
 
     private Task<List<StoredReminder>> ListAsync() =>
         DirectJournal.ListAsync(_journal.Client.ListRemindersAsync([], long.MaxValue, default));
@@ -173,8 +195,8 @@ public sealed class ReminderStateTests : IDisposable
     private async Task<List<StoredReminder>> ClaimAsync(DateTimeOffset leader, DateTimeOffset node)
     {
         _journal.Now = leader;
-        var read = new JournalCall(
-            CallKind.ReadClaimed, "a"u8) { Data = _journal.Apply(Claim("a", node)).Data }.Encode();
+        var places = _journal.Apply(Claim("a", node)).Data;
+        var read = new JournalCall(CallKind.ReadClaimed, "a"u8) { Data = places }.Encode();
         return StoredReminder.ReadAll((await _journal.Client.QueryAsync(read, default)).Span);
     }
 

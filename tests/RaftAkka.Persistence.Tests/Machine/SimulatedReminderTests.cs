@@ -33,8 +33,8 @@ public sealed class SimulatedReminderTests
     public void A_machine_that_stores_one_half_of_a_failed_write_is_caught(int status)
     {
         var broken = Assert.Throws<BrokenPromiseException>(() => Simulator.Run(
-            () => new HalfWriting((Status)status), cluster =>
-                Add(cluster, []), new() { Seeds = 3, Workers = 1 }));
+            () => new HalfWriting((Status)status), cluster => Add(cluster, []),
+            new() { Seeds = 3, Workers = 1 }));
 
         Assert.Contains(Atomic, broken.Message, StringComparison.Ordinal);
     }
@@ -53,8 +53,8 @@ public sealed class SimulatedReminderTests
             if ((await LastEventAsync(user)).Highest == highest)
             {
                 var isGone = !pending.Any() && (highest == 0 || acknowledged.Contains(token));
-                cluster.Require(Atomic, isGone || pending.SequenceEqual(
-                    [token]), $"{token}: {string.Join(' ', pending)}");
+                var facts = $"the event has {token}, and the reminders [{string.Join(' ', pending)}]";
+                cluster.Require(Atomic, isGone || pending.SequenceEqual([token]), facts);
                 seen.Add("compared");
             }
 
@@ -82,13 +82,13 @@ public sealed class SimulatedReminderTests
     {
         using Packer content = new(), events = new();
         EventFields.Write(events, highest + 1, [], content.Number(token).Written);
-        var first =
-            new ReminderEdit(ReminderAction.ScheduleKnown, new("actor", "k") { Token = token }, 10_000, 1);
-        var edits = ReminderEdit.Encode(
-            second == "" ? [first] : [first, new(ReminderAction.Schedule, new(second, "second"))]);
-        return new JournalCall(
-            CallKind.Write, "id"u8) { From = highest, Reminders = edits, Data = events.Written }
-            .Encode();
+        var reminder = new StoredReminder("actor", "k") { Token = token, Message = [1, 0] };
+        var first = new ReminderEdit(ReminderAction.ScheduleKnown, reminder, Delay: 10_000, Limit: 1);
+        var other = reminder with { Recipient = second, Key = "second" };
+        var edits =
+            ReminderEdit.Encode(second == "" ? [first] : [first, new(ReminderAction.Schedule, other)]);
+        var write = new JournalCall(CallKind.Write, "id"u8) { From = highest, Data = events.Written };
+        return (write with { Reminders = edits }).Encode();
     }
 
     private static async Task<(long Highest, long Token)> LastEventAsync(SimulatedUser user)
