@@ -12,6 +12,8 @@ const string Usage = """
       sharding [SECONDS] [SEED] Akka.Cluster.Sharding under kills and partitions (default: 600 s)
       healing store|journal [ROUNDS] [MB] [SEED]
                                 damages three servers in turn, under load (default: 10 rounds, 100 MB)
+      reminders [COUNT] [SECONDS]
+                                memory, lateness and a burst (default: 1000000 pending, 30 s of load)
     """;
 
 switch (args)
@@ -30,6 +32,9 @@ switch (args)
         && (Number(2, 10), Number(3, 100), Number(4, 1))
             is ( > 0 and var rounds, > 0 and var size, > 0 and var seed):
         return await HealingCampaign.RunAsync(isStore: args[1] == "store", rounds, size, seed);
+    case ["reminders", ..] when args.Length <= 3
+        && (Number(1, 1_000_000), Number(2, 30)) is ( > 0 and var pending, > 0 and var seconds):
+        return await ReminderRun.RunAsync(pending, seconds);
     case ["node", var json]:
         await JsonSerializer.Deserialize<ShardingNode>(json)!.RunAsync();
         return 0;
