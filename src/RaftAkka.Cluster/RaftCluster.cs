@@ -6,6 +6,7 @@ using RaftAkka.Cluster.Formation;
 using RaftAkka.Cluster.Groups;
 using RaftAkka.Coordination;
 using RaftAkka.Coordination.Store;
+using RaftAkka.Hosting.Systems;
 using RaftAkka.KeyValue;
 using RaftAkka.Persistence;
 using RaftAkka.Persistence.Connections;
@@ -20,6 +21,7 @@ namespace RaftAkka.Cluster;
 public sealed class RaftCluster : IExtension
 {
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan HealthTimeout = TimeSpan.FromSeconds(2);
 
     private static readonly Config Defaults = ConfigurationFactory
         .FromResource("RaftAkka.Cluster.Groups.reference.conf", typeof(RaftCluster).Assembly);
@@ -63,9 +65,6 @@ public sealed class RaftCluster : IExtension
 
     internal bool IsEmbedded => _store.IsEmbedded;
 
-    /// <summary>Why a server in this process has failed; null if none has.</summary>
-    internal Exception? Failure => _store.Failure ?? _journal.Failure;
-
     /// <summary>
     /// The defaults of all parts, which also start this extension. Make them the fallback of your own
     /// settings before you create the actor system.
@@ -79,6 +78,21 @@ public sealed class RaftCluster : IExtension
     /// <exception cref="InvalidOperationException">A server cannot start; the message says why.</exception>
     public static RaftCluster Get(ActorSystem system) =>
         system.WithExtension<RaftCluster, RaftClusterProvider>();
+
+    /// <summary>Why a server in this process is not ready; null if all are. A rollout must wait.</summary>
+    internal async Task<string?> FindProblemAsync(CancellationToken stop)
+    {
+        foreach (var server in ((object?[])[_store.Server, _journal.Server]).OfType<HostedGroup>())
+        {
+            var actor = server.System.ActorSelection($"/user/{server.Settings.Group}/server");
+            var problem = server.Failure?.Message
+                ?? await new LocalServer(actor).CatchUpAsync(HealthTimeout, stop).ConfigureAwait(false);
+            if (problem is not null)
+                return $"The Raft server in {server.Settings.DataDirectory} is not ready: {problem}";
+        }
+
+        return null;
+    }
 
     private static void RequireSettings(ActorSystem system)
     {

@@ -71,6 +71,11 @@ public static class RaftClusterHosting
         builder.AddHocon(options.ToSection(), HoconAddMode.Prepend);
 
         var plan = new ClusterPlan(builder.Configuration.Value, systemName: "");
+
+        // The start neither waits for DNS again, nor comes to another result.
+        var decided = plan.IsListed ? $"address = \"{plan.Address}\"" : "data-directory = \"\"";
+        if (!plan.IsEmbedded)
+            builder.AddHocon($"{ClusterPlan.Section}.{decided}", HoconAddMode.Prepend);
         var (bound, reached) = plan.RemotingHosts();
         var published = bound == reached ? "" : $", public-hostname = \"{reached}\"";
         return builder
@@ -104,14 +109,15 @@ public static class RaftClusterHosting
         var ours = RaftFormation.DefaultConfiguration();
         var present = builder.Configuration.GetOrElse(Config.Empty);
         var akkas = ClusterSharding.DefaultConfig().WithFallback(ClusterSingleton.DefaultConfig());
-        var hidden = HoconTree.Leaves(ours.GetValue("akka"), "akka").Where(
-            leaf => akkas.HasPath(leaf.Path) && present.GetString(leaf.Path) == akkas.GetString(leaf.Path));
+        var hasAkkas = present.HasPath("akka.cluster.singleton.min-number-of-hand-over-retries");
+        var hidden = HoconTree.Leaves(ours.GetValue("akka"), "akka").Where(leaf => hasAkkas
+            && akkas.HasPath(leaf.Path) && present.GetString(leaf.Path) == akkas.GetString(leaf.Path));
         return builder
             .AddHocon(HoconTree.FromPaths(hidden).ToConfig(), HoconAddMode.Prepend)
             .AddHocon(ours, HoconAddMode.Append)
             .WithClustering()
             .WithStart((system, _) => RaftFormation.Get(system))
-            .WithHealthCheck("raft-cluster", (system, _, _) => Task.FromResult(HealthOf(system)));
+            .WithHealthCheck("raft-cluster", (system, _, stop) => CheckHealthAsync(system, stop));
     }
 
     /// <summary>
@@ -130,9 +136,13 @@ public static class RaftClusterHosting
             .WithStart((system, _) => Discovery.Get(system).LoadServiceDiscovery("raft"));
     }
 
-    private static HealthCheckResult HealthOf(ActorSystem system) =>
-        RaftFormation.Get(system).Obstacle is { } obstacle ? HealthCheckResult.Unhealthy(obstacle)
-        : system.HasExtension<RaftCluster>() && RaftCluster.Get(system).Failure is { } cause
-            ? HealthCheckResult.Degraded($"A Raft server in this process has failed: {cause.Message}", cause)
-        : HealthCheckResult.Healthy("This node is a member of the Akka cluster.");
+    private static async Task<HealthCheckResult> CheckHealthAsync(ActorSystem system, CancellationToken stop)
+    {
+        var problem = RaftFormation.Get(system).Obstacle;
+        if (system.HasExtension<RaftCluster>())
+            problem ??= await RaftCluster.Get(system).FindProblemAsync(stop).ConfigureAwait(false);
+        return problem is null
+            ? HealthCheckResult.Healthy("This node is a member of the Akka cluster.")
+            : HealthCheckResult.Unhealthy(problem);
+    }
 }

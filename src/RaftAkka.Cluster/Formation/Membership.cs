@@ -52,6 +52,9 @@ internal sealed class Membership(
         }
     }
 
+    /// <summary>Lets the node's keys expire. Call it after the last step.</summary>
+    public void Abandon() => _lease?.Abandon();
+
     // A lease that has only lapsed here still has its keys, so an outage of the store downs no node.
     private async Task<KeptLease> HoldLeaseAsync()
     {

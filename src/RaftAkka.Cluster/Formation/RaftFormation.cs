@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Cluster.SBR;
 using Akka.Configuration;
 using Akka.Event;
 using RaftAkka.Coordination;
@@ -13,9 +14,12 @@ namespace RaftAkka.Cluster.Formation;
 /// </summary>
 public sealed class RaftFormation : IExtension
 {
+    private const string StableAfter = "akka.cluster.split-brain-resolver.stable-after";
+
     private static readonly TimeSpan JoiningInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan MemberInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan WarningInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(30);
 
     private static readonly Config Defaults = ConfigurationFactory.FromResource(
         "RaftAkka.Cluster.Formation.reference.conf", typeof(RaftFormation).Assembly);
@@ -61,6 +65,7 @@ public sealed class RaftFormation : IExtension
     internal static Akka.Cluster.Cluster CheckedCluster(ActorSystem system)
     {
         var cluster = system.Settings.HasCluster ? Akka.Cluster.Cluster.Get(system) : null;
+        var timeout = system.Settings.Config.GetTimeSpan($"{RaftLease.ConfigPath}.heartbeat-timeout");
         var mistake = cluster switch
         {
             null => "akka.actor.provider is not cluster. Set it, or call WithClustering.",
@@ -69,6 +74,10 @@ public sealed class RaftFormation : IExtension
             { SelfAddress.Host: "0.0.0.0" or "[::]" } =>
                 $"No other node can reach its address {cluster.SelfAddress}. Set hostname or "
                 + "public-hostname in akka.remote.dot-netty.tcp.",
+            { DowningProvider: SplitBrainResolverProvider }
+                when system.Settings.Config.GetTimeSpan(StableAfter) < timeout =>
+                $"{StableAfter} is below the lease's heartbeat-timeout of {timeout.TotalSeconds} s, so the "
+                + "resolver could down the only side that reaches the store. Make it at least as long.",
             _ => null,
         };
         return mistake is null
@@ -100,6 +109,10 @@ public sealed class RaftFormation : IExtension
 
             await Task.Delay(IsMember ? MemberInterval : JoiningInterval).ConfigureAwait(false);
         }
+
+        // The end of the actor system releases the lease. One that lives on must not block the next cluster.
+        await Task.WhenAny(_cluster.System.WhenTerminated, Task.Delay(ShutdownTimeout)).ConfigureAwait(false);
+        if (!_cluster.System.WhenTerminated.IsCompleted) _membership.Abandon();
     }
 }
 

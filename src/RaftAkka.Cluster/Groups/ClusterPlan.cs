@@ -54,7 +54,7 @@ internal sealed class ClusterPlan
         SettingRules.Require(Owner, mistakes);
 
         _servers = new ServerList(entries);
-        if (!IsEmbedded && _directory is not null) (Address, IsListed) = Locate(entries, id, search);
+        if (!IsEmbedded && _directory is not null) (Address, IsListed) = Locate(entries, id, search ?? new());
 
         SettingReader Source(string key) => own.Has(key) ? own : file;
 
@@ -112,7 +112,7 @@ internal sealed class ClusterPlan
     }
 
     private (string? Address, bool IsListed) Locate(
-        IReadOnlyList<string> entries, ServerId id, AddressSearch? search)
+        IReadOnlyList<string> entries, ServerId id, AddressSearch search)
     {
         var journal = Path.Combine(_directory!, JournalFolder);
         var wanted = new RaftNodeSettings
@@ -120,9 +120,14 @@ internal sealed class ClusterPlan
             Cluster = default, Server = id, Members = [], DataDirectory = journal, Servers = entries,
             Address = Address, Listen = _listen,
         };
-        var address = ((search ?? new()) with { AllowsClient = true }).Resolve(wanted, Owner).Address;
+        var address = (search with { AllowsClient = true }).Resolve(wanted, Owner).Address;
         if (address is not null && (_servers.Listed.Contains(address) || _servers.DnsNames.Count > 0))
             return (address, true);
+
+        if (address is not null && _servers.Listed.FirstOrDefault(IsAlias) is { } entry)
+            throw new RaftConfigurationException(Owner, [
+                $"raft.address is {address}, which raft.servers calls {entry}. Write it as in the list.",
+            ]);
 
         // As a client, it would leave the others with one voter less, and nothing would say so.
         if (StoredIdentity.ServerIn(journal) is { } server)
@@ -132,6 +137,9 @@ internal sealed class ClusterPlan
                 + "raft.address. To make the node a client, remove the member, and then the directory.",
             ]);
         return (address, false);
+
+        bool IsAlias(string listed) => Addresses.PortOf(listed) == Addresses.PortOf(address)
+            && search.RecordsAsync(listed).Result.Intersect(search.RecordsAsync(address).Result).Any();
     }
 
     private Config SectionAt(string path, string folder, params (string Key, string? Text)[] more)

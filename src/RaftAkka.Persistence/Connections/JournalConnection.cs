@@ -35,9 +35,6 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     /// <summary>The journal's server in this process; null if there is none.</summary>
     public IRaftServer? Server => Start().Host.Server;
 
-    /// <summary>Why the server in this process has failed; null if it has not, or if there is none.</summary>
-    public Exception? Failure => _started?.Host.Failure;
-
     public SkippedSnapshots Skipped { get; } = new();
 
     /// <summary>Whether no other node can join the application's Akka cluster.</summary>
@@ -106,7 +103,7 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         }
         catch (Exception e)
         {
-            var cause = Failure ?? e;
+            var cause = _started?.Host.Failure ?? e;
             return new(
                 PersistenceHealthStatus.Unhealthy, $"The journal cannot write: {cause.Message}", cause);
         }

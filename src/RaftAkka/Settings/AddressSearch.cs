@@ -98,12 +98,11 @@ internal sealed record AddressSearch
         {
             var (local, missing) = FindAsync(list).GetAwaiter().GetResult();
             Stop.ThrowIfCancellationRequested();
-            if (AllowsClient && local.Count == 0 && list.DnsNames.Count == 0) return local;
 
             // A server that knows its name still needs the record, unless it listens on another address.
             if (local.Count > 0) missing = settings.Listen is null ? [.. missing.Intersect(local)] : [];
             var isLast = missing.Count == 0 || Timeout == TimeSpan.Zero || waiting.IsCancellationRequested;
-            if (isLast && local.Count > 0) return local;
+            if (isLast && (local.Count > 0 || (AllowsClient && list.DnsNames.Count == 0))) return local;
 
             var facts = $"DNS has no record of this machine ({HostName()}) for {string.Join(", ", missing)}";
             if (isLast)
@@ -146,7 +145,8 @@ internal sealed record AddressSearch
                 || name.StartsWith($"{host}.", StringComparison.Ordinal));
     }
 
-    private async Task<IPAddress[]> RecordsAsync(string address)
+    /// <summary>The IP addresses of an address's host; none if the lookup fails.</summary>
+    public async Task<IPAddress[]> RecordsAsync(string address)
     {
         var host = Addresses.HostOf(address);
         try

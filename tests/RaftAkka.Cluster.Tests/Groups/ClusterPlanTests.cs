@@ -42,6 +42,25 @@ public sealed class ClusterPlanTests : IDisposable
         Assert.True(Plan(section, hostName: "shop-1") is { IsListed: true, MayFound: false });
 
     [Fact]
+    public void A_server_whose_record_is_late_does_not_become_a_client()
+    {
+        var lookups = 0;
+        var search = new AddressSearch
+        {
+            HostName = () => "3f9c",
+            Interfaces = () => [IPAddress.Parse("192.0.2.1")],
+            Lookup = _ => Task.FromResult<IPAddress[]>(++lookups > 2 ? [IPAddress.Parse("192.0.2.1")] : []),
+            RetryDelay = TimeSpan.Zero,
+            Log = _ => { },
+        };
+
+        var plan = new ClusterPlan(
+            "akka.raft-cluster { servers = \"shop:4051\", data-directory = data }", "shop", search);
+
+        Assert.True(plan.IsListed);
+    }
+
+    [Fact]
     public void A_file_can_have_the_list_and_the_directory()
     {
         File.WriteAllText(
@@ -59,6 +78,7 @@ public sealed class ClusterPlanTests : IDisposable
     [InlineData("data-directory = data, address = \"shop-1:4051\"", "raft.servers is missing")]
     [InlineData("servers = [shop-1], data-directory = data", "raft.servers: \"shop-1\"")]
     [InlineData($"{Three}, address = shop-1", "raft.address")]
+    [InlineData($"{Three}, address = \"192.0.2.1:4051\"", "which raft.servers calls shop-1:4051")]
     [InlineData($"{Three}, group = orders", "raft.group has no use here")]
     [InlineData("servers = \"127.0.0.1:{4051..4053}\", data-directory = data", "Several of raft.servers")]
     public void A_mistake_is_named(string section, string expected) => Assert.Contains(

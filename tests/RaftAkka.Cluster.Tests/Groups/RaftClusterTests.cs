@@ -73,9 +73,12 @@ public sealed class RaftClusterTests : IAsyncLifetime, IDisposable
         var nodes = await StartCopiesAsync(addresses);
 
         Assert.Equal(1, await CountingEntity.AddAsync(nodes[1], "a"));
-        var health = await nodes[1].Services.GetRequiredService<HealthCheckService>()
-            .CheckHealthAsync(check => check.Name == "raft-cluster");
-        Assert.Equal(HealthStatus.Healthy, Assert.Single(health.Entries).Value.Status);
+        await Within.Eventually("ready", () => HealthOf(nodes[1]), seen => seen == HealthStatus.Healthy);
+
+        var server = RaftPersistence.Get(SystemOf(nodes[1])).GetServer();
+        await server.StopAsync();
+        Assert.Equal(HealthStatus.Unhealthy, await HealthOf(nodes[1]));
+        await server.StartAsync();
 
         await StopAllAsync();
         var refusal = await Assert.ThrowsAsync<RaftConfigurationException>(() => StartAsync(
@@ -112,6 +115,7 @@ public sealed class RaftClusterTests : IAsyncLifetime, IDisposable
 
     [Theory]
     [InlineData("akka.cluster.seed-nodes = [\"akka.tcp://shop@127.0.0.1:1\"]", "Remove the seed nodes")]
+    [InlineData("akka.coordination.lease.raft.heartbeat-timeout = 30 s", "stable-after is below")]
     [InlineData("akka.persistence.journal.raft.data-directory = x", "already says where the journal is")]
     [InlineData("akka.raft-cluster.election-timout.min = 1 s", "raft.election-timout is not a setting")]
     public async Task A_mistake_stops_the_start(string hocon, string expected)
@@ -134,6 +138,11 @@ public sealed class RaftClusterTests : IAsyncLifetime, IDisposable
         Assert.Equal(Coordination.RaftLease.ConfigPath, cluster.GetString("singleton.use-lease"));
         Assert.Equal("ddata", cluster.GetString("sharding.state-store-mode"));
         Assert.Equal(TimeSpan.FromSeconds(7), cluster.GetTimeSpan("sharding.lease-retry-interval"));
+
+        const string mode = "akka.cluster.sharding.state-store-mode";
+        akka = new AkkaConfigurationBuilder(new ServiceCollection(), "shop")
+            .AddHocon($"{mode} = persistence", HoconAddMode.Prepend).WithRaftFormation();
+        Assert.Equal("persistence", akka.Configuration.Value.GetString(mode));
     }
 
     private static string[] FreeAddresses(int count)
@@ -147,6 +156,10 @@ public sealed class RaftClusterTests : IAsyncLifetime, IDisposable
     }
 
     private static ActorSystem SystemOf(IHost host) => host.Services.GetRequiredService<ActorSystem>();
+
+    private static async Task<HealthStatus> HealthOf(IHost host) =>
+        Assert.Single((await host.Services.GetRequiredService<HealthCheckService>()
+            .CheckHealthAsync(check => check.Name == "raft-cluster")).Entries).Value.Status;
 
     private static bool IsMember(IHost host) => RaftFormation.Get(SystemOf(host)).IsMember;
 
