@@ -4,6 +4,7 @@ using Akka.Event;
 using RaftAkka.Client;
 using RaftAkka.Cluster.Formation;
 using RaftAkka.Cluster.Groups;
+using RaftAkka.Cluster.Reminders;
 using RaftAkka.Coordination;
 using RaftAkka.Coordination.Store;
 using RaftAkka.Hosting.Systems;
@@ -15,7 +16,7 @@ using RaftAkka.Settings;
 namespace RaftAkka.Cluster;
 
 /// <summary>
-/// The extension that gives a node its journal, its lease and its Akka cluster, from the section
+/// The extension that gives a node its journal, lease, reminders and Akka cluster, from the section
 /// <c>akka.raft-cluster</c>. It hosts two Raft groups on one port: the journal, and the store of the leases.
 /// </summary>
 public sealed class RaftCluster : IExtension
@@ -52,6 +53,7 @@ public sealed class RaftCluster : IExtension
             _ = new GroupFounding(_store.Client, journal, log).RunAsync(leases.Store, plan.ClusterId);
         IsServer = plan.IsEmbedded || plan.IsListed;
         RaftFormation.Get(system);
+        RaftReminders.Get(system);
     }
 
     /// <summary>Whether this node hosts Raft servers. Otherwise it is a client.</summary>

@@ -2,6 +2,7 @@ using System.Text.Json;
 using RaftAkka.Persistence.Benchmarks;
 using RaftAkka.Persistence.Benchmarks.Healing;
 using RaftAkka.Persistence.Benchmarks.Sharding;
+using RaftAkka.Persistence.Benchmarks.Shopping;
 
 const string Usage = """
     Usage: one of
@@ -10,6 +11,7 @@ const string Usage = """
       fill MB DIRECTORY         only fills those two clusters, for a later 'size' in the same directory
       projection [SECONDS]      1, 4 and 16 workers at the full write rate (default: 20 s each)
       sharding [SECONDS] [SEED] Akka.Cluster.Sharding under kills and partitions (default: 600 s)
+      shop [SECONDS] [SEED]     the sample Shop under kills, pauses and partitions (default: 600 s)
       healing store|journal [ROUNDS] [MB] [SEED]
                                 damages three servers in turn, under load (default: 10 rounds, 100 MB)
       reminders [COUNT] [SECONDS]
@@ -35,6 +37,15 @@ switch (args)
     case ["reminders", ..] when args.Length <= 3
         && (Number(1, 1_000_000), Number(2, 30)) is ( > 0 and var pending, > 0 and var seconds):
         return await ReminderRun.RunAsync(pending, seconds);
+    case ["shop" or "shop-inside", ..]
+        when args.Length <= 3 && (Number(1, 600), Number(2, 1)) is ( > 0 and var seconds, > 0 and var seed):
+        if (args[0] == "shop") return CampaignNetwork.RunInOwnNamespace(["shop-inside", .. args[1..]]);
+
+        using (var campaign = new ShopCampaign(seed))
+            return await campaign.RunAsync(TimeSpan.FromSeconds(seconds));
+    case ["shop-node", var directory]:
+        await CampaignNode.RunAsync(directory);
+        return Environment.ExitCode;
     case ["node", var json]:
         await JsonSerializer.Deserialize<ShardingNode>(json)!.RunAsync();
         return 0;

@@ -76,10 +76,11 @@ public sealed partial class FolderTests
             Data             :
             """,
         ["RaftAkka.Cluster"] = """
-            .           : Formation Groups
+            .           : Formation Groups Reminders
             Formation   :
             Groups      :
             Projections :
+            Reminders   :
             """,
         ["RaftAkka.Coordination"] = """
             .     : Store

@@ -20,12 +20,12 @@ public sealed class ReadmeTests
     }
 
     [Fact]
-    public void It_shows_a_picture_real_output_and_three_short_examples()
+    public void It_shows_a_picture_real_output_and_four_short_examples()
     {
         Assert.Single(Readme.Blocks("mermaid"));
         Assert.Single(Readme.Blocks("console"));   // RaftAkka.Processes compares it with what the program prints.
         var examples = Readme.Blocks("hocon").Concat(Readme.Blocks("csharp")).ToList();
-        Assert.Equal(3, examples.Count);
+        Assert.Equal(4, examples.Count);
         Assert.All(examples, example => Assert.InRange(example.AsSpan().Count('\n'), 1, ExampleLinesMax));
     }
 

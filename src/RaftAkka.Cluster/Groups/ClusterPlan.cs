@@ -117,8 +117,13 @@ internal sealed class ClusterPlan
         var journal = Path.Combine(_directory!, JournalFolder);
         var wanted = new RaftNodeSettings
         {
-            Cluster = default, Server = id, Members = [], DataDirectory = journal, Servers = entries,
-            Address = Address, Listen = _listen,
+            Cluster = default,
+            Server = id,
+            Members = [],
+            DataDirectory = journal,
+            Servers = entries,
+            Address = Address,
+            Listen = _listen,
         };
         var address = (search with { AllowsClient = true }).Resolve(wanted, Owner).Address;
         if (address is not null && (_servers.Listed.Contains(address) || _servers.DnsNames.Count > 0))

@@ -1,0 +1,65 @@
+using Akka.Actor;
+using Akka.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using RaftAkka.Cluster.Projections;
+
+namespace Shop;
+
+/// <summary>One copy of the shop. It answers each line of its input, as a web server would.</summary>
+internal sealed class Copy(ActorSystem system)
+{
+    private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(2);
+
+    public static async Task RunAsync(string dataDirectory, string servers, string address)
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        ShopSetup.Add(builder.Services, dataDirectory, servers, address);
+        using var host = builder.Build();
+        await host.StartAsync();
+
+        var copy = new Copy(host.Services.GetRequiredService<ActorSystem>());
+        await Task.WhenAny(Task.Run(copy.ServeAsync), host.WaitForShutdownAsync()).Unwrap();
+        await host.StopAsync();
+    }
+
+    private async Task ServeAsync()
+    {
+        while (Console.ReadLine() is { } line)
+            Console.WriteLine($"{CopyProcess.Answer}{await AnswerAsync(line.Split(' '))}");
+    }
+
+    private Task<string> AnswerAsync(string[] request) => request switch
+    {
+        ["place", var id, var amount, var seconds] =>
+            AskAsync(new Place(id, int.Parse(amount), TimeSpan.FromSeconds(int.Parse(seconds)))),
+        ["pay", var id] => AskAsync(new Pay(id)),
+        ["status", var id] => AskAsync(new GetState(id)),
+        ["revenue"] => RevenueAsync(),
+        _ => throw new ArgumentException($"unknown request: {string.Join(' ', request)}"),
+    };
+
+    // A message to a node that has died is lost, so the sender repeats it.
+    private async Task<string> AskAsync(OrderCommand command)
+    {
+        var orders = ActorRegistry.For(system).Get<Order>();
+        while (true)
+        {
+            try
+            {
+                return (await orders.Ask<OrderState>(command, AttemptTimeout)).Status;
+            }
+            catch (AskTimeoutException)
+            {
+                Console.WriteLine($"repeating {command}");
+            }
+        }
+    }
+
+    private async Task<string> RevenueAsync()
+    {
+        var projections = RaftProjections.Get(system);
+        await projections.WaitForEndAsync("sales", CopyProcess.Timeout);
+        return $"{await projections.GetTotalAsync("sales", "revenue")}";
+    }
+}

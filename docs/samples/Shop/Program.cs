@@ -1,0 +1,62 @@
+using Shop;
+
+if (args is ["copy", var directory, var list, var own])
+{
+    await Copy.RunAsync(directory, list, own);
+    return Environment.ExitCode;
+}
+
+var data = Directory.CreateTempSubdirectory("shop-");
+var addresses = CopyProcess.FindAddresses(3);
+var copies = StartAll();
+try
+{
+    Console.WriteLine("three copies form a cluster");
+    await ExpectAsync(copies[0], "place apples 10 600", "open");
+    await ExpectAsync(copies[1], "place books 20 600", "open");
+    await ExpectAsync(copies[2], "pay apples", "paid");
+    await ExpectAsync(copies[0], "place chairs 40 5", "open");
+
+    copies[0].Kill();
+    Console.WriteLine("one copy is killed; the others take over when its lease has expired");
+    await ExpectAsync(copies[1], "pay books", "paid");
+    await ExpectAsync(copies[2], "status chairs", "expired", waitsWhile: "open");
+    await ExpectAsync(copies[2], "place desks 80 600", "open");
+    await ExpectAsync(copies[1], "place eggs 160 5", "open");
+
+    Array.ForEach(copies, copy => copy.Dispose());
+    copies = StartAll();
+    Console.WriteLine("all copies are killed, and start again");
+    await ExpectAsync(copies[0], "pay desks", "paid");
+    await ExpectAsync(copies[0], "status eggs", "expired", waitsWhile: "open");
+    await ExpectAsync(copies[1], "pay chairs", "expired");
+    await ExpectAsync(copies[2], "status apples", "paid");
+    await ExpectAsync(copies[0], "revenue", "110");
+    return 0;
+}
+catch (Exception e) when (e is InvalidOperationException or OperationCanceledException)
+{
+    Console.Error.WriteLine($"failed: {e.Message}");
+    return 1;
+}
+finally
+{
+    Array.ForEach(copies, copy => copy.Dispose());
+    data.Delete(recursive: true);
+}
+
+CopyProcess[] StartAll() =>
+[
+    .. addresses.Select((address, number) =>
+        new CopyProcess(Path.Combine(data.FullName, $"{number}"), string.Join(',', addresses), address)),
+];
+
+static async Task ExpectAsync(CopyProcess copy, string request, string expected, string? waitsWhile = null)
+{
+    using var limit = new CancellationTokenSource(CopyProcess.Timeout);
+    string answer;
+    while ((answer = await copy.AskAsync(request)) == waitsWhile) await Task.Delay(200, limit.Token);
+
+    Console.WriteLine($"  {request}: {answer}");
+    if (answer != expected) throw new InvalidOperationException($"expected {expected}");
+}
