@@ -139,8 +139,7 @@ public class ProjectionClient
         byte[] name, CancellationToken token, int worker = Slices.Count)
     {
         var query = new JournalCall(CallKind.ReadProjection, name) { Source = Source.All, Earliest = worker };
-        return ProjectionProgress.Decode(
-            (await Journal.QueryAsync(query.Encode(), token).ConfigureAwait(false)).Span);
+        return ProjectionProgress.Decode((await AskAsync(query.Encode(), token).ConfigureAwait(false)).Span);
     }
 
     /// <summary>Ends once this process has tried to register a projection that it has started.</summary>
@@ -148,6 +147,19 @@ public class ProjectionClient
 
     private static KeyNotFoundException Unknown(string name) =>
         new($"The journal has no projection '{name}'. A projection appears when a node first starts it.");
+
+    private async Task<ReadOnlyMemory<byte>> AskAsync(byte[] query, CancellationToken token)
+    {
+        try
+        {
+            return await Journal.QueryAsync(query, token).ConfigureAwait(false);
+        }
+        catch (QueryFailedException e) when (e.Message.Contains("has format 2", StringComparison.Ordinal))
+        {
+            const string Reason = "A server of the journal runs 0.2.0, which has no projections. Upgrade it.";
+            throw new QueryFailedException(Reason, e) { IsFinal = true };
+        }
+    }
 
     private async Task<byte[]> KeyAsync(string name, CancellationToken token)
     {
@@ -181,7 +193,7 @@ public class ProjectionClient
                 To = key is null ? long.MaxValue : 1,
                 Data = from,
             }.Encode();
-            var page = await Journal.QueryAsync(query, token).ConfigureAwait(false);
+            var page = await AskAsync(query, token).ConfigureAwait(false);
             var pairs = new List<(byte[] Key, byte[] Value)>();
             for (var fields = new Unpacker(page.Span); fields.HasMore;)
                 pairs.Add((fields.Bytes().ToArray(), fields.Bytes().ToArray()));
