@@ -56,11 +56,13 @@ internal sealed partial class ProtocolChecks
     public bool WasFullMember(ServerId server) =>
         WasCommitted(members => members.Find(server)?.Role is MemberRole.Voter or MemberRole.Replica);
 
-    // The history shows a commit only once a server applies it, which may wait for a slow disk.
+    // The history shows a commit only once a server applies it, which may wait for a slow disk. Copies that a
+    // later leader has made commit nothing (figure 8), so only servers that are still in the term count.
     private bool WasCommitted(Predicate<Configuration> matches) =>
         History.Exists(matches) || _servers.Values.Any(server =>
             _configurations.Latest(server.Submitted) is var (entry, latest) && matches(latest)
-            && IsDecided(server, entry, latest, server.State.Term));
+            && IsDecided(
+                server, entry, latest, server.State.Term, voter => _servers[voter].PromisedIn <= server.State.Term));
 
     /// <summary>Adds a server, unless it is known.</summary>
     public void AddServer(ServerId server) => _servers.TryAdd(server, new ServerShadow(server, StampOf));
@@ -105,13 +107,15 @@ internal sealed partial class ProtocolChecks
     }
 
     // An entry of the leader's own term is on the configuration's majorities, and so are all earlier entries.
-    private bool IsDecided(ServerShadow leader, EntryId entry, Configuration configuration, Term term)
+    private bool IsDecided(
+        ServerShadow leader, EntryId entry, Configuration configuration, Term term, Func<ServerId, bool>? counts = null)
     {
         for (var index = leader.Submitted.LastIndex; index > LogIndex.Zero && index >= entry.Index; index = index.Previous)
         {
             var stamp = leader.Submitted.At(index)!.Value;
             if (stamp.Term != term) return false;
-            if (configuration.HasMajority(voter => HasPromised(voter, index, stamp))) return true;
+            if (configuration.HasMajority(voter => HasPromised(voter, index, stamp) && counts?.Invoke(voter) != false))
+                return true;
         }
 
         return false;
