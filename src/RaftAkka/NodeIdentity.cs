@@ -14,9 +14,6 @@ internal sealed class NodeIdentity(
     RaftNodeSettings configured, Func<Task<IReadOnlyList<string>>>? discover, AddressBook? book,
     ServerRules rules)
 {
-    // A disk that damages each new log must not keep the leader busy with snapshots.
-    private const int RepairsPerHourMax = 20;
-
     private static readonly TimeSpan Rest = TimeSpan.FromMinutes(10);
 
     private readonly Queue<TimeSpan> _repairs = [];
@@ -52,7 +49,7 @@ internal sealed class NodeIdentity(
                 : id => configured.HasDerivedId || Generations.IsLater(id, configured.Server),
             Damage = _damage,
             NewDisk = newDisk,
-            RejoinsAfter = _repairs.Count >= RepairsPerHourMax ? _repairs.Last() + Rest : TimeSpan.Zero,
+            RejoinsAfter = rules.MustRest(_repairs.Count) ? _repairs.Last() + Rest : TimeSpan.Zero,
         };
     }
 
@@ -69,9 +66,7 @@ internal sealed class NodeIdentity(
         // The first line has the facts after the server's name, and the others say that the node stops.
         var facts = cause.Message.Split('\n')[0];
         facts = facts[(facts.IndexOf(": ", StringComparison.Ordinal) + 2)..];
-
-        // A read may go wrong once. Only what the next one finds again is on the disk.
-        (_damage, _suspicion) = (facts == _suspicion ? facts : null, facts);
+        (_damage, _suspicion) = (rules.IsProven(facts, _suspicion) ? facts : null, facts);
         return true;
     }
 

@@ -17,7 +17,25 @@ internal sealed record WrongHealing : ServerRules
 
     public bool HealsAlone { get; init; }
 
+    public bool TrustsOneRead { get; init; }
+
+    public bool NeverRests { get; init; }
+
+    /// <summary>Runs when a server has found damage, before it reads again.</summary>
+    public Action Suspects { get; init; } = () => { };
+
+    /// <summary>The ids that the guards see as removed, if not the real ones.</summary>
+    public ServerId[]? Removed { get; init; }
+
     public override bool IsDamage(Exception cause) => HealsAnyFailure || base.IsDamage(cause);
+
+    public override bool IsProven(string damage, string? foundBefore)
+    {
+        Suspects();
+        return TrustsOneRead || base.IsProven(damage, foundBefore);
+    }
+
+    public override bool MustRest(int repairsInLastHour) => !NeverRests && base.MustRest(repairsInLastHour);
 
     public override bool HasPeer(IEnumerable<string?> addresses, string? own) =>
         HealsAlone || base.HasPeer(addresses, own);
@@ -29,7 +47,8 @@ internal sealed record WrongHealing : ServerRules
 
     public override IEnumerable<(HealingGuard Guard, string Facts)> Obstacles(
         Configuration members, Member? seat, Func<ServerId, MemberHealth> health) =>
-        base.Obstacles(members, seat, health).Where(obstacle => obstacle.Guard != Ignores);
+        base.Obstacles(Removed is null ? members : Configuration.Of(members.Members, Removed), seat, health)
+            .Where(obstacle => obstacle.Guard != Ignores);
 
     public override bool IsFullMember(Configuration? committed, ServerId server) =>
         DeletesAtOnce || base.IsFullMember(committed, server);

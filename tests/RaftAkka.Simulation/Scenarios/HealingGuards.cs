@@ -18,6 +18,9 @@ public sealed class HealingGuards
     {
         ["a foreign file is no damage"] = ForeignFile,
         ["a failing disk is no damage"] = FailingDisk,
+        ["one wrong read is no damage"] = OneWrongRead,
+        ["a server rests after twenty repairs"] = TwentyRepairs,
+        ["half of the removals are the operator's"] = IdsAreLeft,
         ["a lone server stops"] = LoneServer,
         ["repeated divergence stops the repairs"] = RepeatedDivergence,
         ["a member that answers is not replaced"] = MemberThatAnswers,
@@ -75,6 +78,48 @@ public sealed class HealingGuards
 
         Assert.Equal(("(s1 s2 s3)", 0), (cluster.Members, server.Repairs.SetAsides));
         Assert.Contains(error, server.Failure?.Message, StringComparison.Ordinal);
+    }
+
+    private static void OneWrongRead(bool isPlanted)
+    {
+        var undos = new Queue<Action>();
+        var rules = new WrongHealing { TrustsOneRead = isPlanted, Suspects = () => undos.Dequeue()() };
+        var cluster = new HealingStory(rules: rules).InUse();
+
+        undos.Enqueue(cluster.Damages(cluster.Story.Followers[0]));
+        cluster.Story.RunFor(3 * Story.Second);
+
+        Assert.Equal(("(s1 s2 s3)", 0), (cluster.Members, undos.Count));
+    }
+
+    private static void TwentyRepairs(bool isPlanted)
+    {
+        var cluster = new HealingStory(rules: new WrongHealing { NeverRests = isPlanted }).InUse();
+        var server = cluster.Story.Followers[0];
+        for (var generation = 2; generation <= 21; generation++)
+        {
+            HealingStory.DamagesWhileItRuns(server);
+            cluster.AwaitsRepairOf(server, generation);
+            cluster.InUse();
+        }
+
+        HealingStory.DamagesWhileItRuns(server);
+
+        cluster.Waits(server, "It has needed many repairs within an hour");
+    }
+
+    private static void IdsAreLeft(bool isPlanted)
+    {
+        var rules = (Without(HealingGuard.IdsAreLeft, isPlanted) ?? new WrongHealing()) with
+        {
+            Removed = [.. Enumerable.Range(1, 5_000).Select(number => new ServerId($"old{number}"))],
+        };
+        var cluster = new HealingStory(rules: rules).InUse();
+        var server = cluster.Story.Followers[0];
+
+        cluster.Damages(server);
+
+        cluster.Waits(server, "5000 servers were removed, so only an operator may replace more");
     }
 
     private static void LoneServer(bool isPlanted)

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using RaftAkka.Log;
 using RaftAkka.Server.Messages;
 using RaftAkka.Server.State;
 using RaftAkka.Settings;
@@ -62,6 +63,17 @@ internal sealed class HealingStory : Breakage
         var undo = DiskDamage.FlipBit(server, World.Loop.Dice.Fork("flip"))!;
         server.Start();
         return undo;
+    }
+
+    /// <summary>The same in a process that stays, and so remembers its repairs.</summary>
+    public static void DamagesWhileItRuns(SimulatedServer server)
+    {
+        var segment = server.Disk.DurableFiles.Values.Last(file => JournalProofs.ProvenBytes(file) > 0);
+        segment.Flip(SegmentHeader.Bytes, bits: 1);
+        server.IsDamaged = true;
+
+        var (host, readAgain) = (server.Host!, new RestartAs(server.Id, NewDisk: null));
+        host.Run(() => host.System.ActorSelection("/user/raft").Tell(readAgain));
     }
 
     public static void Wipes(SimulatedServer server)

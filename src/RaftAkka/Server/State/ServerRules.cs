@@ -48,6 +48,12 @@ internal record ServerRules
     /// <summary>Whether a failure shows damage to the log, the only reason to give that up.</summary>
     public virtual bool IsDamage(Exception cause) => cause is UnusableLogException { IsDamage: true };
 
+    /// <summary>A read may go wrong once. Only what the next one finds again is on the disk.</summary>
+    public virtual bool IsProven(string damage, string? foundBefore) => damage == foundBefore;
+
+    /// <summary>A disk that damages each new log must not keep the leader busy with snapshots.</summary>
+    public virtual bool MustRest(int repairsInLastHour) => repairsInLastHour >= 20;
+
     /// <summary>Whether a server knows another server that it can ask for a repair.</summary>
     public virtual bool HasPeer(IEnumerable<string?> addresses, string? own) =>
         addresses.Any(address => address != own);
