@@ -54,7 +54,8 @@ public sealed class RecoverVerbTests : IDisposable
     [Fact]
     public void A_directory_in_repair_is_refused_and_its_old_data_is_not()
     {
-        var old = Path.Combine(Directory.CreateDirectory(Path.Combine(_folder, "set-aside")).FullName, "old");
+        const string Label = "000000000000000a";
+        var old = Path.Combine(Directory.CreateDirectory(Path.Combine(_folder, "set-aside")).FullName, Label);
         Directory.Move(Data(), old);
         var data = Data();
         Directory.Move(Path.GetDirectoryName(old)!, Path.Combine(data, "set-aside"));
@@ -64,7 +65,7 @@ public sealed class RecoverVerbTests : IDisposable
         Assert.Contains("has not finished its repair", refused.Error, StringComparison.Ordinal);
         Assert.Equal(3, DataDirectory.Inspect(data).Members?.Members.Length);
         Assert.Contains("data from before a repair", _call.With("inspect", data).Out, StringComparison.Ordinal);
-        Assert.Equal(0, _call.With("recover", "--data", Path.Combine(data, "set-aside", "old"), "--yes").Status);
+        Assert.Equal(0, _call.With("recover", "--data", Path.Combine(data, "set-aside", Label), "--yes").Status);
     }
 
     private string Data()

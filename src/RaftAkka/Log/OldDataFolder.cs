@@ -5,7 +5,7 @@ namespace RaftAkka.Log;
 
 /// <summary>
 /// Old data in <c>set-aside/LABEL</c> below the data directory, laid out like a data directory. Files are
-/// only renamed. A subdirectory on another volume, or with foreign files, gets a <c>set-aside</c> of its own.
+/// only renamed. A subdirectory on another volume gets a <c>set-aside</c> of its own.
 /// </summary>
 /// <param name="directory">The data directory.</param>
 /// <param name="subdirectories">Its subdirectories with snapshots and states.</param>
@@ -17,7 +17,8 @@ internal sealed class OldDataFolder(
 
     private IEnumerable<string> Labels => subdirectories.Prepend("")
         .Select(below => Path.GetFullPath(Path.Combine(directory, below, Name)))
-        .Where(Directory.Exists).SelectMany(Directory.GetDirectories);
+        .Where(Directory.Exists).SelectMany(Directory.GetDirectories)
+        .Where(place => Path.GetFileName(place) is { Length: 16 } label && label.All(char.IsAsciiHexDigit));
 
     public string? Find() =>
         Guarded(() => string.Join(" and ", Labels.Order(StringComparer.Ordinal))) is { Length: > 0 } places
@@ -33,11 +34,12 @@ internal sealed class OldDataFolder(
             var below = new DirectoryInfo(Path.Combine(directory, name));
             if (!below.Exists) continue;
 
-            var entries = below.GetFileSystemInfos().Select(entry => entry.Name).ToList();
-            var own = entries.Where(entry => entry != Name && !isForeign(name, entry)).ToList();
-            var isWhole = below.LinkTarget is null && own.Count == entries.Count;
-            if (!isWhole || !TryMove(below, Path.Combine(place, name)))
-                MoveInto(Path.Combine(below.FullName, Name, label), below.FullName, own);
+            var own = below.GetFileSystemInfos().Select(entry => entry.Name)
+                .Where(entry => entry != Name && !isForeign(name, entry)).ToList();
+            var gathered = Path.Combine(below.FullName, Name, label);
+            if (own.Count > 0) MoveInto(gathered, below.FullName, own);
+            if (below.LinkTarget is null && TryMove(gathered, Path.Combine(place, name)))
+                DeleteIfEmpty(Path.GetDirectoryName(gathered)!);
         }
 
         MoveInto(place, directory, logFiles);
@@ -72,16 +74,20 @@ internal sealed class OldDataFolder(
     private static void DeleteLabel(string label)
     {
         Directory.Delete(label, recursive: true);
-        var above = Path.GetDirectoryName(label)!;
-        if (!Directory.EnumerateFileSystemEntries(above).Any()) Directory.Delete(above);
+        DeleteIfEmpty(Path.GetDirectoryName(label)!);
     }
 
-    // A mount point cannot be renamed.
-    private static bool TryMove(DirectoryInfo from, string to)
+    private static void DeleteIfEmpty(string place)
+    {
+        if (!Directory.EnumerateFileSystemEntries(place).Any()) Directory.Delete(place);
+    }
+
+    // Fails if there is nothing to move, or if the target is on another volume.
+    private static bool TryMove(string from, string to)
     {
         try
         {
-            Directory.Move(from.FullName, to);
+            Directory.Move(from, to);
             return true;
         }
         catch (IOException)

@@ -6,10 +6,15 @@ namespace RaftAkka.Operations;
 /// <summary>Checks a data directory whose log does not open, before it is repaired.</summary>
 internal static class DamagedDirectory
 {
-    /// <summary>Where a repair keeps the old data. Other people's files among the snapshots stay.</summary>
+    /// <summary>Where a repair keeps the old data. Other people's files stay.</summary>
+    // An engine names its files freely, so all of 'state' is ours if the machine is on disk. The marker that
+    // says so is among the snapshots, which therefore move last.
     public static OldDataFolder OldDataOf(string directory) => new(
-        directory, [SnapshotFileNames.Directory, StateStorage.Directory],
-        (below, name) => below == SnapshotFileNames.Directory && !SnapshotStore.IsOwnFile(name));
+        directory, [StateStorage.Directory, SnapshotFileNames.Directory],
+        (below, name) => below == SnapshotFileNames.Directory
+            ? !SnapshotStore.IsOwnFile(name)
+            : !ReadOnlyDisk.NamesIn(Path.Combine(directory, SnapshotFileNames.Directory))
+                .Contains(SnapshotStore.OnDiskMarker));
 
     /// <summary>
     /// Throws if any readable file is a stranger's or of a newer format. A recovery stops at the first

@@ -35,8 +35,9 @@ internal static class LostQuorum
         if (report.OldData is { } oldData)
             throw new OperationRefusedException(
                 $"{identity.Server} has not finished its repair, and may lack data. Its old data is in {oldData}. "
-                + "Move that out of the data directory, inspect both, and recover the better one that is not "
-                + "damaged. Nothing was changed.");
+                + "Move that out of the data directory; a part from 'snapshots' or 'state' becomes that subdirectory "
+                + "of the rest. Inspect the old and the new data, and recover the better one that is not damaged. "
+                + "Nothing was changed.");
 
         var own = report.Members?.Find(identity.Server);
         if (report.Members?.Removed.Contains(identity.Server) == true)

@@ -55,7 +55,7 @@ public sealed class PurgeTests : IDisposable
     {
         await using var application = Start(At(_folder["n1"]));
         await WriteSecretsAsync(application);
-        var copy = Directory.CreateDirectory(Path.Combine(_folder["n1"], "set-aside", "old"));
+        var copy = Directory.CreateDirectory(Path.Combine(_folder["n1"], "set-aside", "000000000000000a"));
         var persistence = RaftPersistence.Get(application.System);
 
         var failed = await Assert.ThrowsAsync<Calls.PurgeFailedException>(() => persistence.PurgeAsync());

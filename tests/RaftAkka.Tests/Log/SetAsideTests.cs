@@ -70,7 +70,7 @@ public sealed class SetAsideTests : IDisposable
     public void The_old_data_keeps_its_layout_and_other_files_stay()
     {
         Create(
-            "data/00000001.seg", "data/00000000.new", "data/snapshots/last-offset", "data/state/c/1.sst",
+            "data/00000001.seg", "data/00000000.new", "data/snapshots/state-on-disk", "data/state/c/1.sst",
             "data/journal/00000001.seg");
 
         Run(new DiskId(10));
@@ -79,7 +79,7 @@ public sealed class SetAsideTests : IDisposable
         Assert.Equal(
             [
                 "data/journal/00000001.seg", $"{Place}/00000000.new", $"{Place}/00000001.seg",
-                $"{Place}/snapshots/last-offset", $"{Place}/state/c/1.sst",
+                $"{Place}/snapshots/state-on-disk", $"{Place}/state/c/1.sst",
             ],
             Files());
         Assert.Equal(_folder[Place], OldData.Find());
@@ -100,6 +100,25 @@ public sealed class SetAsideTests : IDisposable
         Run(new DiskId(10));
 
         Assert.Equal(foreign, Files().Where(file => !file.Contains("set-aside", StringComparison.Ordinal)));
+        Assert.Equal(_folder["data/set-aside/000000000000000a"], OldData.Find());
+    }
+
+    [Fact]
+    public void A_directory_named_state_stays_if_the_machine_is_in_memory()
+    {
+        Create("data/00000001.seg", "data/snapshots/last-offset", "data/state/my.backup");
+
+        Run(new DiskId(10));
+
+        Assert.Contains("data/state/my.backup", Files());
+    }
+
+    [Fact]
+    public void An_operators_folder_beside_the_old_data_is_no_old_data()
+    {
+        Create("data/set-aside/keep/00000001.seg");
+
+        Assert.Null(OldData.Find());
     }
 
     [Fact]
@@ -132,14 +151,15 @@ public sealed class SetAsideTests : IDisposable
     [Fact]
     public void An_interrupted_move_counts_as_damage_and_goes_on_in_the_same_place()
     {
-        Create("data/00000002.seg", "data/setting-aside-first", "data/set-aside/first/00000001.seg");
+        const string Place = "data/set-aside/000000000000000a";
+        Create("data/00000002.seg", "data/setting-aside-000000000000000a", $"{Place}/00000001.seg");
         using (var disk = FileDisk.At(Data))
             Assert.True(Assert.Throws<UnusableLogException>(
                 () => Journal.Open(disk, Owner, new LogSettings())).IsDamage);
 
         Run(new DiskId(11));
 
-        Assert.Equal(["data/set-aside/first/00000001.seg", "data/set-aside/first/00000002.seg"], Files());
+        Assert.Equal([$"{Place}/00000001.seg", $"{Place}/00000002.seg"], Files());
     }
 
     [Theory]
