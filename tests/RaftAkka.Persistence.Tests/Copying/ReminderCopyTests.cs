@@ -52,6 +52,25 @@ public sealed class ReminderCopyTests : Moving
         Assert.Equal(1, (await export.ToSqlAsync(SqlJournal, SqlSnapshots)).Events);
     }
 
+    [Fact]
+    public async Task The_state_of_projections_passes_through_a_file_but_not_into_SQL()
+    {
+        await using (var copier = Sql())
+        {
+            var client = RaftPersistence.Get(copier.System).GetClient();
+            await RemindAsync(client);
+            foreach (var command in ProjectionVerbsTests.SkipTheFirstEvent())
+                await client.ExecuteAsync(command);
+            var export = new JournalExport(copier.System) { DropReminders = true };
+            await AssertRefusedAsync("DropProjections", export.ToSqlAsync(SqlJournal, SqlSnapshots));
+            await export.ToFileAsync(Folder["export"]);
+        }
+
+        var tool = new JournalTool("--data", Folder["target"]);
+        await tool.LinesAsync("import", Folder["export"]);
+        Assert.Equal(["tea\t2.50"], await tool.LinesAsync("projections", "totals", "sales"));
+    }
+
     private static async Task RemindAsync(RaftAkka.Client.RaftClient client)
     {
         using Packer content = new(), events = new();

@@ -38,7 +38,7 @@ public sealed class ProjectionVerbsTests
             Assert.Single(await tool.LinesAsync(["projections", .. words]));
     }
 
-    private static byte[][] SkipTheFirstEvent()
+    internal static byte[][] SkipTheFirstEvent()
     {
         using Packer effects = new(), value = new();
         new ProjectionEffect(EffectType.Skip, "a"u8, value.Number(1).Number(0).Text("bad\n").Written, 1)
