@@ -122,7 +122,7 @@ public sealed class MembershipTests : ServerStory
     public void A_voter_removed_by_an_uncommitted_change_campaigns_as_a_last_resort()
     {
         Ann.Disk = new DiskId(21);
-        Restarts(Logs.Members("ann").WithDisks(_ => Ann.Disk), disk: new DiskId(11));   // The settings say that Sam votes.
+        Restarts(Logs.Members("ann").WithDisks(_ => Ann.Disk), disk: new DiskId(11), before: Joint("ann", "ann bea sam"));
 
         Wait(1400);
         Assert.Equal(ServerRole.Follower, Role().Role);
@@ -137,9 +137,20 @@ public sealed class MembershipTests : ServerStory
         Assert.Equal(ServerRole.Leader, Role().Role);
 
         Disk.CatchesUp();
-        Ann.Accepts(6, 2);
-        Assert.Equal(At(2), Indexes().Commit);
+        Ann.Accepts(6, 3);
+        Assert.Equal(At(3), Indexes().Commit);
         Assert.Contains(Ann.HearsAll(), message => message is TimeoutNow);   // And has nothing left to do.
+    }
+
+    [Fact]
+    public void A_replica_that_only_its_settings_call_a_voter_never_campaigns()
+    {
+        Restarts(Logs.Members("ann bea sam~"), before: Logs.Members("ann bea"));
+
+        Wait(5000);
+
+        Assert.Equal(ServerRole.Follower, Role().Role);
+        Assert.DoesNotContain(Ann.HearsAll(), message => message is RequestPreVote);
     }
 
     [Fact]
@@ -171,16 +182,18 @@ public sealed class MembershipTests : ServerStory
         Assert.Equal("elsewhere:4053", Status().View.Members.Single(member => member.Server == Bea.Id).Address);
     }
 
-    /// <summary>A follower in term 5 whose log is one entry, a configuration.</summary>
-    private void Restarts(Configuration members, int commit = 0, DiskId disk = default)
+    /// <summary>A follower in term 5 whose log has only one configuration, or another one before it.</summary>
+    private void Restarts(Configuration members, int commit = 0, DiskId disk = default, Configuration? before = null)
     {
         Starts();
         Disk.Hears<OpenLog>();
-        var entry = OfMembers(1, 5, members);
-        Disk.Says(Disk.Opened(5, vote: null, LogSlice.Of(entry), int.MaxValue) with
+        LogEntry[] entries = before is null
+            ? [OfMembers(1, 5, members)]
+            : [OfMembers(1, 5, before), OfMembers(2, 5, members)];
+        Disk.Says(Disk.Opened(5, vote: null, LogSlice.Of(entries), int.MaxValue) with
         {
             Disk = disk,
-            Configurations = [(At(1), entry.Payload)],
+            Configurations = [.. entries.Select(entry => (entry.Index, entry.Payload))],
         });
         OpensSnapshots(newest: null);
         if (commit > 0) Ann.Beats(5, Id(1, 5), commit);
