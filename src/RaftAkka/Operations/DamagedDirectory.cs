@@ -7,14 +7,12 @@ namespace RaftAkka.Operations;
 internal static class DamagedDirectory
 {
     /// <summary>Where a repair keeps the old data. Other people's files stay.</summary>
-    // An engine names its files freely, so all of 'state' is ours if the machine is on disk. The marker that
-    // says so is among the snapshots, which therefore move last.
+    // An engine names its files freely, and the old snapshots are useless without them. So all of 'state'
+    // moves, except what a mounted volume brings.
     public static OldDataFolder OldDataOf(string directory) => new(
         directory, [StateStorage.Directory, SnapshotFileNames.Directory],
-        (below, name) => below == SnapshotFileNames.Directory
-            ? !SnapshotStore.IsOwnFile(name)
-            : !ReadOnlyDisk.NamesIn(Path.Combine(directory, SnapshotFileNames.Directory))
-                .Contains(SnapshotStore.OnDiskMarker));
+        (below, name) =>
+            below == SnapshotFileNames.Directory ? !SnapshotStore.IsOwnFile(name) : name == "lost+found");
 
     /// <summary>
     /// Throws if any readable file is a stranger's or of a newer format. A recovery stops at the first

@@ -18,8 +18,7 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     /// <summary>The maximum size of a snapshot, 128 TiB, which fits into a file name.</summary>
     public const long BytesMax = 1L << 47;
 
-    /// <summary>The file that says that the machine keeps its state on disk.</summary>
-    public const string OnDiskMarker = "state-on-disk";
+    private const string OnDiskMarker = "state-on-disk";
 
     private readonly List<string> _findings = [];
     private readonly HashSet<EntryId> _unreadable = [];

@@ -104,13 +104,14 @@ public sealed class SetAsideTests : IDisposable
     }
 
     [Fact]
-    public void A_directory_named_state_stays_if_the_machine_is_in_memory()
+    public void The_state_moves_also_without_snapshots_but_lost_and_found_stays()
     {
-        Create("data/00000001.seg", "data/snapshots/last-offset", "data/state/my.backup");
+        Create("data/00000001.seg", "data/state/c/1.sst", "data/state/lost+found/1");
 
         Run(new DiskId(10));
 
-        Assert.Contains("data/state/my.backup", Files());
+        Assert.Contains("data/set-aside/000000000000000a/state/c/1.sst", Files());
+        Assert.Contains("data/state/lost+found/1", Files());
     }
 
     [Fact]
