@@ -26,11 +26,23 @@ internal interface IAkkaNode
 internal sealed class AkkaNode(Akka.Cluster.Cluster cluster) : IAkkaNode
 {
     private readonly CoordinatedShutdown _shutdown = CoordinatedShutdown.Get(cluster.System);
+    private bool _hasJoined;
 
     public string Name { get; } = NameOf(cluster.SelfUniqueAddress);
 
-    public IReadOnlyDictionary<string, MemberStatus> Members =>
-        cluster.State.Members.ToDictionary(member => NameOf(member.UniqueAddress), member => member.Status);
+    // Akka fills this state one event at a time: each member, and then who has seen the gossip. In between,
+    // a joining node would seem to be in a cluster without any of the roster's members.
+    public IReadOnlyDictionary<string, MemberStatus> Members
+    {
+        get
+        {
+            var state = cluster.State;
+            _hasJoined |= state.SeenBy.Count > 0;
+            return _hasJoined
+                ? state.Members.ToDictionary(member => NameOf(member.UniqueAddress), member => member.Status)
+                : [];
+        }
+    }
 
     public bool IsDowned => _shutdown.ShutdownReason is CoordinatedShutdown.ClusterDowningReason
         || cluster.SelfMember.Status == MemberStatus.Down;

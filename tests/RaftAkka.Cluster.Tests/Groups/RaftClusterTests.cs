@@ -44,7 +44,9 @@ public sealed class RaftClusterTests : IAsyncLifetime, IDisposable
         var addresses = FreeAddresses(4);
         var nodes = await StartCopiesAsync(addresses);
         var client = SystemOf(nodes[3]);
-        await Within.Eventually("all are members", () => nodes.All(IsMember));
+        await Within.Eventually(
+            "all are members", () => Task.FromResult(string.Concat(nodes.Select(ObstacleOf))),
+            obstacles => obstacles.Length == 0);
         await Within.Eventually("four are up", () => Akka.Cluster.Cluster.Get(client).State.Members
             .Count(member => member.Status == MemberStatus.Up) == 4);
 
@@ -161,7 +163,7 @@ public sealed class RaftClusterTests : IAsyncLifetime, IDisposable
         Assert.Single((await host.Services.GetRequiredService<HealthCheckService>()
             .CheckHealthAsync(check => check.Name == "raft-cluster")).Entries).Value.Status;
 
-    private static bool IsMember(IHost host) => RaftFormation.Get(SystemOf(host)).IsMember;
+    private static string? ObstacleOf(IHost host) => RaftFormation.Get(SystemOf(host)).Obstacle;
 
     private Task<IHost[]> StartCopiesAsync(string[] addresses) => Task.WhenAll(addresses.Select(
         (address, number) => StartAsync(akka => akka
