@@ -79,7 +79,7 @@ public sealed class RaftNode : UntypedActor
     }
 
     internal static Props Props(RaftNodeSettings settings, RaftNodeParts parts) =>
-        Akka.Actor.Props.CreateBy(new Producer(settings, parts));
+        Akka.Actor.Props.CreateBy(new NodeProducer(settings, parts));
 
     /// <inheritdoc/>
     protected override void PreStart()
@@ -258,9 +258,13 @@ public sealed class RaftNode : UntypedActor
         if (_isRestarting) return;
 
         if (restart.NewDisk is not null)
+        {
             Context.GetLogger().Warning(
                 LogId.Rejoining, "raft {0}: the cluster has admitted this server as {1}. It sets its data aside, and "
                 + "gets the cluster's.", Settings.Server, restart.Id);
+            (_snapshots.Damage, _stateDamage) = (null, null);   // A damaged state goes aside with the log.
+        }
+
         _identity.Change(restart, Now);
         Restart(TimeSpan.Zero, restart.IsMachineUsed);
     }
@@ -385,16 +389,4 @@ public sealed class RaftNode : UntypedActor
     }
 
     private sealed record RestartDue(long Restart) : INoSerializationVerificationNeeded;
-
-    // Props only find public constructors, and this one is internal.
-    private sealed class Producer(RaftNodeSettings settings, RaftNodeParts parts) : IIndirectActorProducer
-    {
-        public Type ActorType => typeof(RaftNode);
-
-        public ActorBase Produce() => new RaftNode(settings, parts);
-
-        public void Release(ActorBase actor)
-        {
-        }
-    }
 }

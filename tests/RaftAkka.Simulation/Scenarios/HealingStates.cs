@@ -155,6 +155,24 @@ public sealed class HealingStates
     }
 
     [Fact]
+    public void Damage_to_its_state_and_then_to_its_log_is_repaired_in_the_same_process()
+    {
+        var damage = new DamageBeforeRestore();
+        Begin(breakage: damage);
+        var victim = _story.Followers[0];
+        victim.Kill("for a moment");
+        (damage.Victim, victim.IsStateDamaged) = (victim, true);
+        victim.Start();
+        _story.RunUntil(() => damage.Victim is null, "its state is damaged");
+
+        HealingStory.DamagesLog(victim);
+
+        var next = new ServerId($"{victim.Name}.gen2");
+        _story.RunUntil(() => victim.Failure is not null || World.Protocol.Members.IsVoter(next), "it votes");
+        Assert.Null(victim.Failure);
+    }
+
+    [Fact]
     public void A_repair_waits_until_every_member_is_upgraded()
     {
         _ofRelease020.Add(new ServerId("s1"));

@@ -68,12 +68,17 @@ internal sealed class HealingStory : Breakage
     /// <summary>The same in a process that stays, and so remembers its repairs.</summary>
     public static void DamagesWhileItRuns(SimulatedServer server)
     {
+        DamagesLog(server);
+        var (host, readAgain) = (server.Host!, new RestartAs(server.Id, NewDisk: null));
+        host.Run(() => host.System.ActorSelection("/user/raft").Tell(readAgain));
+    }
+
+    /// <summary>The server finds this damage when it next opens its log.</summary>
+    public static void DamagesLog(SimulatedServer server)
+    {
         var segment = server.Disk.DurableFiles.Values.Last(file => JournalProofs.ProvenBytes(file) > 0);
         segment.Flip(SegmentHeader.Bytes, bits: 1);
         server.IsDamaged = true;
-
-        var (host, readAgain) = (server.Host!, new RestartAs(server.Id, NewDisk: null));
-        host.Run(() => host.System.ActorSelection("/user/raft").Tell(readAgain));
     }
 
     public static void Wipes(SimulatedServer server)
