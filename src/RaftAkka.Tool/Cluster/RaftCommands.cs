@@ -24,6 +24,7 @@ internal sealed partial class RaftCommands : IClusterCommands
         akka {
           actor.provider = remote
           remote.dot-netty.tcp.port = 0
+          scheduler.implementation = "RaftAkka.Dispatch.SleepingScheduler, RaftAkka"
           loggers = []
           stdout-loglevel = OFF
           loglevel = OFF

@@ -34,6 +34,7 @@ internal static class ClientSystem
         akka {
           actor.provider = remote
           log-dead-letters = off
+          scheduler.implementation = "RaftAkka.Dispatch.SleepingScheduler, RaftAkka"
           coordinated-shutdown.run-by-clr-shutdown-hook = off
         }
         """;

@@ -46,6 +46,7 @@ internal class TcpTransport : Transport, IDisposable
     private readonly FileReserve _files;
     private readonly ClaimedAddresses _claims;
     private readonly Dialer _dialer;
+    private readonly Lock _checking = new();
     private InboundRules? _rules;
     private ICancelable? _checkTimer;
     private ICancelable? _expiryTimer;
@@ -127,7 +128,7 @@ internal class TcpTransport : Transport, IDisposable
         var own = new Address(SchemeIdentifier, System.Name, HostNames.InAddress(Settings.PublicHostname), port);
         _rules = Settings.RulesAt(own, _isForClients, System);
         _lastCheck = System.Scheduler.MonotonicClock;
-        _checkTimer = System.Scheduler.RunEvery(CheckInterval, CheckAllTimeouts);
+        _checkTimer = System.Scheduler.RunEvery(CheckInterval, () => RunQueue.RunOnPool(CheckAllTimeouts));
         if (_tls is not null)   // On the pool, as it reads files.
             _expiryTimer = System.Scheduler.RunEvery(ExpiryCheckInterval, () => RunQueue.RunOnPool(_tls.WarnOfExpiry));
 
@@ -351,14 +352,17 @@ internal class TcpTransport : Transport, IDisposable
 
     private void CheckAllTimeouts()
     {
-        // After a pause, the scheduler catches up on missed ticks before the sockets are read. Skip those.
-        var now = System.Scheduler.MonotonicClock;
-        if (now - _lastCheck < CheckInterval / 2) return;
+        // The checks wait for the pool, as the sockets do. After a pause they come in a burst, of which one counts.
+        lock (_checking)
+        {
+            var now = System.Scheduler.MonotonicClock;
+            if (now - _lastCheck < CheckInterval / 2) return;
 
-        _lastCheck = now;
-        foreach (var connection in _connections.Keys) connection.CheckTimeouts();
-        if (!Settings.Listens)
-            foreach (var (connection, socket) in _connections) RoamingConnection.CloseIfLeftBehind(connection, socket);
+            _lastCheck = now;
+            foreach (var connection in _connections.Keys) connection.CheckTimeouts();
+            if (!Settings.Listens)
+                foreach (var (connection, socket) in _connections) RoamingConnection.CloseIfLeftBehind(connection, socket);
+        }
     }
 
     internal Task AfterAsync(TimeSpan time) => System.Scheduler.AfterAsync(time);

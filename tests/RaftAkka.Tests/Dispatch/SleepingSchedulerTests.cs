@@ -1,0 +1,63 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Event;
+using RaftAkka.Client;
+using RaftAkka.Dispatch;
+using RaftAkka.Testing;
+
+namespace RaftAkka.Tests.Dispatch;
+
+public sealed class SleepingSchedulerTests : IDisposable
+{
+    private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(25);
+
+    private readonly SleepingScheduler _scheduler = new(ConfigurationFactory.Default(), NoLogger.Instance);
+
+    public void Dispose() => _scheduler.Dispose();
+
+    [Fact]
+    public void Servers_and_clients_with_their_own_actor_systems_use_it() => Assert.All(
+        [ReferenceConfig.Node, ClientSystem.ConfigOf(null, Config.Empty)],
+        config => Assert.Equal(
+            typeof(SleepingScheduler), Type.GetType(config.GetString("akka.scheduler.implementation"))));
+
+    [Fact]
+    public async Task An_earlier_timer_ends_the_sleep_for_a_later_one_and_is_never_early()
+    {
+        var never = _scheduler.AfterAsync(TimeSpan.MaxValue);
+
+        for (var round = 0; round < 3; round++)
+        {
+            var start = _scheduler.HighResMonotonicClock;
+            await _scheduler.AfterAsync(Moment).WaitAsync(Within.Deadline);
+            Assert.True(_scheduler.HighResMonotonicClock - start >= Moment);
+        }
+
+        Assert.False(never.IsCompleted);
+    }
+
+    [Fact]
+    public async Task An_action_that_throws_stops_no_timer()
+    {
+        var runs = 0;
+
+        _scheduler.RunEvery(Moment, () => throw new InvalidOperationException($"{++runs}"));
+
+        await Within.Eventually("it has run three times", () => Volatile.Read(ref runs) >= 3);
+    }
+
+    [Fact]
+    public async Task The_end_runs_the_remaining_timers_once_and_refuses_new_ones()
+    {
+        var (runs, hour) = (0, TimeSpan.FromHours(1));
+        _scheduler.RunEvery(hour, () => runs++);
+        _scheduler.RunAfter(hour, () => runs += 10).Cancel();
+        var last = _scheduler.AfterAsync(2 * hour);
+
+        _scheduler.Dispose();
+
+        await last.WaitAsync(Within.Deadline);
+        Assert.Equal(1, runs);
+        Assert.Throws<SchedulerException>(() => _scheduler.RunAfter(Moment, () => { }));
+    }
+}
