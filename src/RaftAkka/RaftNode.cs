@@ -45,7 +45,7 @@ public sealed class RaftNode : UntypedActor
     private IReadOnlyList<MemberAddress> _members;
     private RaftLeaderChanged? _leader;
     private IStateMachine? _usedMachine;
-    private Exception? _stateDamage;   // The cause of the last restart over a damaged state.
+    private (Exception Cause, TimeSpan At)? _stateDamage;   // The last restart over a damaged state.
     private TimeSpan _restartDelay;
     private bool _isReady;
     private bool _hasFailed;
@@ -75,11 +75,13 @@ public sealed class RaftNode : UntypedActor
         settings.Validate();
         settings = new AddressSearch().Resolve(settings, nameof(RaftNodeSettings));
         SpareThreads.Start();
-        return Props(settings, RaftNodeParts.OfProduction(settings, machine));
+
+        // New parts for each node of these props. With the same incarnation, an empty log would get the id of a lost one.
+        return Akka.Actor.Props.CreateBy(new NodeProducer(settings, () => RaftNodeParts.OfProduction(settings, machine)));
     }
 
     internal static Props Props(RaftNodeSettings settings, RaftNodeParts parts) =>
-        Akka.Actor.Props.CreateBy(new NodeProducer(settings, parts));
+        Akka.Actor.Props.CreateBy(new NodeProducer(settings, () => parts));
 
     /// <inheritdoc/>
     protected override void PreStart()
@@ -118,7 +120,7 @@ public sealed class RaftNode : UntypedActor
         }
 
         // The next store throws the same exception if no other server can replace the state.
-        if (Settings.Heals && cause != _stateDamage && StateErrors.IsDamage(cause))
+        if (Settings.Heals && cause != _stateDamage?.Cause && StateErrors.IsDamage(cause))
         {
             if (!_isRestarting) OnStateDamaged(cause);
             return Directive.Resume;
@@ -238,9 +240,10 @@ public sealed class RaftNode : UntypedActor
     {
         Context.GetLogger().Warning(LogId.StateLost, "{0}", StateErrors.Damaged(Settings.Server, cause));
 
-        // Damage to an unknown file proves nothing about the checkpoints, unless it comes again.
-        var isVague = cause is StorageException { DamagedFile: "" } && _stateDamage is null;
-        (_snapshots.Damage, _stateDamage) = (isVague ? null : cause, cause);
+        // Damage to an unknown file proves nothing about the checkpoints, unless it comes again within an hour.
+        var isRepeated = Now - _stateDamage?.At < TimeSpan.FromHours(1);
+        var isVague = cause is StorageException { DamagedFile: "" } && !isRepeated;
+        (_snapshots.Damage, _stateDamage) = (isVague ? null : cause, (cause, Now));
         Restart(SnapshotWriter.ResourcesRetryInterval, isMachineUsed: true);
     }
 
@@ -304,6 +307,7 @@ public sealed class RaftNode : UntypedActor
         _snapshots.Dispose();
         (_identity, _parts, _pause, _leader) = (resume.Parts.IdentityOf(resume.Settings), resume.Parts, null, null);
         (_snapshots, _members, _restarts) = (_parts.Snapshots(), Settings.Members, _restarts + 1);
+        _stateDamage = null;
         Begin();
     }
 

@@ -1,9 +1,12 @@
 using Akka.Actor;
+using Akka.Event;
 using RaftAkka.KeyValue;
 using RaftAkka.Log;
 using RaftAkka.Memory;
+using RaftAkka.Server.State;
 using RaftAkka.Settings;
 using RaftAkka.Snapshots;
+using RaftAkka.Testing.Disks;
 using RaftAkka.TestKit.Disks;
 using RaftAkka.Tests.Support;
 
@@ -53,6 +56,43 @@ public sealed class RaftNodeTests() : Akka.TestKit.Xunit2.TestKit(ReferenceConfi
         ExpectTerminated(node);
     }
 
+    [Theory]
+    [InlineData(false, typeof(RaftNodeFailed))]
+    [InlineData(true, typeof(Warning))]
+    public void Only_a_planted_bug_takes_a_failed_machine_for_damage(bool isPlanted, Type expected)
+    {
+        Sys.EventStream.Subscribe(TestActor, typeof(RaftNodeFailed));
+        Sys.EventStream.Subscribe(TestActor, typeof(Warning));
+
+        StartNode(
+            new OpensAtOnce(), () => throw new InvalidDataException("no machine"),
+            healing: isPlanted ? new HealsAnyFailure() : ServerRules.Default);
+
+        Assert.IsType(
+            expected, FishForMessage(seen => seen is RaftNodeFailed || $"{seen}".Contains("Reading it again")));
+    }
+
+    [Fact]
+    public void A_lost_log_gets_another_disk_id_from_the_same_props()
+    {
+        using var folder = new TempFolder();
+        var props = RaftNode.Props(SettingsOfAnn(folder["data"]), () => new Nothing());
+        Sys.EventStream.Subscribe(TestActor, typeof(RaftNodeReady));
+
+        Assert.NotEqual(DiskOfNewLog(), DiskOfNewLog());
+
+        long DiskOfNewLog()
+        {
+            var node = Watch(Sys.ActorOf(props));
+            ExpectMsg<RaftNodeReady>(Testing.Within.Deadline);
+            Sys.Stop(node);
+            ExpectTerminated(node, Testing.Within.Deadline);
+            var header = File.ReadAllBytes(Path.Combine(folder["data"], SegmentHeader.NameOf(1)));
+            Directory.Delete(folder["data"], recursive: true);
+            return BitConverter.ToInt64(header, 264);
+        }
+    }
+
     [Fact]
     public void A_node_claims_memory_for_its_store_and_gives_it_back_when_it_stops()
     {
@@ -74,15 +114,21 @@ public sealed class RaftNodeTests() : Akka.TestKit.Xunit2.TestKit(ReferenceConfi
         Assert.Equal("8", new WriteTicket(7).Next.ToString());
     }
 
-    private IActorRef StartNode(OpensAtOnce log, Func<IStateMachine>? machine = null, MemoryPlan? memory = null)
+    private static RaftNodeSettings SettingsOfAnn(string directory) => new()
     {
-        var settings = new RaftNodeSettings
-        {
-            Cluster = new ClusterId("test"),
-            Server = Ann,
-            Members = [new MemberAddress(Ann, "127.0.0.1:1")],
-            DataDirectory = "nowhere",
-        };
+        Cluster = new ClusterId("test"),
+        Server = Ann,
+        Members = [new MemberAddress(Ann, "127.0.0.1:1")],
+        DataDirectory = directory,
+    };
+
+    /// <remarks>With rules of healing, the node knows another server, which could repair it.</remarks>
+    private IActorRef StartNode(
+        OpensAtOnce log, Func<IStateMachine>? machine = null, MemoryPlan? memory = null, ServerRules? healing = null)
+    {
+        var settings = SettingsOfAnn("nowhere");
+        if (healing is not null)
+            settings = settings with { Members = [.. settings.Members, new(new ServerId("bea"), "127.0.0.1:2")] };
         return Sys.ActorOf(RaftNode.Props(settings, new RaftNodeParts
         {
             Log = Props.Create(() => new LogActor(log)),
@@ -92,8 +138,15 @@ public sealed class RaftNodeTests() : Akka.TestKit.Xunit2.TestKit(ReferenceConfi
             Sessions = RaftAkka.Sessions.ClientSessions.Props,
             Incarnation = 1,
             Memory = memory,
+            Discover = healing is null ? null : () => Task.FromResult<IReadOnlyList<string>>([]),
+            Rules = healing ?? ServerRules.Default,
             Random = new Random(1),
         }));
+    }
+
+    private sealed record HealsAnyFailure : ServerRules
+    {
+        public override bool IsDamage(Exception cause) => true;
     }
 
     /// <summary>A log that answers everything at once, until it breaks.</summary>
