@@ -1,8 +1,7 @@
+using RaftAkka.Log;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Simulation.Breaks;
-using RaftAkka.Simulation.Workloads;
-using RaftAkka.Testing.Judging;
 using RaftAkka.TestKit.Disks;
 using RaftAkka.TestKit.Worlds;
 using Xunit.Sdk;
@@ -18,6 +17,7 @@ public sealed class HealingGuards
     {
         ["a foreign file is no damage"] = ForeignFile,
         ["a failing disk is no damage"] = FailingDisk,
+        ["a newer format is no damage"] = NewerFormat,
         ["one wrong read is no damage"] = OneWrongRead,
         ["a server rests after twenty repairs"] = TwentyRepairs,
         ["half of the removals are the operator's"] = IdsAreLeft,
@@ -33,9 +33,13 @@ public sealed class HealingGuards
         ["an empty server needs the setting"] = EmptyServer,
         ["a removed server stays out"] = RemovedServer,
         ["one setting turns healing off"] = TurnedOff,
-        ["a spare has caught up"] = SpareHasCaughtUp,
-        ["only init founds a cluster"] = OnlyInitFounds,
-        ["a client refuses a second cluster"] = ClientRefuses,
+        ["a spare has caught up"] = SpareGuards.HasCaughtUp,
+        ["a spare waits for the set time"] = SpareGuards.WaitsForTheSetTime,
+        ["a leader's own pause is no silence of the others"] = SpareGuards.IgnoresOwnPause,
+        ["a new leader waits again"] = SpareGuards.NewLeaderWaitsAgain,
+        ["only init founds a cluster"] = FoundingGuards.OnlyInitFounds,
+        ["a client refuses a second cluster"] = FoundingGuards.ClientRefuses,
+        ["a server ignores a second cluster"] = FoundingGuards.ServerIgnores,
     };
 
     public static TheoryData<string> Names => [.. Stories.Keys];
@@ -64,6 +68,18 @@ public sealed class HealingGuards
 
     private static void FailingDisk(bool isPlanted) =>
         StopsWithItsData(isPlanted, "could not be opened", server => server.Disk.Faults.ReadErrorRate = 1);
+
+    private static void NewerFormat(bool isPlanted) =>
+        StopsWithItsData(isPlanted, "has format version 99", server =>
+        {
+            var segment = server.Disk.Files[SegmentHeader.NameOf(1)];
+            var header = segment.Durable[..SegmentHeader.Bytes].ToArray();
+            header[8] = 99;
+            BitConverter.TryWriteBytes(
+                header.AsSpan(12), Crc32C.Compute(header.AsSpan(0, 12), header.AsSpan(16)));
+            segment.Write(0, header);
+            segment.Sync();
+        });
 
     private static void StopsWithItsData(bool isPlanted, string error, Action<SimulatedServer> mishap)
     {
@@ -300,73 +316,5 @@ public sealed class HealingGuards
 
         Assert.Equal("(s1 s2 s3)", cluster.Members);
         Assert.Contains("is damaged at byte", server.Failure?.Message, StringComparison.Ordinal);
-    }
-
-    // The planted spare claims entries that it lacks.
-    private static void SpareHasCaughtUp(bool isPlanted)
-    {
-        var cluster = new HealingStory(
-            settings: node => node with { Spares = ["s4"], SpareAfter = Story.Second }).InUse();
-        var (world, spare, silent) = (cluster.World, cluster.World.AddServer(), cluster.Story.Followers[0]);
-        spare.Start();
-        cluster.Story.RunUntil(
-            () => spare.Applied == world.Machines.CommandsApplied, "the spare has the state");
-        spare.Disk.Faults.IsFull = spare.SnapshotDisk.Faults.IsFull = true;
-        cluster.Holds = (to, message) =>
-            to == spare.Name && message is AppendEntries { Entries.IsEmpty: false };
-        cluster.Changes = message =>
-            isPlanted && message is AppendRejected rejected && rejected.Header.Sender == spare.Id
-            ? new AppendAccepted(rejected.Header, rejected.Rejected.Index, rejected.Round) { IsSpare = true }
-            : message;
-        cluster.Story.Puts("ann", "a");
-
-        silent.Kill("for good");
-        cluster.Story.RunFor(4 * Story.Second);
-
-        Assert.Equal("(s1 s2 s3 s4~)", cluster.Members);
-    }
-
-    // The planted bug tells each server that the others found a cluster.
-    private static void OnlyInitFounds(bool isPlanted)
-    {
-        var cluster = new HealingStory(discovers: true);
-        var founders = cluster.World.Protocol.Members;
-        if (isPlanted)
-            cluster.Changes = message =>
-                message is JoinAnswer answer
-                    ? answer with { Standing = Standing.Founds, Members = founders }
-                    : message;
-
-        cluster.Waits(cluster.World[1], "run 'raftakka init'");
-
-        Assert.Null(cluster.World.Leader);
-    }
-
-    // The planted servers tell no founding id.
-    private static void ClientRefuses(bool isPlanted)
-    {
-        var cluster = new HealingStory(discovers: true);
-        var (world, story) = (cluster.World, cluster.Story);
-        if (isPlanted)
-            cluster.Changes = message => message switch
-            {
-                ClientConnected connected =>
-                    connected with { View = connected.View with { Founding = null } },
-                KeepAliveReply reply => reply with { View = reply.View with { Founding = null } },
-                _ => message,
-            };
-        HealingWorkload.Found(world, world[1]);
-        cluster.InUse();
-
-        world.TearDown();
-        world.SetUpAnew();
-        world.StartServers();
-        HealingWorkload.Found(world, world[1]);
-        story.Puts("bea", "a");
-        story.RunFor(10 * Story.Second);
-        story.User("ann").Get("a");
-        story.RunUntil(() => !story.User("ann").IsWaiting, "ann's call ends", within: 30 * Story.Second);
-
-        Assert.NotEqual(Outcome.Known, story.User("ann").LastOutcome);
     }
 }
