@@ -54,8 +54,10 @@ internal sealed class ProjectionVerbs(ToolConsole console)
                 foreach (var (key, total) in await client.GetTotalsAsync(name, run.Stop))
                     Write(run, new { key, total }, key, total.ToString(CultureInfo.InvariantCulture));
             }),
-            Change("pause", "paused", "Pauses a projection, also across restarts.",
-                (run, client, name) => client.PauseAsync(name, run.Stop)),
+            Change(
+                "pause", "paused", "Pauses a projection, also across restarts, and waits up to 30 s until "
+                    + "its workers have left their handlers.",
+                (run, client, name) => client.PauseAsync(name, null, run.Stop)),
             Change("resume", "resumed", "Lets a paused projection continue.",
                 (run, client, name) => client.ResumeAsync(name, run.Stop)),
             reset,
@@ -107,6 +109,10 @@ internal sealed class ProjectionVerbs(ToolConsole console)
             catch (Exception e) when (e is KeyNotFoundException or ArgumentException)
             {
                 throw ToolException.Failed(e.Message);
+            }
+            catch (TimeoutException e)
+            {
+                throw ToolException.Unknown(e.Message);
             }
         });
     }

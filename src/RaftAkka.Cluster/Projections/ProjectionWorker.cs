@@ -58,7 +58,13 @@ internal sealed class ProjectionWorker(ProjectionPlan plan, int index)
                 return false;
 
             var owner = progress.Record.Owners[index].Token;
-            if (!progress.Record.IsPaused && (_token == 0 || owner == 0 || owner == _token)) return true;
+            if (_token == 0 || owner == 0 || owner == _token)
+            {
+                if (!progress.Record.IsPaused) return true;
+
+                // The caller of the pause waits for this confirmation.
+                if (owner != 0) await ClaimAsync(stop).ConfigureAwait(false);
+            }
 
             if (progress.Record.IsPaused || progress.Offset != offset || offset == progress.LastOffset)
                 (offset, since) = (progress.Offset, plan.Clock.GetTimestamp());
@@ -77,8 +83,7 @@ internal sealed class ProjectionWorker(ProjectionPlan plan, int index)
         try
         {
             _token = plan.Random.NextInt64(1, long.MaxValue);
-            var claim = await plan.Client.Journal.ExecuteAsync(Call(CallKind.ClaimSlices, 0, plan.Tag), stop)
-                .ConfigureAwait(false);
+            var claim = await ClaimAsync(stop).ConfigureAwait(false);
             if (claim.Count > 0)
                 plan.Log.Warning(
                     "The journal was restored or recovered. The projection {0} continues with the offsets, "
@@ -93,6 +98,9 @@ internal sealed class ProjectionWorker(ProjectionPlan plan, int index)
             if (scope is not null) await scope.DisposeAsync().ConfigureAwait(false);
         }
     }
+
+    private Task<Result> ClaimAsync(CancellationToken stop) =>
+        plan.Client.Journal.ExecuteAsync(Call(CallKind.ClaimSlices, 0, plan.Tag), stop);
 
     // Returns when the worker no longer owns its slices.
     private async Task ProjectAsync(ProjectionBatch batch, long after, CancellationToken stop)

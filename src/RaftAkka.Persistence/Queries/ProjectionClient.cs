@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Text;
 using RaftAkka.Client;
@@ -81,11 +82,36 @@ public class ProjectionClient
     }
 
     /// <summary>
-    /// Pauses a projection, also across restarts. Its workers then read and store nothing, but a handler may
-    /// still get some events that were read before. Safe to repeat.
+    /// Pauses a projection, also across restarts, and waits until its workers have left their handlers.
+    /// Safe to repeat.
     /// </summary>
-    public Task PauseAsync(string name, CancellationToken cancellationToken = default) =>
-        ChangeAsync(CallKind.PauseProjection, name, 1, cancellationToken);
+    /// <param name="name">The projection's name.</param>
+    /// <param name="timeout">The longest wait for the workers, in real time. Default 30 s.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <exception cref="TimeoutException">It is paused, but a handler may still run.</exception>
+    public async Task PauseAsync(
+        string name, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        await ChangeAsync(CallKind.PauseProjection, name, 1, cancellationToken).ConfigureAwait(false);
+        var (key, clock) = (KeyOf(name), Stopwatch.StartNew());
+        if (await ReadAsync(key, cancellationToken).ConfigureAwait(false) is not { } paused) return;
+
+        for (var (worker, wait) = (0, 2); worker < paused.Record.Owners.Length;)
+            if (paused.Record.Owners[worker].Token == 0
+                || HasStopped(await ReadAsync(key, cancellationToken, worker).ConfigureAwait(false), worker))
+                worker++;
+            else if (clock.Elapsed < (timeout ?? TimeSpan.FromSeconds(30)))
+                await Task.Delay(wait = Math.Min(2 * wait, 100), cancellationToken).ConfigureAwait(false);
+            else
+                throw new TimeoutException(
+                    $"The projection '{name}' is paused, but worker {worker} has not confirmed that within "
+                    + $"{clock.Elapsed.TotalSeconds:0} s. Unless its process has ended, its handler may "
+                    + "still run. Pause again to wait longer.");
+
+        // A worker without events need not confirm, so a stopped application does not cause a timeout.
+        bool HasStopped(ProjectionProgress? now, int worker) => now is not { Record.IsPaused: true }
+            || now.Record.Owners.ElementAtOrDefault(worker).Token == 0 || now.Offset >= paused.LastOffset;
+    }
 
     /// <summary>Lets a paused projection continue. Safe to repeat.</summary>
     public Task ResumeAsync(string name, CancellationToken cancellationToken = default) =>

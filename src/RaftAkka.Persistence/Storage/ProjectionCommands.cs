@@ -36,8 +36,11 @@ internal sealed class ProjectionCommands(
             CallKind.StoreOffset => Store(command, record),
             CallKind.ClaimSlices => Claim(command, record),
             CallKind.PauseProjection when record.IsPaused == command.To > 0 => default,
-            CallKind.PauseProjection =>
-                Replace(command.Name, record.WithoutOwners() with { IsPaused = command.To > 0 }),
+            CallKind.PauseProjection => Replace(command.Name, record with
+            {
+                IsPaused = !record.IsPaused,
+                Owners = [.. record.Owners.Select(owner => new SliceOwner(record.IsPaused ? 0 : owner.Token))],
+            }),
             _ => Reset(command, record),
         };
     }
@@ -98,9 +101,12 @@ internal sealed class ProjectionCommands(
 
     private Result Claim(in JournalCall claim, ProjectionRecord record)
     {
-        if (record.IsPaused || claim.Earliest >= record.Owners.Length
-            || !claim.Data.SequenceEqual(record.Tag))
+        if (claim.Earliest >= record.Owners.Length || !claim.Data.SequenceEqual(record.Tag)) return Gone;
+        if (record.IsPaused)
+        {
+            Put(claim.Name, record.WithOwner(claim.Earliest, default));
             return Gone;
+        }
 
         Replace(claim.Name, record.WithOwner(claim.Earliest, new(claim.Upload)) with { HasLoss = false });
         var after = record.LowestOffset(Slices.OfWorker(claim.Earliest, record.Owners.Length));

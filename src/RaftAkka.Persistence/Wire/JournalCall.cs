@@ -108,7 +108,8 @@ internal enum CallKind
 
     /// <summary>
     /// Makes the token <c>Upload</c> the owner of worker <c>Earliest</c>, if the data is the projection's
-    /// tag. The result has the offset to continue after, and a count of 1 after a loss.
+    /// tag. The result has the offset to continue after, and a count of 1 after a loss. In a pause, it only
+    /// ends the last claim, and so confirms that the worker has stopped.
     /// </summary>
     ClaimSlices = 33,
 

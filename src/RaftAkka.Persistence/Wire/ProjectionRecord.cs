@@ -3,7 +3,9 @@ using System.Buffers;
 namespace RaftAkka.Persistence.Wire;
 
 /// <summary>Who owns one worker's slices.</summary>
-/// <param name="Token">The random number of the last claim; 0 if nobody owns them.</param>
+/// <param name="Token">
+/// The random number of the last claim; 0 if nobody owns them. In a pause, it stays until the worker stops.
+/// </param>
 /// <param name="Failure">Why the owner retries an event, in UTF-8; empty if it does not.</param>
 internal readonly record struct SliceOwner(long Token, ReadOnlyMemory<byte> Failure = default);
 
@@ -68,7 +70,7 @@ internal sealed record ProjectionRecord(byte[] Tag, SliceOwner[] Owners, long[] 
     }
 
     public bool IsOwner(long worker, long token) =>
-        token > 0 && worker < Owners.Length && Owners[worker].Token == token;
+        !IsPaused && token > 0 && worker < Owners.Length && Owners[worker].Token == token;
 
     public long LowestOffset(Slices slices) => Offsets[slices.First..slices.End].Min();
 

@@ -160,6 +160,28 @@ public sealed class RunningProjectionTests(RunningProjectionTests.Embedded embed
     }
 
     [Fact]
+    public async Task A_pause_ends_only_after_the_running_handler()
+    {
+        TaskCompletionSource entered = new(), released = new();
+        Projections.Start("busy", async (envelope, context) =>
+        {
+            entered.TrySetResult();
+            await released.Task;
+            await Copy(envelope, context);
+        }, new() { Tag = "busy" });
+        await _app.WriteNumbersAsync("busy", ids: 1, first: 1, count: 1);
+        await entered.Task.WaitAsync(Within.Deadline);
+
+        var early = await Assert.ThrowsAsync<TimeoutException>(() => Projections.PauseAsync("busy", Soon));
+        Assert.Contains("is paused, but worker", early.Message);
+
+        released.SetResult();
+        await Projections.PauseAsync("busy", Within.Deadline);
+        await Projections.ResumeAsync("busy");
+        await _app.AssertCopiedAsync("busy", ids: 1, count: 1);
+    }
+
+    [Fact]
     public async Task Totals_beyond_one_command_and_one_page_are_complete()
     {
         await _app.WriteNumbersAsync("many", ids: 1, first: 1, count: 4);

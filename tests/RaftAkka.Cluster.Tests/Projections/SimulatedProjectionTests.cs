@@ -114,7 +114,10 @@ public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDispos
             Data = "t"u8,
         };
         await client.Journal.ExecuteAsync(register.Encode(), default);
-        if (pauses) await client.PauseAsync("copy");
+
+        // PauseAsync would wait in real time.
+        var pause = new JournalCall(CallKind.PauseProjection, Name) { Source = Source.All, To = 1 }.Encode();
+        if (pauses) await client.Journal.ExecuteAsync(pause, default);
         await client.ResumeAsync("copy");
     }
 

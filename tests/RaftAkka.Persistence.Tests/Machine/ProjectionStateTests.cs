@@ -39,6 +39,22 @@ public sealed class ProjectionStateTests : IDisposable
     }
 
     [Fact]
+    public async Task A_pause_waits_for_the_owners_that_have_events()
+    {
+        Write("e", 1);
+        Register(workers: 2);
+        Claim(worker: 0, token: 1);
+        Claim(worker: 1, token: 2);
+
+        var busy = await Assert.ThrowsAsync<TimeoutException>(() => Client.PauseAsync("p", TimeSpan.Zero));
+        Assert.Contains("worker 1", busy.Message);
+        Assert.Equal(Status.Gone, Store(1, token: 2, offset: 1).Status);
+
+        Assert.Equal(Status.Gone, Claim(worker: 1, token: 2).Status);
+        await Client.PauseAsync("p", TimeSpan.Zero);
+    }
+
+    [Fact]
     public async Task Fewer_workers_continue_each_slice_at_its_own_offset_after_a_restart()
     {
         Array.ForEach([("a", 1), ("e", 1), ("a", 2), ("e", 2)], next => Write(next.Item1, next.Item2));

@@ -23,8 +23,8 @@ public sealed class ProjectionVerbsTests
         Assert.Matches("^sales\tt\tfailing\t1\t1\t[0-9.]+\t1\t0\tno database$", await LineAsync("list"));
         Assert.Matches("^1\ta\t1\t0001[^\t]+\tbad\\\\n$", await LineAsync("skipped", "sales"));
         Assert.Equal("""{"key":"tea","total":2.50}""", await LineAsync("totals", "sales", "--json"));
-        Assert.Equal("The projection 'sales' is paused.", await LineAsync("pause", "sales"));
         await LineAsync("reset", "sales", "--after", "end");
+        Assert.Equal("The projection 'sales' is paused.", await LineAsync("pause", "sales"));
         Assert.Equal("sales\tt\tpaused\t1\t2\t0\t0\t0\t", await LineAsync("list"));
         await LineAsync("resume", "sales");
         Assert.Contains("\"state\":\"current\"", await LineAsync("list", "--json"));
