@@ -122,8 +122,8 @@ internal sealed class ProjectionMonitor(ActorSystem system, ProjectionPlan plan)
 
         _warnedOfDeletes = true;
         plan.Log.Warning(
-            "The projection {0} may have missed {1} events: they were deleted before it had stored their "
-            + "offset. Delete events only after projections have passed them.",
+            "The projection {0} may have missed {1} events: they were deleted or erased before it had "
+            + "stored their offset. Delete events only after projections have passed them.",
             plan.Name, status.Deleted);
     }
 }

@@ -186,7 +186,9 @@ internal sealed class ProjectionWorker(ProjectionPlan plan, int index)
         var store = Call(CallKind.StoreOffset, offset, batch.Take());
         var result = await plan.Client.Journal.ExecuteAsync(store, stop).ConfigureAwait(false);
         if (result.Status == Status.Conflict)
-            throw new InvalidOperationException("An id of an emitted event has no sequence numbers left.");
+            throw new InvalidOperationException(
+                $"The handler emits to \"{Encoding.UTF8.GetString(result.Data ?? [])}\", which has no sequence "
+                + "numbers left. Nothing of the batch was stored. Emit to another id, or erase that one.");
         if (result.Status == Status.Done) (_errors, _takeover, plan.WorkerError) = (0, TakeoverMin, null);
         return result.Status == Status.Done;
     }

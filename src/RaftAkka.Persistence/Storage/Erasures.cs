@@ -19,13 +19,13 @@ internal sealed class Erasures(
     private const int BytesPerKey = 4096;
 
     /// <returns>More until a step finds nothing to delete; a count of 1 if the id existed.</returns>
-    public Result Erase(in JournalCall erase)
+    public Result Erase(in JournalCall erase, MissedEvents missed)
     {
         var isRemoved = erase.From == 0 && TryRemove(erase.Name);
         using var unfinished = state.Scan("X"u8, "Y"u8);
         if (!unfinished.MoveNext()) return default;
 
-        DeleteKeys(unfinished.Key, new Unpacker(unfinished.Value));
+        DeleteKeys(unfinished.Key, new Unpacker(unfinished.Value), missed);
         return new Result(Status.More, Count: isRemoved ? 1 : 0);
     }
 
@@ -62,7 +62,7 @@ internal sealed class Erasures(
         return true;
     }
 
-    private void DeleteKeys(ReadOnlySpan<byte> erasure, Unpacker progress)
+    private void DeleteKeys(ReadOnlySpan<byte> erasure, Unpacker progress, MissedEvents missed)
     {
         var (deletedTo, snapshotsFrom) = (progress.Number(), progress.Number());
         var (id, remindersFrom) =
@@ -70,7 +70,7 @@ internal sealed class Erasures(
         var keys = reminders.DeleteOf(id.Number, ref remindersFrom);
         using (var index = id.ScanEvents(state, 0, long.MaxValue))
             for (; keys < KeysMax && index.MoveNext(); deletedTo = Keys.Position(index.Key))
-                keys += events.DeleteEvent(index.Key, index.Value);
+                keys += events.DeleteEvent(index.Key, index.Value, missed);
 
         using var stored = id.ScanSnapshots(state, snapshotsFrom, long.MaxValue, descending: false);
         for (; keys < KeysMax && stored.MoveNext(); snapshotsFrom = Keys.Position(stored.Key))

@@ -54,7 +54,7 @@ internal sealed class EventCommands(IStateWriter state, Counters counters, IdTab
     /// <summary>
     /// Deletes from the lowest number upwards, so each step leaves the state of a smaller delete.
     /// </summary>
-    public Result Delete(in JournalCall delete, Action<ReadOnlySpan<byte>> onDeleting)
+    public Result Delete(in JournalCall delete, MissedEvents missed)
     {
         if (ids.Find(delete.Name) is not { } id) return default;
 
@@ -66,8 +66,7 @@ internal sealed class EventCommands(IStateWriter state, Counters counters, IdTab
         using (var events = id.Record.ScanEvents(state, 0, to))
             while (events.MoveNext())
             {
-                onDeleting(events.Value);
-                deleted += DeleteEvent(events.Key, events.Value);
+                deleted += DeleteEvent(events.Key, events.Value, missed);
                 if (deleted < JournalLimits.DeleteKeysMax) continue;
 
                 reached = Keys.Position(events.Key);
@@ -91,8 +90,9 @@ internal sealed class EventCommands(IStateWriter state, Counters counters, IdTab
     }
 
     /// <returns>The number of keys.</returns>
-    public int DeleteEvent(ReadOnlySpan<byte> indexKey, ReadOnlySpan<byte> indexValue)
+    public int DeleteEvent(ReadOnlySpan<byte> indexKey, ReadOnlySpan<byte> indexValue, MissedEvents missed)
     {
+        missed.OnDeleting(indexValue);
         state.Delete(indexKey);
         var fields = new Unpacker(indexValue);
         return 1 + DeleteRecord(fields.Number(), fields);

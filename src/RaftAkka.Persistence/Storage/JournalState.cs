@@ -52,7 +52,7 @@ internal sealed class JournalState
             CallKind.Write when _erasures.HasErased(command.Name, command.From) => new(Status.Conflict),
             CallKind.Stage or CallKind.SaveSnapshot when KnownOffset.Of(command) is null
                 && _erasures.HasErased(command.Name, command.To) => new(Status.Gone),
-            CallKind.Erase => _erasures.Erase(command),
+            CallKind.Erase or CallKind.DeleteEvents => Projections.Delete(command, _erasures),
             CallKind.Import => _import.Import(command),
             CallKind.EndImport => _import.End(command),
             CallKind.ImportProjections => _import.ImportProjections(command),
@@ -61,7 +61,6 @@ internal sealed class JournalState
             CallKind.Write when command.Reminders.IsEmpty => _events.Write(command),
             CallKind.Write or CallKind.ChangeReminders => _reminders.Change(command, now),
             CallKind.ClaimReminders => _reminders.Claim(command, now),
-            CallKind.DeleteEvents => Projections.DeleteEvents(command),
             CallKind.Advance => _events.Advance(command),
             CallKind.Stage => _snapshots.Stage(command, now),
             CallKind.SaveSnapshot => _snapshots.Save(command),

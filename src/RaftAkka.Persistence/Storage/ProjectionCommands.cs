@@ -61,23 +61,15 @@ internal sealed class ProjectionCommands(
             : gap.Resumed + (moved.BinarySearch(offset) is var at && at >= 0 ? at + 1 : ~at);
     }
 
-    /// <summary>Deletes events, and counts those that a projection has yet to handle.</summary>
-    public Result DeleteEvents(in JournalCall delete)
+    /// <summary>Applies a delete or an erase, and counts the events that projections miss by it.</summary>
+    public Result Delete(in JournalCall command, Erasures erasures)
     {
-        var (all, slice) = (_records.Dictionary.ToArray(), Slices.Of(delete.Name));
-        var missed = new int[all.Length];
-        var result = events.Delete(delete, index =>
-        {
-            var fields = new Unpacker(index);
-            var offset = fields.Number();
-            foreach (var (at, (name, record)) in all.Index())
-                if (offset > record.Offsets[slice] && (record.Tag is [] || fields.Contains(record.Tag))
-                    && state.Find(new Keys(new byte[Keys.ShortBytes]).Offset(offset)) is { } stored
-                    && new PendingEvents(name, record, new Slices(slice, slice + 1)).Selects(offset, stored))
-                    missed[at]++;
-        });
-        foreach (var ((name, record), count) in all.Zip(missed))
-            if (count > 0) Put(name, record with { Deleted = record.Deleted + count });
+        // A step of an erase may continue that of another id.
+        var (isErase, slice) = (command.Kind == CallKind.Erase, Slices.Of(command.Name));
+        var missed = new MissedEvents(
+            state, [.. _records.Dictionary], isErase ? new(0, Slices.Count) : new(slice, slice + 1));
+        var result = isErase ? erasures.Erase(command, missed) : events.Delete(command, missed);
+        foreach (var (name, record) in missed.Changed) Put(name, record);
         return result;
     }
 
@@ -116,7 +108,8 @@ internal sealed class ProjectionCommands(
     private Result Store(in JournalCall store, ProjectionRecord record)
     {
         if (!record.IsOwner(store.Earliest, store.Upload)) return Gone;
-        if (store.To > counters.LastOffset || !HasNumbersLeft(store.Data)) return Conflict;
+        if (store.To > counters.LastOffset) return Conflict;
+        if (IdWithoutNumbers(store.Data) is { } usedUp) return Conflict with { Data = usedUp };
 
         var (skipped, failure) = (record.Skipped, Array.Empty<byte>());
         using var value = new Packer();
@@ -151,13 +144,13 @@ internal sealed class ProjectionCommands(
         return default;
     }
 
-    private bool HasNumbersLeft(ReadOnlySpan<byte> data)
+    private byte[]? IdWithoutNumbers(ReadOnlySpan<byte> data)
     {
         for (var effects = new Unpacker(data); effects.HasMore;)
             if (ProjectionEffect.Read(ref effects) is { Kind: EffectType.Emit } next
                 && ids.Find(next.Name)?.Highest >= long.MaxValue - JournalLimits.WriteEventsMax)
-                return false;
-        return true;
+                return next.Name.ToArray();
+        return null;
     }
 
     private void Emit(ReadOnlySpan<byte> name, EventFields emitted, Packer numbered)

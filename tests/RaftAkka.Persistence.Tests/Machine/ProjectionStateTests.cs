@@ -107,8 +107,8 @@ public sealed class ProjectionStateTests : IDisposable
             new(Name("t"), [default], [.. Enumerable.Repeat(offset, Slices.Count)]);
     }
 
-    [Fact]
-    public async Task A_delete_ahead_of_a_projection_is_counted()
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task A_delete_or_an_erase_ahead_of_a_projection_is_counted(bool erases)
     {
         Array.ForEach([1, 2, 3], number => Write("a", number));
         _journal.Apply(WriteOf("a", 3, (4, 20, ["other"])));
@@ -116,10 +116,11 @@ public sealed class ProjectionStateTests : IDisposable
         Claim(worker: 0, token: 1);
         Store(0, token: 1, offset: 1);
 
-        _journal.Apply(new JournalCall(CallKind.DeleteEvents, "a"u8) { To = 4 }.Encode());
+        _journal.Apply(new JournalCall(erases ? CallKind.Erase : CallKind.DeleteEvents, "a"u8) { To = 4 }
+            .Encode());
 
         var status = await Client.GetStatusAsync("p");
-        Assert.Equal((2, 4), (status.Deleted, status.Offset));
+        Assert.Equal((2, status.LastOffset), (status.Deleted, status.Offset));
     }
 
     [Fact]
