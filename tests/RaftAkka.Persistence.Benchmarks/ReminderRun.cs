@@ -10,13 +10,14 @@ using RaftAkka.Testing.Disks;
 namespace RaftAkka.Persistence.Benchmarks;
 
 /// <summary>
-/// Reminders on three servers with default settings. The servers restart before each measurement of memory,
-/// so that it shows what the pending reminders cost, and not the buffers that any burst of writes fills.
+/// Reminders on three servers with default settings. Any writes fill the log's cache and the write buffers.
+/// So the peak of memory with pending reminders is compared with that after as many writes that leave none.
 /// </summary>
 internal sealed class ReminderRun(JournalCluster cluster, Application application)
 {
     private const int Rate = 1000;
     private const int Burst = 100_000;
+    private const int Batch = 1000;
 
     private readonly RaftReminders _reminders = RaftReminders.Get(application.System);
 
@@ -31,14 +32,19 @@ internal sealed class ReminderRun(JournalCluster cluster, Application applicatio
 
     private async Task<bool> MeasureAsync(int pending, int seconds)
     {
-        var none = await SteadyAsync("none pending", seconds);
+        Console.WriteLine($"a new server has {cluster.PeakMegabytes:F0} MB resident");
         _reminders.Register("later", application.System.ActorOf(Props.Empty));
-        var (clock, tomorrow) = (Stopwatch.StartNew(), DateTimeOffset.UtcNow.AddDays(1));
+        var tomorrow = DateTimeOffset.UtcNow.AddDays(1);
+        for (var written = 0; written < pending; written += Batch)
+            await ScheduleAsync("later", Batch, number => tomorrow.AddMilliseconds(number));
+        await _reminders.ApplyAsync(Enumerable.Range(0, Batch)
+            .Select(number => ReminderChange.Cancel(Recipient.Actor("later"), KeyOf(number))));
+        var none = await SteadyAsync("none pending", seconds);
+
+        var clock = Stopwatch.StartNew();
         await ScheduleAsync("later", pending, number => tomorrow.AddMilliseconds(number));
         var filling = clock.Elapsed;
-        Console.WriteLine(
-            $"scheduled {pending:N0} in {filling.TotalSeconds:F0} s; a server had at most "
-            + $"{cluster.PeakMegabytes:F0} MB resident meanwhile");
+        Console.WriteLine($"scheduled {pending:N0} in {filling.TotalSeconds:F0} s");
         var full = await SteadyAsync($"{pending:N0} pending", seconds);
 
         var due = DateTimeOffset.UtcNow + TimeSpan.FromSeconds(5) + (2 * filling * Burst / pending);
@@ -51,26 +57,15 @@ internal sealed class ReminderRun(JournalCluster cluster, Application applicatio
 
     private async Task<(double Server, double Heap, double Late)> SteadyAsync(string name, int seconds)
     {
-        foreach (var address in cluster.Seeds)
-            await application.Raft.TakeSnapshotAsync(address, Within.Deadline);
-        cluster.Dispose();
-        await cluster.StartAsync();
-
-        // The first round has the processes compile their code.
-        var late = Array.Empty<double>();
-        foreach (var round in (int[])[3, seconds])
-        {
-            var start = DateTimeOffset.UtcNow.AddSeconds(3 + (round / 5.0));
-            late = await DeliverAsync(
-                $"{Guid.NewGuid():N}", round * Rate, number => start.AddSeconds(number / (double)Rate));
-        }
-
+        var start = DateTimeOffset.UtcNow.AddSeconds(2 + (seconds / 10.0));
+        var late = await DeliverAsync(
+            $"{Guid.NewGuid():N}", seconds * Rate, number => start.AddSeconds(number / (double)Rate));
         Array.Sort(late);
         var (p99, heap) = (late[late.Length * 99 / 100], GC.GetTotalMemory(forceFullCollection: true) / 1e6);
         Console.WriteLine(
             $"{name}, {Rate:N0} due a second: late by {late[0]:F1} ms at least, {late[late.Length / 2]:F0} "
-            + $"in the median, {p99:F0} at p99 (at most 100); a server has {cluster.PeakMegabytes:F0} MB "
-            + $"resident, and the application a heap of {heap:F0} MB");
+            + $"in the median, {p99:F0} at p99 (at most 100); a server has had {cluster.PeakMegabytes:F0} "
+            + $"MB resident, and the application a heap of {heap:F0} MB");
         return (cluster.PeakMegabytes, heap, late[0] < 0 ? double.PositiveInfinity : p99);
     }
 
@@ -89,10 +84,12 @@ internal sealed class ReminderRun(JournalCluster cluster, Application applicatio
 
     private async Task ScheduleAsync(string name, int count, Func<int, DateTimeOffset> due)
     {
-        foreach (var numbers in Enumerable.Range(0, count).Chunk(1000))
+        foreach (var numbers in Enumerable.Range(0, count).Chunk(Batch))
             await _reminders.ApplyAsync(numbers.Select(number => ReminderChange.Schedule(
-                Recipient.Actor(name), $"order-{number}", $"expire order {number}", due(number))));
+                Recipient.Actor(name), KeyOf(number), $"expire order {number}", due(number))));
     }
+
+    private static string KeyOf(int number) => $"order-{number}";
 
     private sealed class Acknowledger(ConcurrentDictionary<string, double> late) : UntypedActor
     {
