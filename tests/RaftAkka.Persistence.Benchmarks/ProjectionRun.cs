@@ -31,7 +31,8 @@ internal static class ProjectionRun
         Console.WriteLine(
             "| workers | writes a second | median lag in the first third, ms | in the last | largest |");
         Console.WriteLine("|---:|---:|---:|---:|---:|");
-        Console.WriteLine($"| none | {await application.WriteRateAsync(Actors, "none", duration):N0} | | | |");
+        var alone = await application.WriteRateAsync(Actors, "none", duration);
+        Console.WriteLine($"| none | {alone:N0} | | | |");
         var keepsUp = true;
         foreach (var workers in (int[])[1, 4, 16])
         {

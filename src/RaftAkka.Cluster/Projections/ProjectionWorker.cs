@@ -1,5 +1,6 @@
 using System.Text;
 using Akka.Event;
+using RaftAkka.Client;
 using RaftAkka.Persistence.Wire;
 
 namespace RaftAkka.Cluster.Projections;
@@ -11,12 +12,19 @@ namespace RaftAkka.Cluster.Projections;
 /// </summary>
 internal sealed class ProjectionWorker(ProjectionPlan plan, int index)
 {
+    private const int PageBytesMin = 8 * 1024;
+
     // The time of handlers after which the offset is stored, and so about the work that a crash repeats.
     private static readonly TimeSpan BatchTime = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan LookMin = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan LookMax = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan TakeoverMin = TimeSpan.FromSeconds(10);
 
+    // Pages grow while they arrive within this time, and shrink otherwise. On a slow network, the largest
+    // ones would time out, and delay the application's writes.
+    private static readonly TimeSpan PageTime = TimeSpan.FromSeconds(2);
+
+    private int _pageBytes = PageBytesMin;
     private long _token;
     private TimeSpan _takeover = TakeoverMin;
     private int _errors;
@@ -37,7 +45,7 @@ internal sealed class ProjectionWorker(ProjectionPlan plan, int index)
             }
             catch (Exception e) when (!stop.IsCancellationRequested)
             {
-                plan.WorkerError = e.Message;
+                (plan.WorkerError, _pageBytes) = (e.Message, PageBytesMin);
                 plan.Log.Warning(
                     e, "Worker {0} of the projection {1} starts again from its stored offset: {2}",
                     index, plan.Name, e.Message);
@@ -184,13 +192,37 @@ internal sealed class ProjectionWorker(ProjectionPlan plan, int index)
     private async Task<bool> StoreAsync(ProjectionBatch batch, long offset, CancellationToken stop)
     {
         var store = Call(CallKind.StoreOffset, offset, batch.Take());
-        var result = await plan.Client.Journal.ExecuteAsync(store, stop).ConfigureAwait(false);
+        var result = await InsistAsync(store, stop).ConfigureAwait(false);
         if (result.Status == Status.Conflict)
             throw new InvalidOperationException(
-                $"The handler emits to \"{Encoding.UTF8.GetString(result.Data ?? [])}\", which has no sequence "
-                + "numbers left. Nothing of the batch was stored. Emit to another id, or erase that one.");
+                $"The handler emits to \"{Encoding.UTF8.GetString(result.Data ?? [])}\", which has no "
+                + "sequence numbers left. The batch was not stored. Emit to another id, or erase that one.");
         if (result.Status == Status.Done) (_errors, _takeover, plan.WorkerError) = (0, TakeoverMin, null);
         return result.Status == Status.Done;
+    }
+
+    // A full disk refuses a store for a long time. Starting again would repeat the handler's other effects.
+    private async Task<Result> InsistAsync(byte[] store, CancellationToken stop)
+    {
+        while (true)
+        {
+            try
+            {
+                return await plan.Client.Journal.ExecuteAsync(store, stop).ConfigureAwait(false);
+            }
+            catch (CommandNotAppliedException e) when (!stop.IsCancellationRequested)
+            {
+                plan.WorkerError = e.Message;
+                plan.Log.Warning(
+                    "Worker {0} of the projection {1} waits to store its offset: {2}",
+                    index, plan.Name, e.Message);
+                await plan.DelayAsync(plan.Options.Backoff(++_errors), stop).ConfigureAwait(false);
+            }
+
+            // A refused command cannot tell of a pause or a successor.
+            var progress = await plan.Client.ReadAsync(plan.Key, stop, index).ConfigureAwait(false);
+            if (progress?.Record.IsOwner(index, _token) != true) return new Result(Status.Gone);
+        }
     }
 
     // Null if the worker no longer owns its slices.
@@ -198,14 +230,21 @@ internal sealed class ProjectionWorker(ProjectionPlan plan, int index)
     {
         var (journal, query) =
             (plan.Client.Journal, Call(waits ? CallKind.PollSlices : CallKind.ReadSlices, after));
+        var (asked, start) = (_pageBytes, plan.Clock.GetTimestamp());
         var answer = await (waits ? journal.PollAsync(query, stop) : journal.QueryAsync(query, stop))
             .ConfigureAwait(false);
+
+        // The time of a poll includes its wait for events, and that of a small page says nothing.
+        var isQuick = plan.Clock.GetElapsedTime(start) < PageTime;
+        if (answer.Length > asked / 2 && (isQuick || !waits))
+            _pageBytes = Math.Clamp(isQuick ? 2 * asked : asked / 2, PageBytesMin, Page.SliceBytesMax);
         return answer.IsEmpty ? null : Page.Decode(answer);
     }
 
     private byte[] Call(CallKind kind, long offset, byte[]? data = null) => new JournalCall(kind, plan.Key)
     {
         Source = Source.All,
+        From = kind is CallKind.ReadSlices or CallKind.PollSlices ? _pageBytes : 0,
         To = offset,
         Earliest = index,
         Upload = _token,

@@ -13,6 +13,9 @@ internal sealed class PendingEvents(ReadOnlySpan<byte> name, ProjectionRecord re
     /// <summary>Whether the worker of a poll still owns the slices.</summary>
     public Func<bool> IsOwned { get; init; } = static () => true;
 
+    /// <summary>The size of a poll's page.</summary>
+    public int PageBytes { get; init; }
+
     /// <summary>The timestamp and the writer, with which our clients begin an event's content.</summary>
     public static long TicksOf(EventFields stored, out ReadOnlySpan<byte> writer)
     {

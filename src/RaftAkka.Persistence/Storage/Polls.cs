@@ -55,6 +55,7 @@ internal sealed class Polls
         var pending = new PendingEvents(name, record, Slices.OfWorker(worker, record.Owners.Length))
         {
             IsOwned = () => owned is not null && projections()?.OwnedBy(name, worker, token) is not null,
+            PageBytes = Page.SliceBytes(request),
         };
         return Begin(
             new(CallKind.Poll, record.Tag) { Source = record.Source, From = request.To }, wake, pending);
@@ -134,7 +135,7 @@ internal sealed class Polls
         {
             if (source == Source.Ids || owner._tail is not { } tail || after < tail.Before) return;
 
-            var bytesMax = Pending is null ? Page.BytesMax : Page.SliceBytesMax;
+            var bytesMax = Pending?.PageBytes ?? Page.BytesMax;
             for (var head = Head; after < head; after++)
             {
                 var record = tail[after + 1];

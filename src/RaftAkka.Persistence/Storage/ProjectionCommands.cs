@@ -39,7 +39,7 @@ internal sealed class ProjectionCommands(
             CallKind.PauseProjection => Replace(command.Name, record with
             {
                 IsPaused = !record.IsPaused,
-                Owners = [.. record.Owners.Select(owner => new SliceOwner(record.IsPaused ? 0 : owner.Token))],
+                Owners = [.. record.Owners.Select(old => new SliceOwner(record.IsPaused ? 0 : old.Token))],
             }),
             _ => Reset(command, record),
         };

@@ -27,13 +27,13 @@ internal static class ProjectionReads
             query.Name, record, Slices.OfWorker(query.Earliest, record.Owners.Length));
         using var items = new Packer(Page.BytesMax);
         using var cursor = Scan(view, record, Math.Min(query.To, last), last);
-        var reached = last;
+        var (reached, bytesMax) = (last, Page.SliceBytes(query));
         while (reached == last && cursor.MoveNext())
         {
             var offset = Keys.Position(cursor.Key);
             var next = record.Source == Source.Tag ? Reads.RecordAt(offset, view) : cursor.Value;
             if (pending.Passed == PassedMax
-                || (pending.Selects(offset, next) && !Page.TryAdd(items, offset, next, Page.SliceBytesMax)))
+                || (pending.Selects(offset, next) && !Page.TryAdd(items, offset, next, bytesMax)))
                 reached = offset - 1;
         }
 

@@ -136,7 +136,9 @@ internal enum CallKind
     /// </summary>
     ListProjection = 41,
 
-    /// <summary>Reads a page of an owner's events after offset <c>To</c>. Others get no bytes.</summary>
+    /// <summary>
+    /// Reads up to <c>From</c> bytes of an owner's events after offset <c>To</c>. Others get no bytes.
+    /// </summary>
     ReadSlices = 42,
 
     /// <summary>As <see cref="ReadSlices"/>, but waits for events.</summary>

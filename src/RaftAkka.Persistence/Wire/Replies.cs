@@ -81,6 +81,10 @@ internal readonly record struct Page(
     /// <summary>A worker stores its offset once it has passed over so many events of others.</summary>
     public const int PassedMax = 256;
 
+    /// <summary>The size of a page for a worker's request.</summary>
+    public static int SliceBytes(in JournalCall request) =>
+        request.From is > 0 and < SliceBytesMax ? (int)request.From : SliceBytesMax;
+
     /// <summary>Adds an item, unless the page is full.</summary>
     public static bool TryAdd(Packer items, long position, ReadOnlySpan<byte> item, int bytesMax = BytesMax)
     {

@@ -70,6 +70,12 @@ public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDispos
         }),
         new SimulationOptions { Seeds = 1, Servers = 1, Faults = SimulatedFaults.None });
 
+    [Fact]
+    public void A_refused_store_does_not_repeat_the_handler() => CatchUp(refusals: 5, bytesPerSecond: 1e9);
+
+    [Fact]
+    public void A_worker_catches_up_through_a_slow_network() => CatchUp(refusals: 0, bytesPerSecond: 8000);
+
     public void Dispose() => _system.Dispose();
 
     private SimulationReport Run(int seeds, PlantedBug bug) => Simulator.Run(
@@ -89,6 +95,40 @@ public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDispos
             Array.ForEach(Ids, id => cluster.AddUsers(1, user => CheckAsync(user, id, cluster)));
         },
         new SimulationOptions { Seeds = seeds, Workers = 1 });
+
+    private void CatchUp(int refusals, double bytesPerSecond)
+    {
+        const int Count = 60;
+        var (handler, total) = (new Counter(), (decimal?)null);
+
+        Simulator.Run(
+            () => new JournalMachine(), cluster => cluster.AddUsers(1, RoundAsync),
+            new SimulationOptions { Seeds = 1, Servers = 1, Faults = SimulatedFaults.None });
+
+        Assert.Equal((Count, Count), (handler.Calls, total));
+
+        async Task RoundAsync(SimulatedUser user)
+        {
+            if (total is not null)
+            {
+                await user.DelayAsync(TimeSpan.FromSeconds(10), user.Stopping);
+                return;
+            }
+
+            await AdministerAsync(user, workers: 1, pauses: false);
+            using var events = new Packer();
+            new EventEncoder(Payloads, user.Clock.GetUtcNow).Write(
+                events,
+                from number in Enumerable.Range(1, Count)
+                select new Persistent(new Tagged(new byte[4000], ["t"]), number, "a"));
+            await user.Client.ExecuteAsync(
+                new JournalCall(CallKind.Write, "a"u8) { Data = events.Written }.Encode());
+
+            var servers = new BadDay(user, refusals, bytesPerSecond);
+            await WorkAsync(user, servers, worker: 0, TimeSpan.FromSeconds(40), handler);
+            total = await new ProjectionClient(() => new(user.Client)).GetTotalAsync("copy", "count");
+        }
+    }
 
     // An event's payload is its sequence number.
     private async Task WriteAsync(SimulatedUser user)
@@ -121,10 +161,11 @@ public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDispos
         await client.ResumeAsync("copy");
     }
 
-    private async Task WorkAsync(SimulatedUser user, IRaftClient servers, int worker, TimeSpan life)
+    private async Task WorkAsync(
+        SimulatedUser user, IRaftClient servers, int worker, TimeSpan life, Counter? counter = null)
     {
         var plan = new ProjectionPlan(
-            "copy", new() { Tag = "t" }, () => (new Copier(user), null),
+            "copy", new() { Tag = "t" }, () => (counter ?? (IProjectionHandler)new Copier(user), null),
             new(() => new JournalClient(servers)),
             Payloads, EventAdapters.Create((ExtendedActorSystem)_system, Config.Empty), NoLogger.Instance)
         {
@@ -177,6 +218,44 @@ public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDispos
                 await user.DelayAsync(TimeSpan.FromSeconds(0.5), context.CancellationToken);
             if (user.Random.Next(30) == 0) throw new IOException("The handler fails.");
         }
+    }
+
+    private sealed class Counter : IProjectionHandler
+    {
+        public int Calls { get; private set; }
+
+        public Task HandleAsync(EventEnvelope envelope, ProjectionContext context)
+        {
+            Calls++;
+            context.Add("count", 1);
+            return Task.CompletedTask;
+        }
+    }
+
+    /// <summary>Refuses the first stores, as a full disk does, and delays answers by their size.</summary>
+    private sealed class BadDay(SimulatedUser user, int refusals, double bytesPerSecond) : IRaftClient
+    {
+        public Task<ReadOnlyMemory<byte>> ExecuteAsync(
+            ReadOnlyMemory<byte> command, TimeSpan? timeout = null,
+            CancellationToken cancellationToken = default) =>
+            JournalCall.Decode(command.Span).Kind == CallKind.StoreOffset && refusals-- > 0
+                ? throw new CommandNotAppliedException("The disk is full.")
+                : user.Client.ExecuteAsync(command, timeout, cancellationToken);
+
+        public async Task<ReadOnlyMemory<byte>> QueryAsync(
+            ReadOnlyMemory<byte> query, ReadConsistency consistency, TimeSpan? timeout = null,
+            CancellationToken cancellationToken = default)
+        {
+            var answer = await user.Client.QueryAsync(query, consistency, timeout, cancellationToken);
+            var seconds = answer.Length / bytesPerSecond;
+            await user.DelayAsync(TimeSpan.FromSeconds(Math.Min(seconds, 25)), cancellationToken);
+            return seconds < 25 ? answer : throw new QueryFailedException("No server answered in time.");
+        }
+
+        public Task<ReadOnlyMemory<byte>> LongPollAsync(
+            ReadOnlyMemory<byte> query, ReadConsistency consistency = ReadConsistency.Linearizable,
+            CancellationToken cancellationToken = default) =>
+            user.Client.LongPollAsync(query, consistency, cancellationToken);
     }
 
     /// <summary>Changes the commands of workers, as if the servers or the workers had a bug.</summary>

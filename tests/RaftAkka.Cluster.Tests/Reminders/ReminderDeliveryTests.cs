@@ -148,6 +148,22 @@ public sealed class ReminderDeliveryTests : IClassFixture<RemindingSystem>
     }
 
     [Fact]
+    public async Task A_message_whose_type_has_changed_stays_pending_and_holds_up_no_other()
+    {
+        await _reminders.ApplyAsync(
+            [Schedule(_to, "a", new Changing(), Minute), Schedule(_to, "b", 1, Minute)]);
+
+        Changing.IsChanged = true;
+        (await NextAsync(Minute)).Acknowledge();
+        var pending = await _reminders.FindAsync(_to, "a");
+        Assert.Contains(
+            "stays pending", Assert.Throws<SerializationException>(() => pending!.Message).Message);
+
+        Changing.IsChanged = false;
+        Assert.IsType<Changing>((await NextAsync(TimeSpan.FromSeconds(5))).Message);
+    }
+
+    [Fact]
     public async Task Handlers_adapters_and_recoveries_see_the_plain_events_of_a_write_with_reminders()
     {
         var planner = Open();
@@ -237,6 +253,16 @@ public sealed class ReminderDeliveryTests : IClassFixture<RemindingSystem>
         var reminder = _probe.ExpectMsg<Reminder>(TimeSpan.Zero);
         await NothingAsync(TimeSpan.Zero);
         return reminder;
+    }
+
+    private sealed class Changing
+    {
+        public Changing()
+        {
+            if (IsChanged) throw new NotSupportedException("This version cannot read it.");
+        }
+
+        public static bool IsChanged { get; set; }
     }
 
     private sealed class Unreadable
