@@ -13,6 +13,7 @@ namespace RaftAkka.Cluster.Projections;
 internal sealed class ProjectionWorker(ProjectionPlan plan, int index)
 {
     private const int PageBytesMin = 8 * 1024;
+    private const int FirstPageBytes = 64 * 1024;
 
     // The time of handlers after which the offset is stored, and so about the work that a crash repeats.
     private static readonly TimeSpan BatchTime = TimeSpan.FromMilliseconds(250);
@@ -24,7 +25,7 @@ internal sealed class ProjectionWorker(ProjectionPlan plan, int index)
     // ones would time out, and delay the application's writes.
     private static readonly TimeSpan PageTime = TimeSpan.FromSeconds(2);
 
-    private int _pageBytes = PageBytesMin;
+    private int _pageBytes = FirstPageBytes;
     private long _token;
     private TimeSpan _takeover = TakeoverMin;
     private int _errors;
@@ -113,11 +114,13 @@ internal sealed class ProjectionWorker(ProjectionPlan plan, int index)
     // Returns when the worker no longer owns its slices.
     private async Task ProjectAsync(ProjectionBatch batch, long after, CancellationToken stop)
     {
-        var (next, passed, hasFailed) = (FetchAsync(after, waits: false, stop), 0L, false);
+        var (next, waits, passed, hasFailed) = (FetchAsync(after, waits: false, stop), false, 0L, false);
         while (await next.ConfigureAwait(false) is { } page)
         {
-            // The next page travels meanwhile. A poll that is behind the servers' memory returns nothing.
-            next = FetchAsync(page.Reached, waits: page.Reached == page.Head, stop);
+            // The next page travels meanwhile. Polls read the servers' memory, and so spare them a scan for
+            // each worker. A poll that is behind that memory returns nothing.
+            waits = page.Reached == page.Head || (waits && !page.Items.IsEmpty);
+            next = FetchAsync(page.Reached, waits, stop);
             _ = next.ContinueWith(
                 static unused => unused.Exception, CancellationToken.None,
                 TaskContinuationOptions.OnlyOnFaulted | TaskContinuationOptions.ExecuteSynchronously,
@@ -135,7 +138,7 @@ internal sealed class ProjectionWorker(ProjectionPlan plan, int index)
 
             // Reading the event again notices a pause, a reset, and a delete of that event.
             await plan.DelayAsync(plan.Options.Backoff(_attempts.Count), stop).ConfigureAwait(false);
-            next = FetchAsync(_attempts.Offset - 1, waits: false, stop);
+            (next, waits) = (FetchAsync(_attempts.Offset - 1, waits: false, stop), false);
         }
     }
 

@@ -26,12 +26,13 @@ internal static class ProjectionReads
         var pending = new PendingEvents(
             query.Name, record, Slices.OfWorker(query.Earliest, record.Owners.Length));
         using var items = new Packer(Page.BytesMax);
+        using var records = new RecordReader(view);
         using var cursor = Scan(view, record, Math.Min(query.To, last), last);
         var (reached, bytesMax) = (last, Page.SliceBytes(query));
         while (reached == last && cursor.MoveNext())
         {
             var offset = Keys.Position(cursor.Key);
-            var next = record.Source == Source.Tag ? Reads.RecordAt(offset, view) : cursor.Value;
+            var next = record.Source == Source.Tag ? records.At(offset) : cursor.Value;
             if (pending.Passed == PassedMax
                 || (pending.Selects(offset, next) && !Page.TryAdd(items, offset, next, bytesMax)))
                 reached = offset - 1;
@@ -47,12 +48,13 @@ internal static class ProjectionReads
             ? Slices.OfWorker(query.Earliest, record.Owners.Length)
             : new Slices(0, Slices.Count);
         var pending = new PendingEvents(query.Name, record, slices);
+        using var records = new RecordReader(view);
         using var cursor = Scan(view, record, record.LowestOffset(slices), last);
         while (cursor.MoveNext())
         {
             // A worker that runs stores its offset long before the limit, so beyond that it lags.
             var offset = Keys.Position(cursor.Key);
-            var next = record.Source == Source.Tag ? Reads.RecordAt(offset, view) : cursor.Value;
+            var next = record.Source == Source.Tag ? records.At(offset) : cursor.Value;
             if (pending.Passed < PassedMax && !pending.Selects(offset, next)) continue;
 
             var ticks = PendingEvents.TicksOf(EventFields.OfRecord(next, out _), out _);

@@ -39,6 +39,24 @@ public sealed class ProjectionStateTests : IDisposable
     }
 
     [Fact]
+    public async Task A_worker_reads_the_events_of_its_tag_whether_they_lie_close_or_far_apart()
+    {
+        long[] tagged = [1, 2, 3, 7, 12, 13, 30, 32];
+        _journal.Apply(WriteOf(
+            "a", 0,
+            [.. Enumerable.Range(1, 33).Select(at => (at, 20, (string[])[tagged.Contains(at) ? "t" : "u"]))]));
+        Register(workers: 1);
+        Claim(worker: 0, token: 1);
+
+        var page = await _journal.Client.QueryAsync(Call(CallKind.ReadSlices, 0, 1, offset: 0), default);
+
+        Assert.Equal(
+            tagged,
+            Page.Decode(page).ReadItems()
+                .Select(item => EventFields.OfRecord(item.Bytes.Span, out _).SequenceNr));
+    }
+
+    [Fact]
     public async Task A_pause_waits_for_the_owners_that_have_events()
     {
         Write("e", 1);
