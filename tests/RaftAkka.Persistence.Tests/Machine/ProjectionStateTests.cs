@@ -44,7 +44,8 @@ public sealed class ProjectionStateTests : IDisposable
         long[] tagged = [1, 2, 3, 7, 12, 13, 30, 32];
         _journal.Apply(WriteOf(
             "a", 0,
-            [.. Enumerable.Range(1, 33).Select(at => (at, 20, (string[])[tagged.Contains(at) ? "t" : "u"]))]));
+            [.. from at in Enumerable.Range(1, 33)
+                select (at, 20, (string[])[tagged.Contains(at) ? "t" : "u"])]));
         Register(workers: 1);
         Claim(worker: 0, token: 1);
 
