@@ -6,6 +6,7 @@ using Akka.Streams.Dsl;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RaftAkka.Persistence;
+using Samples;
 
 namespace Ledger;
 
@@ -36,7 +37,7 @@ internal sealed class Node(ActorSystem system)
 
         var node = new Node(host.Services.GetRequiredService<ActorSystem>());
         while (Console.ReadLine() is { } line)
-            Console.WriteLine($"{NodeProcess.Answer}{await node.AnswerAsync(line.Split(' '))}");
+            Console.WriteLine($"{ChildProcess.Answer}{await node.AnswerAsync(line.Split(' '))}");
         await host.StopAsync();
     }
 

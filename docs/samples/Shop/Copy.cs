@@ -3,6 +3,7 @@ using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RaftAkka.Cluster.Projections;
+using Samples;
 
 namespace Shop;
 
@@ -26,7 +27,7 @@ internal sealed class Copy(ActorSystem system)
     private async Task ServeAsync()
     {
         while (Console.ReadLine() is { } line)
-            Console.WriteLine($"{CopyProcess.Answer}{await AnswerAsync(line.Split(' '))}");
+            Console.WriteLine($"{ChildProcess.Answer}{await AnswerAsync(line.Split(' '))}");
     }
 
     private Task<string> AnswerAsync(string[] request) => request switch
@@ -59,7 +60,7 @@ internal sealed class Copy(ActorSystem system)
     private async Task<string> RevenueAsync()
     {
         var projections = RaftProjections.Get(system);
-        await projections.WaitForEndAsync("sales", CopyProcess.Timeout);
+        await projections.WaitForEndAsync("sales", ChildProcess.Timeout);
         return $"{await projections.GetTotalAsync("sales", "revenue")}";
     }
 }

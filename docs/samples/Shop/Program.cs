@@ -1,3 +1,4 @@
+using Samples;
 using Shop;
 
 if (args is ["copy", var directory, var list, var own])
@@ -7,7 +8,7 @@ if (args is ["copy", var directory, var list, var own])
 }
 
 var data = Directory.CreateTempSubdirectory("shop-");
-var addresses = CopyProcess.FindAddresses(3);
+var addresses = ChildProcess.FindAddresses(3);
 var copies = StartAll();
 try
 {
@@ -45,15 +46,15 @@ finally
     data.Delete(recursive: true);
 }
 
-CopyProcess[] StartAll() =>
+ChildProcess[] StartAll() =>
 [
-    .. addresses.Select((address, number) =>
-        new CopyProcess(Path.Combine(data.FullName, $"{number}"), string.Join(',', addresses), address)),
+    .. addresses.Select((address, number) => new ChildProcess(
+        "copy", Path.Combine(data.FullName, $"{number}"), string.Join(',', addresses), address)),
 ];
 
-static async Task ExpectAsync(CopyProcess copy, string request, string expected, string? waitsWhile = null)
+static async Task ExpectAsync(ChildProcess copy, string request, string expected, string? waitsWhile = null)
 {
-    using var limit = new CancellationTokenSource(CopyProcess.Timeout);
+    using var limit = new CancellationTokenSource(ChildProcess.Timeout);
     string answer;
     while ((answer = await copy.AskAsync(request)) == waitsWhile) await Task.Delay(200, limit.Token);
 

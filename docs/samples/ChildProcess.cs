@@ -2,17 +2,17 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 
-namespace Ledger;
+namespace Samples;
 
-/// <summary>This program, started again as a <see cref="Node"/>. Disposing it kills it.</summary>
-internal sealed class NodeProcess(string server, string data, string[] addresses) : IDisposable
+/// <summary>This program, started again with other arguments. Disposing it kills it.</summary>
+internal sealed class ChildProcess(params string[] arguments) : IDisposable
 {
     public const string Answer = "answer: ";
 
+    public static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
+
     private readonly Process _process = Process.Start(
-        new ProcessStartInfo(
-            "dotnet",
-            [typeof(Node).Assembly.Location, "node", server, Path.Combine(data, server), .. addresses])
+        new ProcessStartInfo("dotnet", [typeof(ChildProcess).Assembly.Location, .. arguments])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
@@ -28,15 +28,16 @@ internal sealed class NodeProcess(string server, string data, string[] addresses
             .Select(address => $"{address}"),
     ];
 
-    public async Task<int> AskAsync(string request)
+    public async Task<string> AskAsync(string request)
     {
+        using var limit = new CancellationTokenSource(Timeout);
         await _process.StandardInput.WriteLineAsync(request);
-        while (await _process.StandardOutput.ReadLineAsync() is { } line)
+        while (await _process.StandardOutput.ReadLineAsync(limit.Token) is { } line)
         {
-            if (line.StartsWith(Answer)) return int.Parse(line[Answer.Length..]);
+            if (line.StartsWith(Answer)) return line[Answer.Length..];
         }
 
-        throw new InvalidOperationException($"{server} has ended without an answer to '{request}'");
+        throw new InvalidOperationException($"A process has ended without an answer to '{request}'");
     }
 
     public void Kill()
