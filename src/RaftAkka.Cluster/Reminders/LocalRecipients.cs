@@ -5,8 +5,9 @@ namespace RaftAkka.Cluster.Reminders;
 
 /// <summary>Finds the named actors and shard regions of this node, and runs a delivery for each.</summary>
 /// <param name="system">The node.</param>
-/// <param name="create">Makes the delivery of a queue to an actor.</param>
-internal sealed class LocalRecipients(ActorSystem system, Func<string, IActorRef, ReminderDelivery> create)
+/// <param name="create">Makes the delivery of a queue to an actor, which may be a shard region.</param>
+internal sealed class LocalRecipients(
+    ActorSystem system, Func<string, IActorRef, bool, ReminderDelivery> create)
 {
     // Akka tells nobody that a region or an actor has started.
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(250);
@@ -30,7 +31,7 @@ internal sealed class LocalRecipients(ActorSystem system, Func<string, IActorRef
         return queue is [.. var type, '/'] && ShardTypes.Contains(type);
     }
 
-    public void Add(string queue, IActorRef actor)
+    public void Add(string queue, IActorRef actor, bool isRegion = false)
     {
         ReminderDelivery? old;
         ReminderDelivery added;
@@ -38,7 +39,7 @@ internal sealed class LocalRecipients(ActorSystem system, Func<string, IActorRef
         {
             if (_isStopped || (_deliveries.TryGetValue(queue, out old) && old.Target.Equals(actor))) return;
 
-            added = _deliveries[queue] = create(queue, actor);
+            added = _deliveries[queue] = create(queue, actor, isRegion);
         }
 
         old?.Stop();
@@ -84,7 +85,8 @@ internal sealed class LocalRecipients(ActorSystem system, Func<string, IActorRef
 
     private async Task LookAsync()
     {
-        foreach (var type in ShardTypes) Add($"{type}/", ClusterSharding.Get(system).ShardRegion(type));
+        foreach (var type in ShardTypes)
+            Add($"{type}/", ClusterSharding.Get(system).ShardRegion(type), isRegion: true);
         KeyValuePair<string, Func<Task<IActorRef?>>>[] missing;
         lock (_changing)
             missing =

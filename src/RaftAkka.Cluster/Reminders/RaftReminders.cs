@@ -32,7 +32,8 @@ public sealed class RaftReminders : IExtension
         Store = new ReminderStore(
             JournalConnection.Of(system, Settings.Journal).Client, payloads, Settings, tests, log);
 
-        Recipients = new(system, (queue, actor) => new ReminderDelivery(queue, actor, Store, Settings, log));
+        Recipients = new(system, (queue, actor, isRegion) =>
+            new ReminderDelivery(queue, actor, Store, Settings, log) { IsToRegion = isRegion });
         foreach (var (name, path) in Settings.Actors) Recipients.Expect(name, system.ActorSelection(path));
         tests.DeliverReminders = async token =>
         {
@@ -71,6 +72,16 @@ public sealed class RaftReminders : IExtension
     {
         ArgumentNullException.ThrowIfNull(actor);
         Recipients.Add(Recipient.Actor(name).Name, actor);
+    }
+
+    /// <summary>
+    /// Sends the reminders of all entities of a shard type to one actor, on a node without that region. In a
+    /// test without a cluster, that is a probe or the entity itself.
+    /// </summary>
+    public void RegisterEntities(string typeName, IActorRef actor)
+    {
+        ArgumentNullException.ThrowIfNull(actor);
+        Recipients.Add($"{Recipient.Actor(typeName).Name}/", actor);
     }
 
     /// <summary>

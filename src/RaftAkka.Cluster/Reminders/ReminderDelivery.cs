@@ -34,6 +34,8 @@ internal sealed class ReminderDelivery(
 
     public IActorRef Target => target;
 
+    public bool IsToRegion { get; init; }
+
     public bool IsStopped => _stop.IsCancellationRequested;
 
     public void Stop() => _stop.Cancel();
@@ -135,7 +137,7 @@ internal sealed class ReminderDelivery(
         }
 
         target.Tell(
-            reminder.Recipient.EntityId is { } id ? new ShardingEnvelope(id, reminder) : reminder,
+            IsToRegion ? new ShardingEnvelope(reminder.Recipient.EntityId!, reminder) : reminder,
             ActorRefs.NoSender);
         return null;
     }

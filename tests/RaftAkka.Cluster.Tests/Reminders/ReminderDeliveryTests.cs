@@ -62,6 +62,19 @@ public sealed class ReminderDeliveryTests : IClassFixture<RemindingSystem>
     }
 
     [Fact]
+    public async Task A_probe_stands_in_for_the_entities_of_a_type()
+    {
+        var entity = Recipient.Entity(_name, "42");
+        _reminders.RegisterEntities(_name, _probe);
+        await _reminders.ScheduleAsync(entity, "tea", "ready", Minute);
+
+        var reminder = await NextAsync(Minute);
+
+        Assert.Equal(entity, reminder.Recipient);
+        reminder.Acknowledge();
+    }
+
+    [Fact]
     public async Task An_acknowledgement_spares_a_replacement_with_the_same_time()
     {
         await _reminders.ScheduleAsync(_to, "k", "old", _kit.Now + Minute);
