@@ -1,7 +1,5 @@
 using Akka.Actor;
 using Akka.Cluster.Hosting;
-using Akka.Cluster.Sharding;
-using Akka.Cluster.Tools.Singleton;
 using Akka.Configuration;
 using Akka.Discovery;
 using Akka.Hosting;
@@ -41,9 +39,11 @@ public static class RaftClusterHosting
     public static AkkaConfigurationBuilder WithRaftCluster(
         this AkkaConfigurationBuilder builder, string dataDirectory, string servers, string? address = null)
     {
-        ArgumentException.ThrowIfNullOrEmpty(dataDirectory);
-
-        // After a missing variable, each copy would be a cluster of its own.
+        // After a missing variable, a server would become a client, or each copy a cluster of its own.
+        if (string.IsNullOrEmpty(dataDirectory))
+            throw new ArgumentException(
+                "The data directory is missing. For a node that is always a client, call "
+                + "WithRaftCluster(options => options.Servers.Add(servers)).", nameof(dataDirectory));
         ArgumentNullException.ThrowIfNull(servers);
         if (ServerList.Split([servers]).Count == 0)
             throw new ArgumentException("The list of servers is empty.", nameof(servers));
@@ -108,10 +108,8 @@ public static class RaftClusterHosting
         // An earlier WithClustering or WithShardRegion has added Akka's defaults, which would hide ours.
         var ours = RaftFormation.DefaultConfiguration();
         var present = builder.Configuration.GetOrElse(Config.Empty);
-        var akkas = ClusterSharding.DefaultConfig().WithFallback(ClusterSingleton.DefaultConfig());
-        var hasAkkas = present.HasPath("akka.cluster.singleton.min-number-of-hand-over-retries");
-        var hidden = HoconTree.Leaves(ours.GetValue("akka"), "akka").Where(leaf => hasAkkas
-            && akkas.HasPath(leaf.Path) && present.GetString(leaf.Path) == akkas.GetString(leaf.Path));
+        var hidden = HoconTree.Leaves(ours.GetValue("akka"), "akka")
+            .Where(leaf => AkkaDefaults.Provide(present, leaf.Path));
         return builder
             .AddHocon(HoconTree.FromPaths(hidden).ToConfig(), HoconAddMode.Prepend)
             .AddHocon(ours, HoconAddMode.Append)
