@@ -29,6 +29,8 @@ public sealed class RaftCluster : IExtension
 
     private readonly JournalHost _store;
     private readonly JournalConnection _journal;
+    private readonly JournalHost _journalHost;
+    private readonly Departure? _departure;
 
     internal RaftCluster(ExtendedActorSystem system)
     {
@@ -39,20 +41,24 @@ public sealed class RaftCluster : IExtension
         var log = Logging.GetLogger(system, typeof(RaftCluster));
         log.Info(
             plan.IsEmbedded ? "This node is alone, with embedded Raft servers."
+            : plan.MayFound ? $"This node hosts Raft servers at {plan.Address}. If all servers are up and "
+                + "empty, they found their groups without 'raftakka init'."
             : plan.IsListed ? $"This node hosts Raft servers at {plan.Address}."
             : "This node is a Raft client: it is not in the list of servers, or has no data directory.");
 
         system.Settings.InjectTopLevelFallback(plan.JournalAt(RaftPersistence.JournalPluginId));
         _journal = JournalConnection.Of(system, RaftPersistence.JournalPluginId);
         _journal.IsOnlyNode = plan.IsEmbedded;
+        _journal.Overrides = plan.JournalOverridesAt(RaftPersistence.JournalPluginId);
         var journal = RaftPersistence.Get(system).GetClient();
 
         _store = new JournalHost(system, store, () => new KeyValueMachine());
+        _journalHost = _journal.TakeOverStop();
         var leases = StartLeases(system);
         if (plan.MayFound)
             _ = new GroupFounding(_store.Client, journal, log).RunAsync(leases.Store, plan.ClusterId);
         IsServer = plan.IsEmbedded || plan.IsListed;
-        RaftFormation.Get(system);
+        _departure = RaftFormation.Get(system).Departure;
         RaftReminders.Get(system);
     }
 
@@ -111,7 +117,7 @@ public sealed class RaftCluster : IExtension
         RaftFormation.CheckedCluster(system);
     }
 
-    // The leases stop the store, because they are released after all actors have stopped.
+    // The leases stop both groups, because they are released after all actors have stopped.
     private RaftLeases StartLeases(ActorSystem system)
     {
         try
@@ -128,7 +134,13 @@ public sealed class RaftCluster : IExtension
             throw new InvalidOperationException($"The server of the leases has failed: {cause.Message}", e);
         }
 
-        void Stop() => _store.StopAsync().Wait(StopTimeout);
+        void Stop() => StopAsync().Wait(StopTimeout);
+    }
+
+    private async Task StopAsync()
+    {
+        if (IsServer && _departure is not null) await _departure.WaitForOthersAsync().ConfigureAwait(false);
+        await Task.WhenAll(_journalHost.StopAsync(), _store.StopAsync()).ConfigureAwait(false);
     }
 
     // Only this process can reach an embedded store, so the holders are dead, and nobody has to wait.

@@ -14,6 +14,7 @@ internal sealed class Membership(
     private readonly HashSet<string> _seen = [];
     private HashSet<string> _seeds = [];
     private KeptLease? _lease;
+    private bool _hasFounded;
 
     // The lease during which the roster has shown this node as a member. The store keeps the node's keys
     // for longer than the node holds it, so until then no other Akka cluster can form.
@@ -93,7 +94,8 @@ internal sealed class Membership(
     {
         if (!lease.IsHeld) return;
 
-        log.Info("No Akka cluster has a live member, so this node begins one.");
+        if (!_hasFounded) log.Info("No Akka cluster has a live member, so this node begins one.");
+        _hasFounded = true;
         node.JoinSelf();
     }
 

@@ -39,6 +39,8 @@ public sealed class RaftFormation : IExtension
         var roster = new Roster(leases.Store.Client, prefix, node.Name);
         _membership = new Membership(node, roster, leases.Store.Keeper, leases.HeartbeatTimeout, _log);
         MembershipGate.Of(system).CloseWhile(() => _membership.Obstacle);
+        Departure = new Departure(_cluster.SelfAddress, leases.Store, leases.HeartbeatTimeout);
+        Departure.AddToShutdown(_cluster, () => IsMember);
         _ = RunAsync();
     }
 
@@ -49,6 +51,8 @@ public sealed class RaftFormation : IExtension
     public bool IsMember => Obstacle is null;
 
     internal string? Obstacle => _membership.Obstacle;
+
+    internal Departure Departure { get; }
 
     /// <summary>
     /// The settings of the lease, the resolver, singletons and shards. Make them the fallback of your own

@@ -6,6 +6,7 @@ using RaftAkka.Hocon;
 using RaftAkka.Hosting;
 using RaftAkka.KeyValue;
 using RaftAkka.Log;
+using RaftAkka.Persistence;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Settings;
@@ -24,6 +25,7 @@ internal sealed class ClusterPlan
     private readonly ServerList _servers;
     private readonly string? _directory;
     private readonly string? _listen;
+    private readonly bool _mayBegin;
 
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
     public ClusterPlan(Config application, string systemName, AddressSearch? search = null)
@@ -40,7 +42,9 @@ internal sealed class ClusterPlan
             ? Path.Combine(RaftConfigFile.HomeOf(path!), inFile)
             : null);
         var id = Source("id").Name("id", default, text => new ServerId(text));
-        MayFound = own.Boolean("auto-initialize", true);
+        var journal = application.GetConfig(RaftPersistence.JournalPluginId)?.Root;
+        _mayBegin = own.Boolean("auto-initialize", true)
+            && new SettingReader(journal, "raft", mistakes).Boolean("auto-initialize", true);
 
         mistakes.AddRange(ServerList.Mistakes(entries, "raft.servers"));
         mistakes.AddRange(SettingRules.Address(Address, "raft.address"));
@@ -76,10 +80,16 @@ internal sealed class ClusterPlan
     /// Whether the servers found their groups by themselves. Never from DNS records: two servers that each
     /// see only a part of them would found two clusters.
     /// </summary>
-    public bool MayFound { get => field && IsListed && _servers.DnsNames.Count == 0; }
+    public bool MayFound => _mayBegin && IsListed && _servers.DnsNames.Count == 0;
 
     /// <summary>The journal's section, at a path.</summary>
     public Config JournalAt(string path) => SectionAt(path, JournalFolder);
+
+    /// <summary>The part of <see cref="JournalAt"/> that the journal's own defaults would hide.</summary>
+    public Config JournalOverridesAt(string path) => HoconTree.FromPaths(
+        ((string[])["config-file", "client-host"]).Where(new SettingReader(_section, "raft", []).Has)
+        .Select(key => ($"{path}.{key}", HoconTree.Find(_section, key)!))
+        .Append(($"{path}.auto-initialize", HoconTree.FromText(_mayBegin ? "on" : "off")))).ToConfig();
 
     /// <summary>The section of the leases' store, at <see cref="Section"/>.</summary>
     public Config Store => SectionAt(

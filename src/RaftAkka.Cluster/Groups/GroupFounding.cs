@@ -2,6 +2,7 @@ using Akka.Event;
 using RaftAkka.Client;
 using RaftAkka.Coordination.Store;
 using RaftAkka.KeyValue;
+using RaftAkka.Persistence.Wire;
 
 namespace RaftAkka.Cluster.Groups;
 
@@ -13,6 +14,10 @@ internal sealed class GroupFounding(RaftClient store, RaftClient journal, ILoggi
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+
+    // Claims no reminder of no recipient. The state then shows that all servers know reminders and
+    // projections, so their first use does not depend on an answer from each.
+    private static readonly byte[] EmptyClaim = new JournalCall(CallKind.ClaimReminders, "/"u8).Encode();
 
     public async Task RunAsync(LeaseStore leases, string clusterId)
     {
@@ -27,6 +32,8 @@ internal sealed class GroupFounding(RaftClient store, RaftClient journal, ILoggi
 
                 await InitAsync(journal, "the journal").ConfigureAwait(false);
                 await leases.Client.PutAsync(founded, "").ConfigureAwait(false);
+                await ((Task)journal.ExecuteAsync(EmptyClaim))
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 return;
             }
             catch (RaftClientException e) when (e is NotPermittedException || e.Kind == FailureKind.Permanent)
@@ -36,7 +43,9 @@ internal sealed class GroupFounding(RaftClient store, RaftClient journal, ILoggi
             }
             catch (Exception e)
             {
-                if (!leases.IsDisposed) log.Warning("The Raft groups do not serve yet: {0}", e.Message);
+                // A lost answer is usual while the others start.
+                if (!leases.IsDisposed && e is not OutcomeUnknownException)
+                    log.Warning("The Raft groups do not serve yet: {0}", e.Message);
             }
 
             await Task.Delay(RetryDelay).ConfigureAwait(false);

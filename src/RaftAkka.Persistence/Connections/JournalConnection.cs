@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Event;
 using Akka.Persistence;
 using RaftAkka.Client;
@@ -26,6 +27,7 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
 
     private readonly Lock _starting = new();
     private volatile Started? _started;
+    private volatile bool _isStopTakenOver;
 
     /// <summary>
     /// The journal's calls. A start that has failed is tried again, because its cause can pass.
@@ -39,6 +41,9 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
 
     /// <summary>Whether no other node can join the application's Akka cluster.</summary>
     public bool IsOnlyNode { get; set; }
+
+    /// <summary>Settings that take precedence over the application's. Set them before the start.</summary>
+    public Config Overrides { get; set; } = Config.Empty;
 
     /// <param name="system">The application's actor system.</param>
     /// <param name="plugin">The path of the journal's section.</param>
@@ -90,6 +95,14 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         return host.Client;
     }
 
+    /// <summary>Returns the host, which the caller now has to stop after the actor system.</summary>
+    public JournalHost TakeOverStop()
+    {
+        var host = Start().Host;
+        _isStopTakenOver = true;
+        return host;
+    }
+
     public async Task<PersistenceHealthCheckResult> CheckHealthAsync(CancellationToken token)
     {
         try
@@ -132,7 +145,7 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
 
     private Started StartHost()
     {
-        var plan = JournalPlan.Read(application.Settings.Config, plugin);
+        var plan = JournalPlan.Read(Overrides.WithFallback(application.Settings.Config), plugin);
         var host = new JournalHost(application, plan, () => new JournalMachine(), JournalMemory.Share);
         if (plan.IsEmbedded && application.Settings.HasCluster && !IsOnlyNode)
             SettingWarnings.Log(application, [
@@ -141,7 +154,10 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
             ]);
         try
         {
-            SystemEnd.Run(application, () => host.StopAsync().Wait(StopTimeout));
+            SystemEnd.Run(application, () =>
+            {
+                if (!_isStopTakenOver) host.StopAsync().Wait(StopTimeout);
+            });
         }
         catch (InvalidOperationException e)
         {

@@ -37,6 +37,7 @@ public sealed class ClusterPlanTests : IDisposable
 
     [Theory]
     [InlineData($"{Three}, auto-initialize = off")]
+    [InlineData($"{Three} }}\nakka.persistence.journal.raft {{ auto-initialize = off")]
     [InlineData("servers = \"dns:shop-1:4051\", data-directory = data")]
     public void Some_servers_leave_the_founding_to_an_operator(string section) =>
         Assert.True(Plan(section, hostName: "shop-1") is { IsListed: true, MayFound: false });

@@ -77,6 +77,12 @@ public sealed class RaftClusterTests : IAsyncLifetime, IDisposable
         Assert.Equal(1, await CountingEntity.AddAsync(nodes[1], "a"));
         await Within.Eventually("ready", () => HealthOf(nodes[1]), seen => seen == HealthStatus.Healthy);
 
+        // The founding has used a command of reminders, so a later leader needs no answer from all servers.
+        var journal = JournalConnection.Of(SystemOf(nodes[1]), RaftPersistence.JournalPluginId).Client;
+        var poll = new JournalCall(CallKind.PollReminders, "/"u8).Encode();
+        await Within.Eventually(
+            "marked", () => journal.PollAsync(poll, default), told => Result.Decode(told.Span).Value > 0);
+
         var server = RaftPersistence.Get(SystemOf(nodes[1])).GetServer();
         await server.StopAsync();
         Assert.Equal(HealthStatus.Unhealthy, await HealthOf(nodes[1]));
@@ -91,11 +97,15 @@ public sealed class RaftClusterTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Plain_hocon_starts_all_parts_and_a_closed_gate_holds_back_writes()
     {
+        await File.WriteAllTextAsync(_folder["raft.conf"], "raft.snapshots.every-entries = 4321");
         using var system = ActorSystem.Create("shop", ConfigurationFactory.ParseString($$"""
             akka.loglevel = ERROR
             akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
             akka.raft-cluster.data-directory = "{{_folder.Path.Replace('\\', '/')}}"
+            akka.raft-cluster.config-file = "{{_folder["raft.conf"].Replace('\\', '/')}}"
             """).WithFallback(RaftCluster.DefaultConfiguration()));
+        var server = (HostedGroup)RaftPersistence.Get(system).GetServer();
+        Assert.Equal(4321, server.Settings.SnapshotEveryEntries);
         var journal = JournalConnection.Of(system, RaftPersistence.JournalPluginId).Client;
         var write = new JournalCall(CallKind.Stage, []).Encode();
         await journal.ExecuteAsync(write, default);
@@ -140,11 +150,25 @@ public sealed class RaftClusterTests : IAsyncLifetime, IDisposable
         Assert.Equal(Coordination.RaftLease.ConfigPath, cluster.GetString("singleton.use-lease"));
         Assert.Equal("ddata", cluster.GetString("sharding.state-store-mode"));
         Assert.Equal(TimeSpan.FromSeconds(7), cluster.GetTimeSpan("sharding.lease-retry-interval"));
+    }
 
-        const string mode = "akka.cluster.sharding.state-store-mode";
-        akka = new AkkaConfigurationBuilder(new ServiceCollection(), "shop")
-            .AddHocon($"{mode} = persistence", HoconAddMode.Prepend).WithRaftFormation();
-        Assert.Equal("persistence", akka.Configuration.Value.GetString(mode));
+    [Theory, InlineData("sf"), InlineData("scf"), InlineData("csf"), InlineData("cscf"), InlineData("cfs")]
+    public void A_setting_that_equals_Akkas_default_counts_in_every_order(string calls)
+    {
+        const string store = "akka.cluster.sharding.remember-entities-store";
+        var akka = new AkkaConfigurationBuilder(new ServiceCollection(), "shop");
+        foreach (var call in calls)
+            _ = call switch
+            {
+                's' => akka.AddHocon($"{store} = ddata", HoconAddMode.Prepend),
+                'c' => akka.WithClustering(),
+                _ => akka.WithRaftFormation(),
+            };
+
+        var config = akka.Configuration.Value;
+        Assert.Equal("ddata", config.GetString(store));
+        Assert.Equal(Coordination.RaftLease.ConfigPath, config.GetString("akka.cluster.sharding.use-lease"));
+        Assert.Equal(Coordination.RaftLease.ConfigPath, config.GetString("akka.cluster.singleton.use-lease"));
     }
 
     private static string[] FreeAddresses(int count)

@@ -1,0 +1,82 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Event;
+using RaftAkka.Coordination.Store;
+using RaftAkka.Hosting.Systems;
+using RaftAkka.KeyValue;
+using RaftAkka.KeyValue.Data;
+
+namespace RaftAkka.Cluster.Formation;
+
+/// <summary>
+/// Orders the nodes that stop at the same time. Each has a key from the start of its shutdown until it
+/// releases its leases. This only saves time, so every wait is short, and ends at the first failure.
+/// </summary>
+internal sealed class Departure(Address self, LeaseStore store, TimeSpan timeToLive)
+{
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
+
+    // Within the 10 s of the phases in which the waits take place.
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(6);
+
+    private readonly string _folder = $"{store.Prefix}#stopping/{self.System}/";
+    private volatile bool _isAnnounced;
+
+    public void AddToShutdown(Akka.Cluster.Cluster cluster, Func<bool> isMember)
+    {
+        ShutdownPhases.Add(
+            cluster.System, CoordinatedShutdown.PhaseBeforeServiceUnbind, "raft-departure",
+            () => isMember() && OthersIn(cluster).Any() ? AnnounceAsync() : Task.CompletedTask);
+        ShutdownPhases.Add(
+            cluster.System, CoordinatedShutdown.PhaseClusterShardingShutdownRegion, "raft-departure",
+            () => LetYoungerOnesLeaveAsync(cluster));
+    }
+
+    /// <summary>Ends when no other node that stops needs this node's Raft servers any more.</summary>
+    public Task WaitForOthersAsync() => WaitWhileAsync(stopping => stopping.Count > 0);
+
+    public async Task AnnounceAsync()
+    {
+        try
+        {
+            var lease = await store.Keeper.GrantAsync(timeToLive, CallTimeout).ConfigureAwait(false);
+            var put = new Transaction { Then = [Operation.Put(_folder + self, "", lease.Id)] };
+            await store.Client.TransactAsync(put, CallTimeout).ConfigureAwait(false);
+            _isAnnounced = true;
+        }
+        catch (Exception e)
+        {
+            store.Log.Debug("This node stops without regard to others that do: {0}", e.Message);
+        }
+    }
+
+    // The oldest node would offer its singletons for 10 s to a successor that has gone meanwhile.
+    private async Task LetYoungerOnesLeaveAsync(Akka.Cluster.Cluster cluster)
+    {
+        if (!_isAnnounced || !OthersIn(cluster).All(cluster.SelfMember.IsOlderThan)) return;
+
+        // One command does not stop all processes in the same instant.
+        await Task.Delay(Interval).ConfigureAwait(false);
+        await WaitWhileAsync(stopping => OthersIn(cluster).Any(other => stopping.Contains($"{other.Address}")))
+            .ConfigureAwait(false);
+    }
+
+    private IEnumerable<Member> OthersIn(Akka.Cluster.Cluster cluster) => cluster.State.Members
+        .Where(member => member.Status is MemberStatus.Up or MemberStatus.Leaving && member.Address != self);
+
+    private async Task WaitWhileAsync(Func<HashSet<string>, bool> waits)
+    {
+        var started = store.Time.GetTimestamp();
+        while (_isAnnounced && store.Time.GetElapsedTime(started) < WaitMax)
+        {
+            var read = store.Client.ListAsync(_folder, timeout: CallTimeout)
+                .Select(entry => entry.KeyText[_folder.Length..])
+                .Where(node => node != $"{self}").ToHashSetAsync().AsTask();
+            await ((Task)read).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!read.IsCompletedSuccessfully || !waits(await read.ConfigureAwait(false))) return;
+
+            await Task.Delay(Interval).ConfigureAwait(false);
+        }
+    }
+}
