@@ -37,7 +37,14 @@ internal static class WorkerPlacement
                 new ProjectionWorker(plan, int.Parse(id, CultureInfo.InvariantCulture)).RunAsync(token)),
             settings, new ShardPerWorker(), sharding.DefaultShardAllocationStrategy(settings), TaskActor.Stop)
             .ConfigureAwait(false);
-        return worker => region.Tell(worker.ToString(CultureInfo.InvariantCulture), ActorRefs.NoSender);
+
+        // If all nodes stop, a message finds no home, and its region waits for it until the phase times out.
+        var shutdown = CoordinatedShutdown.Get(system);
+        return worker =>
+        {
+            if (shutdown.ShutdownReason is null)
+                region.Tell(worker.ToString(CultureInfo.InvariantCulture), ActorRefs.NoSender);
+        };
     }
 
     private sealed class ShardPerWorker() : HashCodeMessageExtractor(1)
