@@ -23,6 +23,7 @@ public sealed class RaftCluster : IExtension
 {
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan HealthTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan DetailsTimeout = TimeSpan.FromMilliseconds(500);
 
     private static readonly Config Defaults = ConfigurationFactory
         .FromResource("RaftAkka.Cluster.Groups.reference.conf", typeof(RaftCluster).Assembly);
@@ -92,11 +93,15 @@ public sealed class RaftCluster : IExtension
     {
         foreach (var server in ((object?[])[_store.Server, _journal.Server]).OfType<HostedGroup>())
         {
-            var actor = server.System.ActorSelection($"/user/{server.Settings.Group}/server");
+            var local =
+                new LocalServer(server.System.ActorSelection($"/user/{server.Settings.Group}/server"));
             var problem = server.Failure?.Message
-                ?? await new LocalServer(actor).CatchUpAsync(HealthTimeout, stop).ConfigureAwait(false);
-            if (problem is not null)
-                return $"The Raft server in {server.Settings.DataDirectory} is not ready: {problem}";
+                ?? await local.CatchUpAsync(HealthTimeout, stop).ConfigureAwait(false);
+            if (problem is null) continue;
+
+            var details = await local.ProblemsAsync(DetailsTimeout, stop).ConfigureAwait(false);
+            return $"The Raft server in {server.Settings.DataDirectory} is not ready: "
+                + string.Join(". ", [problem, .. details]);
         }
 
         return null;
