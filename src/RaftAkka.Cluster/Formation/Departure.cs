@@ -58,7 +58,7 @@ internal sealed class Departure(Address self, LeaseStore store, TimeSpan timeToL
 
         // One command does not stop all processes in the same instant.
         await Task.Delay(Interval).ConfigureAwait(false);
-        await WaitWhileAsync(stopping => OthersIn(cluster).Any(other => stopping.Contains($"{other.Address}")))
+        await WaitWhileAsync(stopping => OthersIn(cluster).Any(node => stopping.Contains($"{node.Address}")))
             .ConfigureAwait(false);
     }
 

@@ -36,7 +36,8 @@ public sealed class DepartureTests
 
     private async Task<(Departure Departure, LeaseStore Leases)> StopAsync(int port)
     {
-        var leases = new LeaseStore(new KeyValueClient(_world.Start()), "l/", _world.Clock, NoLogger.Instance);
+        var leases =
+            new LeaseStore(new KeyValueClient(_world.Start()), "l/", _world.Clock, NoLogger.Instance);
         var departure =
             new Departure(new Address("akka.tcp", "shop", "host", port), leases, FormationWorld.TimeToLive);
         await departure.AnnounceAsync();
