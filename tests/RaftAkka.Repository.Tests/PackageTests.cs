@@ -89,7 +89,8 @@ public sealed partial class PackageTests(PackedFeed feed) : IClassFixture<Packed
         Skip.IfNot(path.Any(place => File.Exists(Path.Combine(place, "curl"))), "curl is missing; the tutorial uses it");
         var (folder, ports) = (feed.NewFolder("tutorial/reader"), FreePorts.Find(7));
         AddAkkaClusterAbove(folder);
-        var steps = new TutorialScript(feed.Packages, ports).Steps();
+        var page = MarkdownPage.Read(TutorialScript.Page).Text;
+        var steps = TutorialScript.Steps(TutorialScript.Adapted(page, feed.Packages, ports));
         var script = Path.Combine(folder, "../tutorial.sh");
         File.WriteAllText(script, $"""
             trap 'kill -9 $(jobs -p) 2>/dev/null; tail -n 40 *.log' EXIT

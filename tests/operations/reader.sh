@@ -1,0 +1,79 @@
+#!/usr/bin/env bash
+# Does what a new reader does, in a clone of HEAD: the README's quick start, installation, servers and client
+# actor, and then the tutorial. The commands are those of the pages, unchanged, so their ports must be free.
+# It has a home of its own, and only reads the packages that this machine has downloaded. Needs ss and curl.
+#
+#   tests/operations/reader.sh
+set -eu -o pipefail
+root=$(realpath "$(dirname "$0")/../..")
+
+# block LANGUAGE TEXT: prints the README's first block of that language that contains the text.
+block() {
+  awk -v fence='```'"$1" -v text="$2" '
+    $0 == "```" { if (inside && index(code, text)) { printf "%s", code; found = 1; exit }; inside = 0 }
+    inside { code = code $0 "\n" }
+    $0 == fence { inside = 1; code = "" }
+    END { exit !found }' "$work/RaftAkka/README.md"
+}
+
+# free PATTERN: the pages' commands must not reach a server of somebody else.
+free() {
+  if ss -Hltn | grep -E ":($1) "; then echo "The pages need these ports. Stop what listens there." >&2; exit 1; fi
+}
+
+readme() {
+  cd "$work/RaftAkka"
+  block console 'raftakka> ' | sed -n 's/^raftakka> //p' | bash -ec "$(block sh '-- up')" | tee "$work/up.out"
+  grep -qxF "$(block console 'raftakka> ' | tail -1)" "$work/up.out"
+  bash -exc "$(block sh 'dotnet pack')"
+  PATH=$HOME/.dotnet/tools:$PATH
+
+  mkdir "$work/client" && cd "$work/client"
+  dotnet new console
+  dotnet add package RaftAkka.KeyValue
+  block csharp KeyValueClientActor >Program.cs
+  dotnet build
+  free '405[123]'
+  for n in 1 2 3; do
+    block hocon members | sed "/data-directory/s/n1/n$n/g" >"n$n.conf"
+    raftakka node "n$n.conf" &
+  done
+  dotnet run --no-build | tee client.out
+  grep -qx hello client.out
+  kill $(jobs -p)
+  wait
+}
+
+tutorial() {
+  dotnet new console -o "$work/steps" && cd "$work/steps"
+  cp "$work/RaftAkka/tests/RaftAkka.Repository.Tests/TutorialScript.cs" .
+  echo 'File.WriteAllLines(args[1], RaftAkka.Repository.Tests.TutorialScript.Steps(File.ReadAllText(args[0])));' \
+    >Program.cs
+  dotnet run -- "$work/RaftAkka/docs/tutorial.md" tutorial.sh
+  mkdir "$work/tutorial" && cd "$work/tutorial"
+  free '406[123]|500[123]'
+  bash -ex "$work/steps/tutorial.sh" || { tail -n 40 ./*.log; exit 1; }
+}
+
+downloaded=${NUGET_PACKAGES:-$HOME/.nuget/packages}
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+git clone --quiet "$root" "$work/RaftAkka"
+
+unset NUGET_PACKAGES DOTNET_CLI_HOME "${!XDG_@}"
+export HOME=$work/home TMPDIR=$work/tmp no_proxy=${no_proxy:-},127.0.0.1
+mkdir "$HOME" "$TMPDIR"
+# Packages of an earlier build of RaftAkka would hide those of the clone.
+if [ -d "$downloaded" ] && ! compgen -G "$downloaded/raftakka*" >/dev/null; then
+  export NUGET_FALLBACK_PACKAGES=$downloaded
+fi
+# No build server is shared with other builds, or outlives the script.
+export MSBUILDDISABLENODEREUSE=1 SharedCompilationId=raftakka-reader-$$
+
+# The job is a process group, so one signal ends all that it has started.
+set -m
+(set +m; (readme); echo "== The README works, after $SECONDS s"; tutorial) </dev/null &
+job=$!
+trap 'kill -9 -- -$job 2>/dev/null || true; rm -rf "$work"' EXIT
+wait $job
+echo "== The README and the tutorial work, after $SECONDS s"
