@@ -6,7 +6,7 @@ namespace RaftAkka.KeyValue.Tests;
 
 /// <summary>
 /// What feature level 0 means. Older servers apply it, too, so a failure here needs a new level, never a new expectation: see
-/// "Change a command of the key-value store" in docs/contributing.md.
+/// "Change a command of the key-value store" in tests/compatibility/README.md.
 /// </summary>
 public sealed class FeatureLevelTests
 {

@@ -20,7 +20,8 @@ public sealed partial class CoreNamesTests
     public void The_core_has_only_released_names_of_the_store_and_of_etcd(string project)
     {
         var found =
-            from file in Repository.Files(Repository.PathOf("src", project), ".cs", ".proto")
+            from file in Repository.Files(Repository.PathOf("src", project), ".cs", ".proto", ".conf")
+            where Path.GetFileName(file) != "etcd.conf"   // The released section raft.etcd.
             let folder = Path.GetFileName(Path.GetDirectoryName(file))
             let hasOtherStore = folder is "Snapshots" or "Tls" or "Shapes"   // Files, certificates, IL.
             from line in File.ReadLines(file).Select(line => line.Trim())
