@@ -12,6 +12,19 @@ namespace RaftAkka.Hosting;
 /// relative to the including file, which must exist. <c>${NAME}</c> is the value of a key of the file or of
 /// an environment variable. With <c>${?NAME}</c> the value is optional, and without it the key is not set.
 /// </summary>
+/// <remarks>
+/// These are valid HOCON, but are refused because they would lose settings or misplace data:
+/// <list type="bullet">
+/// <item>An include of a missing file, a URL or a class path.</item>
+/// <item>In a list, two sections without a comma between them, or a key twice in one section.</item>
+/// <item>An unknown key below <c>raft</c>, a misspelt key of the transport, <c>raft</c> in capitals, or the
+/// TLS section outside <c>raft</c>.</item>
+/// <item>A new path with quotes, control characters, a leading <c>~</c> or an unexpanded variable.</item>
+/// </list>
+/// An unused top-level key, certificates without <c>raft.tls.enabled</c>, and server ids that differ only in
+/// case cause a warning. Files are UTF-8, or UTF-16 with a byte order mark. With its includes, a file may
+/// have 256 files, 1,048,576 characters and 50,000 values.
+/// </remarks>
 public sealed class RaftConfigFile
 {
     private readonly string _home;

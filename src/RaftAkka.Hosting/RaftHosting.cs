@@ -15,6 +15,18 @@ namespace RaftAkka.Hosting;
 /// Options have the sources of <see cref="RaftServices"/>, and below them the <c>raft</c> section of the application's HOCON. If there
 /// are mistakes, the start fails with a <see cref="RaftConfigurationException"/> that lists them. A second server or client of the same
 /// group makes it fail with an <see cref="InvalidOperationException"/>. <see cref="RaftHealth"/> adds the health checks.
+/// <para>
+/// The application's configuration may use its section <c>Raft</c> for other things. The first rule that fits
+/// says whether it is read:
+/// </para>
+/// <list type="number">
+/// <item>With <c>AddRaft</c> or <c>AddRaftClient</c> for the same group, it is left to that call.</item>
+/// <item>If code and HOCON lack a required setting, it is read, and a mistake stops the start.</item>
+/// <item>If it is valid, and agrees with them on cluster, server, members and data directory, it is
+/// read.</item>
+/// <item>If it has a <c>Tls</c> or <c>ConfigFile</c> that would be lost, the start fails.</item>
+/// <item>Otherwise it is ignored, with a warning.</item>
+/// </list>
 /// </remarks>
 public static class RaftHosting
 {

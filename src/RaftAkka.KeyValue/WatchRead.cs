@@ -6,7 +6,8 @@ namespace RaftAkka.KeyValue;
 
 /// <summary>
 /// One read of the changes after a watch's cursor. A cursor before the history is no reason to refuse it, as
-/// long as the server can show that none of the dropped changes concerns the watch.
+/// long as the server can show that none of the dropped changes concerns the watch: no key in its range is
+/// newer than the cursor, and the store has forgotten no delete there.
 /// </summary>
 internal sealed class WatchRead
 {

@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 namespace RaftAkka.Repository.Tests;
 
 /// <summary>Turns the code blocks of the tutorial into the commands that its reader would run.</summary>
-/// <remarks>tests/operations/reader.sh compiles this file alone, so it uses no other type of the tests.</remarks>
+/// <remarks>tests/operations/reader.sh compiles this file alone, without the other tests.</remarks>
 internal sealed partial class TutorialScript
 {
     public const string Page = "docs/tutorial.md";
@@ -25,7 +25,8 @@ internal sealed partial class TutorialScript
     public static string Adapted(string page, string packages, IReadOnlyList<int> ports)
     {
         var shown = Port().Matches(page).Select(port => port.Value).Distinct().ToList();
-        return Port().Replace(page, port => ports[shown.IndexOf(port.Value)].ToString(CultureInfo.InvariantCulture))
+        return Port()
+            .Replace(page, port => ports[shown.IndexOf(port.Value)].ToString(CultureInfo.InvariantCulture))
             .Replace(Pack, $"ln -s '{packages}' packages\n", StringComparison.Ordinal);
     }
 
@@ -38,7 +39,8 @@ internal sealed partial class TutorialScript
 
     private string Write(string file, string text)
     {
-        if (file.Length == 0) throw new FormatException($"{Page} does not name the file for this block:\n{text}");
+        if (file.Length == 0)
+            throw new FormatException($"{Page} does not name the file for this block:\n{text}");
         _files[file] = text;
         return $"mkdir -p \"$(dirname {file})\"\ncat >{file} <<'END_OF_FILE'\n{text}END_OF_FILE";
     }

@@ -59,7 +59,9 @@ internal enum RequestKind : byte
 /// </summary>
 internal readonly ref struct Request
 {
-    /// <summary>The highest feature level that this version knows. tests/compatibility/README.md says how to raise it.</summary>
+    /// <summary>
+    /// The highest feature level of this version. tests/compatibility/README.md says when and how to raise it.
+    /// </summary>
     public const byte FeatureLevelMax = 2;
 
     /// <summary>The version of the requests of feature level 2.</summary>

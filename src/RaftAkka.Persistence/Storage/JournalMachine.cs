@@ -10,6 +10,16 @@ namespace RaftAkka.Persistence.Storage;
 /// The state machine of a journal's servers: events, their indexes, and snapshots, in RocksDB. It never
 /// deserializes an event or a snapshot, so a server needs none of the application's types.
 /// </summary>
+/// <remarks>
+/// Each event is stored once, under its offset, with one small key for its id and one for each tag. A write
+/// names the highest sequence number that its writer knows, and fails if the id has a higher one. So the
+/// client sends one write of an id at a time.
+/// <para>
+/// The client of a query holds its offset. It reads pages from views until it reaches the end, and then
+/// polls. Polls are answered from the newest 2 to 4 MiB of events in memory; an older offset sends the client
+/// back to the pages.
+/// </para>
+/// </remarks>
 public sealed class JournalMachine :
     IDiskStateMachine, ILongPolling, ICommandValidator, IFeatureLevels, ILossAware, IJournalEnd,
     IGrowingMachine

@@ -7,6 +7,12 @@ namespace RaftAkka.Protocol.Rules;
 /// vote, but may have lost acknowledged entries of any term up to that one: its doubt. So its last entry no
 /// longer shows what a candidate must have (§5.4.1). Deviation: the paper assumes stable storage.
 /// </summary>
+/// <remarks>
+/// Two losses escape these rules. If the cut includes a change of voters, entries that only the new voters
+/// have can be lost, provided that the server was the only voter before, or that the candidate runs an
+/// earlier release. Under a leader of an earlier release, so can cut entries that it had not yet committed
+/// when the server asked.
+/// </remarks>
 internal static class DoubtRule
 {
     /// <summary>Whether a candidate's log is at least as good as any that a voter may have lost.</summary>

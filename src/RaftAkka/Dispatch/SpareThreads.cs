@@ -6,6 +6,8 @@ namespace RaftAkka.Dispatch;
 /// <summary>
 /// Starts threads of the pool before they are needed. .NET needs two file descriptors to start a thread, and
 /// ends the process if the pool cannot. <c>RaftAkka.targets</c> keeps these threads while they are idle.
+/// A pool that needs more of them during a shortage still ends the process, and an assembly that fails to
+/// load then may stay unavailable until a restart.
 /// </summary>
 internal static class SpareThreads
 {

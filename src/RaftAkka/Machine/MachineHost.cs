@@ -13,6 +13,11 @@ namespace RaftAkka.Machine;
 /// <see cref="UnknownCommandException"/> suspends the machine, because other servers may know the command. An
 /// exception from a query or a capture only fails that query or snapshot.
 /// </summary>
+/// <remarks>
+/// <c>MachineFeatures</c> finds the machine's optional interfaces once, also through wrappers.
+/// <c>EntryApplier</c> applies entries, <c>QueryRunner</c> answers queries, and <c>MachineGate</c> holds
+/// messages back while another thread has the machine.
+/// </remarks>
 internal sealed class MachineHost : UntypedActor
 {
     private readonly MachineGate _gate;

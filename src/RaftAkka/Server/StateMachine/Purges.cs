@@ -9,7 +9,8 @@ namespace RaftAkka.Server.StateMachine;
 
 /// <summary>
 /// Removes deleted data from this server's files. Each request visits the state and then the log, and takes
-/// the step that their files need next. So a client that gives up leaves nothing to undo.
+/// the step that their files need next. So a client that gives up leaves nothing to undo. The steps are a
+/// full compaction, a new manifest of the engine, a checkpoint, and deleting older snapshots and segments.
 /// </summary>
 internal sealed class Purges(ServerContext server, Applier applier, SnapshotKeeper snapshots)
 {
