@@ -26,7 +26,7 @@ readme() {
   block console 'raftakka> ' | sed -n 's/^raftakka> //p' | bash -ec "$(block sh '-- up')" | tee "$work/up.out"
   grep -qxF "$(block console 'raftakka> ' | tail -1)" "$work/up.out"
   bash -exc "$(block sh 'dotnet pack')"
-  PATH=$HOME/.dotnet/tools:$PATH
+  PATH=$HOME/.dotnet/tools:$PATH   # The README says this in words.
 
   mkdir "$work/client" && cd "$work/client"
   dotnet new console
