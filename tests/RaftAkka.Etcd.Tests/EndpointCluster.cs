@@ -116,6 +116,9 @@ public class EndpointCluster : IAsyncLifetime
             await host.DisposeAsync();
     }
 
+    internal bool HasFailedToDial(int server, int other) =>
+        RaftHost.Of(ServerOf(server).Group!.System).Dials.At($"127.0.0.1:{_ports[other]}") is not null;
+
     /// <summary>From now on, an endpoint learns of new records as if its own server lagged.</summary>
     internal void HideRecords(int server) => GroupOf(server).Machine = null;
 

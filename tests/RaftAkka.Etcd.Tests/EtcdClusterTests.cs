@@ -83,6 +83,21 @@ public sealed class EtcdClusterTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_leader_that_cannot_dial_a_majority_refuses_a_write_that_requires_a_leader()
+    {
+        await (_cluster = new(servers: 2)).InitializeAsync();
+        EtcdCaller[] callers = [_cluster.Connect(0), _cluster.Connect(1)];
+        await Task.WhenAll(callers.Select(etcd => etcd.PutAsync("before")));
+        var leader = await EndpointCluster.LeaderAsync(callers);
+
+        await _cluster.StopAsync(1 - leader);
+        await Within.Eventually("a failed dial", () => _cluster.HasFailedToDial(leader, 1 - leader));
+        var put = callers[leader].Keys.PutAsync(Put("after"), new Metadata { { "hasleader", "true" } });
+
+        Assert.Equal("Unavailable: etcdserver: no leader", await ErrorOf(put));
+    }
+
+    [Fact]
     public async Task A_member_that_is_down_keeps_its_URL_after_a_restart_of_the_others()
     {
         var callers = await StartThreeAsync();

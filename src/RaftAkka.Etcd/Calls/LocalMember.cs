@@ -9,6 +9,7 @@ using RaftAkka.Etcd.Proto;
 using RaftAkka.Hosts;
 using RaftAkka.KeyValue;
 using RaftAkka.KeyValue.Etcd;
+using RaftAkka.KeyValue.Wire;
 using RaftAkka.Machine;
 using RaftAkka.Peers;
 using RaftAkka.Protocol;
@@ -17,6 +18,7 @@ using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Sessions;
 using RaftAkka.Server.Messages;
 using RaftAkka.Settings;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Etcd.Calls;
 
@@ -29,6 +31,7 @@ internal sealed class LocalMember : IRaftClient, IDisposable
 
     private readonly RaftNodeSettings _settings;
     private readonly LocalGroup _group;
+    private readonly DialFailures _dials;
     private readonly ICanTell _server;
     private readonly TimeSpan _timeout;
     private readonly ulong _clusterId;
@@ -43,7 +46,7 @@ internal sealed class LocalMember : IRaftClient, IDisposable
         (_settings, _timeout) = (settings, timeout);
         (_clusterId, Id) = (Number(settings.Cluster.Value), IdOf(settings.Server));
         _server = system.ActorSelection($"/user/{settings.Group}/{MemberAddresses.ServerName}");
-        _group = RaftHost.Of(system).Groups[settings.Group.Value];
+        (_group, _dials) = (RaftHost.Of(system).Groups[settings.Group.Value], RaftHost.Of(system).Dials);
         _grace = new Timer(_ => OnGraceEnded());
         _group.ViewChanged += OnViewChanged;
         OnViewChanged();
@@ -90,6 +93,14 @@ internal sealed class LocalMember : IRaftClient, IDisposable
     {
         for (; View.Leader is null; await Task.Delay(RetryDelay, stop))
             if (Leaderless.IsCancellationRequested) throw EtcdErrors.NoLeader;
+
+        // A leader steps down an election timeout after it has lost its majority. A write that it accepts
+        // meanwhile has an unknown outcome, so a read goes first if there is a sign of that loss.
+        var voters = View.Members.Where(one => one.Role == MemberRole.Voter).ToList();
+        if (2 * voters.Count(one => _dials.At(one.Address) is not null) < voters.Count) return;
+
+        using var wait = CancellationTokenSource.CreateLinkedTokenSource(stop, Leaderless);
+        await QueryAsync(Request.Status(), ReadConsistency.Linearizable, timeout: null, wait.Token);
     }
 
     public Task<ServerStatus> StatusAsync(CancellationToken cancellationToken) =>
