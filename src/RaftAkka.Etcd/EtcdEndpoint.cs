@@ -30,6 +30,9 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
     // A node has five seconds for its whole stop.
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromMilliseconds(500);
 
+    // The rest of a warm-up needs a leader, for which the start must not wait.
+    private static readonly TimeSpan WarmUpWait = TimeSpan.FromSeconds(1);
+
     /// <summary>Finds out where to listen, and that it is possible.</summary>
     /// <param name="address">The address, <c>host:port</c>; the host may be a wildcard.</param>
     /// <exception cref="RaftConfigurationException">It is in use, or not one of this machine.</exception>
@@ -99,9 +102,11 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
         var connections = new EtcdConnections(secured, backend.Memory, warnings);
         var cluster = new ClusterService(backend, ofCluster is null ? "http" : "https");
         var auth = new AuthService(ofCluster is null ? null : access ?? ofCluster.Access, warnings);
+        var warmUp = new WarmUp();
         var web = Build(backend, cluster, auth, host => host
-            .ConfigureKestrel(kestrel => connections.Configure(kestrel, addresses))
-            .ConfigureServices(services => services.AddSingleton<IConnectionListenerFactory>(listeners)));
+            .ConfigureKestrel(kestrel => connections.Configure(kestrel, addresses, warmUp))
+            .ConfigureServices(services => services.AddSingleton<IConnectionListenerFactory>(listeners)
+                .AddSingleton<IConnectionListenerFactory>(warmUp)));
         var endpoint = new EtcdEndpoint(web, backend);
         try
         {
@@ -116,6 +121,8 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
         var url = $"{(tls is null ? "http" : "https")}://{advertised}";
         RaftHost.Of(system).Groups[server.Group.Value].EndpointUrl = url;
         _ = backend.Urls.ReplicateAsync();
+        if (options.WarmsUp) backend.WarmedUp = warmUp.RunAsync(backend);
+        await backend.WarmedUp.WaitAsync(WarmUpWait).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         log.Info(LogId.EtcdListening, "raft {0}: serving etcd's API at {1}", server.Server, url);
         if ((tls is null || !options.ClientCertificates)
             && (ofCluster is not null || !addresses.All(one => IPAddress.IsLoopback(one.Address))))

@@ -98,6 +98,25 @@ public sealed class EtcdClusterTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_warm_up_gets_its_answers_beside_TLS_and_changes_nothing()
+    {
+        _cluster = new(servers: 1)
+        {
+            Rules = """{ names = ["CN=reader"], roles = [read] }""",
+            Configure = etcd => etcd.WarmsUp = true,
+        };
+        await _cluster.InitializeAsync();
+        var etcd = _cluster.ConnectAs("reader");
+
+        await Within.Eventually(
+            "three answers, and the end of the watch", () => etcd.GetAsync("/metrics"),
+            text => Regex.Count(text, """handled_total{grpc_code="OK".* 1\n""") == 3
+                && Regex.IsMatch(text, """handled_total{grpc_code="Canceled",grpc_method="Watch".* 1\n"""));
+
+        Assert.Equal(1, (await etcd.Keys.RangeAsync(Prefix("a"))).Header.Revision);
+    }
+
+    [Fact]
     public async Task A_member_that_is_down_keeps_its_URL_after_a_restart_of_the_others()
     {
         var callers = await StartThreeAsync();

@@ -124,6 +124,9 @@ internal sealed class Backend : IAsyncDisposable
     /// <summary>Completes when the store has etcd's first revision, and the users are known.</summary>
     public Task Opened { get; }
 
+    /// <summary>Completes when the endpoint has made its own first calls, if it makes any.</summary>
+    public Task WarmedUp { get; set; } = Task.CompletedTask;
+
     public CancellationToken Stopping { get; }
 
     /// <summary>

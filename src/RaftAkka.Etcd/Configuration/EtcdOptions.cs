@@ -87,6 +87,9 @@ public sealed partial class EtcdOptions
     /// <summary>The TLS of an endpoint without client certificates; otherwise null.</summary>
     internal TlsSettings? OwnTls { get; private set; }
 
+    /// <summary>Whether the endpoint makes its first calls itself, so that clients find compiled code.</summary>
+    internal bool WarmsUp { get; set; }
+
     internal string MinorVersion => $"{Version[..Version.LastIndexOf('.')]}.0";
 
     internal int Connections =>

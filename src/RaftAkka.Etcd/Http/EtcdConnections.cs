@@ -36,7 +36,7 @@ internal sealed class EtcdConnections(
             HostOf(connection),
             $"etcd endpoint: closed a connection from {connection.RemoteEndPoint}: {reason}."));
 
-    public void Configure(KestrelServerOptions kestrel, IEnumerable<IPEndPoint> addresses)
+    public void Configure(KestrelServerOptions kestrel, IEnumerable<IPEndPoint> addresses, WarmUp warmUp)
     {
         kestrel.AddServerHeader = false;
         kestrel.RequestHeaderEncodingSelector = AuthorityEncoding.Of;
@@ -54,17 +54,18 @@ internal sealed class EtcdConnections(
         kestrel.Limits.Http2.InitialStreamWindowSize = 128 * 1024;
         kestrel.Limits.Http2.KeepAlivePingDelay = TimeSpan.FromMinutes(10);
         kestrel.Limits.Http2.KeepAlivePingTimeout = TimeSpan.FromMinutes(1);
-        foreach (var address in addresses) kestrel.Listen(address, Configure);
+        foreach (var address in addresses) kestrel.Listen(address, listen => Configure(listen, tls));
+        kestrel.Listen(warmUp.EndPoint, listen => Configure(listen, secured: null));
     }
 
     private static IPAddress HostOf(BaseConnectionContext connection) =>
         CallerHost.Of(((IPEndPoint)connection.RemoteEndPoint!).Address);
 
-    private void Configure(ListenOptions listen)
+    private void Configure(ListenOptions listen, (TlsHandshakes, AccessRules?)? secured)
     {
         listen.Use(next => connection => _buffers.ServeAsync(connection, next));
         listen.Use(next => connection => HalfClose.ServeAsync(connection, next));
-        if (tls is not var (handshakes, rules))
+        if (secured is not var (handshakes, rules))
         {
             listen.Use(next => connection => IdentifyAsync(connection, rules: null, next));
             listen.Use(next => connection => DetectProtocolAsync(connection, next));

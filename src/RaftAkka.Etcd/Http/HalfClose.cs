@@ -42,5 +42,5 @@ internal sealed record HalfClose(CancellationToken Closed)
     public static CancellationTokenRegistration Aborts(HttpContext context) =>
         context.Features.GetRequiredFeature<HalfClose>().Closed.Register(context.Abort);
 
-    private sealed record Pipes(PipeReader Input, PipeWriter Output) : IDuplexPipe;
+    internal sealed record Pipes(PipeReader Input, PipeWriter Output) : IDuplexPipe;
 }

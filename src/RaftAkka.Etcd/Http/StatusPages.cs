@@ -105,8 +105,9 @@ internal sealed class StatusPages(Backend backend)
             if (!isLocal) await backend.Opened.WaitAsync(HealthTimeout, aborted);
 
             // A member that has passed a check keeps its URL in the list, even if it dies right afterwards.
+            // It also answers its first client quickly.
             if (!isLocal)
-                await backend.Urls.Tried.WaitAsync(HealthTimeout / 2, aborted)
+                await Task.WhenAll(backend.Urls.Tried, backend.WarmedUp).WaitAsync(HealthTimeout / 2, aborted)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await new KeyValueClient(backend.Member)
                 .WithReads(isLocal ? ReadConsistency.Stale : ReadConsistency.Linearizable)

@@ -77,7 +77,8 @@ internal sealed record NodeFile(RaftNodeSettings Settings, Config Config, bool U
             SettingRules.Require(arguments.File, ["raft.tls.access gives no certificate the role peer, so the servers could not connect to "
                 + "each other. Add a rule with the names of the servers' certificates; src/RaftAkka/tls.conf has an example."]);
         if (arguments.Port is { } port) settings = settings with { Members = OnPort(settings, port) };
-        var etcd = EtcdOptions.From(config, options => options.Listen = arguments.Etcd ?? options.Listen);
+        var etcd = EtcdOptions.From(
+            config, options => (options.Listen, options.WarmsUp) = (arguments.Etcd ?? options.Listen, true));
         if (etcd.Listen is not null && machine != NodeMachine.Store)
             throw ToolException.Usage("etcd's API needs the key-value store. Remove --etcd and raft.etcd.listen.");
         return new NodeFile(
