@@ -16,6 +16,7 @@ import (
 
 	"go.etcd.io/etcd/clientv3"
 	"go.etcd.io/etcd/clientv3/concurrency"
+	health "google.golang.org/grpc/health/grpc_health_v1"
 )
 
 type workload struct {
@@ -28,6 +29,7 @@ var workloads = map[string]workload{
 	"renewals":   {100, renew},
 	"stm-reads":  {100, transact(false)},
 	"stm-writes": {100, transact(true)},
+	"empty":      {100, check},
 }
 
 func must(err error) {
@@ -71,6 +73,15 @@ func transact(writes bool) func(*clientv3.Client) func() {
 			}, concurrency.WithIsolation(concurrency.RepeatableReads))
 			must(err)
 		}
+	}
+}
+
+// gRPC's health check touches no data, so it shows the least that a call costs.
+func check(client *clientv3.Client) func() {
+	service := health.NewHealthClient(client.ActiveConnection())
+	return func() {
+		_, err := service.Check(context.Background(), &health.HealthCheckRequest{})
+		must(err)
 	}
 }
 

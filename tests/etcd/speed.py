@@ -1,7 +1,8 @@
 """Compares RaftAkka with etcd through etcd's Go client (speed.go), in alternating pairs of runs.
 
 Three servers each, with default settings. PAIRS (default 3) counts the pairs after two that warm up, and
-WORKLOADS selects some by name. It prints medians, and judges nothing: rates need an idle machine.
+WORKLOADS selects some by name. It prints medians, and the ratio of the first pair, in which our servers still compile
+their code. It judges nothing: rates need an idle machine.
 """
 import os
 import statistics
@@ -12,7 +13,7 @@ from typing import Sequence
 
 from harness import Cluster, Stage, call, eventually, run
 
-OPERATIONS = {"watches": 15_000, "renewals": 15_000, "stm-reads": 10_000, "stm-writes": 8_000}
+OPERATIONS = {"watches": 15_000, "renewals": 15_000, "stm-reads": 10_000, "stm-writes": 8_000, "empty": 20_000}
 
 
 class Etcd:
@@ -50,8 +51,8 @@ with Stage() as stage:
         env=os.environ | {"GO111MODULE": "off", "GOPATH": "/usr/share/gocode", "CGO_ENABLED": "0"})
     ours, theirs = Cluster(stage, "speed"), Etcd(stage)
     ours.wait_until_healthy()
-    print(f"{'':12}{'per second':>20}{'ratio':>7}{'its range':>13}{'µs of CPU':>18}")
-    print(f"{'':12}{'RaftAkka':>11}{'etcd':>9}{'':20}{'RaftAkka':>11}{'etcd':>7}")
+    print(f"{'':12}{'per second':>20}{'ratio':>7}{'its range':>13}{'first':>7}{'µs of CPU':>18}")
+    print(f"{'':12}{'RaftAkka':>11}{'etcd':>9}{'':27}{'RaftAkka':>11}{'etcd':>7}")
     for name in os.environ.get("WORKLOADS", " ".join(OPERATIONS)).split():
         pairs = []
         for number in range(2 + int(os.environ.get("PAIRS", "3"))):
@@ -60,4 +61,5 @@ with Stage() as stage:
         ratios = [pair[0] / pair[2] for pair in pairs[2:]]
         our_rate, our_cpu, their_rate, their_cpu = map(statistics.median, zip(*pairs[2:]))
         print(f"{name:12}{our_rate:11.0f}{their_rate:9.0f}{statistics.median(ratios):7.2f}"
-              f"{f'{min(ratios):.2f}-{max(ratios):.2f}':>13}{our_cpu:11.0f}{their_cpu:7.0f}")
+              f"{f'{min(ratios):.2f}-{max(ratios):.2f}':>13}{pairs[0][0] / pairs[0][2]:7.2f}"
+              f"{our_cpu:11.0f}{their_cpu:7.0f}")
