@@ -83,7 +83,7 @@ public sealed class EtcdClusterTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_leader_that_cannot_dial_a_majority_refuses_a_write_that_requires_a_leader()
+    public async Task A_leader_that_cannot_dial_a_majority_refuses_calls_that_require_a_leader()
     {
         await (_cluster = new(servers: 2)).InitializeAsync();
         EtcdCaller[] callers = [_cluster.Connect(0), _cluster.Connect(1)];
@@ -92,8 +92,11 @@ public sealed class EtcdClusterTests : IAsyncLifetime
 
         await _cluster.StopAsync(1 - leader);
         await Within.Eventually("a failed dial", () => _cluster.HasFailedToDial(leader, 1 - leader));
-        var put = callers[leader].Keys.PutAsync(Put("after"), new Metadata { { "hasleader", "true" } });
+        var strict = new Metadata { { "hasleader", "true" } };
+        var put = callers[leader].Keys.PutAsync(Put("after"), strict);
+        using var watch = callers[leader].Watch(strict);
 
+        Assert.Equal("Unavailable: etcdserver: no leader", await ErrorOf(watch.CreateAsync("before")));
         Assert.Equal("Unavailable: etcdserver: no leader", await ErrorOf(put));
     }
 

@@ -190,6 +190,7 @@ internal sealed class EtcdRoutes(ClusterService cluster, AuthService auth, IRout
             try
             {
                 stop.Token.ThrowIfCancellationRequested();
+                if (call.RequiresLeader) await call.Backend.Member.RequireLeaderAsync(stop.Token);
                 await serve(stream, call, stop.Token);
             }
             catch (Exception failure)
