@@ -68,7 +68,7 @@ internal static class SnapshotService
     }
 
     private static RpcException Failed(string reason) =>
-        EtcdErrors.Of(StatusCode.FailedPrecondition, $"raftakka: {reason}.");
+        EtcdErrors.Of(StatusCode.FailedPrecondition, $"raftakka: {reason.TrimEnd('.')}.");
 
     // etcd's runbook for a lost majority saves a survivor's state. It must have all that its endpoint has
     // reported, and a server that has restarted since has not applied its log.
