@@ -87,7 +87,7 @@ public sealed partial class EtcdOptions
     /// <summary>The TLS of an endpoint without client certificates; otherwise null.</summary>
     internal TlsSettings? OwnTls { get; private set; }
 
-    /// <summary>Whether the endpoint makes its first calls itself, so that clients find compiled code.</summary>
+    /// <summary>Whether the endpoint makes its first calls itself, to compile their code.</summary>
     internal bool WarmsUp { get; set; }
 
     internal string MinorVersion => $"{Version[..Version.LastIndexOf('.')]}.0";

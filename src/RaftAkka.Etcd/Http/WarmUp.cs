@@ -87,7 +87,7 @@ internal sealed class WarmUp
         string[] headers =
         [
             ":method", "POST", ":scheme", "http", ":path", path, ":authority", "localhost",
-            "content-type", "application/grpc", "te", "trailers", "grpc-timeout", "10S",
+            "content-type", "application/grpc", "te", "trailers", "grpc-timeout", "1M",
         ];
 
         // RFC 7541, 6.2.2: a zero, and then the name and the value, each after its length.
