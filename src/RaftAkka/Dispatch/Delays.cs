@@ -1,4 +1,6 @@
 using Akka.Actor;
+using Akka.Event;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Dispatch;
 
@@ -33,6 +35,32 @@ internal static class Delays
     public static ICancelable RunEvery(this IScheduler scheduler, TimeSpan interval, Action action) =>
         scheduler.Advanced.ScheduleRepeatedlyCancelable(AtLeastZero(interval), interval, action);
 #pragma warning restore RS0030
+
+    /// <summary>Runs an action on the pool at a fixed interval. Runs may overlap.</summary>
+    public static ICancelable RunOnPoolEvery(
+        this IScheduler scheduler, TimeSpan interval, Action action, ILoggingAdapter log) =>
+        scheduler.RunEvery(interval, () => RunQueue.RunOnPool(() => RunLogged(action, log)));
+
+    /// <summary>Runs a timer's action, whose exception would otherwise end the process.</summary>
+    public static void RunLogged(Action action, ILoggingAdapter log)
+    {
+        try
+        {
+            action();
+        }
+        catch (SchedulerException)
+        {
+            // The action has set a further timer while the actor system ends.
+        }
+        catch (OutOfMemoryException)
+        {
+            // A log line would need memory, too.
+        }
+        catch (Exception e)
+        {
+            log.Error(LogId.TimerFailed, e, "A timer's action has failed: {0}", e.Message);
+        }
+    }
 
     /// <summary>Completes after a delay, or at once if the actor system is terminating.</summary>
     public static Task AfterAsync(this IScheduler scheduler, TimeSpan delay)

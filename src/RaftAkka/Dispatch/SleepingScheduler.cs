@@ -83,10 +83,10 @@ internal sealed class SleepingScheduler : ActionScheduler, IDateTimeOffsetNowTim
 
     private void RunTimers()
     {
-        while (AwaitDue() is { } action) Run(action);
+        while (AwaitDue() is { } action) Delays.RunLogged(action, Log);
 
         // Nothing can add a timer any more.
-        _timers.TakeAll().ForEach(Run);
+        foreach (var remaining in _timers.TakeAll()) Delays.RunLogged(remaining, Log);
     }
 
     private Action? AwaitDue()
@@ -111,32 +111,4 @@ internal sealed class SleepingScheduler : ActionScheduler, IDateTimeOffsetNowTim
     private TimeSpan TickUpTo(TimeSpan time) => new(time.Ticks - (time.Ticks % _tick.Ticks));
 
     private TimeSpan TickFrom(TimeSpan time) => TickUpTo(time + _tick - new TimeSpan(1));
-
-    private void Run(Action action)
-    {
-        try
-        {
-            action();
-        }
-        catch (SchedulerException)
-        {
-            // The action has set a further timer while the actor system ends.
-        }
-        catch (Exception e)
-        {
-            Report(e);
-        }
-    }
-
-    private void Report(Exception failure)
-    {
-        try
-        {
-            Log.Error(failure, "A timer's action has failed: {0}", failure.Message);
-        }
-        catch (OutOfMemoryException)
-        {
-            // The line is lost. On this thread, the exception would end the process.
-        }
-    }
 }

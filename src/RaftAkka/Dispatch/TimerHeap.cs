@@ -40,7 +40,7 @@ internal sealed class TimerHeap
     }
 
     /// <summary>Takes the first action that is due; null if none is.</summary>
-    /// <remarks>A repeating timer keeps its rate, but skips the times that a pause has made it miss.</remarks>
+    /// <remarks>A repeating timer keeps its rate, but skips the times that it missed in a pause.</remarks>
     public Action? TakeDue(TimeSpan now)
     {
         if (NextDue() is not { } due || due > now) return null;

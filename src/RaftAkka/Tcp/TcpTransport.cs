@@ -128,9 +128,9 @@ internal class TcpTransport : Transport, IDisposable
         var own = new Address(SchemeIdentifier, System.Name, HostNames.InAddress(Settings.PublicHostname), port);
         _rules = Settings.RulesAt(own, _isForClients, System);
         _lastCheck = System.Scheduler.MonotonicClock;
-        _checkTimer = System.Scheduler.RunEvery(CheckInterval, () => RunQueue.RunOnPool(CheckAllTimeouts));
+        _checkTimer = System.Scheduler.RunOnPoolEvery(CheckInterval, CheckAllTimeouts, Log);
         if (_tls is not null)   // On the pool, as it reads files.
-            _expiryTimer = System.Scheduler.RunEvery(ExpiryCheckInterval, () => RunQueue.RunOnPool(_tls.WarnOfExpiry));
+            _expiryTimer = System.Scheduler.RunOnPoolEvery(ExpiryCheckInterval, _tls.WarnOfExpiry, Log);
 
         // Connections that arrive before Akka has set the listener wait in the backlog.
         if (_listenSocket is not null) _ = AcceptAllAsync(_listenSocket);

@@ -12,6 +12,7 @@ internal enum LogId
     Failed = 103, // The server stops after a failure.
     SettingsMissing = 104, // The application's actor system lacks settings that Raft needs.
     SettingDoubtful = 105, // A setting works, but is probably a mistake.
+    TimerFailed = 106, // The action of a timer met an unexpected error.
 
     Campaigning = 200, // The server starts an election.
     Elected = 201, // The server has become the leader.
