@@ -191,12 +191,13 @@ public sealed class RaftNode : UntypedActor
                 Settings.Server, _snapshots, peers, new SendingPace(Settings.ElectionTimeoutMax, _parts.SnapshotChunkBytes),
                 start => BackupSender.Props(Settings.Server, _snapshots, start, _parts.SnapshotChunkBytes)),
             "streams");
+        var incarnation = (_parts.Incarnation + (_restarts << 40)) % (1L << 59);
         var parts = new ServerParts(log, _machine, snapshots, streams, Self, peers, _parts.Random, _parts.Rules)
         {
             Start = _identity.NextStart(Now) with
             {
-                Incarnation = (_parts.Incarnation + (_restarts << 40)) % (1L << 59),
-                NewFounding = _parts.Founding ?? new(_parts.Incarnation),
+                Incarnation = incarnation,
+                NewFounding = _parts.Founding ?? new(incarnation),
                 HasEndpoint = () => group.EndpointUrl.Length > 0,
             },
             Features = stateMachine,

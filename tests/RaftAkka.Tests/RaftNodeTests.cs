@@ -68,8 +68,9 @@ public sealed class RaftNodeTests() : Akka.TestKit.Xunit2.TestKit(ReferenceConfi
             new OpensAtOnce(), () => throw new InvalidDataException("no machine"),
             healing: isPlanted ? new HealsAnyFailure() : ServerRules.Default);
 
-        Assert.IsType(
-            expected, FishForMessage(seen => seen is RaftNodeFailed || $"{seen}".Contains("Reading it again")));
+        var first = FishForMessage(
+            seen => seen is RaftNodeFailed || $"{seen}".Contains("Reading it again"), Testing.Within.Deadline);
+        Assert.IsType(expected, first);
     }
 
     [Fact]
