@@ -180,7 +180,10 @@ internal sealed class ProjectionCommands(
         DeleteAll(Keys.Totals(reset.Name));
         DeleteAll(Keys.Skipped(reset.Name));
         long[] offsets = [.. Enumerable.Repeat(offset, Slices.Count)];
-        var owners = new SliceOwner[record.Owners.Length];
+
+        // A pause still waits for the workers that have not confirmed it.
+        SliceOwner[] owners =
+            [.. record.Owners.Select(old => new SliceOwner(record.IsPaused ? old.Token : 0))];
         Replace(reset.Name, new(record.Tag, owners, offsets) { IsPaused = record.IsPaused });
         if (reset.Kind == CallKind.RemoveProjection && _records.Remove(reset.Name))
             state.Delete(Keys.Projection(reset.Name));

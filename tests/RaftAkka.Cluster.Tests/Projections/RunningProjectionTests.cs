@@ -88,6 +88,9 @@ public sealed class RunningProjectionTests(RunningProjectionTests.Embedded embed
         await Within.Eventually(
             "all else is done", () => Projections.GetTotalAsync("retry", "count"), n => n == 2);
 
+        // After a slow handler, the worker stores the first event before it tries the second.
+        await Within.Eventually(
+            "it fails", () => Projections.GetStatusAsync("retry"), status => status.Failures.Count > 0);
         var health = await Projections.CheckHealthAsync("retry");
         Assert.Equal(HealthStatus.Degraded, health.Status);
         Assert.Matches("retries event 2 of \"a\" at offset .*IOException: no database", health.Description);

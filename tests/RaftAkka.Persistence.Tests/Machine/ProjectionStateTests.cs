@@ -68,6 +68,8 @@ public sealed class ProjectionStateTests : IDisposable
         var busy = await Assert.ThrowsAsync<TimeoutException>(() => Client.PauseAsync("p", TimeSpan.Zero));
         Assert.Contains("worker 1", busy.Message);
         Assert.Equal(Status.Gone, Store(1, token: 2, offset: 1).Status);
+        await Client.ResetAsync("p");
+        await Assert.ThrowsAsync<TimeoutException>(() => Client.PauseAsync("p", TimeSpan.Zero));
 
         Assert.Equal(Status.Gone, Claim(worker: 1, token: 2).Status);
         await Client.PauseAsync("p", TimeSpan.Zero);
