@@ -1,11 +1,11 @@
 using System.Text;
-using Akka;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Coordination;
 using Akka.Event;
 using RaftAkka.Client;
 using RaftAkka.Coordination.Store;
+using RaftAkka.Hosts;
 using RaftAkka.KeyValue;
 
 namespace RaftAkka.Coordination;
@@ -27,7 +27,6 @@ public sealed class RaftLeases : IExtension
     private readonly ExtendedActorSystem _system;
     private readonly TimeoutSettings _timeouts;
     private readonly Action? _stopClient;
-    private readonly TaskCompletionSource<Done> _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private RaftLeases(ExtendedActorSystem system, (IRaftClient Client, Action Stop)? given)
     {
@@ -53,11 +52,8 @@ public sealed class RaftLeases : IExtension
                 + "keep-majority, and keep the lease for singletons and shards.", Resolver.ReleaseAfter.TotalSeconds);
 
         // Not a phase of coordinated shutdown: singletons and entities of a downed node can run until the last phase.
-        system.RegisterOnTermination(Stop);
-
-        // Akka waits only for the callback that was registered last. The host would stop the client before the release.
-        if (system.Settings.CoordinatedShutdownTerminateActorSystem)
-            CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseActorSystemTerminate, "raft-leases", () => _stopped.Task);
+        // Registered at the very end, because Akka runs the last callback first, and waits for no earlier one.
+        SystemEnd.Run(system, () => system.RegisterOnTermination(Stop));
         _ = TestUntilItWorksAsync(NewTestLease());
     }
 
@@ -126,7 +122,6 @@ public sealed class RaftLeases : IExtension
 
         Store.DisposeAsync().AsTask().Wait(ReleaseTimeout);
         _stopClient?.Invoke();
-        _stopped.SetResult(Done.Instance);
     }
 
     private sealed class Provider : ExtensionIdProvider<RaftLeases>

@@ -17,7 +17,7 @@ internal sealed class Departure(Address self, LeaseStore store, TimeSpan timeToL
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
 
-    // Within the 10 s of the phases in which the waits take place.
+    // Within the 10 s of the phase in which the oldest node waits.
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(6);
 
     private readonly string _folder = $"{store.Prefix}#stopping/{self.System}/";

@@ -122,7 +122,11 @@ public sealed class RaftClusterTests : IAsyncLifetime, IDisposable
         MembershipGate.Of(system).CloseWhile(() => null);
         await held;
         Assert.True(await lease);
-        await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance);
+
+        // Akka waits only for the last callback.
+        system.RegisterOnTermination(() => { });
+        await system.Terminate();
+        Assert.True(server.System.WhenTerminated.IsCompleted);
     }
 
     [Theory]
