@@ -28,12 +28,13 @@ internal sealed class GroupFounding(RaftClient store, RaftClient journal, ILoggi
             try
             {
                 await InitAsync(store, "the store of the leases").ConfigureAwait(false);
-                if (await leases.Client.GetAsync(founded).ConfigureAwait(false) is not null) return;
+                if (await leases.Client.GetAsync(founded).ConfigureAwait(false) is null)
+                {
+                    await InitAsync(journal, "the journal").ConfigureAwait(false);
+                    await leases.Client.PutAsync(founded, "").ConfigureAwait(false);
+                }
 
-                await InitAsync(journal, "the journal").ConfigureAwait(false);
-                await leases.Client.PutAsync(founded, "").ConfigureAwait(false);
-                await ((Task)journal.ExecuteAsync(EmptyClaim))
-                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await MarkAsync(leases).ConfigureAwait(false);
                 return;
             }
             catch (RaftClientException e) when (e is NotPermittedException || e.Kind == FailureKind.Permanent)
@@ -46,6 +47,29 @@ internal sealed class GroupFounding(RaftClient store, RaftClient journal, ILoggi
                 // A lost answer is usual while the others start.
                 if (!leases.IsDisposed && e is not OutcomeUnknownException)
                     log.Warning("The Raft groups do not serve yet: {0}", e.Message);
+            }
+
+            await Task.Delay(RetryDelay).ConfigureAwait(false);
+        }
+    }
+
+    // The leader refuses the claim until every server has told its release.
+    private async Task MarkAsync(LeaseStore leases)
+    {
+        while (!leases.IsDisposed)
+        {
+            try
+            {
+                await journal.ExecuteAsync(EmptyClaim).ConfigureAwait(false);
+                return;
+            }
+            catch (NotPermittedException)
+            {
+                return;
+            }
+            catch (RaftClientException e)
+            {
+                log.Debug("The journal is not ready for reminders and projections yet: {0}", e.Message);
             }
 
             await Task.Delay(RetryDelay).ConfigureAwait(false);
