@@ -47,10 +47,10 @@ public sealed class RaftCluster : IExtension
             : plan.IsListed ? $"This node hosts Raft servers at {plan.Address}."
             : "This node is a Raft client: it is not in the list of servers, or has no data directory.");
 
-        system.Settings.InjectTopLevelFallback(plan.JournalAt(RaftPersistence.JournalPluginId));
         _journal = JournalConnection.Of(system, RaftPersistence.JournalPluginId);
         _journal.IsOnlyNode = plan.IsEmbedded;
-        _journal.Overrides = plan.JournalOverridesAt(RaftPersistence.JournalPluginId);
+        _journal.Overrides = plan.JournalOverridesAt(RaftPersistence.JournalPluginId, system.Settings.Config);
+        system.Settings.InjectTopLevelFallback(plan.JournalAt(RaftPersistence.JournalPluginId));
         var journal = RaftPersistence.Get(system).GetClient();
 
         _store = new JournalHost(system, store, () => new KeyValueMachine());

@@ -86,8 +86,9 @@ internal sealed class ClusterPlan
     public Config JournalAt(string path) => SectionAt(path, JournalFolder);
 
     /// <summary>The part of <see cref="JournalAt"/> that the journal's own defaults would hide.</summary>
-    public Config JournalOverridesAt(string path) => HoconTree.FromPaths(
+    public Config JournalOverridesAt(string path, Config application) => HoconTree.FromPaths(
         ((string[])["config-file", "client-host"]).Where(new SettingReader(_section, "raft", []).Has)
+        .Where(key => string.IsNullOrEmpty(application.GetString($"{path}.{key}")))
         .Select(key => ($"{path}.{key}", HoconTree.Find(_section, key)!))
         .Append(($"{path}.auto-initialize", HoconTree.FromText(_mayBegin ? "on" : "off")))).ToConfig();
 

@@ -129,7 +129,7 @@ public sealed class RaftProjections : ProjectionClient, IExtension
     {
         var (plugin, config) = (options.JournalPluginId, _system.Settings.Config);
         List<string> mistakes = [.. options.Mistakes()];
-        if (string.IsNullOrEmpty(plugin) || !JournalPlan.IsSet(config.GetConfig(plugin)))
+        if (string.IsNullOrEmpty(plugin) || !JournalConnection.Of(_system, plugin).IsConfigured)
             mistakes.Add(
                 $"Its journal '{plugin}' is not configured. Call WithRaftPersistence, or set that section.");
         if (mistakes.Count > 0) throw new RaftConfigurationException($"The projection '{name}'", mistakes);

@@ -45,6 +45,11 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     /// <summary>Settings that take precedence over the application's. Set them before the start.</summary>
     public Config Overrides { get; set; } = Config.Empty;
 
+    /// <summary>Whether the settings say where the journal is.</summary>
+    public bool IsConfigured => JournalPlan.IsSet(Settings.GetConfig(plugin));
+
+    private Config Settings => Overrides.WithFallback(application.Settings.Config);
+
     /// <param name="system">The application's actor system.</param>
     /// <param name="plugin">The path of the journal's section.</param>
     public static JournalConnection Of(ActorSystem system, string plugin) =>
@@ -145,7 +150,7 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
 
     private Started StartHost()
     {
-        var plan = JournalPlan.Read(Overrides.WithFallback(application.Settings.Config), plugin);
+        var plan = JournalPlan.Read(Settings, plugin);
         var host = new JournalHost(application, plan, () => new JournalMachine(), JournalMemory.Share);
         if (plan.IsEmbedded && application.Settings.HasCluster && !IsOnlyNode)
             SettingWarnings.Log(application, [
