@@ -13,7 +13,7 @@ using RaftAkka.Etcd.Proto;
 namespace RaftAkka.Etcd.Http;
 
 /// <summary>
-/// Makes an endpoint's first calls, which change nothing, over connections in memory. .NET compiles the
+/// Makes an endpoint's first calls, which only read, over connections in memory. .NET compiles the
 /// generic code of Kestrel and gRPC even in a precompiled program, and that would delay a client's first
 /// call by a quarter of a second.
 /// </summary>
@@ -46,14 +46,13 @@ internal sealed class WarmUp
 
         var key = ByteString.CopyFrom(0);
         var range = new RangeRequest { Key = key, KeysOnly = true };
-        var neverPuts = new TxnRequest
+        var onlyReads = new TxnRequest
         {
-            Compare = { new Compare { Key = key, Result = Compare.Types.CompareResult.Less, Version = 0 } },
-            Success = { new RequestOp { RequestPut = new() { Key = key } } },
-            Failure = { new RequestOp { RequestRange = range } },
+            Compare = { new Compare { Key = key, Version = 0 } },
+            Success = { new RequestOp { RequestRange = range } },
         };
         await CallAsync("/etcdserverpb.KV/Range", range, backend.Stopping);
-        await CallAsync("/etcdserverpb.KV/Txn", neverPuts, backend.Stopping);
+        await CallAsync("/etcdserverpb.KV/Txn", onlyReads, backend.Stopping);
 
         var watch = new WatchCreateRequest { Key = key, StartRevision = backend.Member.Revision };
         await CallAsync(
@@ -108,7 +107,7 @@ internal sealed class WarmUp
     private async Task CallAsync(string path, IMessage request, CancellationToken stop)
     {
         var (requests, responses) = (new Pipe(), new Pipe());
-        var connection = new DefaultConnectionContext
+        var connection = new Connection
         {
             Transport = new HalfClose.Pipes(requests.Reader, responses.Writer),
             RemoteEndPoint = new IPEndPoint(IPAddress.Loopback, 0),
@@ -135,4 +134,12 @@ internal sealed class WarmUp
     }
 
     private sealed class InMemory : EndPoint;
+
+    // The base class aborts on the pool, with a token source that its DisposeAsync may have disposed.
+    private sealed class Connection : DefaultConnectionContext
+    {
+#pragma warning disable CA2215 // That source has no timer, so it needs no disposal.
+        public override ValueTask DisposeAsync() => default;
+#pragma warning restore CA2215
+    }
 }
