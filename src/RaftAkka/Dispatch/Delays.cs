@@ -52,13 +52,9 @@ internal static class Delays
         {
             // The action has set a further timer while the actor system ends.
         }
-        catch (OutOfMemoryException)
-        {
-            // A log line would need memory, too.
-        }
         catch (Exception e)
         {
-            log.Error(LogId.TimerFailed, e, "A timer's action has failed: {0}", e.Message);
+            Report(e, log);
         }
     }
 
@@ -76,6 +72,18 @@ internal static class Delays
         }
 
         return passed.Task;
+    }
+
+    private static void Report(Exception failure, ILoggingAdapter log)
+    {
+        try
+        {
+            log.Error(LogId.TimerFailed, failure, "A timer's action has failed: {0}", failure.Message);
+        }
+        catch (OutOfMemoryException)
+        {
+            // Losing the line is better than ending the process.
+        }
     }
 
     private static TimeSpan AtLeastZero(TimeSpan delay) => delay > TimeSpan.Zero ? delay : TimeSpan.Zero;
