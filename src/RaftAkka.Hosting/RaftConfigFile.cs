@@ -23,7 +23,8 @@ namespace RaftAkka.Hosting;
 /// </list>
 /// An unused top-level key, certificates without <c>raft.tls.enabled</c>, and server ids that differ only in
 /// case cause a warning. Files are UTF-8, or UTF-16 with a byte order mark. With its includes, a file may
-/// have 256 files, 1,048,576 characters and 50,000 values.
+/// have 256 files, 1,048,576 characters and 50,000 values, in 64 levels and with keys of 1,024
+/// characters. Substitutions may form chains of 1,000, and copy 4,000,000 characters and elements.
 /// </remarks>
 public sealed class RaftConfigFile
 {
