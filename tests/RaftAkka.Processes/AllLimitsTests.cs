@@ -198,7 +198,16 @@ public sealed class AllLimitsTests : IAsyncLifetime, IDisposable
     private async Task<HttpStatusCode> ReadRangeAsync(int limit)
     {
         using var body = new StringContent($"{{ {AllKeys}, \"limit\": {limit} }}");
-        using var answer = await _http.PostAsync(new Uri($"http://127.0.0.1:{_etcdPort}/v3/kv/range"), body);
+        using var request = new HttpRequestMessage(
+            HttpMethod.Post, $"http://127.0.0.1:{_etcdPort}/v3/kv/range")
+        {
+            Content = body,
+        };
+        using var answer = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+
+        // An answer that has begun is reset if the history moves on, or if the connections' buffers are full.
+        var failure = await Record.ExceptionAsync(() => answer.Content.LoadIntoBufferAsync());
+        Assert.True(failure is null or HttpRequestException { InnerException: IOException }, $"{failure}");
         return answer.StatusCode;
     }
 }
