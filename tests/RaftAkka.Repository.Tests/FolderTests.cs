@@ -60,7 +60,7 @@ public sealed partial class FolderTests
             Log                 : Dispatch Telemetry Platform
             UserCode            :
             Hocon               :
-            Dispatch            :
+            Dispatch            : Telemetry
             Telemetry           : Platform
             Platform            :
             Memory              :
