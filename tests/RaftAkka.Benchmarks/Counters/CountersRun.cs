@@ -14,6 +14,7 @@ namespace RaftAkka.Benchmarks.Counters;
 internal static class CountersRun
 {
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ReportDelay = TimeSpan.FromSeconds(2.5);
 
     public static async Task<int> ShowAsync(int seconds)
     {
@@ -64,24 +65,24 @@ internal static class CountersRun
             target, settings with { Duration = duration }, MachineClock.Instance, NoProgress.Instance, cpu, stop);
     }
 
-    // The nodes report once a second, so this is a rate over the whole seconds of the load.
+    // The nodes report once a second, and a report arrives about a second late. The idle time before and
+    // after the load makes the reports cover exactly its operations, even if their rate varies.
     private static async Task<(double Nodes, double Client)?> AllocatedAsync(
         NodeFleet nodes, Func<Task<BenchResult>> run, CancellationToken stop)
     {
         var watches = nodes.Processes.Select(node => GcWatch.On(node.Process)).ToArray();
         try
         {
-            var running = run();
-            await Task.Delay(TimeSpan.FromMilliseconds(1200), CancellationToken.None);
+            await Task.Delay(ReportDelay, CancellationToken.None);
             foreach (var watch in watches) watch.Take();
-            var client = GC.GetTotalAllocatedBytes();
-            var result = await running;
-            var perSecond = (GC.GetTotalAllocatedBytes() - client) / (result.Elapsed.TotalSeconds - 1.2);
+            var before = GC.GetTotalAllocatedBytes();
+            var result = await run();
+            double client = GC.GetTotalAllocatedBytes() - before;
             if (stop.IsCancellationRequested || result.Operations == 0) return null;
 
-            var seen = watches.Select(watch => watch.Take()).ToArray();
-            var nodesPerSecond = seen.Sum(one => one.Reports == 0 ? 0 : one.AllocatedBytes / one.Reports);
-            return (nodesPerSecond / result.OperationsPerSecond, perSecond / result.OperationsPerSecond);
+            await Task.Delay(ReportDelay, CancellationToken.None);
+            var servers = watches.Sum(watch => watch.Take().AllocatedBytes);
+            return (servers / result.Operations, client / result.Operations);
         }
         finally
         {

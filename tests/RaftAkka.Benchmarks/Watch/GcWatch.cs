@@ -95,7 +95,7 @@ internal sealed class GcWatch : IDisposable
         if (payload["Name"] is not "alloc-rate") return;
 
         var bytes = (double)payload["Increment"];
-        Note(seen => seen with { AllocatedBytes = seen.AllocatedBytes + bytes, Reports = seen.Reports + 1 });
+        Note(seen => seen with { AllocatedBytes = seen.AllocatedBytes + bytes });
     }
 
     private void Note(Func<GcSeen, GcSeen> change)
@@ -109,6 +109,4 @@ internal sealed class GcWatch : IDisposable
 /// <param name="PauseMs">How long it stopped all threads, in total.</param>
 /// <param name="LongestMs">The longest pause.</param>
 /// <param name="AllocatedBytes">What the process allocated in the seconds that it reported.</param>
-/// <param name="Reports">The number of reported seconds.</param>
-internal readonly record struct GcSeen(
-    int Collections, double PauseMs, double LongestMs, double AllocatedBytes, int Reports);
+internal readonly record struct GcSeen(int Collections, double PauseMs, double LongestMs, double AllocatedBytes);
