@@ -14,8 +14,12 @@ internal sealed class CallTelemetry(RaftClientSettings settings, ITimeProvider c
     /// <summary>Call before a call is submitted.</summary>
     public void Observe(ClientCall call)
     {
-        if (!Instruments.CallDuration.Enabled && !Traces.IsListening) return;
+        if (Instruments.CallDuration.Enabled || Traces.IsListening) Begin(call);
+    }
 
+    // A separate method, because C# allocates a closure at the start of its method, before any check.
+    private void Begin(ClientCall call)
+    {
         var (began, type) = (clock.HighResMonotonicClock, call.Noun);
         call.Trace = Traces.Start(call.Kind == ClientCallKind.Query ? "raft.query" : "raft.command", ActivityKind.Client);
         call.Outcome.ContinueWith(
