@@ -33,7 +33,7 @@ internal sealed class CommandValidation(Func<ICommandValidator?> validator, Func
         if (validator() is not { } machine) return [];
 
         var invalid = new List<SequenceNumber>();
-        foreach (var command in batch.Commands)
+        foreach (var command in batch.OneByOne())
         {
             if (Validate(machine, command.Body.Span) is not { } problem) continue;
 
