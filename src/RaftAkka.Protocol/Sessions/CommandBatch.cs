@@ -90,33 +90,44 @@ public sealed class CommandBatch
     {
         ArgumentNullException.ThrowIfNull(commands);
 
-        var hasToken = session.Token != SessionToken.None;
-        var length = hasToken ? HeaderBytes : HeaderBytesWithoutToken;
-        var start = length;
-        foreach (var command in commands) length += CommandHeaderBytes + command.Body.Length;
+        var bytes = GC.AllocateUninitializedArray<byte>(SizeOf(session, commands));
+        Encode(session, acknowledged, commands, bytes);
+        return bytes;
+    }
 
-        var bytes = GC.AllocateUninitializedArray<byte>(length);
+    /// <summary>The size of an encoded batch, in bytes.</summary>
+    internal static int SizeOf(SessionId session, IReadOnlyList<Command> commands)
+    {
+        var length = session.Token != SessionToken.None ? HeaderBytes : HeaderBytesWithoutToken;
+        for (var i = 0; i < commands.Count; i++) length += CommandHeaderBytes + commands[i].Body.Length;
+        return length;
+    }
+
+    /// <summary>Encodes a batch into a buffer of the length that <see cref="SizeOf"/> returns.</summary>
+    internal static void Encode(
+        SessionId session, SequenceNumber acknowledged, IReadOnlyList<Command> commands, Span<byte> bytes)
+    {
+        var hasToken = session.Token != SessionToken.None;
         bytes[0] = hasToken ? Version : VersionWithoutToken;
-        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(1), session.Value);
-        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(9), acknowledged.Value);
-        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(17), commands.Count);
+        BinaryPrimitives.WriteInt64LittleEndian(bytes[1..], session.Value);
+        BinaryPrimitives.WriteInt64LittleEndian(bytes[9..], acknowledged.Value);
+        BinaryPrimitives.WriteInt32LittleEndian(bytes[17..], commands.Count);
 
         if (hasToken)
         {
-            BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(21), session.Token.High);
-            BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(29), session.Token.Low);
+            BinaryPrimitives.WriteUInt64LittleEndian(bytes[21..], session.Token.High);
+            BinaryPrimitives.WriteUInt64LittleEndian(bytes[29..], session.Token.Low);
         }
 
-        var rest = bytes.AsSpan(start);
-        foreach (var command in commands)
+        var rest = bytes[StartOfCommands(bytes)..];
+        for (var i = 0; i < commands.Count; i++)
         {
+            var command = commands[i];
             BinaryPrimitives.WriteInt64LittleEndian(rest, command.Sequence.Value);
             BinaryPrimitives.WriteInt32LittleEndian(rest[8..], command.Body.Length);
             command.Body.Span.CopyTo(rest[CommandHeaderBytes..]);
             rest = rest[(CommandHeaderBytes + command.Body.Length)..];
         }
-
-        return bytes;
     }
 
     /// <summary>

@@ -1,6 +1,7 @@
 using RaftAkka.Client.Connections;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Sessions;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Client;
 
@@ -25,7 +26,7 @@ internal sealed class BatchPacker(OpenCalls calls)
         return false;
     }
 
-    /// <summary>Moves waiting calls into an empty batch, and encodes it.</summary>
+    /// <summary>Moves waiting calls into an empty batch.</summary>
     /// <returns>Whether there is anything to send: perhaps every call has ended, or the session has no room.</returns>
     public bool TryFill(OutgoingBatch batch, Connection to, WaitingCalls waiting)
     {
@@ -58,17 +59,21 @@ internal sealed class BatchPacker(OpenCalls calls)
             bytes += callBytes;
         }
 
-        if (batch.Calls.Count == 0) return false;
-
         batch.OpenCalls = batch.Calls.Count;
-        Encode(batch);
-        return true;
+        return batch.OpenCalls > 0;
     }
 
-    /// <summary>Removes the calls that have ended, because they must not be sent again. The others keep their bytes.</summary>
-    public void Refresh(OutgoingBatch batch)
+    /// <summary>Encodes a batch's calls into the message of its next try.</summary>
+    public ReadOnlyMemory<byte> Encode(OutgoingBatch batch, BatchHead head)
     {
-        if (batch.Calls.RemoveAll(call => !call.IsOpen) > 0 || batch.Payload.IsEmpty) Encode(batch);
+        _buffer.Clear();
+        foreach (var call in batch.Calls) _buffer.Add(new Command(new SequenceNumber(call.Sequence), call.Body));
+
+        var session = batch.Session?.Id ?? SessionId.None;
+        var payload = head.AllocatePayload(CommandBatch.SizeOf(session, _buffer));
+        CommandBatch.Encode(session, batch.Session?.Acknowledged ?? default, _buffer, payload.Span);
+        _buffer.Clear();
+        return payload;
     }
 
     /// <summary>Packs one query into each batch, until an answer shows the size of the results.</summary>
@@ -92,16 +97,6 @@ internal sealed class BatchPacker(OpenCalls calls)
     private int CallsMax(Connection to, ClientCallKind kind) => kind == ClientCallKind.Query
         ? Math.Max(1, to.BatchBytes / (_resultBytes + CommandBatch.CommandHeaderBytes))
         : int.MaxValue;
-
-    private void Encode(OutgoingBatch batch)
-    {
-        _buffer.Clear();
-        foreach (var call in batch.Calls) _buffer.Add(new Command(new SequenceNumber(call.Sequence), call.Body));
-
-        batch.Payload = CommandBatch.Encode(
-            batch.Session?.Id ?? SessionId.None, batch.Session?.Acknowledged ?? default, _buffer);
-        _buffer.Clear();
-    }
 
     private void RefuseTooLarge(ClientCall call, Connection to)
     {

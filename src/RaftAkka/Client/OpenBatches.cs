@@ -104,7 +104,7 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
             return;
         }
 
-        _packer.Refresh(batch);
+        if (batch.Calls.RemoveAll(call => !call.IsOpen) > 0) batch.Payload = default;
         var hasSmallFrames = context.FrameBatchBytes < FrameSize.RecommendedBatchBytes;
         if (hasSmallFrames && batch is { Kind: ClientCallKind.Query, OpenCalls: > 1 }) Split(batch);
         else Send(to, batch);
@@ -229,10 +229,15 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
     private void Send(Connection to, OutgoingBatch batch)
     {
         var number = context.NextRequest();
+        var head = batch.Kind == ClientCallKind.Command
+            ? BatchHead.OfCommands(number, TraceParentOf(batch), batch.IsUrgent)
+            : BatchHead.OfQueries(number, batch.Consistency);
+        if (batch.Payload.IsEmpty) batch.Payload = _packer.Encode(batch, head);
+
         _tries.Add(number, batch);
         batch.OnSent(number, context.Now);
         to.Tell(batch.Kind == ClientCallKind.Command
-            ? new SendCommands(number, batch.Payload) { TraceParent = TraceParentOf(batch), IsUrgent = batch.IsUrgent }
+            ? new SendCommands(number, batch.Payload) { TraceParent = head.TraceParent, IsUrgent = batch.IsUrgent }
             : new SendQueries(number, batch.Payload, batch.Consistency));
     }
 }

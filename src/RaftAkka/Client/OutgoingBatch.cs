@@ -38,7 +38,7 @@ internal sealed class OutgoingBatch(OpenSession? session) : PendingRequest
     /// <summary>The number of calls without an outcome.</summary>
     public int OpenCalls { get; set; }
 
-    /// <summary>The encoded calls; empty if the next try has to encode them again.</summary>
+    /// <summary>The encoded calls; empty if the next try has to encode them.</summary>
     public ReadOnlyMemory<byte> Payload { get; set; }
 
     /// <summary>The tries that have no answer.</summary>

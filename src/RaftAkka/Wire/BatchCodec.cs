@@ -13,11 +13,11 @@ namespace RaftAkka.Wire;
 /// </summary>
 internal static class BatchCodec
 {
-    private const int Batch = 1;
-    private const int Consistency = 2;
-    private const int TraceParent = 3;
-    private const int Flag = 4;   // "urgent" of commands, "long_poll" of queries.
-    private const int Payload = 15;
+    private const int Batch = BatchHead.BatchField;
+    private const int Consistency = BatchHead.ConsistencyField;
+    private const int TraceParent = BatchHead.TraceParentField;
+    private const int Flag = BatchHead.FlagField;
+    private const int Payload = BatchHead.PayloadField;
     private const int Results = 15;
     private const int Sequence = 1;
     private const int Status = 2;
@@ -25,14 +25,12 @@ internal static class BatchCodec
     private const int LaterStatus = 4;
 
     public static byte[] Encode(SendCommands message) =>
-        Encode(
-            Manifests.SendCommands, message.Batch, consistency: 0, message.Payload, message.TraceParent,
-            message.IsUrgent ? 1 : 0);
+        BatchHead.OfCommands(message.Batch, message.TraceParent, message.IsUrgent)
+            .Encode(Manifests.SendCommands, message.Payload);
 
     public static byte[] Encode(SendQueries message) =>
-        Encode(
-            Manifests.SendQueries, message.Batch, (long)message.Consistency, message.Payload, traceParent: "",
-            message.IsLongPoll ? 1 : 0);
+        BatchHead.OfQueries(message.Batch, message.Consistency, message.IsLongPoll)
+            .Encode(Manifests.SendQueries, message.Payload);
 
     // The payload is not checked here. The client's session checks it, and can report mistakes.
     public static SendCommands DecodeCommands(ReadOnlyMemory<byte> bytes)
@@ -91,22 +89,6 @@ internal static class BatchCodec
         }
 
         return new BatchResults(Fields.Number(manifest, "the batch", batch), results);
-    }
-
-    private static byte[] Encode(
-        string manifest, long batch, long consistency, ReadOnlyMemory<byte> payload, string traceParent, long flag)
-    {
-        var bytes = Allocate(
-            manifest, NumberFieldBytes(batch) + NumberFieldBytes(consistency) + TextFieldBytes(traceParent)
-                + NumberFieldBytes(flag) + BytesFieldBytes(payload.Length));
-        var writer = new ProtoWriter(bytes);
-        writer.NumberField(Batch, batch);
-        writer.NumberField(Consistency, consistency);
-        writer.TextField(TraceParent, traceParent);
-        writer.NumberField(Flag, flag);
-        writer.BytesField(Payload, payload.Span);
-        writer.ExpectFull();
-        return bytes;
     }
 
     private static (long Batch, long Consistency, ReadOnlyMemory<byte> Payload, string TraceParent, long Flag) Decode(
