@@ -13,6 +13,7 @@ namespace RaftAkka.Wire;
 internal sealed class RaftSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     private readonly HeaderCache _headers = new();
+    private readonly AppendCache _appends = new();
 
     /// <summary>
     /// This serializer's id in Akka's envelope. It is part of the wire format and must never change.
@@ -24,7 +25,7 @@ internal sealed class RaftSerializer(ExtendedActorSystem system) : SerializerWit
 
     public override byte[] ToBinary(object obj) => obj switch
     {
-        AppendEntries message => AppendCodec.Encode(message),
+        AppendEntries message => _appends.Encode(message),
         AppendAccepted message => AppendCodec.Encode(message),
         InstallSnapshot message => SnapshotCodec.Encode(message),
         SendCommands message => BatchCodec.Encode(message),
