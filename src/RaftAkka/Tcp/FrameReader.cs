@@ -17,6 +17,9 @@ internal sealed class FrameReader(int frameBytesMax, bool littleEndian)
 
     private const int LengthBytes = sizeof(int);
 
+    // Enough for Akka's envelope, and for the headers of message, entry and command.
+    private const int HeaderBytes = 4 * 1024;
+
     // One small read proves nothing, as the end of a burst is small, too. This many in a row mean an idle
     // connection.
     private const int SmallReadsBeforeIdle = 4;
@@ -103,6 +106,20 @@ internal sealed class FrameReader(int frameBytesMax, bool littleEndian)
         return FrameStatus.Incomplete;
     }
 
+    /// <summary>
+    /// Returns the payload of the last complete frame in memory that the caller may keep. A large frame has a
+    /// buffer of its own, which this reader gives up instead of copying it.
+    /// </summary>
+    /// <param name="length">The payload's length, from <see cref="Next"/>.</param>
+    public ReadOnlyMemory<byte> Keep(int length)
+    {
+        var payload = _bytes.AsMemory(_taken - length, length);
+        if (_bytes.Length <= BusyBytes || _bytes.Length != LengthBytes + length) return payload.ToArray();
+
+        (_bytes, _count, _taken) = (Rent(BusyBytes), 0, 0);
+        return payload;
+    }
+
     private int LengthAt(int at)
     {
         var bytes = _bytes.AsSpan(at, LengthBytes);
@@ -127,12 +144,18 @@ internal sealed class FrameReader(int frameBytesMax, bool littleEndian)
         if (_bytes.Length == 0) return 0;
 
         var isFull = _count == _bytes.Length;
-        if (frameBytes > BusyBytes)
-            return rest == _bytes.Length ? Math.Min(frameBytes, Math.Max(2 * _bytes.Length, BusyBytes)) : _bytes.Length;
+        if (frameBytes > BusyBytes) return rest == _bytes.Length ? GrownFor(frameBytes) : _bytes.Length;
         if (_bytes.Length > BusyBytes) return BusyBytes;
         if (_bytes.Length == BusyBytes)
             return _smallReads >= SmallReadsBeforeIdle && rest < IdleBytes ? IdleBytes : BusyBytes;
         return isFull ? BusyBytes : _bytes.Length;
+    }
+
+    // Values often have a power of two as their size. Their headers should not cost another buffer and a copy.
+    private int GrownFor(int frameBytes)
+    {
+        var doubled = Math.Max(2 * _bytes.Length, BusyBytes);
+        return frameBytes <= doubled + HeaderBytes ? frameBytes : doubled;
     }
 
     // Only small buffers come from the pool, which would keep large ones in memory.

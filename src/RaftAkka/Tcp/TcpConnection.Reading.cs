@@ -204,7 +204,9 @@ internal sealed partial class TcpConnection
                 if (!_hasHandshake && (MustWaitForHost(frame) || !OnHandshake())) return false;
                 _hasReceived = true;
                 _listener?.Notify(new InboundPayload(
-                    verdict == Verdict.Pass ? ByteString.CopyFrom(frame) : ByteString.CopyFrom(_inbound!.Replacement)));
+                    verdict == Verdict.Pass
+                        ? UnsafeByteOperations.UnsafeWrap(_input.Keep(frame.Length))
+                        : ByteString.CopyFrom(_inbound!.Replacement)));
                 return !_isClosed;
 
             case Verdict.Close:

@@ -28,7 +28,7 @@ public sealed class FrameReaderTests
             found.AddRange(Take(reader, bytes[cut.first..cut.second]));
             found.AddRange(Take(reader, bytes[cut.second..]));
 
-            Assert.Equal(Payloads, found);
+            Assert.Equal(Payloads, found.Select(payload => payload.ToArray()));
         });
     }
 
@@ -43,9 +43,38 @@ public sealed class FrameReaderTests
         var found = TakeInPieces(reader, bytes, pieceBytesMax: 50_000);
 
         Assert.Equal(2, found.Count);
-        Assert.True(large.AsSpan().SequenceEqual(found[0]));
-        Assert.Equal([9], found[1]);
+        Assert.True(large.AsSpan().SequenceEqual(found[0].Span));
+        Assert.Equal([9], found[1].ToArray());
         Assert.Equal(FrameReader.BusyBytes, reader.Held);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(FrameReader.BusyBytes - sizeof(int))]
+    [InlineData(FrameReader.BusyBytes - sizeof(int) + 1)]
+    [InlineData(300_000)]
+    public void Later_frames_do_not_change_a_frame_that_is_kept(int length)
+    {
+        var reader = new FrameReader(FrameBytesMax, littleEndian: true);
+        byte[][] sent = [.. Enumerable.Range(1, 3).Select(fill => Enumerable.Repeat((byte)fill, length).ToArray())];
+
+        var kept = TakeInPieces(reader, [.. sent.SelectMany(one => Frame(one, littleEndian: true))], 50_000);
+
+        Assert.Equal(sent.Length, kept.Count);
+        Assert.All(sent.Zip(kept), pair => Assert.True(pair.Second.Span.SequenceEqual(pair.First)));
+    }
+
+    [Fact]
+    public void A_large_frame_is_kept_without_a_copy()
+    {
+        var reader = new FrameReader(FrameBytesMax, littleEndian: true);
+        var bytes = Frame(new byte[300_000], littleEndian: true);
+        TakeInPieces(reader, bytes[..^1], pieceBytesMax: 50_000);
+        var lastByte = reader.Free;
+
+        var kept = Assert.Single(TakeInPieces(reader, bytes[^1..], pieceBytesMax: 1));
+
+        Assert.True(kept.Span.Overlaps(lastByte));
     }
 
     [Fact]
@@ -94,9 +123,9 @@ public sealed class FrameReaderTests
         Assert.True(reader.Free.Count < FrameReader.BusyBytes);
     }
 
-    private static List<byte[]> TakeInPieces(FrameReader reader, byte[] bytes, int pieceBytesMax)
+    private static List<ReadOnlyMemory<byte>> TakeInPieces(FrameReader reader, byte[] bytes, int pieceBytesMax)
     {
-        var found = new List<byte[]>();
+        var found = new List<ReadOnlyMemory<byte>>();
         for (var at = 0; at < bytes.Length;)
         {
             var some = Math.Min(Math.Min(pieceBytesMax, reader.Free.Count), bytes.Length - at);
@@ -116,12 +145,12 @@ public sealed class FrameReaderTests
         return bytes;
     }
 
-    private static List<byte[]> Take(FrameReader reader, byte[] bytes)
+    private static List<ReadOnlyMemory<byte>> Take(FrameReader reader, byte[] bytes)
     {
         bytes.CopyTo(reader.Free.AsSpan());
         reader.Add(bytes.Length);
-        var found = new List<byte[]>();
-        while (reader.Next(out _, out var payload) == FrameReader.FrameStatus.Complete) found.Add(payload.ToArray());
+        var found = new List<ReadOnlyMemory<byte>>();
+        while (reader.Next(out var length, out _) == FrameReader.FrameStatus.Complete) found.Add(reader.Keep(length));
         return found;
     }
 }
