@@ -1,10 +1,12 @@
+using System.Runtime.InteropServices;
 using RaftAkka.KeyValue.Data;
 
 namespace RaftAkka.KeyValue.Wire;
 
 /// <summary>
 /// Decodes the output of <see cref="Reply"/>. Null means that the answer is invalid for the request. Keys and
-/// values are copies, so that keeping one does not keep the whole page in memory.
+/// values are copies, so that keeping one does not keep the whole page in memory. The value of a
+/// get may be an exception: see <see cref="Detach"/>.
 /// </summary>
 internal static partial class ReplyReader
 {
@@ -47,7 +49,8 @@ internal static partial class ReplyReader
         if (reader.Flag())
         {
             var version = Version(ref reader);
-            entry = new KeyValueEntry(key, reader.Value().ToArray(), version);
+            var length = reader.Value().Length;   // The value is the last field.
+            entry = new KeyValueEntry(key, Detach(bytes[^length..]), version);
         }
 
         return reader.EndsHere;
@@ -62,6 +65,12 @@ internal static partial class ReplyReader
         if (!reader.EndsHere) return null;
         return new KeyValuePage(revision, entries, next.Length == 0 ? null : (ReadOnlyMemory<byte>?)next);
     }
+
+    // A value that almost fills the received message keeps little else in memory, so it needs no copy.
+    private static ReadOnlyMemory<byte> Detach(ReadOnlyMemory<byte> value) =>
+        MemoryMarshal.TryGetArray(value, out var part) && value.Length >= part.Array!.Length * 0.9
+            ? value
+            : value.ToArray();
 
     private static KeyValueEntry[] Entries(ref ByteReader reader)
     {
