@@ -50,7 +50,8 @@ internal sealed class LocalNetwork(Endpoint client)
         if (from.IsClosed || to.IsClosed) return;
         if (from != client && to != client && !AreConnected(from.HostAndPort, to.HostAndPort)) return;
 
-        var received = _serializer.FromBinary(_serializer.ToBinary(message), _serializer.Manifest(message));
+        // A copy, because the serializer may return an array that the sender or another receiver has.
+        var received = _serializer.FromBinary([.. _serializer.ToBinary(message)], _serializer.Manifest(message));
         receiver.Tell(received, sender.IsNobody() ? sender : new EndpointRef(this, to, from, sender));
     }
 }

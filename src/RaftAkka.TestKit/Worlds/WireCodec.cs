@@ -12,7 +12,9 @@ internal sealed class WireCodec
     public (object Decoded, int Bytes) RoundTrip(Host host, object message)
     {
         _serializer ??= new RaftSerializer((ExtendedActorSystem)host.System);
-        var bytes = _serializer.ToBinary(message);
+
+        // A copy, because the serializer may return an array that the sender or another receiver has.
+        byte[] bytes = [.. _serializer.ToBinary(message)];
         return (_serializer.FromBinary(bytes, _serializer.Manifest(message)), bytes.Length);
     }
 }

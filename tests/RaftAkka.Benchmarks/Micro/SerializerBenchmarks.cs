@@ -38,8 +38,10 @@ public class SerializerBenchmarks
     [GlobalCleanup]
     public void Stop() => _system.Terminate().Wait();
 
+    // The serializer would answer from its cache.
     [Benchmark]
-    public object AppendEntries() => RoundTrip(_append);
+    public object AppendEntries() =>
+        _serializer.FromBinary(AppendCodec.Encode(_append), _serializer.Manifest(_append));
 
     [Benchmark]
     public object SendCommands() => RoundTrip(_commands);
