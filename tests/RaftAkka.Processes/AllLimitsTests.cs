@@ -206,7 +206,8 @@ public sealed class AllLimitsTests : IAsyncLifetime, IDisposable
         using var answer = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
 
         // An answer that has begun is reset if the history moves on, or if the connections' buffers are full.
-        var failure = await Record.ExceptionAsync(() => answer.Content.LoadIntoBufferAsync());
+        var failure = await Record.ExceptionAsync(
+            () => answer.Content.LoadIntoBufferAsync().WaitAsync(_http.Timeout));
         Assert.True(failure is null or HttpRequestException { InnerException: IOException }, $"{failure}");
         return answer.StatusCode;
     }
