@@ -45,6 +45,11 @@ internal sealed class RocksLibrary
         // One thread writes. The first read after a deleted range sorts all such ranges of the memtable.
         "allow_concurrent_memtable_write=false", "memtable_max_range_deletions=1000",
 
+        // A filter saves most reads the search of the memtables. Keys with one first byte often ascend, so an
+        // insert begins where the last of them ended.
+        "memtable_prefix_bloom_size_ratio=0.01", "memtable_whole_key_filtering=true",
+        "memtable_insert_with_hint_prefix_extractor=rocksdb.FixedPrefix.1",
+
         // A working copy is deleted when it closes, and each checkpoint copies the manifest.
         "avoid_flush_during_shutdown=true", "allow_fallocate=false", "max_manifest_file_size=1M",
         "info_log_level=WARN_LEVEL", "max_log_file_size=1M", "keep_log_file_num=2",
