@@ -30,6 +30,12 @@ internal sealed class ActorHistory(string id)
     /// <summary>The journal of the snapshot that the actor has loaded, and its last offset then.</summary>
     public (JournalClient Journal, long Offset)? Loaded { get; set; }
 
+    /// <summary>
+    /// Whether this is the first load of a persistent actor, which begins its recovery. A running actor may
+    /// load snapshots too, and events that came with those would be stale at its restart.
+    /// </summary>
+    public bool IsFirstRecovery { get; private init; }
+
     /// <summary>A snapshot with a later time is another writer's.</summary>
     public long SnapshotTicks { get; private set; } = DateTimeOffset.UtcNow.Ticks;
 
@@ -44,7 +50,14 @@ internal sealed class ActorHistory(string id)
             _ => sender,
         } ?? ActorRefs.Nobody;
         ByActor.TryGetValue(actor, out var history);
-        if (message is LoadSnapshot load) Loading.AddOrUpdate(actor, history = new(load.PersistenceId));
+        if (message is LoadSnapshot load)
+        {
+            var isFirst = history is null && !Loading.TryGetValue(actor, out _)
+                && actor is ActorRefWithCell cell
+                && typeof(Eventsourced).IsAssignableFrom(cell.Underlying.Props.Type);
+            Loading.AddOrUpdate(actor, history = new(load.PersistenceId) { IsFirstRecovery = isFirst });
+        }
+
         if (message is ReplayMessages { PersistenceId: var name } recovery)
         {
             if (!Loading.Remove(actor, out history) || history._id != name) history = new(name);

@@ -4,8 +4,8 @@ using RaftAkka.Persistence.Wire;
 namespace RaftAkka.Persistence.Calls;
 
 /// <summary>
-/// Recovers actors. Akka asks for the highest sequence number, and then for the events. The first answer
-/// brings the first page along, so a short recovery has one round trip.
+/// Recovers actors. Akka asks for the snapshot, then for the highest sequence number, and then for the
+/// events. The first answer brings the first page along, so a short recovery has one round trip.
 /// </summary>
 internal sealed class EventReplays(
     Func<JournalClient> client, Payloads payloads, EventWriter writer, SkippedSnapshots? skipped = null)
@@ -22,15 +22,24 @@ internal sealed class EventReplays(
         after = Math.Max(after, 0);
 
         // The events must be of the same history as the snapshot.
-        var loaded = after > 0 ? ActorHistory.Of(client(), name)?.Loaded : null;
-        var known = loaded?.Journal == client() ? loaded?.Offset : null;
-        var page = await client().ReadAsync(Source.Id, name, after, long.MaxValue, token, known)
-            .ConfigureAwait(false);
+        var journal = client();
+        var actor = ActorHistory.Of(journal, name);
+        var known = after > 0 && actor?.Loaded is { } loaded && loaded.Journal == journal
+            ? loaded.Offset
+            : (long?)null;
+        var ahead = actor is null ? null : journal.ReadAhead.Take(name, actor, after);
+
+        // Otherwise the journal's actor would deserialize the events, while all other requests wait.
+        if (ahead is not null) await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        var page = ahead
+            ?? await journal.ReadAsync(Source.Id, name, after, long.MaxValue, token, known)
+                .ConfigureAwait(false);
+        actor?.OnRead(journal, page);
         skipped?.CheckReplay(id, after, page.DeletedTo);
         lock (_firstPages)
         {
             if (_firstPages.Count == FirstPagesMax) _firstPages.Clear();
-            if (page.Head > after && page.Items.Length <= 2 * Page.BytesMax) _firstPages[id] = (after, page);
+            if (page.Head > after && page.Items.Length <= Page.KeptBytesMax) _firstPages[id] = (after, page);
             else _firstPages.Remove(id);
         }
 

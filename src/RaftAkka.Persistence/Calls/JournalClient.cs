@@ -21,6 +21,8 @@ internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFa
 
     private readonly SemaphoreSlim _largePlaces = new(LargeCallsMax);
 
+    public ReadAhead ReadAhead { get; } = new();
+
     /// <param name="command">The request.</param>
     /// <param name="token">Only ends an unsent call: the next call of an id must see the outcome.</param>
     public Task<Result> ExecuteAsync(byte[] command, CancellationToken token) =>
@@ -43,6 +45,7 @@ internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFa
         }
         finally
         {
+            ReadAhead.Drop(JournalCall.Decode(command).Name);
             if (isLarge) _largePlaces.Release();
         }
     }

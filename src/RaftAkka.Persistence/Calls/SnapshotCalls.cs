@@ -82,17 +82,21 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
         var name = NameOf(id);
         if (criteria.MaxSequenceNr < 0) return null;
 
+        var actor = ActorHistory.Of(client, name);
+        var wanted = actor?.IsFirstRecovery == true ? LoadedSnapshot.WithEvents : LoadedSnapshot.WithOffset;
+        var query = Within(CallKind.LoadSnapshot, name, criteria, criteria.MinSequenceNr, wanted);
         while (true)
         {
-            var query = Within(CallKind.LoadSnapshot, name, criteria, criteria.MinSequenceNr, upload: 1);
-            var record = await client.QueryAsync(query, token).ConfigureAwait(false);
+            if (wanted == LoadedSnapshot.WithEvents) client.ReadAhead.Expect(name, actor!);
+            var (offset, events, record) =
+                LoadedSnapshot.Decode(await client.QueryAsync(query, token).ConfigureAwait(false));
+            var lastBytes = 0;
+            var header = record.IsEmpty ? default : SnapshotHeader.Read(record.Span, out lastBytes);
+            if (!events.IsEmpty) client.ReadAhead.Keep(name, actor!, header.SequenceNr, events.Span);
             if (record.IsEmpty) return null;
 
-            var fields = new Unpacker(record.Span);
-            var offset = ~fields.SignedNumber();
-            var header = SnapshotHeader.Read(offset < 0 ? record.Span : fields.Rest, out var lastBytes);
-            ActorHistory.Of(client, name)?.OnSnapshot(header.Ticks);
-            if (offset >= 0) ActorHistory.Of(client, name)?.Loaded = (client, offset);
+            actor?.OnSnapshot(header.Ticks);
+            if (offset is { } known) actor?.Loaded = (client, known);
 
             // If the snapshot goes while its chunks are read, another one is the newest.
             var last = record[^lastBytes..];

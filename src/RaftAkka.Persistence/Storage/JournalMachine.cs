@@ -116,7 +116,7 @@ public sealed class JournalMachine :
             CallKind.ListReminders => ReminderReads.List(request, view),
             CallKind.ReadClaimed => ReminderReads.Claimed(request, view),
             CallKind.ExportProjections => ImportCommands.ExportProjections(request, view),
-            _ => Reads.Answer(request, view),
+            _ => Reads.Answer(request, view, gaps),
         };
     }
 

@@ -8,33 +8,33 @@ internal static class Reads
 {
     private const int RewindMax = 10_000;
 
-    public static byte[] Answer(in JournalCall query, IStateReader view) => query.Kind switch
+    public static byte[] Answer(in JournalCall query, IStateReader view, Gaps end) => query.Kind switch
     {
         CallKind.Read when ImportCommands.IsUnfinishedIn(view) => throw ImportCommands.Refusal(),
         CallKind.Read or CallKind.ReadImported =>
-            query.Source == Source.Id ? EventsOfId(query, view) : InOrder(query, view),
+            query.Source == Source.Id ? EventsOfId(query, view, end.LastOffset) : InOrder(query, view, end),
         CallKind.ReadProjection or CallKind.ListProjection or CallKind.ReadSlices =>
             ProjectionReads.Answer(query, view),
-        CallKind.Rewind => Rewind(query, view),
-        CallKind.LoadSnapshot => Snapshot(query, view),
+        CallKind.Rewind => Rewind(query, view, end.LastOffset),
+        CallKind.LoadSnapshot => Snapshot(query, view, end.LastOffset),
         CallKind.ReadChunk => Chunk(query, view),
         _ => throw new InvalidDataException($"{query.Kind} is no query of the state"),
     };
 
-    private static byte[] EventsOfId(in JournalCall query, IStateReader view)
-    {
-        if (KnownOffset.Of(query) is > 0 and var known && known < Erasures.OffsetOf(view, query.Name))
-            return [];
+    private static byte[] EventsOfId(in JournalCall query, IStateReader view, long lastOffset) =>
+        KnownOffset.Of(query) is > 0 and var known && known < Erasures.OffsetOf(view, query.Name)
+            ? []
+            : PageOf(IdRecord.Find(view, query.Name), query.From, query.To, view, lastOffset);
 
-        var lastOffset = Counters.Read(view).LastOffset;
-        if (IdRecord.Find(view, query.Name) is not { } id)
-            return Page.Encode(query.From, 0, lastOffset, 0, []);
+    private static byte[] PageOf(IdRecord? found, long after, long to, IStateReader view, long lastOffset)
+    {
+        if (found is not { } id) return Page.Encode(after, 0, lastOffset, 0, []);
 
         using var items = new Packer(Page.BytesMax);
         var (last, isFull) = (0L, false);
-        if (Math.Max(query.From, id.DeletedTo) < query.To)
+        if (Math.Max(after, id.DeletedTo) < to)
         {
-            using var index = id.ScanEvents(view, query.From, query.To);
+            using var index = id.ScanEvents(view, after, to);
             while (!isFull && index.MoveNext())
             {
                 var offset = new Unpacker(index.Value).Number();
@@ -44,16 +44,15 @@ internal static class Reads
         }
 
         // A scan to the end has found the highest number, which saves a slow step backwards.
-        var sawLast = last > 0 && !isFull && query.To == long.MaxValue;
+        var sawLast = last > 0 && !isFull && to == long.MaxValue;
         var highest = sawLast ? Math.Max(last, id.HighestMin) : id.ReadHighest(view);
-        var reached = isFull ? last : Math.Max(query.From, Math.Min(query.To, highest));
+        var reached = isFull ? last : Math.Max(after, Math.Min(to, highest));
         return Page.Encode(reached, highest, lastOffset, id.DeletedTo, items.Written);
     }
 
-    private static byte[] InOrder(in JournalCall query, IStateReader view)
+    private static byte[] InOrder(in JournalCall query, IStateReader view, Gaps end)
     {
-        var counters = Counters.Read(view);
-        var head = query.Source == Source.Ids ? counters.LastId : counters.LastOffset;
+        var head = query.Source == Source.Ids ? end.LastId : end.LastOffset;
         var reached = Math.Max(query.From, Math.Min(query.To, head));
         using var items = new Packer(Page.BytesMax);
         if (reached > query.From)
@@ -70,12 +69,12 @@ internal static class Reads
             }
         }
 
-        return Page.Encode(reached, head, counters.LastOffset, 0, items.Written);
+        return Page.Encode(reached, head, end.LastOffset, 0, items.Written);
     }
 
-    private static byte[] Rewind(in JournalCall query, IStateReader view)
+    private static byte[] Rewind(in JournalCall query, IStateReader view, long lastOffset)
     {
-        var (position, count) = (Math.Min(query.To, Counters.Read(view).LastOffset), 0L);
+        var (position, count) = (Math.Min(query.To, lastOffset), 0L);
         if (position == 0) return [];
 
         using var cursor = Scan(query, view, 0, position, descending: true);
@@ -89,20 +88,32 @@ internal static class Reads
         return new Result(count < query.From ? Status.More : Status.Done, position, count).Encode();
     }
 
-    // Empty if no snapshot matches.
-    private static byte[] Snapshot(in JournalCall query, IStateReader view)
+    private static byte[] Snapshot(in JournalCall query, IStateReader view, long lastOffset)
     {
-        if (query.From > query.To || IdRecord.Find(view, query.Name) is not { } id) return [];
+        var id = IdRecord.Find(view, query.Name);
+        var record = id is { } found ? NewestSnapshot(query, view, found) : [];
+        if (query.Upload == 0) return record;
+
+        // The page would wait for the chunks, and a Read refuses the events of an unfinished import.
+        var header = record.Length == 0 ? default : SnapshotHeader.Read(record, out _);
+        var events =
+            query.Upload == LoadedSnapshot.WithEvents && header.Chunks == 0
+            && !ImportCommands.IsUnfinishedIn(view)
+                ? PageOf(id, header.SequenceNr, long.MaxValue, view, lastOffset)
+                : [];
+        return LoadedSnapshot.Encode(lastOffset, events.Length <= Page.KeptBytesMax ? events : [], record);
+    }
+
+    // Empty if no snapshot matches.
+    private static byte[] NewestSnapshot(in JournalCall query, IStateReader view, IdRecord id)
+    {
+        if (query.From > query.To) return [];
 
         using var snapshots = id.ScanSnapshots(view, query.From, query.To, descending: true);
         while (snapshots.MoveNext())
         {
             var ticks = SnapshotHeader.Read(snapshots.Value, out _).Ticks;
-            if (ticks < query.Earliest || ticks > query.Latest) continue;
-
-            using var end = new Packer();
-            if (query.Upload > 0) end.Number(~Counters.Read(view).LastOffset);
-            return [.. end.Written, .. snapshots.Value];
+            if (ticks >= query.Earliest && ticks <= query.Latest) return snapshots.Value.ToArray();
         }
 
         return [];

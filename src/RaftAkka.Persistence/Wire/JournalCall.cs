@@ -71,8 +71,8 @@ internal enum CallKind
     Rewind = 18,
 
     /// <summary>
-    /// Reads the newest snapshot within the bounds. With <c>Upload</c> 1, servers after 0.2.0 put the last
-    /// offset before it, with all bits inverted.
+    /// Reads the newest snapshot within the bounds. With an <c>Upload</c>, the answer is a
+    /// <see cref="LoadedSnapshot"/>.
     /// </summary>
     LoadSnapshot = 19,
 

@@ -75,7 +75,10 @@ internal readonly record struct Page(
     /// </summary>
     public const int BytesMax = 64 * 1024;
 
-    /// <summary>That size for projections, whose workers must keep up with all writers together.</summary>
+    /// <summary>A larger page is not kept for a later step of a recovery, but read again.</summary>
+    public const int KeptBytesMax = 2 * BytesMax;
+
+    /// <summary>The page size of projections, whose workers must keep up with all writers.</summary>
     public const int SliceBytesMax = 1024 * 1024;
 
     /// <summary>A worker stores its offset once it has passed over so many events of others.</summary>

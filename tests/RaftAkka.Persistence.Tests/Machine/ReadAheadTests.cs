@@ -1,0 +1,135 @@
+using Akka.Actor;
+using Akka.Persistence;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Tests.Plugins;
+using RaftAkka.Persistence.Wire;
+using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
+
+namespace RaftAkka.Persistence.Tests.Machine;
+
+/// <summary>The events that come with a snapshot. The tests send an actor's two requests for it.</summary>
+public sealed class ReadAheadTests : IAsyncLifetime, IDisposable
+{
+    private readonly DiaryApplication _application = new(ActorSystem.Create("ahead", "akka.loglevel = OFF"));
+    private readonly DirectJournal _journal = new();
+    private readonly EventReplays _replays;
+    private readonly SnapshotCalls _snapshots;
+
+    public ReadAheadTests()
+    {
+        var payloads = new Payloads((ExtendedActorSystem)_application.System, null);
+        var writer = new EventWriter(() => _journal.Client, new EventEncoder(payloads, () => _journal.Now));
+        _replays = new EventReplays(() => _journal.Client, payloads, writer);
+        _snapshots = new SnapshotCalls(() => _journal.Client, payloads);
+        _journal.Apply(WriteOf("a", 0, (1, 1, []), (2, 1, [])));
+    }
+
+    private static byte[] Third => WriteOf("a", 2, (3, 1, []));
+
+    [Theory, InlineData(0), InlineData(1), InlineData(2)]
+    public async Task A_short_recovery_has_one_query(long snapshot)
+    {
+        if (snapshot > 0) await _snapshots.SaveAsync(new("a", snapshot, DateTime.UnixEpoch), "s", default);
+        var actor = _application.Open("a");
+
+        Assert.Equal(snapshot, (await LoadAsync(actor))?.Metadata.SequenceNr ?? 0);
+
+        Assert.Equal(2, await HighestAsync(actor, snapshot));
+        Assert.Equal(1, _journal.Queries);
+    }
+
+    [Fact]
+    public async Task A_recovery_sees_a_write_of_this_process_that_ends_after_its_snapshot_query()
+    {
+        var actor = _application.Open("a");
+        await LoadAsync(actor);
+
+        await _journal.Client.ExecuteAsync(Third, default);
+
+        Assert.Equal(3, await HighestAsync(actor));
+    }
+
+    [Fact]
+    public async Task A_page_serves_no_other_actor()
+    {
+        await LoadAsync(_application.Open("a"));
+
+        _journal.Apply(Third);
+
+        Assert.Equal(3, await HighestAsync(_application.Open("a")));
+    }
+
+    [Fact]
+    public async Task A_snapshot_that_a_running_actor_loads_brings_no_page_for_its_restart()
+    {
+        var actor = _application.Open("a");
+        await LoadAsync(actor);
+        await HighestAsync(actor);
+        await LoadAsync(actor);
+
+        _journal.Apply(Third);
+
+        Assert.Equal(3, await HighestAsync(actor));
+    }
+
+    [Fact]
+    public async Task An_actor_that_ignores_its_snapshot_reads_from_the_start()
+    {
+        await _snapshots.SaveAsync(new("a", 1, DateTime.UnixEpoch), "s", default);
+        var actor = _application.Open("a");
+        await LoadAsync(actor);
+
+        await HighestAsync(actor, after: 0);
+
+        Assert.Equal(2, _journal.Queries);
+    }
+
+    [Fact]
+    public void A_page_is_dropped_if_a_write_ends_before_it_arrives_or_if_the_pages_are_too_large()
+    {
+        var (pages, a, b) = (new ReadAhead(), new ActorHistory("a"), new ActorHistory("b"));
+        pages.Expect("a"u8, a);
+        pages.Drop("a"u8);
+        pages.Keep("a"u8, a, 0, new byte[4]);
+        Assert.Null(pages.Take("a"u8, a, 0));
+
+        pages.Expect("a"u8, a);
+        pages.Keep("a"u8, a, 0, new byte[ReadAhead.BytesMax]);
+        pages.Expect("b"u8, b);
+        pages.Keep("b"u8, b, 0, new byte[4]);
+        Assert.Null(pages.Take("a"u8, a, 0));
+    }
+
+    [Fact]
+    public async Task The_answer_of_a_server_that_ignores_the_request_for_events_is_only_the_snapshot()
+    {
+        await _snapshots.SaveAsync(new("a", 0, DateTime.UnixEpoch), "s", default);
+        var plain = new JournalCall(CallKind.LoadSnapshot, "a"u8) { Latest = long.MaxValue }.Encode();
+        var record = await _journal.Client.QueryAsync(plain, default);
+
+        Assert.False(record.IsEmpty);
+        Assert.Equal(new(null, default, record), LoadedSnapshot.Decode(record));
+        Assert.Equal(default, LoadedSnapshot.Decode(default));
+    }
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _application.DisposeAsync();
+
+    public void Dispose() => _journal.Dispose();
+
+    private static Task<T> As<T>(IActorRef actor, object message, Func<Task<T>> call)
+    {
+        Task<T>? result = null;
+        ActorHistory.Receive(message, actor, () => (result = call()) is not null);
+        return result!;
+    }
+
+    private Task<SelectedSnapshot?> LoadAsync(IActorRef actor) => As(
+        actor, new LoadSnapshot("a", SnapshotSelectionCriteria.Latest, 9),
+        () => _snapshots.LoadAsync("a", SnapshotSelectionCriteria.Latest, default));
+
+    private Task<long> HighestAsync(IActorRef actor, long after = 0) => As(
+        actor, new ReplayMessages(after + 1, 9, 9, "a", actor),
+        () => _replays.ReadHighestAsync("a", after, default));
+}
