@@ -156,7 +156,7 @@ public sealed partial class FolderTests
             Client              : Server.Cast Snapshots Log Support
             Dispatch            : Server.Cast Snapshots Support
             Hocon               :
-            Inbound             :
+            Inbound             : Support
             Machine             : Snapshots Support
             Digests             :
             Operations          : Snapshots Log
@@ -174,7 +174,7 @@ public sealed partial class FolderTests
             Settings            :
             Snapshots           : Log Support
             Log                 :
-            Tcp                 : Tls
+            Tcp                 : Tls Wire Support
             Tls                 : Support
             Typed               :
             UserCode            :

@@ -1,5 +1,5 @@
-using System.Buffers;
 using System.Buffers.Binary;
+using RaftAkka.Platform;
 
 namespace RaftAkka.Tcp;
 
@@ -28,6 +28,7 @@ internal sealed class FrameReader(int frameBytesMax, bool littleEndian)
     private int _count;
     private int _taken;
     private int _smallReads;
+    private int _lastLargeFrame;
 
     /// <summary>How much of the next frame has arrived.</summary>
     public enum FrameStatus
@@ -56,7 +57,7 @@ internal sealed class FrameReader(int frameBytesMax, bool littleEndian)
     {
         get
         {
-            if (_bytes.Length == 0) _bytes = ArrayPool<byte>.Shared.Rent(IdleBytes);
+            if (_bytes.Length == 0) _bytes = BufferPool.Rent(IdleBytes);
             return new ArraySegment<byte>(_bytes, _count, _bytes.Length - _count);
         }
     }
@@ -98,6 +99,7 @@ internal sealed class FrameReader(int frameBytesMax, bool littleEndian)
             {
                 payload = _bytes.AsSpan(_taken + LengthBytes, length);
                 _taken += LengthBytes + length;
+                if (length > BusyBytes) _lastLargeFrame = length;
                 return FrameStatus.Complete;
             }
         }
@@ -152,9 +154,10 @@ internal sealed class FrameReader(int frameBytesMax, bool littleEndian)
     }
 
     // Values often have a power of two as their size. Their headers should not cost another buffer and a copy.
+    // A sender that has completed a large frame could as well have left it incomplete, so it gets as much at once.
     private int GrownFor(int frameBytes)
     {
-        var doubled = Math.Max(2 * _bytes.Length, BusyBytes);
+        var doubled = Math.Max(Math.Max(2 * _bytes.Length, BusyBytes), _lastLargeFrame);
         return frameBytes <= doubled + HeaderBytes ? frameBytes : doubled;
     }
 
@@ -162,12 +165,12 @@ internal sealed class FrameReader(int frameBytesMax, bool littleEndian)
     private static byte[] Rent(int bytes) => bytes switch
     {
         0 => [],
-        <= BusyBytes => ArrayPool<byte>.Shared.Rent(bytes),
-        _ => new byte[bytes],
+        <= BusyBytes => BufferPool.Rent(bytes),
+        _ => GC.AllocateUninitializedArray<byte>(bytes),
     };
 
     private static void Return(byte[] bytes)
     {
-        if (bytes.Length is > 0 and <= BusyBytes) ArrayPool<byte>.Shared.Return(bytes);
+        if (bytes.Length is > 0 and <= BusyBytes) BufferPool.Return(bytes);
     }
 }

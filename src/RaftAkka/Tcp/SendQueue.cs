@@ -1,5 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using RaftAkka.Platform;
+using RaftAkka.Wire;
 
 namespace RaftAkka.Tcp;
 
@@ -7,7 +9,7 @@ namespace RaftAkka.Tcp;
 /// Frames that are waiting to be sent, in chunks from the array pool: an empty queue holds no memory, and a
 /// long one no large array. Not thread-safe.
 /// </summary>
-internal sealed class SendQueue
+internal sealed class SendQueue : IBufferWriter<byte>
 {
     /// <summary>The size of a full chunk, and the most bytes of one call to the socket.</summary>
     public const int ChunkBytes = 64 * 1024;
@@ -21,17 +23,20 @@ internal sealed class SendQueue
     /// <summary>The number of queued bytes.</summary>
     public long Count { get; private set; }
 
-    /// <summary>Adds a frame: its length in four bytes, then the payload.</summary>
-    public void Add(ReadOnlySpan<byte> payload, bool littleEndian)
+    /// <summary>Adds a frame: its length in four bytes, then its bytes. After an exception, a part may be queued.</summary>
+    public void Add(in OutgoingFrame frame, bool littleEndian)
     {
         Span<byte> length = stackalloc byte[sizeof(int)];
-        if (littleEndian) BinaryPrimitives.WriteInt32LittleEndian(length, payload.Length);
-        else BinaryPrimitives.WriteInt32BigEndian(length, payload.Length);
+        if (littleEndian) BinaryPrimitives.WriteInt32LittleEndian(length, frame.Length);
+        else BinaryPrimitives.WriteInt32BigEndian(length, frame.Length);
 
-        GrowTailFor(length.Length + payload.Length);
-        Append(length);
-        Append(payload);
-        Count += length.Length + payload.Length;
+        var end = Count + length.Length + frame.Length;
+        GrowTailFor(length.Length + frame.Length);
+        var writer = new ProtoWriter(this);
+        writer.Raw(length);
+        frame.WriteTo(ref writer);
+        writer.Finish();
+        if (Count != end) throw new InvalidOperationException("a frame's size was computed wrongly");
     }
 
     /// <summary>
@@ -53,13 +58,13 @@ internal sealed class SendQueue
     }
 
     /// <summary>Returns a chunk to the pool. The caller must not use it any more.</summary>
-    public static void Return(Chunk chunk) => ArrayPool<byte>.Shared.Return(chunk.Bytes);
+    public static void Return(Chunk chunk) => BufferPool.Return(chunk.Bytes);
 
     /// <summary>Discards all queued bytes.</summary>
     public void Clear()
     {
         while (TryTake(out var chunk)) Return(chunk);
-        if (_tail.Length > 0) ArrayPool<byte>.Shared.Return(_tail);
+        if (_tail.Length > 0) BufferPool.Return(_tail);
         _tail = [];
         _full.TrimExcess();
     }
@@ -70,25 +75,25 @@ internal sealed class SendQueue
         if (wanted <= _tail.Length) return;
 
         var old = _tail;
-        _tail = ArrayPool<byte>.Shared.Rent(Math.Min(ChunkBytes, Math.Max(wanted, Math.Max(2 * old.Length, FirstChunkBytes))));
+        _tail = BufferPool.Rent(Math.Min(ChunkBytes, Math.Max(wanted, Math.Max(2 * old.Length, FirstChunkBytes))));
         old.AsSpan(0, _tailCount).CopyTo(_tail);
-        if (old.Length > 0) ArrayPool<byte>.Shared.Return(old);
+        if (old.Length > 0) BufferPool.Return(old);
     }
 
-    private void Append(ReadOnlySpan<byte> bytes)
-    {
-        while (bytes.Length > 0)
-        {
-            if (_tail.Length == 0) _tail = ArrayPool<byte>.Shared.Rent(ChunkBytes);
-            var some = Math.Min(bytes.Length, _tail.Length - _tailCount);
-            bytes[..some].CopyTo(_tail.AsSpan(_tailCount));
-            _tailCount += some;
-            bytes = bytes[some..];
-            if (_tailCount < _tail.Length || _tail.Length < ChunkBytes) continue;
+    // For ProtoWriter, which fills each buffer completely and so asks for no size.
+    Memory<byte> IBufferWriter<byte>.GetMemory(int sizeHint) => Free();
 
-            _full.Enqueue(new Chunk(_tail, _tailCount));
-            (_tail, _tailCount) = ([], 0);
-        }
+    Span<byte> IBufferWriter<byte>.GetSpan(int sizeHint) => Free().Span;
+
+    void IBufferWriter<byte>.Advance(int count) => (_tailCount, Count) = (_tailCount + count, Count + count);
+
+    private Memory<byte> Free()
+    {
+        if (_tailCount < _tail.Length) return _tail.AsMemory(_tailCount);
+
+        if (_tailCount > 0) _full.Enqueue(new Chunk(_tail, _tailCount));
+        (_tail, _tailCount) = ([], 0);   // Renting may fail, and the full chunk has only one owner.
+        return _tail = BufferPool.Rent(ChunkBytes);
     }
 
     /// <summary>Bytes of an array from the pool.</summary>

@@ -205,7 +205,7 @@ internal sealed partial class TcpConnection
                 _hasReceived = true;
                 _listener?.Notify(new InboundPayload(
                     verdict == Verdict.Pass
-                        ? UnsafeByteOperations.UnsafeWrap(_input.Keep(frame.Length))
+                        ? UnsafeByteOperations.UnsafeWrap(Park(_input.Keep(frame.Length)))
                         : ByteString.CopyFrom(_inbound!.Replacement)));
                 return !_isClosed;
 
@@ -222,6 +222,8 @@ internal sealed partial class TcpConnection
                 return true;
         }
     }
+
+    private ReadOnlyMemory<byte> Park(ReadOnlyMemory<byte> frame) => _transport.Splicer?.Park(frame) ?? frame;
 
     // Akka sends messages for a server to the latest connection from its address. So if this system only speaks with servers
     // and clients of Raft, Akka gets the handshake after the lookup.

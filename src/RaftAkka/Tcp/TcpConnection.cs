@@ -35,6 +35,7 @@ internal sealed partial class TcpConnection : AssociationHandle, RunQueue.IBuffe
     private IHandleEventListener? _listener;
     private long _unsent;
     private bool _hasWritten;
+    private bool _hasPartOfFrame;   // After an exception. The other side would take the next frame for the rest.
     private bool _isFlushDue;
     private bool _isSending;
     private bool _isReading;
@@ -78,20 +79,46 @@ internal sealed partial class TcpConnection : AssociationHandle, RunQueue.IBuffe
     /// </summary>
     public override bool Write(ByteString payload)
     {
+        var frame = new OutgoingFrame(payload.Span);
+        if (_transport.Splicer?.TryComplete(payload.Span, out frame) == false) return false;
+        if (frame.Message is { } message && frame.Length > _settings.FrameBytesMax)
+        {
+            // Akka has only checked the size with the placeholder.
+            _transport.Log.Error(
+                LogId.TransportFailed, "A message to {0} was dropped: its {1} takes {2} bytes, and maximum-frame-size is {3}.",
+                RemoteAddress, message.GetType().Name, frame.Length, _settings.FrameBytesMax);
+            return true;
+        }
+
+        _inbound?.OnSending(payload.Span);
+        return Queue(frame);
+    }
+
+    private bool Queue(in OutgoingFrame frame)
+    {
         long unsent;
         bool mustFlush;
-        _inbound?.OnSending(payload.Span);
-        lock (_gate)
+        try
         {
-            // Akka would retry a refused handshake until its timeout, and keep the peer's other connections waiting meanwhile.
-            var isHandshake = !IsIncoming && !_hasWritten;
-            _hasWritten = true;
-            if (_isHalfClosed || _isClosed) return isHandshake;
+            lock (_gate)
+            {
+                // Akka would retry a refused handshake until its timeout, and keep the peer's other connections waiting meanwhile.
+                var isHandshake = !IsIncoming && !_hasWritten;
+                _hasWritten = true;
+                if (_isHalfClosed || _isClosed || _hasPartOfFrame) return isHandshake;
 
-            _queued.Add(payload.Span, _settings.IsLittleEndian);
-            unsent = CountUnsent();
-            mustFlush = !_isFlushDue && !_isSending;
-            if (mustFlush) _isFlushDue = true;
+                _hasPartOfFrame = true;
+                _queued.Add(frame, _settings.IsLittleEndian);
+                _hasPartOfFrame = false;
+                unsent = CountUnsent();
+                mustFlush = !_isFlushDue && !_isSending;
+                if (mustFlush) _isFlushDue = true;
+            }
+        }
+        catch (Exception e)
+        {
+            Abort(e);
+            return false;
         }
 
         if (unsent > _settings.UnsentBytesMax) CloseAsSlowReader();

@@ -103,6 +103,8 @@ internal class TcpTransport : Transport, IDisposable
 
     internal ReadHandoffs Handoffs { get; } = new();
 
+    internal FrameSplicer? Splicer { get; private set; }
+
     internal AddressAliases Aliases => RaftHost.Of(System).Aliases;
 
     internal HostLookups HostLookups { get; init; } = new(Dns.GetHostAddressesAsync);
@@ -127,6 +129,7 @@ internal class TcpTransport : Transport, IDisposable
         var port = Settings.PublicPort ?? place!.Port;
         var own = new Address(SchemeIdentifier, System.Name, HostNames.InAddress(Settings.PublicHostname), port);
         _rules = Settings.RulesAt(own, _isForClients, System);
+        Splicer = FrameSplicer.TryStart(System);
         _lastCheck = System.Scheduler.MonotonicClock;
         _checkTimer = System.Scheduler.RunOnPoolEvery(CheckInterval, CheckAllTimeouts, Log);
         if (_tls is not null)   // On the pool, as it reads files.
@@ -359,6 +362,7 @@ internal class TcpTransport : Transport, IDisposable
             if (now - _lastCheck < CheckInterval / 2) return;
 
             _lastCheck = now;
+            if (!_isForClients) Splicer?.Expire();   // Both transports of a server share the messages.
             foreach (var connection in _connections.Keys) connection.CheckTimeouts();
             if (!Settings.Listens)
                 foreach (var (connection, socket) in _connections) RoamingConnection.CloseIfLeftBehind(connection, socket);

@@ -35,17 +35,24 @@ internal static class AppendCodec
 
     public static byte[] Encode(AppendEntries message)
     {
-        var headerBytes = Headers.Bytes(message.Header);
-        var bytes = Allocate(Manifests.AppendEntries,
-            NestedFieldBytes(headerBytes)
-            + NumberFieldBytes(message.Previous.Term.Value) + NumberFieldBytes(message.Previous.Index.Value)
-            + NumberFieldBytes(message.LeaderCommit.Value) + NumberFieldBytes(message.Round.Value)
-            + NumberFieldBytes(message.MemoryLimit) + NumberFieldBytes(message.SharedLevel)
-            + NumberFieldBytes((long)message.SharedRelease)
-            + NumberFieldBytes(message.IsAnnouncement ? 1 : 0) + BytesFieldBytes(message.Entries.RecordBytes));
-
+        var bytes = Allocate(Manifests.AppendEntries, SizeOf(message));
         var writer = new ProtoWriter(bytes);
-        writer.StartBytes(Header, headerBytes);
+        Write(ref writer, message);
+        writer.Finish();
+        return bytes;
+    }
+
+    public static long SizeOf(AppendEntries message) =>
+        NestedFieldBytes(Headers.Bytes(message.Header))
+        + NumberFieldBytes(message.Previous.Term.Value) + NumberFieldBytes(message.Previous.Index.Value)
+        + NumberFieldBytes(message.LeaderCommit.Value) + NumberFieldBytes(message.Round.Value)
+        + NumberFieldBytes(message.MemoryLimit) + NumberFieldBytes(message.SharedLevel)
+        + NumberFieldBytes((long)message.SharedRelease)
+        + NumberFieldBytes(message.IsAnnouncement ? 1 : 0) + BytesFieldBytes(message.Entries.RecordBytes);
+
+    public static void Write(ref ProtoWriter writer, AppendEntries message)
+    {
+        writer.StartBytes(Header, Headers.Bytes(message.Header));
         Headers.Write(ref writer, message.Header);
         writer.NumberField(PreviousTerm, message.Previous.Term.Value);
         writer.NumberField(PreviousIndex, message.Previous.Index.Value);
@@ -55,14 +62,10 @@ internal static class AppendCodec
         writer.NumberField(Release, (long)message.SharedRelease);
         writer.NumberField(Level, message.SharedLevel);
         writer.NumberField(Capacity, message.MemoryLimit);
-        if (!message.Entries.IsEmpty)
-        {
-            writer.StartBytes(Entries, message.Entries.RecordBytes);
-            message.Entries.CopyRecordsTo(writer.Take(message.Entries.RecordBytes));
-        }
+        if (message.Entries.IsEmpty) return;
 
-        writer.ExpectFull();
-        return bytes;
+        writer.StartBytes(Entries, message.Entries.RecordBytes);
+        for (var i = 0; i < message.Entries.Count; i++) writer.Raw(message.Entries[i].Record.Span);
     }
 
     public static AppendEntries DecodeEntries(ReadOnlyMemory<byte> bytes, HeaderCache headers)
@@ -136,7 +139,7 @@ internal static class AppendCodec
         writer.NumberField(Level, message.FeatureLevel);
         writer.NumberField(Capacity, message.Capacity);
         writer.NumberField(WantsCommits, message.WantsCommits ? 1 : 0);
-        writer.ExpectFull();
+        writer.Finish();
         return bytes;
     }
 

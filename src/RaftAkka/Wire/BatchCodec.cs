@@ -25,12 +25,10 @@ internal static class BatchCodec
     private const int LaterStatus = 4;
 
     public static byte[] Encode(SendCommands message) =>
-        BatchHead.OfCommands(message.Batch, message.TraceParent, message.IsUrgent)
-            .Encode(Manifests.SendCommands, message.Payload);
+        BatchHead.Of(message).Encode(Manifests.SendCommands, message.Payload);
 
     public static byte[] Encode(SendQueries message) =>
-        BatchHead.OfQueries(message.Batch, message.Consistency, message.IsLongPoll)
-            .Encode(Manifests.SendQueries, message.Payload);
+        BatchHead.Of(message).Encode(Manifests.SendQueries, message.Payload);
 
     // The payload is not checked here. The client's session checks it, and can report mistakes.
     public static SendCommands DecodeCommands(ReadOnlyMemory<byte> bytes)
@@ -51,11 +49,22 @@ internal static class BatchCodec
 
     public static byte[] Encode(BatchResults message)
     {
+        var bytes = Allocate(Manifests.BatchResults, SizeOf(message));
+        var writer = new ProtoWriter(bytes);
+        Write(ref writer, message);
+        writer.Finish();
+        return bytes;
+    }
+
+    public static long SizeOf(BatchResults message)
+    {
         long size = NumberFieldBytes(message.Batch);
         foreach (var result in message.Results) size += NestedFieldBytes(Bytes(result));
+        return size;
+    }
 
-        var bytes = Allocate(Manifests.BatchResults, size);
-        var writer = new ProtoWriter(bytes);
+    public static void Write(ref ProtoWriter writer, BatchResults message)
+    {
         writer.NumberField(Batch, message.Batch);
         foreach (var result in message.Results)
         {
@@ -66,9 +75,6 @@ internal static class BatchCodec
             writer.BytesField(Result, result.Result.Span);
             writer.NumberField(LaterStatus, later);
         }
-
-        writer.ExpectFull();
-        return bytes;
     }
 
     public static BatchResults DecodeResults(ReadOnlyMemory<byte> bytes)

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Messages.Clients;
 using static RaftAkka.Wire.ProtoWriter;
 
 namespace RaftAkka.Wire;
@@ -28,6 +29,22 @@ internal readonly record struct BatchHead(long Batch, long Consistency, string T
 
     public static BatchHead OfQueries(long batch, ReadConsistency consistency, bool isLongPoll = false) =>
         new(batch, (long)consistency, TraceParent: "", isLongPoll);
+
+    public static BatchHead Of(SendCommands message) =>
+        OfCommands(message.Batch, message.TraceParent, message.IsUrgent);
+
+    public static BatchHead Of(SendQueries message) =>
+        OfQueries(message.Batch, message.Consistency, message.IsLongPoll);
+
+    /// <summary>The size of the message with this head and a payload.</summary>
+    public long SizeWith(int payloadBytes) => (long)BytesBefore(payloadBytes) + payloadBytes;
+
+    /// <summary>Writes the message with this head and a payload.</summary>
+    public void Write(ref ProtoWriter writer, ReadOnlySpan<byte> payload)
+    {
+        WriteFields(ref writer, payload.Length);
+        writer.Raw(payload);
+    }
 
     /// <summary>Allocates a message that starts with this head.</summary>
     /// <returns>The message's payload. It is not zeroed, so the caller must fill it completely.</returns>
@@ -72,11 +89,16 @@ internal readonly record struct BatchHead(long Batch, long Consistency, string T
     private void Write(Span<byte> head, int payloadBytes)
     {
         var writer = new ProtoWriter(head);
+        WriteFields(ref writer, payloadBytes);
+        writer.Finish();
+    }
+
+    private void WriteFields(ref ProtoWriter writer, int payloadBytes)
+    {
         writer.NumberField(BatchField, Batch);
         writer.NumberField(ConsistencyField, Consistency);
         writer.TextField(TraceParentField, TraceParent);
         writer.NumberField(FlagField, Flag ? 1 : 0);
         if (payloadBytes > 0) writer.StartBytes(PayloadField, payloadBytes);
-        writer.ExpectFull();
     }
 }

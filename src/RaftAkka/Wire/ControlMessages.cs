@@ -16,7 +16,7 @@ internal static class ControlMessages
         return size <= WireLimits.ControlBytesMax ? proto.ToByteArray() : throw TooLong(manifest, size);
     }
 
-    public static object Read(string manifest, byte[] bytes)
+    public static object Read(string manifest, ReadOnlyMemory<byte> bytes)
     {
         if (bytes.Length > WireLimits.ControlBytesMax) throw TooLong(manifest, bytes.Length);
         try
@@ -83,7 +83,7 @@ internal static class ControlMessages
         _ => throw new InvalidOperationException($"{message.GetType()} has a manifest but no format"),
     };
 
-    private static object FromProto(string manifest, byte[] bytes)
+    private static object FromProto(string manifest, ReadOnlyMemory<byte> bytes)
     {
         return manifest switch
         {
@@ -141,7 +141,7 @@ internal static class ControlMessages
 
         // Discards fields from later releases, which would only cost memory.
         T Decode<TProto, T>(MessageParser<TProto> parser, Func<string, TProto, T> convert) where TProto : IMessage<TProto> =>
-            convert(manifest, parser.WithDiscardUnknownFields(true).ParseFrom(bytes));
+            convert(manifest, parser.WithDiscardUnknownFields(true).ParseFrom(bytes.Span));
     }
 
     private static WireFormatException TooLong(string manifest, int size) =>

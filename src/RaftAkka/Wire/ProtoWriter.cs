@@ -1,15 +1,24 @@
+using System.Buffers;
 using System.Numerics;
 using System.Text;
 
 namespace RaftAkka.Wire;
 
 /// <summary>
-/// Writes the protobuf fields of a large message into a buffer of a calculated size. Like the generated code,
-/// it omits fields with their default value, and writes them in the order of their numbers.
+/// Writes the protobuf fields of a large message into a buffer of a calculated size, or into a series of
+/// buffers. Like the generated code, it omits fields with their default value, and writes them in the order of
+/// their numbers.
 /// </summary>
 internal ref struct ProtoWriter(Span<byte> destination)
 {
+    private const int VarintBytesMax = 10;
+
+    private readonly IBufferWriter<byte>? _buffers;
     private Span<byte> _rest = destination;
+    private int _bufferLength;
+
+    public ProtoWriter(IBufferWriter<byte> buffers)
+        : this(Span<byte>.Empty) => _buffers = buffers;
 
     /// <summary>Allocates the buffer of a message, in its exact size as Akka requires.</summary>
     /// <exception cref="WireFormatException">The message is too large for a frame.</exception>
@@ -40,16 +49,17 @@ internal ref struct ProtoWriter(Span<byte> destination)
     public void TextField(int field, string text)
     {
         if (text.Length == 0) return;
-        StartBytes(field, Encoding.UTF8.GetByteCount(text));
-        _rest = _rest[Encoding.UTF8.GetBytes(text, _rest)..];
+        var length = Encoding.UTF8.GetByteCount(text);
+        StartBytes(field, length);
+        if (length > _rest.Length) Raw(Encoding.UTF8.GetBytes(text));
+        else _rest = _rest[Encoding.UTF8.GetBytes(text, _rest)..];
     }
 
     public void BytesField(int field, ReadOnlySpan<byte> bytes)
     {
         if (bytes.IsEmpty) return;
         StartBytes(field, bytes.Length);
-        bytes.CopyTo(_rest);
-        _rest = _rest[bytes.Length..];
+        Raw(bytes);
     }
 
     /// <summary>Starts a field with bytes or a nested message, whose content the caller writes next.</summary>
@@ -59,32 +69,53 @@ internal ref struct ProtoWriter(Span<byte> destination)
         Varint((uint)length);
     }
 
-    /// <summary>The next <paramref name="length"/> bytes, for the caller to fill.</summary>
-    public Span<byte> Take(int length)
+    /// <summary>Writes bytes that are already encoded.</summary>
+    public void Raw(scoped ReadOnlySpan<byte> bytes)
     {
-        var taken = _rest[..length];
-        _rest = _rest[length..];
-        return taken;
+        while (bytes.Length > _rest.Length)
+        {
+            if (_buffers is null) throw WrongSize();
+
+            bytes[.._rest.Length].CopyTo(_rest);
+            bytes = bytes[_rest.Length..];
+            _buffers.Advance(_bufferLength);
+            _rest = _buffers.GetSpan();
+            _bufferLength = _rest.Length;
+        }
+
+        bytes.CopyTo(_rest);
+        _rest = _rest[bytes.Length..];
     }
 
-    /// <summary>Call at the end of the message. The buffer is not zeroed, so it must be filled completely.</summary>
-    public readonly void ExpectFull()
+    /// <summary>Call once, at the end. A single buffer is not zeroed, so it must be filled completely.</summary>
+    public readonly void Finish()
     {
-        if (!_rest.IsEmpty) throw new InvalidOperationException("a message's size was computed wrongly");
+        if (_buffers is not null) _buffers.Advance(_bufferLength - _rest.Length);
+        else if (!_rest.IsEmpty) throw WrongSize();
+    }
+
+    private static InvalidOperationException WrongSize() => new("a message's size was computed wrongly");
+
+    private static int WriteVarint(Span<byte> to, ulong value)
+    {
+        var at = 0;
+        for (; value >= 0x80; value >>= 7) to[at++] = (byte)(value | 0x80);
+        to[at++] = (byte)value;
+        return at;
     }
 
     // The messages only have field numbers up to 15, whose tags take one byte.
-    private void Tag(int field, int wireType)
-    {
-        _rest[0] = (byte)(field << 3 | wireType);
-        _rest = _rest[1..];
-    }
+    private void Tag(int field, int wireType) => Varint((uint)(field << 3 | wireType));
 
     private void Varint(ulong value)
     {
-        var at = 0;
-        for (; value >= 0x80; value >>= 7) _rest[at++] = (byte)(value | 0x80);
-        _rest[at++] = (byte)value;
-        _rest = _rest[at..];
+        if (_rest.Length >= VarintBytesMax) _rest = _rest[WriteVarint(_rest, value)..];
+        else VarintNearEnd(value);
+    }
+
+    private void VarintNearEnd(ulong value)
+    {
+        Span<byte> bytes = stackalloc byte[VarintBytesMax];
+        Raw(bytes[..WriteVarint(bytes, value)]);
     }
 }

@@ -13,7 +13,6 @@ namespace RaftAkka.Wire;
 internal sealed class RaftSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     private readonly HeaderCache _headers = new();
-    private readonly AppendCache _appends = new();
 
     /// <summary>
     /// This serializer's id in Akka's envelope. It is part of the wire format and must never change.
@@ -23,16 +22,22 @@ internal sealed class RaftSerializer(ExtendedActorSystem system) : SerializerWit
     public override string Manifest(object o) => Manifests.Of(o)
         ?? throw new WireFormatException("", $"{o.GetType()} is not a message for other systems");
 
-    public override byte[] ToBinary(object obj) => obj switch
+    // Akka creates its serializers before its extensions. Tools and tests use this class without an actor system.
+    private Splicing? Splicing => field ??= system is null ? null : Splicing.Of(system);
+
+    /// <summary>Encodes a message. Akka.Remote may get a placeholder instead: see <see cref="Wire.Splicing"/>.</summary>
+    public override byte[] ToBinary(object obj)
     {
-        AppendEntries message => _appends.Encode(message),
-        AppendAccepted message => AppendCodec.Encode(message),
-        InstallSnapshot message => SnapshotCodec.Encode(message),
-        SendCommands message => BatchCodec.Encode(message),
-        SendQueries message => BatchCodec.Encode(message),
-        BatchResults message => Encode(message),
-        _ => ControlMessages.Write(Manifest(obj), obj),
-    };
+        try
+        {
+            return Splicing?.Outgoing.TryDefer(obj) ?? Encode(obj);
+        }
+        finally
+        {
+            // An answer stops counting even if there is no memory to serialize it: Akka.Remote does not retry.
+            if (obj is BatchResults { Results: CountedResults counted }) counted.Release();
+        }
+    }
 
     /// <summary>
     /// Deserializes a message, which may refer to <paramref name="bytes"/>. The caller must not change them
@@ -41,6 +46,28 @@ internal sealed class RaftSerializer(ExtendedActorSystem system) : SerializerWit
     public override object FromBinary(byte[] bytes, string manifest)
     {
         if (!Manifests.IsKnown(manifest)) throw UnknownManifest(manifest);
+        if (!Splicing.IsPlaceholder(bytes)) return Decode(bytes, manifest);
+        if (Splicing is { } splicing && splicing.Incoming.TryTake(bytes, out var parked))
+            return Decode(parked, manifest);
+
+        throw new WireFormatException(
+            manifest,
+            "it starts with a zero byte, or has waited in Akka.Remote's queues for so long that its bytes were discarded");
+    }
+
+    private byte[] Encode(object obj) => obj switch
+    {
+        AppendEntries message => AppendCodec.Encode(message),
+        AppendAccepted message => AppendCodec.Encode(message),
+        InstallSnapshot message => SnapshotCodec.Encode(message),
+        SendCommands message => BatchCodec.Encode(message),
+        SendQueries message => BatchCodec.Encode(message),
+        BatchResults message => BatchCodec.Encode(message),
+        _ => ControlMessages.Write(Manifest(obj), obj),
+    };
+
+    private object Decode(ReadOnlyMemory<byte> bytes, string manifest)
+    {
         if (bytes.Length > WireLimits.MessageBytesMax)
             throw new WireFormatException(
                 manifest, $"it has {bytes.Length} bytes; the maximum is {WireLimits.MessageBytesMax}");
@@ -54,19 +81,6 @@ internal sealed class RaftSerializer(ExtendedActorSystem system) : SerializerWit
             case Manifests.SendCommands: return BatchCodec.DecodeCommands(bytes);
             case Manifests.SendQueries: return BatchCodec.DecodeQueries(bytes);
             default: return ControlMessages.Read(manifest, bytes);
-        }
-    }
-
-    // The answer stops counting even if there is no memory to serialize it: Akka.Remote does not retry.
-    private static byte[] Encode(BatchResults message)
-    {
-        try
-        {
-            return BatchCodec.Encode(message);
-        }
-        finally
-        {
-            (message.Results as CountedResults)?.Release();
         }
     }
 

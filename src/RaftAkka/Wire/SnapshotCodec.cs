@@ -20,15 +20,22 @@ internal static class SnapshotCodec
 
     public static byte[] Encode(InstallSnapshot message)
     {
-        var headerBytes = Headers.Bytes(message.Header);
-        var bytes = Allocate(Manifests.InstallSnapshot,
-            NestedFieldBytes(headerBytes)
-            + NumberFieldBytes(message.Last.Term.Value) + NumberFieldBytes(message.Last.Index.Value)
-            + NumberFieldBytes(message.Bytes) + NumberFieldBytes(message.Checksum) + NumberFieldBytes(message.Offset)
-            + BytesFieldBytes(message.Chunk.Length));
-
+        var bytes = Allocate(Manifests.InstallSnapshot, SizeOf(message));
         var writer = new ProtoWriter(bytes);
-        writer.StartBytes(Header, headerBytes);
+        Write(ref writer, message);
+        writer.Finish();
+        return bytes;
+    }
+
+    public static long SizeOf(InstallSnapshot message) =>
+        NestedFieldBytes(Headers.Bytes(message.Header))
+        + NumberFieldBytes(message.Last.Term.Value) + NumberFieldBytes(message.Last.Index.Value)
+        + NumberFieldBytes(message.Bytes) + NumberFieldBytes(message.Checksum) + NumberFieldBytes(message.Offset)
+        + BytesFieldBytes(message.Chunk.Length);
+
+    public static void Write(ref ProtoWriter writer, InstallSnapshot message)
+    {
+        writer.StartBytes(Header, Headers.Bytes(message.Header));
         Headers.Write(ref writer, message.Header);
         writer.NumberField(LastTerm, message.Last.Term.Value);
         writer.NumberField(LastIndex, message.Last.Index.Value);
@@ -36,8 +43,6 @@ internal static class SnapshotCodec
         writer.NumberField(Checksum, message.Checksum);
         writer.NumberField(Offset, message.Offset);
         writer.BytesField(Chunk, message.Chunk.Span);
-        writer.ExpectFull();
-        return bytes;
     }
 
     public static InstallSnapshot Decode(ReadOnlyMemory<byte> bytes, HeaderCache headers)

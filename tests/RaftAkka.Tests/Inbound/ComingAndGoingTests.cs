@@ -3,15 +3,9 @@ using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Configuration;
 using RaftAkka.Testing.Network;
+using RaftAkka.Tests.Support;
 
 namespace RaftAkka.Tests.Inbound;
-
-/// <summary>Tests that measure this process, and so run while no other does.</summary>
-[CollectionDefinition(Name, DisableParallelization = true)]
-public sealed class Alone
-{
-    public const string Name = "alone";
-}
 
 /// <summary>Closed connections leak almost no memory, in this transport or in Akka.</summary>
 [Collection(Alone.Name)]

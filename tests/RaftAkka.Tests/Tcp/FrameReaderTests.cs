@@ -77,6 +77,19 @@ public sealed class FrameReaderTests
         Assert.True(kept.Span.Overlaps(lastByte));
     }
 
+    [Theory]
+    [InlineData(300_000, 300_000 + sizeof(int))]
+    [InlineData(FrameBytesMax, 300_000)]
+    public void After_a_large_frame_the_next_gets_as_much_memory_at_once(int length, int held)
+    {
+        var reader = new FrameReader(FrameBytesMax, littleEndian: true);
+        TakeInPieces(reader, Frame(new byte[300_000], littleEndian: true), pieceBytesMax: 50_000);
+
+        Take(reader, Frame(new byte[length], littleEndian: true)[..FrameReader.BusyBytes]);
+
+        Assert.Equal(held, reader.Held);
+    }
+
     [Fact]
     public void The_buffer_of_an_idle_connection_is_small()
     {

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using RaftAkka.Platform;
 using RaftAkka.Tcp;
 
 namespace RaftAkka.Tests.Tcp;
@@ -17,7 +18,7 @@ public sealed class SendQueueTests
         {
             var payload = new byte[size];
             chance.NextBytes(payload);
-            queue.Add(payload, littleEndian);
+            queue.Add(new(payload), littleEndian);
             var length = new byte[sizeof(int)];
             if (littleEndian) BinaryPrimitives.WriteInt32LittleEndian(length, size);
             else BinaryPrimitives.WriteInt32BigEndian(length, size);
@@ -42,7 +43,7 @@ public sealed class SendQueueTests
     public void A_small_frame_uses_a_small_chunk()
     {
         var queue = new SendQueue();
-        queue.Add(new byte[100], littleEndian: true);
+        queue.Add(new(new byte[100]), littleEndian: true);
 
         Assert.True(queue.TryTake(out var chunk));
 
@@ -50,10 +51,23 @@ public sealed class SendQueueTests
     }
 
     [Fact]
+    public void In_tests_a_returned_chunk_is_poisoned()
+    {
+        var queue = new SendQueue();
+        queue.Add(new(new byte[100]), littleEndian: true);
+        queue.TryTake(out var chunk);
+
+        SendQueue.Return(chunk);
+
+        // The pool keeps the last returned array for this thread.
+        Assert.False(chunk.Bytes.AsSpan().ContainsAnyExcept(BufferPool.Poison));
+    }
+
+    [Fact]
     public void Dropped_frames_are_not_sent()
     {
         var queue = new SendQueue();
-        queue.Add(new byte[300_000], littleEndian: true);
+        queue.Add(new(new byte[300_000]), littleEndian: true);
 
         queue.Clear();
 
