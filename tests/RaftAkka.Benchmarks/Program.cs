@@ -49,6 +49,9 @@ switch (args)
     case ["scale", ..]:
         return await ScaleRun.ShowAsync(arguments);
 
+    case ["large", ..]:
+        return await LargeValuesRun.ShowAsync(arguments);
+
     case ["growth", ..]:
         return await GrowthRun.ShowAsync(arguments);
 

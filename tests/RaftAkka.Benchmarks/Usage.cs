@@ -20,6 +20,9 @@ internal static class Usage
           scale [--seconds N] [--plot FILE] [--only servers,values,clients]
                                          writes by the number of servers, the size of values and the number of client
                                          systems; tables, and a plot (10 s for each point, scale.svg)
+          large [SECONDS] [--bytes N,N] [--builds FILE,FILE]
+                                         writes of large values, in turn with three bare writers that sync to the same disk
+                                         (5 s each; 4096, 65536 and 1048576 bytes)
           embedding [SECONDS]            one call to a server in the same process: a shared system, AddRaft, and a typed state machine
                                          (4 s each, after a warm-up of the same length)
           actors [ROUNDS]                writes through a client actor, relative to tasks (9 rounds of 2 s for each load)
