@@ -36,8 +36,8 @@ internal sealed class FrameSplicer(Splicing splicing)
     /// <param name="outgoing">What to send.</param>
     /// <returns>
     /// False if the frame must be refused, because the placeholder is not where it belongs. That happens if
-    /// an application wraps a Raft message in its own. Akka then serializes the message again, and gets all
-    /// of it.
+    /// an application sends a Raft message to a selection, or wraps it in its own. Akka then serializes the
+    /// message again, and gets all of it.
     /// </returns>
     public bool TryComplete(ReadOnlySpan<byte> frame, out OutgoingFrame outgoing)
     {
@@ -53,7 +53,7 @@ internal sealed class FrameSplicer(Splicing splicing)
             return true;
         }
 
-        splicing.Outgoing.Stop();
+        splicing.Outgoing.StopForCurrentWriter();
         return false;
     }
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Actor.Internal;
 using RaftAkka.Protocol.Messages.Clients;
@@ -20,26 +21,33 @@ internal sealed class DeferredMessages
 
     private static long _lastNumber;
 
+    private readonly ConditionalWeakTable<ActorCell, object?> _stoppedWriters = [];
     private volatile bool _isOn;
-    private volatile bool _hasStopped;
 
     /// <summary>Whether large messages get placeholders.</summary>
-    public bool IsOn => _isOn && !_hasStopped;
+    public bool IsOn => _isOn;
 
     /// <summary>
     /// Call only if every transport of the actor system calls <see cref="Take"/> for each frame.
     /// </summary>
     public void Start() => _isOn = true;
 
-    /// <summary>From now on, the serializer encodes all messages itself.</summary>
-    public void Stop() => _hasStopped = true;
+    /// <summary>
+    /// From now on, the current endpoint writer gets whole messages. It ends with its connection. Trying
+    /// again sooner would cost a pause of the writer for each refused frame.
+    /// </summary>
+    public void StopForCurrentWriter()
+    {
+        if (InternalCurrentActorCellKeeper.Current is { } writer) _stoppedWriters.TryAdd(writer, null);
+    }
 
     /// <returns>The message's placeholder; null if the serializer has to encode the message.</returns>
     public byte[]? TryDefer(object message)
     {
         var size = IsOn ? DeferredMessage.SizeOf(message) : 0;
         if (size is < Splicing.MessageBytesMin or > WireLimits.MessageBytesMax
-            || InternalCurrentActorCellKeeper.Current is not { Props.Type.FullName: WriterType } writer)
+            || InternalCurrentActorCellKeeper.Current is not { Props.Type.FullName: WriterType } writer
+            || _stoppedWriters.TryGetValue(writer, out _))
             return null;
 
         var placeholder = new byte[1 + sizeof(long)];

@@ -45,10 +45,13 @@ internal sealed class RaftSerializer(ExtendedActorSystem system) : SerializerWit
     /// </summary>
     public override object FromBinary(byte[] bytes, string manifest)
     {
+        // First, so that a message with an unknown manifest does not stay parked.
+        ReadOnlyMemory<byte> parked = default;
+        var wasParked = Splicing.IsPlaceholder(bytes)
+            && Splicing?.Incoming.TryTake(bytes, out parked) == true;
         if (!Manifests.IsKnown(manifest)) throw UnknownManifest(manifest);
+        if (wasParked) return Decode(parked, manifest);
         if (!Splicing.IsPlaceholder(bytes)) return Decode(bytes, manifest);
-        if (Splicing is { } splicing && splicing.Incoming.TryTake(bytes, out var parked))
-            return Decode(parked, manifest);
 
         throw new WireFormatException(
             manifest,

@@ -49,13 +49,8 @@ public sealed class FrameSplicerTests
     }
 
     [Fact]
-    public void A_frame_with_a_placeholder_of_no_message_is_refused()
-    {
-        _splicing.Outgoing.Start();
-
+    public void A_frame_with_a_placeholder_of_no_message_is_refused() =>
         Assert.False(Splicer.TryComplete(Frame(Placeholder), out _));
-        Assert.False(_splicing.Outgoing.IsOn);
-    }
 
     [Fact]
     public void A_parked_message_is_taken_once()

@@ -21,6 +21,9 @@ public sealed class SplicingTests()
     private const string SerializesAll =
         "akka.actor { serialize-messages = on, serialization-settings.allow-unregistered-types = true }";
 
+    private const string SmallFrames =
+        "akka { loglevel = ERROR, remote.dot-netty.tcp.maximum-frame-size = 64000b }";
+
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(60);
     private static readonly SendCommands Large = new(1, Bytes(100_000));
 
@@ -70,7 +73,33 @@ public sealed class SplicingTests()
         Same.Message(Large, arrived.ExpectMsg<Status.Success>(WaitMax).Status);
         arrived.ExpectMsg<KeepAlive>(WaitMax);
         Same.Message(Large, arrived.ExpectMsg<SendCommands>(WaitMax));
-        Assert.False(Splicing.Of(ann).Outgoing.IsOn);   // So the sender did try a placeholder first.
+    }
+
+    [Fact]
+    public void A_message_in_a_selection_ends_splicing_for_its_connection_only()
+    {
+        var ann = Start(SmallFrames);
+        var (toBea, atBea) = Connect(ann, Start(Ours));
+        var selected = new SendQueries(2, Bytes(2_000));
+        ann.ActorSelection(toBea.Path).Tell(selected);
+        Same.Message(selected, atBea.ExpectMsg<SendQueries>(WaitMax));
+        ann.EventStream.Subscribe(TestActor, typeof(Error));
+
+        Connect(ann, Start(Ours)).To.Tell(Large);
+
+        ExpectDropByTransport();
+    }
+
+    [Fact]
+    public void A_message_of_a_later_release_does_not_stay_parked()
+    {
+        var bea = Start(Ours);
+        var (parked, placeholder) = (Splicing.Of(bea).Incoming, new byte[ParkedMessages.PlaceholderBytes]);
+        Assert.True(parked.TryPark(Bytes(2_000), memory: 2_000, placeholder));
+
+        Assert.Throws<WireFormatException>(() => new RaftSerializer(bea).FromBinary(placeholder, "later"));
+
+        Assert.Equal(0, parked.Bytes);
     }
 
     [Fact]
@@ -86,15 +115,14 @@ public sealed class SplicingTests()
     [Fact]
     public void The_sender_drops_a_message_beyond_its_frame_size()
     {
-        var ann = Start("akka { loglevel = ERROR, remote.dot-netty.tcp.maximum-frame-size = 64000b }");
+        var ann = Start(SmallFrames);
         var (to, arrived) = Connect(ann, Start(Ours));
         ann.EventStream.Subscribe(TestActor, typeof(Error));
 
         to.Tell(Large);
         to.Tell(new KeepAlive());
 
-        var logged = ExpectMsg<Error>(WaitMax).ToString();
-        Assert.Contains("maximum-frame-size is 64000", logged, StringComparison.Ordinal);
+        ExpectDropByTransport();
         arrived.ExpectMsg<KeepAlive>(WaitMax);
     }
 
@@ -115,6 +143,10 @@ public sealed class SplicingTests()
         new Random(count).NextBytes(bytes);
         return bytes;
     }
+
+    // Without a placeholder, Akka drops the message itself, and logs another text.
+    private void ExpectDropByTransport() => Assert.Contains(
+        "maximum-frame-size is 64000", ExpectMsg<Error>(WaitMax).ToString(), StringComparison.Ordinal);
 
     private (IActorRef To, TestProbe Arrived) Connect(ExtendedActorSystem from, ExtendedActorSystem to)
     {
