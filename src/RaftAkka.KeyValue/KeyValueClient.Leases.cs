@@ -76,7 +76,7 @@ public sealed partial class KeyValueClient
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <returns>Whether the lease existed, and the store's revision afterwards.</returns>
     public Task<DeleteResult> RevokeLeaseAsync(LeaseId lease, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        DeleteAsync(ExecuteAsync(new RevokeLease(lease), timeout, cancellationToken));
+        DecodingCalls.DecodeAsync(default, ExecuteAsync(new RevokeLease(lease), timeout, cancellationToken), DecodeDelete);
 
     /// <summary>Reads a lease with one page of its keys: up to 10,000 keys and 512 KiB.</summary>
     /// <param name="lease">The lease.</param>

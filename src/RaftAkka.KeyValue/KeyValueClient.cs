@@ -63,8 +63,9 @@ public sealed partial class KeyValueClient : IKeyValueClient
     {
         Check.Key(key);
         Check.Value(value);
-        var command = Request.Put(key.Span, value.Span);
-        return PutAsync(_raft.ExecuteAsync(command, timeout, cancellationToken));
+        var command = RequestBuffer.For(_raft, Request.BytesOfPut(key.Span, value.Span));
+        Request.Put(key.Span, value.Span, command.Bytes.Span);
+        return _raft.ExecuteAsync(command, DecodePut, timeout, cancellationToken);
     }
 
     /// <summary>Reads a key.</summary>
@@ -73,8 +74,7 @@ public sealed partial class KeyValueClient : IKeyValueClient
         ReadOnlyMemory<byte> key, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         Check.Key(key);
-        var query = Request.Get(key.Span);
-        return GetAsync(query, _raft.QueryAsync(query, _reads, timeout, cancellationToken));
+        return _raft.QueryAsync(Request.Get(key.Span), _reads, DecodeGet, timeout, cancellationToken);
     }
 
     /// <summary>Deletes a key if it exists.</summary>
@@ -82,8 +82,8 @@ public sealed partial class KeyValueClient : IKeyValueClient
         ReadOnlyMemory<byte> key, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         Check.Key(key);
-        var command = Request.Delete(key.Span);
-        return DeleteAsync(_raft.ExecuteAsync(command, timeout, cancellationToken));
+        var command = new RequestBuffer(Request.Delete(key.Span));
+        return _raft.ExecuteAsync(command, DecodeDelete, timeout, cancellationToken);
     }
 
     /// <summary>Sets a key's value if it has the expected value.</summary>
@@ -148,30 +148,17 @@ public sealed partial class KeyValueClient : IKeyValueClient
         return ReplyReader.List(Done(reply, "a list")) ?? throw NoAnswerTo("a list");
     }
 
-    // Separate from the methods above, because an async method keeps its parameters until it ends: two
-    // hundred bytes per unfinished call.
+    private static KeyVersion DecodePut(ReadOnlyMemory<byte> command, ReadOnlyMemory<byte> reply) =>
+        ReplyReader.Put(Done(reply, "a put")) ?? throw NoAnswerTo("a put");
 
-    private static async Task<KeyVersion> PutAsync(Task<ReadOnlyMemory<byte>> call)
-    {
-        var reply = await call.ConfigureAwait(false);
-        return ReplyReader.Put(Done(reply, "a put")) ?? throw NoAnswerTo("a put");
-    }
-
-    private static async Task<KeyValueEntry?> GetAsync(byte[] query, Task<ReadOnlyMemory<byte>> call)
-    {
-        var reply = await call.ConfigureAwait(false);
-
-        // The entry uses the query's copy of the key, because the caller may have changed the original.
-        return ReplyReader.TryGet(Request.KeyOfGet(query), Done(reply, "a get"), out var entry)
+    // The entry uses the query's copy of the key, because the caller may have changed the original.
+    private static KeyValueEntry? DecodeGet(ReadOnlyMemory<byte> query, ReadOnlyMemory<byte> reply) =>
+        ReplyReader.TryGet(Request.KeyOfGet(query), Done(reply, "a get"), out var entry)
             ? entry
             : throw NoAnswerTo("a get");
-    }
 
-    private static async Task<DeleteResult> DeleteAsync(Task<ReadOnlyMemory<byte>> call)
-    {
-        var reply = await call.ConfigureAwait(false);
-        return ReplyReader.Delete(Done(reply, "a delete")) ?? throw NoAnswerTo("a delete");
-    }
+    private static DeleteResult DecodeDelete(ReadOnlyMemory<byte> command, ReadOnlyMemory<byte> reply) =>
+        ReplyReader.Delete(Done(reply, "a delete")) ?? throw NoAnswerTo("a delete");
 
     private async Task<CompareAndSwapResult> SwapAsync(
         byte[] command, TimeSpan? timeout, CancellationToken cancellationToken)

@@ -33,6 +33,7 @@ public sealed partial class FolderTests
             Typed.Json          : Typed.Shapes
             Typed.Shapes        :
             Client              : Client.Connections Inbound Hosts Tls Operations Snapshots Log Settings Dispatch Telemetry Wire
+                                  Platform
             Tcp                 : Hosts Tls Inbound Access Dispatch Telemetry Wire Settings Platform
             Server              : Server.Roles Server.StateMachine Server.Membership Server.State Server.Messages Machine
                                   Snapshots Peers Log Digests Settings Dispatch Telemetry

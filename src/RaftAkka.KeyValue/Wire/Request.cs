@@ -109,10 +109,21 @@ internal readonly ref struct Request
 
     public static byte[] Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
-        var writer = Begin(RequestKind.Put, KeyBytes(key) + ValueBytes(value));
+        var command = GC.AllocateUninitializedArray<byte>(BytesOfPut(key, value));
+        Put(key, value, command);
+        return command;
+    }
+
+    public static int BytesOfPut(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
+        HeaderBytes + KeyBytes(key) + ValueBytes(value);
+
+    /// <summary>Encodes a put into a buffer of <see cref="BytesOfPut"/>.</summary>
+    public static void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, Span<byte> command)
+    {
+        var writer = new ByteWriter(command);
+        writer.Encoded([FormatVersion, (byte)RequestKind.Put]);
         writer.Key(key);
         writer.Value(value);
-        return writer.Done();
     }
 
     public static byte[] Delete(ReadOnlySpan<byte> key)
@@ -161,7 +172,8 @@ internal readonly ref struct Request
     }
 
     /// <summary>The key in the output of <see cref="Get"/>.</summary>
-    public static ReadOnlyMemory<byte> KeyOfGet(byte[] query) => query.AsMemory(HeaderBytes + sizeof(ushort));
+    public static ReadOnlyMemory<byte> KeyOfGet(ReadOnlyMemory<byte> query) =>
+        query[(HeaderBytes + sizeof(ushort))..];
 
     public static byte[] List(ReadOnlySpan<byte> prefix, ReadOnlySpan<byte> from, int limit)
     {

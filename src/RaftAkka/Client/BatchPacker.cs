@@ -33,6 +33,10 @@ internal sealed class BatchPacker(OpenCalls calls)
         var session = batch.Session;
         var callsMax = CallsMax(to, batch.Kind);
         var bytes = CommandBatch.HeaderBytes;
+        if (waiting.TryPeek(out var first))   // A list that grows allocates its size up to four times.
+            batch.Calls.Capacity = Math.Min(
+                Math.Min(waiting.Count, callsMax),
+                1 + (to.BatchBytes / (CommandBatch.CommandHeaderBytes + first.Body.Length)));
         while (HasNumber(batch) && batch.Calls.Count < callsMax && waiting.TryPeek(out var call))
         {
             var callBytes = CommandBatch.CommandHeaderBytes + call.Body.Length;

@@ -11,10 +11,13 @@ internal sealed class CallTelemetry(RaftClientSettings settings, ITimeProvider c
     private readonly KeyValuePair<string, object?>[] _tags =
         [new(TelemetryNames.Cluster, settings.Cluster.Value), new(TelemetryNames.Group, settings.Group.Value)];
 
+    /// <summary>Whether anything listens to metrics or traces.</summary>
+    public static bool IsEnabled => Instruments.CallDuration.Enabled || Traces.IsListening;
+
     /// <summary>Call before a call is submitted.</summary>
     public void Observe(ClientCall call)
     {
-        if (Instruments.CallDuration.Enabled || Traces.IsListening) Begin(call);
+        if (IsEnabled) Begin(call);
     }
 
     // A separate method, because C# allocates a closure at the start of its method, before any check.

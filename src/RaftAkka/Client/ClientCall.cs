@@ -10,17 +10,16 @@ namespace RaftAkka.Client;
 /// </summary>
 public sealed class ClientCall : IFacadeRequest
 {
-    private const int NotSent = 0, Sent = 1, Canceled = 2;
+    private const byte NotSent = 0, Sent = 1, Canceled = 2;
 
-    private readonly TaskCompletionSource<ReadOnlyMemory<byte>> _outcome;
+    // Every call allocates this object, so its fields are small.
+    private readonly ICallOutcome _outcome;
     private readonly bool _completesInBatch;
-
-    private CancellationToken _token;
-    private Action<ClientCall>? _withdraw;
-    private CancellationTokenRegistration _registration;
-    private int _stage;
+    private readonly byte _kind;
+    private Cancellation? _cancellation;
+    private byte _stage;
     private bool _wasSent;   // Set before the call is withdrawn.
-    private int _hasEnded;
+    private bool _hasEnded;
 
     /// <summary>Creates a call without an outcome.</summary>
     public ClientCall(ClientCallKind kind, ReadOnlyMemory<byte> body, TimeSpan timeout)
@@ -35,16 +34,19 @@ public sealed class ClientCall : IFacadeRequest
     /// Whether its task completes on a thread of the pool, together with others; otherwise it completes at once, and its
     /// continuation takes a work item of its own.
     /// </param>
-    internal ClientCall(ClientCallKind kind, ReadOnlyMemory<byte> body, TimeSpan timeout, bool completesInBatch)
+    /// <param name="outcome">The caller's task, if that is not <see cref="Outcome"/>.</param>
+    internal ClientCall(
+        ClientCallKind kind, ReadOnlyMemory<byte> body, TimeSpan timeout, bool completesInBatch,
+        ICallOutcome? outcome = null)
     {
-        (Kind, Body, Timeout, _completesInBatch) = (kind, body, timeout, completesInBatch);
-        _outcome = new(completesInBatch
+        (_kind, Body, Timeout, _completesInBatch) = ((byte)kind, body, timeout, completesInBatch);
+        _outcome = outcome ?? new BytesOutcome(completesInBatch
             ? TaskCreationOptions.None
             : TaskCreationOptions.RunContinuationsAsynchronously);
     }
 
     /// <summary>Whether the call is a command or a query.</summary>
-    public ClientCallKind Kind { get; }
+    public ClientCallKind Kind => (ClientCallKind)_kind;
 
     /// <summary>What a query's answer promises. Default linearizable; without meaning for commands.</summary>
     public ReadConsistency Consistency { get; init; }
@@ -61,10 +63,10 @@ public sealed class ClientCall : IFacadeRequest
     /// <summary>
     /// The outcome: the result, or one of the exceptions that <see cref="RaftClient"/> names.
     /// </summary>
-    public Task<ReadOnlyMemory<byte>> Outcome => _outcome.Task;
+    public Task<ReadOnlyMemory<byte>> Outcome => ((BytesOutcome)_outcome).Task;
 
     /// <summary>Whether the outcome is decided, though the task may complete a moment later.</summary>
-    internal bool HasEnded => Volatile.Read(ref _hasEnded) != 0;
+    internal bool HasEnded => Volatile.Read(ref _hasEnded);
 
     /// <summary>The call's name in error messages: query or command.</summary>
     internal string Noun => Kind == ClientCallKind.Query ? "query" : "command";
@@ -74,6 +76,9 @@ public sealed class ClientCall : IFacadeRequest
 
     /// <summary>Whether the command has room of its own: <see cref="IUrgentClient"/>.</summary>
     internal bool IsUrgent { get; init; }
+
+    /// <summary>Whether the body is a <see cref="RequestBuffer"/>'s, which the call returns to the pool.</summary>
+    internal bool IsBodyRented { get; init; }
 
     /// <summary>How the call waits in a busy client; null if it is refused instead.</summary>
     internal Queueing? Queueing { get => IsUrgent || IsLongPoll ? null : field; init; } = Queueing.Current;
@@ -102,7 +107,7 @@ public sealed class ClientCall : IFacadeRequest
 
     internal ClientCall? LaterInSlot { get; set; }
 
-    internal int Slot { get; set; } = DeadlineWheel.NoSlot;
+    internal short Slot { get; set; } = DeadlineWheel.NoSlot;
 
     /// <summary>Ends the call with its result: the command was applied, or the query answered.</summary>
     public void Complete(ReadOnlyMemory<byte> result)
@@ -123,7 +128,12 @@ public sealed class ClientCall : IFacadeRequest
     }
 
     /// <summary>Completes the task of a call whose outcome is decided, and may run the caller's continuation.</summary>
-    internal void Deliver(ReadOnlyMemory<byte> result) => _outcome.SetResult(result);
+    internal void Deliver(ReadOnlyMemory<byte> result)
+    {
+        // Only here has the actor certainly closed the call. After a failure, the garbage collector gets the body.
+        if (IsBodyRented) RequestBuffer.Return(Body);
+        _outcome.SetResult(IsBodyRented ? default : Body, result);
+    }
 
     /// <summary>Ends a command that was not applied, and never will be; or a query that was not answered.</summary>
     public void Refuse(string reason) => Refuse(reason, FailureKind.Unavailable);
@@ -160,8 +170,8 @@ public sealed class ClientCall : IFacadeRequest
     {
         if (!token.CanBeCanceled) return;
 
-        (_token, _withdraw) = (token, withdraw);
-        _registration = token.UnsafeRegister(static call => ((ClientCall)call!).Cancel(), this);
+        _cancellation = new Cancellation(withdraw, token);
+        _cancellation.Registration = token.UnsafeRegister(static call => ((ClientCall)call!).Cancel(), this);
     }
 
     /// <summary>Marks the call as sent.</summary>
@@ -182,7 +192,7 @@ public sealed class ClientCall : IFacadeRequest
             unknown
                 ? "The caller canceled the call after the command had been sent: it may be applied or not."
                 : "The caller canceled the call; it changed nothing.",
-            unknown, _token));
+            unknown, _cancellation?.Token ?? default));
     }
 
     private void Cancel()
@@ -191,8 +201,9 @@ public sealed class ClientCall : IFacadeRequest
             _wasSent = Interlocked.Exchange(ref _stage, Canceled) == Sent;
         else if (Interlocked.CompareExchange(ref _stage, Canceled, NotSent) == Sent) return;
 
-        if (!_wasSent || _withdraw is null) EndCanceled();
-        _withdraw?.Invoke(this);
+        var withdraw = _cancellation!.Withdraw;
+        if (!_wasSent || withdraw is null) EndCanceled();
+        withdraw?.Invoke(this);
     }
 
     private void Fail(Exception exception)
@@ -206,10 +217,15 @@ public sealed class ClientCall : IFacadeRequest
     // Only the first thread that decides the outcome sets it.
     private bool TryEnd()
     {
-        if (Interlocked.Exchange(ref _hasEnded, 1) != 0) return false;
+        if (Interlocked.Exchange(ref _hasEnded, true)) return false;
 
-        _registration.Unregister();
+        _cancellation?.Registration.Unregister();
         return true;
+    }
+
+    private sealed record Cancellation(Action<ClientCall>? Withdraw, CancellationToken Token)
+    {
+        public CancellationTokenRegistration Registration { get; set; }
     }
 }
 

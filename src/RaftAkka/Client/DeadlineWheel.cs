@@ -7,7 +7,7 @@ namespace RaftAkka.Client;
 /// </summary>
 internal sealed class DeadlineWheel
 {
-    public const int NoSlot = -1;
+    public const short NoSlot = -1;
 
     private const int Slots = 1024;
 
@@ -23,7 +23,7 @@ internal sealed class DeadlineWheel
     {
         // Rounded up: when the tick is visited, the deadline has passed.
         var tick = Math.Max((call.Deadline.Ticks + Tick.Ticks - 1) / Tick.Ticks, _visited + 1);
-        call.Slot = (int)(tick & (Slots - 1));
+        call.Slot = (short)(tick & (Slots - 1));
 
         ref var first = ref _first[call.Slot];
         call.LaterInSlot = first;

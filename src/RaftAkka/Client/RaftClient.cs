@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Configuration;
@@ -159,7 +158,7 @@ public sealed class RaftClient : IRaftClient, IOrderingClient, IUrgentClient, IA
         var random = new Random(RandomNumberGenerator.GetInt32(int.MaxValue));
         var props = RaftClientActor.Props(
             settings, new ServersByAddress(servers, Logging.GetLogger(system, typeof(RaftClient)), isLocal), client, random,
-            DrawToken, channel.Submissions);
+            CommandSession.DrawToken, channel.Submissions);
 
         // The actor system of a test may lack RaftAkka's configuration: the client runs on the default dispatcher there.
         if (system.Dispatchers.HasDispatcher(CallerRunsDispatcher.Name)) props = props.WithDispatcher(CallerRunsDispatcher.Name);
@@ -237,8 +236,7 @@ public sealed class RaftClient : IRaftClient, IOrderingClient, IUrgentClient, IA
         {
             Consistency = consistency, IsLongPoll = true,
         };
-        call.CancelWith(cancellationToken, _withdraw);
-        if (!call.HasEnded) _channel.Submit(call, call.Timeout);
+        Submit(call, cancellationToken);
         return call.Outcome;
     }
 
@@ -338,7 +336,9 @@ public sealed class RaftClient : IRaftClient, IOrderingClient, IUrgentClient, IA
     public override string ToString() => $"raft client {_channel}";
 
     /// <summary>Ends when the client's own actor has stopped.</summary>
-    internal Task Stopped => ((OwnActorChannel)_channel).Submissions.Closed;
+    internal Task Stopped => Submissions.Closed;
+
+    internal SubmissionQueue Submissions => ((OwnActorChannel)_channel).Submissions;
 
     TimeSpan IOrderingClient.Timeout => _timeout;
 
@@ -354,21 +354,36 @@ public sealed class RaftClient : IRaftClient, IOrderingClient, IUrgentClient, IA
             new(ClientCallKind.Command, command, timeout ?? _timeout, _channel.CompletesInBatches) { IsUrgent = true },
             cancellationToken);
 
-    private static SessionToken DrawToken()
+    /// <summary>Whether calls may do without <see cref="ClientCall.Outcome"/>, which probes and telemetry need.</summary>
+    internal bool DecodesReplies => _channel.CompletesInBatches && !CallTelemetry.IsEnabled;
+
+    /// <summary>Makes one of the <see cref="DecodingCalls"/>.</summary>
+    internal Task<T> CallAsync<T>(
+        ClientCallKind kind, RequestBuffer body, ReadConsistency consistency, ReplyDecoder<T> decode,
+        TimeSpan? timeout, CancellationToken cancellationToken)
     {
-        Span<byte> bits = stackalloc byte[2 * sizeof(ulong)];
-        RandomNumberGenerator.Fill(bits);
-        return new SessionToken(
-            BinaryPrimitives.ReadUInt64LittleEndian(bits), BinaryPrimitives.ReadUInt64LittleEndian(bits[sizeof(ulong)..]));
+        var outcome = new DecodedOutcome<T>(decode);
+        var call = new ClientCall(kind, body.Bytes, timeout ?? _timeout, completesInBatch: true, outcome)
+        {
+            Consistency = consistency, IsBodyRented = body.IsRented,
+        };
+        ThrowIfNotPositive(call.Timeout, nameof(timeout));
+        Submit(call, cancellationToken);
+        return outcome.Task;
     }
 
     private Task<ReadOnlyMemory<byte>> CallAsync(ClientCall call, CancellationToken cancellationToken)
     {
         ThrowIfNotPositive(call.Timeout, "timeout");
         _telemetry?.Observe(call);
+        Submit(call, cancellationToken);
+        return call.Outcome;
+    }
+
+    private void Submit(ClientCall call, CancellationToken cancellationToken)
+    {
         call.CancelWith(cancellationToken, _withdraw);
         if (!call.HasEnded) _channel.Submit(call, call.Timeout);
-        return call.Outcome;
     }
 
     private ClientCall NewCall(

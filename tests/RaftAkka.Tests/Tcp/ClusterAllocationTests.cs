@@ -44,8 +44,8 @@ public sealed class ClusterAllocationTests(ITestOutputHelper output)
         var large = Request.Put("large"u8, new byte[Megabyte]);
         var get = Request.Get("small"u8);
 
-        Assert.InRange(await BytesEachAsync(1000, () => client.ExecuteAsync(small)), 256, 3_900);
-        Assert.InRange(await BytesEachAsync(1000, () => client.QueryAsync(get)), 256, 1_600);
+        Assert.InRange(await BytesEachAsync(1000, () => client.ExecuteAsync(small)), 256, 3_700);
+        Assert.InRange(await BytesEachAsync(1000, () => client.QueryAsync(get)), 256, 1_400);
         Assert.InRange(await BytesEachAsync(1, () => client.ExecuteAsync(large)), Megabyte, 10 * Megabyte);
     }
 

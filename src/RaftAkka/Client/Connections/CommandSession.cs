@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Sessions;
@@ -94,6 +96,14 @@ internal sealed class CommandSession(ClientContext context, Backoff backoff, Fun
     public void OnShared(OpenSession? shared)
     {
         if (TryLeave(shared)) context.Events.SessionIsShared(shared!.Id);
+    }
+
+    /// <summary>Creates a session's token, which is unique and cannot be guessed.</summary>
+    public static SessionToken DrawToken()
+    {
+        Span<ulong> bits = stackalloc ulong[2];
+        RandomNumberGenerator.Fill(MemoryMarshal.AsBytes(bits));
+        return new SessionToken(bits[0], bits[1]);
     }
 
     private bool TryLeave(OpenSession? left)
