@@ -22,8 +22,8 @@ public sealed record InstallSnapshot(
     MessageHeader Header, EntryId Last, long Bytes, uint Checksum, long Offset, ReadOnlyMemory<byte> Chunk) : IPeerMessage
 {
     /// <summary>
-    /// The maximum size of a chunk: 60 KiB. Messages above 64 KB cost Akka.Remote several times as much per
-    /// byte.
+    /// The maximum size of a chunk: 60 KiB. A message and its envelope then fit into one buffer of 64 KiB,
+    /// and stay out of .NET's large object heap.
     /// </summary>
     public const int ChunkBytesMax = 60 * 1024;
 }
