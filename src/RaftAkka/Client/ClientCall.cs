@@ -31,7 +31,7 @@ public sealed class ClientCall : IFacadeRequest
     /// <param name="body">The command or query, as the state machine gets it.</param>
     /// <param name="timeout">How long the caller waits.</param>
     /// <param name="completesInBatch">
-    /// Whether its task completes on a thread of the pool, together with others; otherwise it completes at once, and its
+    /// Whether its task completes on another thread, with others; otherwise at once, and its
     /// continuation takes a work item of its own.
     /// </param>
     /// <param name="outcome">The caller's task, if that is not <see cref="Outcome"/>.</param>
@@ -114,7 +114,7 @@ public sealed class ClientCall : IFacadeRequest
     {
         if (!TryEnd()) return;
 
-        if (_completesInBatch) CompletionBatch.Dispatch(this, call => call.Deliver(result));
+        if (_completesInBatch) CompletionBatch.Dispatch(() => Deliver(result));
         else Deliver(result);
     }
 
@@ -210,7 +210,7 @@ public sealed class ClientCall : IFacadeRequest
     {
         if (!TryEnd()) return;
 
-        if (_completesInBatch) CompletionBatch.Dispatch(this, call => call._outcome.SetException(exception));
+        if (_completesInBatch) CompletionBatch.Dispatch(() => _outcome.SetException(exception));
         else _outcome.SetException(exception);
     }
 

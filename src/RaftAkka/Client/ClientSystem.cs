@@ -64,6 +64,10 @@ internal static class ClientSystem
     public static void Check(ActorSystem system) =>
         SettingRules.Require($"The actor system '{system.Name}' of a Raft client", [.. Mistakes(system)]);
 
+    /// <summary>Whether an actor system has the settings <see cref="OnlyReplies"/>.</summary>
+    public static bool RunsOnlyClients(ActorSystem system) =>
+        system.Settings.Config.GetString("akka.remote.dot-netty.tcp.inbound-messages") == "replies";
+
     private static IPAddress RandomName() =>
         new([0xff, 1, 0, 0, 0, 0, 0, 0, .. RandomNumberGenerator.GetBytes(8)]);
 

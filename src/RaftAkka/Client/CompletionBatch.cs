@@ -1,25 +1,34 @@
-// A caller's continuation is user code, and must not run inside the actor: here it moves to the threads of .NET's pool.
+using Akka.Actor;
+using RaftAkka.Dispatch;
+// A caller's continuation is user code, and must not run inside the actor: here it moves to other threads.
 #pragma warning disable RS0030
 
 namespace RaftAkka.Client;
 
 /// <summary>
-/// Completes the tasks of calls whose results arrived together, with one work item of the thread pool for all of them. A
-/// task that schedules its own continuation would need one each.
+/// Completes the tasks of calls whose results arrived together, one after another on one thread. Calls that
+/// their continuations make reach the actor together, when the last continuation has returned.
 /// </summary>
 /// <remarks>
-/// A caller's continuation runs here, and may block, even until another call of this batch has its result. So each thread
-/// queues the work item again before it starts. If a continuation blocks, another thread completes the remaining calls;
-/// otherwise that thread finds nothing to do.
+/// A continuation may be slow, or block until another call has its result. So a <see cref="BatchWatchdog"/>
+/// watches the batch. Once it is overdue, new calls no longer wait, and threads of the pool complete the
+/// remaining ones. Each of them queues the batch again before it starts, because its continuation may
+/// block, too.
 /// </remarks>
-internal sealed class CompletionBatch : IThreadPoolWorkItem
+/// <param name="resultsMax">The most results in the batch.</param>
+internal sealed class CompletionBatch(int resultsMax) : IThreadPoolWorkItem, BatchWatchdog.IWatched
 {
-    private readonly (ClientCall Call, ReadOnlyMemory<byte> Result)[] _results;
+    [ThreadStatic]
+    private static CompletionBatch? _current;
+
+    private readonly (ClientCall Call, ReadOnlyMemory<byte> Result)[] _results =
+        new (ClientCall, ReadOnlyMemory<byte>)[resultsMax];
+
     private int _count;
     private int _taken;
-
-    /// <param name="resultsMax">The most results in the batch.</param>
-    public CompletionBatch(int resultsMax) => _results = new (ClientCall, ReadOnlyMemory<byte>)[resultsMax];
+    private ExecutionContext? _emptyContext;
+    private IActorRef? _toNotify;
+    private volatile bool _isOverdue;
 
     /// <summary>Adds the result of a call whose outcome is decided.</summary>
     public void Add(ClientCall call, ReadOnlyMemory<byte> result) => _results[_count++] = (call, result);
@@ -27,21 +36,85 @@ internal sealed class CompletionBatch : IThreadPoolWorkItem
     /// <summary>Completes the calls. Call it once, after the last result was added.</summary>
     public void Dispatch()
     {
-        if (_count > 0) ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        if (_count > 0) StandbyThreads.Shared.RunUserCode(this);
     }
 
     /// <summary>Completes a single call on the pool.</summary>
-    public static void Dispatch(ClientCall call, Action<ClientCall> complete) =>
-        ThreadPool.UnsafeQueueUserWorkItem(static one => one.complete(one.call), (call, complete), preferLocal: false);
+    public static void Dispatch(Action complete) => RunQueue.RunOnPool(complete);
+
+    /// <summary>Tells a client's actor that there are new requests.</summary>
+    /// <param name="actor">The actor.</param>
+    /// <param name="runsNoUserCode">Whether the actor, and all it reaches, run only RaftAkka's code.</param>
+    public static void Notify(IActorRef actor, Func<bool> runsNoUserCode)
+    {
+        if (_current is { _count: > 1 } batch && batch.TryDefer(actor)) return;
+
+        // The caller of a single call waits for each thread that is woken, so its next call leaves from here.
+        // This happens once, so that a burst of calls still forms batches.
+        if (_current is { _count: 1, _emptyContext: { } empty } && SynchronizationContext.Current is null
+            && TaskScheduler.Current == TaskScheduler.Default && runsNoUserCode())
+        {
+            _current = null;
+            ExecutionContext.Run(empty, static actor => NotifyHere((IActorRef)actor!), actor);
+        }
+        else
+        {
+            NotifyOnStandby(actor);
+        }
+    }
 
     void IThreadPoolWorkItem.Execute()
     {
         var at = Take();
-        if (at + 1 < _count) ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        if (at == 0) _emptyContext = ExecutionContext.Capture();
+        if (at + 1 < _count)
+        {
+            if (at == 0) BatchWatchdog.Shared.Watch(this);
+            else ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        }
+
+        _current = this;
         for (; at < _count; at = Take())
         {
             var (call, result) = _results[at];
+            _results[at] = default;   // The watchdog keeps this batch a little longer.
             call.Deliver(result);
+        }
+
+        _current = null;
+        if (Interlocked.Exchange(ref _toNotify, null) is { } actor) NotifyHere(actor);
+    }
+
+    void BatchWatchdog.IWatched.OnTimeUp()
+    {
+        _isOverdue = true;
+        if (Interlocked.Exchange(ref _toNotify, null) is { } actor) NotifyOnStandby(actor);
+        if (Volatile.Read(ref _taken) < _count) ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+    }
+
+    private bool TryDefer(IActorRef actor)
+    {
+        if (Interlocked.CompareExchange(ref _toNotify, actor, null) is not null) return false;
+
+        // The exchanges are full fences: either the watchdog finds the actor, or this thread finds the flag.
+        return !_isOverdue || Interlocked.CompareExchange(ref _toNotify, null, actor) != actor;
+    }
+
+    private static void NotifyHere(IActorRef actor) => Tell(actor, static queue => queue.Drain());
+
+    private static void NotifyOnStandby(IActorRef actor) =>
+        Tell(actor, static queue => queue.DrainOnStandby());
+
+    private static void Tell(IActorRef actor, Action<RunQueue> drain)
+    {
+        var queue = RunQueue.TryEnter();
+        try
+        {
+            actor.Tell(RequestsSubmitted.Instance, ActorRefs.NoSender);
+        }
+        finally
+        {
+            if (queue is not null) drain(queue);
         }
     }
 

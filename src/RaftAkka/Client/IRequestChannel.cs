@@ -7,7 +7,7 @@ namespace RaftAkka.Client;
 internal interface IRequestChannel
 {
     /// <summary>
-    /// Whether calls end in batches, on threads of the pool; otherwise each one ends as soon as it is answered.
+    /// Whether calls end in batches, on other threads; otherwise each one ends as soon as it is answered.
     /// </summary>
     bool CompletesInBatches { get; }
 
@@ -61,8 +61,15 @@ internal sealed class OwnActorChannel : IRequestChannel
 
     public Task StopAsync(TimeSpan drainTimeout)
     {
-        if (_actor.IsNobody()) Submissions.Close();
-        else _actor.Tell(new StopClient(drainTimeout), ActorRefs.NoSender);
+        if (_actor.IsNobody())
+        {
+            Submissions.Close();
+            return Submissions.Closed;
+        }
+
+        // A completion batch may still hold back the notification for calls that the actor has to wait for.
+        _actor.Tell(RequestsSubmitted.Instance, ActorRefs.NoSender);
+        _actor.Tell(new StopClient(drainTimeout), ActorRefs.NoSender);
         return Submissions.Closed;
     }
 

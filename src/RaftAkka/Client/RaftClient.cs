@@ -162,6 +162,9 @@ public sealed class RaftClient : IRaftClient, IOrderingClient, IUrgentClient, IA
 
         // The actor system of a test may lack RaftAkka's configuration: the client runs on the default dispatcher there.
         if (system.Dispatchers.HasDispatcher(CallerRunsDispatcher.Name)) props = props.WithDispatcher(CallerRunsDispatcher.Name);
+        if (isLocal is not null && ClientSystem.RunsOnlyClients(system))   // Null with the caller's function.
+            channel.Submissions.RunsNoUserCode =
+                static () => !HostShare.All.Exists(one => one.Server is not null);
         _telemetry = new CallTelemetry(settings, system.Scheduler);
         channel.Connect(system.ActorOf(props, name));
     }

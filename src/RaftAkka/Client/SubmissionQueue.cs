@@ -20,6 +20,12 @@ internal sealed class SubmissionQueue
     /// <summary>Ends when the actor has stopped.</summary>
     public Task Closed => _closing.Task;
 
+    /// <summary>
+    /// Whether the actor, and all actors that it reaches, run only RaftAkka's code. Only then may they run
+    /// inside a caller, which can hold locks.
+    /// </summary>
+    public Func<bool> RunsNoUserCode { get; set; } = static () => false;
+
     /// <summary>Submits a request. Never blocks; safe to call from many threads.</summary>
     /// <param name="request">The request.</param>
     /// <param name="actor">
@@ -33,7 +39,7 @@ internal sealed class SubmissionQueue
         // The exchange is a full fence: either Close sees the request, or this thread sees that the queue is closed.
         var isFirst = Interlocked.Exchange(ref _isNotified, 1) == 0;
         if (_isClosed) RefuseAll();
-        else if (isFirst) actor().Tell(RequestsSubmitted.Instance, ActorRefs.NoSender);
+        else if (isFirst) CompletionBatch.Notify(actor(), RunsNoUserCode);
     }
 
     /// <summary>Call when the actor handles the message. The next request then sends another one.</summary>

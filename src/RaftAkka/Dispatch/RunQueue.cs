@@ -72,9 +72,17 @@ internal sealed class RunQueue
         }
         finally
         {
-            if (_items.Count + _deferred.Count > 0) SpillToPool();
+            if (TakeRest() is { } rest) ThreadPool.UnsafeQueueUserWorkItem(rest, preferLocal: false);
             _isDraining = false;
         }
+    }
+
+    /// <summary>Call instead of <see cref="Drain"/> on a thread that must not run actors.</summary>
+    public void DrainOnStandby()
+    {
+        Flush();
+        _isDraining = false;
+        if (TakeRest() is { } rest) StandbyThreads.Shared.Run(rest);
     }
 
     private bool TryRunNext()
@@ -110,11 +118,14 @@ internal sealed class RunQueue
         _outputs.Clear();
     }
 
-    private void SpillToPool()
+    private Overflow? TakeRest()
     {
-        ThreadPool.UnsafeQueueUserWorkItem(new Overflow([.. _items], [.. _deferred]), preferLocal: false);
+        if (_items.Count + _deferred.Count == 0) return null;
+
+        var rest = new Overflow(_items.ToArray(), _deferred.ToArray());
         _items.Clear();
         _deferred.Clear();
+        return rest;
     }
 
     /// <summary>Runs an action on the pool, so that it does not delay this thread's other work.</summary>

@@ -1,8 +1,9 @@
+using Akka.Actor;
 using RaftAkka.Client;
 
 namespace RaftAkka.Tests.Client;
 
-/// <summary>Callers whose results arrived together continue on the thread pool.</summary>
+/// <summary>Callers whose results arrived together continue on other threads.</summary>
 public sealed class CompletionBatchTests
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
@@ -69,10 +70,69 @@ public sealed class CompletionBatchTests
         await Assert.ThrowsAsync<CommandNotAppliedException>(() => _calls[1].Outcome.WaitAsync(WaitMax));
     }
 
-    private void GiveOut()
+    [Theory]
+    [InlineData(1, 0)]
+    [InlineData(100, 0)]
+    [InlineData(100, 99)]
+    public async Task A_caller_that_blocks_for_its_next_call_gets_it_sent(int results, int caller)
     {
-        var together = new CompletionBatch(_calls.Length);
-        for (var i = 0; i < _calls.Length; i++) _calls[i].CompleteTogether(new[] { (byte)i }, together);
+        using var actor = new NotifiedActor();
+        var next = CallsAndBlocks();
+        GiveOut(results);
+        await next.WaitAsync(WaitMax);
+
+        async Task CallsAndBlocks()
+        {
+            await _calls[caller].Outcome.ConfigureAwait(false);
+            CompletionBatch.Notify(actor, runsNoUserCode: () => false);
+            Assert.True(actor.Notified.Wait(WaitMax));
+        }
+    }
+
+    [Fact]
+    public async Task An_actor_that_runs_inside_a_caller_does_not_see_its_async_locals()
+    {
+        using var actor = new NotifiedActor();
+        var next = Calls();
+        GiveOut(results: 1);
+        await next.WaitAsync(WaitMax);
+
+        Assert.Null(actor.Seen);
+
+        async Task Calls()
+        {
+            await _calls[0].Outcome.ConfigureAwait(false);
+            actor.Local.Value = "the caller's";
+            CompletionBatch.Notify(actor, runsNoUserCode: () => true);
+            Assert.Equal((true, "the caller's"), (actor.Notified.IsSet, actor.Local.Value));
+        }
+    }
+
+    private void GiveOut(int results = 100)
+    {
+        var together = new CompletionBatch(results);
+        for (var i = 0; i < results; i++) _calls[i].CompleteTogether(new[] { (byte)i }, together);
         together.Dispatch();
+    }
+
+    private sealed class NotifiedActor : MinimalActorRef, IDisposable
+    {
+        public ManualResetEventSlim Notified { get; } = new();
+
+        public AsyncLocal<string?> Local { get; } = new();
+
+        public string? Seen { get; private set; }
+
+        public override ActorPath Path => ActorRefs.Nobody.Path;
+
+        public override IActorRefProvider Provider => throw new NotSupportedException();
+
+        public void Dispose() => Notified.Dispose();
+
+        protected override void TellInternal(object message, IActorRef sender)
+        {
+            Seen = Local.Value;
+            Notified.Set();
+        }
     }
 }

@@ -134,6 +134,18 @@ public sealed class RaftClientTests : StillTestKit
     }
 
     [Fact]
+    public void A_stop_waits_for_a_call_whose_notification_is_held_back()
+    {
+        var client = RaftClient.Start(Sys, Settings, _ => ActorRefs.Nobody);
+        var call = new ClientCall(ClientCallKind.Command, default, Seconds(10));
+        client.Submissions.Submit(call, () => ActorRefs.Nobody);
+
+        _ = client.StopAsync(drainTimeout: Seconds(5));
+
+        Assert.True(call.IsOpen);
+    }
+
+    [Fact]
     public async Task The_end_of_the_actor_system_ends_all_calls()
     {
         var client = RaftClient.Start(Sys, Settings, _ => ActorRefs.Nobody);

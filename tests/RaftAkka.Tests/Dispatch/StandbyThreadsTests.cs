@@ -1,0 +1,79 @@
+using RaftAkka.Dispatch;
+
+namespace RaftAkka.Tests.Dispatch;
+
+public sealed class StandbyThreadsTests
+{
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
+
+    private readonly StandbyThreads _threads = new(threadsMax: 1, idleTimeout: TimeSpan.FromSeconds(1));
+
+    [Fact]
+    public async Task User_code_follows_the_clients_own_work_on_the_same_thread()
+    {
+        var user = new Work(() => { });
+        var own = new Work(() => _threads.RunUserCode(user));
+        _threads.Run(own);
+
+        Assert.Same(await own.Ended, await user.Ended);
+        Assert.False(own.WasOnPool);
+    }
+
+    [Fact]
+    public async Task Work_goes_to_the_pool_while_all_threads_block()
+    {
+        using var hasRun = new ManualResetEventSlim();
+        var later = new Work(hasRun.Set);
+        var blocking = new Work(() =>
+        {
+            _threads.RunUserCode(later);
+            Assert.True(hasRun.Wait(WaitMax));
+        });
+        _threads.RunUserCode(blocking);
+
+        await Task.WhenAll(blocking.Ended, later.Ended);
+        Assert.True(later.WasOnPool);
+    }
+
+    [Fact]
+    public async Task Work_leaves_no_context_to_the_next()
+    {
+        var local = new AsyncLocal<string?>();
+        var next = new Work(() => Assert.Equal((null, null), (local.Value, SynchronizationContext.Current)));
+        _threads.Run(new Work(() =>
+        {
+            local.Value = "left";
+            SynchronizationContext.SetSynchronizationContext(new SynchronizationContext());
+            _threads.RunUserCode(next);
+        }));
+
+        await next.Ended;
+    }
+
+    [Fact]
+    public async Task No_work_is_lost_while_threads_end()
+    {
+        var threads = new StandbyThreads(threadsMax: 2, idleTimeout: TimeSpan.Zero);
+        Work[] all = [.. Enumerable.Range(0, 500).Select(_ => new Work(() => { }))];
+        foreach (var work in all) threads.Run(work);
+
+        await Task.WhenAll(all.Select(work => work.Ended));
+    }
+
+    private sealed class Work(Action run) : IThreadPoolWorkItem
+    {
+        private readonly TaskCompletionSource<Thread> _ended =
+            new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public Task<Thread> Ended => _ended.Task.WaitAsync(WaitMax);
+
+        public bool WasOnPool { get; private set; }
+
+        public void Execute()
+        {
+            WasOnPool = Thread.CurrentThread.IsThreadPoolThread;
+            if (Record.Exception(run) is { } failure) _ended.SetException(failure);
+            else _ended.SetResult(Thread.CurrentThread);
+        }
+    }
+}
