@@ -13,6 +13,8 @@ internal static class JournalRun
     private const int RecoveredEach = 100;
     private const int WarmUpRecoveries = 4;
     private const string Recovered = "recovered";
+    private const string Saved = "saved";
+    private const int AfterSnapshot = 10;
 
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(3);
@@ -24,6 +26,7 @@ internal static class JournalRun
         ("tagged events a second, one actor", on => on.WriteRateAsync(1, "tag", Turn / 2)),
         ("untagged events a second, one actor", on => on.WriteRateAsync(1, null, Turn / 2)),
         ("recovered events a second", on => on.RecoveryRateAsync(Recovered, Actors, Actors * RecoveredEach)),
+        ("actors a second that recover a snapshot and 10 events", RecoverSavedAsync),
     ];
 
     public static async Task RunAsync(int rounds)
@@ -58,7 +61,15 @@ internal static class JournalRun
         }
 
         table.Print();
+        await using var alone = Application.WithoutStorage();
+        await WarmUpAsync(alone);
+        foreach (var (row, measure) in Loads[^2..])
+            Console.WriteLine($"Akka without storage, {row}: {await measure(alone):N0}");
     }
+
+    private static async Task<double> RecoverSavedAsync(Application application) =>
+        await application.RecoveryRateAsync(Saved, Actors, Actors * (1 + AfterSnapshot), hasSnapshots: true)
+        / (1 + AfterSnapshot);
 
     private static async Task WarmUpAsync(Application application)
     {
@@ -68,8 +79,18 @@ internal static class JournalRun
             for (var count = 0; count < RecoveredEach; count++) await writers.AskAsync(new Write(null));
         }
 
+        await using (var writers = await application.StartAsync(Saved, Actors, hasSnapshots: true))
+        {
+            await writers.AskAsync(new Write(null));
+            await writers.AskAsync(new Save());
+            for (var count = 0; count < AfterSnapshot; count++) await writers.AskAsync(new Write(null));
+        }
+
         await application.WriteRateAsync(100, "tag", WarmUp);
         for (var count = 0; count < WarmUpRecoveries; count++)
+        {
             await application.RecoveryRateAsync(Recovered, Actors, Actors * RecoveredEach);
+            await RecoverSavedAsync(application);
+        }
     }
 }

@@ -32,6 +32,9 @@ internal sealed class Application : IAsyncDisposable
 
     public ActorSystem System { get; }
 
+    /// <summary>The section of the plugin's snapshot store, which is not the default.</summary>
+    public string SnapshotStore => $"akka.persistence.snapshot-store.{System.Name}";
+
     public RaftClient Raft => RaftPersistence.Get(System).GetClient();
 
     public static Application OnRaft(IEnumerable<string> seeds, Config? more = null) => new(
@@ -53,6 +56,10 @@ internal sealed class Application : IAsyncDisposable
               batch-size = 1000
               tagtable-asqueryable-insert-mode = inline
             }
+            akka.persistence.snapshot-store.sql {
+              connection-string = "{{connection}}"
+              provider-name = "PostgreSQL.15"
+            }
             akka.persistence.query.journal.sql {
               connection-string = "{{connection}}"
               provider-name = "PostgreSQL.15"
@@ -62,11 +69,24 @@ internal sealed class Application : IAsyncDisposable
             """).WithFallback(SqlPersistence.DefaultConfiguration),
         system => system.ReadJournalFor<SqlReadJournal>(SqlReadJournal.Identifier));
 
+    /// <summary>Akka alone: see <see cref="CountingJournal"/>.</summary>
+    public static Application WithoutStorage() => new(
+        "none",
+        ConfigurationFactory.ParseString($$"""
+            akka.persistence.journal.none {
+              class = "{{typeof(CountingJournal).AssemblyQualifiedName}}"
+              replay-filter.mode = off
+            }
+            akka.persistence.snapshot-store.none.class = "{{typeof(LastSnapshots).AssemblyQualifiedName}}"
+            """),
+        _ => throw new NotSupportedException());
+
     /// <summary>Starts or recovers the actors with a name and the numbers from 0 on.</summary>
-    public async Task<Writers> StartAsync(string name, int count)
+    public async Task<Writers> StartAsync(string name, int count, bool hasSnapshots = false)
     {
+        var store = hasSnapshots ? SnapshotStore : "";
         var writers = new Writers([.. Enumerable.Range(0, count)
-            .Select(number => System.ActorOf(Props.Create<Writer>($"{name}-{number}")))]);
+            .Select(number => System.ActorOf(Props.Create<Writer>($"{name}-{number}", store)))]);
         await writers.AskAsync("count");
         return writers;
     }
@@ -83,10 +103,11 @@ internal sealed class Application : IAsyncDisposable
     /// <summary>
     /// The events a second while actors recover, which must find all that they have stored.
     /// </summary>
-    public async Task<double> RecoveryRateAsync(string name, int actors, long expected)
+    public async Task<double> RecoveryRateAsync(
+        string name, int actors, long expected, bool hasSnapshots = false)
     {
         var clock = Stopwatch.StartNew();
-        await using var writers = await StartAsync(name, actors);
+        await using var writers = await StartAsync(name, actors, hasSnapshots);
         var rate = expected / clock.Elapsed.TotalSeconds;
         var found = await writers.AskAsync("count");
         return found == expected

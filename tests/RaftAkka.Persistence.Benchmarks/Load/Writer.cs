@@ -9,23 +9,33 @@ namespace RaftAkka.Persistence.Benchmarks.Load;
 /// <param name="Tag">The events' tag; null for none.</param>
 internal sealed record Write(string? Tag)
 {
+    public const int DefaultBytes = 256;
+
     /// <summary>The writer continues until this is cancelled; null for only one write.</summary>
     public CancellationToken? Until { get; init; }
 
-    public int EventBytes { get; init; } = 256;
+    public int EventBytes { get; init; } = DefaultBytes;
 
     public int EventsPerWrite { get; init; } = 1;
 }
+
+/// <summary>Asks a <see cref="Writer"/> for a snapshot. The answer is its number of events.</summary>
+internal sealed record Save;
 
 /// <summary>
 /// A persistent actor with one write in flight. An event is the time of its creation, and then random bytes.
 /// Any other message gets the number of events that it has recovered or stored.
 /// </summary>
-internal sealed class Writer(string id) : UntypedPersistentActor
+internal sealed class Writer : UntypedPersistentActor
 {
     private long _events;
+    private IActorRef? _saver;
 
-    public override string PersistenceId => id;
+    /// <param name="id">The persistence id.</param>
+    /// <param name="snapshotStore">The plugin's section; empty for no snapshots.</param>
+    public Writer(string id, string snapshotStore) => (PersistenceId, SnapshotPluginId) = (id, snapshotStore);
+
+    public override string PersistenceId { get; }
 
     public static TimeSpan AgeOf(object stored) =>
         Stopwatch.GetElapsedTime(BitConverter.ToInt64((byte[])stored));
@@ -33,16 +43,34 @@ internal sealed class Writer(string id) : UntypedPersistentActor
     protected override void OnRecover(object message)
     {
         if (message is byte[]) _events++;
+        if (message is SnapshotOffer offer) _events = offer.Metadata.SequenceNr;
     }
 
     protected override void OnCommand(object message)
     {
-        if (message is not Write write)
+        switch (message)
         {
-            Sender.Tell(_events);
-            return;
+            case Write write:
+                Store(write);
+                break;
+            case Save:
+                _saver = Sender;
+                SaveSnapshot(NewEvent(new Write(null)));
+                break;
+            case SaveSnapshotSuccess:
+                _saver.Tell(_events);
+                break;
+            case SaveSnapshotFailure failure:
+                _saver.Tell(new Status.Failure(failure.Cause));
+                break;
+            default:
+                Sender.Tell(_events);
+                break;
         }
+    }
 
+    private void Store(Write write)
+    {
         var end = _events + write.EventsPerWrite;
         if (write.EventsPerWrite == 1) Persist(NewEvent(write), OnStored);
         else PersistAll(Enumerable.Range(0, write.EventsPerWrite).Select(_ => NewEvent(write)), OnStored);
