@@ -7,7 +7,7 @@ using RaftAkka.Persistence.Benchmarks.Shopping;
 const string Usage = """
     Usage: one of
       journal [ROUNDS]          three servers beside Akka.Persistence.Sql on PostgreSQL (default: 3 rounds)
-      recovery [ACTORS]         time and memory while actors of ten events recover (default: 1000000)
+      recovery [ACTORS] [DIR]   time and memory while actors of ten events recover (default: 1000000)
       size [MB] [DIRECTORY]     a cluster with MB of events (default: 5000) beside one with a tenth of that
       fill MB DIRECTORY         only fills those two clusters, for a later 'size' in the same directory
       projection [SECONDS]      1, 4 and 16 workers at the full write rate (default: 20 s each)
@@ -24,8 +24,8 @@ switch (args)
     case ["journal", ..] when args.Length <= 2 && Number(1, 3) is > 0 and var rounds:
         await JournalRun.RunAsync(rounds);
         return 0;
-    case ["recovery", ..] when args.Length <= 2 && Number(1, 1_000_000) is > 0 and var actors:
-        await RecoveryRun.RunAsync(actors);
+    case ["recovery", ..] when args.Length <= 3 && Number(1, 1_000_000) is > 0 and var actors:
+        await RecoveryRun.RunAsync(actors, args.ElementAtOrDefault(2));
         return 0;
     case ["size", ..] or ["fill", _, _] when args.Length <= 3 && Number(1, 5000) is >= 10 and var size:
         return await SizeRun.RunAsync(size, args.ElementAtOrDefault(2), onlyFills: args[0] == "fill");

@@ -43,6 +43,8 @@ internal sealed class Child : IDisposable
             .First(line => line.StartsWith("VmHWM:", StringComparison.Ordinal))[6..^2],
         CultureInfo.InvariantCulture);
 
+    public TimeSpan Cpu => _process.TotalProcessorTime;
+
     public void Tell(string line) => _process.StandardInput.WriteLine(line);
 
     public Task WaitForExitAsync() => _process.WaitForExitAsync();

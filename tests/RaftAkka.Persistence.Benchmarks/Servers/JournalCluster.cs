@@ -35,6 +35,9 @@ internal sealed class JournalCluster : IDisposable
     /// <summary>The most resident memory that a running server has had, in millions of bytes.</summary>
     public double PeakMegabytes => _servers.Values.Max(server => server.PeakMegabytes);
 
+    /// <summary>The processor time of all running servers.</summary>
+    public double CpuSeconds => _servers.Values.Sum(server => server.Cpu.TotalSeconds);
+
     private Task<string> Program => IsStore ? PublishedTool.PathAsync() : Executable.Value;
 
     public string DataOf(int server) => Path.Combine(_directory, $"n{server}");
