@@ -154,6 +154,11 @@ internal static unsafe partial class RocksNative
         nint db, nint options, ReadOnlySpan<byte> key, nint keyBytes, out nint error);
 
     [LibraryImport(Library)]
+    public static partial void rocksdb_batched_multi_get_cf(
+        nint db, nint options, nint family, nint count, byte** keys, nint* keyBytes, nint* values,
+        nint* errors, byte isSorted);
+
+    [LibraryImport(Library)]
     public static partial byte* rocksdb_pinnableslice_value(nint slice, out nint bytes);
 
     [LibraryImport(Library)]

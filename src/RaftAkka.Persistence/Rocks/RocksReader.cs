@@ -4,7 +4,7 @@ using static RaftAkka.Persistence.Rocks.RocksNative;
 namespace RaftAkka.Persistence.Rocks;
 
 /// <summary>Reads a database, and keeps it open.</summary>
-internal sealed unsafe class RocksReader : IStateView
+internal sealed unsafe class RocksReader : IStateView, IBatchReader
 {
     private readonly Database _database;
     private readonly nint _db;
@@ -29,6 +29,45 @@ internal sealed unsafe class RocksReader : IStateView
         return value.Exists ? value.Bytes.ToArray() : null;
     }
 
+    public void FindAll(ReadOnlySpan<byte> keys, Span<byte[]?> values)
+    {
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(values.Length, IBatchReader.KeysMax);
+        using var options = Use();
+        var (count, bytes) = (values.Length, keys.Length / values.Length);
+        var starts = stackalloc byte*[count];
+        var lengths = stackalloc nint[count];
+        var slices = stackalloc nint[count];
+        var errors = stackalloc nint[count];
+
+        // The database's own handle ends before its readers do.
+        var family = rocksdb_get_default_column_family_handle(_database.Handle);
+        try
+        {
+            fixed (byte* first = keys)
+            {
+                for (var at = 0; at < count; at++) starts[at] = first + (at * bytes);
+                new Span<nint>(lengths, count).Fill(bytes);
+                rocksdb_batched_multi_get_cf(
+                    _db, options.Pointer, family, count, starts, lengths, slices, errors, isSorted: 0);
+            }
+
+            for (var at = 0; at < count; at++)
+            {
+                StorageErrors.Check(Interlocked.Exchange(ref errors[at], 0), "read", _database.Location);
+                values[at] = slices[at] == 0 ? null : BytesOf(slices[at]).ToArray();
+            }
+        }
+        finally
+        {
+            rocksdb_column_family_handle_destroy(family);
+            for (var at = 0; at < count; at++)
+            {
+                if (slices[at] != 0) rocksdb_pinnableslice_destroy(slices[at]);
+                if (errors[at] != 0) rocksdb_free(errors[at]);
+            }
+        }
+    }
+
     /// <summary>The length of a key's value; null if there is none.</summary>
     public int? FindLength(ReadOnlySpan<byte> key)
     {
@@ -48,6 +87,9 @@ internal sealed unsafe class RocksReader : IStateView
         _isDisposed = true;
         _options.Dispose();
     }
+
+    private static ReadOnlySpan<byte> BytesOf(nint slice) =>
+        new(rocksdb_pinnableslice_value(slice, out var bytes), (int)bytes);
 
     private RocksHandle.Usage Use()
     {
@@ -80,8 +122,7 @@ internal sealed unsafe class RocksReader : IStateView
 
         public bool Exists => _slice != 0;
 
-        public ReadOnlySpan<byte> Bytes =>
-            new(rocksdb_pinnableslice_value(_slice, out var bytes), (int)bytes);
+        public ReadOnlySpan<byte> Bytes => BytesOf(_slice);
 
         public void Dispose()
         {

@@ -35,12 +35,7 @@ internal static class Reads
         if (Math.Max(after, id.DeletedTo) < to)
         {
             using var index = id.ScanEvents(view, after, to);
-            while (!isFull && index.MoveNext())
-            {
-                var offset = new Unpacker(index.Value).Number();
-                isFull = !Page.TryAdd(items, offset, RecordAt(offset, view));
-                if (!isFull) last = Keys.Position(index.Key);
-            }
+            (last, isFull) = AddEvents(items, index, view);
         }
 
         // A scan to the end has found the highest number, which saves a slow step backwards.
@@ -48,6 +43,41 @@ internal static class Reads
         var highest = sawLast ? Math.Max(last, id.HighestMin) : id.ReadHighest(view);
         var reached = isFull ? last : Math.Max(after, Math.Min(to, highest));
         return Page.Encode(reached, highest, lastOffset, id.DeletedTo, items.Written);
+    }
+
+    // A batch costs a third less than single lookups. It is read in vain beyond the page's end, so batches
+    // start small, and follow the size of the events.
+    private static (long Last, bool IsFull) AddEvents(Packer items, IStateCursor index, IStateReader view)
+    {
+        const int KeyBytes = 1 + sizeof(long);
+        Span<byte> keys = stackalloc byte[IBatchReader.KeysMax * KeyBytes];
+        Span<long> numbers = stackalloc long[IBatchReader.KeysMax];
+        var records = new byte[]?[IBatchReader.KeysMax];
+        var (wanted, last, largest) = (1, 0L, 1);
+        while (true)
+        {
+            var count = 0;
+            for (; count < wanted && index.MoveNext(); count++)
+            {
+                new Keys(keys[(count * KeyBytes)..]).Offset(new Unpacker(index.Value).Number());
+                numbers[count] = Keys.Position(index.Key);
+            }
+
+            IBatchReader.FindAll(view, keys[..(count * KeyBytes)], records.AsSpan(0, count));
+            for (var at = 0; at < count; at++)
+            {
+                var offset = Keys.Position(keys.Slice(at * KeyBytes, KeyBytes));
+                var record = records[at] ?? throw Missing(offset);
+                if (!Page.TryAdd(items, offset, record)) return (last, true);
+
+                (last, largest) = (numbers[at], Math.Max(largest, record.Length));
+            }
+
+            if (count < wanted) return (last, false);
+
+            var fitting = (Page.BytesMax - items.Length) / largest;
+            wanted = Math.Clamp(fitting + 1, 1, Math.Min(4 * wanted, IBatchReader.KeysMax));
+        }
     }
 
     private static byte[] InOrder(in JournalCall query, IStateReader view, Gaps end)
@@ -149,7 +179,8 @@ internal static class Reads
         };
 
     public static byte[] RecordAt(long offset, IStateReader view) =>
-        view.Find(new Keys(stackalloc byte[Keys.ShortBytes]).Offset(offset))
-        ?? throw new InvalidDataException(
-            $"an index names the event at offset {offset}, which this server lacks: run 'raftakka verify'");
+        view.Find(new Keys(stackalloc byte[Keys.ShortBytes]).Offset(offset)) ?? throw Missing(offset);
+
+    private static InvalidDataException Missing(long offset) =>
+        new($"an index names the event at offset {offset}, which this server lacks: run 'raftakka verify'");
 }

@@ -6,7 +6,7 @@ namespace RaftAkka.Machine;
 /// The state as a query gets it. It reports each failure of the disk: a machine that caught one would answer
 /// wrongly, or differ from the other servers.
 /// </summary>
-internal class GuardedReader(IStateReader state, Action<StorageException> failed) : IStateReader
+internal class GuardedReader(IStateReader state, Action<StorageException> failed) : IStateReader, IBatchReader
 {
     private readonly HashSet<Cursor> _cursors = [];
 
@@ -21,6 +21,18 @@ internal class GuardedReader(IStateReader state, Action<StorageException> failed
         try
         {
             return state.Find(key);
+        }
+        catch (StorageException e) when (Report(e))
+        {
+            throw;
+        }
+    }
+
+    public void FindAll(ReadOnlySpan<byte> keys, Span<byte[]?> values)
+    {
+        try
+        {
+            IBatchReader.FindAll(state, keys, values);
         }
         catch (StorageException e) when (Report(e))
         {

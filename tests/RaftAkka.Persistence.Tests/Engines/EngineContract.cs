@@ -52,6 +52,22 @@ public abstract class EngineContract
     }
 
     [Fact]
+    public void A_view_finds_a_batch_in_its_own_state()
+    {
+        using var engine = Start();
+        using var state = engine.Import(Of("a=1 b=2 c="));
+        state.Put("d"u8, "4"u8);
+        state.Delete("b"u8);
+        using var view = state.OpenView();
+        state.Put("a"u8, "5"u8);
+        var values = new byte[]?[5];
+
+        IBatchReader.FindAll(view, "dabce"u8, values);
+
+        Assert.Equal([Bytes("4"), Bytes("1"), null, [], null], values);
+    }
+
+    [Fact]
     public void A_cursor_stays_at_its_end()
     {
         using var engine = Start();

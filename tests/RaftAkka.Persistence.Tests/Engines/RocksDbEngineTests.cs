@@ -152,6 +152,13 @@ public sealed class RocksDbEngineTests : IDisposable
             using var state = engine.Open(At(1));
             Repeat.Times(1000, number => state.Find(KeyOf(number)));
         });
+        Assert.Throws<StorageException>(() =>
+        {
+            using var state = engine.Open(At(1));
+            using var view = state.OpenView();
+            foreach (var keys in Enumerable.Range(0, 1000).Select(KeyOf).Chunk(IBatchReader.KeysMax))
+                IBatchReader.FindAll(view, [.. keys.SelectMany(key => key)], new byte[]?[keys.Length]);
+        });
         Assert.Empty(Directory.GetDirectories(_folder.Path, "work-*"));
     }
 

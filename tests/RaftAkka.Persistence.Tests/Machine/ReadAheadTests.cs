@@ -3,6 +3,7 @@ using Akka.Persistence;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Tests.Plugins;
 using RaftAkka.Persistence.Wire;
+using RaftAkka.Testing;
 using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
 
 namespace RaftAkka.Persistence.Tests.Machine;
@@ -47,6 +48,58 @@ public sealed class ReadAheadTests : IAsyncLifetime, IDisposable
         await _journal.Client.ExecuteAsync(Third, default);
 
         Assert.Equal(3, await HighestAsync(actor));
+    }
+
+    [Fact]
+    public async Task An_actor_that_misses_a_write_of_another_node_cannot_write_behind_it()
+    {
+        var actor = _application.Open("a");
+        await LoadAsync(actor);
+
+        _journal.Apply(Third);
+
+        var highest = await HighestAsync(actor);
+        var result = await _journal.Client.ExecuteAsync(WriteOf("a", highest, (highest + 1, 1, [])), default);
+        Assert.Equal((2, Wire.Status.Conflict), (highest, result.Status));
+    }
+
+    [Fact]
+    public async Task A_restart_before_the_replay_gets_no_page_of_the_failed_recovery()
+    {
+        var actor = _application.Open("a");
+        await LoadAsync(actor);
+
+        _journal.Apply(Third);
+
+        await LoadAsync(actor);
+        Assert.Equal(3, await HighestAsync(actor));
+    }
+
+    [Fact]
+    public async Task An_actor_may_stop_before_its_request_is_handled()
+    {
+        var actor = _application.System.ActorOf(Props.Empty);
+        await actor.GracefulStop(Within.Deadline);
+
+        Assert.Null(await LoadAsync(actor));
+    }
+
+    [Theory, InlineData(1, 1), InlineData(700, 700), InlineData(10, 40_000), InlineData(70_000, 10)]
+    public async Task Pages_have_each_event_once_whatever_the_sizes(int most, int everySeventh)
+    {
+        var numbers = Enumerable.Range(1, most > Page.BytesMax ? 8 : 150).ToList();
+        _journal.Apply(WriteOf(
+            "b", 0, [.. numbers.Select(at => ((long)at, at % 7 == 0 ? everySeventh : most, (string[])[]))]));
+
+        var found = new List<int>();
+        for (var after = 0L; after < numbers.Count;)
+        {
+            var page = await _journal.Client.ReadAsync(Source.Id, Name("b"), after, long.MaxValue, default);
+            found.AddRange(page.ReadItems().Select(item => (int)EventDecoder.SequenceNrOf(item.Bytes.Span)));
+            Assert.Equal((found[^1], numbers.Count), (after = page.Reached, page.Head));
+        }
+
+        Assert.Equal(numbers, found);
     }
 
     [Fact]
