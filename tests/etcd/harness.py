@@ -69,6 +69,7 @@ class Stage:
 
         # Below the ephemeral ports, so that no connection takes the port of a killed server.
         self._port = 10_000 + os.getpid() % 40 * 100
+        self._reservations: list[socket.socket] = []
         signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
 
     def __enter__(self) -> Stage:
@@ -85,14 +86,17 @@ class Stage:
             sys.exit(1)
 
     def port(self) -> int:
+        """Returns a free port. Its UDP twin stays bound, so that no other stage takes it."""
         while True:
             self._port += 1
+            self._reservations.append(socket.socket(type=socket.SOCK_DGRAM))
             with socket.socket() as probe:
                 try:
+                    self._reservations[-1].bind(("127.0.0.1", self._port))
                     probe.bind(("127.0.0.1", self._port))
                     return self._port
                 except OSError:
-                    continue
+                    self._reservations.pop().close()
 
     def start(self, name: str, words: Sequence[object], **options: Any) -> subprocess.Popen[bytes]:
         with open(self.path / f"{name}.log", "ab") as log:

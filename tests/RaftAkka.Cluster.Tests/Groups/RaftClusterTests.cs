@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Configuration;
@@ -19,6 +17,7 @@ using RaftAkka.Settings;
 using RaftAkka.Testing;
 using MemberStatus = Akka.Cluster.MemberStatus;
 using RaftAkka.Testing.Disks;
+using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Cluster.Tests.Groups;
 
@@ -175,15 +174,8 @@ public sealed class RaftClusterTests : IAsyncLifetime, IDisposable
         Assert.Equal(Coordination.RaftLease.ConfigPath, config.GetString("akka.cluster.singleton.use-lease"));
     }
 
-    private static string[] FreeAddresses(int count)
-    {
-        var listeners =
-            Enumerable.Range(0, count).Select(_ => new TcpListener(IPAddress.Loopback, 0)).ToList();
-        listeners.ForEach(listener => listener.Start());
-        string[] addresses = [.. listeners.Select(listener => $"{listener.LocalEndpoint}")];
-        listeners.ForEach(listener => listener.Dispose());
-        return addresses;
-    }
+    private static string[] FreeAddresses(int count) =>
+        [.. FreePorts.Find(count).Select(port => $"127.0.0.1:{port}")];
 
     private static ActorSystem SystemOf(IHost host) => host.Services.GetRequiredService<ActorSystem>();
 

@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using System.Net;
-using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Hosting;
 using Akka.Persistence.Query;
@@ -13,6 +11,7 @@ using RaftAkka.Settings;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.TestKit;
+using RaftAkka.Tool.Up;
 using static RaftAkka.Cluster.Tests.Projections.ProjectingApplication;
 
 namespace RaftAkka.Cluster.Tests.Projections;
@@ -32,7 +31,8 @@ public sealed class DeployedProjectionTests : IDisposable
         """;
 
     private readonly TempFolder _folder = new();
-    private readonly string _members = $"members = [{{ id = n1, address = \"127.0.0.1:{FreePort()}\" }}]";
+    private readonly string _members =
+        $"members = [{{ id = n1, address = \"127.0.0.1:{FreePorts.Find(1)[0]}\" }}]";
 
     private string Server => $"{At(_folder["n1"])}id = n1, {_members}";
 
@@ -163,13 +163,6 @@ public sealed class DeployedProjectionTests : IDisposable
     }
 
     public void Dispose() => _folder.Dispose();
-
-    private static int FreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
-    }
 
     internal sealed class Counting(ConcurrentQueue<object>? seen = null) : IProjectionHandler
     {

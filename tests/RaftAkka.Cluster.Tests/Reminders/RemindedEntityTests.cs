@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
@@ -12,6 +10,7 @@ using RaftAkka.Persistence;
 using RaftAkka.Settings;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
+using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Cluster.Tests.Reminders;
 
@@ -25,7 +24,7 @@ public sealed class RemindedEntityTests : IDisposable
     [Fact]
     public async Task Reminders_wake_entities_on_two_nodes_and_reach_the_named_actor_of_a_client()
     {
-        var members = $"members = [{{ id = n1, address = \"127.0.0.1:{FreePort()}\" }}]";
+        var members = $"members = [{{ id = n1, address = \"127.0.0.1:{FreePorts.Find(1)[0]}\" }}]";
         using var server = await StartAsync($"id = n1, data-directory = {Data}, {members}", null);
         using var client = await StartAsync(members, server);
         client.ActorOf(Props.Create<Listener>(_arrived.Writer), "mailer");
@@ -90,13 +89,6 @@ public sealed class RemindedEntityTests : IDisposable
     }
 
     public void Dispose() => _folder.Dispose();
-
-    private static int FreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
-    }
 
     private string Data => HoconPath.Quoted(_folder.Path);
 
