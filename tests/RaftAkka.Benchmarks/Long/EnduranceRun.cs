@@ -33,7 +33,7 @@ internal static class EnduranceRun
         try
         {
             await using var leader = await LeaderMonitor.StartAsync(target);
-            var report = new LongReport(nodes, leader, collections, each);
+            using var report = new LongReport(nodes, leader, collections, each);
             using var cpu = new CpuMeter();
             foreach (var (name, process) in nodes.Processes) cpu.Add(name, process);
             var result = await LoadGenerator.RunAsync(

@@ -11,13 +11,14 @@ namespace RaftAkka.Benchmarks.Long;
 /// Follows a load, and writes a row of a Markdown table for every so many seconds of it while it runs, so that its
 /// progress is visible.
 /// </summary>
-internal sealed class LongReport : IBenchProgress
+internal sealed class LongReport : IBenchProgress, IDisposable
 {
     private readonly NodeFleet _nodes;
     private readonly LeaderMonitor _leader;
     private readonly IReadOnlyList<GcWatch> _collections;
     private readonly TimeSpan _each;
     private readonly LongHistogram _latencies = Measurements.Empty();
+    private readonly FloorWatch _floor = new();
     private readonly List<LongRow> _rows = [];
     private TimeSpan _begun;
     private TimeSpan _end;
@@ -29,9 +30,9 @@ internal sealed class LongReport : IBenchProgress
         var gc = collections.Count > 0 ? $" GCs, pauses ms, longest ms: {names} |" : "";
         Console.WriteLine(
             $"| until s | operations | per second | p50 ms | p99 ms | max ms | memory MB: {names}, client "
-            + $"| disk MB: {names} |{gc} leader | elections |");
+            + $"| disk MB: {names} |{gc} leader | elections | floor: sync p50, p99 ms; work us; stolen % |");
         Console.WriteLine(
-            "|---:|---:|---:|---:|---:|---:|---:|---:|" + (gc.Length > 0 ? "---:|" : "") + "---|---:|");
+            "|---:|---:|---:|---:|---:|---:|---:|---:|" + (gc.Length > 0 ? "---:|" : "") + "---|---:|---:|");
     }
 
     public IReadOnlyList<LongRow> Rows => _rows;
@@ -69,6 +70,7 @@ internal sealed class LongReport : IBenchProgress
             Collections = [.. _collections.Select(watch => watch.Take())],
             Leader = _leader.Leader.Value,
             Elections = _leader.Elections,
+            Floor = _floor.Take(),
         };
         _rows.Add(row);
         Console.WriteLine(Text(row));
@@ -76,13 +78,17 @@ internal sealed class LongReport : IBenchProgress
         _begun = _end;
     }
 
+    public void Dispose() => _floor.Dispose();
+
     private static string Text(LongRow row)
     {
         var gc = row.Collections.Count == 0 ? "" : " " + string.Join("; ", row.Collections.Select(
             seen => Invariant($"{seen.Collections}, {seen.PauseMs:F0}, {seen.LongestMs:F1}"))) + " |";
         return Invariant($"| {row.End.TotalSeconds:F0} | {row.Operations:N0} | {row.PerSecond:N0} | {row.P50Ms:F2} ")
             + Invariant($"| {row.P99Ms:F2} | {row.MaxMs:F1} | {Each(row.ResidentMb)}, {row.ClientMb:F0} ")
-            + Invariant($"| {Each(row.DiskMb)} |{gc} {row.Leader} | {row.Elections} |");
+            + Invariant($"| {Each(row.DiskMb)} |{gc} {row.Leader} | {row.Elections} ")
+            + Invariant($"| {row.Floor.SyncP50Ms:F2}, {row.Floor.SyncP99Ms:F1}; {row.Floor.WorkMicroseconds:F0}; ")
+            + Invariant($"{row.Floor.StolenPercent:F1} |");
     }
 
     private static string Each(IReadOnlyList<double> numbers) =>

@@ -32,6 +32,8 @@ internal sealed record LongRow
     public required string Leader { get; init; }
 
     public required long Elections { get; init; }
+
+    public required FloorSeen Floor { get; init; }
 }
 
 /// <summary>The trend of a value: its medians in the first and the last third of a run.</summary>

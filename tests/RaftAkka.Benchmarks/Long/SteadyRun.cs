@@ -41,7 +41,7 @@ internal static class SteadyRun
             + (isStopped || isKilled ? $", {NodeFleet.IdOf(follower)} is {(isStopped ? "stopped (SIGSTOP)" : "killed")}" : ""));
         Console.WriteLine();
 
-        var report = new LongReport(nodes, leader, collections: [], each);
+        using var report = new LongReport(nodes, leader, collections: [], each);
         var result = await RunAsync(target, settings, report, signals);
         report.Close();
         await leader.LookAsync();
