@@ -41,6 +41,12 @@ public sealed record RaftClientSettings
     internal bool WaitsForBusyLinks { get; init; }
 
     /// <summary>
+    /// Whether queries and urgent commands gather while one batch of them is in flight, instead of two. For a client
+    /// whose calls arrive one by one, each with so much other work that few are ready at a time.
+    /// </summary>
+    internal bool GathersSmallCalls { get; init; }
+
+    /// <summary>
     /// The interval of the keep-alives that an idle client sends, which also renew its session. Default 5 s.
     /// </summary>
     public TimeSpan KeepAliveInterval { get; init; } = TimeSpan.FromSeconds(5);
