@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using RaftAkka.Hocon;
@@ -40,6 +41,7 @@ public sealed class RaftConfigFile
         var findings = new FileFindings();
         UnusedKeys.Find(root, loader.Substituted, findings);
         AkkaValues.Adapt(root, findings);
+        if (!RuntimeFeature.IsDynamicCodeSupported) NativeLimits.Check(root, findings);
         SettingRules.Require(path, findings.Mistakes);
         AnchorTls(root);
         (Config, Warnings) = (root.ToConfig().WithFallback(defaults), findings.Warnings);

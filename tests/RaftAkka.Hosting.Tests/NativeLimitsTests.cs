@@ -1,0 +1,47 @@
+using Akka.Configuration;
+using RaftAkka.Hosting.Configuration;
+
+namespace RaftAkka.Hosting.Tests;
+
+public sealed class NativeLimitsTests
+{
+    [Theory]
+    [InlineData("Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote")]
+    [InlineData("Other.Transport, Other")]
+    public void Another_transport_is_refused_with_the_way_out(string type)
+    {
+        var findings = Check($"akka.remote.dot-netty.tcp.transport-class = \"{type}\"");
+
+        Assert.Contains(type, Assert.Single(findings.Mistakes), StringComparison.Ordinal);
+        Assert.Contains("use the build for .NET", findings.Mistakes[0], StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("akka.actor.serializers.other = \"Other.Serializer, Other\"")]
+    [InlineData("akka.extensions = [\"Other.Extension, Other\"]")]
+    public void A_type_of_another_assembly_is_a_warning(string text)
+    {
+        var findings = Check(text);
+
+        Assert.Empty(findings.Mistakes);
+        Assert.Contains("cannot load", Assert.Single(findings.Warnings), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("raft.id = n1")]
+    [InlineData("akka { loglevel = INFO, extensions = [], actor {} }")]
+    [InlineData("akka.remote.dot-netty.tcp.transport-class = \"RaftAkka.Tcp.TcpTransport, RaftAkka\"")]
+    public void Other_settings_pass(string text)
+    {
+        var findings = Check(text);
+
+        Assert.Empty(findings.Mistakes.Concat(findings.Warnings));
+    }
+
+    private static FileFindings Check(string text)
+    {
+        var findings = new FileFindings();
+        NativeLimits.Check(ConfigurationFactory.ParseString(text).Root, findings);
+        return findings;
+    }
+}
