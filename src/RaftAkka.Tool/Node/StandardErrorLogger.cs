@@ -8,7 +8,7 @@ namespace RaftAkka.Tool.Node;
 /// Writes Akka's log to standard error, one line per event, without stack traces. Standard output is reserved
 /// for the ready line.
 /// </summary>
-internal sealed class StandardErrorLogger : UntypedActor
+internal sealed class StandardErrorLogger : LoggerActor
 {
     private const string LevelKey = "raftakka.log.level";
     private const string FormatKey = "raftakka.log.format";

@@ -7,7 +7,7 @@ using Akka.Event;
 namespace RaftAkka.Telemetry;
 
 /// <summary>Passes the log of an actor system that RaftAkka has started to the application.</summary>
-internal sealed class ForwardingLogger : UntypedActor, IRequiresMessageQueue<ILoggerMessageQueueSemantics>
+internal sealed class ForwardingLogger : LoggerActor, IRequiresMessageQueue<ILoggerMessageQueueSemantics>
 {
     /// <summary>
     /// The settings with which this logger gets the whole log, and the console nothing.

@@ -1,0 +1,15 @@
+using Akka.Actor;
+using Akka.Event;
+
+namespace RaftAkka.Telemetry;
+
+/// <summary>A logger that writes its last events, too. Akka stops it without regard to its mailbox.</summary>
+internal abstract class LoggerActor : UntypedActor
+{
+    protected override void PostStop()
+    {
+        var waiting = ((ActorCell)Context).Mailbox!.MessageQueue;
+        while (waiting.TryDequeue(out var envelope))
+            if (envelope.Message is LogEvent) OnReceive(envelope.Message);
+    }
+}
