@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using RaftAkka.Hocon;
@@ -41,7 +40,7 @@ public sealed class RaftConfigFile
         var findings = new FileFindings();
         UnusedKeys.Find(root, loader.Substituted, findings);
         AkkaValues.Adapt(root, findings);
-        if (!RuntimeFeature.IsDynamicCodeSupported) NativeLimits.Check(root, findings);
+        if (NativeLimits.IsNative) NativeLimits.Check(root, findings);
         SettingRules.Require(path, findings.Mistakes);
         AnchorTls(root);
         (Config, Warnings) = (root.ToConfig().WithFallback(defaults), findings.Warnings);

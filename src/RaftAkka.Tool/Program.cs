@@ -1,4 +1,5 @@
 using RaftAkka.Dispatch;
+using RaftAkka.Hosting.Configuration;
 using RaftAkka.Platform;
 using RaftAkka.Tool;
 using RaftAkka.Tool.Bench;
@@ -10,6 +11,7 @@ using RaftAkka.Tool.Up;
 using RaftAkka.Tool.Verbs;
 
 if (args is [WatchdogProcess.Argument, var mark]) return WatchdogProcess.Run(mark);
+if (NativeLimits.IsNative) NativeHeapLimit.Apply();
 
 // The programs of lock and elect must not inherit this setting: blocking code can deadlock.
 var runsProgram = args is ["lock" or "elect", ..];

@@ -61,9 +61,11 @@ public sealed class OpenFilesTests : IDisposable
     }
 
     // .NET throws an OutOfMemoryException if it has no descriptors for a new thread.
-    [FactOn(Systems.Linux)]
+    [SkippableFact]
     public async Task A_thread_that_cannot_start_is_no_full_heap_and_starts_later()
     {
+        Skip.IfNot(OperatingSystem.IsLinux(), FactOnAttribute.ReasonToSkip(Systems.Linux));
+        Skip.If(Built.IsNative, "the threads of the native executable need no descriptors");
         using var server = new OneServer(more: "snapshot-dispatcher.idle-timeout = 1 ms");
         using var node = await server.StartAsync();
         await using var client = new TestClient(server.ClientFile);

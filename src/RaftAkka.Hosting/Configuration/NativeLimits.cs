@@ -12,6 +12,12 @@ internal static partial class NativeLimits
     private const string Advice =
         "Remove the setting, or use the build for .NET, which is published without -p:Native=true.";
 
+    /// <summary>
+    /// The native build sets this switch. <c>RuntimeFeature</c> cannot tell, because the tool turns dynamic
+    /// code off for short commands.
+    /// </summary>
+    public static bool IsNative => AppContext.TryGetSwitch("RaftAkka.IsNative", out var isOn) && isOn;
+
     public static void Check(HoconValue root, FileFindings findings)
     {
         foreach (var (path, value) in HoconTree.Leaves(root.GetChildObject("akka"), "akka"))
