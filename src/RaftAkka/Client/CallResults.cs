@@ -30,7 +30,8 @@ internal sealed class CallResults(
         }
         finally
         {
-            completed.Dispatch();   // Also if this actor fails here: it has closed these calls, and would not end them.
+            // Also if this actor fails here: it has closed these calls, and would not end them.
+            completed.Dispatch(context.RunsNoUserCode());
         }
 
         if (notApplied is not null) batch.Successors.InsertRange(0, notApplied);

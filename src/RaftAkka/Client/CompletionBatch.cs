@@ -34,9 +34,10 @@ internal sealed class CompletionBatch(int resultsMax) : IThreadPoolWorkItem, Bat
     public void Add(ClientCall call, ReadOnlyMemory<byte> result) => _results[_count++] = (call, result);
 
     /// <summary>Completes the calls. Call it once, after the last result was added.</summary>
-    public void Dispatch()
+    /// <param name="runsNoUserCode">Whether the actor, and all it reaches, run only RaftAkka's code.</param>
+    public void Dispatch(bool runsNoUserCode)
     {
-        if (_count > 0) StandbyThreads.Shared.RunUserCode(this);
+        if (_count > 0) StandbyThreads.Shared.RunUserCode(this, mayFollow: runsNoUserCode);
     }
 
     /// <summary>Completes a single call on the pool.</summary>
@@ -55,7 +56,7 @@ internal sealed class CompletionBatch(int resultsMax) : IThreadPoolWorkItem, Bat
             && TaskScheduler.Current == TaskScheduler.Default && runsNoUserCode())
         {
             _current = null;
-            ExecutionContext.Run(empty, static actor => NotifyHere((IActorRef)actor!), actor);
+            NotifyHere(actor, empty);
         }
         else
         {
@@ -66,7 +67,7 @@ internal sealed class CompletionBatch(int resultsMax) : IThreadPoolWorkItem, Bat
     void IThreadPoolWorkItem.Execute()
     {
         var at = Take();
-        if (at == 0) _emptyContext = ExecutionContext.Capture();
+        var empty = _emptyContext = ExecutionContext.Capture()!;
         if (at + 1 < _count)
         {
             if (at == 0) BatchWatchdog.Shared.Watch(this);
@@ -82,7 +83,7 @@ internal sealed class CompletionBatch(int resultsMax) : IThreadPoolWorkItem, Bat
         }
 
         _current = null;
-        if (Interlocked.Exchange(ref _toNotify, null) is { } actor) NotifyHere(actor);
+        if (Interlocked.Exchange(ref _toNotify, null) is { } actor) NotifyHere(actor, empty);
     }
 
     void BatchWatchdog.IWatched.OnTimeUp()
@@ -100,7 +101,9 @@ internal sealed class CompletionBatch(int resultsMax) : IThreadPoolWorkItem, Bat
         return !_isOverdue || Interlocked.CompareExchange(ref _toNotify, null, actor) != actor;
     }
 
-    private static void NotifyHere(IActorRef actor) => Tell(actor, static queue => queue.Drain());
+    // The actors must not see the async locals that a continuation has set.
+    private static void NotifyHere(IActorRef actor, ExecutionContext empty) => ExecutionContext.Run(
+        empty, static actor => Tell((IActorRef)actor!, static queue => queue.Drain()), actor);
 
     private static void NotifyOnStandby(IActorRef actor) =>
         Tell(actor, static queue => queue.DrainOnStandby());

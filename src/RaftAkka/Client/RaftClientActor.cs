@@ -38,6 +38,7 @@ internal sealed class RaftClientActor : UntypedActor, IClientFrame
             Aliases = RaftHost.Of(Context.System).Aliases,
             Failures = RaftHost.Of(Context.System).Dials,
             BusyLinks = RaftHost.Of(Context.System).BusyLinks,
+            RunsNoUserCode = submissions.RunsNoUserCode,
         };
         _parts = new ClientParts(context, this, random, drawToken);
         _submissions = submissions;

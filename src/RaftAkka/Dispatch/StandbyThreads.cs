@@ -26,13 +26,16 @@ internal sealed class StandbyThreads(int threadsMax, TimeSpan idleTimeout)
     /// <summary>Runs the client's own work, which never blocks, on another thread.</summary>
     public void Run(IThreadPoolWorkItem work) => HandOver(new Job(work, MayBlock: false));
 
-    /// <summary>
-    /// Runs work that may block, such as a caller's continuation. If this thread is in <see cref="Run"/>'s
-    /// work, it runs the first such item afterwards, which saves waking another thread.
-    /// </summary>
-    public void RunUserCode(IThreadPoolWorkItem work)
+    /// <summary>Runs work that may block, such as a caller's continuation.</summary>
+    /// <param name="work">The work.</param>
+    /// <param name="mayFollow">
+    /// Whether the rest of this thread's work is sure not to block. A thread in <see cref="Run"/>'s work then
+    /// runs the first such item afterwards, which saves waking another thread.
+    /// </param>
+    public void RunUserCode(IThreadPoolWorkItem work, bool mayFollow)
     {
-        if (_current?.TryRunNext(work) != true) HandOver(new Job(work, MayBlock: true));
+        var follows = mayFollow && _current?.TryRunNext(this, work) == true;
+        if (!follows) HandOver(new Job(work, MayBlock: true));
     }
 
     private void HandOver(Job job)
@@ -109,9 +112,9 @@ internal sealed class StandbyThreads(int threadsMax, TimeSpan idleTimeout)
             _woken.Set();
         }
 
-        public bool TryRunNext(IThreadPoolWorkItem work)
+        public bool TryRunNext(StandbyThreads caller, IThreadPoolWorkItem work)
         {
-            if (_mayBlock || _next is not null) return false;
+            if (caller != threads || _mayBlock || _next is not null) return false;
 
             _next = new Job(work, MayBlock: true);
             return true;

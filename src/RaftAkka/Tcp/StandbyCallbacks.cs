@@ -10,7 +10,7 @@ namespace RaftAkka.Tcp;
 /// <remarks>
 /// On Unix, one thread of .NET waits for all sockets of the process, and passes each event to the pool. For
 /// this socket it calls back directly. It still has to serve the application's sockets, so the callback only
-/// wakes a standby thread.
+/// wakes a standby thread. That rules out TLS, which decrypts before it calls back.
 /// </remarks>
 internal static class StandbyCallbacks
 {

@@ -388,7 +388,8 @@ internal class TcpTransport : Transport, IDisposable
         {
             Identity = identity, IsIncoming = isIncoming,
         };
-        if (Settings.Accepted == InboundMessages.Replies) StandbyCallbacks.TryUse(channel, socket);
+        if (tls is null && Settings.Accepted == InboundMessages.Replies)
+            StandbyCallbacks.TryUse(channel, socket);
         var isOneTooMany = isIncoming && _limits.Exceeds(identity);
         _connections[connection] = socket;
         if (isOneTooMany) connection.CloseAsOneTooMany();

@@ -27,6 +27,9 @@ internal sealed class DeferredMessages
     /// <summary>Whether large messages get placeholders.</summary>
     public bool IsOn => _isOn;
 
+    /// <summary>The number of endpoint writers that get whole messages.</summary>
+    public int StoppedWriters => _stoppedWriters.Count();
+
     /// <summary>
     /// Call only if every transport of the actor system calls <see cref="Take"/> for each frame.
     /// </summary>

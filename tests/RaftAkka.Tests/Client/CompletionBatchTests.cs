@@ -64,7 +64,7 @@ public sealed class CompletionBatchTests
         _calls[0].LeaveUnknown("too late");
         _calls[1].Refuse("first");
         _calls[1].CompleteTogether(default, together);
-        together.Dispatch();
+        together.Dispatch(runsNoUserCode: true);
 
         Assert.Equal([7], (await _calls[0].Outcome.WaitAsync(WaitMax)).ToArray());
         await Assert.ThrowsAsync<CommandNotAppliedException>(() => _calls[1].Outcome.WaitAsync(WaitMax));
@@ -112,7 +112,7 @@ public sealed class CompletionBatchTests
     {
         var together = new CompletionBatch(results);
         for (var i = 0; i < results; i++) _calls[i].CompleteTogether(new[] { (byte)i }, together);
-        together.Dispatch();
+        together.Dispatch(runsNoUserCode: true);
     }
 
     private sealed class NotifiedActor : MinimalActorRef, IDisposable

@@ -12,11 +12,28 @@ public sealed class StandbyThreadsTests
     public async Task User_code_follows_the_clients_own_work_on_the_same_thread()
     {
         var user = new Work(() => { });
-        var own = new Work(() => _threads.RunUserCode(user));
+        var own = new Work(() => _threads.RunUserCode(user, mayFollow: true));
         _threads.Run(own);
 
         Assert.Same(await own.Ended, await user.Ended);
         Assert.False(own.WasOnPool);
+    }
+
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public async Task User_code_does_not_wait_for_work_that_may_last(bool isSamePool, bool mayFollow)
+    {
+        using var hasRun = new ManualResetEventSlim();
+        var pool = isSamePool ? _threads : new StandbyThreads(threadsMax: 1, TimeSpan.Zero);
+        var lasting = new Work(() =>
+        {
+            pool.RunUserCode(new Work(hasRun.Set), mayFollow);
+            Assert.True(hasRun.Wait(WaitMax));
+        });
+        _threads.Run(lasting);
+
+        await lasting.Ended;
     }
 
     [Fact]
@@ -26,10 +43,10 @@ public sealed class StandbyThreadsTests
         var later = new Work(hasRun.Set);
         var blocking = new Work(() =>
         {
-            _threads.RunUserCode(later);
+            _threads.RunUserCode(later, mayFollow: true);
             Assert.True(hasRun.Wait(WaitMax));
         });
-        _threads.RunUserCode(blocking);
+        _threads.RunUserCode(blocking, mayFollow: true);
 
         await Task.WhenAll(blocking.Ended, later.Ended);
         Assert.True(later.WasOnPool);
@@ -44,7 +61,7 @@ public sealed class StandbyThreadsTests
         {
             local.Value = "left";
             SynchronizationContext.SetSynchronizationContext(new SynchronizationContext());
-            _threads.RunUserCode(next);
+            _threads.RunUserCode(next, mayFollow: true);
         }));
 
         await next.Ended;

@@ -83,6 +83,7 @@ public sealed class SplicingTests()
         var selected = new SendQueries(2, Bytes(2_000));
         ann.ActorSelection(toBea.Path).Tell(selected);
         Same.Message(selected, atBea.ExpectMsg<SendQueries>(WaitMax));
+        Assert.Equal(1, Splicing.Of(ann).Outgoing.StoppedWriters);
         ann.EventStream.Subscribe(TestActor, typeof(Error));
 
         Connect(ann, Start(Ours)).To.Tell(Large);

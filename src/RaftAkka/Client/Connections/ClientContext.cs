@@ -40,6 +40,9 @@ internal sealed class ClientContext(
 
     public BusyLinks BusyLinks { get; init; } = new(() => scheduler.MonotonicClock);
 
+    /// <summary>Whether the actor, and all actors that it reaches, run only RaftAkka's code.</summary>
+    public Func<bool> RunsNoUserCode { get; init; } = static () => false;
+
     public ClusterMap Map { get; } = new(settings.Seeds);
 
     /// <summary>The number of the latest request. Every try of a request has a number of its own.</summary>
