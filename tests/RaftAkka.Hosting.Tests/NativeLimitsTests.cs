@@ -17,6 +17,17 @@ public sealed class NativeLimitsTests
     }
 
     [Theory]
+    [InlineData("akka.remote.other")]
+    [InlineData("my.transport")]
+    public void A_transport_in_a_section_of_its_own_is_refused_if_it_is_enabled(string section)
+    {
+        var text = $"{section}.transport-class = \"Other.Transport, Other, Version=1.0.0.0\"";
+
+        Assert.Single(Check($"{text}, akka.remote.enabled-transports = [\"{section}\"]").Mistakes);
+        Assert.Empty(Check(text).Mistakes);
+    }
+
+    [Theory]
     [InlineData("akka.actor.serializers.other = \"Other.Serializer, Other\"")]
     [InlineData("akka.extensions = [\"Other.Extension, Other\"]")]
     public void A_type_of_another_assembly_is_a_warning(string text)

@@ -27,6 +27,8 @@ readme() {
   grep -qxF "$(block console 'raftakka> ' | tail -1)" "$work/up.out"
   bash -exc "$(block sh 'dotnet pack')"
   PATH=$HOME/.dotnet/tools:$PATH   # The README says this in words.
+  # Only the package for this platform is precompiled, not the one for "any".
+  compgen -G "$HOME/.dotnet/tools/.store/raftakka.tool/*/raftakka.tool.linux-*"
 
   mkdir "$work/client" && cd "$work/client"
   dotnet new console

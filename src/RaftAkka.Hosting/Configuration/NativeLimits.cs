@@ -7,7 +7,7 @@ namespace RaftAkka.Hosting.Configuration;
 /// <summary>Reports the types in Akka's settings that a native executable cannot use.</summary>
 internal static partial class NativeLimits
 {
-    private const string TransportClass = "akka.remote.dot-netty.tcp.transport-class";
+    private const string DefaultTransport = "akka.remote.dot-netty.tcp";
 
     private const string Advice =
         "Remove the setting, or use the build for .NET, which is published without -p:Native=true.";
@@ -20,27 +20,39 @@ internal static partial class NativeLimits
 
     public static void Check(HoconValue root, FileFindings findings)
     {
+        var transportClasses = Transports(root).Select(section => $"{section}.transport-class").ToList();
+        foreach (var path in transportClasses)
+        {
+            // DotNetty is there, but generates code.
+            if (HoconTree.Find(root, path) is { } value && TypeName(value) is { } name
+                && (IsMissing(name) || name.Contains("DotNetty", StringComparison.Ordinal)))
+                findings.Refuse(value, Message(path, name));
+        }
+
+        // Akka starts without a missing serializer or extension.
         foreach (var (path, value) in HoconTree.Leaves(root.GetChildObject("akka"), "akka"))
         {
-            if (value.IsArray()) value.GetArray().ToList().ForEach(item => Check(item, path, findings));
-            else Check(value, path, findings);
+            if (transportClasses.Contains(path)) continue;
+
+            foreach (var item in value.IsArray() ? value.GetArray() : [value])
+                if (TypeName(item) is { } name && IsMissing(name)) findings.Warn(item, Message(path, name));
         }
     }
 
-    private static void Check(HoconValue value, string path, FileFindings findings)
-    {
-        if (value.GetString() is not { } name || !TypeAndAssembly().IsMatch(name)) return;
+    private static IEnumerable<string> Transports(HoconValue root) =>
+        HoconTree.Find(root, "akka.remote.enabled-transports") is { } enabled && enabled.IsArray()
+            ? enabled.GetStringList().Distinct()
+            : [DefaultTransport];
 
-        var message = $"{path} names \"{name}\", which this native executable cannot load. {Advice}";
+    private static string? TypeName(HoconValue value) =>
+        TypeAndAssembly().Match(value.GetString() ?? "") is { Success: true } match ? match.Value : null;
 
-        // Akka starts without a missing serializer or extension. DotNetty is there, but generates code.
-        var isMissing = Type.GetType(name, throwOnError: false) is null;
-        if (path == TransportClass && (isMissing || name.Contains("DotNetty", StringComparison.Ordinal)))
-            findings.Refuse(value, message);
-        else if (isMissing)
-            findings.Warn(value, message);
-    }
+    private static bool IsMissing(string type) => Type.GetType(type, throwOnError: false) is null;
 
-    [GeneratedRegex(@"^[A-Za-z_]\w*(\.[A-Za-z_][\w+]*)+, *[A-Za-z_][\w.]*$")]
+    private static string Message(string path, string type) =>
+        $"{path} names \"{type}\", which this native executable cannot load. {Advice}";
+
+    // The match leaves out the assembly's version and key, which could make Type.GetType throw.
+    [GeneratedRegex(@"^[A-Za-z_]\w*(\.[A-Za-z_][\w+]*)+, *[A-Za-z_][\w.]*(?=$|, *\w+=)")]
     private static partial Regex TypeAndAssembly();
 }
