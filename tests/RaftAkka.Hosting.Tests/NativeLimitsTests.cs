@@ -8,9 +8,12 @@ public sealed class NativeLimitsTests
     [Theory]
     [InlineData("Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote")]
     [InlineData("Other.Transport, Other")]
+    [InlineData("Transport, other-transport")]
+    [InlineData("Other.Transport, Other, Version=latest")]
     public void Another_transport_is_refused_with_the_way_out(string type)
     {
-        var findings = Check($"akka.remote.dot-netty.tcp.transport-class = \"{type}\"");
+        var findings = Check(
+            $"akka.remote {{ enabled-transports = [other], dot-netty.tcp.transport-class = \"{type}\" }}");
 
         Assert.Contains(type, Assert.Single(findings.Mistakes), StringComparison.Ordinal);
         Assert.Contains("use the build for .NET", findings.Mistakes[0], StringComparison.Ordinal);
@@ -47,6 +50,18 @@ public sealed class NativeLimitsTests
         var findings = Check(text);
 
         Assert.Empty(findings.Mistakes.Concat(findings.Warnings));
+    }
+
+    [Fact]
+    public void The_section_of_an_enabled_transport_counts_as_used()
+    {
+        var file = ConfigurationFactory.ParseString(
+            "akka.remote.enabled-transports = [my.transport], my.transport.port = 1");
+        var findings = new FileFindings();
+
+        UnusedKeys.Find(file.Root, new HashSet<string>(), findings);
+
+        Assert.Empty(findings.Warnings);
     }
 
     private static FileFindings Check(string text)

@@ -24,7 +24,7 @@ internal static partial class NativeLimits
         foreach (var path in transportClasses)
         {
             // DotNetty is there, but generates code.
-            if (HoconTree.Find(root, path) is { } value && TypeName(value) is { } name
+            if (HoconTree.Find(root, path) is { } value && value.GetString() is { } name
                 && (IsMissing(name) || name.Contains("DotNetty", StringComparison.Ordinal)))
                 findings.Refuse(value, Message(path, name));
         }
@@ -35,24 +35,32 @@ internal static partial class NativeLimits
             if (transportClasses.Contains(path)) continue;
 
             foreach (var item in value.IsArray() ? value.GetArray() : [value])
-                if (TypeName(item) is { } name && IsMissing(name)) findings.Warn(item, Message(path, name));
+                if (item.GetString() is { } name && TypeAndAssembly().IsMatch(name) && IsMissing(name))
+                    findings.Warn(item, Message(path, name));
         }
     }
 
+    // A port for clients enables the default transport, whatever the file says.
     private static IEnumerable<string> Transports(HoconValue root) =>
         HoconTree.Find(root, "akka.remote.enabled-transports") is { } enabled && enabled.IsArray()
-            ? enabled.GetStringList().Distinct()
+            ? enabled.GetStringList().Union([DefaultTransport])
             : [DefaultTransport];
 
-    private static string? TypeName(HoconValue value) =>
-        TypeAndAssembly().Match(value.GetString() ?? "") is { Success: true } match ? match.Value : null;
-
-    private static bool IsMissing(string type) => Type.GetType(type, throwOnError: false) is null;
+    private static bool IsMissing(string type)
+    {
+        try
+        {
+            return Type.GetType(type, throwOnError: false) is null;
+        }
+        catch (Exception e) when (e is FileLoadException or ArgumentException)
+        {
+            return true;   // The assembly's name is malformed.
+        }
+    }
 
     private static string Message(string path, string type) =>
         $"{path} names \"{type}\", which this native executable cannot load. {Advice}";
 
-    // The match leaves out the assembly's version and key, which could make Type.GetType throw.
-    [GeneratedRegex(@"^[A-Za-z_]\w*(\.[A-Za-z_][\w+]*)+, *[A-Za-z_][\w.]*(?=$|, *\w+=)")]
+    [GeneratedRegex(@"^[A-Za-z_]\w*(\.[A-Za-z_][\w+]*)+, *[A-Za-z_][\w.-]*($|, *\w+=)")]
     private static partial Regex TypeAndAssembly();
 }

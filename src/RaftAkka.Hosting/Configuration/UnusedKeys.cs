@@ -17,8 +17,10 @@ internal static class UnusedKeys
     {
         var used = new HashSet<string>(substituted, StringComparer.Ordinal) { SettingKeys.Root, "akka" };
 
-        // Akka's settings name the sections of dispatchers and mailboxes.
-        var texts = HoconTree.Leaves(root.GetChildObject("akka"), "").Select(leaf => leaf.Value.GetString());
+        // Akka's settings name the sections of dispatchers, mailboxes and transports.
+        var texts = HoconTree.Leaves(root.GetChildObject("akka"), "")
+            .SelectMany(leaf => leaf.Value.IsArray() ? leaf.Value.GetArray() : [leaf.Value])
+            .Select(value => value.GetString());
         used.UnionWith(texts.OfType<string>().Select(text => text.Split('.')[0]));
 
         foreach (var (key, value) in root.GetObject().Items.Where(field => !used.Contains(field.Key)))
