@@ -1,5 +1,6 @@
 """etcdctl, python3-etcd3 and curl."""
 import json
+import multiprocessing
 import os
 import queue
 import signal
@@ -86,6 +87,15 @@ def etcdctl_cluster() -> None:
 
 
 def python_client() -> None:
+    # The client cannot stop its watch's thread, which would be calling gRPC while Python shuts down.
+    # A forked process ends without that shutdown.
+    child = multiprocessing.get_context("fork").Process(target=use_python_client)
+    child.start()
+    child.join()
+    assert child.exitcode == 0, f"the client's process ended with {child.exitcode}"
+
+
+def use_python_client() -> None:
     client = etcd3.client("127.0.0.1", cluster.ports[1], timeout=30)
     events: queue.Queue[Any] = queue.Queue()
     watch = client.add_watch_callback("py/a", events.put)
