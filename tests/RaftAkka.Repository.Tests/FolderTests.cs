@@ -176,6 +176,7 @@ public sealed partial class FolderTests
             Snapshots           : Log Support
             Log                 :
             Tcp                 : Tls Wire Support
+            Telemetry           :
             Tls                 : Support
             Typed               :
             UserCode            :
