@@ -55,7 +55,7 @@ public sealed partial class FolderTests
             Snapshots           : Peers Log UserCode Settings Dispatch Telemetry Wire
             Peers               : Hosts Settings Dispatch Telemetry Wire
             Hosts               : Tls Access Memory Settings Telemetry Wire
-            Tls                 : Access Settings Telemetry Hocon
+            Tls                 : Access Settings Telemetry Hocon Platform
             Access              : Hocon
             Settings            : Log Wire Hocon
             Log                 : Dispatch Telemetry Platform

@@ -1,5 +1,5 @@
-using System.Buffers;
 using System.Text;
+using RaftAkka.Platform;
 
 namespace RaftAkka.Persistence.Wire;
 
@@ -11,7 +11,7 @@ internal sealed class Packer(int capacity = 512) : IDisposable
     // The default encoding would store different texts with broken surrogate pairs as the same bytes.
     private static readonly UTF8Encoding Strict = new(false, throwOnInvalidBytes: true);
 
-    private byte[] _buffer = ArrayPool<byte>.Shared.Rent(capacity);
+    private byte[] _buffer = BufferPool.Rent(capacity);
 
     /// <summary>The number of bytes written. A lower value takes bytes back.</summary>
     public int Length { get; set; }
@@ -76,7 +76,7 @@ internal sealed class Packer(int capacity = 512) : IDisposable
 
     public void Dispose()
     {
-        if (_buffer.Length > 0) ArrayPool<byte>.Shared.Return(_buffer);
+        if (_buffer.Length > 0) BufferPool.Return(_buffer);
         (_buffer, Length) = ([], 0);
     }
 
@@ -84,7 +84,7 @@ internal sealed class Packer(int capacity = 512) : IDisposable
     {
         if (_buffer.Length - Length < count)
         {
-            var (larger, length) = (ArrayPool<byte>.Shared.Rent(Length + count), Length);
+            var (larger, length) = (BufferPool.Rent(Length + count), Length);
             Written.CopyTo(larger);
             Dispose();
             (_buffer, Length) = (larger, length);

@@ -1,6 +1,6 @@
-using System.Buffers;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
+using RaftAkka.Platform;
 
 namespace RaftAkka.Tls;
 
@@ -56,7 +56,7 @@ internal sealed class ReadAheadStream : NetworkStream
 
     private bool TryReceive()
     {
-        var bytes = ArrayPool<byte>.Shared.Rent(BufferBytes);
+        var bytes = BufferPool.Rent(BufferBytes);
         var count = Socket.Receive(bytes.AsSpan(), SocketFlags.None, out var error);
         if (error == SocketError.Success)
         {
@@ -64,7 +64,7 @@ internal sealed class ReadAheadStream : NetworkStream
             return true;
         }
 
-        ArrayPool<byte>.Shared.Return(bytes);
+        BufferPool.Return(bytes);
         if (error == SocketError.WouldBlock) return false;
 
         var cause = new SocketException((int)error);
@@ -82,7 +82,7 @@ internal sealed class ReadAheadStream : NetworkStream
         if (_start < _end) return count;
 
         _bytes = null;
-        ArrayPool<byte>.Shared.Return(bytes);
+        BufferPool.Return(bytes);
         return count;
     }
 }
