@@ -47,7 +47,14 @@ internal static class JournalRun
             foreach (var (row, measure) in Loads)
             {
                 foreach (var application in both)
-                    table.Add(row, application == raft, await measure(application));
+                {
+                    var (cores, isRaft) = (new BusyCores(), application == raft);
+                    var rate = await measure(application);
+                    var (own, others) = cores.Mean();
+                    table.Add(row, isRaft, rate);
+                    table.Add($"{row}: application's µs of CPU for each", isRaft, own / rate * 1e6);
+                    table.Add($"{row}: servers' µs of CPU for each", isRaft, others / rate * 1e6);
+                }
             }
         }
 
