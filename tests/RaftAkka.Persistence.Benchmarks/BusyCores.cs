@@ -7,9 +7,26 @@ namespace RaftAkka.Persistence.Benchmarks;
 internal sealed class BusyCores
 {
     private const double TicksPerSecond = 100;
+    private const double IdleCoresMax = 0.3;
+
+    private static readonly TimeSpan IdleSample = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan IdleWaitMax = TimeSpan.FromSeconds(30);
 
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private readonly (double Own, double All) _before = Seconds();
+
+    /// <summary>Waits until the machine is nearly idle, but no longer than a limit.</summary>
+    public static async Task WaitForIdleAsync()
+    {
+        for (var clock = Stopwatch.StartNew(); clock.Elapsed < IdleWaitMax;)
+        {
+            var cores = new BusyCores();
+            await Task.Delay(IdleSample);
+            if (cores.Mean() is var (own, others) && own + others < IdleCoresMax) return;
+        }
+
+        Console.Error.WriteLine("The machine stays busy, so the next figures are doubtful.");
+    }
 
     /// <summary>The mean for this process, and for the rest of the machine.</summary>
     public (double Own, double Others) Mean()

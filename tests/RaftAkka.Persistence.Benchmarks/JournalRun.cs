@@ -48,6 +48,8 @@ internal static class JournalRun
             {
                 foreach (var application in both)
                 {
+                    // Compaction outlasts a turn, and would slow down the other system.
+                    await BusyCores.WaitForIdleAsync();
                     var (cores, isRaft) = (new BusyCores(), application == raft);
                     var rate = await measure(application);
                     var (own, others) = cores.Mean();
