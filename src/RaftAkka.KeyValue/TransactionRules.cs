@@ -19,7 +19,7 @@ internal static class TransactionRules
 
         var status = CheckSizes(transaction, dialect);
         return status != ReplyStatus.Done ? status
-            : DuplicateKeys.AreIn(transaction) ? ReplyStatus.DuplicateKey
+            : HasPuts(transaction) && DuplicateKeys.AreIn(transaction) ? ReplyStatus.DuplicateKey
             : ReplyStatus.Done;
     }
 
@@ -30,42 +30,59 @@ internal static class TransactionRules
         return !FitsEachPath(transaction, KeyValueLimits.OperationsMax, ref left);
     }
 
-    public static bool HasPuts(Transaction transaction) => OperationsOf(transaction).Any(operation =>
-        operation is Operation.PutOperation
-        || (operation is Operation.NestedOperation nested && HasPuts(nested.Transaction)));
+    public static bool HasPuts(Transaction transaction) =>
+        Has(transaction, static operation => operation is Operation.PutOperation);
 
     /// <summary>Whether a transaction cannot change anything, so that it can be a query.</summary>
-    public static bool OnlyReads(Transaction transaction) => OperationsOf(transaction).All(operation =>
-        operation is Operation.RangeOperation || (operation is Operation.NestedOperation nested && OnlyReads(nested.Transaction)));
+    public static bool OnlyReads(Transaction transaction) =>
+        !Has(transaction, static operation => operation is not Operation.RangeOperation);
 
     /// <summary>All keys that a transaction changes, reads or compares, also in branches that may not run.</summary>
-    public static IEnumerable<KeyRange> KeysOf(Transaction transaction) =>
-        transaction.If.Select(condition => condition.Keys).Concat(OperationsOf(transaction).SelectMany(KeysOf));
-
-    /// <summary>Whether a transaction has only single keys, and no more than one without nesting can have.</summary>
-    public static bool HasFewKeys(Transaction transaction)
+    public static List<KeyRange> KeysOf(Transaction transaction)
     {
-        var left = 3 * KeyValueLimits.OperationsMax;
-        return KeysOf(transaction).All(keys => keys.IsKey && --left >= 0);
+        var keys = new List<KeyRange>();
+        AddKeys(transaction, keys);
+        return keys;
     }
 
-    private static IEnumerable<KeyRange> KeysOf(Operation operation) => operation switch
+    /// <summary>Whether a transaction has only single keys, and no more than one without nesting can have.</summary>
+    public static bool HasFewKeys(Transaction transaction) =>
+        KeysOf(transaction) is { Count: <= 3 * KeyValueLimits.OperationsMax } all && all.TrueForAll(keys => keys.IsKey);
+
+    private static void AddKeys(Transaction transaction, List<KeyRange> keys)
     {
-        Operation.PutOperation put => [put.Key],
-        Operation.DeleteOperation delete => [delete.Keys],
-        Operation.RangeOperation range => [range.Query.Keys],
-        Operation.NestedOperation nested => KeysOf(nested.Transaction),
-        _ => [KeyRange.All],
+        for (var at = 0; at < transaction.If.Count; at++) keys.Add(transaction.If[at].Keys);
+        foreach (var operation in new BothBranches(transaction))
+        {
+            if (operation is Operation.NestedOperation nested) AddKeys(nested.Transaction, keys);
+            else keys.Add(KeysOf(operation));
+        }
+    }
+
+    private static KeyRange KeysOf(Operation operation) => operation switch
+    {
+        Operation.PutOperation put => put.Key,
+        Operation.DeleteOperation delete => delete.Keys,
+        Operation.RangeOperation range => range.Query.Keys,
+        _ => KeyRange.All,
     };
 
-    private static IEnumerable<Operation> OperationsOf(Transaction transaction) => transaction.Then.Concat(transaction.Else);
+    // Whether an operation at any depth matches. A nested transaction itself is none.
+    private static bool Has(Transaction transaction, Predicate<Operation> matches)
+    {
+        foreach (var operation in new BothBranches(transaction))
+            if (operation is Operation.NestedOperation nested ? Has(nested.Transaction, matches) : matches(operation))
+                return true;
+        return false;
+    }
 
     // The longest list, and those of all nested transactions. It stops past the limit, however deep they are.
     private static int CountOf(Transaction transaction, int before = 0)
     {
         var count = before + LongestListOf(transaction);
-        foreach (var nested in OperationsOf(transaction).OfType<Operation.NestedOperation>())
-            if (count <= KeyValueLimits.OperationsMax) count = CountOf(nested.Transaction, count);
+        foreach (var operation in new BothBranches(transaction))
+            if (operation is Operation.NestedOperation nested && count <= KeyValueLimits.OperationsMax)
+                count = CountOf(nested.Transaction, count);
         return count;
     }
 
@@ -76,8 +93,9 @@ internal static class TransactionRules
         leftInAll -= transaction.If.Count + transaction.Then.Count + transaction.Else.Count;
         if (left < 0 || leftInAll < 0) return false;
 
-        foreach (var nested in OperationsOf(transaction).OfType<Operation.NestedOperation>())
-            if (!FitsEachPath(nested.Transaction, left, ref leftInAll)) return false;
+        foreach (var operation in new BothBranches(transaction))
+            if (operation is Operation.NestedOperation nested && !FitsEachPath(nested.Transaction, left, ref leftInAll))
+                return false;
         return true;
     }
 
@@ -89,10 +107,11 @@ internal static class TransactionRules
 
     private static ReplyStatus CheckSizes(Transaction transaction, Dialect dialect)
     {
-        if (!transaction.If.All(condition => condition.Keys.Fits(KeyBytesMax(dialect)))) return ReplyStatus.KeyOutOfLimits;
-
-        return OperationsOf(transaction).Select(operation => CheckSizes(operation, dialect))
-            .FirstOrDefault(status => status != ReplyStatus.Done);
+        for (var at = 0; at < transaction.If.Count; at++)
+            if (!transaction.If[at].Keys.Fits(KeyBytesMax(dialect))) return ReplyStatus.KeyOutOfLimits;
+        foreach (var operation in new BothBranches(transaction))
+            if (CheckSizes(operation, dialect) is not ReplyStatus.Done and var status) return status;
+        return ReplyStatus.Done;
     }
 
     private static ReplyStatus CheckSizes(Operation operation, Dialect dialect) => operation switch
@@ -112,4 +131,18 @@ internal static class TransactionRules
         key == 0 || key > keyBytesMax ? ReplyStatus.KeyOutOfLimits
         : value > KeyValueLimits.ValueBytesMax ? ReplyStatus.ValueOutOfLimits
         : ReplyStatus.Done;
+
+    // The operations of Then and Else. A request passes them several times, and LINQ took longer than running it.
+    private struct BothBranches(Transaction transaction)
+    {
+        private readonly int _thenCount = transaction.Then.Count;
+        private readonly int _elseCount = transaction.Else.Count;
+        private int _at = -1;
+
+        public readonly Operation Current => _at < _thenCount ? transaction.Then[_at] : transaction.Else[_at - _thenCount];
+
+        public readonly BothBranches GetEnumerator() => this;
+
+        public bool MoveNext() => ++_at < _thenCount + _elseCount;
+    }
 }

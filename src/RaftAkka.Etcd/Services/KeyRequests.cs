@@ -1,4 +1,6 @@
 using Google.Protobuf;
+using Google.Protobuf.Collections;
+using Grpc.Core;
 using RaftAkka.Etcd.Calls;
 using RaftAkka.Etcd.Proto;
 using RaftAkka.KeyValue.Data;
@@ -13,6 +15,8 @@ internal static class KeyRequests
     /// <summary>The maximum depth of transactions within transactions.</summary>
     public const int DepthMax = 32;
 
+    private static RpcException InvalidSort => EtcdErrors.Invalid("etcdserver: invalid sort option");
+
     /// <summary>No end means one key, and a zero byte as the end means all keys from the first.</summary>
     public static KeyRange Keys(ByteString key, ByteString end) =>
         key.IsEmpty ? throw EtcdErrors.EmptyKey
@@ -26,13 +30,13 @@ internal static class KeyRequests
         Limit = request.Limit is > 0 and < int.MaxValue ? (int)request.Limit : int.MaxValue,
         SortBy = request.SortTarget switch
         {
-            _ when !Enum.IsDefined(request.SortOrder) || !Enum.IsDefined(request.SortTarget) =>
-                throw EtcdErrors.Invalid("etcdserver: invalid sort option"),
+            _ when request.SortOrder is < SortOrder.None or > SortOrder.Descend => throw InvalidSort,
+            SortTarget.Key => RangeSort.Key,
             SortTarget.Version => RangeSort.Version,
             SortTarget.Create => RangeSort.CreateRevision,
             SortTarget.Mod => RangeSort.ModRevision,
             SortTarget.Value => RangeSort.Value,
-            _ => RangeSort.Key,
+            _ => throw InvalidSort,
         },
         Descending = request.SortOrder == SortOrder.Descend,
         KeysOnly = request.KeysOnly,
@@ -69,12 +73,23 @@ internal static class KeyRequests
     /// <summary>Whether a transaction only has reads that need no leader.</summary>
     public static bool IsSerializable(TxnRequest request) =>
         request.Success.Count + request.Failure.Count > 0
-        && request.Success.Concat(request.Failure).All(one => one.RequestRange is { Serializable: true });
+        && !Has(request, static one => one.RequestRange is not { Serializable: true });
 
-    public static bool ReturnsEntries(TxnRequest request) => request.Success.Concat(request.Failure).Any(
-        one => one.RequestRange is not null || one.RequestPut is { PrevKv: true }
+    public static bool ReturnsEntries(TxnRequest request) => Has(
+        request,
+        static one => one.RequestRange is not null || one.RequestPut is { PrevKv: true }
             || one.RequestDeleteRange is { PrevKv: true }
             || (one.RequestTxn is { } nested && ReturnsEntries(nested)));
+
+    // Loops, because LINQ takes longer than a small transaction itself.
+    private static bool Has(TxnRequest request, Predicate<RequestOp> matches)
+    {
+        for (var at = 0; at < request.Success.Count; at++)
+            if (matches(request.Success[at])) return true;
+        for (var at = 0; at < request.Failure.Count; at++)
+            if (matches(request.Failure[at])) return true;
+        return false;
+    }
 
     private static long Maximum(long revision) => revision == 0 ? long.MaxValue : Math.Max(0, revision);
 
@@ -87,22 +102,29 @@ internal static class KeyRequests
             throw EtcdErrors.Invalid(
                 $"raftakka: transactions are nested more than {DepthMax} deep. Flatten them.");
 
+        var conditions = request.Compare.Count > 0 ? new Condition[request.Compare.Count] : [];
+        for (var at = 0; at < conditions.Length; at++) conditions[at] = ToCondition(request.Compare[at]);
         return new Transaction
         {
-            If = [.. request.Compare.Select(ToCondition)],
-            Then = [.. request.Success.Select(ToOperation)],
-            Else = [.. request.Failure.Select(ToOperation)],
+            If = conditions,
+            Then = Operations(request.Success, operationsLeft, depth),
+            Else = Operations(request.Failure, operationsLeft, depth),
         };
+    }
 
-        Operation ToOperation(RequestOp one) => one.RequestCase switch
-        {
-            RequestOp.RequestOneofCase.RequestRange => Operation.Range(Range(one.RequestRange)),
-            RequestOp.RequestOneofCase.RequestPut => Put(one.RequestPut),
-            RequestOp.RequestOneofCase.RequestDeleteRange => Delete(one.RequestDeleteRange),
-            RequestOp.RequestOneofCase.RequestTxn =>
-                Operation.Run(Transaction(one.RequestTxn, operationsLeft, depth + 1)),
-            _ => throw EtcdErrors.KeyNotFound,
-        };
+    private static Operation[] Operations(RepeatedField<RequestOp> branch, int operationsLeft, int depth)
+    {
+        var operations = branch.Count > 0 ? new Operation[branch.Count] : [];
+        for (var at = 0; at < operations.Length; at++)
+            operations[at] = branch[at] switch
+            {
+                { RequestRange: { } range } => Operation.Range(Range(range)),
+                { RequestPut: { } put } => Put(put),
+                { RequestDeleteRange: { } delete } => Delete(delete),
+                { RequestTxn: { } nested } => Operation.Run(Transaction(nested, operationsLeft, depth + 1)),
+                _ => throw EtcdErrors.KeyNotFound,
+            };
+        return operations;
     }
 
     private static Condition ToCondition(Compare compare)

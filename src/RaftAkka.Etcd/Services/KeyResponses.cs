@@ -40,8 +40,12 @@ internal static class KeyResponses
     public static DeleteRangeResponse Delete(DeleteRangeResult result, ResponseHeader header) =>
         new() { Header = header, Deleted = result.Deleted, PrevKvs = { result.Previous.Select(Entry) } };
 
-    public static TxnResponse Transaction(TransactionResult result, ResponseHeader header) =>
-        new() { Header = header, Succeeded = result.Succeeded, Responses = { result.Results.Select(Inner) } };
+    public static TxnResponse Transaction(TransactionResult result, ResponseHeader header)
+    {
+        var response = new TxnResponse { Header = header, Succeeded = result.Succeeded };
+        for (var at = 0; at < result.Results.Count; at++) response.Responses.Add(Inner(result.Results[at]));
+        return response;
+    }
 
     // As in etcd, the header of an inner response has only a revision, and that of a transaction is empty.
     private static ResponseOp Inner(OperationResult result) => result switch
