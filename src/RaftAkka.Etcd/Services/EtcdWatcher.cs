@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Grpc.Core;
 using RaftAkka.Etcd.Calls;
 using RaftAkka.Etcd.Proto;
@@ -41,6 +42,9 @@ internal sealed class EtcdWatcher(
         request.Filters.Contains(FilterType.Noput) ? ChangeKind.Delete
         : request.Filters.Contains(FilterType.Nodelete) ? ChangeKind.Put
         : null;
+
+    /// <summary>Waits until <see cref="RunAsync"/> has work, or the token is canceled.</summary>
+    public ConfiguredTaskAwaitable Idle(CancellationToken stop) => _watch.Idle(stop);
 
     /// <summary>Sends events until the token is canceled or the store ends the watch.</summary>
     public async Task RunAsync(CancellationToken stop)

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using RaftAkka.Client;
 using RaftAkka.Etcd.Calls;
 using RaftAkka.KeyValue.Data;
@@ -28,13 +29,19 @@ internal sealed class LocalWatch(EndpointCall call, WatchQuery query, bool isRun
     /// <summary>Such a revision, which precedes all changes. The owner resets it.</summary>
     public long? LongRevision { get; set; }
 
-    /// <summary>Waits until <see cref="Take"/> may have something new, or the token is canceled.</summary>
-    public async Task WaitAsync(CancellationToken stop)
+    /// <summary>The part of <see cref="WaitAsync"/> before it reads anything. It may be repeated.</summary>
+    public ConfiguredTaskAwaitable Idle(CancellationToken stop)
     {
         isRunning |= _subscription.MissingFrom is null;
 
         // A stream may end with thousands of idle watchers, and an exception costs more than their creation.
-        await _subscription.Woken.WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return _subscription.Woken.WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    /// <summary>Waits until <see cref="Take"/> may have something new, or the token is canceled.</summary>
+    public async Task WaitAsync(CancellationToken stop)
+    {
+        await Idle(stop);
         if (stop.IsCancellationRequested) return;
 
         while (_subscription.MissingFrom is { } from && (Changes.Count == 0 || call.Held < ReadAheadBytes))

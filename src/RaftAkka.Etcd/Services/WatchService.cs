@@ -146,6 +146,8 @@ internal sealed class WatchService : IDisposable
     {
         try
         {
+            // Many watchers never get an event, and would hold the state of three more methods.
+            await running.Watcher.Idle(running.Stopping);
             if (await WatchAsync(running) is { } last)
             {
                 (last.Header, last.WatchId, last.Canceled) = (_call.Header(0), id, true);

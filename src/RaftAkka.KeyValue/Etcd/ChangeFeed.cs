@@ -1,5 +1,4 @@
 using RaftAkka.KeyValue.Data;
-using RaftAkka.KeyValue.Storage;
 using RaftAkka.KeyValue.Wire;
 
 namespace RaftAkka.KeyValue.Etcd;
@@ -18,7 +17,7 @@ internal sealed class ChangeFeed(Func<byte[], Task<ReadOnlyMemory<byte>>> poll, 
 
     private static readonly WatchQuery All = new(KeyRange.All) { WithPrevious = true };
 
-    private readonly RangeIndex<Subscription> _byKeys = new();
+    private readonly SubscriptionIndex _byKeys = new();
     private readonly LinkedList<KeyValueChange?> _kept = [];
     private readonly HashSet<Subscription> _concerned = [];
     private readonly List<Subscription> _found = [];
@@ -119,7 +118,7 @@ internal sealed class ChangeFeed(Func<byte[], Task<ReadOnlyMemory<byte>>> poll, 
     {
         var node = _kept.AddLast(change);
         _keptBytes += BytesOf(change);
-        _byKeys.Find(change.Entry.Key.Span, _found);
+        _byKeys.Find(change.Entry.Key, _found);
         foreach (var subscription in _found)
             if (subscription.Offer(node)) _concerned.Add(subscription);
         _found.Clear();
@@ -131,7 +130,7 @@ internal sealed class ChangeFeed(Func<byte[], Task<ReadOnlyMemory<byte>>> poll, 
         if (revision <= Revision) return;   // A server that lags has named it.
 
         KeepAtMost(0);
-        foreach (var subscription in Subscriptions()) subscription.Miss(revision);
+        foreach (var subscription in _byKeys.All()) subscription.Miss(revision);
         _cursor = new WatchCursor(revision);
     }
 
@@ -139,14 +138,7 @@ internal sealed class ChangeFeed(Func<byte[], Task<ReadOnlyMemory<byte>>> poll, 
     {
         _isRunning = false;
         KeepAtMost(0);
-        foreach (var subscription in Subscriptions()) subscription.Fail(failure!);
-    }
-
-    private List<Subscription> Subscriptions()
-    {
-        var all = new List<Subscription>(Count);
-        _byKeys.FindAll(all);
-        return all;
+        foreach (var subscription in _byKeys.All()) subscription.Fail(failure!);
     }
 
     private void KeepAtMost(long bytes)

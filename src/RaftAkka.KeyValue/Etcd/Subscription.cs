@@ -1,6 +1,5 @@
 using System.Runtime.ExceptionServices;
 using RaftAkka.KeyValue.Data;
-using RaftAkka.KeyValue.Storage;
 
 namespace RaftAkka.KeyValue.Etcd;
 
@@ -30,7 +29,7 @@ internal sealed class Subscription(ChangeFeed feed, WatchQuery query) : IDisposa
         }
     }
 
-    internal RangeIndex<Subscription>.Node? Place { get; set; }
+    internal SubscriptionIndex.Place? Place { get; set; }
 
     private bool IsIdle => _due <= _after;
 
