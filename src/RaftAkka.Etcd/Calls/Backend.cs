@@ -38,7 +38,7 @@ internal sealed class Backend : IAsyncDisposable
             ServerSystem = system.Name,
             Timeout = options.Timeout,
             WaitsForBusyLinks = true,
-            GathersSmallCalls = true,
+            IsCalledOnPool = true,
         };
         (Options, Log, Stopping) = (options, log, _stopping.Token);
         Member = new LocalMember(system, server, options.Timeout);

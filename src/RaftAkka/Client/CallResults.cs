@@ -31,7 +31,8 @@ internal sealed class CallResults(
         finally
         {
             // Also if this actor fails here: it has closed these calls, and would not end them.
-            completed.Dispatch(context.RunsNoUserCode());
+            if (context.Settings.IsCalledOnPool) completed.DispatchToPool();
+            else completed.Dispatch(context.RunsNoUserCode());
         }
 
         if (notApplied is not null) batch.Successors.InsertRange(0, notApplied);

@@ -40,6 +40,12 @@ internal sealed class CompletionBatch(int resultsMax) : IThreadPoolWorkItem, Bat
         if (_count > 0) StandbyThreads.Shared.RunUserCode(this, mayFollow: runsNoUserCode);
     }
 
+    /// <summary>The same for callers that need the pool anyway. It saves waking another thread.</summary>
+    public void DispatchToPool()
+    {
+        if (_count > 0) ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+    }
+
     /// <summary>Completes a single call on the pool.</summary>
     public static void Dispatch(Action complete) => RunQueue.RunOnPool(complete);
 
@@ -63,6 +69,13 @@ internal sealed class CompletionBatch(int resultsMax) : IThreadPoolWorkItem, Bat
             NotifyOnStandby(actor);
         }
     }
+
+    /// <summary>
+    /// The same for callers that are work items of the pool. The requests of those that are queued now reach
+    /// the actor together.
+    /// </summary>
+    public static void NotifyAfterQueuedWork(IActorRef actor) => ThreadPool.UnsafeQueueUserWorkItem(
+        static actor => Tell(actor, static queue => queue.Drain()), actor, preferLocal: false);
 
     void IThreadPoolWorkItem.Execute()
     {

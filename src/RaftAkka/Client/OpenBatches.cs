@@ -36,8 +36,6 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
         var isUrgent = waiting == calls.UrgentCommands;
         var inFlightMax = isUrgent ? SendCommands.UrgentInFlightMax : leader.BatchesInFlightMax;
         var kind = session is null ? ClientCallKind.Query : ClientCallKind.Command;
-        var gathers = context.Settings.GathersSmallCalls && (isUrgent || kind == ClientCallKind.Query);
-        var partialMax = gathers ? 1 : PartialBatchesMax;
         var inFlight = 0;
         foreach (var batch in _toLeader)
             if (batch.Kind == kind && batch.IsUrgent == isUrgent) inFlight++;
@@ -46,7 +44,7 @@ internal sealed class OpenBatches(ClientContext context, OpenCalls calls, Backof
         {
             // A batch costs all servers as much as a hundred of its commands. So a partial batch waits for the next answer
             // if two others are in flight: one that the servers handle, and one that is already queued there.
-            if (inFlight >= partialMax && !_packer.HasFullBatch(leader, waiting, kind)) return;
+            if (inFlight >= PartialBatchesMax && !_packer.HasFullBatch(leader, waiting, kind)) return;
 
             var batch = new OutgoingBatch(session) { IsUrgent = isUrgent };
             if (!_packer.TryFill(batch, leader, waiting)) return;

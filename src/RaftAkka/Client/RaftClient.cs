@@ -165,6 +165,7 @@ public sealed class RaftClient : IRaftClient, IOrderingClient, IUrgentClient, IA
         if (isLocal is not null && ClientSystem.RunsOnlyClients(system))   // Null with the caller's function.
             channel.Submissions.RunsNoUserCode =
                 static () => !HostShare.All.Exists(one => one.Server is not null);
+        channel.Submissions.IsCalledOnPool = settings.IsCalledOnPool;
         _telemetry = new CallTelemetry(settings, system.Scheduler);
         channel.Connect(system.ActorOf(props, name));
     }

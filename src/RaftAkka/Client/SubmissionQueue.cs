@@ -26,6 +26,9 @@ internal sealed class SubmissionQueue
     /// </summary>
     public Func<bool> RunsNoUserCode { get; set; } = static () => false;
 
+    /// <summary>As in <see cref="Settings.RaftClientSettings.IsCalledOnPool"/>.</summary>
+    public bool IsCalledOnPool { get; set; }
+
     /// <summary>Submits a request. Never blocks; safe to call from many threads.</summary>
     /// <param name="request">The request.</param>
     /// <param name="actor">
@@ -39,6 +42,7 @@ internal sealed class SubmissionQueue
         // The exchange is a full fence: either Close sees the request, or this thread sees that the queue is closed.
         var isFirst = Interlocked.Exchange(ref _isNotified, 1) == 0;
         if (_isClosed) RefuseAll();
+        else if (isFirst && IsCalledOnPool) CompletionBatch.NotifyAfterQueuedWork(actor());
         else if (isFirst) CompletionBatch.Notify(actor(), RunsNoUserCode);
     }
 

@@ -41,10 +41,10 @@ public sealed record RaftClientSettings
     internal bool WaitsForBusyLinks { get; init; }
 
     /// <summary>
-    /// Whether queries and urgent commands gather while one batch of them is in flight, instead of two. For a client
-    /// whose calls arrive one by one, each with so much other work that few are ready at a time.
+    /// Whether each call comes from a work item of the thread pool, as in a web server. The calls of all queued items
+    /// then share a batch, and their results return on the pool.
     /// </summary>
-    internal bool GathersSmallCalls { get; init; }
+    internal bool IsCalledOnPool { get; init; }
 
     /// <summary>
     /// The interval of the keep-alives that an idle client sends, which also renew its session. Default 5 s.

@@ -66,22 +66,6 @@ public sealed class BatchingTests : ClientTest
     }
 
     [Fact]
-    public void A_client_that_gathers_small_calls_has_one_partial_batch_of_queries_in_flight()
-    {
-        Settings = Settings with { GathersSmallCalls = true };
-        StartClientWithSession();
-        Query("a");
-        var first = N1.ExpectQueries();
-
-        Query("b");
-        Query("c");
-        N1.ExpectNothing();
-
-        N1.AnswersDone(first);
-        Assert.Equal(["b", "c"], N1.ExpectQueries().Texts);
-    }
-
-    [Fact]
     public void A_full_batch_does_not_wait()
     {
         var two = CommandBatch.HeaderBytes + (2 * (CommandBatch.CommandHeaderBytes + 5));
