@@ -58,7 +58,13 @@ internal sealed record WebListeners(
     private sealed class Listener(Socket listening, WebListeners limits) : IConnectionListener
     {
         private readonly SocketConnectionContextFactory _connections = new(
-            new() { MaxReadBufferSize = PipeBytes, MaxWriteBufferSize = PipeBytes }, NullLogger.Instance);
+            new()
+            {
+                MaxReadBufferSize = PipeBytes,
+                MaxWriteBufferSize = PipeBytes,
+                WaitForDataBeforeAllocatingBuffer = false,   // A system call for each read, to save 4 KiB.
+            },
+            NullLogger.Instance);
 
         public EndPoint EndPoint { get; } = listening.LocalEndPoint!;
 
