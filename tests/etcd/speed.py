@@ -1,8 +1,9 @@
 """Compares RaftAkka with etcd through etcd's Go client (speed.go), in alternating pairs of runs.
 
-Three servers each, with default settings. PAIRS (default 3) counts the pairs after two that warm up, and
-WORKLOADS selects some by name. It prints medians, and the ratio of the first pair, in which our servers still compile
-their code. It judges nothing: rates need an idle machine.
+Each workload gets three new servers of each kind, with default settings, because etcd's rates depend on the heap that
+earlier workloads have left. PAIRS (default 9) counts the pairs after two that warm up, and WORKLOADS selects some by
+name. It prints medians, and the ratio of the first pair, in which our servers still compile their code. It judges
+nothing: rates need an idle machine.
 """
 import os
 import statistics
@@ -44,22 +45,27 @@ def measure(servers: Cluster | Etcd, workload: str) -> tuple[float, float]:
     return rate, (cpu_seconds(servers.processes) - before) / operations * 1e6
 
 
-with Stage() as stage:
-    client = stage.path / "speed-client"
+def compare(stage: Stage, name: str) -> None:
+    ours, theirs = Cluster(stage, "speed"), Etcd(stage)
+    ours.wait_until_healthy()
+    pairs = []
+    for number in range(2 + int(os.environ.get("PAIRS", "9"))):
+        runs = {one: measure(one, name) for one in ((ours, theirs) if number % 2 == 0 else (theirs, ours))}
+        pairs.append((*runs[ours], *runs[theirs]))
+    ratios = [pair[0] / pair[2] for pair in pairs[2:]]
+    our_rate, our_cpu, their_rate, their_cpu = map(statistics.median, zip(*pairs[2:]))
+    print(f"{name:12}{our_rate:11.0f}{their_rate:9.0f}{statistics.median(ratios):7.2f}"
+          f"{f'{min(ratios):.2f}-{max(ratios):.2f}':>13}{pairs[0][0] / pairs[0][2]:7.2f}"
+          f"{our_cpu:11.0f}{their_cpu:7.0f}")
+
+
+with Stage() as building:
+    client = building.path / "speed-client"
     subprocess.run(
         ["go", "build", "-o", client, Path(__file__).with_suffix(".go")], check=True,
         env=os.environ | {"GO111MODULE": "off", "GOPATH": "/usr/share/gocode", "CGO_ENABLED": "0"})
-    ours, theirs = Cluster(stage, "speed"), Etcd(stage)
-    ours.wait_until_healthy()
     print(f"{'':12}{'per second':>20}{'ratio':>7}{'its range':>13}{'first':>7}{'µs of CPU':>18}")
     print(f"{'':12}{'RaftAkka':>11}{'etcd':>9}{'':27}{'RaftAkka':>11}{'etcd':>7}")
-    for name in os.environ.get("WORKLOADS", " ".join(OPERATIONS)).split():
-        pairs = []
-        for number in range(2 + int(os.environ.get("PAIRS", "3"))):
-            runs = {one: measure(one, name) for one in ((ours, theirs) if number % 2 == 0 else (theirs, ours))}
-            pairs.append((*runs[ours], *runs[theirs]))
-        ratios = [pair[0] / pair[2] for pair in pairs[2:]]
-        our_rate, our_cpu, their_rate, their_cpu = map(statistics.median, zip(*pairs[2:]))
-        print(f"{name:12}{our_rate:11.0f}{their_rate:9.0f}{statistics.median(ratios):7.2f}"
-              f"{f'{min(ratios):.2f}-{max(ratios):.2f}':>13}{pairs[0][0] / pairs[0][2]:7.2f}"
-              f"{our_cpu:11.0f}{their_cpu:7.0f}")
+    for workload in os.environ.get("WORKLOADS", " ".join(OPERATIONS)).split():
+        with Stage() as own:
+            compare(own, workload)
