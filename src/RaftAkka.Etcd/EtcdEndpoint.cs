@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Event;
-using Grpc.AspNetCore.Server.Model;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
@@ -147,32 +146,16 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
     private static WebApplication Build(
         Backend backend, ClusterService cluster, AuthService auth, Action<IWebHostBuilder> listen)
     {
-        var (grpc, gateway) = (new GrpcMethods(backend.CallMetrics), new JsonGateway());
+        var (grpc, gateway) = (new GrpcMethods(backend.CallMetrics), new JsonGateway(backend.CallMetrics));
         new EtcdRoutes(cluster, auth, grpc).BindAll();
         new EtcdRoutes(cluster, auth, gateway).BindAll();
 
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         listen(builder.WebHost.UseKestrelCore());
-        builder.Services.AddSingleton<IHostLifetime, NoSignals>().AddRoutingCore()
-            .AddSingleton<SingleRequests>().AddSingleton<IServiceMethodProvider<SingleRequests>>(grpc)
-            .AddSingleton<StreamedRequests>().AddSingleton<IServiceMethodProvider<StreamedRequests>>(grpc)
-            .AddGrpc(options =>
-            {
-                options.MaxReceiveMessageSize = backend.Options.MessageBytesMax;
-                options.IgnoreUnknownServices = true;
-            })
-            .AddServiceOptions<StreamedRequests>(
-                options => options.MaxReceiveMessageSize = StreamedRequests.BytesMax);
-
-        // As in etcd, there is no compression. The memory is reserved by the size of a request on the wire.
-        builder.Services.PostConfigure<Grpc.AspNetCore.Server.GrpcServiceOptions>(
-            options => options.CompressionProviders.Clear());
+        builder.Services.AddSingleton<IHostLifetime, NoSignals>();
 
         var web = builder.Build();
-        web.Use(new CallDispatch(backend, grpc, gateway).DispatchAsync);
-        web.UseRouting();
-        web.MapGrpcService<SingleRequests>();
-        web.MapGrpcService<StreamedRequests>();
+        web.Run(new CallDispatch(backend, grpc, gateway).DispatchAsync);
         return web;
     }
 

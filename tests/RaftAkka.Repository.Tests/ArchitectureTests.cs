@@ -15,7 +15,7 @@ public sealed class ArchitectureTests
         ["RaftAkka.Coordination"] = new(["RaftAkka.Hosting", "RaftAkka.KeyValue"], ["Akka.Coordination"]),
         ["RaftAkka.Etcd"] = new(
             ["RaftAkka.Hosting", "RaftAkka.KeyValue"],
-            ["BCrypt.Net-Next", "Grpc.AspNetCore.Server", "Grpc.Tools"]),
+            ["BCrypt.Net-Next", "Grpc.Core.Api", "Grpc.Tools"]),
         ["RaftAkka.Hosting"] = new(["RaftAkka"], ["Akka.Hosting", "Akka.Remote.Hosting"]),
         ["RaftAkka.Persistence"] = new(
             ["RaftAkka.Hosting"],

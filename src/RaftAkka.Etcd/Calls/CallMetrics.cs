@@ -19,7 +19,7 @@ internal sealed class CallMetrics
 
     public MethodMetrics this[string service, string name] => _methods[(service, name)];
 
-    public void Add(string service, string name, string type) => _methods[(service, name)] =
+    public MethodMetrics Add(string service, string name, string type) => _methods[(service, name)] =
         new($"grpc_method=\"{name}\",grpc_service=\"{service}\",grpc_type=\"{type}\"");
 
     /// <summary>Counts a command if it gets no result, also if its caller gives up, as etcd does.</summary>

@@ -3,6 +3,7 @@ using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
+using Microsoft.Extensions.Primitives;
 using RaftAkka.Etcd.Auth;
 using RaftAkka.Etcd.Calls;
 using RaftAkka.Etcd.Services;
@@ -26,22 +27,34 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
         "raftakka: the request has an Origin header, so it comes from a web page. Nothing was done. "
         + "Call the endpoint from a program.");
 
+    private static readonly Status TooLate = new(StatusCode.DeadlineExceeded, "context deadline exceeded");
+
     private readonly StatusPages _pages = new(backend);
 
-    public async Task DispatchAsync(HttpContext context, RequestDelegate toGrpc)
+    public async Task DispatchAsync(HttpContext context)
     {
-        await RouteAsync(context, toGrpc);
+        await RouteAsync(context);
         ConnectionBuffers.Count(context);
     }
 
     // A header is two strings in UTF-16.
-    private static long BytesOf(IHeaderDictionary headers) =>
-        2L * headers.Sum(header => header.Key.Length + header.Value.Sum(value => 32 + value!.Length));
+    private static long BytesOf(IHeaderDictionary headers)
+    {
+        var letters = 0L;
+        foreach (var (name, values) in headers)
+        {
+            letters += name.Length;
+            foreach (var value in values) letters += 32 + value!.Length;
+        }
 
-    private Task RouteAsync(HttpContext context, RequestDelegate toGrpc)
+        return 2 * letters;
+    }
+
+    private Task RouteAsync(HttpContext context)
     {
         var (request, path) = (context.Request, context.Request.Path.Value ?? "");
-        var isGrpc = request.ContentType?.StartsWith("application/grpc", StringComparison.Ordinal) is true;
+        var isGrpc =
+            request.ContentType?.StartsWith(GrpcResponses.ContentType, StringComparison.Ordinal) is true;
         if (!isGrpc && StatusPages.Has(path))
         {
             ConnectionBuffers.Count(context);   // No budget may refuse a probe.
@@ -52,10 +65,15 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
         // send it with the GET of a WebSocket, which is refused below.
         if (request.Headers.Origin.Count > 0 && (isGrpc || !HttpMethods.IsGet(request.Method)))
             return Refuse(context, isGrpc, FromBrowser);
-        if (isGrpc && grpc.Find(path) is { } method) return ServeAsync(context, method, toGrpc, null);
-        if (isGrpc || gateway.Find(path) is not var (route, serve))
+        if ((isGrpc ? grpc.Find(path) : gateway.Find(path)) is not { } method)
             return Refuse(context, isGrpc, Unserved(path, isGrpc));
-        if (HttpMethods.IsPost(request.Method)) return ServeAsync(context, route, toGrpc, serve);
+        if (isGrpc && GrpcFaultOf(request) is var (code, fault))
+        {
+            context.Response.StatusCode = code;
+            return Refuse(context, isGrpc, new(StatusCode.Internal, $"raftakka: {fault}."));
+        }
+
+        if (HttpMethods.IsPost(request.Method)) return ServeAsync(context, method, isGrpc);
 
         context.Response.Headers.Allow = HttpMethods.Post;
         var refusal = request.Headers.SecWebSocketKey.Count > 0
@@ -66,6 +84,14 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
         return Task.CompletedTask;
     }
 
+    private static (int Status, string Text)? GrpcFaultOf(HttpRequest request) =>
+        request.ContentType.AsSpan(GrpcResponses.ContentType.Length) is not ([] or ['+' or ';', ..])
+            ? (StatusCodes.Status415UnsupportedMediaType, "only application/grpc is served, not gRPC-Web")
+        : !HttpProtocol.IsHttp2(request.Protocol)
+            ? (StatusCodes.Status426UpgradeRequired, "gRPC needs HTTP/2. Check any proxy on the way")
+        : !HttpMethods.IsPost(request.Method) ? (StatusCodes.Status405MethodNotAllowed, "gRPC needs POST")
+        : null;
+
     private static Status Unserved(string path, bool isGrpc) =>
         EtcdRoutes.AdviceFor(JsonGateway.BelowVersion(path))?.Status ?? (isGrpc
             ? new Status(StatusCode.Unimplemented, "raftakka: unknown method. Use those of etcd 3.5.")
@@ -73,21 +99,22 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
 
     private static Task Refuse(HttpContext context, bool isGrpc, Status status)
     {
-        if (isGrpc) GrpcMethods.Refuse(context.Response, status);
+        if (isGrpc) GrpcResponses.End(context.Response, status);
         else JsonGateway.Refuse(context.Response, status);
         return Task.CompletedTask;
     }
 
     private static string? TokenIn(IHeaderDictionary headers) =>
-        (headers["token"].FirstOrDefault() ?? headers["Grpc-Metadata-token"].FirstOrDefault()
-            ?? headers.Authorization.FirstOrDefault()) is { Length: > 0 } token
+        (First(headers["token"]) ?? First(headers["Grpc-Metadata-token"]) ?? First(headers.Authorization))
+            is { Length: > 0 } token
             ? token.StartsWith(Bearer, StringComparison.Ordinal) ? token[Bearer.Length..] : token
             : null;
 
-    // gRPC itself refuses a request that is too large.
+    private static string? First(StringValues values) => values.Count > 0 ? values[0] : null;
+
     private static StatusCode OutcomeOf(HttpContext context, EndpointCall call) => call.Failure
-        ?? (Enum.TryParse<StatusCode>(context.Response.Headers.GrpcStatus, out var code) ? code
-            : call.Aborted.IsCancellationRequested && !context.Response.HasStarted ? StatusCode.Cancelled
+        ?? (call.Aborted.IsCancellationRequested && !context.Response.HasStarted
+            ? StatusCode.Cancelled
             : StatusCode.OK);
 
     private MemoryBudget BudgetOf(EtcdRoute route) =>
@@ -100,26 +127,25 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
             && context.Features.Get<MemoryBudget>() is { Used: 0 } own ? own
         : backend.Guests;
 
-    private async Task ServeAsync(
-        HttpContext context, EtcdRoute route, RequestDelegate toGrpc,
-        Func<HttpContext, EndpointCall, Task>? toJson)
+    private async Task ServeAsync(HttpContext context, BoundRoute method, bool isGrpc)
     {
-        var (headers, origin) = (context.Request.Headers, context.Features.GetRequiredFeature<CallOrigin>());
-        var timeout = GrpcTimeout.Lengthen(backend.Options.Timeout, headers["grpc-timeout"]);
+        var (route, headers, began) = (method.Route, context.Request.Headers, Stopwatch.GetTimestamp());
+        var (origin, ownLimit) = (context.Features.GetRequiredFeature<CallOrigin>(), headers.GrpcTimeout);
+        var timeout = GrpcTimeout.Lengthen(backend.Options.Timeout, ownLimit);
         var needsRole = route.Paths.Length > 0;   // gRPC's health needs none.
         var caller =
             new EndpointCaller(backend, origin, TokenIn(headers), route.IsLasting && needsRole, timeout);
-        var leader = context.Request.Headers[toJson is null ? "hasleader" : "Grpc-Metadata-hasleader"];
         using var closing =
             route is { IsLasting: true, Renews: false } ? HalfClose.Aborts(context) : default;
+        var reset = context.RequestAborted;
+        using var deadline = isGrpc ? GrpcTimeout.Enforce(ownLimit, reset) : null;
         var memory = caller.IsGuest ? GuestBudgetOf(route, context) : BudgetOf(route);
-        using var call = new EndpointCall(backend, caller, memory, context.RequestAborted)
+        using var call = new EndpointCall(backend, caller, memory, deadline?.Token ?? reset)
         {
-            RequiresLeader = leader == "true",
+            RequiresLeader = headers[isGrpc ? "hasleader" : "Grpc-Metadata-hasleader"] == "true",
             Timeout = timeout,
         };
-        var (metrics, began) = (backend.CallMetrics[route.Service, route.Name], Stopwatch.GetTimestamp());
-        metrics.Started.Add();
+        method.Metrics.Started.Add();
         try
         {
             call.Reserve((route.IsLasting ? LastingCallBytes : CallBytes) + BytesOf(headers));
@@ -130,27 +156,24 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
             // Before the first read. HTTP/2 measures the rate for all calls of a connection together.
             if (route.IsLasting && context.Features.Get<IHttpMinRequestBodyDataRateFeature>() is { } rate)
                 rate.MinDataRate = null;
-            if (toJson is not null)
-            {
-                await toJson(context, call);
-            }
-            else
-            {
-                if (!route.IsDuplex) await GrpcRequests.ReserveAsync(context.Request, call);
-                context.Features.Set(call);
-                await toGrpc(context);
-            }
+            await method.ServeAsync(context, call);
+            if (isGrpc) GrpcResponses.End(context.Response, Status.DefaultSuccess);
 
-            // A large answer counts until the client has read it. An error of gRPC must not be flushed: it is
-            // in the headers, and only counts if they end the stream.
+            // A large answer counts until the client has read it. A status in the headers must not be
+            // flushed, because it only counts if they end the stream.
             if (call.Held > 2 * LastingCallBytes && !route.IsDuplex
-                && context.Response.Headers.GrpcStatus.Count == 0)
+                && (!isGrpc || context.Response.HasStarted))
                 await context.Response.BodyWriter.FlushAsync().AsTask()
                     .WaitAsync(SlowReaders.TimeoutFor(call.Held / EndpointCall.Copies));
         }
-        catch (RpcException error) when (!context.Response.HasStarted)
+        catch (Exception failure) when (failure is RpcException or OperationCanceledException
+            && deadline is { IsCancellationRequested: true } && !reset.IsCancellationRequested)
         {
-            await Refuse(context, toJson is null, call.Fail(error).Status);
+            GrpcResponses.End(context.Response, call.Fail(new RpcException(TooLate)).Status);
+        }
+        catch (RpcException error) when (isGrpc || !context.Response.HasStarted)
+        {
+            await Refuse(context, isGrpc, call.Fail(error).Status);
         }
         catch (TimeoutException)
         {
@@ -159,7 +182,7 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
         finally
         {
             var duration = Stopwatch.GetElapsedTime(began);
-            metrics.OnEnded(OutcomeOf(context, call), route.IsLasting ? null : duration);
+            method.Metrics.OnEnded(OutcomeOf(context, call), route.IsLasting ? null : duration);
         }
     }
 }

@@ -1,90 +1,138 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
-using Google.Protobuf.Reflection;
+using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using RaftAkka.Etcd.Calls;
 
 namespace RaftAkka.Etcd.Http;
 
-/// <summary>Reserves the memory for requests over gRPC, and only then reads and parses them.</summary>
-internal static class GrpcRequests
+/// <summary>
+/// Reads the requests of one call over gRPC. It reserves the memory for each by its prefix, and only then
+/// waits for the rest.
+/// </summary>
+internal sealed class GrpcRequests(HttpContext context, EndpointCall call)
 {
+    /// <summary>Before each message: whether it is compressed, and its size as a big-endian u32.</summary>
     public const int PrefixBytes = 5;
 
-    // The parser refuses deeper messages.
-    private const int DepthMax = 100;
+    /// <summary>The maximum size of each request of a stream: two keys of the maximum size.</summary>
+    public const int StreamedBytesMax = 128 * 1024;
 
-    /// <summary>Reserves the memory for a call's only request before gRPC reads it.</summary>
-    public static async ValueTask ReserveAsync(HttpRequest request, EndpointCall call)
-    {
-        var read = await request.BodyReader.ReadAtLeastAsync(PrefixBytes, call.Aborted);
-        var length = read.Buffer.Length < PrefixBytes
-            ? 0
-            : BinaryPrimitives.ReadUInt32BigEndian(read.Buffer.Slice(1, sizeof(uint)).ToArray());
-        request.BodyReader.AdvanceTo(read.Buffer.Start);
-        if (length <= call.MessageBytesMax) call.Reserve(EndpointCall.Copies * length);
-        else if (call.IsGuest) throw EtcdErrors.RequestTooLarge;
-    }
+    private readonly PipeReader _body = context.Request.BodyReader;
+    private readonly RequestMemory _memory = new(call);
 
-    /// <summary>
-    /// Waits until a stream has more to read, or its client has reset it. Most streams end so, and passing
-    /// that exception through gRPC and all callers would cost more than a whole renewal.
-    /// </summary>
-    public static async ValueTask<bool> IsResetAsync(HttpContext http, CancellationToken stop)
-    {
-        var read = http.Request.BodyReader.ReadAsync(stop).AsTask();
-        await ((Task)read).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (read.Exception?.InnerException is IOException) return true;
-        if (read.IsCanceled && http.RequestAborted.IsCancellationRequested) return true;
+    // The size of the next message with its prefix; 0 until the prefix has arrived.
+    private long _frameBytes;
 
-        http.Request.BodyReader.AdvanceTo((await read).Buffer.Start);
-        return false;
-    }
+    private static RpcException Incomplete => Broken("the call ends before its request does");
 
-    /// <summary>Parses a request, and empties its box. Unknown fields are dropped.</summary>
-    /// <param name="payload">The bytes.</param>
-    /// <param name="reserve">Takes the memory for the nested messages, before they are created.</param>
-    public static TRequest Parse<TRequest>(StrongBox<byte[]> payload, Action<long> reserve)
+    /// <summary>Reads the request of a method that takes exactly one.</summary>
+    public async ValueTask<TRequest> ReadOnlyAsync<TRequest>(RequestParser<TRequest> parser)
         where TRequest : IMessage<TRequest>, new()
     {
-        var (bytes, type) = (Interlocked.Exchange(ref payload.Value, [])!, Of<TRequest>.Type);
-        try
+        while (true)
         {
-            using var input = new CodedInputStream(bytes);
-            reserve(EndpointCall.ItemBytes * CountItems(input, type, bytes.Length, depth: 0));
-            return Of<TRequest>.Parser.ParseFrom(bytes);
-        }
-        catch (InvalidProtocolBufferException invalid)
-        {
-            throw EtcdErrors.Invalid(
-                $"raftakka: the request is malformed, or nested too deeply: {invalid.Message}");
+            var read = await _body.ReadAsync(call.Aborted);
+            var (bytes, consumed) = (read.Buffer, read.Buffer.Start);
+            try
+            {
+                var isWhole = HasMessage(bytes, call.MessageBytesMax);
+                if (isWhole && bytes.Length > _frameBytes) throw Broken("this method takes one request");
+                if (!read.IsCompleted) continue;
+
+                consumed = bytes.End;
+                return isWhole ? Parse(parser, bytes) : throw Incomplete;
+            }
+            finally
+            {
+                _body.AdvanceTo(consumed, bytes.End);
+            }
         }
     }
 
-    private static long CountItems(CodedInputStream input, MessageDescriptor type, long end, int depth)
+    /// <summary>Reads the next request of a stream; null if the client has ended or reset it.</summary>
+    public async Task<TRequest?> ReadNextAsync<TRequest>(
+        RequestParser<TRequest> parser, CancellationToken stop)
+        where TRequest : class, IMessage<TRequest>, new()
     {
-        var items = 0L;
-        while (input.Position < end && input.ReadTag() is not 0 and var tag)
+        _memory.Release();
+        _frameBytes = 0;
+        while (true)
         {
-            var field = type.FindFieldByNumber(WireFormat.GetTagFieldNumber(tag));
-            if (field is { FieldType: FieldType.Message } or { IsRepeated: true }) items++;
-            if (field?.FieldType == FieldType.Message && depth < DepthMax
-                && WireFormat.GetTagWireType(tag) == WireFormat.WireType.LengthDelimited)
-                items += CountItems(input, field.MessageType, input.ReadLength() + input.Position, depth + 1);
-            else input.SkipLastField();
-        }
+            // Most streams end with a reset, and its exception would cost more than a whole renewal.
+            var reading = await new Settled(_body.ReadAsync(stop));
+            if (!reading.IsCompletedSuccessfully && context.RequestAborted.IsCancellationRequested)
+                return null;
 
-        return items;
+            var read = await reading;
+            var (bytes, consumed, examined) = (read.Buffer, read.Buffer.Start, read.Buffer.End);
+            try
+            {
+                if (HasMessage(bytes, call.IsGuest ? call.MessageBytesMax : StreamedBytesMax))
+                {
+                    consumed = examined = bytes.GetPosition(_frameBytes);
+                    return Parse(parser, bytes);
+                }
+
+                if (read.IsCompleted) return bytes.IsEmpty ? null : throw Incomplete;
+            }
+            finally
+            {
+                _body.AdvanceTo(consumed, examined);
+            }
+        }
     }
 
-    private static class Of<TRequest>
+    private static RpcException Broken(string fault) =>
+        EtcdErrors.Of(StatusCode.Internal, $"raftakka: {fault}.");
+
+    private TRequest Parse<TRequest>(RequestParser<TRequest> parser, in ReadOnlySequence<byte> bytes)
         where TRequest : IMessage<TRequest>, new()
     {
-        public static readonly MessageDescriptor Type = new TRequest().Descriptor;
+        var message = bytes.Slice(PrefixBytes, _frameBytes - PrefixBytes);
+        call.Backend.CallMetrics.ReceivedBytes.Add(message.Length);
+        return parser.Parse(message, _memory);
+    }
 
-        public static readonly MessageParser<TRequest> Parser =
-            new MessageParser<TRequest>(() => new TRequest()).WithDiscardUnknownFields(true);
+    private bool HasMessage(in ReadOnlySequence<byte> bytes, int bytesMax)
+    {
+        if (_frameBytes > 0) return bytes.Length >= _frameBytes;
+        if (bytes.Length < PrefixBytes) return false;
+
+        Span<byte> prefix = stackalloc byte[PrefixBytes];
+        bytes.Slice(0, PrefixBytes).CopyTo(prefix);
+        if (prefix[0] > 1) throw Broken($"a request begins with the byte {prefix[0]}, so it is not gRPC");
+
+        // As in etcd, there is no compression. The memory is reserved by the size of a request on the wire.
+        if (prefix[0] == 1)
+            throw EtcdErrors.Of(
+                StatusCode.Unimplemented, "raftakka: the request is compressed. Turn compression off.");
+
+        long length = BinaryPrimitives.ReadUInt32BigEndian(prefix[1..]);
+        if (length > bytesMax)
+            throw call.IsGuest ? EtcdErrors.RequestTooLarge : EtcdErrors.Of(
+                StatusCode.ResourceExhausted,
+                $"grpc: received message larger than max ({length} vs. {bytesMax})");
+
+        _memory.Add(EndpointCall.Copies * length);
+        return bytes.Length >= (_frameBytes = PrefixBytes + length);
+    }
+
+    // Waits for the end of a read without throwing its exception, which .NET only offers for a Task.
+    private readonly struct Settled(ValueTask<ReadResult> read) : ICriticalNotifyCompletion
+    {
+        public bool IsCompleted => read.IsCompleted;
+
+        public Settled GetAwaiter() => this;
+
+        public ValueTask<ReadResult> GetResult() => read;
+
+        public void OnCompleted(Action continuation) => read.GetAwaiter().OnCompleted(continuation);
+
+        public void UnsafeOnCompleted(Action continuation) =>
+            read.GetAwaiter().UnsafeOnCompleted(continuation);
     }
 }

@@ -14,14 +14,13 @@ namespace RaftAkka.Etcd.Http;
 /// Serves etcd's methods as JSON below <c>/v3</c>. ASP.NET Core's own transcoding has no streams of requests,
 /// which watches and renewals need.
 /// </summary>
-internal sealed class JsonGateway : IRouteBinder
+internal sealed class JsonGateway(CallMetrics metrics) : IRouteBinder
 {
     private static readonly string[] Versions = ["/v3/", "/v3beta/", "/v3alpha/"];
     private static readonly JsonWriterOptions Plain =
         new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    private readonly Dictionary<string, (EtcdRoute, Func<HttpContext, EndpointCall, Task>)> _routes =
-        new(StringComparer.Ordinal);
+    private readonly Dictionary<string, BoundRoute> _routes = new(StringComparer.Ordinal);
 
     /// <summary>A path without the version of the API.</summary>
     public static string BelowVersion(string path) =>
@@ -29,8 +28,7 @@ internal sealed class JsonGateway : IRouteBinder
             ? path[(found.Length - 1)..]
             : path;
 
-    public (EtcdRoute Route, Func<HttpContext, EndpointCall, Task> Serve)? Find(string path) =>
-        _routes.TryGetValue(path, out var found) ? found : null;
+    public BoundRoute? Find(string path) => _routes.GetValueOrDefault(path);
 
     /// <summary>Writes one object as the whole body.</summary>
     public static void Answer(HttpResponse response, int status, Action<Utf8JsonWriter> write)
@@ -76,7 +74,7 @@ internal sealed class JsonGateway : IRouteBinder
         Add(route, async (context, call) =>
         {
             context.Response.ContentType = "application/json";
-            var requests = RequestsOf(context, call, StreamedRequests.BytesMax);
+            var requests = RequestsOf(context, call, GrpcRequests.StreamedBytesMax);
             var stream = new CallStream<TRequest, TResponse>(
                 requests.ReadAsync<TRequest>,
                 (response, rest) => rest is null
@@ -150,7 +148,8 @@ internal sealed class JsonGateway : IRouteBinder
 
     private void Add(EtcdRoute route, Func<HttpContext, EndpointCall, Task> serve)
     {
+        var bound = new BoundRoute(route, serve, metrics[route.Service, route.Name]);
         foreach (var path in route.Paths)
-            foreach (var version in Versions) _routes.Add(version + path, (route, serve));
+            foreach (var version in Versions) _routes.Add(version + path, bound);
     }
 }
