@@ -87,32 +87,60 @@ public sealed class GrpcFramingTests(EndpointCluster cluster) : IClassFixture<En
         Assert.StartsWith("200 13 ", await StatusOf(response));
     }
 
-    [Theory]
-    [InlineData(PutPath), InlineData(WatchPath)]
-    public async Task A_call_ends_at_its_deadline_even_if_its_client_does_not_cancel_it(string path)
-    {
-        var body = new Pipe();
-        using var request = Request(path, new DuplexContent(body.Reader));
-        request.Headers.Add("grpc-timeout", "50m");
-        await body.Writer.WriteAsync(new byte[1]);
-
-        using var response = await _etcd.Http.SendAsync(request);
-
-        Assert.StartsWith("200 4 ", await StatusOf(response));
-        await body.Writer.CompleteAsync();
-    }
-
     [Fact]
-    public async Task A_lock_whose_deadline_passes_leaves_the_line()
+    public async Task Calls_end_after_their_deadline_even_if_their_client_does_not_cancel_them()
     {
         var name = Bytes("deadline");
         await _etcd.Locks.LockAsync(new() { Name = name, Lease = await _etcd.GrantAsync() });
-        var second = Frame(new V3Lockpb.LockRequest { Name = name, Lease = await _etcd.GrantAsync() });
+        using var line = _etcd.Watch();
+        await line.CreateAsync("deadline/");
+        var (unfinished, limit) = (new Pipe(), (Name: "grpc-timeout", Value: "1S"));
+        await unfinished.Writer.WriteAsync(new byte[1]);
+        using var put = Request(PutPath, new DuplexContent(unfinished.Reader));
+        put.Headers.Add(limit.Name, limit.Value);
+        var second = new V3Lockpb.LockRequest { Name = name, Lease = await _etcd.GrantAsync() };
 
-        using var response = await SendAsync("/v3lockpb.Lock/Lock", second, ("grpc-timeout", "200m"));
+        var responses = await Task.WhenAll(
+            _etcd.Http.SendAsync(put),
+            SendAsync("/v3lockpb.Lock/Lock", Frame(second), limit),
+            SendAsync(WatchPath, Frame(new WatchRequest { CreateRequest = new() { Key = name } }), limit));
 
-        Assert.StartsWith("200 4 ", await StatusOf(response));
-        await Within.Eventually("one key", () => _etcd.CountAsync("deadline/"), count => count == 1);
+        Assert.All(await Task.WhenAll(responses.Select(StatusOf)), one => Assert.StartsWith("200 4 ", one));
+        Assert.Equal(["4"], responses[2].TrailingHeaders.GetValues("grpc-status"));
+        Assert.Equal(["Put", "Delete"], (await line.EventsAsync(2)).Select(one => $"{one.Type}"));
+        await unfinished.Writer.CompleteAsync();
+    }
+
+    // The announced requests would together take the endpoint's whole memory.
+    [Fact]
+    public async Task Streams_that_stall_after_a_prefix_take_no_memory_from_others()
+    {
+        var small = new EndpointCluster(1) { Configure = etcd => etcd.MemoryMax = 32 << 20 };
+        await small.InitializeAsync();
+        try
+        {
+            var etcd = small.Connect();
+            var renewal = Frame(new LeaseKeepAliveRequest { ID = await etcd.GrantAsync() });
+            var stalled = new List<(Pipe Body, HttpResponseMessage Response)>();
+            for (var stream = 0; stream < 64; stream++)
+            {
+                var body = new Pipe();
+                await body.Writer.WriteAsync((byte[])[.. renewal, 0, 0, 2, 0, 0]);
+                using var request = Request(RenewPath, new DuplexContent(body.Reader, frameBytesMax: 100));
+                var response = await etcd.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+                stalled.Add((body, response));
+            }
+
+            foreach (var (body, response) in stalled)
+            {
+                await body.Writer.CompleteAsync();
+                Assert.StartsWith("200 13 ", await StatusOf(response).WaitAsync(Within.Deadline));
+            }
+        }
+        finally
+        {
+            await small.DisposeAsync();
+        }
     }
 
     [Fact]
@@ -183,18 +211,18 @@ public sealed class GrpcFramingTests(EndpointCluster cluster) : IClassFixture<En
     {
         using var request = Request(path, new ByteArrayContent(body));
         foreach (var (name, value) in headers) request.Headers.Add(name, value);
-        return await _etcd.Http.SendAsync(request).WaitAsync(Within.Deadline);
+        return await _etcd.Http.SendAsync(request);
     }
 
-    // Each byte is a frame of its own, and the answer may come before the last one.
-    private sealed class DuplexContent(PipeReader body) : HttpContent
+    // The answer may come before the last frame.
+    private sealed class DuplexContent(PipeReader body, int frameBytesMax = 1) : HttpContent
     {
         protected override async Task SerializeToStreamAsync(Stream stream, TransportContext? context)
         {
-            var (source, one) = (body.AsStream(), new byte[1]);
-            while (await source.ReadAsync(one) > 0)
+            var (source, frame) = (body.AsStream(), new byte[frameBytesMax]);
+            while (await source.ReadAsync(frame) is > 0 and var bytes)
             {
-                await stream.WriteAsync(one);
+                await stream.WriteAsync(frame.AsMemory(0, bytes));
                 await stream.FlushAsync();
             }
         }

@@ -12,4 +12,11 @@ public sealed class GrpcTimeoutTests
     [InlineData("-20S", 10), InlineData("20s", 10)]
     public void A_callers_deadline_only_lengthens_the_timeout(string? header, int seconds) =>
         Assert.Equal(seconds, GrpcTimeout.Lengthen(TimeSpan.FromSeconds(10), header).TotalSeconds, 3);
+
+    // etcd's Go client repeats a write that gets DEADLINE_EXCEEDED before its own timer has fired.
+    [Theory]
+    [InlineData("4999999u", 5.999999), InlineData("1n", 1.0), InlineData("2H", 7201.0)]
+    [InlineData(null, null), InlineData("0S", null), InlineData("20s", null), InlineData("99999999H", null)]
+    public void The_endpoint_ends_a_call_a_second_after_its_deadline(string? header, double? seconds) =>
+        Assert.Equal(seconds, GrpcTimeout.EndOf(header) is { } end ? Math.Round(end.TotalSeconds, 6) : null);
 }

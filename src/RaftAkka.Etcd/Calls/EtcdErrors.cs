@@ -35,6 +35,8 @@ internal static class EtcdErrors
 
     public static RpcException TimedOut => Of(StatusCode.Unavailable, "etcdserver: request timed out");
 
+    public static RpcException Canceled => Of(StatusCode.Cancelled, "context canceled");
+
     public static RpcException Stopped => Of(StatusCode.Unavailable, "etcdserver: server stopped");
 
     public static RpcException Of(StatusCode code, string text) => new(new Status(code, text));

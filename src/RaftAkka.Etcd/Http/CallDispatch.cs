@@ -163,7 +163,7 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
             // flushed, because it only counts if they end the stream.
             if (call.Held > 2 * LastingCallBytes && !route.IsDuplex
                 && (!isGrpc || context.Response.HasStarted))
-                await context.Response.BodyWriter.FlushAsync().AsTask()
+                await context.Response.BodyWriter.FlushAsync(call.Aborted).AsTask()
                     .WaitAsync(SlowReaders.TimeoutFor(call.Held / EndpointCall.Copies));
         }
         catch (Exception failure) when (failure is RpcException or OperationCanceledException
@@ -175,8 +175,9 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
         {
             await Refuse(context, isGrpc, call.Fail(error).Status);
         }
-        catch (TimeoutException)
+        catch (Exception failure) when (failure is TimeoutException or OperationCanceledException)
         {
+            call.Fail(EtcdErrors.Canceled);
             context.Abort();
         }
         finally

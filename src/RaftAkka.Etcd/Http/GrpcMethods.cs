@@ -48,7 +48,7 @@ internal sealed class GrpcMethods(CallMetrics metrics) : IRouteBinder
                 else
                 {
                     await GrpcResponses.WriteAsync(context.Response, response, metrics);
-                    await context.Response.BodyWriter.FlushAsync();
+                    await context.Response.BodyWriter.FlushAsync(call.Aborted);
                 }
 
                 call.Aborted.ThrowIfCancellationRequested();   // Kestrel drops the bytes without an error.

@@ -9,10 +9,7 @@ using RaftAkka.Etcd.Calls;
 
 namespace RaftAkka.Etcd.Http;
 
-/// <summary>
-/// Reads the requests of one call over gRPC. It reserves the memory for each by its prefix, and only then
-/// waits for the rest.
-/// </summary>
+/// <summary>Reads the requests of a call over gRPC. It reserves their memory before it parses them.</summary>
 internal sealed class GrpcRequests(HttpContext context, EndpointCall call)
 {
     /// <summary>Before each message: whether it is compressed, and its size as a big-endian u32.</summary>
@@ -26,6 +23,7 @@ internal sealed class GrpcRequests(HttpContext context, EndpointCall call)
 
     // The size of the next message with its prefix; 0 until the prefix has arrived.
     private long _frameBytes;
+    private bool _isReserved;
 
     private static RpcException Incomplete => Broken("the call ends before its request does");
 
@@ -40,6 +38,7 @@ internal sealed class GrpcRequests(HttpContext context, EndpointCall call)
             try
             {
                 var isWhole = HasMessage(bytes, call.MessageBytesMax);
+                if (_frameBytes > 0) Reserve();   // Before the rest of a large request fills the buffers.
                 if (isWhole && bytes.Length > _frameBytes) throw Broken("this method takes one request");
                 if (!read.IsCompleted) continue;
 
@@ -59,7 +58,7 @@ internal sealed class GrpcRequests(HttpContext context, EndpointCall call)
         where TRequest : class, IMessage<TRequest>, new()
     {
         _memory.Release();
-        _frameBytes = 0;
+        (_frameBytes, _isReserved) = (0, false);
         while (true)
         {
             // Most streams end with a reset, and its exception would cost more than a whole renewal.
@@ -74,6 +73,7 @@ internal sealed class GrpcRequests(HttpContext context, EndpointCall call)
                 if (HasMessage(bytes, call.IsGuest ? call.MessageBytesMax : StreamedBytesMax))
                 {
                     consumed = examined = bytes.GetPosition(_frameBytes);
+                    Reserve();   // Only now, because a stream may stall after a prefix for any time.
                     return Parse(parser, bytes);
                 }
 
@@ -88,6 +88,12 @@ internal sealed class GrpcRequests(HttpContext context, EndpointCall call)
 
     private static RpcException Broken(string fault) =>
         EtcdErrors.Of(StatusCode.Internal, $"raftakka: {fault}.");
+
+    private void Reserve()
+    {
+        if (!_isReserved) _memory.Add(EndpointCall.Copies * (_frameBytes - PrefixBytes));
+        _isReserved = true;
+    }
 
     private TRequest Parse<TRequest>(RequestParser<TRequest> parser, in ReadOnlySequence<byte> bytes)
         where TRequest : IMessage<TRequest>, new()
@@ -117,7 +123,6 @@ internal sealed class GrpcRequests(HttpContext context, EndpointCall call)
                 StatusCode.ResourceExhausted,
                 $"grpc: received message larger than max ({length} vs. {bytesMax})");
 
-        _memory.Add(EndpointCall.Copies * length);
         return bytes.Length >= (_frameBytes = PrefixBytes + length);
     }
 

@@ -7,6 +7,10 @@ internal static class GrpcTimeout
 {
     private static readonly TimeSpan LengthenedMax = TimeSpan.FromHours(1);
 
+    // The caller's own timer has to fire first, also on a busy machine. Before it has, etcd's Go client takes
+    // DEADLINE_EXCEEDED for a reason to repeat the call, even if that is a write.
+    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);
+
     // Timers end at 49 days.
     private static readonly TimeSpan EnforcedMax = TimeSpan.FromDays(40);
 
@@ -17,14 +21,19 @@ internal static class GrpcTimeout
         ? TimeSpan.FromSeconds(Math.Clamp(seconds, own.TotalSeconds, LengthenedMax.TotalSeconds))
         : own;
 
-    /// <summary>A source that the caller's limit or its reset cancels; null without a limit.</summary>
+    /// <summary>When the endpoint ends a call that its caller has left open; null for never.</summary>
+    public static TimeSpan? EndOf(string? header) =>
+        SecondsIn(header) is > 0 and var seconds && seconds <= EnforcedMax.TotalSeconds
+            ? TimeSpan.FromSeconds(seconds) + Grace
+            : null;
+
+    /// <summary>A source that this time or the caller's reset cancels; null without such a time.</summary>
     public static CancellationTokenSource? Enforce(string? header, CancellationToken aborted)
     {
-        var seconds = SecondsIn(header);
-        if (seconds == 0 || seconds > EnforcedMax.TotalSeconds) return null;
+        if (EndOf(header) is not { } end) return null;
 
         var deadline = CancellationTokenSource.CreateLinkedTokenSource(aborted);
-        deadline.CancelAfter(TimeSpan.FromSeconds(seconds));
+        deadline.CancelAfter(end);
         return deadline;
     }
 

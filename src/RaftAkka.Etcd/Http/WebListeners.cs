@@ -62,7 +62,9 @@ internal sealed record WebListeners(
             {
                 MaxReadBufferSize = PipeBytes,
                 MaxWriteBufferSize = PipeBytes,
-                WaitForDataBeforeAllocatingBuffer = false,   // A system call for each read, to save 4 KiB.
+
+                // An idle connection keeps a block of 4 KiB, which saves a system call for each read.
+                WaitForDataBeforeAllocatingBuffer = false,
             },
             NullLogger.Instance);
 

@@ -202,8 +202,7 @@ internal sealed class EtcdRoutes(ClusterService cluster, AuthService auth, IRout
     private static RpcException Translate(
         Exception failure, EtcdRoute route, EndpointCall call, bool wasStopped = false)
     {
-        if (call.Aborted.IsCancellationRequested || failure is IOException)
-            return EtcdErrors.Of(StatusCode.Cancelled, "context canceled");
+        if (call.Aborted.IsCancellationRequested || failure is IOException) return EtcdErrors.Canceled;
         if (wasStopped || failure is OperationCanceledException)
             return call.Backend.Stopping.IsCancellationRequested ? EtcdErrors.Stopped
                 : call.Caller.Ended.IsCancellationRequested ? EndpointCaller.RightsEnded

@@ -32,6 +32,24 @@ public sealed class StartingTests : ClientTest
     }
 
     [Fact]
+    public void Requests_from_the_pool_share_a_notification_until_the_actor_has_taken_it()
+    {
+        var (submissions, actor) = (new SubmissionQueue { IsCalledOnPool = true }, CreateTestProbe());
+        for (var round = 0; round < 2; round++)
+        {
+            for (var call = 0; call < 3; call++)
+                submissions.Submit(
+                    new ClientCall(ClientCallKind.Query, default, TimeSpan.FromSeconds(10)), () => actor.Ref);
+
+            actor.ExpectMsg<RequestsSubmitted>();
+            submissions.OnNotified();
+        }
+
+        actor.Ref.Tell("end");
+        actor.ExpectMsg("end");
+    }
+
+    [Fact]
     public void Without_remoting_and_serializer_the_error_names_both()
     {
         var refused = Assert.Throws<RaftConfigurationException>(() => RaftClient.Start(Sys, OrdersSettings));
