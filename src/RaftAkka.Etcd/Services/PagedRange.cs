@@ -23,8 +23,9 @@ internal sealed class PagedRange(RangeQuery query, ReadConsistency reads, Endpoi
         RangeResponse? response = null;
         try
         {
-            await foreach (var page in call.Store.PagesAsync(query, reads, call.Aborted))
+            for (var pages = call.Store.Pages(query, reads, call.Aborted); pages.HasNext;)
             {
+                var page = await pages.NextAsync();
                 if (response is null && WholeRanges.IsWhole(query, page))
                     return KeyResponses.Range(page, call.Header(page.Revision));
 
@@ -57,9 +58,11 @@ internal sealed class PagedRange(RangeQuery query, ReadConsistency reads, Endpoi
 
     private async IAsyncEnumerable<IMessage> PartsAsync(RangeQuery again)
     {
-        await foreach (var page in call.Store.PagesAsync(again, reads, call.Aborted))
+        for (var pages = call.Store.Pages(again, reads, call.Aborted); pages.HasNext;)
         {
-            yield return PartOf(page);
+            var part = PartOf(await pages.NextAsync());
+            yield return part;
+            part.Kvs.Clear();   // The enumerators keep the part until they have the next one.
             call.Release(call.Held - _heldBefore);
         }
     }

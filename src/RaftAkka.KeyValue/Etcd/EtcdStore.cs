@@ -61,11 +61,10 @@ internal sealed class EtcdStore(IRaftClient raft)
     }
 
     /// <summary>Reads a range that is sorted by keys, page by page and at one revision.</summary>
-    public IAsyncEnumerable<RangeResult> PagesAsync(
-        RangeQuery query, ReadConsistency reads, CancellationToken stop)
+    public RangePages Pages(RangeQuery query, ReadConsistency reads, CancellationToken stop)
     {
         CheckKeys(query.Keys);
-        return Ranges(reads, stop).PagesAsync(query);
+        return new RangePages(Call(reads, stop), query);
     }
 
     public async Task<PutResult> PutAsync(Operation.PutOperation put, CancellationToken stop)

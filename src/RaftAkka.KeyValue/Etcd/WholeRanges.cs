@@ -28,31 +28,12 @@ internal sealed class WholeRanges(EtcdCall call, long bytesMax)
         if (query.SortBy != RangeSort.Key && !IsWhole(query, first))
             return Arranged(query, first, (await ReadAsync(ByKey(query)).ConfigureAwait(false)).Entries);
 
-        var (entries, hasMore) = (new List<KeyValueEntry>(), false);
-        await foreach (var page in PagesAsync(query, first).ConfigureAwait(false))
+        var (entries, pages) = (new List<KeyValueEntry>(), new RangePages(call, query));
+        for (var page = pages.Pass(first); ; page = await pages.NextAsync().ConfigureAwait(false))
         {
             Count(page.Entries);
             entries.AddRange(page.Entries);
-            hasMore = page.HasMore;
-        }
-
-        return first with { Entries = entries, HasMore = hasMore };
-    }
-
-    /// <summary>The pages of a query that is sorted by keys, at the revision of the first page.</summary>
-    public async IAsyncEnumerable<RangeResult> PagesAsync(RangeQuery query, RangeResult? page = null)
-    {
-        page ??= await call.ReadPageAsync(query).ConfigureAwait(false);
-        if (query.Revision == 0) query = query with { Revision = page.Revision };
-        while (true)
-        {
-            yield return page;
-            if (IsWhole(query, page)) yield break;
-
-            var (keys, isDescending) = (query.Keys, query.Descending);
-            var rest = page.Entries is [.., var last] ? keys.Beyond(last.Key, isDescending) : keys;
-            query = query with { Keys = rest, Limit = query.Limit - page.Entries.Count };
-            page = await call.ReadPageAsync(query).ConfigureAwait(false);
+            if (!pages.HasNext) return first with { Entries = entries, HasMore = page.HasMore };
         }
     }
 

@@ -1,0 +1,33 @@
+using RaftAkka.KeyValue.Data;
+
+namespace RaftAkka.KeyValue.Etcd;
+
+/// <summary>
+/// Reads the pages of a query that is sorted by keys, at the revision of the first page. Unlike an
+/// enumerator, it keeps no page while it reads the next, so its caller may stop counting that memory.
+/// </summary>
+internal sealed class RangePages(EtcdCall call, RangeQuery query)
+{
+    public bool HasNext { get; private set; } = true;
+
+    public async ValueTask<RangeResult> NextAsync() =>
+        Pass(await call.ReadPageAsync(query).ConfigureAwait(false));
+
+    /// <summary>Continues after a page, which the caller may have read itself.</summary>
+    /// <returns>That page.</returns>
+    public RangeResult Pass(RangeResult page)
+    {
+        HasNext = !WholeRanges.IsWhole(query, page);
+        if (!HasNext) return page;
+
+        // The key is copied, because it is a slice of the whole page.
+        var keys = query.Keys;
+        query = query with
+        {
+            Keys = page.Entries is [.., var last] ? keys.Beyond(last.Key.ToArray(), query.Descending) : keys,
+            Limit = query.Limit - page.Entries.Count,
+            Revision = query.Revision == 0 ? page.Revision : query.Revision,
+        };
+        return page;
+    }
+}

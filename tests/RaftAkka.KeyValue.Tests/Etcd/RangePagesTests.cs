@@ -1,0 +1,38 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using RaftAkka.KeyValue.Etcd;
+
+namespace RaftAkka.KeyValue.Tests.Etcd;
+
+public sealed class RangePagesTests : EtcdStory
+{
+    // An endpoint stops counting a page while it waits for the next one, for hundreds of calls at a time.
+    [Theory, InlineData(false), InlineData(true)]
+    public void A_page_is_free_before_the_next_one_is_read(bool isDescending)
+    {
+        Store.PutEach(["a", "b", "c"], Text(1_000_000));
+        var (pages, keys) = (Etcd.Pages(All with { Descending = isDescending }, Reads, default), "");
+
+        while (pages.HasNext)
+        {
+            var (key, page) = Read(pages);
+            GC.Collect();
+            Assert.False(page.IsAlive);
+            keys += key;
+            Store.Put("bb", "later");
+        }
+
+        Assert.Equal(isDescending ? "cba" : "abc", keys);
+    }
+
+    // A method of its own, so that no local of the test keeps the page.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static (char Key, WeakReference Page) Read(RangePages pages)
+    {
+        var reading = pages.NextAsync().AsTask();
+        Assert.True(reading.IsCompletedSuccessfully);
+        var key = reading.Result.Entries.Single().Key;
+        Assert.True(MemoryMarshal.TryGetArray(key, out var slice) && slice.Array!.Length > 1_000_000);
+        return ((char)key.Span[0], new WeakReference(slice.Array));
+    }
+}
