@@ -8,7 +8,7 @@ public sealed class CollectionScheduleTests
 
     private static readonly HeapState Large = new(2000 * MiB, 2000 * MiB, Collections: 1, LastBackground: 1);
 
-    private readonly CollectionSchedule _schedule = new();
+    private readonly CollectionSchedule _schedule = new(heapLimit: 8000 * MiB);
 
     [Fact]
     public void An_idle_large_heap_is_collected_before_the_runtime_ends_its_background_thread()
@@ -46,6 +46,16 @@ public sealed class CollectionScheduleTests
 
         Assert.Equal(Collection.None, At(1000, small with { Bytes = 228 * MiB }));
         Assert.Equal(Collection.Background, At(1001, small with { Bytes = 229 * MiB }));
+    }
+
+    [Fact]
+    public void Under_a_low_limit_the_collection_begins_at_an_eighth_of_it()
+    {
+        var schedule = new CollectionSchedule(heapLimit: 256 * MiB);
+        var small = Large with { Bytes = 122 * MiB, LiveBytes = 90 * MiB };
+
+        Assert.Equal(Collection.None, schedule.Next(small, TimeSpan.Zero));
+        Assert.Equal(Collection.Background, schedule.Next(small with { Bytes = 123 * MiB }, TimeSpan.Zero));
     }
 
     private Collection At(int seconds, HeapState heap) => _schedule.Next(heap, TimeSpan.FromSeconds(seconds));

@@ -21,9 +21,10 @@ internal enum Collection
 internal readonly record struct HeapState(long Bytes, long LiveBytes, long Collections, long LastBackground);
 
 /// <summary>Decides when to collect a large heap, so that it stays small and its pauses short.</summary>
-internal sealed class CollectionSchedule
+/// <param name="heapLimit">The size that the heap may reach, in bytes.</param>
+internal sealed class CollectionSchedule(long heapLimit)
 {
-    public const long GarbageBytesAllowed = 128 * 1024 * 1024;
+    private const long GarbageBytesMax = 128 * 1024 * 1024;
 
     // By itself, .NET lets a large heap double before it collects the old generation.
     private const double GarbageShareMax = 0.1;
@@ -39,6 +40,12 @@ internal sealed class CollectionSchedule
     private HeapState _before;
     private long _bytesAfterCollection;
     private TimeSpan _backgroundAt;
+
+    /// <summary>
+    /// A collection has to begin well before the limit. If large objects reach it meanwhile, .NET may report
+    /// a full heap although most of it is free.
+    /// </summary>
+    public long GarbageBytesAllowed { get; } = Math.Min(GarbageBytesMax, heapLimit / 8);
 
     /// <summary>Call several times a second.</summary>
     public Collection Next(HeapState heap, TimeSpan now)

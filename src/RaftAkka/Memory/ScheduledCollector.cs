@@ -38,7 +38,8 @@ internal static class ScheduledCollector
 
     private static void Run()
     {
-        for (var schedule = new CollectionSchedule(); _thread == Thread.CurrentThread; Thread.Sleep(Interval))
+        var schedule = new CollectionSchedule(MemoryPlan.ProcessHeap);
+        for (; _thread == Thread.CurrentThread; Thread.Sleep(Interval))
         {
             try
             {
@@ -56,7 +57,7 @@ internal static class ScheduledCollector
         var bytes = GC.GetTotalMemory(forceFullCollection: false);
 
         // The mode stays Batch if the operator has turned background collections off.
-        if (bytes < CollectionSchedule.GarbageBytesAllowed || GCSettings.LatencyMode == GCLatencyMode.Batch)
+        if (bytes < schedule.GarbageBytesAllowed || GCSettings.LatencyMode == GCLatencyMode.Batch)
             return;
 
         var (background, blocking) =
