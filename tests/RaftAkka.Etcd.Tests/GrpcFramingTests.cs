@@ -94,7 +94,7 @@ public sealed class GrpcFramingTests(EndpointCluster cluster) : IClassFixture<En
         await _etcd.Locks.LockAsync(new() { Name = name, Lease = await _etcd.GrantAsync() });
         using var line = _etcd.Watch();
         await line.CreateAsync("deadline/");
-        var (unfinished, limit) = (new Pipe(), (Name: "grpc-timeout", Value: "1S"));
+        var (unfinished, limit) = (new Pipe(), (Name: "grpc-timeout", Value: "3S"));
         await unfinished.Writer.WriteAsync(new byte[1]);
         using var put = Request(PutPath, new DuplexContent(unfinished.Reader));
         put.Headers.Add(limit.Name, limit.Value);

@@ -87,6 +87,16 @@ def many_large_reads() -> str:
     return outcomes(read("large", 1 + number % 5) for number in range(300))
 
 
+def many_observers_of_a_large_value() -> None:
+    put("election/1", MEGABYTE).result()
+    with channel() as own:
+        observe, streams = own.unary_stream("/v3electionpb.Election/Observe"), []
+        for _ in range(300):
+            streams.append(observe(nested(1, b"election"), timeout=60))
+            assert len(next(streams[-1])) > len(MEGABYTE)
+    keys.DeleteRange(etcdrpc.DeleteRangeRequest(key=b"election/1"), timeout=60)
+
+
 def many_writes_with_large_answers() -> str:
     write = etcdrpc.RequestOp(request_put=etcdrpc.PutRequest(key=b"small/0"))
     get = etcdrpc.RequestOp(request_range=etcdrpc.RangeRequest(key=b"large/0"))
@@ -304,9 +314,9 @@ with Stage() as stage:
     cluster.wait_until_healthy()
     port = cluster.ports[0]
     keys = etcdrpc.KVStub(channel())
-    for step in (many_large_writes, many_large_writes_of_json, many_large_reads, many_writes_with_large_answers,
-                 many_reads_of_small_keys, many_small_calls, many_watchers, watchers_that_do_not_read,
-                 unknown_fields, tiny_nested_messages, small_answers_that_nobody_reads,
+    for step in (many_large_writes, many_large_writes_of_json, many_large_reads, many_observers_of_a_large_value,
+                 many_writes_with_large_answers, many_reads_of_small_keys, many_small_calls, many_watchers,
+                 watchers_that_do_not_read, unknown_fields, tiny_nested_messages, small_answers_that_nobody_reads,
                  refusals_and_pages_that_nobody_reads, large_headers, unfinished_requests,
                  requests_that_the_server_does_not_read, renewals_whose_answers_nobody_reads,
                  an_observer_does_not_end_its_connection, callers_without_a_role, one_large_delete_is_watched,

@@ -46,7 +46,7 @@ internal static class ElectionService
 
     public static async Task<LeaderResponse> LeaderAsync(LeaderRequest request, EndpointCall call)
     {
-        var found = await new LockLine(request.Name, call).OwnerAsync(call.Aborted);
+        var found = await new LockLine(request.Name, call).OwnerAsync(call, call.Aborted);
         return found.Entry is { } leader
             ? Response(leader, found.Revision, call)
             : throw EtcdErrors.Of(StatusCode.Unknown, "election: no leader");
@@ -56,32 +56,42 @@ internal static class ElectionService
         CallStream<LeaderRequest, LeaderResponse> stream, EndpointCall call, CancellationToken stop)
     {
         var line = new LockLine((await stream.ReadAsync(stop) ?? new LeaderRequest()).Name, call);
-        for (var told = 0L; ;)
+        var told = 0L;
+        while (true)
         {
-            var found = await line.OwnerAsync(stop);
-            if (found.Entry is not { } leader)
-            {
-                await line.WaitForChangeAsync(line.Keys, ChangeKind.Put, found.Revision, stop);
-                continue;
-            }
+            var (key, revision) = await TellLeaderAsync();
+            if (key is null) await line.WaitForChangeAsync(line.Keys, ChangeKind.Put, revision, stop);
+            else told = await FollowAsync(key, revision, stream, call, stop) ?? told;
+        }
+
+        // It returns a copy of the key, so that the value is free while its leader lasts.
+        async Task<(byte[]? Key, long Revision)> TellLeaderAsync()
+        {
+            using var part = call.Part();
+            var found = await line.OwnerAsync(part, stop);
+            if (found.Entry is not { } leader) return (null, found.Revision);
 
             if (leader.ModRevision != told) await stream.WriteAsync(Response(leader, found.Revision, call));
-            told = await FollowAsync(leader, found.Revision, stream, call, stop);
+            told = leader.ModRevision;
+            return (leader.Key.ToArray(), found.Revision);
         }
     }
 
-    // Sends the leader's proclamations until its key is gone, and returns the revision of the last one.
-    private static async Task<long> FollowAsync(
-        KeyValueEntry leader, long after, CallStream<LeaderRequest, LeaderResponse> stream, EndpointCall call,
+    // Sends the leader's proclamations until its key is gone. Returns the revision of the last one, if any.
+    private static async Task<long?> FollowAsync(
+        byte[] key, long after, CallStream<LeaderRequest, LeaderResponse> stream, EndpointCall call,
         CancellationToken stop)
     {
         using var part = call.Part();
-        using var watch = LockLine.Watch(new WatchQuery(leader.Key), after, part);
-        var told = leader.ModRevision;
+        using var watch = LockLine.Watch(new WatchQuery(key), after, part);
+        long? told = null;
         try
         {
             while (await watch.NextAsync(stop) is { IsDelete: false } change)
-                await stream.WriteAsync(Response(change.Entry, told = change.Revision, call));
+            {
+                told = change.Revision;
+                await stream.WriteAsync(Response(change.Entry, change.Revision, call));
+            }
         }
         catch (EtcdStoreException lost) when (lost.Error == EtcdError.Compacted)
         {

@@ -15,6 +15,8 @@ namespace RaftAkka.Etcd.Services;
 /// <param name="isRunning">Whether it follows a current revision, so that no compaction refuses it.</param>
 internal sealed class LocalWatch(EndpointCall call, WatchQuery query, bool isRunning = true) : IDisposable
 {
+    private const int IdleCapacityMax = 64;
+
     private readonly Subscription _subscription = call.Backend.Feed.Subscribe(query);
 
     /// <summary>Whole revisions, in order, for the owner to remove.</summary>
@@ -33,6 +35,9 @@ internal sealed class LocalWatch(EndpointCall call, WatchQuery query, bool isRun
     public ConfiguredTaskAwaitable Idle(CancellationToken stop)
     {
         isRunning |= _subscription.MissingFrom is null;
+
+        // No budget counts the empty places that a large revision has left.
+        if (Changes is { Count: 0, Capacity: > IdleCapacityMax }) Changes.TrimExcess();
 
         // A stream may end with thousands of idle watchers, and an exception costs more than their creation.
         return _subscription.Woken.WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

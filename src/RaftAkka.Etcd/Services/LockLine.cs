@@ -24,11 +24,11 @@ internal sealed class LockLine(ByteString name, EndpointCall call)
     public static Condition CreatedAt(ReadOnlyMemory<byte> key, long revision) =>
         Condition.Compare(KeyRange.Key(key), ConditionTarget.CreateRevision, Comparison.Equal, revision);
 
-    public async Task<RangeResult> OwnerAsync(CancellationToken stop)
-    {
-        using var part = call.Part();
-        return await part.Store.RangeAsync(Oldest, ReadConsistency.Linearizable, stop);
-    }
+    /// <summary>Reads the first in the line.</summary>
+    /// <param name="holder">The call, or a part of it, for which the answer's memory counts.</param>
+    /// <param name="stop">Ends the wait.</param>
+    public Task<RangeResult> OwnerAsync(EndpointCall holder, CancellationToken stop) =>
+        holder.Store.RangeAsync(Oldest, ReadConsistency.Linearizable, stop);
 
     /// <summary>Joins the line, or keeps the lease's place in it, and waits until it is the first.</summary>
     /// <param name="lease">The lease; 0 for a new one of a minute.</param>

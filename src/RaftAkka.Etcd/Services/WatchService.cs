@@ -65,11 +65,13 @@ internal sealed class WatchService : IDisposable
     private async Task ReadAsync(CallStream<WatchRequest, WatchResponse> stream)
     {
         while (await stream.ReadAsync(_ended.Token) is { } request)
-        {
-            if (request.CreateRequest is { } create) await CreateAsync(create);
-            if (request.CancelRequest is { } cancel) await CancelAsync(cancel.WatchId);
-            if (request.ProgressRequest is not null) await ReportProgressAsync();
-        }
+            await (request switch
+            {
+                { CreateRequest: { } create } => CreateAsync(create),
+                { CancelRequest: { } cancel } => CancelAsync(cancel.WatchId),
+                { ProgressRequest: not null } => ReportProgressAsync(),
+                _ => Task.CompletedTask,
+            });
 
         // The watchers outlast the requests: the JSON gateway's clients send only one.
         await Task.Delay(Timeout.Infinite, _ended.Token);
