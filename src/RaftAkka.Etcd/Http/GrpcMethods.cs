@@ -58,5 +58,6 @@ internal sealed class GrpcMethods(CallMetrics metrics) : IRouteBinder
 
     private void Add(EtcdRoute route, string type, Func<HttpContext, EndpointCall, Task> serve) =>
         _routes.Add(
-            $"/{route.Service}/{route.Name}", new(route, serve, metrics.Add(route.Service, route.Name, type)));
+            $"/{route.Service}/{route.Name}",
+            new(route, serve, metrics.Add(route.Service, route.Name, type)));
 }

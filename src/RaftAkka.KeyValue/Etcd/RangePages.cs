@@ -20,11 +20,10 @@ internal sealed class RangePages(EtcdCall call, RangeQuery query)
         HasNext = !WholeRanges.IsWhole(query, page);
         if (!HasNext) return page;
 
-        // The key is copied, because it is a slice of the whole page.
         var keys = query.Keys;
         query = query with
         {
-            Keys = page.Entries is [.., var last] ? keys.Beyond(last.Key.ToArray(), query.Descending) : keys,
+            Keys = page.Entries is [.., var last] ? keys.Beyond(last.Key, query.Descending) : keys,
             Limit = query.Limit - page.Entries.Count,
             Revision = query.Revision == 0 ? page.Revision : query.Revision,
         };

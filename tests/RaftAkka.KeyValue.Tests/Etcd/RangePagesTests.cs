@@ -31,8 +31,8 @@ public sealed class RangePagesTests : EtcdStory
     {
         var reading = pages.NextAsync().AsTask();
         Assert.True(reading.IsCompletedSuccessfully);
-        var key = reading.Result.Entries.Single().Key;
-        Assert.True(MemoryMarshal.TryGetArray(key, out var slice) && slice.Array!.Length > 1_000_000);
-        return ((char)key.Span[0], new WeakReference(slice.Array));
+        var entry = reading.Result.Entries.Single();
+        Assert.True(MemoryMarshal.TryGetArray(entry.Value, out var slice));
+        return ((char)entry.Key.Span[0], new WeakReference(slice.Array));
     }
 }

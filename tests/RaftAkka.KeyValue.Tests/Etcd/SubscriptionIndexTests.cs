@@ -28,7 +28,8 @@ public sealed class SubscriptionIndexTests
 
             var (key, found) = (Key(), new List<Subscription>());
             index.Find(key, found);
-            AssertSame(open.Where(one => one.Place.Keys.Contains(key)).Select(one => one.Subscription), found);
+            var concerned = open.Where(one => one.Place.Keys.Contains(key));
+            AssertSame(concerned.Select(one => one.Subscription), found);
             AssertSame(open.Select(one => one.Subscription), index.All());
         }
 
