@@ -1,4 +1,8 @@
+using System.Net;
 using Etcdserverpb;
+using Google.Protobuf;
+using Grpc.Core;
+using RaftAkka.Testing;
 using static RaftAkka.Etcd.Tests.EtcdCaller;
 
 namespace RaftAkka.Etcd.Tests;
@@ -79,6 +83,67 @@ public sealed class EtcdMemoryTests : IAsyncLifetime
         while (!response.Canceled) response = await watch.NextAsync();
 
         Assert.Equal(1, await etcd.CountAsync("large"));
+    }
+
+    // Each counts its leader's key as 240 KB, and open streams may take 12 MiB.
+    [Fact]
+    public async Task An_observer_counts_the_key_of_its_leader_until_that_is_gone()
+    {
+        var (etcd, key) = (_cluster.Connect(), "vote/".PadRight(60_000, 'k'));
+        await etcd.PutAsync(key);
+        var observers = new List<IAsyncStreamReader<V3Electionpb.LeaderResponse>>();
+
+        var refusal = await ErrorOf(ObserveAsync(100));
+
+        Assert.Equal("ResourceExhausted: etcdserver: too many requests", refusal);
+        Assert.InRange(observers.Count, 10, 52);
+        await etcd.PutAsync("vote/short");
+        await etcd.Keys.DeleteRangeAsync(new() { Key = Bytes(key) });
+        foreach (var observer in observers)
+            Assert.Equal(Bytes("vote/short"), (await NextAsync(observer)).Kv.Key);
+        await ObserveAsync(100);
+
+        async Task ObserveAsync(int count)
+        {
+            for (var started = 0; started < count; started++)
+            {
+                var responses = etcd.Elections.Observe(new() { Name = Bytes("vote") }).ResponseStream;
+                await NextAsync(responses);
+                observers.Add(responses);
+            }
+        }
+    }
+
+    [Fact]
+    public async Task A_deadline_ends_a_long_list_that_its_client_does_not_read()
+    {
+        var etcd = _cluster.Connect();
+        for (var key = 0; key < 24; key++) await etcd.PutAsync($"list/{key}", new string('v', 1_000_000));
+        var range = Prefix("list/").ToByteArray();
+        using var request = new HttpRequestMessage(HttpMethod.Post, "/etcdserverpb.KV/Range")
+        {
+            Content = new ByteArrayContent([0, 0, 0, 0, (byte)range.Length, .. range])
+            {
+                Headers = { { "Content-Type", "application/grpc" } },
+            },
+            Headers = { { "grpc-timeout", "3S" } },
+            Version = HttpVersion.Version20,
+            VersionPolicy = HttpVersionPolicy.RequestVersionExact,
+        };
+
+        using var unread = await etcd.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+
+        var beforeOtherLimit = Calls.SlowReaders.TimeoutFor(0) - TimeSpan.FromSeconds(2);
+        var ended = await Within.Eventually(
+            "the call ends", EndedRangesAsync, lines => lines.Length > 0, beforeOtherLimit);
+        Assert.DoesNotContain("\"OK\"", Assert.Single(ended));
+
+        async Task<string[]> EndedRangesAsync() =>
+        [
+            .. (await etcd.Http.GetStringAsync("/metrics")).Split('\n').Where(line =>
+                line.StartsWith("grpc_server_handled_total", StringComparison.Ordinal)
+                && line.Contains("\"Range\"") && line is [.., '1']),
+        ];
     }
 
     [Fact]

@@ -15,7 +15,8 @@ internal sealed record LongList(IAsyncEnumerable<IMessage> Parts, long Bytes)
         new(parts, await parts.AggregateAsync(0L, (bytes, part) => bytes + part.CalculateSize()));
 
     /// <summary>Sends the head and the parts. No error can follow half a message, so it aborts.</summary>
-    public async Task SendAsync(IMessage head, HttpContext context, Action<IMessage> write)
+    public async Task SendAsync(
+        IMessage head, HttpContext context, Action<IMessage> write, CancellationToken aborted)
     {
         var left = head.CalculateSize() + Bytes;
         try
@@ -26,8 +27,8 @@ internal sealed record LongList(IAsyncEnumerable<IMessage> Parts, long Bytes)
                 if ((left -= bytes) < 0) break;
 
                 write(part);
-                await context.Response.BodyWriter.FlushAsync().AsTask()
-                    .WaitAsync(SlowReaders.TimeoutFor(bytes));
+                await context.Response.BodyWriter.FlushAsync(CancellationToken.None).AsTask()
+                    .WaitAsync(SlowReaders.TimeoutFor(bytes), aborted);
             }
 
             if (left != 0) throw new InvalidOperationException("The list has changed since it was measured.");

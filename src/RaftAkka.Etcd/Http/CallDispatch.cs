@@ -69,7 +69,7 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
             return Refuse(context, isGrpc, Unserved(path, isGrpc));
         if (isGrpc && GrpcFaultOf(request) is var (code, fault))
         {
-            context.Response.StatusCode = code;
+            (context.Response.StatusCode, context.Response.Headers.Allow) = (code, HttpMethods.Post);
             return Refuse(context, isGrpc, new(StatusCode.Internal, $"raftakka: {fault}."));
         }
 

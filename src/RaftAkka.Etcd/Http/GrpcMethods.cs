@@ -26,7 +26,8 @@ internal sealed class GrpcMethods(CallMetrics metrics) : IRouteBinder
         {
             var request = await new GrpcRequests(context, call).ReadOnlyAsync(parser);
             var response = await serve(request, call);
-            if (call.Rest is { } rest) await GrpcResponses.SendAsync(context, response, rest, metrics);
+            if (call.Rest is { } rest)
+                await GrpcResponses.SendAsync(context, response, rest, metrics, call.Aborted);
             else await GrpcResponses.WriteAsync(context.Response, response, metrics);
         });
     }
@@ -44,7 +45,8 @@ internal sealed class GrpcMethods(CallMetrics metrics) : IRouteBinder
 
             async Task SendAsync(TResponse response, LongList? rest)
             {
-                if (rest is not null) await GrpcResponses.SendAsync(context, response, rest, metrics);
+                if (rest is not null)
+                    await GrpcResponses.SendAsync(context, response, rest, metrics, call.Aborted);
                 else
                 {
                     await GrpcResponses.WriteAsync(context.Response, response, metrics);

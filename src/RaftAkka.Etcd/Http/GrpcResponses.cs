@@ -32,7 +32,8 @@ internal static class GrpcResponses
     /// Sends a message and the rest of its list. Messages that follow each other without a prefix are read as
     /// one, with their lists joined.
     /// </summary>
-    public static async Task SendAsync(HttpContext context, IMessage head, LongList rest, CallMetrics metrics)
+    public static async Task SendAsync(
+        HttpContext context, IMessage head, LongList rest, CallMetrics metrics, CancellationToken aborted)
     {
         var (response, bytes) = (context.Response, head.CalculateSize() + rest.Bytes);
         if (bytes > int.MaxValue)
@@ -41,7 +42,7 @@ internal static class GrpcResponses
         if (!response.HasStarted) await StartAsync(response);
         metrics.SentBytes.Add(bytes);
         WritePrefix(response.BodyWriter, (int)bytes);
-        await rest.SendAsync(head, context, part => Write(response.BodyWriter, part));
+        await rest.SendAsync(head, context, part => Write(response.BodyWriter, part), aborted);
     }
 
     /// <summary>Ends a call. Without a message before it, the status is in the headers.</summary>

@@ -28,13 +28,15 @@ internal static class JsonResponses
         json.WriteStartObject();
         WriteFields(json, head, except: list);
         json.WriteStartArray(list.Name);
-        await rest.SendAsync(head, context, part =>
+        await rest.SendAsync(head, context, WriteItems, context.RequestAborted);
+        json.WriteEndArray();
+        json.WriteEndObject();
+
+        void WriteItems(IMessage part)
         {
             foreach (var item in (IList)list.Accessor.GetValue(part)) Write(json, list, item);
             json.Flush();
-        });
-        json.WriteEndArray();
-        json.WriteEndObject();
+        }
     }
 
     private static void WriteFields(Utf8JsonWriter json, IMessage message, FieldDescriptor? except)

@@ -61,16 +61,21 @@ internal static class ElectionService
         {
             var (key, revision) = await TellLeaderAsync();
             if (key is null) await line.WaitForChangeAsync(line.Keys, ChangeKind.Put, revision, stop);
-            else told = await FollowAsync(key, revision, stream, call, stop) ?? told;
+            else
+            {
+                told = await FollowAsync(key, revision, stream, call, stop) ?? told;
+                call.Release(EndpointCall.Copies * key.Length);
+            }
         }
 
-        // It returns a copy of the key, so that the value is free while its leader lasts.
+        // Only the key stays while its leader lasts. It counts as that of a watcher does.
         async Task<(byte[]? Key, long Revision)> TellLeaderAsync()
         {
             using var part = call.Part();
             var found = await line.OwnerAsync(part, stop);
             if (found.Entry is not { } leader) return (null, found.Revision);
 
+            call.Reserve(EndpointCall.Copies * leader.Key.Length);
             if (leader.ModRevision != told) await stream.WriteAsync(Response(leader, found.Revision, call));
             told = leader.ModRevision;
             return (leader.Key.ToArray(), found.Revision);
