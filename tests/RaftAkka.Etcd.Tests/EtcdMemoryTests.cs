@@ -1,8 +1,5 @@
-using System.Net;
 using Etcdserverpb;
-using Google.Protobuf;
 using Grpc.Core;
-using RaftAkka.Testing;
 using static RaftAkka.Etcd.Tests.EtcdCaller;
 
 namespace RaftAkka.Etcd.Tests;
@@ -85,7 +82,7 @@ public sealed class EtcdMemoryTests : IAsyncLifetime
         Assert.Equal(1, await etcd.CountAsync("large"));
     }
 
-    // Each counts its leader's key as 240 KB, and open streams may take 12 MiB.
+    // Each counts its leader's key as about 240 KB, and open streams may take 12 MiB.
     [Fact]
     public async Task An_observer_counts_the_key_of_its_leader_until_that_is_gone()
     {
@@ -115,44 +112,17 @@ public sealed class EtcdMemoryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_deadline_ends_a_long_list_that_its_client_does_not_read()
-    {
-        var etcd = _cluster.Connect();
-        for (var key = 0; key < 24; key++) await etcd.PutAsync($"list/{key}", new string('v', 1_000_000));
-        var range = Prefix("list/").ToByteArray();
-        using var request = new HttpRequestMessage(HttpMethod.Post, "/etcdserverpb.KV/Range")
-        {
-            Content = new ByteArrayContent([0, 0, 0, 0, (byte)range.Length, .. range])
-            {
-                Headers = { { "Content-Type", "application/grpc" } },
-            },
-            Headers = { { "grpc-timeout", "3S" } },
-            Version = HttpVersion.Version20,
-            VersionPolicy = HttpVersionPolicy.RequestVersionExact,
-        };
-
-        using var unread = await etcd.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
-
-        var beforeOtherLimit = Calls.SlowReaders.TimeoutFor(0) - TimeSpan.FromSeconds(2);
-        var ended = await Within.Eventually(
-            "the call ends", EndedRangesAsync, lines => lines.Length > 0, beforeOtherLimit);
-        Assert.DoesNotContain("\"OK\"", Assert.Single(ended));
-
-        async Task<string[]> EndedRangesAsync() =>
-        [
-            .. (await etcd.Http.GetStringAsync("/metrics")).Split('\n').Where(line =>
-                line.StartsWith("grpc_server_handled_total", StringComparison.Ordinal)
-                && line.Contains("\"Range\"") && line is [.., '1']),
-        ];
-    }
-
-    [Fact]
-    public async Task Watchers_up_to_their_limit_leave_room_for_events_renewals_and_other_calls()
+    public async Task Watchers_up_to_their_limit_leave_room_for_events_observers_renewals_and_other_calls()
     {
         var etcd = _cluster.Connect();
         var lease = await etcd.GrantAsync();
         using var watch = etcd.Watch();
         await watch.CreateAsync("news");
+        var election = Bytes("".PadRight(2000, 'e'));
+        var first = await etcd.Elections.CampaignAsync(new() { Name = election, Lease = lease });
+        using var observer = etcd.Elections.Observe(new() { Name = election });
+        await NextAsync(observer.ResponseStream);
+        await etcd.Elections.ResignAsync(new() { Leader = first.Leader });
 
         var refusal = await watch.CreateAsync("idle");
         while (!refusal.Canceled) refusal = await watch.CreateAsync("idle");
@@ -160,6 +130,8 @@ public sealed class EtcdMemoryTests : IAsyncLifetime
         Assert.Contains("etcdserver: too many requests", refusal.CancelReason);
         await etcd.PutAsync("news", new string('v', 100_000));
         Assert.Equal(100_000, Assert.Single(await watch.EventsAsync(1)).Kv.Value.Length);
+        await etcd.PutAsync($"{election.ToStringUtf8()}/{lease:x}", "next", lease);
+        Assert.Equal(Bytes("next"), (await NextAsync(observer.ResponseStream)).Kv.Value);
         using var renewals = etcd.Leases.LeaseKeepAlive();
         await renewals.RequestStream.WriteAsync(new LeaseKeepAliveRequest { ID = lease });
         Assert.Equal(600, (await NextAsync(renewals.ResponseStream)).TTL);

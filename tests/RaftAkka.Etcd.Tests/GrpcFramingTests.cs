@@ -163,7 +163,7 @@ public sealed class GrpcFramingTests(EndpointCluster cluster) : IClassFixture<En
         using var response = await _etcd.Http.SendAsync(request);
 
         Assert.Equal(status, (int)response.StatusCode);
-        Assert.Equal(["POST"], response.Content.Headers.Allow);
+        Assert.Equal(status == 405 ? ["POST"] : [], response.Content.Headers.Allow);
         Assert.Equal(0, await _etcd.CountAsync($"other/{status}/"));
     }
 

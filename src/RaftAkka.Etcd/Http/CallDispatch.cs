@@ -69,7 +69,8 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
             return Refuse(context, isGrpc, Unserved(path, isGrpc));
         if (isGrpc && GrpcFaultOf(request) is var (code, fault))
         {
-            (context.Response.StatusCode, context.Response.Headers.Allow) = (code, HttpMethods.Post);
+            context.Response.StatusCode = code;
+            if (code == StatusCodes.Status405MethodNotAllowed) context.Response.Headers.Allow = "POST";
             return Refuse(context, isGrpc, new(StatusCode.Internal, $"raftakka: {fault}."));
         }
 
@@ -179,6 +180,13 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
         {
             call.Fail(EtcdErrors.Canceled);
             context.Abort();
+        }
+        catch (Exception failure)
+        {
+            // For the metrics. Kestrel refuses a broken request, and resets an answer that has begun.
+            call.Fail(failure is IOException ? EtcdErrors.Canceled
+                : EtcdErrors.From(failure) ?? backend.Unexpected(route.Name, failure));
+            throw;
         }
         finally
         {

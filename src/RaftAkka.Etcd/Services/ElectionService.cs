@@ -10,6 +10,10 @@ namespace RaftAkka.Etcd.Services;
 /// <summary>The service <c>v3electionpb.Election</c>.</summary>
 internal static class ElectionService
 {
+    // An observer's call already counts the name and this much more of its leader's key. A campaign adds only
+    // a lease to the name, so its election never ends an observer for lack of memory.
+    private const int CoveredSuffixBytes = 256;
+
     private static RpcException NotLeader => EtcdErrors.Of(StatusCode.Unknown, "election: not leader");
 
     public static async Task<CampaignResponse> CampaignAsync(
@@ -55,8 +59,8 @@ internal static class ElectionService
     public static async Task ObserveAsync(
         CallStream<LeaderRequest, LeaderResponse> stream, EndpointCall call, CancellationToken stop)
     {
-        var line = new LockLine((await stream.ReadAsync(stop) ?? new LeaderRequest()).Name, call);
-        var told = 0L;
+        var name = (await stream.ReadAsync(stop) ?? new LeaderRequest()).Name;
+        var (line, told) = (new LockLine(name, call), 0L);
         while (true)
         {
             var (key, revision) = await TellLeaderAsync();
@@ -64,18 +68,20 @@ internal static class ElectionService
             else
             {
                 told = await FollowAsync(key, revision, stream, call, stop) ?? told;
-                call.Release(EndpointCall.Copies * key.Length);
+                call.Release(CostOf(key.Length));
             }
         }
 
-        // Only the key stays while its leader lasts. It counts as that of a watcher does.
+        long CostOf(int key) => EndpointCall.Copies * Math.Max(0, key - name.Length - CoveredSuffixBytes);
+
+        // The value is released at once. The key stays in memory while its leader lasts.
         async Task<(byte[]? Key, long Revision)> TellLeaderAsync()
         {
             using var part = call.Part();
             var found = await line.OwnerAsync(part, stop);
             if (found.Entry is not { } leader) return (null, found.Revision);
 
-            call.Reserve(EndpointCall.Copies * leader.Key.Length);
+            call.Reserve(CostOf(leader.Key.Length));
             if (leader.ModRevision != told) await stream.WriteAsync(Response(leader, found.Revision, call));
             told = leader.ModRevision;
             return (leader.Key.ToArray(), found.Revision);
