@@ -1,6 +1,9 @@
 using System.Text.RegularExpressions;
 using Etcdserverpb;
 using Grpc.Core;
+using RaftAkka.Client;
+using RaftAkka.KeyValue;
+using RaftAkka.KeyValue.Wire;
 using RaftAkka.Settings;
 using RaftAkka.Testing;
 using static RaftAkka.Etcd.Tests.EtcdCaller;
@@ -80,6 +83,26 @@ public sealed class EtcdClusterTests : IAsyncLifetime
         Assert.Equal(acknowledged, read.Kvs[0].Version);
         Assert.False((await watch.CreateAsync("count", new() { StartRevision = 1 })).Canceled);
         Assert.Equal(events, await watch.EventsAsync(acknowledged));
+    }
+
+    [Fact]
+    public async Task A_server_that_lacks_a_reported_revision_answers_no_serializable_read()
+    {
+        await (_cluster = new(servers: 2) { Configure = etcd => etcd.Listen = null }).InitializeAsync();
+        await using var backend = _cluster.NewBackend();
+        await backend.Opened;
+        await _cluster.Native.PutAsync("key", "old");
+        await Within.Eventually(
+            "the own server has the put", () => backend.Reads.RevisionAsync(Within.Deadline, default),
+            revision => revision == 2);
+        await _cluster.StopAsync(1);
+        var read = Request.ReadRange(new("key"));
+        await backend.Reads.QueryAsync(read, Within.Deadline, default);
+
+        backend.Member.Header(3);
+
+        await Assert.ThrowsAnyAsync<RaftClientException>(
+            () => backend.Reads.QueryAsync(read, TimeSpan.FromSeconds(1), default));
     }
 
     [Fact]

@@ -123,6 +123,7 @@ public sealed class EtcdMaintenanceTests : IAsyncLifetime
         Assert.Equal(1, metrics["etcd_server_leader_changes_seen_total"]);
         Assert.Equal(1, metrics["etcd_debugging_mvcc_watcher_total"]);
         Assert.Equal(2L << 30, metrics["etcd_server_quota_backend_bytes"]);
+        Assert.Equal(2L << 30, (await Etcd.Maintenance.StatusAsync(new())).DbSizeQuota);
         Assert.InRange(metrics["etcd_disk_wal_fsync_duration_seconds_count"], 25, 1000);
         Assert.InRange(metrics["etcd_network_client_grpc_received_bytes_total"], 102_400, 110_000);
         Assert.InRange(metrics[Size], 102_400, 150_000);
