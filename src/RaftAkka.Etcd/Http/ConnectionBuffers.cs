@@ -10,7 +10,8 @@ namespace RaftAkka.Etcd.Http;
 /// <summary>
 /// Limits what Kestrel buffers: unread parts of requests, and answers that wait for their client. A small
 /// answer stays there after its call has ended, and nothing tells when it leaves. So each connection counts
-/// the blocks that Kestrel rents for it, and beyond the limit the connection with the most is closed.
+/// the blocks that Kestrel rents for it, and the streams that may still hold them. Beyond the limit, the
+/// connection with the most is closed.
 /// </summary>
 /// <param name="max">The limit for all connections together, in bytes.</param>
 /// <param name="warn">Logs why a connection is closed.</param>
@@ -28,6 +29,7 @@ internal sealed class ConnectionBuffers(Func<long> max, Action<ConnectionContext
     {
         context.Request.Headers.Clear();
         if (!context.Response.HasStarted) context.Response.BodyWriter.GetMemory();
+        context.Features.GetRequiredFeature<CountingPool>().Add(streams: 1);
     }
 
     public async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
@@ -69,11 +71,18 @@ internal sealed class ConnectionBuffers(Func<long> max, Action<ConnectionContext
     private sealed class CountingPool(MemoryPool<byte> blocks, ConnectionBuffers all)
         : MemoryPool<byte>, IMemoryPoolFeature
     {
-        private const long Closed = long.MinValue / 2;
+        private const int BlockBytes = 4 * 1024;
 
+        // Kestrel's objects for one stream of HTTP/2.
+        private const int StreamBytes = 6 * 1024;
+
+        private readonly Lock _gate = new();
+        private long _rentedBytes;
+        private long _streams;
         private long _held;
+        private bool _isClosed;
 
-        public long Held => Math.Max(0, Interlocked.Read(ref _held));
+        public long Held => Interlocked.Read(ref _held);
 
         public bool IsTrusted { get; set; }
 
@@ -88,15 +97,26 @@ internal sealed class ConnectionBuffers(Func<long> max, Action<ConnectionContext
             return new Block(block, this);
         }
 
+        public void Add(long bytes = 0, int streams = 0)
+        {
+            long change;
+            lock (_gate)
+            {
+                // Each stream that outlasts its call holds a block, so the others have left.
+                _rentedBytes += bytes;
+                _streams = Math.Min(_streams + streams, _rentedBytes / BlockBytes);
+                var held = _isClosed ? 0 : _rentedBytes + (_streams * StreamBytes);
+                change = held - Interlocked.Exchange(ref _held, held);
+            }
+
+            all.Add(change);
+        }
+
         protected override void Dispose(bool disposing)
         {
             all._open.TryRemove(this, out _);
-            if (Interlocked.Exchange(ref _held, Closed) is > 0 and var held) all.Add(-held);
-        }
-
-        private void Add(long bytes)
-        {
-            if (Interlocked.Add(ref _held, bytes) >= 0) all.Add(bytes);
+            lock (_gate) _isClosed = true;
+            Add();
         }
 
         private sealed class Block(IMemoryOwner<byte> block, CountingPool pool) : IMemoryOwner<byte>
