@@ -10,6 +10,7 @@ from typing import Sequence
 DATA, HEADERS, RESET, SETTINGS, WINDOW_UPDATE = 0, 1, 3, 4, 8
 END_STREAM, END_HEADERS = 1, 4
 FRAME_MAX = 16_384
+LAST_KEPT = b"\xbe"
 
 
 def varint(number: int) -> bytes:
@@ -24,6 +25,24 @@ def nested(number: int, content: bytes) -> bytes:
 def message(content: bytes) -> bytes:
     """A message of gRPC."""
     return struct.pack(">BI", 0, len(content)) + content
+
+
+def frame(kind: int, flags: int, stream: int, content: bytes) -> bytes:
+    return len(content).to_bytes(3, "big") + struct.pack(">BBI", kind, flags, stream) + content
+
+
+def header(name: str, value: str, is_kept: bool = False) -> bytes:
+    """A field of HPACK. Later requests repeat the last kept one with the byte LAST_KEPT."""
+    def text(letters: str) -> bytes:
+        return (bytes([len(letters)]) if len(letters) < 127 else b"\x7f" + varint(len(letters) - 127)) + letters.encode()
+
+    return (b"\x40" if is_kept else b"\0") + text(name) + text(value)
+
+
+def head(path: str, content: str = "application/grpc") -> bytes:
+    """The usual fields of a request."""
+    fields = [(":method", "POST"), (":scheme", "http"), (":authority", "tests"), (":path", path), ("content-type", content)]
+    return b"".join(header(name, value) for name, value in fields)
 
 
 class Connection:
@@ -52,9 +71,7 @@ class Connection:
     def call(self, path: str, body: bytes, ends: bool = True, headers: Sequence[tuple[str, str]] = (),
              content: str = "application/grpc") -> int:
         self._stream += 2
-        fields = [(":method", "POST"), (":scheme", "http"), (":authority", "tests"), (":path", path),
-                  ("content-type", content), *headers]
-        block = b"".join(b"\0" + self._text(name) + self._text(value) for name, value in fields)
+        block = head(path, content) + b"".join(header(name, value) for name, value in headers)
         self._send(HEADERS, END_HEADERS | (ends and not body), self._stream, block)
         self._credit[self._stream] = self._stream_window
         self.send(self._stream, body, ends)
@@ -100,8 +117,4 @@ class Connection:
                     self.ended.add(stream)
 
     def _send(self, kind: int, flags: int, stream: int, content: bytes) -> None:
-        self.socket.sendall(len(content).to_bytes(3, "big") + struct.pack(">BBI", kind, flags, stream) + content)
-
-    @staticmethod
-    def _text(text: str) -> bytes:
-        return (bytes([len(text)]) if len(text) < 127 else b"\x7f" + varint(len(text) - 127)) + text.encode()
+        self.socket.sendall(frame(kind, flags, stream, content))

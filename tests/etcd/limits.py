@@ -16,7 +16,7 @@ from typing import Any, Callable, Iterable
 import grpc
 from etcd3 import etcdrpc
 from harness import RAFTAKKA, Cluster, Stage, call, eventually, run
-from http2 import Connection, message, nested, varint
+from http2 import END_HEADERS, HEADERS, LAST_KEPT, Connection, frame, head, header, message, nested, varint
 
 HEAP = 256 << 20
 MEGABYTE = b"v" * 1_000_000
@@ -185,6 +185,25 @@ def small_answers_that_nobody_reads() -> str:
     return flood(25, 10_000, lambda peer: peer.call(RANGE, message(nested(1, b"unread/0"))), window=0)
 
 
+def bursts_of_unfinished_requests() -> None:
+    """All at once, and with headers that take a byte to send and 8 KB to keep. The last exceed Kestrel's limit."""
+    def send(peer: Connection) -> None:
+        with contextlib.suppress(ConnectionError):
+            peer.socket.sendall(burst)
+            peer.is_refused(last)
+
+    for copies in (0, 1, 7, 14):
+        peers = [Connection(port) for _ in range(100)]
+        first, last = head(RANGE) + header("user-agent", "h" * 4000, is_kept=True), 2 * peers[0].streams_max - 1
+        burst = b"".join(frame(HEADERS, END_HEADERS, stream, first if stream == 1 else head(RANGE) + LAST_KEPT * copies)
+                         for stream in range(1, last, 2)) + frame(HEADERS, END_HEADERS, last, head("/nothing"))
+        with ThreadPoolExecutor(len(peers)) as threads:
+            list(threads.map(send, peers))
+        for peer in peers:
+            peer.socket.close()
+        eventually(60, lambda: read("small").code() == grpc.StatusCode.OK)
+
+
 def refusals_and_pages_that_nobody_reads() -> str:
     for path in ("/v3/nothing", "/health"):
         flood(25, 10_000, lambda peer: peer.call(path, b"", content=""), window=0)
@@ -317,7 +336,7 @@ with Stage() as stage:
     for step in (many_large_writes, many_large_writes_of_json, many_large_reads, many_observers_of_a_large_value,
                  many_writes_with_large_answers, many_reads_of_small_keys, many_small_calls, many_watchers,
                  watchers_that_do_not_read, unknown_fields, tiny_nested_messages, small_answers_that_nobody_reads,
-                 refusals_and_pages_that_nobody_reads, large_headers, unfinished_requests,
+                 bursts_of_unfinished_requests, refusals_and_pages_that_nobody_reads, large_headers, unfinished_requests,
                  requests_that_the_server_does_not_read, renewals_whose_answers_nobody_reads,
                  an_observer_does_not_end_its_connection, callers_without_a_role, one_large_delete_is_watched,
                  a_full_store_is_listed, many_connections, the_server_still_serves):

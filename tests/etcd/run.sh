@@ -13,7 +13,7 @@
 #   failover       two kube-apiservers and kube-controller-manager, with 20 kills of the Raft leader
 #   patroni        Patroni with PostgreSQL
 #   speed          watches, renewals and STM beside etcd, with its Go client; not in the default
-#   quick          clients, 2000 requests of differential, and the large and unread answers of limits
+#   quick          clients, 2000 requests of differential, and four steps of limits
 #
 # It installs what is missing: Debian's packages, and with micromamba Kubernetes from conda-forge (600 MB) into
 # KUBERNETES. RAFTAKKA is the executable; by default it is built. KEEP=1 keeps the logs.
@@ -63,7 +63,8 @@ run() {
     patroni) debian patroni python3-etcd python3-psycopg2 postgresql && python patroni_checks.py ;;
     speed) debian etcd-server golang-go golang-etcd-server-dev && python speed.py ;;
     quick) run clients && differential 2000 &&
-      python limits.py many_large_reads many_observers_of_a_large_value small_answers_that_nobody_reads ;;
+      python limits.py many_large_reads many_observers_of_a_large_value small_answers_that_nobody_reads \
+        bursts_of_unfinished_requests ;;
     *) echo "Unknown part '$1'. The parts are listed in $0." >&2; exit 2 ;;
   esac
 }

@@ -31,35 +31,15 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
 
     private readonly StatusPages _pages = new(backend);
 
-    public async Task DispatchAsync(HttpContext context)
-    {
-        await RouteAsync(context);
-        ConnectionBuffers.Count(context);
-    }
-
-    // A header is two strings in UTF-16.
-    private static long BytesOf(IHeaderDictionary headers)
-    {
-        var letters = 0L;
-        foreach (var (name, values) in headers)
-        {
-            letters += name.Length;
-            foreach (var value in values) letters += 32 + value!.Length;
-        }
-
-        return 2 * letters;
-    }
-
-    private Task RouteAsync(HttpContext context)
+    public Task DispatchAsync(HttpContext context)
     {
         var (request, path) = (context.Request, context.Request.Path.Value ?? "");
+        var connection = context.Features.GetRequiredFeature<ConnectionMemory>();
+        var headBytes = BytesOfHead(context);
+        connection.OnRequest(headBytes);
         var isGrpc =
             request.ContentType?.StartsWith(GrpcResponses.ContentType, StringComparison.Ordinal) is true;
-        if (!isGrpc && StatusPages.Has(path))
-        {
-            ConnectionBuffers.Count(context);   // No budget may refuse a probe.
-            return _pages.AnswerAsync(path, context);
-        }
+        if (!isGrpc && StatusPages.Has(path)) return _pages.AnswerAsync(path, context);   // Without a budget.
 
         // A browser sends this header with every POST, even if the page's own host name leads here. Programs
         // send it with the GET of a WebSocket, which is refused below.
@@ -74,7 +54,8 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
             return Refuse(context, isGrpc, new(StatusCode.Internal, $"raftakka: {fault}."));
         }
 
-        if (HttpMethods.IsPost(request.Method)) return ServeAsync(context, method, isGrpc);
+        if (HttpMethods.IsPost(request.Method))
+            return ServeAsync(context, method, isGrpc, connection, headBytes);
 
         context.Response.Headers.Allow = HttpMethods.Post;
         var refusal = request.Headers.SecWebSocketKey.Count > 0
@@ -83,6 +64,19 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
         JsonGateway.Refuse(
             context.Response, new(StatusCode.Unimplemented, refusal), StatusCodes.Status405MethodNotAllowed);
         return Task.CompletedTask;
+    }
+
+    // A header is two strings in UTF-16. Kestrel keeps the target whole, and as a path and a query.
+    private static long BytesOfHead(HttpContext context)
+    {
+        var letters = 2L * context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Length;
+        foreach (var (name, values) in context.Request.Headers)
+        {
+            letters += name.Length;
+            foreach (var value in values) letters += 32 + value!.Length;
+        }
+
+        return 2 * letters;
     }
 
     private static (int Status, string Text)? GrpcFaultOf(HttpRequest request) =>
@@ -128,7 +122,8 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
             && context.Features.Get<MemoryBudget>() is { Used: 0 } own ? own
         : backend.Guests;
 
-    private async Task ServeAsync(HttpContext context, BoundRoute method, bool isGrpc)
+    private async Task ServeAsync(
+        HttpContext context, BoundRoute method, bool isGrpc, ConnectionMemory connection, long headBytes)
     {
         var (route, headers, began) = (method.Route, context.Request.Headers, Stopwatch.GetTimestamp());
         var (origin, ownLimit) = (context.Features.GetRequiredFeature<CallOrigin>(), headers.GrpcTimeout);
@@ -147,12 +142,13 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
             Timeout = timeout,
         };
         method.Metrics.Started.Add();
+        connection.OnCallBegun();
         try
         {
-            call.Reserve((route.IsLasting ? LastingCallBytes : CallBytes) + BytesOf(headers));
+            call.Reserve((route.IsLasting ? LastingCallBytes : CallBytes) + headBytes);
             if (needsRole) await EtcdRoutes.AdmitAsync(route, call);
             if (!caller.IsGuest) call.MoveTo(BudgetOf(route));
-            if (!caller.IsGuest) ConnectionBuffers.Trust(context);
+            if (!caller.IsGuest) connection.IsTrusted = true;
 
             // Before the first read. HTTP/2 measures the rate for all calls of a connection together.
             if (route.IsLasting && context.Features.Get<IHttpMinRequestBodyDataRateFeature>() is { } rate)
@@ -190,6 +186,7 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
         }
         finally
         {
+            connection.OnCallEnded();
             var duration = Stopwatch.GetElapsedTime(began);
             method.Metrics.OnEnded(OutcomeOf(context, call), route.IsLasting ? null : duration);
         }

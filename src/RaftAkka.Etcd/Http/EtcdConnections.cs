@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -19,7 +20,7 @@ namespace RaftAkka.Etcd.Http;
 
 /// <summary>Finds the protocol of connections, and what their certificates permit.</summary>
 /// <param name="tls">The handshakes, and the rules if clients have certificates; null without TLS.</param>
-/// <param name="memory">The budget of the calls, to which the connections' buffers are in proportion.</param>
+/// <param name="memory">The budget of the calls, whose size is also the limit of the connections.</param>
 /// <param name="warnings">The log for refused connections.</param>
 internal sealed class EtcdConnections(
     (TlsHandshakes Handshakes, AccessRules? Rules)? tls, MemoryBudget memory, RemoteWarnings warnings)
@@ -29,15 +30,21 @@ internal sealed class EtcdConnections(
 
     private static readonly TimeSpan FirstBytesTimeout = TimeSpan.FromSeconds(30);
 
-    // Large requests and answers in these buffers count for their calls, too.
+    private readonly RequestPace _pace = new();
     private readonly ConnectionBuffers _buffers = new(
-        () => (memory.Max + Math.Min(memory.Used, memory.Max)) / 2,
+        () => memory.Max,
         (connection, reason) => warnings.Warn(
             HostOf(connection),
             $"etcd endpoint: closed a connection from {connection.RemoteEndPoint}: {reason}."));
 
     public void Configure(KestrelServerOptions kestrel, IEnumerable<IPEndPoint> addresses, WarmUp warmUp)
     {
+        if (!KestrelStreams.AreKnown)
+            warnings.Warn(
+                IPAddress.Any,
+                $"etcd endpoint: on .NET {Environment.Version}, raft.etcd.memory-max does not count streams "
+                + "whose calls have ended, so a client can fill the heap. Use a release of RaftAkka that "
+                + "was built for this runtime.");
         kestrel.AddServerHeader = false;
         kestrel.RequestHeaderEncodingSelector = AuthorityEncoding.Of;
         kestrel.AllowAlternateSchemes = true;   // A plain connection looks like one with TLS: see PlainHttp2.
@@ -47,8 +54,9 @@ internal sealed class EtcdConnections(
         kestrel.Limits.KeepAliveTimeout = TimeSpan.FromHours(2);
         kestrel.Limits.MinResponseDataRate = null;
         kestrel.Limits.MaxRequestLineSize = 2048;
+        kestrel.Limits.MaxRequestHeadersTotalSize = ConnectionMemory.HeaderBytesMax;
 
-        // The first blocks of so many requests fit into the buffers. A client queues further calls.
+        // So many streams with a block each fit into the buffers. A client queues further calls.
         kestrel.Limits.Http2.MaxStreamsPerConnection = (int)Math.Min(10_000, MemoryPlan.ProcessHeap >> 17);
         kestrel.Limits.Http2.InitialConnectionWindowSize = 512 * 1024;
         kestrel.Limits.Http2.InitialStreamWindowSize = 128 * 1024;
@@ -69,6 +77,7 @@ internal sealed class EtcdConnections(
         {
             listen.Use(next => connection => IdentifyAsync(connection, rules: null, next));
             listen.Use(next => connection => DetectProtocolAsync(connection, next));
+            listen.Use(next => connection => LimitStreamsAsync(connection, next));
             return;
         }
 
@@ -78,6 +87,25 @@ internal sealed class EtcdConnections(
                 refusal => Warn(hello.Connection, refusal))),
         });
         listen.Use(next => connection => IdentifyAsync(connection, rules, next));
+        listen.Use(next => connection => LimitStreamsAsync(connection, next));
+    }
+
+    private async Task LimitStreamsAsync(ConnectionContext connection, ConnectionDelegate next)
+    {
+        var transport = connection.Transport;
+        if (connection.Features.Get<ITlsApplicationProtocolFeature>() is { ApplicationProtocol: var protocol }
+            && protocol.Span.SequenceEqual(SslApplicationProtocol.Http2.Protocol.Span))
+        {
+            var held = connection.Features.GetRequiredFeature<ConnectionMemory>();
+            var streams =
+                new KestrelStreams(connection.Features.GetRequiredFeature<IConnectionHeartbeatFeature>());
+            connection.Features.Set<IConnectionHeartbeatFeature>(streams);
+            held.Streams = streams.Count;
+            connection.Transport = new HalfClose.Pipes(_pace.Apply(transport.Input, held), transport.Output);
+        }
+
+        await next(connection);
+        connection.Transport = transport;
     }
 
     private static Task IdentifyAsync(
