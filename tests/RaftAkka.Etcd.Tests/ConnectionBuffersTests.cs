@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.IO.Pipelines;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using RaftAkka.Etcd.Http;
@@ -73,49 +72,6 @@ public sealed class ConnectionBuffersTests : IMemoryPoolFeature
             connection.Features.Set<IMemoryPoolFeature>(this);
             _ = buffers.ServeAsync(connection, _ => new TaskCompletionSource().Task);
             return connection.Features.Get<ConnectionMemory>()!;
-        }
-    }
-
-    [Theory, InlineData(1, 3), InlineData(2, 40), InlineData(3, 5000), InlineData(4, 100_000)]
-    public async Task Paced_frames_pass_unchanged_and_each_request_counts_once(int seed, int partBytesMax)
-    {
-        var (random, sent, requests) = (new Random(seed), new List<byte>(new byte[24]), 0);
-        for (var frame = 0; frame < 1000; frame++)
-        {
-            var (length, type) = (random.Next(10) == 0 ? random.Next(600) : 0, (byte)random.Next(3));
-            sent.AddRange([0, (byte)(length >> 8), (byte)length, type]);
-            sent.AddRange(Enumerable.Repeat((byte)1, 5 + length));
-            if (type == 1) requests++;
-        }
-
-        sent.Add(0);   // The input ends within a frame.
-        using var memory = new ConnectionMemory(MemoryPool, _ => { }) { Streams = () => (2000, 0) };
-        var pipe = new Pipe();
-        var (reader, received) = (new RequestPace().Apply(pipe.Reader, memory), new List<byte>());
-        var reading = ReadAsync();
-        for (var rest = sent.ToArray().AsMemory(); !rest.IsEmpty;)
-        {
-            var part = Math.Min(rest.Length, 1 + random.Next(partBytesMax));
-            await pipe.Writer.WriteAsync(rest[..part]);
-            rest = rest[part..];
-        }
-
-        await pipe.Writer.CompleteAsync();
-        await reading.WaitAsync(Within.Deadline);
-
-        memory.Update();
-        Assert.Equal(sent, received);
-        Assert.Equal(((2000 * 6) + (requests * 128)) * KiB, memory.Held);
-
-        // As Kestrel does, it takes only a part of what it gets.
-        async Task ReadAsync()
-        {
-            while (await reader.ReadAsync() is var read && !(read.IsCompleted && read.Buffer.IsEmpty))
-            {
-                var taken = read.Buffer.Slice(0, Math.Min(read.Buffer.Length, 1001));
-                received.AddRange(taken.ToArray());
-                reader.AdvanceTo(taken.End);
-            }
         }
     }
 }

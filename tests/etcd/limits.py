@@ -16,7 +16,7 @@ from typing import Any, Callable, Iterable
 import grpc
 from etcd3 import etcdrpc
 from harness import RAFTAKKA, Cluster, Stage, call, eventually, run
-from http2 import END_HEADERS, HEADERS, LAST_KEPT, Connection, frame, head, header, message, nested, varint
+from http2 import END_HEADERS, END_STREAM, HEADERS, LAST_KEPT, Connection, frame, head, header, message, nested, varint
 
 HEAP = 256 << 20
 MEGABYTE = b"v" * 1_000_000
@@ -186,17 +186,18 @@ def small_answers_that_nobody_reads() -> str:
 
 
 def bursts_of_unfinished_requests() -> None:
-    """All at once, and with headers that take a byte to send and 8 KB to keep. The last exceed Kestrel's limit."""
+    """With headers that take a byte to send and 8 KB to keep. Kestrel itself refuses 14 of them."""
     def send(peer: Connection) -> None:
         with contextlib.suppress(ConnectionError):
             peer.socket.sendall(burst)
             peer.is_refused(last)
 
-    for copies in (0, 1, 7, 14):
+    for requests, copies, end in ((2048, 0, 0), (2048, 1, 0), (2048, 7, 0), (2048, 14, 0), (200, 14, END_STREAM)):
         peers = [Connection(port) for _ in range(100)]
-        first, last = head(RANGE) + header("user-agent", "h" * 4000, is_kept=True), 2 * peers[0].streams_max - 1
-        burst = b"".join(frame(HEADERS, END_HEADERS, stream, first if stream == 1 else head(RANGE) + LAST_KEPT * copies)
-                         for stream in range(1, last, 2)) + frame(HEADERS, END_HEADERS, last, head("/nothing"))
+        first, last = head(RANGE) + header("user-agent", "h" * 4000, is_kept=True), 2 * requests - 1
+        blocks = {stream: head(RANGE) + LAST_KEPT * copies for stream in range(1, last, 2)} | {1: first}
+        burst = b"".join(frame(HEADERS, END_HEADERS | end, stream, block) for stream, block in blocks.items())
+        burst += frame(HEADERS, END_HEADERS, last, head("/nothing"))
         with ThreadPoolExecutor(len(peers)) as threads:
             list(threads.map(send, peers))
         for peer in peers:

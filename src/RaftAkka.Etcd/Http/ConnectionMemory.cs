@@ -76,10 +76,11 @@ internal sealed class ConnectionMemory(MemoryPool<byte> blocks, Action<long> cha
         lock (_gate)
         {
             var (open, pooled) = Streams?.Invoke() ?? default;
-            var withoutCall = Math.Max(0, open - Volatile.Read(ref _calls));
+            var withoutCall = Math.Max(0, open - Volatile.Read(ref _calls)) + pooled;
+
+            // Nothing tells which requests these streams had, so the connection's largest ones count.
             var unseen = Math.Clamp(Interlocked.Read(ref _unseenRequests), 0, withoutCall);
-            var each = StreamBytes + _headBytesMax;
-            _streamBytes = ((withoutCall + pooled) * each) + (unseen * UnseenHeadBytes);
+            _streamBytes = (withoutCall * (StreamBytes + _headBytesMax)) + (unseen * UnseenHeadBytes);
             return Sum();
         }
     }

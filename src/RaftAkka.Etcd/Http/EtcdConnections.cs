@@ -1,3 +1,4 @@
+using System.IO.Pipelines;
 using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
@@ -30,7 +31,7 @@ internal sealed class EtcdConnections(
 
     private static readonly TimeSpan FirstBytesTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly RequestPace _pace = new();
+    private readonly RequestPace _pace = new(PipeScheduler.ThreadPool);
     private readonly ConnectionBuffers _buffers = new(
         () => memory.Max,
         (connection, reason) => warnings.Warn(
@@ -56,7 +57,7 @@ internal sealed class EtcdConnections(
         kestrel.Limits.MaxRequestLineSize = 2048;
         kestrel.Limits.MaxRequestHeadersTotalSize = ConnectionMemory.HeaderBytesMax;
 
-        // So many streams with a block each fit into the buffers. A client queues further calls.
+        // So many small answers, at 11 KiB each, fit into the buffers. A client queues further calls.
         kestrel.Limits.Http2.MaxStreamsPerConnection = (int)Math.Min(10_000, MemoryPlan.ProcessHeap >> 17);
         kestrel.Limits.Http2.InitialConnectionWindowSize = 512 * 1024;
         kestrel.Limits.Http2.InitialStreamWindowSize = 128 * 1024;

@@ -26,7 +26,7 @@ internal sealed class KestrelStreams(IConnectionHeartbeatFeature heartbeats) : I
     private static readonly FieldInfo? Pool = Type.GetType(Http2)?.GetField("StreamPool", Private);
     private static readonly FieldInfo? PoolSize = Type.GetType(Stack)?.GetField("_size", Private);
 
-    private object? _http2;
+    private object? _connection;
 
     /// <summary>Whether this version of Kestrel has the fields. If not, all counts are 0.</summary>
     public static bool AreKnown { get; } =
@@ -35,11 +35,16 @@ internal sealed class KestrelStreams(IConnectionHeartbeatFeature heartbeats) : I
 
     public void OnHeartbeat(Action<object> action, object state)
     {
-        if (AreKnown && state.GetType() == Processor!.DeclaringType) _http2 = Processor.GetValue(state);
+        if (AreKnown && state.GetType() == Processor!.DeclaringType) _connection = state;
         heartbeats.OnHeartbeat(action, state);
     }
 
-    public (int Open, int Pooled) Count() => _http2 is { } http2
-        ? (((ICollection)Streams!.GetValue(http2)!).Count, (int)PoolSize!.GetValue(Pool!.GetValue(http2))!)
-        : default;
+    public (int Open, int Pooled) Count()
+    {
+        var http2 = _connection is null ? null : Processor!.GetValue(_connection);
+        if (http2 is null || http2.GetType() != Streams!.DeclaringType) return default;
+
+        var open = (ICollection)Streams.GetValue(http2)!;
+        return (open.Count, (int)PoolSize!.GetValue(Pool!.GetValue(http2))!);
+    }
 }

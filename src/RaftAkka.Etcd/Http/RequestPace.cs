@@ -8,7 +8,8 @@ namespace RaftAkka.Etcd.Http;
 /// Lets Kestrel read requests of HTTP/2 only as fast as the thread pool begins them. By itself, it builds a
 /// stream for every request that has arrived, and a burst fills the heap before a budget sees any of it.
 /// </summary>
-internal sealed class RequestPace
+/// <param name="pool">Queues work behind Kestrel's requests.</param>
+internal sealed class RequestPace(PipeScheduler pool)
 {
     private const int QueuedMax = 64;
     private const int ReturnedAtOnce = QueuedMax / 2;
@@ -20,11 +21,12 @@ internal sealed class RequestPace
     /// <summary>The input of a connection, from the preface on.</summary>
     public PipeReader Apply(PipeReader input, ConnectionMemory memory) => new Reader(input, this, memory);
 
-    // The pool's queue is in order, so the places return when it has begun the requests before them.
+    // The pool's queue is in order, so places return when it has begun the requests of the turn before. With
+    // those that Kestrel has yet to queue, about twice as many requests as places may wait.
     private void OnTaken()
     {
         if (Interlocked.Increment(ref _taken) % ReturnedAtOnce == 0)
-            ThreadPool.UnsafeQueueUserWorkItem(places => places.Release(ReturnedAtOnce), Places, false);
+            pool.Schedule(places => ((SemaphoreSlim)places!).Release(ReturnedAtOnce), Places);
     }
 
     private sealed class Reader(PipeReader input, RequestPace pace, ConnectionMemory memory) : PipeReader
