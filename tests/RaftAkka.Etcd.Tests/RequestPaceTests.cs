@@ -46,7 +46,7 @@ public sealed class RequestPaceTests
         }
 
         sent.Add(0);   // The input ends within a frame.
-        using var memory = new ConnectionMemory(Blocks, _ => { }) { Streams = () => (2000, 0) };
+        using var memory = new ConnectionMemory(Blocks, _ => { }) { Streams = () => (10, 1990) };
         var pipe = new Pipe();
         var reader = new RequestPace(PipeScheduler.ThreadPool).Apply(pipe.Reader, memory);
         var received = new List<byte>();

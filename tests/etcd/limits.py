@@ -186,7 +186,8 @@ def small_answers_that_nobody_reads() -> str:
 
 
 def bursts_of_unfinished_requests() -> None:
-    """With headers that take a byte to send and 8 KB to keep. Kestrel itself refuses 14 of them."""
+    """With headers that take a byte to send and 8 KB to keep. Kestrel itself refuses a request with 14 of them.
+    The last burst finishes its requests, so that their streams go to Kestrel's pool."""
     def send(peer: Connection) -> None:
         with contextlib.suppress(ConnectionError):
             peer.socket.sendall(burst)
