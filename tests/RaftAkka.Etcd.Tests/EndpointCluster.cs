@@ -37,6 +37,12 @@ public class EndpointCluster : IAsyncLifetime
     /// <summary>The number of servers that do not start.</summary>
     internal int Absent { get; init; }
 
+    /// <summary>
+    /// Whether the leader has to outlast stalls of this process, such as the garbage collections of other
+    /// tests. The first election then takes seconds.
+    /// </summary>
+    internal bool KeepsLeader { get; init; }
+
     /// <summary>A native client.</summary>
     internal IKeyValueClient Native => _hosts[0]!.Services.GetRequiredService<IKeyValueClient>();
 
@@ -151,6 +157,12 @@ public class EndpointCluster : IAsyncLifetime
                 raft.DataDirectory = Path.Combine(_directory, $"n{server}");
                 raft.ConfigFile = Path.Combine(_directory, "raft.conf");
                 raft.StateMachine = () => new KeyValueMachine();
+                if (KeepsLeader)
+                    raft.Tune = settings => settings with
+                    {
+                        ElectionTimeoutMin = TimeSpan.FromSeconds(5),
+                        ElectionTimeoutMax = TimeSpan.FromSeconds(10),
+                    };
             })
             .AddTypedClient<IKeyValueClient, KeyValueClient>()
             .AddEtcdEndpoint(etcd =>

@@ -22,7 +22,7 @@ public sealed class EtcdClusterTests : IAsyncLifetime
     [Fact]
     public async Task Members_agree_on_their_state_and_pass_on_leadership()
     {
-        var callers = await StartThreeAsync();
+        var callers = await StartThreeAsync(keepsLeader: true);
         Assert.Equal(1, (await callers[0].Keys.RangeAsync(Prefix("a"))).Header.Revision);
         var revision = await callers[0].PutAsync("a");
 
@@ -261,9 +261,9 @@ public sealed class EtcdClusterTests : IAsyncLifetime
         Assert.Equal(2, await _cluster.Connect().PutAsync("plain"));
     }
 
-    private async Task<EtcdCaller[]> StartThreeAsync()
+    private async Task<EtcdCaller[]> StartThreeAsync(bool keepsLeader = false)
     {
-        _cluster = new EndpointCluster(servers: 3);
+        _cluster = new EndpointCluster(servers: 3) { KeepsLeader = keepsLeader };
         await _cluster.InitializeAsync();
         return [.. Enumerable.Range(0, 3).Select(_cluster.Connect)];
     }
