@@ -51,12 +51,7 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
                 : await Dns.GetHostAddressesAsync(host).ConfigureAwait(false);
             var found =
                 hosts.Distinct().Select(one => new IPEndPoint(one, Addresses.PortOf(address))).ToList();
-            foreach (var one in found)
-            {
-                using var listener = new TcpListener(one);
-                listener.Start();
-            }
-
+            found.ForEach(ListenSocket.Probe);
             return found;
         }
         catch (SocketException refused)

@@ -100,7 +100,7 @@ internal sealed record WebListeners(
 
         public ValueTask UnbindAsync(CancellationToken cancellationToken)
         {
-            listening.Dispose();
+            ListenSocket.Close(listening);
             return default;
         }
 

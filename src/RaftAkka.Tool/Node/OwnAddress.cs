@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Settings;
+using RaftAkka.Tcp;
 using RaftAkka.Tool.Cli;
 
 namespace RaftAkka.Tool.Node;
@@ -44,7 +45,7 @@ internal static class OwnAddress
         var listen = settings.Listen ?? Of(settings);
         var addresses = await ResolveAsync(settings, listen);
 
-        using (var listener = new TcpListener(addresses[0], Addresses.PortOf(listen))) listener.Start();
+        ListenSocket.Probe(new IPEndPoint(addresses[0], Addresses.PortOf(listen)));
 
         if (settings.Listen is null) await RefuseAliasesAsync(settings, addresses);
     }

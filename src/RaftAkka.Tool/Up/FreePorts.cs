@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
+using RaftAkka.Tcp;
 
 namespace RaftAkka.Tool.Up;
 
@@ -53,11 +54,9 @@ internal static class FreePorts
 
     public static bool IsFree(int port)
     {
-        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            socket.Bind(new IPEndPoint(IPAddress.Loopback, port));
-            socket.Listen(1);
+            ListenSocket.Probe(new IPEndPoint(IPAddress.Loopback, port));
             return true;
         }
         catch (SocketException)

@@ -12,6 +12,7 @@ internal sealed class DirectoryHandle : IDisposable
     private readonly IFileSystem _fileSystem;
     private readonly SafeFileHandle _handle;
     private SafeFileHandle? _lockFile;
+    private bool _isLocked;
 
     private DirectoryHandle(IFileSystem fileSystem, FilePath path)
     {
@@ -92,7 +93,7 @@ internal sealed class DirectoryHandle : IDisposable
     public void Sync() => DiskErrors.CheckSync(_fileSystem.SyncCalls.Directory, Location, _fileSystem.SyncDirectory(_handle, Location));
 
     /// <returns>Whether the lock was acquired; false if another process holds a conflicting one.</returns>
-    public bool TryLock(bool isExclusive) =>
+    public bool TryLock(bool isExclusive) => _isLocked =
         Succeeded("lock", Location, _fileSystem.LockDirectory(_handle, Location, isExclusive, out _lockFile), SystemErrorKind.WouldBlock);
 
     /// <summary>Whether users other than the owner have access.</summary>
@@ -105,6 +106,7 @@ internal sealed class DirectoryHandle : IDisposable
 
     public void Dispose()
     {
+        if (Interlocked.Exchange(ref _isLocked, false)) _ = _fileSystem.UnlockBeforeClose(_handle);
         _lockFile?.Dispose();
         _handle.Dispose();
     }

@@ -8,6 +8,8 @@ internal sealed class OpenFile(IFileSystem fileSystem, string path, SafeFileHand
 {
     private static readonly byte[] Zeros = new byte[64 * 1024];
 
+    private bool _isLocked;
+
     public SafeFileHandle Handle => handle;
 
     public long Length => Status.Bytes;
@@ -20,7 +22,7 @@ internal sealed class OpenFile(IFileSystem fileSystem, string path, SafeFileHand
 
     /// <summary>Locks the file until it is closed.</summary>
     /// <returns>False if another process has locked it, or the file system has no locks.</returns>
-    public bool TryLock() => fileSystem.Lock(handle) is null;
+    public bool TryLock() => _isLocked = fileSystem.Lock(handle) is null;
 
     public void Allocate(long length)
     {
@@ -67,5 +69,9 @@ internal sealed class OpenFile(IFileSystem fileSystem, string path, SafeFileHand
 
     public void Sync() => DiskErrors.CheckSync(fileSystem.SyncCalls.File, path, fileSystem.Sync(handle));
 
-    public void Dispose() => handle.Dispose();
+    public void Dispose()
+    {
+        if (Interlocked.Exchange(ref _isLocked, false)) _ = fileSystem.UnlockBeforeClose(handle);
+        handle.Dispose();
+    }
 }

@@ -31,6 +31,12 @@ internal interface IFileSystem
     /// <summary>Locks a file until it is closed, or fails with <see cref="SystemErrorKind.WouldBlock"/>. The lock is advisory.</summary>
     SystemError? Lock(SafeFileHandle file);
 
+    /// <summary>
+    /// Call before closing a locked file or directory. On Unix, a child process that is starting has a copy
+    /// of the descriptor until its exec, and would keep the lock that long.
+    /// </summary>
+    SystemError? UnlockBeforeClose(SafeFileHandle handle);
+
     /// <summary>Removes the access of other users to a file that was opened with <see cref="OpenFlags.Create"/>.</summary>
     SystemError? RestrictToOwner(SafeFileHandle file);
 

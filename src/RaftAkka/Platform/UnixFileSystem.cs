@@ -13,6 +13,7 @@ internal abstract class UnixFileSystem(UnixConstants constants) : IFileSystem
     private const int LockShared = 1;
     private const int LockExclusive = 2;
     private const int LockNonBlocking = 4;
+    private const int Unlock = 8;
     private const int Interrupted = 4;    // EINTR
     private const byte TypeRegular = 8;   // DT_REG
 
@@ -61,6 +62,8 @@ internal abstract class UnixFileSystem(UnixConstants constants) : IFileSystem
         Open(ParentOf(path), NameOf(path), constants.FlagsOf(flags), out file);
 
     public SystemError? Lock(SafeFileHandle file) => Call(() => LibC.FLock(file, LockExclusive | LockNonBlocking));
+
+    public SystemError? UnlockBeforeClose(SafeFileHandle handle) => Call(() => LibC.FLock(handle, Unlock));
 
     public SystemError? RestrictToOwner(SafeFileHandle file) => Call(() => LibC.ChangeMode(file, OwnerOnlyFile));
 

@@ -102,6 +102,9 @@ internal sealed class WindowsFileSystem(IKernel32 kernel) : IFileSystem
 
     public SystemError? Lock(SafeFileHandle file) => WindowsErrors.Of(kernel.LockFile(file, LockFailsAtOnce | LockExclusive, LockOffset));
 
+    // No child process inherits these handles.
+    public SystemError? UnlockBeforeClose(SafeFileHandle handle) => null;
+
     public SystemError? RestrictToOwner(SafeFileHandle file) => UnlessUnsupported(kernel.RestrictToOwner(file));
 
     public SystemError? GetStatus(SafeFileHandle file, out FileStatus status) =>

@@ -192,7 +192,7 @@ internal class TcpTransport : Transport, IDisposable
         _isShutDown = true;
         _checkTimer?.Cancel();
         _expiryTimer?.Cancel();
-        _listenSocket?.Dispose();
+        if (_listenSocket is not null) ListenSocket.Close(_listenSocket);
     }
 
     /// <summary>Call when a connection has closed.</summary>

@@ -77,7 +77,7 @@ public sealed class FileSystemTests : IDisposable
 
         node.Dispose();
 
-        Assert.True(SpinWait.SpinUntil(() => first.TryLock(isExclusive: false), Within.Deadline));   // A fork shares the lock until exec.
+        Assert.True(first.TryLock(isExclusive: false));
         Assert.True(second.TryLock(isExclusive: false));
         Assert.Equal(DiskFailure.Locked, Assert.Throws<DiskException>(() => FileDisk.At(Data, files)).Failure);
     }
