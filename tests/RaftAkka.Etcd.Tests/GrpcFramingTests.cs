@@ -111,6 +111,21 @@ public sealed class GrpcFramingTests(EndpointCluster cluster) : IClassFixture<En
         await unfinished.Writer.CompleteAsync();
     }
 
+    // By default, Kestrel closes the connection after 5 s, with all its calls.
+    [Fact]
+    public async Task A_request_that_stalls_for_seconds_does_not_end_its_connection()
+    {
+        var unfinished = new Pipe();
+        await unfinished.Writer.WriteAsync(new byte[1]);
+        using var put = Request(PutPath, new DuplexContent(unfinished.Reader));
+        put.Headers.Add("grpc-timeout", "7S");
+
+        using var response = await _etcd.Http.SendAsync(put);
+
+        Assert.StartsWith("200 4 ", await StatusOf(response));
+        await unfinished.Writer.CompleteAsync();
+    }
+
     // The announced requests would together take the endpoint's whole memory.
     [Fact]
     public async Task Streams_that_stall_after_a_prefix_take_no_memory_from_others()

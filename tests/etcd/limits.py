@@ -219,6 +219,16 @@ def refusals_and_pages_that_nobody_reads() -> str:
     return flood(40, 10_000, send)
 
 
+def a_stalled_request_loses_its_connection() -> str:
+    peer, began = Connection(port), time.monotonic()
+    stream = peer.call(RANGE, b"\0", ends=False)
+    with peer.socket, contextlib.suppress(ConnectionError):
+        peer.is_refused(stream)
+    waited = time.monotonic() - began
+    assert not peer.answered and waited > 28, (peer.answered, waited)
+    return f"after {waited:.0f} s"
+
+
 def large_headers() -> str:
     headers = [(f"x-{number}", "h" * 1000) for number in range(15)]
     flood(10, 1000, lambda peer: peer.call(WATCH, b"", ends=False, headers=headers))
@@ -339,7 +349,8 @@ with Stage() as stage:
                  many_writes_with_large_answers, many_reads_of_small_keys, many_small_calls, many_watchers,
                  watchers_that_do_not_read, unknown_fields, tiny_nested_messages, small_answers_that_nobody_reads,
                  bursts_of_unfinished_requests, refusals_and_pages_that_nobody_reads, large_headers, unfinished_requests,
-                 requests_that_the_server_does_not_read, renewals_whose_answers_nobody_reads,
+                 a_stalled_request_loses_its_connection, requests_that_the_server_does_not_read,
+                 renewals_whose_answers_nobody_reads,
                  an_observer_does_not_end_its_connection, callers_without_a_role, one_large_delete_is_watched,
                  a_full_store_is_listed, many_connections, the_server_still_serves):
         if sys.argv[1:] and step.__name__ not in sys.argv:

@@ -31,6 +31,10 @@ internal sealed class EtcdConnections(
 
     private static readonly TimeSpan FirstBytesTimeout = TimeSpan.FromSeconds(30);
 
+    // A slower request ends its connection, with all other calls on it. Kestrel's own grace of 5 s is too
+    // short for a busy machine or a lossy link, and includes the waits of RequestPace.
+    private static readonly MinDataRate RequestRateMin = new(bytesPerSecond: 240, TimeSpan.FromSeconds(30));
+
     private readonly RequestPace _pace = new(PipeScheduler.ThreadPool);
     private readonly ConnectionBuffers _buffers = new(
         () => memory.Max,
@@ -53,6 +57,7 @@ internal sealed class EtcdConnections(
         // The methods limit each message, and the memory limits the number of calls.
         kestrel.Limits.MaxRequestBodySize = null;
         kestrel.Limits.KeepAliveTimeout = TimeSpan.FromHours(2);
+        kestrel.Limits.MinRequestBodyDataRate = RequestRateMin;
         kestrel.Limits.MinResponseDataRate = null;
         kestrel.Limits.MaxRequestLineSize = 2048;
         kestrel.Limits.MaxRequestHeadersTotalSize = ConnectionMemory.HeaderBytesMax;
