@@ -68,11 +68,13 @@ internal sealed record WebListeners(
             },
             NullLogger.Instance);
 
+        private volatile bool _isUnbound;
+
         public EndPoint EndPoint { get; } = listening.LocalEndPoint!;
 
         public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken)
         {
-            while (true)
+            while (!_isUnbound)
             {
                 Socket? socket = null;
                 try
@@ -96,10 +98,13 @@ internal sealed record WebListeners(
 
                 socket?.Dispose();
             }
+
+            return null;
         }
 
         public ValueTask UnbindAsync(CancellationToken cancellationToken)
         {
+            _isUnbound = true;
             ListenSocket.Close(listening);
             return default;
         }

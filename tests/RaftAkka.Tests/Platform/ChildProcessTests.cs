@@ -7,6 +7,7 @@ using RaftAkka.Platform;
 using RaftAkka.Tcp;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
+using RaftAkka.Tool.Up;
 
 namespace RaftAkka.Tests.Platform;
 
@@ -59,9 +60,9 @@ public sealed class ChildProcessTests : IDisposable
     public void A_closed_port_is_free_at_once()
     {
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        var address = new IPEndPoint(IPAddress.Loopback, FreePorts.Find(1)[0]);
+        socket.Bind(address);
         socket.Listen();
-        var address = (IPEndPoint)socket.LocalEndPoint!;
         _copies.Add(CopyOf((int)socket.Handle));
         Assert.Throws<SocketException>(() => ListenSocket.Probe(address));
 
