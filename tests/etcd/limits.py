@@ -256,10 +256,10 @@ def an_observer_does_not_end_its_connection() -> None:
         peer.end(stream)
         return stream
 
-    # Kestrel checks the rate of requests after five seconds.
+    # Kestrel checks the rate of requests after 30 s.
     peer = Connection(port)
     call_with_a_late_end("/v3electionpb.Election/Observe", 0.5)
-    for _ in range(40):
+    for _ in range(175):
         peer.is_refused(call_with_a_late_end(RANGE, 0.2))
 
 

@@ -31,7 +31,7 @@ internal sealed class EtcdConnections(
 
     private static readonly TimeSpan FirstBytesTimeout = TimeSpan.FromSeconds(30);
 
-    // A slower request ends its connection, with all other calls on it. Kestrel's own grace of 5 s is too
+    // Below this rate, Kestrel closes a connection with all its calls. Its default grace of 5 s is too
     // short for a busy machine or a lossy link, and includes the waits of RequestPace.
     private static readonly MinDataRate RequestRateMin = new(bytesPerSecond: 240, TimeSpan.FromSeconds(30));
 
