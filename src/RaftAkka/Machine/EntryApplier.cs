@@ -23,6 +23,9 @@ internal sealed class EntryApplier(MachineFeatures features, IActorRef host, Sta
     /// <summary>The last applied entry.</summary>
     public EntryId Last { get; private set; }
 
+    /// <summary>The size of all entries that this object has applied.</summary>
+    public long AppliedBytes { get; private set; }
+
     public SessionTable Sessions { get; private set; } = new();
 
     /// <summary>Whether the state is unusable until a snapshot replaces it.</summary>
@@ -114,6 +117,7 @@ internal sealed class EntryApplier(MachineFeatures features, IActorRef host, Sta
             var results = Apply(entry, isAwaited);
             disk?.ThrowIfFailed();
             Last = new EntryId(entry.Term, entry.Index);
+            AppliedBytes += entry.Record.Length;
             if (!isAwaited) continue;
 
             var waiter = apply.Waiters[answered++];

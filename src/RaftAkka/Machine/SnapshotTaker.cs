@@ -16,6 +16,7 @@ internal sealed class SnapshotTaker(
     MachineGate gate, StateOnDisk? disk)
 {
     private IActorRef? _waiting;
+    private long _bytesAtCapture;
 
     public bool IsTaking => _waiting is not null;
 
@@ -44,6 +45,7 @@ internal sealed class SnapshotTaker(
         if (Capture(server) is not { } state) return;
 
         _waiting = server;
+        _bytesAtCapture = applier.AppliedBytes;
         snapshots.Writer.Tell(new WriteSnapshot(applier.Head, applier.Sessions.Capture(), state));
     }
 
@@ -56,13 +58,19 @@ internal sealed class SnapshotTaker(
         }
 
         gate.Close();
+        _bytesAtCapture = applier.AppliedBytes;
         snapshots.Writer.Tell(new WriteCheckpoint(applier.Head, applier.Sessions.Capture(), flushed.Copy));
     }
 
     /// <summary>Passes the writer's answer on to the server.</summary>
     public void OnEnded(object outcome)
     {
-        if (outcome is SnapshotWritten written) disk?.OnCheckpoint(written.Snapshot.Last.Index);
+        if (outcome is SnapshotWritten written)
+        {
+            disk?.OnCheckpoint(written.Snapshot.Last.Index);
+            outcome = written with { LaterBytes = applier.AppliedBytes - _bytesAtCapture };
+        }
+
         _waiting?.Tell(outcome);
         _waiting = null;
     }

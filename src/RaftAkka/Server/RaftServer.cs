@@ -216,7 +216,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
             case Applicant.Tick: _context.Applicant.OnTick(); return true;
             case LogHasSpace: disk.OnSpace(); return true;
             case SnapshotWritten written:
-                snapshots.OnWritten(written.Snapshot, _role.LogNeededAfter, _role.CheckpointNeeds);
+                snapshots.OnWritten(written, _role.LogNeededAfter, _role.CheckpointNeeds);
                 _role.OnCompacted();
                 snapshots.Prune(_role.SnapshotsInUse);
                 return true;

@@ -59,7 +59,10 @@ internal sealed record CheckpointEnded
 }
 
 /// <summary>A snapshot is durable and has its final name.</summary>
-internal sealed record SnapshotWritten(StoredSnapshot Snapshot) : INoSerializationVerificationNeeded;
+/// <param name="Snapshot">The snapshot.</param>
+/// <param name="LaterBytes">The size of the entries that were applied after it. The machine adds this.</param>
+internal sealed record SnapshotWritten(StoredSnapshot Snapshot, long LaterBytes = 0)
+    : INoSerializationVerificationNeeded;
 
 /// <summary>
 /// The snapshot failed, and why. A later attempt may succeed.

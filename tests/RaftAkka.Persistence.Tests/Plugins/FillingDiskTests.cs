@@ -1,5 +1,7 @@
+using Akka.Actor;
 using Akka.Persistence;
 using RaftAkka.Client;
+using RaftAkka.Hosting.Systems;
 using RaftAkka.Log;
 using RaftAkka.Persistence.Copying;
 using RaftAkka.Protocol;
@@ -44,11 +46,41 @@ public sealed class FillingDiskTests
         Assert.Equal(stored, (await application.AllAsync(application.Queries.CurrentAllEvents())).Length);
 
         var diary = application.Open("id");
-        Assert.IsType<SaveSnapshotSuccess>(await SendAsync(diary, new Diary.Save("state")));
+        await SaveSnapshotAsync(diary);
         Assert.IsType<DeleteMessagesSuccess>(await SendAsync(diary, new Diary.Forget(stored)));
 
         await UntilHealthIsAsync(application, PersistenceHealthStatus.Healthy);
         Assert.Equal(stored + 1L, await SendAsync(diary, "more"));
+    }
+
+    [SkippableFact]
+    public async Task A_disk_that_fills_during_one_checkpoint_takes_snapshots_and_frees_its_log()
+    {
+        using var disk = Disk(megabytes: 64);
+        await using var application = Start(At(disk.Data));
+        await application.WriteAsync("id", "first");
+        var server = (HostedGroup)RaftPersistence.Get(application.System).GetServer();
+        var checkpoints = (IInternalActorRef)await server.System
+            .ActorSelection(server.Node.Path / "snapshots").ResolveOne(Within.Deadline);
+
+        checkpoints.Suspend();
+        await FillUntilUnhealthyAsync(application, judge: application);
+        Assert.InRange(LogBytes(), 10 * MiB, 32 * MiB);
+        checkpoints.Resume();
+
+        var diary = application.Open("id");
+        await Within.Eventually(
+            "the log has its usual size",
+            async () =>
+            {
+                await SaveSnapshotAsync(diary);
+                return LogBytes();
+            },
+            bytes => bytes <= 6 * MiB);
+
+        long LogBytes() => new DirectoryInfo(disk.Data).EnumerateFiles()
+            .Where(file => SegmentHeader.TryParseName(file.Name, out _) && file.Exists)
+            .Sum(file => file.Length);
     }
 
     [SkippableFact]
@@ -180,6 +212,38 @@ public sealed class FillingDiskTests
 
         Assert.Equal(DiskRoom.Of(0, room.WithSpare), room);
         Assert.InRange(room.WithSpare, MiB, 8 * MiB);
+    }
+
+    [Theory]
+    [InlineData(50, 0), InlineData(0, 50)]
+    public void Snapshots_get_their_room_once_if_the_log_or_another_program_causes_the_refusal(
+        long log, long other)
+    {
+        var reserve = new DiskReserve(Defaults);
+        Assert.True(reserve.RoomIn(new DiskUsage(160 * MiB, 0, 40 * MiB), 40 * MiB).Bytes > 0);
+
+        Assert.Equal(0, RoomAt(52).Bytes);
+        Assert.InRange(RoomAt(52).WithSpare, 5 * MiB, 7 * MiB);
+        Assert.InRange(RoomAt(56).WithSpare, MiB, 3 * MiB);
+        Assert.Equal(DiskRoom.Of(0, 0), RoomAt(59));
+
+        DiskRoom RoomAt(long state) => reserve.RoomIn(
+            new DiskUsage((200 - log - other - state) * MiB, log * MiB, state * MiB), state * MiB);
+    }
+
+    [Fact]
+    public void Snapshots_never_get_the_last_space_of_the_log()
+    {
+        var reserve = new DiskReserve(Defaults);
+        reserve.RoomIn(new DiskUsage(160 * MiB, 0, 40 * MiB), 40 * MiB);
+
+        Assert.Equal(DiskRoom.Of(0, 0), reserve.RoomIn(new DiskUsage(MiB, 0, 40 * MiB), 40 * MiB));
+    }
+
+    private static async Task SaveSnapshotAsync(IActorRef diary)
+    {
+        var answer = await SendAsync(diary, new Diary.Save("state"));
+        Assert.True(answer is SaveSnapshotSuccess, answer.ToString());
     }
 
     private static SmallDisk Disk(int megabytes)

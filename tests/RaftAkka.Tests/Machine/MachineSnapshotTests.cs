@@ -124,6 +124,19 @@ public sealed class MachineSnapshotTests : StillTestKit
     }
 
     [Fact]
+    public void The_server_learns_the_size_of_the_entries_after_a_snapshot()
+    {
+        Apply(_host, Register(1));
+        var snapshot = Write(Captured());
+        LogEntry[] later = [Commands(2, session: 1, (1, "a")), NoOp(3)];
+        Apply(_host, later);
+
+        _host.Tell(new SnapshotWritten(snapshot), _writer.Ref);
+
+        Assert.Equal(new SnapshotWritten(snapshot, LogSlice.Of(later).RecordBytes), Heard(_server));
+    }
+
+    [Fact]
     public void A_second_snapshot_is_not_captured_while_one_is_written()
     {
         Apply(_host, Register(1));

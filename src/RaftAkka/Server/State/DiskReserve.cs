@@ -22,11 +22,17 @@ internal sealed class DiskReserve(RaftNodeSettings settings)
     private bool _hasRoom;
     private bool? _isOversized;
 
+    // The state's size at the start of the current refusal, plus the spare space.
+    private long _spareEnd;
+
     /// <summary>What the operator should know; null while the disk takes new data.</summary>
     public string? Problem { get; private set; }
 
     /// <summary>The size of the log after which a small disk needs a snapshot.</summary>
     public long PeriodMax { get; private set; } = long.MaxValue;
+
+    /// <summary>Whether the log is larger than planned, and no new data will cause a checkpoint.</summary>
+    public bool WantsCheckpoint { get; private set; }
 
     /// <param name="usage">The disk.</param>
     /// <param name="stateBytes">The size of the state.</param>
@@ -49,11 +55,17 @@ internal sealed class DiskReserve(RaftNodeSettings settings)
         if (_isOversized == true) capacity = forState;
 
         // Whatever will be free later, a new byte needs space in the log and in the state now.
-        var withSpare = Math.Min(capacity - stateBytes, (usage.Free - segment - period) / 2);
-        var room = withSpare - spare;
+        var fitsNow = (usage.Free - segment - period) / 2;
+        var room = Math.Min(capacity - stateBytes, fitsNow) - spare;
+
+        // The capacity can fall below the state, as when the log grows during a slow checkpoint. Actors still
+        // need the spare space then, because they delete only after a snapshot.
+        if (_hasRoom) _spareEnd = stateBytes + spare;
+        var withSpare = Math.Min(Math.Max(capacity, _spareEnd) - stateBytes, fitsNow);
 
         // A checkpoint and a start each change the state's size by up to a period. Neither ends a refusal.
         _hasRoom = room > (_hasRoom ? 0 : 2 * period);
+        WantsCheckpoint = !_hasRoom && usage.Log > logMax;
         if (_hasRoom)
         {
             Problem = null;

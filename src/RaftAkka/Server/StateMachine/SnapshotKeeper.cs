@@ -146,17 +146,18 @@ internal sealed class SnapshotKeeper(
     }
 
     /// <summary>Call when a snapshot is durable. Compacts the log.</summary>
-    /// <param name="snapshot">The snapshot.</param>
+    /// <param name="written">The machine's report.</param>
     /// <param name="needed">The entries after which followers need the log.</param>
     /// <param name="onDisk">What else they need if the snapshot is a checkpoint.</param>
-    public void OnWritten(StoredSnapshot snapshot, IEnumerable<LogIndex> needed, CheckpointNeeds onDisk = default)
+    public void OnWritten(SnapshotWritten written, IEnumerable<LogIndex> needed, CheckpointNeeds onDisk = default)
     {
+        var snapshot = written.Snapshot;
         Invariant.Holds(snapshot.Last.Index <= server.State.CommitIndex, "only committed entries are in a snapshot");
 
         server.Metrics.SnapshotWritten();
         _policy.Failure = null;
         AnswerRequesters(snapshot.Last.Index, problem: "");
-        var isNews = _policy.OnWritten(snapshot.Last.Index);
+        var isNews = _policy.OnWritten(snapshot.Last.Index, written.LaterBytes);
         // The same snapshot again, after its file was damaged.
         if (isNews || snapshot.Last == Newest?.Last) Newest = snapshot;
         AnswerBackups();

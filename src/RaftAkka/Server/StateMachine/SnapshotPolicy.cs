@@ -20,8 +20,12 @@ internal sealed class SnapshotPolicy(RaftNodeSettings settings)
     private TimeSpan _notBefore;
     private TimeSpan _wishesFrom;
     private long _logBytes;   // All that was applied since the start of this process.
-    private long _bytesAtCapture;
+    private long _bytesAtRequest;
     private long _bytesAtNewest;
+
+    // A snapshot may include entries after its request. The period counts from the request, so that a slow
+    // flush does not lengthen it.
+    private long _bytesAtPeriodStart;
 
     /// <summary>Whether a snapshot is in progress. Only one at a time.</summary>
     public bool IsTaking { get; private set; }
@@ -83,7 +87,7 @@ internal sealed class SnapshotPolicy(RaftNodeSettings settings)
         _taken.Clear();
         _taken.Add((snapshot, _logBytes));
         _newest = snapshot;
-        (_bytesAtCapture, _bytesAtNewest) = (_logBytes, _logBytes);
+        (_bytesAtRequest, _bytesAtNewest, _bytesAtPeriodStart) = (_logBytes, _logBytes, _logBytes);
     }
 
     public void OnApplied(long bytes) => _logBytes += bytes;
@@ -104,22 +108,24 @@ internal sealed class SnapshotPolicy(RaftNodeSettings settings)
         var stretch = isDefault ? Math.Max(1, snapshotBytes / LargeSnapshotBytes) : 1;
         return !IsTaking && applied > _newest && now >= _notBefore
             && (applied - _newest >= settings.SnapshotEveryEntries * stretch
-                || BytesSinceNewest >= Math.Min(settings.SnapshotEveryBytes * stretch, Reserve.PeriodMax)
-                || (isWanted && now >= _wishesFrom));
+                || _logBytes - _bytesAtPeriodStart >= Math.Min(settings.SnapshotEveryBytes * stretch, Reserve.PeriodMax)
+                || ((isWanted || Reserve.WantsCheckpoint) && now >= _wishesFrom));
     }
 
-    public void OnCapture(TimeSpan now = default) => (IsTaking, _bytesAtCapture, _wishesFrom) = (true, _logBytes, now + RetryAfter);
+    public void OnCapture(TimeSpan now = default) => (IsTaking, _bytesAtRequest, _wishesFrom) = (true, _logBytes, now + RetryAfter);
 
+    /// <param name="snapshot">Its last entry.</param>
+    /// <param name="laterBytes">The size of the entries that were applied after it.</param>
     /// <returns>
     /// Whether this is the newest snapshot. A newer one may have arrived from another server meanwhile.
     /// </returns>
-    public bool OnWritten(LogIndex snapshot)
+    public bool OnWritten(LogIndex snapshot, long laterBytes)
     {
         IsTaking = false;
         if (snapshot <= _newest) return false;
 
-        _taken.Add((snapshot, _bytesAtCapture));
-        (_newest, _bytesAtNewest) = (snapshot, _bytesAtCapture);
+        (_newest, _bytesAtNewest, _bytesAtPeriodStart) = (snapshot, _logBytes - laterBytes, _bytesAtRequest);
+        _taken.Add((snapshot, _bytesAtNewest));
         return true;
     }
 

@@ -32,7 +32,7 @@ public sealed class SnapshotKeeperTests
         Applies(through: 4);
         _sam.Machine.Hears<CaptureSnapshot>();
 
-        _keeper.OnWritten(Snapshot(4, 1), needed: []);
+        _keeper.OnWritten(new SnapshotWritten(Snapshot(4, 1)), needed: []);
 
         Assert.Equal(At(4), _keeper.Newest!.Last.Index);
         Assert.Equal(Id(3, 1), _sam.Server.State.Log.Base);   // One entry before it remains.
@@ -61,7 +61,7 @@ public sealed class SnapshotKeeperTests
     {
         Applies(through: 4);
         _sam.Machine.Hears<CaptureSnapshot>();
-        _keeper.OnWritten(Snapshot(4, 1), needed: []);
+        _keeper.OnWritten(new SnapshotWritten(Snapshot(4, 1)), needed: []);
 
         _keeper.OnVerified(new SnapshotVerified(Snapshot(2, 1), "there is no such file"));
 
@@ -77,7 +77,7 @@ public sealed class SnapshotKeeperTests
         _sam.Machine.Hears<CaptureSnapshot>();
         _sam.Machine.HearsNothing();
 
-        _keeper.OnWritten(Snapshot(3, 1), needed: []);
+        _keeper.OnWritten(new SnapshotWritten(Snapshot(3, 1)), needed: []);
 
         Assert.Equal(At(3), _sam.Cora.Hears<SnapshotTaken>().Index);
         Assert.Equal(At(3), _sam.Observer.Hears<SnapshotTaken>().Index);

@@ -57,11 +57,24 @@ public sealed class SnapshotPolicyTests
         policy.OnApplied(1000);
         policy.OnCapture();
         policy.OnApplied(600);
-        policy.OnWritten(At(6));
+        policy.OnWritten(At(6), laterBytes: 600);
 
         Assert.False(policy.IsDue(At(9), Now));
         policy.OnApplied(400);
         Assert.True(policy.IsDue(At(10), Now));
+    }
+
+    [Fact]
+    public void Entries_applied_during_a_flush_count_for_the_period_but_not_as_later_than_the_checkpoint()
+    {
+        var policy = Policy(everyBytes: 1000);
+        policy.OnCapture();
+        policy.OnApplied(1000);
+
+        policy.OnWritten(At(6), laterBytes: 100);
+
+        Assert.Equal((100, 100), (policy.BytesSinceNewest, policy.BytesAfter(At(6))));
+        Assert.True(policy.IsDue(At(7), Now));
     }
 
     [Fact]
@@ -155,7 +168,7 @@ public sealed class SnapshotPolicyTests
         policy.OnCapture();
         policy.StartFrom(At(500));
 
-        Assert.False(policy.OnWritten(At(120)));
+        Assert.False(policy.OnWritten(At(120), laterBytes: 0));
         Assert.False(policy.IsTaking);
         Assert.False(policy.IsDue(At(599), Now));
         Assert.True(policy.IsDue(At(600), Now));
@@ -164,7 +177,7 @@ public sealed class SnapshotPolicyTests
     private static LogIndex Take(SnapshotPolicy policy, int index)
     {
         policy.OnCapture();
-        Assert.True(policy.OnWritten(At(index)));
+        Assert.True(policy.OnWritten(At(index), laterBytes: 0));
         return policy.Base;
     }
 
