@@ -26,6 +26,9 @@ internal sealed class DiskMeter(string directory, string stateDirectory)
 
     private static readonly long PauseMin = Stopwatch.Frequency / 10;
 
+    // A disk that hung for a minute must not go unmeasured for twenty.
+    private static readonly long PauseMax = 5 * Stopwatch.Frequency;
+
     private volatile DiskUsage? _last;
     private long _next;
 
@@ -69,7 +72,7 @@ internal sealed class DiskMeter(string directory, string stateDirectory)
         finally
         {
             var now = Stopwatch.GetTimestamp();
-            Volatile.Write(ref _next, now + Math.Max(PauseMin, PauseFactor * (now - began)));
+            Volatile.Write(ref _next, now + Math.Clamp(PauseFactor * (now - began), PauseMin, PauseMax));
         }
     }
 

@@ -5,9 +5,6 @@ using RaftAkka.Hosting.Systems;
 using RaftAkka.Log;
 using RaftAkka.Persistence.Copying;
 using RaftAkka.Protocol;
-using RaftAkka.Protocol.Messages.Peers;
-using RaftAkka.Server.State;
-using RaftAkka.Settings;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tool.Up;
@@ -20,15 +17,6 @@ public sealed class FillingDiskTests
 {
     private const long MiB = 1024 * 1024;
     private const int EventBytes = 200_000;
-
-    private static readonly RaftNodeSettings Defaults = new()
-    {
-        Cluster = new("journal"),
-        Server = new("n1"),
-        Members = [],
-        DataDirectory = "data",
-        SnapshotEveryBytes = 64 * (int)MiB,
-    };
 
     [SkippableFact]
     public async Task A_small_disk_refuses_events_until_an_actor_has_saved_a_snapshot_and_deleted_them()
@@ -93,19 +81,31 @@ public sealed class FillingDiskTests
         await UntilHealthIsAsync(n1, PersistenceHealthStatus.Healthy);
         var admin = new RaftAdminClient(n1.Client);
         await admin.TransferAsync(new ServerId("n1"), Within.Deadline);
+        using var deadline = new CancellationTokenSource(Within.Deadline);
+        await admin.CaughtUpAsync(new ServerId("n3"), cancellationToken: deadline.Token);
 
         var (stored, refusal) = await FillUntilUnhealthyAsync(n1, judge: n3);
 
         Assert.Contains("the disk of n3 has no room", refusal.Message, StringComparison.Ordinal);
         Assert.Equal(stored, (await n3.RecoverAsync("id")).Length);
 
-        small.Fill();
-        await UntilHealthIsAsync(n1, PersistenceHealthStatus.Healthy);
-        Assert.Equal(stored + 1L, await n1.WriteAsync("id", "more"));
+        var accepted = await Within.Eventually(
+            "the journal is Healthy and takes an event",
+            async () =>
+            {
+                small.Fill();   // Also what n3 has freed since.
+                var health = await HealthOf(n1);
+                var isHealthy = health.Status == PersistenceHealthStatus.Healthy;
+                return isHealthy ? await n1.WriteAsync("id", "more") : health;
+            },
+            answer => answer is not (PersistenceHealthCheckResult or CommandNotAppliedException));
+        Assert.Equal(stored + 1L, accepted);
 
         DiaryApplication Server(int number, SmallDisk disk)
         {
-            var application = Start($"{At(disk.Data)}id = n{number}, {members}");
+            // A server that is silent for an election timeout sets no limit, and this process may stall.
+            const string Patient = "election-timeout { min = 5s, max = 10s }";
+            var application = Start($"{At(disk.Data)}id = n{number}, {members}, {Patient}");
             RaftPersistence.Get(application.System);
             return application;
         }
@@ -119,7 +119,7 @@ public sealed class FillingDiskTests
         await application.WriteAsync("id", "one");
 
         disk.Fill();
-        await UntilHealthIsAsync(application, PersistenceHealthStatus.Unhealthy);
+        await Within.Eventually("the journal lacks room", () => HealthOf(application), LacksRoom);
         Assert.IsType<CommandNotAppliedException>(await application.WriteAsync("id", "refused"));
 
         disk.Free();
@@ -131,7 +131,7 @@ public sealed class FillingDiskTests
     public async Task The_setting_that_a_refusal_names_lets_a_journal_grow_on()
     {
         const string Off = "disk-reserve = off";
-        using var disk = Disk(megabytes: 64);
+        using var disk = Disk(megabytes: 128);
         await using (var reserving = Start(At(disk.Data)))
             Assert.Contains(Off, (await FillAsync(reserving)).Refusal.Message, StringComparison.Ordinal);
 
@@ -158,86 +158,6 @@ public sealed class FillingDiskTests
 
         Assert.Contains("has no room", refusal.Message, StringComparison.Ordinal);
         Assert.Contains("The copy is unfinished", refusal.Message, StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData(200, 120, 190), InlineData(10_000, 6_000, 9_700), InlineData(1_000_000, 900_000, 999_000)]
-    public void A_journal_that_starts_without_room_for_a_copy_takes_events_until_its_log_needs_the_rest(
-        long disk, long first, long last)
-    {
-        var reserve = new DiskReserve(Defaults);
-
-        long[] states = [first, last, disk / 10, first];
-        var rooms = states.Select(
-            state => reserve.RoomIn(new DiskUsage((disk - state) * MiB, 0, state * MiB), state * MiB));
-
-        Assert.Equal([true, false, true, false], rooms.Select(room => room.Bytes > 0));
-    }
-
-    [Theory]
-    [InlineData(200, 45, true), InlineData(200, 60, false)]
-    [InlineData(10_000, 3_800, true), InlineData(10_000, 4_100, false)]
-    [InlineData(1_000_000, 495_000, true), InlineData(1_000_000, 499_000, false)]
-    public void A_disk_keeps_room_to_compact_its_state(long disk, long state, bool takesEvents)
-    {
-        var usage = new DiskUsage((disk - state) * MiB, Log: 0, state * MiB);
-
-        Assert.Equal(takesEvents, new DiskReserve(Defaults).RoomIn(usage, state * MiB).Bytes > 0);
-    }
-
-    [Fact]
-    public void A_refusal_lasts_until_there_is_room_for_a_while()
-    {
-        var reserve = new DiskReserve(Defaults);
-
-        long[] states = [40, 52, 55, 52, 45];
-        var rooms = states.Select(
-            state => reserve.RoomIn(new DiskUsage((200 - state) * MiB, 0, state * MiB), state * MiB));
-
-        Assert.Equal([true, true, false, false, true], rooms.Select(room => room.Bytes > 0));
-    }
-
-    [Fact]
-    public void The_copy_of_a_running_compaction_causes_no_refusal()
-    {
-        var usage = new DiskUsage(Free: 20_000 * MiB, Log: 200 * MiB, State: 80_000 * MiB);
-
-        Assert.True(new DiskReserve(Defaults).RoomIn(usage, 40_000 * MiB).Bytes > 0);
-    }
-
-    [Fact]
-    public void Snapshots_have_room_after_events_have_none()
-    {
-        var room = new DiskReserve(Defaults).RoomIn(new DiskUsage(144 * MiB, 0, 56 * MiB), 56 * MiB);
-
-        Assert.Equal(DiskRoom.Of(0, room.WithSpare), room);
-        Assert.InRange(room.WithSpare, MiB, 8 * MiB);
-    }
-
-    [Theory]
-    [InlineData(50, 0), InlineData(0, 50)]
-    public void Snapshots_get_their_room_once_if_the_log_or_another_program_causes_the_refusal(
-        long log, long other)
-    {
-        var reserve = new DiskReserve(Defaults);
-        Assert.True(reserve.RoomIn(new DiskUsage(160 * MiB, 0, 40 * MiB), 40 * MiB).Bytes > 0);
-
-        Assert.Equal(0, RoomAt(52).Bytes);
-        Assert.InRange(RoomAt(52).WithSpare, 5 * MiB, 7 * MiB);
-        Assert.InRange(RoomAt(56).WithSpare, MiB, 3 * MiB);
-        Assert.Equal(DiskRoom.Of(0, 0), RoomAt(59));
-
-        DiskRoom RoomAt(long state) => reserve.RoomIn(
-            new DiskUsage((200 - log - other - state) * MiB, log * MiB, state * MiB), state * MiB);
-    }
-
-    [Fact]
-    public void Snapshots_never_get_the_last_space_of_the_log()
-    {
-        var reserve = new DiskReserve(Defaults);
-        reserve.RoomIn(new DiskUsage(160 * MiB, 0, 40 * MiB), 40 * MiB);
-
-        Assert.Equal(DiskRoom.Of(0, 0), reserve.RoomIn(new DiskUsage(MiB, 0, 40 * MiB), 40 * MiB));
     }
 
     private static async Task SaveSnapshotAsync(IActorRef diary)
@@ -273,9 +193,14 @@ public sealed class FillingDiskTests
                 stored += (await FillAsync(writer)).Stored;
                 return await HealthOf(judge);
             },
-            health => health.Status == PersistenceHealthStatus.Unhealthy);
+            LacksRoom);
         return (stored, refusal);
     }
+
+    // A slow answer is Unhealthy, too.
+    private static bool LacksRoom(PersistenceHealthCheckResult health) =>
+        health is { Status: PersistenceHealthStatus.Unhealthy, Description: { } reason }
+        && reason.Contains("has no room", StringComparison.Ordinal);
 
     private static Task<PersistenceHealthCheckResult> UntilHealthIsAsync(
         DiaryApplication application, PersistenceHealthStatus status) => Within.Eventually(

@@ -19,10 +19,15 @@ internal sealed class DiskReserve(RaftNodeSettings settings)
     // The spare space is an eighth of the capacity, up to two snapshots of the maximum size.
     private const long SpareBytesMax = 2048 * MiB;
 
+    // So much of the spare space may lie beyond the capacity, and still leaves room for a compaction.
+    private const long AssuredBytesMax = RewrittenBytes / 4;
+
     private bool _hasRoom;
+    private bool _holdsOldFiles;
+    private long _fitsNow;
     private bool? _isOversized;
 
-    // The state's size at the start of the current refusal, plus the spare space.
+    // The state's size at the start of the current refusal, plus the assured spare space.
     private long _spareEnd;
 
     /// <summary>What the operator should know; null while the disk takes new data.</summary>
@@ -31,8 +36,13 @@ internal sealed class DiskReserve(RaftNodeSettings settings)
     /// <summary>The size of the log after which a small disk needs a snapshot.</summary>
     public long PeriodMax { get; private set; } = long.MaxValue;
 
-    /// <summary>Whether the log is larger than planned, and no new data will cause a checkpoint.</summary>
-    public bool WantsCheckpoint { get; private set; }
+    /// <summary>
+    /// Whether a checkpoint fits, and may free old log or old copies of the state. Only a disk that refuses
+    /// new data needs to ask for one.
+    /// </summary>
+    /// <param name="unflushedBytes">The most that the checkpoint has to write.</param>
+    public bool WantsCheckpoint(long unflushedBytes) =>
+        !_hasRoom && _holdsOldFiles && unflushedBytes < _fitsNow;
 
     /// <param name="usage">The disk.</param>
     /// <param name="stateBytes">The size of the state.</param>
@@ -44,6 +54,7 @@ internal sealed class DiskReserve(RaftNodeSettings settings)
         var segment = Math.Min(settings.SegmentBytes, usage.Step);
         var period = Math.Min(settings.SnapshotEveryBytes, usage.Step);
         var logMax = ((settings.SnapshotsKept + 2) * period) + (2 * segment);
+        _holdsOldFiles = usage.Log > logMax || usage.State > (2 * stateBytes) + period;
         var forState = usage.Free + usage.State - Math.Max(logMax - usage.Log, 0);
         var capacity = Math.Max(forState / 3, (forState - RewrittenBytes) / 2);
 
@@ -55,17 +66,16 @@ internal sealed class DiskReserve(RaftNodeSettings settings)
         if (_isOversized == true) capacity = forState;
 
         // Whatever will be free later, a new byte needs space in the log and in the state now.
-        var fitsNow = (usage.Free - segment - period) / 2;
-        var room = Math.Min(capacity - stateBytes, fitsNow) - spare;
+        _fitsNow = (usage.Free - segment - period) / 2;
+        var room = Math.Min(capacity - stateBytes, _fitsNow) - spare;
 
         // The capacity can fall below the state, as when the log grows during a slow checkpoint. Actors still
         // need the spare space then, because they delete only after a snapshot.
-        if (_hasRoom) _spareEnd = stateBytes + spare;
-        var withSpare = Math.Min(Math.Max(capacity, _spareEnd) - stateBytes, fitsNow);
+        if (Problem is null) _spareEnd = stateBytes + Math.Min(spare, AssuredBytesMax);
+        var withSpare = Math.Min(Math.Max(capacity, _spareEnd) - stateBytes, _fitsNow);
 
         // A checkpoint and a start each change the state's size by up to a period. Neither ends a refusal.
         _hasRoom = room > (_hasRoom ? 0 : 2 * period);
-        WantsCheckpoint = !_hasRoom && usage.Log > logMax;
         if (_hasRoom)
         {
             Problem = null;

@@ -109,7 +109,7 @@ internal sealed class SnapshotPolicy(RaftNodeSettings settings)
         return !IsTaking && applied > _newest && now >= _notBefore
             && (applied - _newest >= settings.SnapshotEveryEntries * stretch
                 || _logBytes - _bytesAtPeriodStart >= Math.Min(settings.SnapshotEveryBytes * stretch, Reserve.PeriodMax)
-                || ((isWanted || Reserve.WantsCheckpoint) && now >= _wishesFrom));
+                || ((isWanted || Reserve.WantsCheckpoint(BytesSinceNewest)) && now >= _wishesFrom));
     }
 
     public void OnCapture(TimeSpan now = default) => (IsTaking, _bytesAtRequest, _wishesFrom) = (true, _logBytes, now + RetryAfter);
