@@ -1,5 +1,6 @@
 using RaftAkka.Log;
 using RaftAkka.Persistence.Rocks;
+using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Server.State;
 using RaftAkka.Settings;
@@ -109,6 +110,20 @@ public sealed class DiskReserveTests
     }
 
     [Fact]
+    public void The_replay_of_the_log_does_not_use_up_the_room_for_snapshots()
+    {
+        var reserve = new DiskReserve(Defaults);
+        Assert.Equal(0, RoomAt(45, applied: 10, last: 20).Bytes);
+
+        Assert.InRange(RoomAt(60, applied: 20, last: 21).WithSpare, 6 * MiB, 7 * MiB);
+        Assert.Equal(DiskRoom.Of(0, 0), RoomAt(67, applied: 30, last: 31));
+
+        DiskRoom RoomAt(long state, long applied, long last) => reserve.RoomIn(
+            new DiskUsage((160 - state) * MiB, 40 * MiB, state * MiB), state * MiB,
+            (new LogIndex(applied), new LogIndex(last)));
+    }
+
+    [Fact]
     public void Snapshots_leave_room_to_compact_after_another_program_has_taken_a_tenth_of_the_disk()
     {
         const long State = 4_000 * MiB, Log = 384 * MiB, Free = (9_000 * MiB) - State - Log;
@@ -123,7 +138,7 @@ public sealed class DiskReserveTests
     }
 
     [Theory]
-    [InlineData(95, 50, 55, true), InlineData(25, 10, 165, true)]
+    [InlineData(95, 50, 55, true), InlineData(25, 10, 165, true), InlineData(6, 50, 144, true)]
     [InlineData(135, 10, 55, false), InlineData(4, 50, 55, false), InlineData(300, 50, 55, false)]
     public void A_refusing_disk_wants_a_checkpoint_that_fits_and_frees_old_files(
         long free, long log, long files, bool wants)

@@ -81,8 +81,9 @@ public sealed class FillingDiskTests
         await UntilHealthIsAsync(n1, PersistenceHealthStatus.Healthy);
         var admin = new RaftAdminClient(n1.Client);
         await admin.TransferAsync(new ServerId("n1"), Within.Deadline);
-        using var deadline = new CancellationTokenSource(Within.Deadline);
-        await admin.CaughtUpAsync(new ServerId("n3"), cancellationToken: deadline.Token);
+        await Within.Eventually(
+            "all servers have reported to the leader", () => admin.MembersAsync(),
+            list => list.Members.All(member => member is { IsProgressKnown: true, Behind: 0 }));
 
         var (stored, refusal) = await FillUntilUnhealthyAsync(n1, judge: n3);
 
@@ -137,7 +138,7 @@ public sealed class FillingDiskTests
 
         await using var application = Start(At(disk.Data) + Off);
 
-        for (var count = 0; count < 20; count++)
+        for (var count = 0; count < 30; count++)
             Assert.IsType<long>(await application.WriteAsync($"more-{count}", NoiseOf(count, EventBytes)));
         await UntilHealthIsAsync(application, PersistenceHealthStatus.Healthy);
     }

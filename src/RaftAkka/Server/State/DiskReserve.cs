@@ -1,4 +1,5 @@
 using RaftAkka.Log;
+using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Settings;
 
@@ -19,15 +20,18 @@ internal sealed class DiskReserve(RaftNodeSettings settings)
     // The spare space is an eighth of the capacity, up to two snapshots of the maximum size.
     private const long SpareBytesMax = 2048 * MiB;
 
-    // So much of the spare space may lie beyond the capacity, and still leaves room for a compaction.
+    // The spare space that remains beyond the capacity. It is small, because a compaction may need it too.
     private const long AssuredBytesMax = RewrittenBytes / 4;
 
     private bool _hasRoom;
     private bool _holdsOldFiles;
-    private long _fitsNow;
+    private long _free;
     private bool? _isOversized;
 
-    // The state's size at the start of the current refusal, plus the assured spare space.
+    // The log's last entry at the start of the current refusal; null once that is applied.
+    private LogIndex? _backlogEnd;
+
+    // The state's size with that entry, plus the assured spare space.
     private long _spareEnd;
 
     /// <summary>What the operator should know; null while the disk takes new data.</summary>
@@ -42,13 +46,14 @@ internal sealed class DiskReserve(RaftNodeSettings settings)
     /// </summary>
     /// <param name="unflushedBytes">The most that the checkpoint has to write.</param>
     public bool WantsCheckpoint(long unflushedBytes) =>
-        !_hasRoom && _holdsOldFiles && unflushedBytes < _fitsNow;
+        !_hasRoom && _holdsOldFiles && (2 * unflushedBytes) + MiB < _free;
 
     /// <param name="usage">The disk.</param>
     /// <param name="stateBytes">The size of the state.</param>
-    public DiskRoom RoomIn(DiskUsage usage, long stateBytes)
+    /// <param name="log">The last entry in the state, and the last in the log.</param>
+    public DiskRoom RoomIn(DiskUsage usage, long stateBytes, (LogIndex Applied, LogIndex Last) log = default)
     {
-        PeriodMax = usage.Step;
+        (PeriodMax, _free) = (usage.Step, usage.Free);
         if (!settings.ReservesDiskSpace) return default;
 
         var segment = Math.Min(settings.SegmentBytes, usage.Step);
@@ -66,13 +71,15 @@ internal sealed class DiskReserve(RaftNodeSettings settings)
         if (_isOversized == true) capacity = forState;
 
         // Whatever will be free later, a new byte needs space in the log and in the state now.
-        _fitsNow = (usage.Free - segment - period) / 2;
-        var room = Math.Min(capacity - stateBytes, _fitsNow) - spare;
+        var fitsNow = (usage.Free - segment - period) / 2;
+        var room = Math.Min(capacity - stateBytes, fitsNow) - spare;
 
         // The capacity can fall below the state, as when the log grows during a slow checkpoint. Actors still
         // need the spare space then, because they delete only after a snapshot.
-        if (Problem is null) _spareEnd = stateBytes + Math.Min(spare, AssuredBytesMax);
-        var withSpare = Math.Min(Math.Max(capacity, _spareEnd) - stateBytes, _fitsNow);
+        if (Problem is null) _backlogEnd = log.Last;
+        if (_backlogEnd is not null) _spareEnd = stateBytes + Math.Min(spare, AssuredBytesMax);
+        if (log.Applied >= _backlogEnd) _backlogEnd = null;
+        var withSpare = Math.Min(Math.Max(capacity, _spareEnd) - stateBytes, fitsNow);
 
         // A checkpoint and a start each change the state's size by up to a period. Neither ends a refusal.
         _hasRoom = room > (_hasRoom ? 0 : 2 * period);

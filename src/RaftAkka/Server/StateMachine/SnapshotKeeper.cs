@@ -66,7 +66,8 @@ internal sealed class SnapshotKeeper(
             || Newest is { IsCheckpoint: false })
             return default;
 
-        var (before, room) = (SpaceProblem, _policy.Reserve.RoomIn(usage, bytes));
+        var before = SpaceProblem;
+        var room = _policy.Reserve.RoomIn(usage, bytes, (applier.AppliedIndex, server.State.Log.Last.Index));
         if (SpaceProblem != before) server.Events.DiskRoomChanged(SpaceProblem);
         return room;
     }

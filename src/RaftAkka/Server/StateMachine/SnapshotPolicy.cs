@@ -16,16 +16,10 @@ internal sealed class SnapshotPolicy(RaftNodeSettings settings)
 
     // The snapshots after the start of the log, at least the kept ones and the one before them, the oldest first.
     private readonly List<(LogIndex Last, long LogBytes)> _taken = [];
+    private readonly LogGrowth _growth = new();
     private LogIndex _newest;
     private TimeSpan _notBefore;
     private TimeSpan _wishesFrom;
-    private long _logBytes;   // All that was applied since the start of this process.
-    private long _bytesAtRequest;
-    private long _bytesAtNewest;
-
-    // A snapshot may include entries after its request. The period counts from the request, so that a slow
-    // flush does not lengthen it.
-    private long _bytesAtPeriodStart;
 
     /// <summary>Whether a snapshot is in progress. Only one at a time.</summary>
     public bool IsTaking { get; private set; }
@@ -35,7 +29,7 @@ internal sealed class SnapshotPolicy(RaftNodeSettings settings)
     public DiskReserve Reserve { get; } = new(settings);
 
     /// <summary>The size of the entries that were applied after the newest snapshot.</summary>
-    public long BytesSinceNewest => _logBytes - _bytesAtNewest;
+    public long BytesSinceNewest => _growth.Total - _growth.AtNewest;
 
     /// <summary>Why the last snapshot failed; null if it did not.</summary>
     public string? Failure { get; set; }
@@ -70,7 +64,7 @@ internal sealed class SnapshotPolicy(RaftNodeSettings settings)
     /// <param name="snapshotBytes">The size of the newest snapshot.</param>
     public LogIndex BaseFor(LogIndex current, IEnumerable<LogIndex> needed, long snapshotBytes)
     {
-        var limit = _taken.Where(taken => _logBytes - taken.LogBytes <= snapshotBytes)
+        var limit = _taken.Where(taken => _growth.Total - taken.LogBytes <= snapshotBytes)
             .Select(taken => taken.Last).FirstOrDefault(_newest);
         var @base = needed.Where(last => last >= current && last >= limit).Append(Base).Min();
         while (_taken.Count > settings.SnapshotsKept + 1 && _taken[1].Last <= @base) _taken.RemoveAt(0);
@@ -79,18 +73,18 @@ internal sealed class SnapshotPolicy(RaftNodeSettings settings)
 
     /// <summary>The size of the log since the last snapshot that does not include more than an entry.</summary>
     public long BytesAfter(LogIndex index) =>
-        _logBytes - _taken.Where(taken => taken.Last <= index).Select(taken => taken.LogBytes).LastOrDefault();
+        _growth.Total - _taken.Where(taken => taken.Last <= index).Select(taken => taken.LogBytes).LastOrDefault();
 
     /// <summary>Call when the server continues from a snapshot, after a start or from another server.</summary>
     public void StartFrom(LogIndex snapshot)
     {
         _taken.Clear();
-        _taken.Add((snapshot, _logBytes));
+        _taken.Add((snapshot, _growth.Total));
         _newest = snapshot;
-        (_bytesAtRequest, _bytesAtNewest, _bytesAtPeriodStart) = (_logBytes, _logBytes, _logBytes);
+        _growth.OnResumed();
     }
 
-    public void OnApplied(long bytes) => _logBytes += bytes;
+    public void OnApplied(long bytes) => _growth.OnApplied(bytes);
 
     /// <summary>Whether a snapshot of the applied state is due.</summary>
     /// <param name="applied">The last applied entry.</param>
@@ -108,11 +102,15 @@ internal sealed class SnapshotPolicy(RaftNodeSettings settings)
         var stretch = isDefault ? Math.Max(1, snapshotBytes / LargeSnapshotBytes) : 1;
         return !IsTaking && applied > _newest && now >= _notBefore
             && (applied - _newest >= settings.SnapshotEveryEntries * stretch
-                || _logBytes - _bytesAtPeriodStart >= Math.Min(settings.SnapshotEveryBytes * stretch, Reserve.PeriodMax)
+                || _growth.InPeriod >= Math.Min(settings.SnapshotEveryBytes * stretch, Reserve.PeriodMax)
                 || ((isWanted || Reserve.WantsCheckpoint(BytesSinceNewest)) && now >= _wishesFrom));
     }
 
-    public void OnCapture(TimeSpan now = default) => (IsTaking, _bytesAtRequest, _wishesFrom) = (true, _logBytes, now + RetryAfter);
+    public void OnCapture(TimeSpan now = default)
+    {
+        (IsTaking, _wishesFrom) = (true, now + RetryAfter);
+        _growth.OnRequested();
+    }
 
     /// <param name="snapshot">Its last entry.</param>
     /// <param name="laterBytes">The size of the entries that were applied after it.</param>
@@ -124,8 +122,9 @@ internal sealed class SnapshotPolicy(RaftNodeSettings settings)
         IsTaking = false;
         if (snapshot <= _newest) return false;
 
-        (_newest, _bytesAtNewest, _bytesAtPeriodStart) = (snapshot, _logBytes - laterBytes, _bytesAtRequest);
-        _taken.Add((snapshot, _bytesAtNewest));
+        _newest = snapshot;
+        _growth.OnWritten(laterBytes);
+        _taken.Add((snapshot, _growth.AtNewest));
         return true;
     }
 
