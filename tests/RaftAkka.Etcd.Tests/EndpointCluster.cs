@@ -107,12 +107,15 @@ public class EndpointCluster : IAsyncLifetime
         return Keep(new EtcdCaller($"https://{AddressOf(server)}", tls));
     }
 
-    /// <summary>Waits until one of some callers, one for each server, reaches the leader.</summary>
+    /// <summary>Waits until all servers name the same leader, and returns the index of its caller.</summary>
     internal static Task<int> LeaderAsync(IEnumerable<EtcdCaller> callers) => Within.Eventually(
-        "a leader",
-        async () => Array.FindIndex(
-            await Task.WhenAll(callers.Select(one => one.Maintenance.StatusAsync(new()).ResponseAsync)),
-            status => status.Leader == status.Header.MemberId),
+        "a leader that all know",
+        async () =>
+        {
+            var all =
+                await Task.WhenAll(callers.Select(one => one.Maintenance.StatusAsync(new()).ResponseAsync));
+            return Array.FindIndex(all, one => all.All(other => other.Leader == one.Header.MemberId));
+        },
         leader => leader >= 0);
 
     /// <summary>Ends a server without a transfer of its leadership.</summary>

@@ -75,6 +75,9 @@ public sealed class EtcdClusterTests : IAsyncLifetime
         await _cluster.StopAsync((leader + 2) % 3);
 
         Assert.Equal("Unavailable: etcdserver: no leader", await ErrorOf(strict.NextAsync()));
+        await Within.Eventually(
+            "the loss of the second leader, since a slow failover also ends that watch",
+            () => etcd.Maintenance.StatusAsync(new()).ResponseAsync, status => status.Leader == 0);
         Assert.Equal("""503 {"health":"false","reason":"RAFT NO LEADER"}""", await etcd.GetAsync("/health"));
         Assert.Contains("etcdserver: no leader", (await etcd.Maintenance.StatusAsync(new())).Errors);
 
@@ -163,7 +166,7 @@ public sealed class EtcdClusterTests : IAsyncLifetime
     [Fact]
     public async Task An_alarm_that_an_operator_raises_stops_puts_at_all_members_until_it_is_disarmed()
     {
-        var callers = await StartThreeAsync();
+        var callers = await StartThreeAsync(keepsLeader: true);
         var alarm =
             new AlarmRequest { Action = AlarmAction.Activate, Alarm = AlarmType.Nospace, MemberID = 123 };
         await callers[0].PutAsync("old");
