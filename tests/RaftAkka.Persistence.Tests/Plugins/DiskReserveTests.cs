@@ -109,13 +109,14 @@ public sealed class DiskReserveTests
         Assert.InRange(room.WithSpare, MiB, 8 * MiB);
     }
 
-    [Fact]
-    public void The_replay_of_the_log_does_not_use_up_the_room_for_snapshots()
+    [Theory]
+    [InlineData(20), InlineData(90)]   // A leader cuts the longer log.
+    public void The_replay_of_the_log_does_not_use_up_the_room_for_snapshots(long lastAtStart)
     {
         var reserve = new DiskReserve(Defaults);
-        Assert.Equal(0, RoomAt(45, applied: 10, last: 20).Bytes);
+        Assert.Equal(0, RoomAt(45, applied: 10, lastAtStart).Bytes);
 
-        Assert.InRange(RoomAt(60, applied: 20, last: 21).WithSpare, 6 * MiB, 7 * MiB);
+        Assert.InRange(RoomAt(60, applied: 20, last: 20).WithSpare, 6 * MiB, 7 * MiB);
         Assert.Equal(DiskRoom.Of(0, 0), RoomAt(67, applied: 30, last: 31));
 
         DiskRoom RoomAt(long state, long applied, long last) => reserve.RoomIn(

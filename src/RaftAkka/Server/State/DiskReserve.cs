@@ -31,7 +31,7 @@ internal sealed class DiskReserve(RaftNodeSettings settings)
     // The log's last entry at the start of the current refusal; null once that is applied.
     private LogIndex? _backlogEnd;
 
-    // The state's size with that entry, plus the assured spare space.
+    // The state's size at the first measurement after that entry, plus the assured spare space.
     private long _spareEnd;
 
     /// <summary>What the operator should know; null while the disk takes new data.</summary>
@@ -76,7 +76,7 @@ internal sealed class DiskReserve(RaftNodeSettings settings)
 
         // The capacity can fall below the state, as when the log grows during a slow checkpoint. Actors still
         // need the spare space then, because they delete only after a snapshot.
-        if (Problem is null) _backlogEnd = log.Last;
+        if (Problem is null || log.Last < _backlogEnd) _backlogEnd = log.Last;
         if (_backlogEnd is not null) _spareEnd = stateBytes + Math.Min(spare, AssuredBytesMax);
         if (log.Applied >= _backlogEnd) _backlogEnd = null;
         var withSpare = Math.Min(Math.Max(capacity, _spareEnd) - stateBytes, fitsNow);
