@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Cluster;
 using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Serialization;
@@ -7,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RaftAkka.Client;
 using RaftAkka.KeyValue;
+using AkkaCluster = Akka.Cluster.Cluster;
 
 namespace RaftAkka.Hosting.Tests;
 
@@ -63,10 +63,11 @@ public sealed class BesideAkkaClusterTests : HostedApplication
         await second.StartAsync();
         var (here, there) = (SystemOf(first), SystemOf(second));
         here.ActorOf(Props.Create(() => new Warehouse()), "warehouse");
-        await Cluster.Get(here).JoinAsync(Cluster.Get(here).SelfAddress);
-        await Cluster.Get(there).JoinAsync(Cluster.Get(here).SelfAddress);
+        await AkkaCluster.Get(here).JoinAsync(AkkaCluster.Get(here).SelfAddress);
+        await AkkaCluster.Get(there).JoinAsync(AkkaCluster.Get(here).SelfAddress);
 
-        var answer = await there.ActorSelection(new RootActorPath(Cluster.Get(here).SelfAddress) / "user" / "warehouse")
+        var root = new RootActorPath(AkkaCluster.Get(here).SelfAddress);
+        var answer = await there.ActorSelection(root / "user" / "warehouse")
             .Ask<OrderPacked>(new OrderPlaced("A-1", 2), TimeSpan.FromSeconds(30));
         await new KeyValueClient(clientOf(first)).PutAsync("orders/A-1", "packed");
 

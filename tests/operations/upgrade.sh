@@ -4,7 +4,7 @@
 #
 #   tests/operations/upgrade.sh [COMMIT | EXECUTABLE]     the earlier version; default: the last release
 source "$(dirname "$0")/cluster.sh"
-old=${1:-0fb5db39}
+old=${1:-d949f0fb}
 if [ ! -f "$old" ]; then
   git -C "$root" archive --prefix=sources/ "$old" | tar -x -C "$work"
   old=$(publish "$work/sources" previous)
@@ -84,13 +84,16 @@ stop 1
 segments=("$work"/n1/*.seg)
 printf 'damage' | dd of="${segments[-1]}" bs=1 seek=100 conv=notrunc status=none
 start 1 "$new"
-eventually waits_for_upgrade
-! answers 1 /health/ready >/dev/null && answers 1 /health/live >/dev/null && [ ! -e "$work/n1/set-aside" ] ||
-  fail "a damaged server that waits is alive, not ready, and has its data"
-ok "a damaged server waits while a member has the old version, and says why"
-restart 2 "$new"
+if [[ $("$old" --version) =~ (^|\ )0\.[12]\. ]]; then   # These releases cannot take part in a repair.
+  eventually waits_for_upgrade
+  ! answers 1 /health/ready >/dev/null && answers 1 /health/live >/dev/null && [ ! -e "$work/n1/set-aside" ] ||
+    fail "a damaged server that waits is alive, not ready, and has its data"
+  ok "a damaged server waits while a member has the old version, and says why"
+  restart 2 "$new"
+fi
+eventually shows n1.gen2
 eventually shows "failures tolerated: 1"
-shows n1.gen2 >/dev/null && ready 1 || fail "the repair after the upgrade"
+ready 1 || fail "the repair after the upgrade"
 ok "it heals when all members can take part"
 
 kill "$load"

@@ -30,6 +30,8 @@ internal sealed class Fixture : IDisposable
 
     public string Backup => Path.Combine(Root, FixtureWriter.BackupName);
 
+    public string Export => Path.Combine(Root, FixtureWriter.ExportName);
+
     public string[] Servers { get; }
 
     /// <summary>What the release's own client read at the end.</summary>

@@ -1,5 +1,6 @@
 using RaftAkka.Compatibility;
 using RaftAkka.KeyValue;
+using RaftAkka.Log;
 using RaftAkka.Operations;
 
 namespace RaftAkka.Hosting.Tests.ReleasedData;
@@ -13,24 +14,42 @@ public sealed class ReleasedDataTests
     public static TheoryData<string, string> Fixtures => FixturesWhere(_ => true);
 
     // Only a server opens the state of a machine on disk.
-    public static TheoryData<string, string> FixturesInMemory => FixturesWhere(name => name != "journal");
+    public static TheoryData<string, string> FixturesInMemory =>
+        FixturesWhere(name => !name.StartsWith("journal", StringComparison.Ordinal));
 
     [Fact]
     public void Each_release_has_its_fixtures()
     {
         Assert.Superset(
-            new HashSet<string> { "aed9852", "70fefb1", "0fb5db39" }, Fixture.Releases.ToHashSet());
+            new HashSet<string> { "aed9852", "70fefb1", "0fb5db39", "d949f0fb" }, Fixture.Releases.ToHashSet());
         Assert.All(Fixture.Releases, release => Assert.Superset(
             Scenario.OfEveryRelease.Select(scenario => scenario.Name).ToHashSet(),
             Fixture.Of(release).ToHashSet()));
     }
 
-    [Theory, InlineData("leader-commands", 4), InlineData("etcd", 5)]
-    public void The_fixtures_have_each_format_of_the_store(string name, byte format)
+    [Theory]
+    [InlineData("0fb5db39", "leader-commands", 4), InlineData("0fb5db39", "etcd", 5)]
+    [InlineData("d949f0fb", "etcd-users", 6)]
+    public void The_fixtures_have_each_format_of_the_store(string release, string name, byte format)
     {
-        using var fixture = new Fixture("0fb5db39", name);
+        using var fixture = new Fixture(release, name);
 
         Assert.Equal(format, ReplicatedState.OfBackup(fixture.Backup, new KeyValueMachine()).Snapshot[0]);
+    }
+
+    [Fact]
+    public void A_control_file_has_the_term_and_the_vote_of_its_log()
+    {
+        using var fixture = new Fixture("d949f0fb", "log");
+        var directory = Path.Combine(fixture.Root, "n1");
+        var ofLog = DataDirectory.Inspect(directory).HardState;
+        using var disk = FileDisk.At(directory);
+        using var control = new ControlFile(disk);
+
+        control.Open();
+
+        Assert.False(control.WasDamaged);
+        Assert.Equal(ofLog, control.State.HardState);
     }
 
     [Theory, MemberData(nameof(FixturesInMemory))]
@@ -76,6 +95,7 @@ public sealed class ReleasedDataTests
     [Theory]
     [InlineData("aed9852", "sessions"), InlineData("70fefb1", "leases"), InlineData("70fefb1", "typed")]
     [InlineData("0fb5db39", "journal"), InlineData("0fb5db39", "etcd")]
+    [InlineData("d949f0fb", "journal-gaps"), InlineData("d949f0fb", "etcd-users")]
     public async Task An_old_backup_restores_into_a_new_cluster(string release, string name)
     {
         using var fixture = new Fixture(release, name);
@@ -89,8 +109,10 @@ public sealed class ReleasedDataTests
         var view = await fixture.Scenario.Read(cluster);
 
         // The store skips revisions, because clients may have seen later ones than the backup has.
+        // A projection's offset moves behind the gap, and its failures end with its workers' claims.
+        string[] changed = ["members", "revision", "history", "projections", ShopView.Failures];
         Assert.All(
-            fixture.Told.Where(section => section.Key is not ("members" or "revision" or "history")),
+            fixture.Told.ExceptBy(changed, section => section.Key),
             section => Assert.Equal(section.Value, view[section.Key]));
     }
 

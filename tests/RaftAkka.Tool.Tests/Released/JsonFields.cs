@@ -11,6 +11,7 @@ using RaftAkka.Tool.Bench;
 using RaftAkka.Tool.Live;
 using RaftAkka.Tool.Node;
 using RaftAkka.Tool.Output;
+using RaftAkka.Tool.Verbs;
 
 namespace RaftAkka.Tool.Tests.Released;
 
@@ -74,12 +75,25 @@ internal static class JsonFields
 
     private static IEnumerable<string> OfCluster()
     {
-        var state = new ServerState("leader", 1, "n1", 1, 1, 1) { Disk = "", Version = "", Problems = [""] };
+        var state = new ServerState("leader", 1, "n1", 1, 1, 1)
+        {
+            Disk = "",
+            Healing = "",
+            Version = "",
+            Problems = [""],
+        };
+        var server = new ServerReport("n1", "n1:1", state, Problem: "") { SnapshotPercent = 1 };
+        var status = new ClusterReport("n1", 1, true, [server])
+        {
+            FailuresTolerated = 1,
+            FoundingId = "",
+        };
         var member = new ClusterMember(N1, "n1:1", MemberRole.Voter, 0) { SnapshotPercent = 1 };
         var replica = new ComparedReplica(N1, ReplicaState.Equal, "", "");
         return
         [
-            .. Result("status", json => json.Status(new("n1", 1, true, [new("n1", "n1:1", state)]))),
+            .. Result("status", json => json.Status(status)),
+            .. Fields("init", InitVerb.Json(new ClusterId("orders"), isNew: true).ToJsonString()),
             .. Result("member", json => json.Members(new(N1, Last.Index, true, [member]) { Removed = [N1] })),
             .. Result("transfer", json => json.Transferred(N1, wasLeader: false)),
             .. Result("snapshot", json => json.Snapshot("n1", 1, wasThere: false)),
@@ -103,6 +117,8 @@ internal static class JsonFields
             HardState = new(Last.Term, N1),
             Segments = [new("segment", 1, Last, Last)],
             Snapshots = [new("snapshot", 1, Last, true)],
+            JournalEnd = new(1, Last.Index),
+            OldData = "",
             Leftovers = [""],
             Damages = [""],
         };
@@ -133,9 +149,10 @@ internal static class JsonFields
     private static IEnumerable<string> OfLivePage()
     {
         var (load, change) = (new LoadSample(default, 1, 1, 1), new ClusterChange(default, ""));
-        var server = new ServerPicture("n1", "n1:1", MemberRole.Voter);
+        var server = new ServerPicture("n1", "n1:1", MemberRole.Voter) { Healing = "" };
         var picture = new ClusterPicture("orders", "n1", default, "n1", 1, true, [server], load, [change])
         {
+            FailuresTolerated = 1,
             Local = new(1, 1, 1, 1, 1, [new("host", 1)]),
         };
         return [.. Event("picture", picture), .. Event("history", new EarlierObservations([load], [change]))];

@@ -7,11 +7,13 @@ namespace RaftAkka.Compatibility;
 
 /// <summary>
 /// Writes a fixture. NAME.json has what a client read at the end. NAME.tar.br has the data directory of each
-/// server, as a kill would leave it, and a backup that includes exactly the same entries.
+/// server, as a kill would leave it, and a backup that includes exactly the same entries. A journal's may
+/// have an export, too.
 /// </summary>
 internal static class FixtureWriter
 {
     public const string BackupName = "final.backup";
+    public const string ExportName = "final.jsonl";
 
     private static readonly JsonSerializerOptions Json =
         new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
@@ -28,6 +30,7 @@ internal static class FixtureWriter
             await view.AddMembersAsync(cluster.Client);
             await File.WriteAllTextAsync(
                 Path.Combine(folder, $"{scenario.Name}.json"), JsonSerializer.Serialize(view, Json) + "\n");
+            if (scenario.Export is { } export) await export(cluster, Path.Combine(kept, ExportName));
 
             var (leader, last) = await cluster.SettleAsync();
             foreach (var server in cluster.Servers)

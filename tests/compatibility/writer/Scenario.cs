@@ -20,6 +20,9 @@ internal sealed record Scenario(string Name, Func<LoopbackCluster, Task> Play)
     public Func<LoopbackCluster, Task<ClientView>> Read { get; init; } =
         cluster => Release.ReadStoreAsync(cluster.Client);
 
+    /// <summary>Writes the export of a journal to a path. Null if the fixture has no export.</summary>
+    public Func<LoopbackCluster, string, Task>? Export { get; init; }
+
     /// <summary>Sends each kind of command that the first release has, with each outcome.</summary>
     public static async Task WriteKeysAsync(RaftClient client, string round)
     {

@@ -9,6 +9,7 @@
     <!-- The name of the tests that also compile this folder, because only they may restore a backup. -->
     <AssemblyName Condition="'$(ReleaseName)' != 'aed9852'">RaftAkka.Hosting.Tests</AssemblyName>
     <DefineConstants Condition="'$(ReleaseName)' == '70fefb1'">RELEASE_70FEFB1</DefineConstants>
+    <DefineConstants Condition="'$(ReleaseName)' == '0fb5db39'">RELEASE_0FB5DB39</DefineConstants>
     <IsEarly Condition="'$(ReleaseName)' == 'aed9852' Or '$(ReleaseName)' == '70fefb1'">true</IsEarly>
   </PropertyGroup>
   <ItemGroup>
@@ -16,10 +17,13 @@
     <Compile Remove="Since70fefb1/**" Condition="'$(ReleaseName)' == 'aed9852'" />
     <Compile Remove="Aed9852/**" Condition="'$(ReleaseName)' != 'aed9852'" />
     <Compile Remove="Since0fb5db39/**" Condition="'$(IsEarly)' == 'true'" />
+    <Compile Remove="SinceD949f0fb/**" Condition="'$(IsEarly)' == 'true' Or '$(ReleaseName)' == '0fb5db39'" />
   </ItemGroup>
   <ItemGroup Condition="'$(IsEarly)' != 'true'">
     <ProjectReference Include="$(ReleaseSources)/src/RaftAkka.Etcd/RaftAkka.Etcd.csproj" />
     <ProjectReference Include="$(ReleaseSources)/src/RaftAkka.Persistence/RaftAkka.Persistence.csproj" />
+    <ProjectReference Include="$(ReleaseSources)/src/RaftAkka.Cluster/RaftAkka.Cluster.csproj"
+                      Condition="'$(ReleaseName)' != '0fb5db39'" />
     <!-- 192 MiB, so that a small store gets a memory limit. -->
     <RuntimeHostConfigurationOption Include="System.GC.HeapHardLimit" Value="201326592" />
   </ItemGroup>

@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Hosting;
 using RaftAkka.Etcd;
+using RaftAkka.Etcd.Configuration;
 using RaftAkka.Hosting;
 using RaftAkka.KeyValue;
 
@@ -14,6 +15,9 @@ namespace RaftAkka.Compatibility;
 internal sealed partial class EtcdServer(HttpClient http)
 {
     private const string AllKeys = "key:<\0>, range_end:<\0>";
+
+    /// <summary>The token of a login, which the calls from now on carry.</summary>
+    public string? Token { get; set; }
 
     /// <summary>Each kind of request is in the snapshot, and again in the log after it.</summary>
     public static async Task PlayAsync(LoopbackCluster cluster)
@@ -38,7 +42,8 @@ internal sealed partial class EtcdServer(HttpClient http)
     }
 
     // The server changes from the cluster's actor system to an application with an endpoint, and back.
-    private static async Task UseAsync(LoopbackCluster cluster, Func<EtcdServer, Task> use)
+    public static async Task UseAsync(
+        LoopbackCluster cluster, Func<EtcdServer, Task> use, Action<EtcdOptions>? configure = null)
     {
         var (server, addresses) = (cluster.Servers.Single(), FreeAddresses());
         await cluster.SettleAsync();
@@ -52,7 +57,12 @@ internal sealed partial class EtcdServer(HttpClient http)
                 raft.StateMachine = () => new KeyValueMachine();
                 raft.Tune = settings => cluster.Tune(settings) with { SegmentBytes = 64 * 1024 };
             })
-            .AddEtcdEndpoint(etcd => (etcd.Listen, etcd.Timeout) = (addresses.Etcd, TimeSpan.FromMinutes(1)));
+            .AddEtcdEndpoint(etcd =>
+            {
+                etcd.Listen = addresses.Etcd;
+                etcd.Timeout = TimeSpan.FromMinutes(1);
+                configure?.Invoke(etcd);
+            });
         using (var host = builder.Build())
         using (var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }))
         {
@@ -73,7 +83,7 @@ internal sealed partial class EtcdServer(HttpClient http)
         return ($"{raft.LocalEndpoint}", $"{etcd.LocalEndpoint}");
     }
 
-    private static List<string> Lines(JsonNode? items) =>
+    public static List<string> Lines(JsonNode? items) =>
         [.. items!.AsArray().Select(item => item!.ToJsonString().Replace('"', '\''))];
 
     private async Task WriteAsync(string round, int lease)
@@ -102,13 +112,15 @@ internal sealed partial class EtcdServer(HttpClient http)
     }
 
     // The fields are JSON, but names have no quotes, and <text> stands for its bytes in base64.
-    private async Task<JsonNode> CallAsync(string path, string fields)
+    public async Task<JsonNode> CallAsync(string path, string fields)
     {
         var json = Bytes().Replace(
             Name().Replace(fields, "\"$1\":"),
             text => $"\"{Convert.ToBase64String(Encoding.UTF8.GetBytes(text.Groups[1].Value))}\"");
-        using var request = new StringContent($"{{{json}}}");
-        using var response = await http.PostAsync(new Uri(path, UriKind.Relative), request);
+        using var request = new HttpRequestMessage(HttpMethod.Post, path);
+        request.Content = new StringContent($"{{{json}}}");
+        if (Token is not null) request.Headers.TryAddWithoutValidation("Authorization", Token);
+        using var response = await http.SendAsync(request);
         var answer = await response.Content.ReadAsStringAsync();
         return response.IsSuccessStatusCode
             ? JsonNode.Parse(answer)!

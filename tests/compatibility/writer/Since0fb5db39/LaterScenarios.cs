@@ -14,6 +14,16 @@ internal static class LaterScenarios
         new("etcd", EtcdServer.PlayAsync) { Read = EtcdServer.ReadAsync },
         new("leader-commands", LeaderCommandsAsync),
         new("typed-fields", Ledger.PlayAsync) { Machine = () => new Ledger(), Read = Ledger.ReadAsync },
+#if !RELEASE_0FB5DB39
+        .. JournalScenarios.All,
+        new("founding-id", Founding.PlayAsync) { Read = Founding.ReadAsync },
+        new("etcd-users", EtcdUsers.PlayAsync) { Read = EtcdUsers.ReadAsync },
+        new("typed-flags", Doorkeeper.PlayAsync)
+        {
+            Machine = () => new Doorkeeper(),
+            Read = Doorkeeper.ReadAsync,
+        },
+#endif
     ];
 
     // The log has a skip of revisions and a memory limit, and the final backup has that limit in its state.

@@ -1,0 +1,45 @@
+using RaftAkka.Compatibility;
+
+namespace RaftAkka.Hosting.Tests.ReleasedData;
+
+/// <summary>A release's export of a journal imports whole, and shows what its log must replay to.</summary>
+public sealed class ReleasedExportTests
+{
+    [Theory]
+    [InlineData("d949f0fb", "journal-shop"), InlineData("d949f0fb", "journal-gaps")]
+    [InlineData("d949f0fb", "journal-import")]
+    public async Task An_old_export_imports_to_the_state_that_the_old_log_replays_to(
+        string release, string name)
+    {
+        using var fixture = new Fixture(release, name);
+        await using var replayed = Start(fixture, "released", "n1");
+        await using var imported = Start(fixture, "imported", "i1");
+
+        await JournalApplication.ImportAsync(imported, fixture.Export);
+
+        // Both are exported again, because this build may write a later format.
+        Assert.Equal(await ExportAsync(imported), await ExportAsync(replayed));
+        var view = await fixture.Scenario.Read(imported);
+        Assert.All(
+            fixture.Told.Where(section => section.Key is not "members"),
+            section => Assert.Equal(section.Value, view[section.Key]));
+    }
+
+    private static LoopbackCluster Start(Fixture fixture, string name, string server)
+    {
+        var cluster = new LoopbackCluster(fixture.Root, fixture.Scenario.Machine, name)
+        {
+            Tune = settings => settings with { PrefersMembersAddresses = true },
+        };
+        cluster.Start(server);
+        return cluster;
+    }
+
+    // An import may list the ids in another order, which also changes the checksum in the last line.
+    private static async Task<string[]> ExportAsync(LoopbackCluster cluster)
+    {
+        var file = cluster.DirectoryOf($"{cluster.Name}.jsonl");
+        await JournalApplication.ExportAsync(cluster, file);
+        return [.. (await File.ReadAllLinesAsync(file)).SkipLast(1).Order(StringComparer.Ordinal)];
+    }
+}
