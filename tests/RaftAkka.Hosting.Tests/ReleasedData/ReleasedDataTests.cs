@@ -21,7 +21,8 @@ public sealed class ReleasedDataTests
     public void Each_release_has_its_fixtures()
     {
         Assert.Superset(
-            new HashSet<string> { "aed9852", "70fefb1", "0fb5db39", "d949f0fb" }, Fixture.Releases.ToHashSet());
+            new HashSet<string> { "aed9852", "70fefb1", "0fb5db39", "d949f0fb" },
+            Fixture.Releases.ToHashSet());
         Assert.All(Fixture.Releases, release => Assert.Superset(
             Scenario.OfEveryRelease.Select(scenario => scenario.Name).ToHashSet(),
             Fixture.Of(release).ToHashSet()));
