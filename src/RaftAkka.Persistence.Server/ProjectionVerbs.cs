@@ -66,7 +66,8 @@ internal sealed class ProjectionVerbs(ToolConsole console)
         };
     }
 
-    private static long Offset(string text) => text == "end" ? long.MaxValue
+    private static long Offset(string text) =>
+        text.Equals("end", StringComparison.OrdinalIgnoreCase) ? long.MaxValue
         : long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var offset) ? offset
         : throw ToolException.Usage($"invalid --after '{MessageText.Line(text)}': expected a number or end.");
 
@@ -108,11 +109,11 @@ internal sealed class ProjectionVerbs(ToolConsole console)
             }
             catch (Exception e) when (e is KeyNotFoundException or ArgumentException)
             {
-                throw ToolException.Failed(e.Message);
+                throw ToolException.Failed(MessageText.Line(e.Message));
             }
             catch (TimeoutException e)
             {
-                throw ToolException.Unknown(e.Message);
+                throw ToolException.Unknown(MessageText.Line(e.Message));
             }
         });
     }

@@ -69,7 +69,7 @@ internal static class Parse
     public static T? OneOf<T>(ArgumentResult result, params (string Word, T Value)[] choices)
     {
         foreach (var (word, value) in choices)
-            if (word == result.Tokens[0].Value) return value;
+            if (word.Equals(result.Tokens[0].Value, StringComparison.OrdinalIgnoreCase)) return value;
         var words = string.Join(", ", choices.Select(choice => choice.Word));
         result.AddError($"invalid value '{result.Tokens[0].Value}': expected one of {words}.");
         return default;

@@ -103,8 +103,9 @@ internal static partial class Units
             ? number * factor
             : null;
 
-    private static decimal? TicksOf(string unit) => unit switch
+    private static decimal? TicksOf(string unit) => unit.ToLowerInvariant() switch
     {
+        _ when unit == "M" => null,   // Many programs read it as months.
         "ns" or "nano" or "nanos" or "nanosecond" or "nanoseconds" => 0.01m,
         "us" or "µs" or "μs" or "micro" or "micros" or "microsecond" or "microseconds" => 10,
         "ms" or "msec" or "milli" or "millis" or "millisecond" or "milliseconds" => 10_000,
@@ -117,17 +118,19 @@ internal static partial class Units
 
     private static decimal? BytesOf(string unit)
     {
-        if (unit.EndsWith("bytes", StringComparison.Ordinal)) unit = unit[..^1];
-        if (unit is "" or "B" or "b" or "byte") return 1;
+        var word = unit.ToLowerInvariant();
+        if (word.EndsWith("bytes", StringComparison.Ordinal)) word = word[..^1];
+        if (word is "" or "b" or "byte") return 1;
 
         var (powerOfTen, powerOfTwo) = (1L, 1L);
         foreach (var (letter, ofTen, ofTwo) in Prefixes)
         {
             (powerOfTen, powerOfTwo) = (powerOfTen * 1000, powerOfTwo * 1024);
-            var capital = letter.ToUpperInvariant();
-            if (unit == $"{letter}B" || unit == $"{ofTen}byte") return powerOfTen;
-            if (unit.Equals(letter, StringComparison.OrdinalIgnoreCase)
-                || unit == $"{capital}i" || unit == $"{capital}iB" || unit == $"{ofTwo}byte")
+            var small = letter.ToLowerInvariant();
+
+            // Only here the case counts: Mb may mean bits, and KB 1,024 bytes.
+            if (unit == $"{letter}B" || word == $"{ofTen}byte") return powerOfTen;
+            if (word == small || word == $"{small}i" || word == $"{small}ib" || word == $"{ofTwo}byte")
                 return powerOfTwo;
         }
 

@@ -24,6 +24,7 @@ public sealed class ProjectionVerbsTests
         Assert.Matches("^1\ta\t1\t0001[^\t]+\tbad\\\\n$", await LineAsync("skipped", "sales"));
         Assert.Equal("""{"key":"tea","total":2.50}""", await LineAsync("totals", "sales", "--json"));
         await LineAsync("reset", "sales", "--after", "end");
+        await LineAsync("reset", "sales", "--after", "END", "--timeout", "2 Minutes");
         Assert.Equal("The projection 'sales' is paused.", await LineAsync("pause", "sales"));
         Assert.Equal("sales\tt\tpaused\t1\t2\t0\t0\t0\t", await LineAsync("list"));
         await LineAsync("resume", "sales");
