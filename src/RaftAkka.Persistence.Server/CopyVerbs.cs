@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using RaftAkka.Persistence.Copying;
+using RaftAkka.Settings;
 using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Output;
 
@@ -48,7 +49,7 @@ internal static class CopyVerbs
             catch (Exception e) when (!run.Stop.IsCancellationRequested
                 && e is InvalidOperationException or IOException or UnauthorizedAccessException)
             {
-                throw ToolException.Failed(e.Message);
+                throw ToolException.Failed(MessageText.Line(e.Message));
             }
         }, mayCreate: name == "import");
     }

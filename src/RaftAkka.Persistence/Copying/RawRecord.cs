@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Wire;
+using RaftAkka.Settings;
 
 namespace RaftAkka.Persistence.Copying;
 
@@ -27,7 +28,7 @@ internal abstract record RawRecord
     public static RawRecord? FromJson(JsonElement line) => line.Deserialize<RawRecord>(Json);
 
     /// <summary>One line of UTF-8, without its line break.</summary>
-    public byte[] ToJson() => JsonSerializer.SerializeToUtf8Bytes(this, Json);
+    public byte[] ToJson() => JsonText.EscapeInvisible(JsonSerializer.SerializeToUtf8Bytes(this, Json));
 }
 
 /// <summary>An event. <c>Manifest</c> is its serializer's, and the timestamp is in UTC.</summary>
