@@ -22,7 +22,7 @@ public sealed class JournalExport(ActorSystem system, string sourcePluginId = Ra
     /// <summary>Leaves the projections' offsets, totals and skipped events out of a copy to SQL.</summary>
     public bool DropProjections { get; init; }
 
-    /// <summary>Writes a new file, as <c>raftakka-journal export</c> does.</summary>
+    /// <summary>Writes a new file that only its owner can read, as the tool's <c>export</c> does.</summary>
     public Task<JournalImportResult> ToFileAsync(
         string path, CancellationToken cancellationToken = default) =>
         JournalCopy.Start(() =>

@@ -1,10 +1,15 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text.Json;
+using RaftAkka.Log;
+using RaftAkka.Platform;
 
 namespace RaftAkka.Persistence.Copying;
 
-/// <summary>An export: JSON lines between a header and a hash. It gets its name once it is whole.</summary>
+/// <summary>
+/// An export: JSON lines between a header and a hash. It gets its name once it is whole, and only its owner
+/// can read it.
+/// </summary>
 internal sealed class ExportFile(string path) : IRawTarget, IDisposable
 {
     private static readonly RawHeader Header = new("raftakka-journal", 1);
@@ -18,6 +23,10 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
     public static IEnumerable<RawRecord> Read(string path)
     {
         using var file = File.OpenRead(path);
+        if (!file.CanSeek)
+            throw new InvalidDataException(
+                $"{path} can be read only once, and a copy reads it three times. Save it as a file.");
+
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         using var lines = JsonSerializer.DeserializeAsyncEnumerable<JsonElement>(file, topLevelValues: true)
             .ToBlockingEnumerable().GetEnumerator();
@@ -34,7 +43,9 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
             yield return record;
         }
 
-        if (RawRecord.FromJson(lines.Current) != End(hash)) throw Invalid("the lines do not have this hash");
+        var end = RawRecord.FromJson(lines.Current);
+        if (end != End(hash) && end != EndOfBytesBefore(lines.Current, path))
+            throw Invalid("the lines do not have this hash");
         if (Next() is not null) throw Invalid("it follows the closing record");
 
         RawRecord? Next()
@@ -60,7 +71,10 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
 
     public void Write(IEnumerable<RawRecord> records)
     {
-        using var file = new FileStream(_partial, FileMode.CreateNew);
+        using var directory = DirectoryHandle.Open(Path.GetDirectoryName(Path.GetFullPath(_partial))!);
+        using var created = directory.OpenFile(
+            "create", Path.GetFileName(_partial), OpenFlags.Write | OpenFlags.Create | OpenFlags.Exclusive);
+        using var file = new FileStream(created.Handle, FileAccess.Write);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         foreach (var record in records.Prepend(Header))
         {
@@ -79,6 +93,28 @@ internal sealed class ExportFile(string path) : IRawTarget, IDisposable
     public void Dispose()
     {
         if (File.Exists(_partial)) File.Delete(_partial);
+    }
+
+    // The hash that sha256sum gives. It also covers carriage returns and a byte order mark.
+    private static RawEnd? EndOfBytesBefore(JsonElement closing, string path)
+    {
+        using var file = File.OpenRead(path);
+        var buffer = new byte[64 * 1024];
+        var tailStart = file.Position = Math.Max(0, file.Length - buffer.Length);
+        var tail = buffer.AsSpan(0, file.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false));
+        var inTail = tail.LastIndexOf(JsonMarshal.GetRawUtf8Value(closing));
+        if (inTail < 0) return null;
+
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        file.Position = 0;
+        for (var left = tailStart + inTail; left > 0; left -= buffer.Length)
+        {
+            var block = buffer.AsSpan(0, (int)Math.Min(left, buffer.Length));
+            file.ReadExactly(block);
+            hash.AppendData(block);
+        }
+
+        return End(hash);
     }
 
     private static RawEnd End(IncrementalHash hash) => new(Convert.ToHexStringLower(hash.GetCurrentHash()));

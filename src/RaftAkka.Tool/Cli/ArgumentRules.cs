@@ -10,6 +10,9 @@ internal static class ArgumentRules
 {
     private const string RawArguments = "/proc/self/cmdline";
 
+    private const string NoStandardStream =
+        "does not stand for standard input or output here. Name a file, or write ./- for one of that name.";
+
     /// <summary>The values of all arguments and options that the help calls FILE or DIR.</summary>
     public static IEnumerable<(string Name, string Path)> Paths(ParseResult parsed) =>
         from result in parsed.CommandResult.Children
@@ -26,7 +29,7 @@ internal static class ArgumentRules
     /// <summary>The message about the first unusable path; null if there is none.</summary>
     public static string? PathMistake(ParseResult parsed) => (
         from given in Paths(parsed)
-        let mistake = PathRules.Mistake(given.Path)
+        let mistake = given.Path == "-" ? NoStandardStream : PathRules.Mistake(given.Path)
         where mistake is not null
         select $"invalid {given.Name} '{given.Path}': it {mistake}").FirstOrDefault();
 
