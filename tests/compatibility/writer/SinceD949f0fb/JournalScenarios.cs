@@ -50,7 +50,7 @@ internal static class JournalScenarios
         await application.EraseAsync("erased");
     }
 
-    // The first gap is in the snapshot. The log has the second one, and the commands after it.
+    // A restored server takes a checkpoint at once, so that has both gaps. The log has the later commands.
     private static async Task RestoredTwiceAsync(LoopbackCluster cluster)
     {
         await WithRestoredShopAsync(restored => RestoreAsync(restored, cluster));
