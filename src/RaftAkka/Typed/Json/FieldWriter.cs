@@ -47,7 +47,7 @@ internal sealed class FieldWriter(Utf8JsonWriter json, Shape root, ValueRole rol
 
         if (declared is { Scalar: { } scalar, HasIdentity: false })
         {
-            WriteText(scalar.Format(value));
+            WriteText(scalar.EnumText?.ForFields(value) ?? scalar.Format(value));
             return null;
         }
 

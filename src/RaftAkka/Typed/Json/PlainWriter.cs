@@ -25,6 +25,8 @@ internal sealed class PlainWriter(Utf8JsonWriter json, ValueRole role, Dictionar
     {
         if (value is DateTimeOffset && role != ValueRole.Reply && shape.Scalar is { } time)
             json.WriteRawValue($"\"{time.Format(value)}\"", skipInputValidation: true);
+        else if (value is not null && shape.Scalar?.EnumText is { } names && !names.IsUsual(value))
+            WriteEnum(value, names, contract);
         else if (value is null || shape.Scalar is not null || shape.IsLeftToJson
             || (shape.Some is not null && value.Equals(shape.Type.Zero())))
             JsonSerializer.Serialize(json, value, contract);
@@ -32,6 +34,16 @@ internal sealed class PlainWriter(Utf8JsonWriter json, ValueRole role, Dictionar
             Write(some.GetValue(value), shape.Catalog.Of(type), contract.Options.GetTypeInfo(type));
         else if (!shape.Catalog.PreservesReferences && ids?.TryAdd(value, 0) is false) json.WriteNullValue();
         else WriteComposite(value, shape, contract.Options);
+    }
+
+    // Without a converter for names, System.Text.Json writes the number.
+    private void WriteEnum(object value, EnumText names, JsonTypeInfo contract)
+    {
+        var usual = JsonSerializer.SerializeToElement(value, contract);
+        if (usual.ValueKind != JsonValueKind.String) usual.WriteTo(json);
+        else json.WriteStringValue(names.ForJson(value, NameOf));
+
+        string NameOf(object one) => JsonSerializer.SerializeToElement(one, contract).GetString()!;
     }
 
     private void WriteComposite(object value, Shape declared, JsonSerializerOptions options)
@@ -126,10 +138,13 @@ internal sealed class PlainWriter(Utf8JsonWriter json, ValueRole role, Dictionar
             Write(value, declared, contract);
         }
 
-        // System.Text.Json only converts any other key within a dictionary.
         string NameOf(TKey key) => scalar is { IsPlainText: true } ? scalar.Format(key)
-            : JsonSerializer.SerializeToNode(new Dictionary<TKey, int> { [key] = 0 },
-                shape.Catalog.LenientFor(typeof(TKey)))!.AsObject().Single().Key;
+            : scalar?.EnumText?.ForJson(key, Converted) ?? Converted(key);
+
+        // System.Text.Json only converts any other key within a dictionary.
+        string Converted(object key) => JsonSerializer.SerializeToNode(
+            new Dictionary<TKey, int> { [(TKey)key] = 0 }, shape.Catalog.LenientFor(typeof(TKey)))!
+            .AsObject().Single().Key;
     }
 
     private byte[] BytesOf(object? value, Shape shape, JsonTypeInfo contract)

@@ -210,14 +210,17 @@ internal ref struct ValueReader(ReadOnlySequence<byte> bytes, Shape root, ReadGo
     {
         var (pairs, shape) = (new List<object?>(), root.Catalog.Of(type));
         var pair = typeof(KeyValuePair<,>).MakeGenericType(key, type).GetConstructor([key, type])!;
-        var text = root.Catalog.Of(key).Scalar is { IsPlainText: true } scalar ? scalar : null;
+        var scalar = root.Catalog.Of(key).Scalar;
         var single = typeof(Dictionary<,>).MakeGenericType(key, typeof(int));
         while (_json.TokenType == JsonTokenType.PropertyName)
         {
             // System.Text.Json only converts any other key within a dictionary.
-            var name = text?.Read(ReadText()) ?? ((IDictionary)JsonSerializer.Deserialize(
-                $"{{{JsonSerializer.Serialize(ReadText())}:0}}", single, root.Catalog.LenientFor(key))!)
-                .Keys.Cast<object>().Single();
+            var text = ReadText();
+            var name = scalar is { IsPlainText: true } ? scalar.Read(text)
+                : ((IDictionary)JsonSerializer.Deserialize(
+                    $"{{{JsonSerializer.Serialize(text)}:0}}", single, root.Catalog.LenientFor(key))!)
+                    .Keys.Cast<object>().Single();
+            scalar?.EnumText?.Check(text, name);
             target?.Remove(name);   // A stored key replaces one that the constructor has added.
             pairs.Add(pair.Invoke([name, ReadValue(shape, type)]));
         }
@@ -229,6 +232,8 @@ internal ref struct ValueReader(ReadOnlySequence<byte> bytes, Shape root, ReadGo
     {
         var contract = shape.Converter ?? shape.Catalog.LenientFor(shape.Type).GetTypeInfo(shape.Type);
         var value = JsonSerializer.Deserialize(ref _json, contract);
+        if (_json.TokenType == JsonTokenType.String)
+            shape.Scalar?.EnumText?.Check(_json.GetString()!, value!);
         _json.Read();
         return value;
     }

@@ -59,8 +59,11 @@ internal sealed record Scalar(
     public bool IsPlainText { get; } = Type == typeof(string) || (Type.IsAssignableTo(typeof(IComparable))
         && Type is { IsValueType: true, IsEnum: false } && Type != typeof(BigInteger));
 
+    /// <summary>How an enum is stored. Its <see cref="Format"/> only serves hashes and orders.</summary>
+    public EnumText? EnumText { get; } = Type.IsEnum ? new(Type) : null;
+
     public static Scalar? Of(Type type) => type.IsEnum
-        ? new Scalar(type, FormatEnum, text => ParseEnum(type, text), (a, b) => a.Equals(b))
+        ? new Scalar(type, EnumText.Usual, text => ParseEnum(type, text), (a, b) => a.Equals(b))
         : All.GetValueOrDefault(type.IsAssignableTo(typeof(JsonNode)) ? typeof(JsonNode) : type);
 
     /// <summary>Parses a text that another type may have stored, and refuses to round it.</summary>
@@ -71,7 +74,10 @@ internal sealed record Scalar(
             && (value is string or Enum or DateTime or DateTimeOffset
                 || (Format(value!) is var exact && exact == text)
                 || Digits(exact).Equals(Digits(text), StringComparison.OrdinalIgnoreCase));
-        return isRead ? value! : throw new JsonException($"The stored value is no {Type.Display()}.");
+        if (!isRead) throw new JsonException($"The stored value is no {Type.Display()}.");
+
+        EnumText?.Check(text, value!);
+        return value!;
 
         static string Digits(string number) => number.Split('E', 'e')[0].Replace(".", "").Trim('0', '-');
     }
@@ -79,12 +85,6 @@ internal sealed record Scalar(
     private static object ParseEnum(Type type, string text) => Enum.TryParse(type, text, out var value)
         ? value
         : JsonSerializer.Deserialize(JsonSerializer.Serialize(text), type, EnumNames)!;
-
-    // A negative number without a name would get the minus sign of the current culture.
-    private static string FormatEnum(object value) =>
-        value.ToString() is [.., >= '0' and <= '9'] && !Enum.IsDefined(value.GetType(), value)
-            ? Convert.ToDecimal(value, Culture).ToString(Culture)
-            : value.ToString()!;
 
     // A local time in the hour that daylight saving skips has no offset that brings it back.
     private static string FormatTime(DateTime time) =>

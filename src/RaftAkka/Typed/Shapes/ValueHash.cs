@@ -42,7 +42,8 @@ internal sealed class ValueHash(Dictionary<object, ulong>? labels)
         {
             var names = shape.Members
                 .Select(one => $"{one.StoredName} {one.Type.Display()} {!one.IsCache}")
-                .Concat(shape.Type.IsEnum ? Enum.GetNames(shape.Type) : []);
+                .Concat(shape.Scalar?.EnumText?.Definitions
+                    ?? (shape.Type.IsEnum ? Enum.GetNames(shape.Type) : []));
 
             // Static instances are stored by name, so their values belong to the program.
             foreach (var (_, constant) in shape.Statics.Constants)
