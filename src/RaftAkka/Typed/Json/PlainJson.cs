@@ -51,10 +51,11 @@ internal sealed class PlainJson
             var depthMax = options.MaxDepth > 0 ? options.MaxDepth : 64;   // System.Text.Json's default.
             using var json = new Utf8JsonWriter(
                 bytes, new() { Encoder = options.Encoder, MaxDepth = depthMax, SkipValidation = true });
-            new PlainWriter(json, role, options.ReferenceHandler is null ? null : new(Types.ByReference))
-                .Write(value, Shapes.Of(type), options.GetTypeInfo(type));
+            var writer =
+                new PlainWriter(json, role, options.ReferenceHandler is null ? null : new(Types.ByReference));
+            writer.Write(value, Shapes.Of(type), options.GetTypeInfo(type));
             json.Flush();
-            if (role != ValueRole.Reply) bytes.Write(" "u8);
+            if (role != ValueRole.Reply) bytes.Write(writer.HasStruct ? PlainWriter.StructMark : " "u8);
         }
     }
 

@@ -14,12 +14,18 @@ namespace RaftAkka.Typed.Json;
 /// In a request or state, a property that is computed or has its default value is marked with a space before
 /// the colon: <c>"Note" :null</c>. A version of the application without such a property may skip it. Leaving
 /// it out instead would change old entries whenever a later version changes the default. A space at the end
-/// tells the value from one of release 70fefb1, whose computed properties have no marks.
+/// tells the value from one of release 70fefb1, whose computed properties have no marks. A tab before that
+/// space tells it from one of release 0.3.0, which read every absent member of a struct as zero.
 /// </remarks>
 internal sealed class PlainWriter(Utf8JsonWriter json, ValueRole role, Dictionary<object, int>? ids)
 {
     private static readonly ConditionalWeakTable<Shape, Property[]> Properties = [];
     private static readonly MethodInfo Pairs = typeof(PlainWriter).GetMethod(nameof(WritePairs), Types.Own)!;
+
+    /// <summary>Ends a request or state that has a struct of the application.</summary>
+    public static ReadOnlySpan<byte> StructMark => "\t "u8;
+
+    public bool HasStruct { get; private set; }
 
     public void Write(object? value, Shape shape, JsonTypeInfo contract)
     {
@@ -57,6 +63,7 @@ internal sealed class PlainWriter(Utf8JsonWriter json, ValueRole role, Dictionar
         var hasId = shape.Catalog.PreservesReferences && shape.HasIdentity && contract.CreateObject != null;
         var isObject = !isList || hasId || subtype.TypeDiscriminator is not null;
         var isRepeated = hasId && !ids!.TryAdd(value, ids.Count + 1);
+        HasStruct |= shape.Type.IsValueType && !shape.Type.IsOfDotNet();
         if (isObject) json.WriteStartObject();
         if (hasId) json.WriteString(isRepeated ? FieldFormat.Reference : FieldFormat.Id, $"{ids![value]}");
         if (!isRepeated)
@@ -90,7 +97,8 @@ internal sealed class PlainWriter(Utf8JsonWriter json, ValueRole role, Dictionar
             var value = property.Get!(owner);
             if (property.IsExtensionData && BytesOf(value, declared, contract) is [(byte)'{', _, _, ..] all)
                 json.WriteRawValue(all.AsSpan(1..^1), skipInputValidation: true);
-            if (property.IsExtensionData || !IsWritten(property, owner, value)) continue;
+            if (property.IsExtensionData) continue;
+            if (!IsWritten(property, owner, value) && !MustBeStored(members, value)) continue;
 
             // Only when writing: the log may contain commands from before a type forbade null.
             if (value is null && role == ValueRole.Request && !property.IsGetNullable)
@@ -155,9 +163,21 @@ internal sealed class PlainWriter(Utf8JsonWriter json, ValueRole role, Dictionar
         if (levels == 0) throw new JsonException("The value is nested too deeply.");
 
         using (var own = new Utf8JsonWriter(buffer, json.Options with { MaxDepth = levels }))
-            new PlainWriter(own, role, ids).Write(value, shape, contract);
+        {
+            var writer = new PlainWriter(own, role, ids);
+            writer.Write(value, shape, contract);
+            HasStruct |= writer.HasStruct;
+        }
+
         return buffer.WrittenSpan.ToArray();
     }
+
+    // An omitted value would get the default of a later version. Other values than these stay omitted,
+    // because an empty struct may be one that its converter or its type rejects.
+    private bool MustBeStored(Slot[] members, object? value) =>
+        role != ValueRole.Reply && members is [{ IsSetByJson: true } member] && (value is null
+            ? member.Json is { IsGetNullable: true, IsSetNullable: true }
+            : member.Shape.Scalar is { IsPlainText: true } or { EnumText: not null });
 
     private static bool IsWritten(JsonPropertyInfo property, object owner, object? value) =>
         property.ShouldSerialize?.Invoke(owner, value) ?? property.Options.DefaultIgnoreCondition switch

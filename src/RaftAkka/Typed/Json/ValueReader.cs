@@ -18,6 +18,10 @@ namespace RaftAkka.Typed.Json;
 internal ref struct ValueReader(ReadOnlySequence<byte> bytes, Shape root, ReadGoal reading)
 {
     private readonly bool _isPlain = !bytes.FirstSpan.StartsWith(FieldFormat.Mark);
+    private readonly bool _hasStructMark = bytes.Length > PlainWriter.StructMark.Length
+        && new SequenceReader<byte>(bytes.Slice(bytes.Length - PlainWriter.StructMark.Length))
+            .IsNext(PlainWriter.StructMark);
+
     private readonly Dictionary<string, object> _objects = [];
     private Utf8JsonReader _json = new(
         bytes.FirstSpan.StartsWith(FieldFormat.Mark) ? bytes.Slice(FieldFormat.Mark.Length) : bytes,
@@ -142,7 +146,7 @@ internal ref struct ValueReader(ReadOnlySequence<byte> bytes, Shape root, ReadGo
         if (shape.Container is { } container)
             target = shape.Collect(ReadItems(FieldFormat.Items, container.Item), comparer, target);
 
-        var origin = new Origin(_isPlain, made is not null, references != _references);
+        var origin = new Origin(_isPlain, made is not null, references != _references, _hasStructMark);
         shape.Construction.Complete(target!, values, reading, origin);
         if (_isPlain) shape.Contract?.OnDeserialized?.Invoke(target!);
         else if (shape.HasIgnoredFields) (target as IJsonOnDeserialized)?.OnDeserialized();

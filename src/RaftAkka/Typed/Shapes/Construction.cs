@@ -16,7 +16,8 @@ internal readonly record struct ReadGoal(ValueRole Role, bool Validates = false)
 /// <param name="IsPlain">Whether it comes from plain JSON, whose constructor takes the values.</param>
 /// <param name="IsMade">Whether a constructor has already run.</param>
 /// <param name="IsShared">Whether it refers to an earlier object, which may still be incomplete.</param>
-internal readonly record struct Origin(bool IsPlain, bool IsMade, bool IsShared);
+/// <param name="HasStructMark">Whether its writer has checked what a struct's absent members get.</param>
+internal readonly record struct Origin(bool IsPlain, bool IsMade, bool IsShared, bool HasStructMark);
 
 /// <summary>
 /// Makes an object of the values that any version of its type has stored. Constructors and setters run first.
@@ -93,14 +94,17 @@ internal sealed class Construction
         var missing = Array.FindAll(_shape.Members, member => !Has(values, member));
         var isMade = origin.IsMade || (origin.IsPlain && _plain is not null
             && Try(() => Run(_plain, target, values), reading.Validates));
-        var constructor = isMade ? _plain : ConstructorFor(member => Has(values, member));
+        var added = AddedToStruct(missing, values, reading.Role, origin);
+        var constructor = isMade && added is [] ? _plain : ConstructorFor(member => Has(values, member));
 
         // An argument within a cycle is not complete yet. Only ignored fields must be set from it anyway.
         var open = values.FindAll(one => origin.IsShared && _shape.IsRecursive
             && one is { Value: not null, Member.Shape.IsImmutable: false }).ConvertAll(one => one.Member);
         var given = _shape.HasIgnoredFields ? values : values.FindAll(one => !open.Contains(one.Member));
-        var hasFailed = !isMade && (missing.Length > 0 || _shape.HasIgnoredFields)
-            && !Initialize(constructor, target, given, origin);
+        var hasFailed = added is not []
+            ? !InitializeOnly(added.Select(member => member.Field!), constructor, target, given)
+            : !isMade && (missing.Length > 0 || _shape.HasIgnoredFields)
+                && !Initialize(constructor, target, given, origin);
         foreach (var (member, value) in values)
             if (member is { IsSurrogate: true, Set: { } set })
                 Try(() => set(target, value), throws: reading.Validates || !member.IsChecked);
@@ -156,11 +160,29 @@ internal sealed class Construction
         if (_shape.Container is null) return RunOrDefault(constructor, target, values);
 
         // The constructor of a collection would replace its items.
+        var own = Immutability.FieldsOf(_shape.Type).Where(field => !field.DeclaringType!.IsOfDotNet());
+        return InitializeOnly(own, constructor, target, values);
+    }
+
+    private bool InitializeOnly(
+        IEnumerable<FieldInfo> fields, ConstructorInfo? constructor, object target, Values values)
+    {
         var model = RuntimeHelpers.GetUninitializedObject(_shape.Type);
         var hasRun = RunOrDefault(constructor, model, values);
-        foreach (var field in Immutability.FieldsOf(_shape.Type))
-            if (!field.DeclaringType!.IsOfDotNet()) field.SetValue(target, field.GetValue(model));
+        foreach (var field in fields) field.SetValue(target, field.GetValue(model));
         return hasRun;
+    }
+
+    // System.Text.Json makes a struct without a constructor, so an absent member is zero. Earlier releases
+    // relied on that when they omitted one. Any other absent member is new, and needs the constructor.
+    private Slot[] AddedToStruct(Slot[] missing, Values values, ValueRole role, Origin origin)
+    {
+        if (!origin.IsMade || _plain is not null || !_shape.Type.IsValueType || _shape.Type.IsOfDotNet())
+            return [];
+
+        return Array.FindAll(missing, member => member is { Field: not null, IsCache: false }
+            && (member.Json is null || !values.Exists(one => one.Member.Json?.Name == member.Json.Name))
+            && (origin.HasStructMark || !member.MayBeOmitted(role)));
     }
 
     private Slot? MemberOf(ParameterInfo parameter) =>

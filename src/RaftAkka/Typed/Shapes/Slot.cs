@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Reflection;
+using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
 namespace RaftAkka.Typed.Shapes;
@@ -64,6 +65,13 @@ internal sealed class Slot(ShapeCatalog catalog, Type type)
 
     /// <summary>Whether plain JSON passes the value to a setter or a constructor.</summary>
     public bool IsSetByJson => Json is { Set: not null } or { AssociatedParameter: not null };
+
+    /// <summary>Whether plain JSON may lack the member although the type of its writer had it.</summary>
+    public bool MayBeOmitted(ValueRole role) => Json is not { Options: var options }
+        ? role != ValueRole.State
+        : Json.ShouldSerialize is not null || Json.IsExtensionData
+            || options.DefaultIgnoreCondition != JsonIgnoreCondition.Never
+            || (!IsSetByJson && (options.IgnoreReadOnlyProperties || options.IgnoreReadOnlyFields));
 
     public bool IsField(MemberInfo used) => Field?.HasSameMetadataDefinitionAs(used) == true;
 
