@@ -92,6 +92,23 @@ public sealed class TypeChangeTests
     }
 
     [Fact]
+    public void A_member_keeps_its_value_in_any_capitals() =>
+        Keeps<int, Capitals>(5, "Capitals { VALUE = 5 }");
+
+    [Theory]
+    [InlineData("""{"VALUE":5,"Value" :0} """)]
+    [InlineData("""{"Value" :0,"VALUE":5} """)]
+    [InlineData("""#2{"VALUE":"5","Value?":"0"}""")]
+    public void A_removed_member_is_not_taken_for_one_with_other_capitals(string stored) =>
+        Assert.ThrowsAny<JsonException>(() => Receive<AsRecord<int>>(Encoding.UTF8.GetBytes(stored)));
+
+    [Theory]
+    [InlineData("""{"VALUE" :[],"Value":5} """)]
+    [InlineData("""{"Value":5,"VALUE" :0} """)]
+    public void An_unused_member_with_other_capitals_is_skipped(string stored) =>
+        Assert.Equal(5, Receive<AsRecord<int>>(Encoding.UTF8.GetBytes(stored)).Value);
+
+    [Fact]
     public void A_value_that_the_new_type_holds_exactly_is_kept()
     {
         Converts<int, long>(5, "5");
@@ -102,6 +119,8 @@ public sealed class TypeChangeTests
         Converts<float, double>(0.1f, "0.1");
         Converts<int, string>(5, "5");
         Converts<string, int>("5", "5");
+        Converts<string, decimal>("-0.5", "-0.5");
+        Converts<string, ReadOnlyMemory<byte>>("AQI=", "System.ReadOnlyMemory<Byte>[2]");
         Converts<string, Guid>($"{Guid.AllBitsSet}", $"{Guid.AllBitsSet}");
         Converts<DateTime, DateTimeOffset>(Noon, "01/01/2026 12:00:00 +00:00");
         Converts<DateOnly, DateTime>(new(2026, 1, 1), "01/01/2026 00:00:00");
@@ -118,6 +137,11 @@ public sealed class TypeChangeTests
         Refuses<double, AsRecord<float>>(1e300, "Value");
         Refuses<double, AsRecord<decimal>>(1e-30, "Value");
         Refuses<long, AsRecord<double>>(long.MaxValue - 1, "Value");
+        Refuses<string, AsRecord<int>>("01067", "Value");
+        Refuses<string, AsRecord<decimal>>("-01.5", "Value");
+        Refuses<string, AsRecord<double>>("00", "Value");
+        Refuses<string, AsRecord<byte[]>>("Jane Doe1", "Value");
+        Refuses<string, AsRecord<ReadOnlyMemory<byte>>>("Jane Doe1", "Value");
         Refuses<int, AsRecord<TimeSpan>>(5, "Value");
         Refuses<int, AsRecord<bool>>(5, "Value");
         Refuses<int, AsRecord<List<int>>>(5, "Value");
@@ -268,6 +292,8 @@ public sealed class TypeChangeTests
     private static string Show(object? value) => value is IEnumerable all and not string
         ? string.Join(',', all.Cast<object>())
         : string.Create(CultureInfo.InvariantCulture, $"{value}");
+
+    private sealed record Capitals(int VALUE);
 
     private sealed record Line(int Count)
     {

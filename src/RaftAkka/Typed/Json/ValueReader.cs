@@ -36,6 +36,10 @@ internal ref struct ValueReader(ReadOnlySequence<byte> bytes, Shape root, ReadGo
 
     private readonly bool HasIds => !_isPlain || root.Catalog.PreservesReferences;
 
+    private readonly bool HasSpace => _json.HasValueSequence
+        ? _json.ValueSequence.PositionOf((byte)' ') is not null
+        : _json.ValueSpan.Contains((byte)' ');
+
     public object? Read(Type type)
     {
         try
@@ -162,6 +166,12 @@ internal ref struct ValueReader(ReadOnlySequence<byte> bytes, Shape root, ReadGo
         {
             var (name, isUnused) = ReadName();
             var isKnown = names.TryGetValue(name, out var member);
+
+            // A writer with both spellings had two members, and this version has only one of them.
+            if (!isKnown && StoredNames.InOtherCapitals(names, name) is { } known
+                && !values.Exists(one => one.Member.Holder == names[known]?.Holder) && !FollowsAgain(name))
+                isKnown = names.TryGetValue(known, out member);
+
             var isNew = member is not null && !values.Exists(one => one.Member == member);
             var isFilled = isNew && isMade && member!.IsFilled
                 && (reading.Role == ValueRole.State || member.Json?.ObjectCreationHandling is not null);
@@ -188,6 +198,15 @@ internal ref struct ValueReader(ReadOnlySequence<byte> bytes, Shape root, ReadGo
         if (others is not null && names[StoredNames.Others] is { } rest)
             values.Add((rest, others.Deserialize(rest.Type, root.Catalog.Options)));
         return values;
+    }
+
+    // Whether a later member of the object has this name in any spelling. The reader does not move.
+    private readonly bool FollowsAgain(string name)
+    {
+        var ahead = _json;
+        for (ahead.Skip(); ahead.Read() && ahead.TokenType == JsonTokenType.PropertyName; ahead.Skip())
+            if (Construction.AreAlike(ahead.GetString()!.TrimEnd(FieldFormat.Unused), name)) return true;
+        return false;
     }
 
     // Plain JSON marks an unused property with a space before the colon: see PlainWriter.
@@ -234,6 +253,8 @@ internal ref struct ValueReader(ReadOnlySequence<byte> bytes, Shape root, ReadGo
 
     private object? ReadJson(Shape shape)
     {
+        if (shape.Scalar is { IsBase64: true } scalar && HasSpace) return scalar.Read(ReadText());
+
         var contract = shape.Converter ?? shape.Catalog.LenientFor(shape.Type).GetTypeInfo(shape.Type);
         var value = JsonSerializer.Deserialize(ref _json, contract);
         if (_json.TokenType == JsonTokenType.String)

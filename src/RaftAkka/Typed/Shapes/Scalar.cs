@@ -59,6 +59,8 @@ internal sealed record Scalar(
     public bool IsPlainText { get; } = Type == typeof(string) || (Type.IsAssignableTo(typeof(IComparable))
         && Type is { IsValueType: true, IsEnum: false } && Type != typeof(BigInteger));
 
+    public bool IsBase64 { get; private init; }
+
     /// <summary>How an enum is stored. Its <see cref="Format"/> only serves hashes and orders.</summary>
     public EnumText? EnumText { get; } = Type.IsEnum ? new(Type) : null;
 
@@ -70,7 +72,7 @@ internal sealed record Scalar(
     public object Read(string text)
     {
         object? value = null;
-        var isRead = Construction.Try(() => value = Parse(text))
+        var isRead = Construction.Try(() => value = Parse(text)) && !WouldLoseCharacters(text)
             && (value is string or Enum or DateTime or DateTimeOffset
                 || (Format(value!) is var exact && exact == text)
                 || Digits(exact).Equals(Digits(text), StringComparison.OrdinalIgnoreCase));
@@ -81,6 +83,12 @@ internal sealed record Scalar(
 
         static string Digits(string number) => number.Split('E', 'e')[0].Replace(".", "").Trim('0', '-');
     }
+
+    // No number is written with a leading zero, as the postal code 01067 is, and no Base64 with a space.
+    private bool WouldLoseCharacters(string text) => IsBase64
+        ? text.Contains(' ')
+        : text.AsSpan().TrimStart('-') is ['0', >= '0' and <= '9', ..]
+            && Type.ArgumentsAs(typeof(INumberBase<>)) is not null;
 
     private static object ParseEnum(Type type, string text) => Enum.TryParse(type, text, out var value)
         ? value
@@ -129,5 +137,5 @@ internal sealed record Scalar(
         where T : notnull =>
         Create<T>(
             value => Convert.ToBase64String(read(value).Span), text => create(Convert.FromBase64String(text)),
-            (a, b) => read(a).Span.SequenceEqual(read(b).Span));
+            (a, b) => read(a).Span.SequenceEqual(read(b).Span)) with { IsBase64 = true };
 }

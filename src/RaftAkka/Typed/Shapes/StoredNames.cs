@@ -37,6 +37,16 @@ internal static class StoredNames
             .DistinctBy(one => one.Name, comparer).ToDictionary(comparer);
     }
 
+    /// <summary>
+    /// The known name that differs from a stored one only in capitals, as <c>CustomerId</c> does from
+    /// <c>CustomerID</c>. Null unless exactly one member has such a name, and if there is extension data.
+    /// </summary>
+    public static string? InOtherCapitals(Dictionary<string, Slot?> names, string stored) =>
+        !names.ContainsKey(Others) && names.Where(one => Construction.AreAlike(one.Key, stored))
+            .DistinctBy(one => one.Value?.Holder.Name).ToList() is [var only]
+            ? only.Key
+            : null;
+
     private static string[] Spellings(string name) => name.TrimStart('_') is [var first, .. var rest]
         && char.ToLowerInvariant(first) + rest is var lower
         ? [name, char.ToUpperInvariant(first) + rest, lower, '_' + lower]
