@@ -5,15 +5,15 @@ namespace RaftAkka.Cluster.Reminders;
 
 /// <summary>Finds the named actors and shard regions of this node, and runs a delivery for each.</summary>
 /// <param name="system">The node.</param>
-/// <param name="create">Makes the delivery of a queue to an actor, which may be a shard region.</param>
+/// <param name="create">Makes the delivery of a queue, with the function that sends a reminder.</param>
 internal sealed class LocalRecipients(
-    ActorSystem system, Func<string, IActorRef, bool, ReminderDelivery> create)
+    ActorSystem system, Func<string, Action<Reminder>, ReminderDelivery> create)
 {
     // Akka tells nobody that a region or an actor has started.
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly Lock _changing = new();
-    private readonly Dictionary<string, ReminderDelivery> _deliveries = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Running> _deliveries = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Func<Task<IActorRef?>>> _expected = new(StringComparer.Ordinal);
     private volatile bool _isStopped;
 
@@ -31,20 +31,8 @@ internal sealed class LocalRecipients(
         return queue is [.. var type, '/'] && ShardTypes.Contains(type);
     }
 
-    public void Add(string queue, IActorRef actor, bool isRegion = false)
-    {
-        ReminderDelivery? old;
-        ReminderDelivery added;
-        lock (_changing)
-        {
-            if (_isStopped || (_deliveries.TryGetValue(queue, out old) && old.Target.Equals(actor))) return;
-
-            added = _deliveries[queue] = create(queue, actor, isRegion);
-        }
-
-        old?.Stop();
-        _ = added.RunAsync();
-    }
+    public void Add(string queue, IActorRef actor) =>
+        Add(queue, actor, reminder => actor.Tell(reminder, ActorRefs.NoSender));
 
     /// <summary>Adds an actor once it is found, and its successor after it has terminated.</summary>
     public void Expect(string name, Func<Task<IActorRef?>> find)
@@ -69,16 +57,33 @@ internal sealed class LocalRecipients(
     public async Task DrainAsync(CancellationToken token)
     {
         await LookAsync().ConfigureAwait(false);
-        foreach (var delivery in Deliveries()) await delivery.DrainAsync(token).ConfigureAwait(false);
+        foreach (var running in Deliveries().Where(running => !running.IsStopped))
+            await running.Delivery.DrainAsync(token).ConfigureAwait(false);
     }
 
     public void Stop()
     {
         _isStopped = true;
-        foreach (var delivery in Deliveries()) delivery.Stop();
+        foreach (var running in Deliveries()) running.Stop.Cancel();
     }
 
-    private ReminderDelivery[] Deliveries()
+    private void Add(string queue, IActorRef actor, Action<Reminder> send)
+    {
+        Running? old;
+        Running added;
+        lock (_changing)
+        {
+            if (_isStopped || (_deliveries.TryGetValue(queue, out old) && old.Target.Equals(actor))) return;
+
+            added = _deliveries[queue] = new Running(actor, create(queue, send));
+        }
+
+        old?.Stop.Cancel();
+        _ = actor.WatchAsync(added.Stop.Token).ContinueWith(_ => added.Stop.Cancel(), TaskScheduler.Default);
+        _ = added.Delivery.RunAsync(added.Stop.Token);
+    }
+
+    private Running[] Deliveries()
     {
         lock (_changing) return [.. _deliveries.Values];
     }
@@ -86,12 +91,25 @@ internal sealed class LocalRecipients(
     private async Task LookAsync()
     {
         foreach (var type in ShardTypes)
-            Add($"{type}/", ClusterSharding.Get(system).ShardRegion(type), isRegion: true);
+        {
+            var region = ClusterSharding.Get(system).ShardRegion(type);
+            Add($"{type}/", region, reminder =>
+                region.Tell(new ShardingEnvelope(reminder.Recipient.EntityId!, reminder), ActorRefs.NoSender));
+        }
+
         KeyValuePair<string, Func<Task<IActorRef?>>>[] missing;
         lock (_changing)
             missing =
                 [.. _expected.Where(actor => _deliveries.GetValueOrDefault(actor.Key)?.IsStopped != false)];
         foreach (var (name, find) in missing)
             if (await find().ConfigureAwait(false) is { } actor) Add(name, actor);
+    }
+
+    /// <summary>A delivery that ends when its target terminates or is replaced.</summary>
+    private sealed record Running(IActorRef Target, ReminderDelivery Delivery)
+    {
+        public CancellationTokenSource Stop { get; } = new();
+
+        public bool IsStopped => Stop.IsCancellationRequested;
     }
 }

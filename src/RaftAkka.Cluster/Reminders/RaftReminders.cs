@@ -32,8 +32,7 @@ public sealed class RaftReminders : IExtension
         Store = new ReminderStore(
             JournalConnection.Of(system, Settings.Journal).Client, payloads, Settings, tests, log);
 
-        Recipients = new(system, (queue, actor, isRegion) =>
-            new ReminderDelivery(queue, actor, Store, Settings, log) { IsToRegion = isRegion });
+        Recipients = new(system, (queue, send) => new ReminderDelivery(queue, send, Store, Settings, log));
         foreach (var (name, path) in Settings.Actors) Recipients.Expect(name, system.ActorSelection(path));
         tests.DeliverReminders = async token =>
         {

@@ -13,6 +13,9 @@ internal sealed record ReminderSettings(
     public static readonly Config Defaults = ConfigurationFactory.FromResource(
         "RaftAkka.Cluster.Reminders.reference.conf", typeof(ReminderSettings).Assembly);
 
+    /// <summary>The limit of <see cref="ReminderBrake"/>, at least 5. Only tests change it.</summary>
+    public int UnacknowledgedMax { get; init; } = 5000;
+
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
     public static ReminderSettings Read(Config application)
     {

@@ -17,7 +17,14 @@ internal sealed class ReminderStore(
     private List<ReminderEdit> _unsent = [];
     private Task _sending = Task.CompletedTask;
 
-    public DateTimeOffset Now => tests.Clock?.Invoke() ?? DateTimeOffset.UtcNow;
+    // The simulator replaces these two.
+    public TimeProvider Clock { get; init; } = TimeProvider.System;
+
+    /// <summary>Waits, and continues in a work item of its own, also after no time.</summary>
+    public Func<TimeSpan, CancellationToken, Task> DelayAsync { get; init; } = static async (delay, token) =>
+        await Task.Delay(delay, token).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+
+    public DateTimeOffset Now => tests.Clock?.Invoke() ?? Clock.GetUtcNow();
 
     /// <summary>Whether a test sets the time, which the journal's clock must then not limit.</summary>
     public bool HasTestClock => tests.Clock is not null;
@@ -30,6 +37,14 @@ internal sealed class ReminderStore(
             lock (_acknowledging) return _sending;
         }
     }
+
+    /// <summary>The size of a reminder in an answer, at most.</summary>
+    public static int BytesOf(StoredReminder reminder) => 100 + reminder.Message.Length
+        + (3 * (reminder.Recipient.Length + reminder.Key.Length + (reminder.Writer?.Length ?? 0)));
+
+    /// <summary>The number of reminders of a size for which <see cref="ReadAsync"/> is complete.</summary>
+    public static int ReadableAtOnce(int bytes) =>
+        Math.Min(JournalLimits.WriteBytesMax / 2 / bytes, JournalLimits.ReminderEditsMax);
 
     /// <returns>The number of edits that have found a reminder.</returns>
     public async Task<long> ChangeAsync(byte[] edits, CancellationToken token)
@@ -52,9 +67,7 @@ internal sealed class ReminderStore(
     /// <summary>
     /// Claims the due reminders of a tenth of a second, which nobody gets again for a back-off.
     /// </summary>
-    /// <returns>Those, the queue's first time afterwards, and the time of the journal's leader.</returns>
-    public async Task<(List<StoredReminder> Due, long First, long LeaderTime)> ClaimAsync(
-        byte[] queue, CancellationToken token)
+    public async Task<ReminderClaim> ClaimAsync(byte[] queue, CancellationToken token)
     {
         var claim = new JournalCall(CallKind.ClaimReminders, queue)
         {
@@ -65,11 +78,21 @@ internal sealed class ReminderStore(
             Upload = HasTestClock ? 1 : 0,
         }.Encode();
         var claimed = await ExecuteAsync(claim, token).ConfigureAwait(false);
-        if (claimed.Data is null) return ([], claimed.Value, claimed.Count);
+        var positions = new List<QueuePosition>();
+        for (var fields = new Unpacker(claimed.Data); fields.HasMore;)
+            positions.Add(new QueuePosition(fields.Number(), fields.Number()));
+        var due = await MatchAsync(queue, [.. positions], token).ConfigureAwait(false);
+        return new ReminderClaim(due, First: claimed.Value, LeaderTime: claimed.Count);
+    }
 
-        var read = new JournalCall(CallKind.ReadClaimed, queue) { Data = claimed.Data }.Encode();
-        var due = await journal.QueryAsync(read, token).ConfigureAwait(false);
-        return (StoredReminder.ReadAll(due.Span), claimed.Value, claimed.Count);
+    /// <summary>The reminders that are still at the positions of their claims, in that order.</summary>
+    public async Task<List<StoredReminder>> ReadAsync(
+        byte[] queue, QueuePosition[] positions, CancellationToken token)
+    {
+        using var fields = new Packer();
+        foreach (var position in positions) fields.Number(position.Time).Number(position.Serial);
+        var read = new JournalCall(CallKind.ReadClaimed, queue) { Data = fields.Written }.Encode();
+        return StoredReminder.ReadAll((await journal.QueryAsync(read, token).ConfigureAwait(false)).Span);
     }
 
     /// <summary>Returns the queue's first time when it is not the known one, or after some seconds.</summary>
@@ -140,11 +163,30 @@ internal sealed class ReminderStore(
         };
     }
 
+    // An answer leaves out the reminders that have ended since their claim, and does not say which.
+    private async Task<List<ClaimedReminder>> MatchAsync(
+        byte[] queue, QueuePosition[] positions, CancellationToken token)
+    {
+        var found = positions is [] ? [] : await ReadAsync(queue, positions, token).ConfigureAwait(false);
+        if (found.Count == 0 || found.Count == positions.Length)
+            return [.. found.Zip(positions, (reminder, position) => new ClaimedReminder(reminder, position))];
+
+        var half = positions.Length / 2;
+        var first = await MatchAsync(queue, positions[..half], token).ConfigureAwait(false);
+        return [.. first, .. await MatchAsync(queue, positions[half..], token).ConfigureAwait(false)];
+    }
+
     private async Task AcknowledgeAsync(Task earlier)
     {
-        await earlier.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        await earlier.ConfigureAwait(false);
+        await DelayAsync(TimeSpan.Zero, CancellationToken.None).ConfigureAwait(false);
         List<ReminderEdit> edits;
-        lock (_acknowledging) (edits, _unsent) = (_unsent, []);
+        lock (_acknowledging)
+        {
+            edits = _unsent;
+            _unsent = [];
+        }
+
         try
         {
             await Task.WhenAll(
