@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 
@@ -15,6 +16,7 @@ internal sealed class LocalRecipients(
     private readonly Lock _changing = new();
     private readonly Dictionary<string, Running> _deliveries = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Func<Task<IActorRef?>>> _expected = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<IActorRef, EntityRoute> _routes = new();
     private volatile bool _isStopped;
 
     // The workers of projections get no reminders.
@@ -29,6 +31,21 @@ internal sealed class LocalRecipients(
         lock (_changing)
             if (_deliveries.ContainsKey(queue) || _expected.ContainsKey(queue)) return true;
         return queue is [.. var type, '/'] && ShardTypes.Contains(type);
+    }
+
+    /// <summary>The route through this node's region or proxy of a shard type; null without both.</summary>
+    public EntityRoute? FindRoute(string type)
+    {
+        if (!system.HasExtension<ClusterSharding>()) return null;
+
+        try
+        {
+            return RouteOf(ClusterSharding.Get(system).ShardRegion(type));
+        }
+        catch (ArgumentException)
+        {
+            return null;   // Akka has no list of proxies.
+        }
     }
 
     public void Add(string queue, IActorRef actor) =>
@@ -67,6 +84,8 @@ internal sealed class LocalRecipients(
         foreach (var running in Deliveries()) running.Stop.Cancel();
     }
 
+    private EntityRoute RouteOf(IActorRef region) => _routes.GetOrAdd(region, key => new EntityRoute(key));
+
     private void Add(string queue, IActorRef actor, Action<Reminder> send)
     {
         Running? old;
@@ -94,7 +113,7 @@ internal sealed class LocalRecipients(
         {
             var region = ClusterSharding.Get(system).ShardRegion(type);
             Add($"{type}/", region, reminder =>
-                region.Tell(new ShardingEnvelope(reminder.Recipient.EntityId!, reminder), ActorRefs.NoSender));
+                region.Tell(RouteOf(region).Wrap(reminder, "It stays pending."), ActorRefs.NoSender));
         }
 
         KeyValuePair<string, Func<Task<IActorRef?>>>[] missing;

@@ -114,7 +114,9 @@ public sealed class RaftReminders : IExtension
     /// <exception cref="System.Runtime.Serialization.SerializationException">
     /// A message cannot be serialized or read back.
     /// </exception>
-    /// <exception cref="ReminderRefusedException">A recipient is unknown, or has too many.</exception>
+    /// <exception cref="ReminderRefusedException">
+    /// A recipient is unknown or has too many, or its region's extractor cannot route reminders.
+    /// </exception>
     /// <exception cref="RaftClientException">
     /// The call has failed; its type says whether it may apply.
     /// </exception>
@@ -138,8 +140,9 @@ public sealed class RaftReminders : IExtension
 
     internal byte[] Encode(ReminderChange[] changes)
     {
+        var routes = new Dictionary<string, EntityRoute?>(StringComparer.Ordinal);
         var edits = changes.Length <= JournalLimits.ReminderEditsMax
-            ? ReminderEdit.Encode(changes.Select(ToEdit))
+            ? ReminderEdit.Encode(changes.Select(ToEdit).Select(edit => Routed(edit, routes)))
             : null;
         return edits is { Length: <= JournalLimits.WriteBytesMax } ? edits : throw new ArgumentException(
             $"Too many reminders: these {changes.Length} changes exceed the limit of one call, which is "
@@ -151,6 +154,16 @@ public sealed class RaftReminders : IExtension
         Packer.Name(change.Target.Recipient, "recipient", JournalLimits.ReminderNameBytesMax);
         Packer.Name(change.Target.Key, "reminder's key", JournalLimits.ReminderNameBytesMax);
         return change.Target;
+    }
+
+    // A node without the region and a proxy cannot know the route. The region's nodes try it in any case.
+    private ReminderEdit Routed(ReminderEdit edit, Dictionary<string, EntityRoute?> routes)
+    {
+        if (!edit.Schedules || edit.Reminder.Queue is not [.. var type, '/']) return edit;
+
+        if (!routes.TryGetValue(type, out var route)) routes[type] = route = Recipients.FindRoute(type);
+        route?.Wrap(new Reminder(edit.Reminder, Store), "Nothing was stored.");
+        return edit;
     }
 
     private ReminderEdit ToEdit(ReminderChange change)

@@ -4,8 +4,8 @@ using RaftAkka.Persistence.Wire;
 namespace RaftAkka.Cluster.Reminders;
 
 /// <summary>
-/// The journal does not know a reminder's recipient, or has too many reminders for it. It has stored nothing
-/// of the call, and none of the events that came with it.
+/// A reminder's recipient is unknown or has too many reminders, or its region's extractor cannot route them.
+/// The journal has stored nothing of the call, and none of the events that came with it.
 /// </summary>
 public sealed class ReminderRefusedException(string message) : Exception(message)
 {

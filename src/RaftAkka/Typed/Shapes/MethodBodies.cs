@@ -163,7 +163,7 @@ internal static class MethodBodies
             .Select(at => ((MemberInfo)at.Used, at.IsStore))];
 
     // A step may also use a parameter or a local variable. Taking its address counts as writing it.
-    private static List<Step> StepsOf(MethodBase? method)
+    public static List<Step> StepsOf(MethodBase? method)
     {
         var steps = new List<Step>();
         try

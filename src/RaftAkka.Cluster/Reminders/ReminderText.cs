@@ -1,0 +1,11 @@
+using RaftAkka.Persistence.Wire;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Cluster.Reminders;
+
+/// <summary>Names reminders in errors and logs. Keys and ids come from users, so they are escaped.</summary>
+internal static class ReminderText
+{
+    public static string Of(StoredReminder reminder) =>
+        $"the reminder \"{MessageText.Line(reminder.Key)}\" of {MessageText.Line(reminder.Recipient)}";
+}

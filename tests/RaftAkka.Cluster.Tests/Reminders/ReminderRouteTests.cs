@@ -1,0 +1,241 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Akka.Cluster.Sharding;
+using Akka.Event;
+using Akka.TestKit;
+using Akka.Util;
+using RaftAkka.Cluster.Reminders;
+using RaftAkka.TestKit;
+using RaftAkka.Testing;
+
+#pragma warning disable CS0618, CS0672 // Applications still use Akka's obsolete extractors.
+
+namespace RaftAkka.Cluster.Tests.Reminders;
+
+/// <summary>Each kind of extractor either brings a reminder to its entity, or is refused.</summary>
+public sealed class ReminderRouteTests(ShardingSystem shared) : IClassFixture<ShardingSystem>
+{
+    private static readonly Dictionary<string, Extractor> Routing = new()
+    {
+        ["hash"] = new(new Hashing()),
+        ["hash of functions"] = new(HashCodeMessageExtractor.Create(4, IdOf, message => message)),
+        ["hash that overrides the obsolete method"] = new(new HashingWithObsoleteMethod()),
+        ["hash of a part of the id"] = new(new HashingFirstLetter()),
+        ["shard from the id"] = new(new ById()),
+        ["hint with envelopes"] = new(new ByHint(message => OfEnvelope(message) ?? OfOwn(message))),
+        ["hint with envelopes and a default"] =
+            new(new ByHint(message => OfEnvelope(message) ?? OfOwn(message) ?? ShardOf("7"))),
+        ["tenant from the reminder's message"] = new(new ByHint(message => message switch
+        {
+            ShardingEnvelope { Message: Reminder reminder } => TenantOf(reminder.Message),
+            _ => TenantOf(message),
+        })),
+        ["pair with envelopes"] =
+            new(message => OfEnvelope(message) ?? OfOwn(message), PassesReminders: true),
+    };
+
+    private static readonly Dictionary<string, Extractor> Misrouting = new()
+    {
+        ["hash that casts each message"] =
+            new(HashCodeMessageExtractor.Create(4, IdOf, message => (Letter)message)),
+        ["hash that drops unknown messages"] = new(new HashingOnlyLetters()),
+        ["hash that prefers the tenant"] = new(new HashingTenant()),
+        ["hint returns null"] = new(new ByHint(OfOwn)),
+        ["hint returns an empty shard"] = new(new ByHint(message => OfOwn(message) ?? "")),
+        ["hint throws"] = new(new ByHint(message => OfOwn(message) ?? throw new NotSupportedException())),
+        ["hint has a default shard"] = new(new ByHint(message => OfOwn(message) ?? "other")),
+        ["hint hashes unknown messages"] =
+            new(new ByHint(message => OfOwn(message) ?? $"other-{message.GetHashCode()}")),
+        ["hint puts envelopes elsewhere"] =
+            new(new ByHint(message => message is ShardingEnvelope ? "other" : OfOwn(message))),
+        ["tenant with a default shard"] = new(new ByHint(message => TenantOf(message) ?? "other")),
+        ["pair returns null"] = new(OfOwn, PassesReminders: true),
+        ["pair throws"] = new(message => ShardOf(((Letter)message).Id), PassesReminders: true),
+        ["pair has a default shard"] = new(message => OfOwn(message) ?? "other", PassesReminders: true),
+        ["pair drops reminders"] = new(message => OfEnvelope(message) ?? OfOwn(message), false),
+    };
+
+    private static readonly string[] Ids = ["7", "a/b/", "$ü %2F*?", ".."];
+
+    private readonly string _type = $"{Guid.NewGuid():N}";
+    private readonly ConcurrentQueue<string> _starts = [];
+    private readonly TestProbe _probe = shared.CreateTestProbe();
+    private readonly RaftReminders _reminders = RaftReminders.Get(shared.Sys);
+    private readonly JournalTestKit _kit = JournalTestKit.Get(shared.Sys);
+
+    public static TheoryData<string> RoutingKinds => [.. Routing.Keys];
+
+    public static TheoryData<string> MisroutingKinds => [.. Misrouting.Keys];
+
+    [Theory, MemberData(nameof(RoutingKinds))]
+    public async Task A_reminder_reaches_the_one_copy_of_its_entity(string kind)
+    {
+        var region = Start(Routing[kind]);
+        foreach (var id in Ids)
+        {
+            await ScheduleAsync(id);
+            await _kit.AdvanceAsync(TimeSpan.Zero);
+            _probe.ExpectMsg<Reminder>().Acknowledge();
+
+            Assert.Equal(_probe.LastSender, await AskAsync(region, id));
+        }
+
+        Assert.Equal(Ids, _starts);
+    }
+
+    [Fact]
+    public async Task A_reminder_starts_a_remembered_entity()
+    {
+        Start(Routing["hash"], remembers: true);
+
+        await ScheduleAsync("a/b");
+        await _kit.AdvanceAsync(TimeSpan.Zero);
+
+        _probe.ExpectMsg<Reminder>().Acknowledge();
+        Assert.Equal(["a/b"], _starts);
+    }
+
+    [Theory, MemberData(nameof(MisroutingKinds))]
+    public async Task An_unsure_route_is_refused_and_a_stored_reminder_waits(string kind)
+    {
+        // As a node without the region does.
+        _reminders.RegisterEntities(_type, _probe);
+        await ScheduleAsync("7", TimeSpan.FromSeconds(1));
+        var region = Start(Misrouting[kind]);
+        var entity = await AskAsync(region, "7");
+        var log = shared.CreateTestProbe();
+        shared.Sys.EventStream.Subscribe(log, typeof(Error));
+
+        var refusal = await Assert.ThrowsAsync<ReminderRefusedException>(() => ScheduleAsync("8"));
+        await _kit.AdvanceAsync(TimeSpan.FromSeconds(1));
+
+        Assert.Contains("Nothing was stored", refusal.Message, StringComparison.Ordinal);
+        Assert.Matches("Let the extractor .* (Reminder|ShardingEnvelope)", refusal.Message);
+        Assert.Contains("stays pending", $"{log.ExpectMsg<Error>().Message}", StringComparison.Ordinal);
+        Assert.Equal(entity, await AskAsync(region, "7"));
+        Assert.Equal(["7"], _starts);
+        Assert.True(await _reminders.CancelAsync(Recipient.Entity(_type, "7"), "k"));
+    }
+
+    [Fact]
+    public async Task A_node_with_a_proxy_refuses_what_the_region_could_not_route()
+    {
+        await ClusterSharding.Get(shared.Sys).StartProxyAsync(_type, null!, new ByHint(OfOwn));
+
+        var refusal = await Assert.ThrowsAsync<ReminderRefusedException>(() => ScheduleAsync("7"));
+
+        Assert.Contains("ShardingEnvelope", refusal.Message, StringComparison.Ordinal);
+    }
+
+    private static string? IdOf(object message) => (message as Letter)?.Id;
+
+    private static string? TenantOf(object? message) => (message as Letter)?.Tenant;
+
+    private static string ShardOf(string id) => $"{id.Length % 4}";
+
+    private static string? OfEnvelope(object message) =>
+        message is ShardingEnvelope envelope ? ShardOf(envelope.EntityId) : null;
+
+    private static string? OfOwn(object message) => message switch
+    {
+        Letter letter => ShardOf(letter.Id),
+        ShardRegion.StartEntity start => ShardOf(start.EntityId),
+        _ => null,
+    };
+
+    private static Task<IActorRef> AskAsync(IActorRef region, string id) =>
+        region.Ask<IActorRef>(new Letter(id, "acme"), Within.Deadline);
+
+    private Task ScheduleAsync(string id, TimeSpan delay = default) =>
+        _reminders.ScheduleAsync(Recipient.Entity(_type, id), "k", new Letter(id, "acme"), delay);
+
+    private IActorRef Start(Extractor extractor, bool remembers = false)
+    {
+        var sharding = ClusterSharding.Get(shared.Sys);
+        var settings = ClusterShardingSettings.Create(shared.Sys).WithRememberEntities(remembers);
+        if (extractor.Whole is { } whole) return sharding.Start(_type, EntityProps, settings, whole);
+
+        return sharding.Start(
+            _type, EntityProps, settings,
+            message => message switch
+            {
+                Letter letter => (letter.Id, message),
+                Reminder reminder when extractor.PassesReminders => (reminder.Recipient.EntityId!, message),
+                _ => Option<(string, object)>.None,
+            },
+            message => extractor.ShardOf!(message)!);
+
+        Props EntityProps(string id) => Props.Create<Entity>(id, _starts, _probe.Ref);
+    }
+
+    private sealed record Letter(string Id, string Tenant);
+
+    /// <summary>An <see cref="IMessageExtractor"/>, or the older pair of functions.</summary>
+    private sealed record Extractor(Func<object, string?>? ShardOf, bool PassesReminders)
+    {
+        public Extractor(IMessageExtractor whole)
+            : this(null, false) => Whole = whole;
+
+        public IMessageExtractor? Whole { get; }
+    }
+
+    private sealed class Entity(string id, ConcurrentQueue<string> starts, IActorRef probe) : UntypedActor
+    {
+        protected override void PreStart() => starts.Enqueue(id);
+
+        protected override void OnReceive(object message)
+        {
+            if (message is Reminder) probe.Tell(message);
+            else Sender.Tell(Self);
+        }
+    }
+
+    private class Hashing() : HashCodeMessageExtractor(4)
+    {
+        public override string? EntityId(object message) => IdOf(message);
+    }
+
+    private sealed class HashingWithObsoleteMethod : Hashing
+    {
+        public override string? ShardId(object message) => TenantOf(message);
+    }
+
+    private sealed class HashingFirstLetter : Hashing
+    {
+        public override string ShardId(string entityId, object? messageHint = null) =>
+            base.ShardId(entityId[..1], messageHint);
+    }
+
+    private sealed class HashingOnlyLetters : Hashing
+    {
+        public override object? EntityMessage(object message) => message as Letter;
+    }
+
+    private sealed class HashingTenant : Hashing
+    {
+        public override string ShardId(string entityId, object? messageHint = null) =>
+            messageHint is Letter letter ? letter.Tenant : base.ShardId(entityId, messageHint);
+    }
+
+    private sealed class ById : IMessageExtractor
+    {
+        public string? EntityId(object message) => IdOf(message);
+
+        public object EntityMessage(object message) => message;
+
+        public string? ShardId(object message) => throw new NotSupportedException();
+
+        string IMessageExtractor.ShardId(string entityId, object? messageHint) => ShardOf(entityId);
+    }
+
+    private sealed class ByHint(Func<object, string?> shardOf) : IMessageExtractor
+    {
+        public string? EntityId(object message) => IdOf(message);
+
+        public object EntityMessage(object message) => message;
+
+        public string? ShardId(object message) => shardOf(message);
+
+        public string ShardId(string entityId, object? messageHint = null) => ShardId(messageHint!)!;
+    }
+}
