@@ -37,6 +37,7 @@ public sealed class RaftCluster : IExtension
     {
         RequireSettings(system);
         var plan = new ClusterPlan(system.Settings.Config, system.Name);
+        plan.CheckDirectory(system.Settings.Config);
         var store = JournalPlan.Read(
             plan.Store.WithFallback($"akka.loglevel = {system.Settings.LogLevel}"), ClusterPlan.Section);
         var log = Logging.GetLogger(system, typeof(RaftCluster));

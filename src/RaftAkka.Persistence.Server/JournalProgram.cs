@@ -19,6 +19,7 @@ internal static class JournalProgram
         {
             OnEvent = EmbeddedAddress.OnNodeEvent,
             Memory = JournalMemory.Share,
+            CheckDirectory = (file, directory) => NearbyJournals.Check(file, directory, intended: []),
         };
         var node = NodeVerb.Make(new NodeRunner(console, stop) { Machine = machine }.RunAsync, Name);
         node.Options.Single(option => option.Name == "--etcd").Hidden = true;

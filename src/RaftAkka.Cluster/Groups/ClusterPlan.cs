@@ -5,8 +5,8 @@ using Akka.Configuration.Hocon;
 using RaftAkka.Hocon;
 using RaftAkka.Hosting;
 using RaftAkka.KeyValue;
-using RaftAkka.Log;
 using RaftAkka.Persistence;
+using RaftAkka.Persistence.Connections;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Settings;
@@ -18,8 +18,8 @@ internal sealed class ClusterPlan
 {
     public const string Section = "akka.raft-cluster";
     public const string Owner = $"The section {Section} (here called raft)";
-    public const string JournalFolder = "journal";
-    public const string StoreGroup = "leases";
+    public const string JournalFolder = JournalDirectory.JournalFolder;
+    public const string StoreGroup = JournalDirectory.StoreFolder;
 
     private readonly HoconValue? _section;
     private readonly ServerList _servers;
@@ -33,14 +33,13 @@ internal sealed class ClusterPlan
         var mistakes = new List<string>();
         _section = application.GetConfig(Section)?.Root;
         var own = new SettingReader(_section, "raft", mistakes);
-        var path = own.Text("config-file");
-        var loaded = HoconFile.Load(path, mistakes).Config;
+        var loaded = HoconFile.Load(own.Text("config-file"), mistakes).Config;
         var file = new SettingReader(loaded.GetConfig("raft")?.Root, "raft", mistakes);
         var entries = ServerList.Split(Source("servers").Texts("servers"));
-        (ClusterId, Address, _listen) = (Text("cluster-id") ?? systemName, Text("address"), Text("listen"));
-        _directory = own.Text("data-directory") ?? (file.Text("data-directory") is { } inFile
-            ? Path.Combine(RaftConfigFile.HomeOf(path!), inFile)
-            : null);
+        var clusterId = Text("cluster-id");
+        Address = Text("address");
+        _listen = Text("listen");
+        _directory = JournalPlan.DirectoryOf(own, file);
         var id = Source("id").Name("id", default, text => new ServerId(text));
         var journal = application.GetConfig(RaftPersistence.JournalPluginId)?.Root;
         _mayBegin = own.Boolean("auto-initialize", true)
@@ -59,6 +58,10 @@ internal sealed class ClusterPlan
 
         _servers = new ServerList(entries);
         if (!IsEmbedded && _directory is not null) (Address, IsListed) = Locate(entries, id, search ?? new());
+
+        // Only a node that is alone can take the id from its disk: the others would not know of it.
+        var takesDefault = IsEmbedded && new ClusterDirectory(_directory!).HasDefaultClusterId;
+        ClusterId = clusterId ?? (takesDefault ? JournalDefaults.ClusterId : systemName);
 
         SettingReader Source(string key) => own.Has(key) ? own : file;
 
@@ -81,6 +84,20 @@ internal sealed class ClusterPlan
     /// see only a part of them would found two clusters.
     /// </summary>
     public bool MayFound => _mayBegin && IsListed && _servers.DnsNames.Count == 0;
+
+    /// <summary>Refuses a directory in which this node's servers would miss the user's journal.</summary>
+    /// <param name="application">The whole configuration, with the sections of other journals.</param>
+    /// <exception cref="RaftConfigurationException">The message has the cure.</exception>
+    public void CheckDirectory(Config application)
+    {
+        if (!IsEmbedded && !IsListed) return;
+
+        var directory = new ClusterDirectory(_directory!);
+        var journal = new SettingReader(application.GetValue(RaftPersistence.JournalPluginId), "raft", []);
+        var mistake = directory.MistakeOfPlace(JournalPlan.DirectoriesIn(application))
+            ?? directory.MistakeOfIdentity(journal.Text("cluster-id") ?? ClusterId, IsEmbedded);
+        if (mistake is not null) throw new RaftConfigurationException(Owner, [mistake]);
+    }
 
     /// <summary>The journal's section, at a path.</summary>
     public Config JournalAt(string path) => SectionAt(path, JournalFolder);
@@ -146,7 +163,7 @@ internal sealed class ClusterPlan
             ]);
 
         // As a client, it would leave the others with one voter less, and nothing would say so.
-        if (StoredIdentity.ServerIn(journal) is { } server)
+        if (new ClusterDirectory(_directory!).Server is { } server)
             throw new RaftConfigurationException(Owner, [
                 $"{Path.GetFullPath(_directory!)} has the data of server {server}, but this node "
                 + $"({address ?? Dns.GetHostName()}) is not in raft.servers. Correct the list or "

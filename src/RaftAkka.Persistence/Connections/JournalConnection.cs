@@ -151,6 +151,10 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     private Started StartHost()
     {
         var plan = JournalPlan.Read(Settings, plugin);
+        if (plan.Server?.Settings.DataDirectory is { } directory)
+            SettingWarnings.Log(application, NearbyJournals.Check(
+                JournalPlan.Owner(plugin), directory, JournalPlan.DirectoriesIn(Settings)));
+
         var host = new JournalHost(application, plan, () => new JournalMachine(), JournalMemory.Share);
         if (plan.IsEmbedded && application.Settings.HasCluster && !IsOnlyNode)
             SettingWarnings.Log(application, [

@@ -8,15 +8,16 @@ internal static class JournalDefaults
     public const string Journal = "akka.persistence.journal.raft";
     public const string SnapshotStore = "akka.persistence.snapshot-store.raft";
     public const string ReadJournal = "akka.persistence.query.journal.raft";
+    public const string ClusterId = "journal";
 
     public static Config Plugins { get; } = ConfigurationFactory.FromResource(
         "RaftAkka.Persistence.reference.conf", typeof(JournalDefaults).Assembly);
 
     /// <summary>Where a journal differs from RaftAkka's defaults.</summary>
     public static Config Raft { get; } = ConfigurationFactory.ParseString(
-        """
+        $$"""
         raft {
-          cluster-id = journal
+          cluster-id = {{ClusterId}}
           tls.key-policy = "RaftAkka.Persistence.JournalPolicy, RaftAkka.Persistence"
 
           # Checkpoints copy nothing, and a start applies this much of the log in about two seconds.

@@ -79,7 +79,8 @@ internal sealed class JournalHost
             case RaftNodeReady when server.View.Members is { Count: > 1 } members:
                 _refusal = new InvalidOperationException(
                     $"The data in {server.Settings.DataDirectory} belongs to a cluster of the servers "
-                    + $"{string.Join(", ", members.Select(member => member.Server))}. Set id and members.");
+                    + $"{string.Join(", ", members.Select(member => member.Server))}. Set id and members, "
+                    + "or the servers of WithRaftCluster.");
                 Client.Dispose();
                 break;
 

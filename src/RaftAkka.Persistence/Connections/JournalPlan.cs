@@ -14,7 +14,7 @@ namespace RaftAkka.Persistence.Connections;
 /// <param name="IsEmbedded">Whether the server is alone, and has no port.</param>
 internal sealed record JournalPlan(ServerPlan? Server, ClientPlan Client, bool IsEmbedded)
 {
-    private const string EmbeddedId = "n1";
+    public const string EmbeddedId = "n1";
 
     private static readonly HashSet<string> PluginKeys =
     [
@@ -29,24 +29,43 @@ internal sealed record JournalPlan(ServerPlan? Server, ClientPlan Client, bool I
         ((string[])["data-directory", "config-file", "members", "servers", "client.seeds"])
         .Any(new SettingReader(section?.Root, "raft", []).Has);
 
+    /// <summary>The name of a journal's section in messages.</summary>
+    public static string Owner(string plugin) => $"The section {plugin} (here called raft)";
+
+    /// <summary>The data directories of all journals that an application has settings for.</summary>
+    public static IEnumerable<JournalDirectory> DirectoriesIn(Config application)
+    {
+        var sections = application.GetValue("akka.persistence.journal")?.GetObject()?.Items.Values;
+        foreach (var section in sections?.Where(section => section.IsObject()) ?? [])
+        {
+            var own = new SettingReader(section, "raft", []);
+            var file = HoconFile.Load(own.Text("config-file"), []).Config;
+            if (DirectoryOf(own, new SettingReader(file.GetValue("raft"), "raft", [])) is { } directory)
+                yield return new JournalDirectory(directory);
+        }
+    }
+
+    /// <summary>A section's data directory, or else that of its <c>config-file</c>.</summary>
+    public static string? DirectoryOf(SettingReader section, SettingReader file) =>
+        section.Text("data-directory") ?? (file.Text("data-directory") is { } inFile
+            ? Path.Combine(RaftConfigFile.HomeOf(section.Text("config-file")!), inFile)
+            : null);
+
     /// <param name="application">The application's configuration.</param>
     /// <param name="plugin">The path of the journal's section.</param>
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
     public static JournalPlan Read(Config application, string plugin)
     {
-        var owner = $"The section {plugin} (here called raft)";
+        var owner = Owner(plugin);
         var mistakes = new List<string>();
         var section = application.GetValue(plugin);
         var own = new SettingReader(section, "raft", mistakes);
-        var path = own.Text("config-file");
-        var file = HoconFile.Load(path, mistakes);
+        var file = HoconFile.Load(own.Text("config-file"), mistakes);
         var config = RaftSection(section).WithFallback(file.Config).WithFallback(JournalDefaults.Raft)
             .WithFallback($"akka.loglevel = {application.GetString("akka.loglevel")}");
         var options = new RaftClientOptions { ListenOn = own.Text("client-host") };
         var raft = new SettingReader(config.GetValue("raft"), "raft", mistakes);
-        var directory = raft.Text("data-directory");
-        if (directory is not null && own.Text("data-directory") is null)
-            directory = Path.Combine(RaftConfigFile.HomeOf(path!), directory);
+        var directory = DirectoryOf(own, raft);
         var members = raft.Has("members")
             ? raft.RequiredMembers("members", "{ id = n1, address = \"192.0.2.1:4051\" }")
             : [];

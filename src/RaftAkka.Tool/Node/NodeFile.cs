@@ -81,11 +81,12 @@ internal sealed record NodeFile(RaftNodeSettings Settings, Config Config, bool U
             config, options => (options.Listen, options.WarmsUp) = (arguments.Etcd ?? options.Listen, true));
         if (etcd.Listen is not null && machine != NodeMachine.Store)
             throw ToolException.Usage("etcd's API needs the key-value store. Remove --etcd and raft.etcd.listen.");
+        var ofDirectory = machine.CheckDirectory(arguments.File, settings.DataDirectory);
         return new NodeFile(
             settings, config, tls is not null, arguments.LogLevel ?? LevelOf(file.Config) ?? LogLevel.InfoLevel)
         {
             Etcd = etcd.Listen is null ? null : etcd,
-            Warnings = [.. file.Warnings, .. SettingWarnings.Of(config, settings)],
+            Warnings = [.. file.Warnings, .. SettingWarnings.Of(config, settings), .. ofDirectory],
         };
     }
 

@@ -33,6 +33,9 @@ internal sealed record NodeMachine(Func<IStateMachine> Create, Config Defaults)
     /// <summary>The heap that the machine needs; null for the store, which claims its own.</summary>
     public MemoryShare? Memory { get; init; }
 
+    /// <summary>Gets the server's file and its data directory. Refuses them, or returns warnings.</summary>
+    public Func<string, string, IReadOnlyList<string>> CheckDirectory { get; init; } = (_, _) => [];
+
     /// <summary>Gets the events of the server.</summary>
     public Action<HostedGroup, object>? OnEvent { get; init; }
 }

@@ -47,8 +47,8 @@ internal static class Readable
             case '\t': line.Append("\\t"); break;
             default:
                 // These separate lines, or reorder the text around them.
-                if (Rune.IsControl(rune)
-                    || rune.Value is 0x061c or 0x200e or 0x200f or (>= 0x2028 and <= 0x202e) or (>= 0x2066 and <= 0x2069))
+                if (Rune.IsControl(rune) || rune.Value is 0x061c or 0x200e or 0x200f
+                    or (>= 0x2028 and <= 0x202e) or (>= 0x2066 and <= 0x2069))
                     line.Append(CultureInfo.InvariantCulture, $"\\u{rune.Value:x4}");
                 else line.Append(rune.ToString());
                 break;

@@ -6,22 +6,25 @@ namespace RaftAkka.Log;
 internal static class StoredIdentity
 {
     /// <summary>The id in the first valid segment header; null without one. A start reports why.</summary>
-    public static ServerId? ServerIn(string directory) => OrDefault(() =>
+    public static ServerId? ServerIn(string directory) => In(directory)?.Server;
+
+    /// <summary>The same, with the cluster and the group.</summary>
+    public static LogIdentity? In(string directory) => OrDefault(() =>
     {
         using var disk = ReadOnlyDisk.Unlocked(directory);
         return disk.List().Where(name => SegmentHeader.TryParseName(name, out _))
-            .Select(name => OrDefault(() => ServerIn(disk, name))).FirstOrDefault(id => id is not null);
+            .Select(name => OrDefault(() => In(disk, name))).FirstOrDefault(id => id is not null);
     });
 
-    private static ServerId ServerIn(ReadOnlyDisk disk, string segment)
+    private static LogIdentity In(ReadOnlyDisk disk, string segment)
     {
         using var file = disk.Open(segment);
         var bytes = new byte[SegmentHeader.Bytes];
         var errors = new LogErrors(LogIdentity.Unknown, disk.Location);
-        return SegmentHeader.Decode(bytes.AsSpan(0, file.Read(0, bytes)), segment, errors).Identity.Server;
+        return SegmentHeader.Decode(bytes.AsSpan(0, file.Read(0, bytes)), segment, errors).Identity;
     }
 
-    private static ServerId? OrDefault(Func<ServerId?> read)
+    private static LogIdentity? OrDefault(Func<LogIdentity?> read)
     {
         try
         {

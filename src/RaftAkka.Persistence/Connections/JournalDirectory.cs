@@ -1,0 +1,100 @@
+using RaftAkka.Log;
+using RaftAkka.Snapshots;
+
+namespace RaftAkka.Persistence.Connections;
+
+/// <summary>What a directory shows of a journal, without a lock and without opening the state.</summary>
+internal sealed class JournalDirectory
+{
+    /// <summary>The folder of the journal in the directory of <c>WithRaftCluster</c>.</summary>
+    public const string JournalFolder = "journal";
+
+    /// <summary>The folder of the leases' store beside it.</summary>
+    public const string StoreFolder = "leases";
+
+    private readonly Contents _contents;
+
+    public JournalDirectory(string path)
+    {
+        FullPath = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+        try
+        {
+            if (!ReadOnlyDisk.NamesIn(FullPath).Any(name => SegmentHeader.TryParseName(name, out _))) return;
+
+            var lastOffset = LastOffset();
+            _contents = lastOffset is null ? Contents.Unknown
+                : lastOffset == 0 ? Contents.NoEvents
+                : Contents.Events;
+
+            // Release 0.2.0 recorded no offset. The key-value store has neither that nor a state on disk.
+            IsJournal = lastOffset is not null || Directory.Exists(StateStorage.DirectoryIn(FullPath));
+        }
+        catch (DiskException)
+        {
+            // The start of a server in this directory reports the reason.
+            _contents = Contents.Unknown;
+        }
+    }
+
+    // In the order of the evidence that the directory has the user's events.
+    private enum Contents
+    {
+        NoLog,
+        NoEvents,
+        Unknown,
+        Events,
+    }
+
+    public string FullPath { get; }
+
+    public bool HasLog => _contents != Contents.NoLog;
+
+    public bool IsJournal { get; }
+
+    public bool MayHaveEvents => _contents >= Contents.Unknown;
+
+    /// <summary>Whose log it has; null if it has none.</summary>
+    public LogIdentity? Identity => StoredIdentity.In(FullPath);
+
+    /// <summary>The directory above; null for a root.</summary>
+    public JournalDirectory? Parent => Path.GetDirectoryName(FullPath) is { } up ? new(up) : null;
+
+    /// <summary>Whether it has the name of a journal's folder in the directory of a cluster.</summary>
+    public bool IsJournalFolder => Path.GetFileName(FullPath) == JournalFolder;
+
+    public JournalDirectory Below(string name) => new(Path.Combine(FullPath, name));
+
+    /// <summary>Whether a start here would look empty to a user who means the other journal.</summary>
+    public bool IsEmptierThan(JournalDirectory other) => _contents < other._contents;
+
+    /// <summary>The journals above this directory, in its folders, and in the clusters among them.</summary>
+    public IEnumerable<JournalDirectory> JournalsAround()
+    {
+        List<JournalDirectory> around = [];
+        for (var above = Parent; above is not null; above = above.Parent) around.Add(above);
+        foreach (var folder in Folders().Select(Below)) around.AddRange(folder, folder.Below(JournalFolder));
+        return around.Where(directory => directory.IsJournal);
+    }
+
+    private IEnumerable<string> Folders()
+    {
+        try
+        {
+            using var disk = ReadOnlyDisk.Unlocked(FullPath);
+            return [.. ReadOnlyDisk.NamesIn(FullPath).Where(disk.HasDirectory)];
+        }
+        catch (DiskException)
+        {
+            return [];
+        }
+    }
+
+    private long? LastOffset()
+    {
+        var snapshots = Path.Combine(FullPath, SnapshotFileNames.Directory);
+        if (!Directory.Exists(snapshots)) return null;
+
+        using var disk = ReadOnlyDisk.Unlocked(snapshots);
+        return OffsetMarker.Find(disk)?.Offset;
+    }
+}
