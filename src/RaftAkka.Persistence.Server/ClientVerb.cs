@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text;
 using RaftAkka.Client;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Connections;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
 using RaftAkka.Tool.Cli;
@@ -14,17 +15,16 @@ namespace RaftAkka.Persistence.Server;
 /// <summary>One run of a verb, connected to a journal.</summary>
 /// <param name="Line">The command line.</param>
 /// <param name="Raft">The cluster's client.</param>
+/// <param name="Journal">The journal's calls.</param>
 /// <param name="IsJson">Whether the command line has <c>--json</c>.</param>
 /// <param name="Stop">A signal cancels it, and also ends the open calls.</param>
-internal sealed record VerbRun(ParseResult Line, RaftClient Raft, bool IsJson, CancellationToken Stop)
-{
-    public JournalClient Journal { get; } = new(Raft);
-}
+internal sealed record VerbRun(
+    ParseResult Line, RaftClient Raft, JournalClient Journal, bool IsJson, CancellationToken Stop);
 
 /// <summary>Gives a verb the options that name a journal, and the exit statuses of raftakka.</summary>
 internal static class ClientVerb
 {
-    public static readonly ClusterId Cluster = new("journal");
+    public static readonly ClusterId Cluster = new(JournalDefaults.ClusterId);
 
     private static readonly byte[] Ping = new JournalCall(CallKind.Ping, []).Encode();
 
@@ -39,22 +39,23 @@ internal static class ClientVerb
         var data = new Option<string?>("--data")
         {
             Description = "Instead of a cluster, the directory of an embedded journal whose application is "
-                + "stopped.",
+                + "stopped, or of a restored backup.",
             HelpName = "DIR",
         };
         options.AddTo(verb);
         verb.Add(data);
         verb.SetAction(async (line, stop) =>
         {
-            Task<int> UseAsync(RaftClient raft) => RunAsync(new(line, raft, options.IsJson(line), stop), run);
+            Task<int> UseAsync(RaftClient raft, JournalClient journal) =>
+                RunAsync(new(line, raft, journal, options.IsJson(line), stop), run);
 
             if (line.GetValue(data) is { } directory)
                 return options.NamesCluster(line)
                     ? throw ToolException.Usage("--data excludes --seed, --config and --cluster.")
-                    : await StoppedJournal.UseAsync(directory, mayCreate, UseAsync);
+                    : await StoppedJournal.UseAsync(directory, mayCreate, console, UseAsync);
 
             await using var cluster = RaftCommands.Connect(options.Target(line), console.Warn);
-            return await UseAsync(cluster.Client);
+            return await UseAsync(cluster.Client, new JournalClient(cluster.Client));
         });
         return verb;
     }

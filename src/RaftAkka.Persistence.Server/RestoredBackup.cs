@@ -1,0 +1,52 @@
+using RaftAkka.Client;
+using RaftAkka.Operations;
+using RaftAkka.Persistence.Connections;
+using RaftAkka.Protocol;
+using RaftAkka.Snapshots;
+using RaftAkka.Tool.Cli;
+
+namespace RaftAkka.Persistence.Server;
+
+/// <summary>
+/// A temporary copy of a restored directory in which no server has run. A server in the directory itself
+/// would become a cluster of one, which the other restored servers could never join.
+/// </summary>
+internal sealed class RestoredBackup : IDisposable
+{
+    private readonly DirectoryInfo _copy = Directory.CreateTempSubdirectory("raftakka-journal-");
+
+    public string CopyPath => _copy.FullName;
+
+    public static bool IsIn(DataReport data) =>
+        data is { JournalEnd: not null, Members: null, Snapshots: [_] } && data.Last == data.Base;
+
+    /// <summary>A client of the copy. It refuses changes, which would vanish with the copy.</summary>
+    public static IRaftClient ReadOnly(IRaftClient raft, string directory) => new Reader(raft, directory);
+
+    /// <summary>Restores the directory's snapshot again, for an embedded server.</summary>
+    public void CopyFrom(DataReport data) => Restoration.Run(
+        Path.Combine(data.Directory, SnapshotFileNames.Directory, data.Snapshots[0].Name), CopyPath,
+        new ClusterId($"{Guid.NewGuid():N}"), new ServerId(JournalPlan.EmbeddedId));
+
+    public void Dispose() => _copy.Delete(recursive: true);
+
+    private sealed class Reader(IRaftClient raft, string directory) : IRaftClient
+    {
+        public Task<ReadOnlyMemory<byte>> ExecuteAsync(
+            ReadOnlyMemory<byte> command, TimeSpan? timeout = null,
+            CancellationToken cancellationToken = default) =>
+            throw ToolException.Usage(
+                $"The directory {directory} has a restored backup, which can only be read until a server "
+                + "has run there. Nothing was changed. Start its server once, and repeat the command.");
+
+        public Task<ReadOnlyMemory<byte>> QueryAsync(
+            ReadOnlyMemory<byte> query, ReadConsistency consistency, TimeSpan? timeout = null,
+            CancellationToken cancellationToken = default) =>
+            raft.QueryAsync(query, consistency, timeout, cancellationToken);
+
+        public Task<ReadOnlyMemory<byte>> LongPollAsync(
+            ReadOnlyMemory<byte> query, ReadConsistency consistency = ReadConsistency.Linearizable,
+            CancellationToken cancellationToken = default) =>
+            raft.LongPollAsync(query, consistency, cancellationToken);
+    }
+}
