@@ -45,9 +45,9 @@ internal sealed class EntityRoute
         var envelope = new ShardingEnvelope(reminder.Recipient.EntityId!, reminder);
         if (FindProblem(envelope) is not { } problem) return envelope;
 
-        throw new ReminderRefusedException(MessageText.Line(
-            $"No sure route for {ReminderText.Of(reminder.Stored)}: the extractor of its shard region {problem.Fact}. "
-            + $"{outcome} {problem.Remedy}."));
+        throw new ReminderRefusedException(
+            $"No sure route for {ReminderText.Of(reminder.Stored)}: the extractor of its shard region "
+            + $"{MessageText.Line(problem.Fact)}. {outcome} {problem.Remedy}.");
     }
 
     // No trial can show this: an extractor may hash the id for all messages but the application's own.

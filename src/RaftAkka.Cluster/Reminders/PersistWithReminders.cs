@@ -50,8 +50,9 @@ public static class PersistWithReminders
     private static object[] Attach<TEvent>(
         Eventsourced actor, IEnumerable<TEvent> events, IEnumerable<ReminderChange> reminders)
     {
-        var (all, changes) = (events.Cast<object>().ToArray(), reminders.ToArray());
-        if (changes.Length == 0) return all;
+        var all = events.Cast<object>().ToArray();
+        using var changes = reminders.GetEnumerator();
+        if (!changes.MoveNext()) return all;
         if (all.Length == 0)
             throw new ArgumentException(
                 "There is no event to store the reminders with. Use ApplyAsync.", nameof(events));
@@ -64,7 +65,28 @@ public static class PersistWithReminders
                 + $"are in {extension.Settings.Journal}, so one write cannot hold both. Nothing was stored. "
                 + $"Set the actor's JournalPluginId or {ReminderSettings.Section}.journal-plugin-id.");
 
-        all[0] = new EventWithReminders(all[0], () => extension.Encode(changes), ReminderRefusedException.Of);
+        all[0] = new EventWithReminders(all[0], Encode(extension, changes), ReminderRefusedException.Of);
         return all;
+    }
+
+    // Encodes now, so that no more changes are taken than fit. A mistake is thrown later, in the journal,
+    // where it rejects the write.
+    private static Func<byte[]> Encode(RaftReminders extension, IEnumerator<ReminderChange> changes)
+    {
+        try
+        {
+            var edits = extension.Encode(FromCurrent());
+            return () => edits;
+        }
+        catch (Exception e)
+        {
+            return () => throw e;
+        }
+
+        IEnumerable<ReminderChange> FromCurrent()
+        {
+            yield return changes.Current;
+            while (changes.MoveNext()) yield return changes.Current;
+        }
     }
 }

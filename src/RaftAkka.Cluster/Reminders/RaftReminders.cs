@@ -122,7 +122,7 @@ public sealed class RaftReminders : IExtension
     /// </exception>
     public async Task ApplyAsync(
         IEnumerable<ReminderChange> changes, CancellationToken cancellationToken = default) =>
-        await Store.ChangeAsync(Encode([.. changes]), cancellationToken).ConfigureAwait(false);
+        await Store.ChangeAsync(Encode(changes), cancellationToken).ConfigureAwait(false);
 
     /// <summary>The pending reminder with a key; null if there is none.</summary>
     public async Task<Reminder?> FindAsync(
@@ -138,14 +138,27 @@ public sealed class RaftReminders : IExtension
         Recipient recipient, CancellationToken cancellationToken = default) =>
         Store.ListAsync(Named(ReminderChange.Cancel(recipient, "")), long.MaxValue, cancellationToken);
 
-    internal byte[] Encode(ReminderChange[] changes)
+    /// <summary>Validates and encodes changes. It takes none after the first that exceeds a limit.</summary>
+    internal byte[] Encode(IEnumerable<ReminderChange> changes)
     {
         var routes = new Dictionary<string, EntityRoute?>(StringComparer.Ordinal);
-        var edits = changes.Length <= JournalLimits.ReminderEditsMax
-            ? ReminderEdit.Encode(changes.Select(ToEdit).Select(edit => Routed(edit, routes)))
-            : null;
-        return edits is { Length: <= JournalLimits.WriteBytesMax } ? edits : throw new ArgumentException(
-            $"Too many reminders: these {changes.Length} changes exceed the limit of one call, which is "
+        var edits = new List<ReminderEdit>();
+        var messageBytes = 0;
+        foreach (var change in changes)
+        {
+            ArgumentNullException.ThrowIfNull(change, nameof(changes));
+            if (edits.Count == JournalLimits.ReminderEditsMax) throw TooMany(edits.Count + 1);
+
+            edits.Add(Routed(ToEdit(change), routes));
+            messageBytes += edits[^1].Reminder.Message.Length;
+            if (messageBytes > JournalLimits.WriteBytesMax) throw TooMany(edits.Count);
+        }
+
+        var bytes = ReminderEdit.Encode(edits);
+        return bytes.Length <= JournalLimits.WriteBytesMax ? bytes : throw TooMany(edits.Count);
+
+        static ArgumentException TooMany(int count) => new(
+            $"Too many reminders: the first {count} changes exceed the limit of one call, which is "
             + $"{JournalLimits.ReminderEditsMax} with 2 MiB. Nothing was stored. Split them.");
     }
 
@@ -190,8 +203,8 @@ public sealed class RaftReminders : IExtension
             where T : struct, IComparable<T>
         {
             if (value is { } given && (given.CompareTo(min) < 0 || given.CompareTo(max) > 0))
-                throw new ArgumentOutOfRangeException(name, given, $"The reminder \"{target.Key}\" of "
-                    + $"{target.Recipient} has a time out of range: expected {range}. Nothing was stored.");
+                throw new ArgumentOutOfRangeException(name, given, $"A time of {ReminderText.Of(target)} is "
+                    + $"out of range: expected {range}. Nothing was stored.");
         }
     }
 }

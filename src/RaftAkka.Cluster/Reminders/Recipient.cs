@@ -1,3 +1,5 @@
+using RaftAkka.Settings;
+
 namespace RaftAkka.Cluster.Reminders;
 
 /// <summary>Who gets a reminder: a sharded entity, or a named actor. It is the same on all nodes.</summary>
@@ -34,7 +36,7 @@ public sealed record Recipient
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         return !name.Contains('/', StringComparison.Ordinal) ? name : throw new ArgumentException(
-            $"The recipient's name \"{name}\" has a slash. Use the name of a shard type, or one that is "
-            + "registered for an actor, and not a path.", nameof(name));
+            $"The recipient's name \"{MessageText.Line(name)}\" has a slash. Use the name of a shard type, "
+            + "or one that is registered for an actor, and not a path.", nameof(name));
     }
 }

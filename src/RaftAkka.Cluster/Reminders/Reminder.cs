@@ -57,5 +57,5 @@ public sealed class Reminder
     public void Acknowledge() => _store.Acknowledge(this);
 
     /// <inheritdoc/>
-    public override string ToString() => $"the reminder \"{Key}\" of {Stored.Recipient}, due at {Due:O}";
+    public override string ToString() => $"{ReminderText.Of(Stored)}, due at {Due:O}";
 }

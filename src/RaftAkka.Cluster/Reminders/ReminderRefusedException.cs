@@ -1,5 +1,6 @@
 using System.Text;
 using RaftAkka.Persistence.Wire;
+using RaftAkka.Settings;
 
 namespace RaftAkka.Cluster.Reminders;
 
@@ -11,7 +12,7 @@ public sealed class ReminderRefusedException(string message) : Exception(message
 {
     internal static ReminderRefusedException Of(Result refusal)
     {
-        var queue = Encoding.UTF8.GetString(refusal.Data ?? []);
+        var queue = MessageText.Line(Encoding.UTF8.GetString(refusal.Data ?? []));
         var recipient = queue is [.. var type, '/'] ? $"the shard type \"{type}\"" : $"the actor \"{queue}\"";
         return new(refusal.Status == Status.TooManyReminders
             ? $"Too many reminders: {recipient} has {refusal.Value}, and these would exceed max-pending. "

@@ -3,6 +3,7 @@ using Akka.Event;
 using RaftAkka.Hosts;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Wire;
+using RaftAkka.Settings;
 
 namespace RaftAkka.Cluster.Reminders;
 
@@ -110,24 +111,37 @@ internal sealed class ReminderStore(
     /// </summary>
     public byte[] WriteMessage(StoredReminder target, object message)
     {
+        // A serializer would copy these several times, and hardly shrink them so much.
+        var length = (message as string)?.Length ?? (message as byte[])?.Length;
+        if (length > JournalLimits.WriteBytesMax) throw TooLarge($"a length of {length}");
+
         using var bytes = new Packer();
+        long size;
         try
         {
-            bytes.Raw(payloads.Write(bytes, message));
-            var type = Read(bytes.Written).GetType();
-            if (type != message.GetType()) throw new SerializationException($"It is read back as {type}.");
+            var payload = payloads.Write(bytes, message);
+            size = (long)bytes.Length + payload.Length;
+            if (size <= JournalLimits.ReminderBytesMax)
+            {
+                var type = Read(bytes.Raw(payload).Written).GetType();
+                return type == message.GetType()
+                    ? bytes.ToArray()
+                    : throw new SerializationException($"It is read back as {type}.");
+            }
         }
         catch (Exception e)
         {
             throw new SerializationException(
-                $"The message of the reminder \"{target.Key}\" of {target.Recipient}, a {message.GetType()}, "
-                + "cannot be serialized and read back. Nothing was stored. Correct its type or serializer: "
-                + e.Message, e);
+                $"The message of {ReminderText.Of(target)}, a {message.GetType()}, cannot be serialized and "
+                + "read back. Nothing was stored. Correct its type or serializer: "
+                + MessageText.Line(e.Message), e);
         }
 
-        return bytes.Length <= JournalLimits.ReminderBytesMax ? bytes.ToArray() : throw new ArgumentException(
-            $"The message of the reminder \"{target.Key}\" of {target.Recipient} has {bytes.Length} bytes; "
-            + $"the limit is {JournalLimits.ReminderBytesMax}. Nothing was stored. Make it smaller.");
+        throw TooLarge($"{size} bytes");
+
+        ArgumentException TooLarge(string found) => new(
+            $"The message of {ReminderText.Of(target)} has {found}; the limit is "
+            + $"{JournalLimits.ReminderBytesMax} bytes. Nothing was stored. Make it smaller.");
     }
 
     public object ReadMessage(StoredReminder stored)
@@ -139,8 +153,8 @@ internal sealed class ReminderStore(
         catch (Exception e)
         {
             throw new SerializationException(
-                $"This node cannot read the message of the reminder \"{stored.Key}\" of {stored.Recipient}. "
-                + $"It stays pending. Restore its type and serializer, or cancel it: {e.Message}", e);
+                $"This node cannot read the message of {ReminderText.Of(stored)}. It stays pending. Restore "
+                + $"its type and serializer, or cancel it: {MessageText.Line(e.Message)}", e);
         }
     }
 
@@ -195,7 +209,9 @@ internal sealed class ReminderStore(
         }
         catch (Exception e)
         {
-            log.Warning("Up to {0} acknowledged reminders may come again: {1}", edits.Count, e.Message);
+            log.Warning(
+                "Up to {0} acknowledged reminders may come again: {1}", edits.Count,
+                MessageText.Line(e.Message));
         }
     }
 }

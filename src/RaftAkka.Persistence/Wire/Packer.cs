@@ -1,5 +1,6 @@
 using System.Text;
 using RaftAkka.Platform;
+using RaftAkka.Settings;
 
 namespace RaftAkka.Persistence.Wire;
 
@@ -22,10 +23,10 @@ internal sealed class Packer(int capacity = 512) : IDisposable
     /// <exception cref="ArgumentException">The text is too long, or no valid Unicode.</exception>
     public static byte[] Name(string text, string noun, int bytesMax)
     {
-        byte[] bytes;
+        int count;
         try
         {
-            bytes = Strict.GetBytes(text);
+            count = Strict.GetByteCount(text);
         }
         catch (EncoderFallbackException e)
         {
@@ -33,9 +34,9 @@ internal sealed class Packer(int capacity = 512) : IDisposable
                 $"The {noun} is no valid Unicode: it has half of a surrogate pair at index {e.Index}.", e);
         }
 
-        return bytes.Length <= bytesMax ? bytes : throw new ArgumentException(
-            $"The {noun} \"{text[..40]}…\" has {bytes.Length} bytes in UTF-8; the limit is {bytesMax}. "
-            + "Choose a shorter one.");
+        return count <= bytesMax ? Strict.GetBytes(text) : throw new ArgumentException(
+            $"The {noun} \"{MessageText.Line(text[..40])}…\" has {count} bytes in UTF-8; the limit is "
+            + $"{bytesMax}. Choose a shorter one.");
     }
 
     public Packer Number(long value)

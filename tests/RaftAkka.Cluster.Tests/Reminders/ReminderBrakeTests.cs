@@ -63,7 +63,7 @@ public sealed class ReminderBrakeTests(ShardingSystem shared) : IClassFixture<Sh
         return (Recipient.Entity(_name, "7"), region);
     }
 
-    /// <summary>Takes each reminder out of its mailbox, and stores changes with an event on request.</summary>
+    /// <summary>Takes each reminder out of its mailbox, and persists changes on request.</summary>
     private sealed class Hoarder : ReceivePersistentActor
     {
         public Hoarder(string id, ConcurrentQueue<Reminder> waiting)
