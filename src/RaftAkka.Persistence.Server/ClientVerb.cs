@@ -3,7 +3,7 @@ using System.Text;
 using RaftAkka.Client;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
-using RaftAkka.Persistence.Wire;
+using RaftAkka.Persistence.Formats;
 using RaftAkka.Protocol;
 using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Cluster;
@@ -25,8 +25,6 @@ internal sealed record VerbRun(
 internal static class ClientVerb
 {
     public static readonly ClusterId Cluster = new(JournalDefaults.ClusterId);
-
-    private static readonly byte[] Ping = new JournalCall(CallKind.Ping, []).Encode();
 
     /// <param name="verb">The verb, with its own arguments and options.</param>
     /// <param name="console">The streams.</param>
@@ -98,7 +96,7 @@ internal static class ClientVerb
     {
         try
         {
-            if ((await call.Journal.QueryAsync(Ping, call.Stop)).IsEmpty) return;
+            if (await call.Journal.QueryAsync(new PingJournal(), call.Stop)) return;
         }
         catch (QueryFailedException e) when (e.IsFinal)
         {

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
-using RaftAkka.Persistence.Copying;
+using RaftAkka.Persistence.Moving;
 using RaftAkka.Settings;
 using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Output;

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
 using RaftAkka.Persistence.Calls;
-using RaftAkka.Persistence.Wire;
 using RaftAkka.Settings;
 using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Output;
@@ -23,10 +22,10 @@ internal static class EraseVerbs
             .WithJournal(console, async run =>
             {
                 var id = run.Line.GetRequiredValue(argument);
-                var first = await run.Journal.EraseAsync(ClientVerb.Name(id), run.Stop);
-                if (first.Status != Status.More) throw ToolException.Failed($"The journal has no id '{id}'.");
+                var first = await run.Journal.EraseAsync(ClientVerb.Name(id), run.Stop)
+                    ?? throw ToolException.Failed($"The journal has no id '{id}'.");
 
-                var erased = first.Count > 0;
+                var erased = first.HasRemovedId;
                 console.Out.WriteLine(
                     run.IsJson ? JsonSerializer.Serialize(new { persistenceId = id, erased })
                     : erased ? $"Erased '{MessageText.Line(id)}'. Run 'purge' to clear the disks."

@@ -3,9 +3,9 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using RaftAkka.Client;
-using RaftAkka.Persistence.Copying;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Moving;
 using RaftAkka.Persistence.Queries;
-using RaftAkka.Persistence.Wire;
 using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Output;
 

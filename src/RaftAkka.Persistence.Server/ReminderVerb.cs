@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Text;
 using RaftAkka.Persistence.Calls;
-using RaftAkka.Persistence.Copying;
-using RaftAkka.Persistence.Wire;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Moving;
 using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Output;
 

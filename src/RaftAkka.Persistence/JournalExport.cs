@@ -1,5 +1,5 @@
 using Akka.Actor;
-using RaftAkka.Persistence.Copying;
+using RaftAkka.Persistence.Moving;
 
 namespace RaftAkka.Persistence;
 

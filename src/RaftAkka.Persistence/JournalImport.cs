@@ -1,8 +1,7 @@
 using Akka.Actor;
 using Akka.Persistence.Query;
 using RaftAkka.Persistence.Connections;
-using RaftAkka.Persistence.Copying;
-using RaftAkka.Persistence.Wire;
+using RaftAkka.Persistence.Moving;
 
 namespace RaftAkka.Persistence;
 
@@ -96,13 +95,13 @@ public sealed class JournalImport(IReadJournal queries, string journalPluginId, 
         var (config, ids) = (system.Settings.Config, (plugins.MoreIds ?? []).ToHashSet());
         var tables = journal is null ? null : new SqlRecords(journal);
         var events = tables?.Events(() => tables.ReadCounter() ?? RequireLastOffset())
-            ?? (Is<RaftJournal>(journalPluginId) ? Open(system, journalPluginId).Events(CallKind.Read)
+            ?? (Is<RaftJournal>(journalPluginId) ? Open(system, journalPluginId).Events()
                 : Reserialized(journalPluginId, plugins.Events(queries, RequireLastOffset)));
         var snapshots = snapshotPluginId is null ? []
             : store is not null ? SqlRecords.Snapshots(store)
             : Is<RaftSnapshotStore>(snapshotPluginId)
                 ? Open(system, JournalDefaults.WritePlugin(config.GetConfig(snapshotPluginId)))
-                    .Snapshots(CallKind.Read)
+                    .Snapshots()
                 : Reserialized(snapshotPluginId, plugins.Snapshots(snapshotPluginId, ids));
         foreach (var record in events.Concat(snapshots))
         {

@@ -1,4 +1,6 @@
 using System.Text;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
 
@@ -21,20 +23,25 @@ public sealed class JournalPolicy : IKeyPolicy
         ArgumentNullException.ThrowIfNull(prefixes);
         try
         {
-            var decoded = JournalCall.Decode(request);
-            if (decoded.Kind == CallKind.Ping || decoded.IsWriteProbe) return prefixes.Count > 0;
-            if (decoded.Source != Source.Id) return Covers(prefixes, []);
-            if (decoded.Kind != CallKind.ChangeReminders && !Covers(prefixes, decoded.Name)) return false;
-
-            foreach (var edit in decoded.Reminders.IsEmpty ? [] : ReminderEdit.AllOf(decoded))
-                if (!Covers(prefixes, Encoding.UTF8.GetBytes(edit.Reminder.Recipient))) return false;
-            return true;
+            using var copy = Packer.CopyOf(request);
+            return RequestDecoder.Decode(copy.WrittenMemory) switch
+            {
+                PingJournal or ProbeWrite => prefixes.Count > 0,
+                ChangeReminders change => CoversRecipients(prefixes, change.Edits.Span),
+                WriteWithReminders write =>
+                    Covers(prefixes, write.Id.Span) && CoversRecipients(prefixes, write.Edits.Span),
+                var other => Covers(prefixes, other.Scope.Span),
+            };
         }
         catch (InvalidDataException)
         {
             return false;
         }
     }
+
+    private static bool CoversRecipients(IReadOnlyList<byte[]> prefixes, ReadOnlySpan<byte> edits) =>
+        ReminderEdit.ReadAll(edits)
+            .TrueForAll(edit => Covers(prefixes, Encoding.UTF8.GetBytes(edit.Reminder.Recipient)));
 
     private static bool Covers(IReadOnlyList<byte[]> prefixes, ReadOnlySpan<byte> name)
     {

@@ -4,7 +4,7 @@ using RaftAkka.Client;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
-using RaftAkka.Persistence.Wire;
+using RaftAkka.Persistence.Formats;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Persistence;
@@ -82,7 +82,8 @@ public sealed class RaftPersistence : IExtension
         ArgumentNullException.ThrowIfNull(persistenceId);
         var id = Packer.Name(persistenceId, "persistence id", JournalLimits.IdBytesMax);
         var journal = JournalConnection.Of(_system, journalPluginId).Client;
-        return (await journal.EraseAsync(id, cancellationToken).ConfigureAwait(false)).Count > 0;
+        return await journal.EraseAsync(
+            id, cancellationToken).ConfigureAwait(false) is { HasRemovedId: true };
     }
 
     /// <summary>

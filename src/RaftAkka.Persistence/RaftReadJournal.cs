@@ -10,10 +10,10 @@ using Akka.Persistence.Query;
 using Akka.Streams.Dsl;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
+using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Queries;
-using RaftAkka.Persistence.Wire;
 using Decider = Akka.Streams.Supervision.Decider;
-using Of = RaftAkka.Persistence.Wire.Source;
+using Of = RaftAkka.Persistence.Formats.Source;
 
 namespace RaftAkka.Persistence;
 

@@ -96,14 +96,22 @@ public sealed partial class FolderTests
             Configuration :
             """,
         ["RaftAkka.Persistence"] = """
-            .           : Connections Copying Queries Calls Wire
-            Connections : Calls Storage Wire
-            Copying     : Calls Wire
-            Queries     : Calls Wire
-            Calls       : Wire
-            Storage     : Rocks Wire
+            .           : Connections Moving Queries Calls Wire Reminders Formats
+            Connections : Calls Storage Wire Formats
+            Moving      : Calls Copying Projections Reminders Events Formats
+            Queries     : Calls Wire Projections Events Formats
+            Calls       : Wire Erasing Reminders Snapshots Events Formats
+            Storage     : Wire Copying Erasing Projections Reminders Snapshots Events State Formats Rocks
+            Wire        : Copying Erasing Projections Reminders Snapshots Events Formats
+            Copying     : Projections Reminders Events State Formats
+            Erasing     : Projections Reminders Snapshots Events State Formats
+            Projections : Events State Formats
+            Reminders   : Events State Formats
+            Snapshots   : Events State Formats
+            Events      : State Formats
+            State       : Formats
+            Formats     :
             Rocks       :
-            Wire        :
             """,
         ["RaftAkka.Hosting"] = """
             .             : Systems Configuration Leadership

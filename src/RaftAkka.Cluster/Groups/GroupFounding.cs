@@ -2,6 +2,7 @@ using Akka.Event;
 using RaftAkka.Client;
 using RaftAkka.Coordination.Store;
 using RaftAkka.KeyValue;
+using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Wire;
 
 namespace RaftAkka.Cluster.Groups;
@@ -17,7 +18,8 @@ internal sealed class GroupFounding(RaftClient store, RaftClient journal, ILoggi
 
     // Claims no reminder of no recipient. The state then shows that all servers know reminders and
     // projections, so their first use does not depend on an answer from each.
-    private static readonly byte[] EmptyClaim = new JournalCall(CallKind.ClaimReminders, "/"u8).Encode();
+    private static readonly byte[] EmptyClaim =
+        new ClaimReminders("/"u8.ToArray(), NodeTime: 0, CountMax: 0, MinBackoff: 0, MaxBackoff: 0).Encode();
 
     public async Task RunAsync(LeaseStore leases, string clusterId)
     {

@@ -2,10 +2,10 @@ using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Akka.Event;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Queries;
-using RaftAkka.Persistence.Wire;
 using RaftAkka.Telemetry;
-using Status = RaftAkka.Persistence.Wire.Status;
 
 namespace RaftAkka.Cluster.Projections;
 
@@ -101,14 +101,9 @@ internal sealed class ProjectionMonitor(ActorSystem system, ProjectionPlan plan)
                 if (_isRegistered |= status.Workers == plan.Options.Workers) return status;
             }
 
-            var command = new JournalCall(CallKind.RegisterProjection, plan.Key)
-            {
-                Source = Source.All,
-                To = plan.Options.Workers,
-                Data = plan.Tag,
-            }.Encode();
-            var result = await plan.Client.Journal.ExecuteAsync(command, stop).ConfigureAwait(false);
-            _isRegistered = result.Status == Status.Conflict
+            var command = new RegisterProjection(plan.Key, plan.Tag, plan.Options.Workers);
+            var reply = await plan.Client.Journal.ExecuteAsync(command, stop).ConfigureAwait(false);
+            _isRegistered = reply is TooManyProjections
                 ? throw new ArgumentException(
                     $"The journal has its limit of {JournalLimits.ProjectionsMax} projections. Remove one.")
                 : true;

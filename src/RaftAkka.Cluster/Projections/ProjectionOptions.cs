@@ -1,6 +1,7 @@
 using System.Text;
 using RaftAkka.Persistence;
-using RaftAkka.Persistence.Wire;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Cluster.Projections;

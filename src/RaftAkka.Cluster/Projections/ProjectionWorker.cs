@@ -1,7 +1,8 @@
 using System.Text;
 using Akka.Event;
 using RaftAkka.Client;
-using RaftAkka.Persistence.Wire;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
 
 namespace RaftAkka.Cluster.Projections;
 
@@ -93,14 +94,15 @@ internal sealed class ProjectionWorker(ProjectionPlan plan, int index)
         {
             _token = plan.Random.NextInt64(1, long.MaxValue);
             var claim = await ClaimAsync(stop).ConfigureAwait(false);
-            if (claim.Count > 0)
+            if (claim is not SlicesClaimed claimed) return;
+
+            if (claimed.FollowsLoss)
                 plan.Log.Warning(
                     "The journal was restored or recovered. The projection {0} continues with the offsets, "
                     + "totals and emitted events that survived. Other effects may include lost events.",
                     plan.Name);
             using var batch = new ProjectionBatch(plan, handler);
-            if (claim.Status == Status.Done)
-                await ProjectAsync(batch, claim.Value, stop).ConfigureAwait(false);
+            await ProjectAsync(batch, claimed.After, stop).ConfigureAwait(false);
         }
         finally
         {
@@ -108,8 +110,8 @@ internal sealed class ProjectionWorker(ProjectionPlan plan, int index)
         }
     }
 
-    private Task<Result> ClaimAsync(CancellationToken stop) =>
-        plan.Client.Journal.ExecuteAsync(Call(CallKind.ClaimSlices, 0, plan.Tag), stop);
+    private Task<JournalReply> ClaimAsync(CancellationToken stop) =>
+        plan.Client.Journal.ExecuteAsync(new ClaimSlices(plan.Key, index, _token, plan.Tag), stop);
 
     // Returns when the worker no longer owns its slices.
     private async Task ProjectAsync(ProjectionBatch batch, long after, CancellationToken stop)
@@ -119,7 +121,7 @@ internal sealed class ProjectionWorker(ProjectionPlan plan, int index)
         {
             // The next page travels meanwhile. Polls read the servers' memory, and so spare them a scan for
             // each worker. A poll that is behind that memory returns nothing.
-            waits = page.Reached == page.Head || (waits && !page.Items.IsEmpty);
+            waits = page.Reached == page.LastOffset || (waits && !page.Items.IsEmpty);
             next = FetchAsync(page.Reached, waits, stop);
             _ = next.ContinueWith(
                 static unused => unused.Exception, CancellationToken.None,
@@ -127,8 +129,8 @@ internal sealed class ProjectionWorker(ProjectionPlan plan, int index)
                 TaskScheduler.Default);
 
             // An offset without events is only stored to spare a restart and the status a long search.
-            passed += page.DeletedTo;
-            if (page.Items.IsEmpty && passed < Page.PassedMax && !hasFailed) continue;
+            passed += page.Passed;
+            if (page.Items.IsEmpty && passed < SlicePage.PassedMax && !hasFailed) continue;
 
             var outcome = await HandleAsync(batch, page, stop).ConfigureAwait(false);
             if (outcome == Outcome.Replaced) return;
@@ -142,7 +144,7 @@ internal sealed class ProjectionWorker(ProjectionPlan plan, int index)
         }
     }
 
-    private async Task<Outcome> HandleAsync(ProjectionBatch batch, Page page, CancellationToken stop)
+    private async Task<Outcome> HandleAsync(ProjectionBatch batch, SlicePage page, CancellationToken stop)
     {
         // The client completes calls in batches, and a handler must not delay the others.
         await plan.DelayAsync(TimeSpan.Zero, stop).ConfigureAwait(false);
@@ -194,18 +196,18 @@ internal sealed class ProjectionWorker(ProjectionPlan plan, int index)
     // False if the worker no longer owns its slices.
     private async Task<bool> StoreAsync(ProjectionBatch batch, long offset, CancellationToken stop)
     {
-        var store = Call(CallKind.StoreOffset, offset, batch.Take());
-        var result = await InsistAsync(store, stop).ConfigureAwait(false);
-        if (result.Status == Status.Conflict)
+        var store = new StoreOffset(plan.Key, index, _token, offset, batch.Take());
+        var reply = await InsistAsync(store, stop).ConfigureAwait(false);
+        if (reply is NumbersUsedUp usedUp)
             throw new InvalidOperationException(
-                $"The handler emits to \"{Encoding.UTF8.GetString(result.Data ?? [])}\", which has no "
+                $"The handler emits to \"{Encoding.UTF8.GetString(usedUp.Id.Span)}\", which has no "
                 + "sequence numbers left. The batch was not stored. Emit to another id, or erase that one.");
-        if (result.Status == Status.Done) (_errors, _takeover, plan.WorkerError) = (0, TakeoverMin, null);
-        return result.Status == Status.Done;
+        if (reply is Done) (_errors, _takeover, plan.WorkerError) = (0, TakeoverMin, null);
+        return reply is Done;
     }
 
     // A full disk refuses a store for a long time. Starting again would repeat the handler's other effects.
-    private async Task<Result> InsistAsync(byte[] store, CancellationToken stop)
+    private async Task<JournalReply> InsistAsync(StoreOffset store, CancellationToken stop)
     {
         while (true)
         {
@@ -224,33 +226,24 @@ internal sealed class ProjectionWorker(ProjectionPlan plan, int index)
 
             // A refused command cannot tell of a pause or a successor.
             var progress = await plan.Client.ReadAsync(plan.Key, stop, index).ConfigureAwait(false);
-            if (progress?.Record.IsOwner(index, _token) != true) return new Result(Status.Gone);
+            if (progress?.Record.IsOwner(index, _token) != true) return new NotOwner();
         }
     }
 
     // Null if the worker no longer owns its slices.
-    private async Task<Page?> FetchAsync(long after, bool waits, CancellationToken stop)
+    private async Task<SlicePage?> FetchAsync(long after, bool waits, CancellationToken stop)
     {
-        var (journal, query) =
-            (plan.Client.Journal, Call(waits ? CallKind.PollSlices : CallKind.ReadSlices, after));
+        var journal = plan.Client.Journal;
         var (asked, start) = (_pageBytes, plan.Clock.GetTimestamp());
-        var answer = await (waits ? journal.PollAsync(query, stop) : journal.QueryAsync(query, stop))
-            .ConfigureAwait(false);
+        var answer = waits
+            ? journal.PollAsync(new PollSlices(plan.Key, index, _token, after, asked), stop)
+            : journal.QueryAsync(new ReadSlices(plan.Key, index, _token, after, asked), stop);
+        var page = await answer.ConfigureAwait(false);
 
         // The time of a poll includes its wait for events, and that of a small page says nothing.
         var isQuick = plan.Clock.GetElapsedTime(start) < PageTime;
-        if (answer.Length > asked / 2 && (isQuick || !waits))
-            _pageBytes = Math.Clamp(isQuick ? 2 * asked : asked / 2, PageBytesMin, Page.SliceBytesMax);
-        return answer.IsEmpty ? null : Page.Decode(answer);
+        if (page?.Items.Length > asked / 2 && (isQuick || !waits))
+            _pageBytes = Math.Clamp(isQuick ? 2 * asked : asked / 2, PageBytesMin, SlicePage.BytesMax);
+        return page;
     }
-
-    private byte[] Call(CallKind kind, long offset, byte[]? data = null) => new JournalCall(kind, plan.Key)
-    {
-        Source = Source.All,
-        From = kind is CallKind.ReadSlices or CallKind.PollSlices ? _pageBytes : 0,
-        To = offset,
-        Earliest = index,
-        Upload = _token,
-        Data = data,
-    }.Encode();
 }

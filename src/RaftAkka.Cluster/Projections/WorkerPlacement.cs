@@ -1,6 +1,7 @@
 using System.Globalization;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
+using RaftAkka.Persistence.Projections;
 
 namespace RaftAkka.Cluster.Projections;
 
@@ -13,7 +14,7 @@ internal static class WorkerPlacement
     {
         if (!system.Settings.HasCluster)
         {
-            var running = new Task?[RaftAkka.Persistence.Wire.Slices.Count];
+            var running = new Task?[Slices.Count];
             return worker => running[worker] = running[worker] is { IsCompleted: false } same
                 ? same
                 : Task.Run(() => new ProjectionWorker(plan, worker).RunAsync(stop), stop);

@@ -7,7 +7,8 @@ using RaftAkka.Hosts;
 using RaftAkka.Persistence;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
-using RaftAkka.Persistence.Wire;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Reminders;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Cluster.Reminders;

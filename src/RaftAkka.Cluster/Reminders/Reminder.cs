@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using RaftAkka.Persistence.Wire;
+using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Cluster.Reminders;
 

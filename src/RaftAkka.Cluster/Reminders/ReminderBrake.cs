@@ -1,4 +1,5 @@
 using System.Text;
+using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Cluster.Reminders;
 

@@ -1,4 +1,4 @@
-using RaftAkka.Persistence.Wire;
+using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Cluster.Reminders;
 

@@ -1,4 +1,4 @@
-using RaftAkka.Persistence.Wire;
+using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Cluster.Reminders;
 
@@ -12,6 +12,3 @@ internal sealed record ReminderClaim(List<ClaimedReminder> Reminders, long First
 /// <param name="Reminder">The reminder.</param>
 /// <param name="Position">Holds until it is acknowledged, canceled, replaced or claimed again.</param>
 internal sealed record ClaimedReminder(StoredReminder Reminder, QueuePosition Position);
-
-/// <summary>Where a reminder is in its queue. No position is used twice.</summary>
-internal readonly record struct QueuePosition(long Time, long Serial);

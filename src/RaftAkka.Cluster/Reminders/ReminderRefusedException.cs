@@ -1,5 +1,5 @@
-using System.Text;
-using RaftAkka.Persistence.Wire;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Reminders;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Cluster.Reminders;
@@ -10,14 +10,22 @@ namespace RaftAkka.Cluster.Reminders;
 /// </summary>
 public sealed class ReminderRefusedException(string message) : Exception(message)
 {
-    internal static ReminderRefusedException Of(Result refusal)
+    internal static Exception Of(JournalRefusal refusal) => refusal switch
     {
-        var queue = MessageText.Line(Encoding.UTF8.GetString(refusal.Data ?? []));
-        var recipient = queue is [.. var type, '/'] ? $"the shard type \"{type}\"" : $"the actor \"{queue}\"";
-        return new(refusal.Status == Status.TooManyReminders
-            ? $"Too many reminders: {recipient} has {refusal.Value}, and these would exceed max-pending. "
-                + "Nothing was stored. Cancel some, or raise akka.raft-reminders.max-pending."
-            : $"Unknown recipient: no node with reminders has had {recipient} yet. Nothing was stored. Check "
-                + "the name, and first start its shard region, or give the actor that name with Register.");
-    }
+        TooManyReminders full => new ReminderRefusedException(
+            $"Too many reminders: {Describe(full.Queue)} has {full.Count}, and these would exceed "
+            + "max-pending. Nothing was stored. Cancel some, or raise akka.raft-reminders.max-pending."),
+        UnknownRecipient unknown => new ReminderRefusedException(
+            $"Unknown recipient: no node with reminders has had {Describe(unknown.Queue)} yet. Nothing was "
+            + "stored. Check the name, and first start its shard region, or give the actor that name with "
+            + "Register."),
+        ImportUnfinished => new InvalidOperationException(
+            "An import into the journal is unfinished, so no reminder was changed. Run it to its end."),
+        _ => new InvalidOperationException($"The journal has changed no reminder: {refusal}."),
+    };
+
+    private static string Describe(string queue) =>
+        queue is [.. var type, '/']
+            ? $"the shard type \"{MessageText.Line(type)}\""
+            : $"the actor \"{MessageText.Line(queue)}\"";
 }

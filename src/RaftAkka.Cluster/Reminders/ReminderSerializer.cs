@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Serialization;
-using RaftAkka.Persistence.Wire;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Cluster.Reminders;
 

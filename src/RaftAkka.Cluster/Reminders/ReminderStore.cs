@@ -2,7 +2,8 @@ using System.Runtime.Serialization;
 using Akka.Event;
 using RaftAkka.Hosts;
 using RaftAkka.Persistence.Calls;
-using RaftAkka.Persistence.Wire;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Reminders;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Cluster.Reminders;
@@ -50,8 +51,8 @@ internal sealed class ReminderStore(
     /// <returns>The number of edits that have found a reminder.</returns>
     public async Task<long> ChangeAsync(byte[] edits, CancellationToken token)
     {
-        var command = new JournalCall(CallKind.ChangeReminders, []) { Reminders = edits }.Encode();
-        return (await ExecuteAsync(command, token).ConfigureAwait(false)).Count;
+        var command = new ChangeReminders(edits);
+        return (await ExecuteAsync<RemindersChanged>(command, token).ConfigureAwait(false)).Found;
     }
 
     /// <summary>Acknowledgements that come while a command is open share the next one.</summary>
@@ -70,37 +71,26 @@ internal sealed class ReminderStore(
     /// </summary>
     public async Task<ReminderClaim> ClaimAsync(byte[] queue, CancellationToken token)
     {
-        var claim = new JournalCall(CallKind.ClaimReminders, queue)
+        var count = Math.Clamp(settings.MaxRate / 10, 1, BatchMax);
+        var claim = new ClaimReminders(
+            queue, Now.UtcTicks, count, settings.MinBackoff.Ticks, settings.MaxBackoff.Ticks)
         {
-            From = settings.MinBackoff.Ticks,
-            To = settings.MaxBackoff.Ticks,
-            Earliest = Math.Clamp(settings.MaxRate / 10, 1, BatchMax),
-            Latest = Now.UtcTicks,
-            Upload = HasTestClock ? 1 : 0,
-        }.Encode();
-        var claimed = await ExecuteAsync(claim, token).ConfigureAwait(false);
-        var positions = new List<QueuePosition>();
-        for (var fields = new Unpacker(claimed.Data); fields.HasMore;)
-            positions.Add(new QueuePosition(fields.Number(), fields.Number()));
-        var due = await MatchAsync(queue, [.. positions], token).ConfigureAwait(false);
-        return new ReminderClaim(due, First: claimed.Value, LeaderTime: claimed.Count);
+            IgnoresLeaderClock = HasTestClock,
+        };
+        var claimed = await ExecuteAsync<RemindersClaimed>(claim, token).ConfigureAwait(false);
+        var due = await MatchAsync(queue, [.. claimed.Positions], token).ConfigureAwait(false);
+        return new ReminderClaim(due, claimed.First, claimed.LeaderTime);
     }
 
     /// <summary>The reminders that are still at the positions of their claims, in that order.</summary>
-    public async Task<List<StoredReminder>> ReadAsync(
-        byte[] queue, QueuePosition[] positions, CancellationToken token)
-    {
-        using var fields = new Packer();
-        foreach (var position in positions) fields.Number(position.Time).Number(position.Serial);
-        var read = new JournalCall(CallKind.ReadClaimed, queue) { Data = fields.Written }.Encode();
-        return StoredReminder.ReadAll((await journal.QueryAsync(read, token).ConfigureAwait(false)).Span);
-    }
+    public Task<List<StoredReminder>> ReadAsync(
+        byte[] queue, QueuePosition[] positions, CancellationToken token) =>
+        journal.QueryAsync(new ReadClaimed(queue, positions), token);
 
     /// <summary>Returns the queue's first time when it is not the known one, or after some seconds.</summary>
     public async Task<long> PollAsync(byte[] queue, long known, CancellationToken token)
     {
-        var poll = new JournalCall(CallKind.PollReminders, queue) { From = known }.Encode();
-        return Result.Decode((await journal.PollAsync(poll, token).ConfigureAwait(false)).Span).Value;
+        return (await journal.PollAsync(new PollReminders(queue, known), token).ConfigureAwait(false)).First;
     }
 
     public IAsyncEnumerable<Reminder> ListAsync(StoredReminder prefix, long count, CancellationToken token) =>
@@ -165,16 +155,11 @@ internal sealed class ReminderStore(
             ?? throw new SerializationException("The serializer returns null.");
     }
 
-    private async Task<Result> ExecuteAsync(byte[] command, CancellationToken token)
+    private async Task<TReply> ExecuteAsync<TReply>(JournalCommand command, CancellationToken token)
+        where TReply : JournalReply
     {
-        var result = await journal.ExecuteAsync(command, token).ConfigureAwait(false);
-        return result.Status switch
-        {
-            Status.Done => result,
-            Status.Conflict => throw new InvalidOperationException(
-                "An import into the journal is unfinished, so no reminder was changed. Run it to its end."),
-            _ => throw ReminderRefusedException.Of(result),
-        };
+        var reply = await journal.ExecuteAsync(command, token).ConfigureAwait(false);
+        return reply is JournalRefusal refusal ? throw ReminderRefusedException.Of(refusal) : (TReply)reply;
     }
 
     // An answer leaves out the reminders that have ended since their claim, and does not say which.

@@ -1,4 +1,4 @@
-using RaftAkka.Persistence.Wire;
+using RaftAkka.Persistence.Reminders;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Cluster.Reminders;

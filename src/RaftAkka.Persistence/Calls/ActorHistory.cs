@@ -2,8 +2,9 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using Akka.Actor;
 using Akka.Persistence;
-using RaftAkka.Persistence.Wire;
-using Status = RaftAkka.Persistence.Wire.Status;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Snapshots;
 
 namespace RaftAkka.Persistence.Calls;
 
@@ -77,16 +78,13 @@ internal sealed class ActorHistory(string id)
     }
 
     /// <summary>The history of the actor whose request this is; null for other requests.</summary>
-    public static ActorHistory? Of(JournalClient journal, in JournalCall call) =>
+    public static ActorHistory? Of(JournalClient journal, ReadOnlySpan<byte> id) =>
         Caller.Value is { } history && (history._journal ?? journal) == journal
-        && KnownOffset.Fits(call) && call.Name.SequenceEqual(history._name)
+            && id.SequenceEqual(history._name)
             ? history
             : null;
 
-    public static ActorHistory? Of(JournalClient journal, byte[] name) =>
-        Of(journal, new JournalCall(CallKind.Read, name));
-
-    /// <summary>The <see cref="KnownOffset"/>; null before the recovery's first page.</summary>
+    /// <summary>The <see cref="ActorCommand.KnownOffset"/>; null before the recovery's first page.</summary>
     public long? Offset
     {
         get
@@ -114,54 +112,53 @@ internal sealed class ActorHistory(string id)
     }
 
     /// <exception cref="WriterConflictException">The actor knows of events that are lost.</exception>
-    public async Task<Result> ExecuteAsync(byte[] command, Func<byte[], Task<Result>> send)
+    public async Task<JournalReply> ExecuteAsync(
+        ActorCommand command, Func<ActorCommand, Task<JournalReply>> send)
     {
         while (Offset is { } offset)
         {
-            if (_doubtsSnapshot) await CheckSnapshotAsync(command).ConfigureAwait(false);
-            var result = await send(KnownOffset.Encode(JournalCall.Decode(command), offset))
-                .ConfigureAwait(false);
+            if (_doubtsSnapshot && command is DeleteEvents or RemoveSnapshots)
+                await CheckSnapshotAsync().ConfigureAwait(false);
+            var reply = await send(command with { KnownOffset = offset }).ConfigureAwait(false);
             lock (_changing)
             {
-                if (result.Status == Status.Done) OnStored(JournalCall.Decode(command));
-                if (result.Status is not (Status.Outdated or Status.Erased)) return result;
+                if (reply is Done) OnStored(command);
+                if (reply is not HistoryChanged changed) return reply;
 
                 // Unless another call of the actor has settled it meanwhile.
-                if (_offset != offset) continue;
-
-                _offset = _highest <= result.Value ? result.Count : throw (result.Status == Status.Erased
-                    ? WriterConflictException.AfterErase(_id, _highest)
-                    : WriterConflictException.AfterLoss(_id, _highest, result.Value));
-                _doubtsSnapshot = _snapshot > 0;
+                if (_offset == offset) Accept(changed);
             }
         }
 
         return await send(command).ConfigureAwait(false);
     }
 
-    private async Task CheckSnapshotAsync(byte[] command)
+    private void Accept(HistoryChanged changed)
     {
-        if (JournalCall.Decode(command).Kind is not (CallKind.DeleteEvents or CallKind.DeleteSnapshots))
-            return;
+        if (_highest > changed.Survived)
+            throw changed is HistoryErased
+                ? WriterConflictException.AfterErase(_id, _highest)
+                : WriterConflictException.AfterLoss(_id, _highest, changed.Survived);
 
-        var query = new JournalCall(CallKind.LoadSnapshot, _name)
-        {
-            From = _snapshot,
-            To = long.MaxValue,
-            Latest = DateTime.MaxValue.Ticks,
-        }.Encode();
-        if ((await _journal!.QueryAsync(query, CancellationToken.None).ConfigureAwait(false)).IsEmpty)
+        _offset = changed.LastOffset;
+        _doubtsSnapshot = _snapshot > 0;
+    }
+
+    private async Task CheckSnapshotAsync()
+    {
+        var query = new FindSnapshot(_name, new SnapshotRange(From: _snapshot, To: long.MaxValue));
+        if ((await _journal!.QueryAsync(query, CancellationToken.None).ConfigureAwait(false)).Header is null)
             throw WriterConflictException.AfterLostSnapshot(_id, _snapshot, _highest);
 
         _doubtsSnapshot = false;
     }
 
-    private void OnStored(in JournalCall command)
+    private void OnStored(ActorCommand command)
     {
-        if (command.Kind == CallKind.SaveSnapshot) _snapshot = command.To;
-        if (command.Kind != CallKind.Write) return;
+        if (command is StoreSnapshot snapshot) _snapshot = snapshot.SequenceNr;
+        if (command is not WriteEvents write) return;
 
-        for (var events = new Unpacker(command.Data); events.HasMore;)
+        for (var events = new Unpacker(write.Events.Span); events.HasMore;)
             _highest = EventFields.Read(ref events).SequenceNr;
     }
 }

@@ -1,19 +1,21 @@
 using RaftAkka.Client;
-using RaftAkka.Persistence.Wire;
+using RaftAkka.Persistence.Erasing;
 
 namespace RaftAkka.Persistence.Calls;
 
 /// <summary>Sends the steps of an erase.</summary>
 internal static class EraseCalls
 {
-    /// <returns>The result of the first step: see <see cref="Storage.Erasures.Erase"/>.</returns>
-    public static async Task<Result> EraseAsync(this JournalClient client, byte[] id, CancellationToken token)
+    /// <returns>The result of the first step; null if there was nothing to erase.</returns>
+    public static async Task<EraseContinues?> EraseAsync(
+        this JournalClient client, byte[] id, CancellationToken token)
     {
-        var first = await client.ExecuteAsync(new JournalCall(CallKind.Erase, id).Encode(), token)
-            .ConfigureAwait(false);
+        var reply = await client.ExecuteAsync(new EraseId(id), token).ConfigureAwait(false);
+        if (reply is not EraseContinues first) return null;
+
         try
         {
-            if (first.Status == Status.More) await client.FinishErasesAsync(id, token).ConfigureAwait(false);
+            await client.FinishErasesAsync(id, token).ConfigureAwait(false);
             return first;
         }
         catch (Exception e) when (e is RaftClientException or OperationCanceledException)
@@ -27,7 +29,7 @@ internal static class EraseCalls
     /// <summary>Finishes the erases of all ids. The id only shows the caller's permission.</summary>
     public static async Task FinishErasesAsync(this JournalClient client, byte[] id, CancellationToken token)
     {
-        var step = new JournalCall(CallKind.Erase, id) { From = 1 }.Encode();
-        while ((await client.ExecuteAsync(step, token).ConfigureAwait(false)).Status == Status.More) continue;
+        var step = new ContinueErasing(id);
+        while (await client.ExecuteAsync(step, token).ConfigureAwait(false) is EraseContinues) continue;
     }
 }

@@ -2,7 +2,7 @@ using System.Runtime.Serialization;
 using System.Text;
 using Akka.Actor;
 using Akka.Persistence;
-using RaftAkka.Persistence.Wire;
+using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Persistence.Calls;
 

@@ -1,6 +1,6 @@
 using Akka.Persistence;
 using Akka.Persistence.Journal;
-using RaftAkka.Persistence.Wire;
+using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Persistence.Calls;
 

@@ -1,5 +1,5 @@
 using Akka.Persistence;
-using RaftAkka.Persistence.Wire;
+using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Persistence.Calls;
 

@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using Akka.Persistence;
 using RaftAkka.Client;
-using RaftAkka.Persistence.Wire;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Persistence.Calls;
 
@@ -59,25 +61,24 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
         {
             // A rejected event uses up a number, which a successor may have stored when the delete arrives.
             var own = Math.Min(to, ActorHistory.Of(client(), name)?.Highest ?? to);
-            var first = await StepAsync(own, token).ConfigureAwait(false);
-            if (first.Status != Status.More) return;
+            if (await StepAsync(own, token).ConfigureAwait(false) is not DeleteContinues first) return;
 
             others = FinishAsync(first);
-            lock (_longDeletes) _longDeletes.Add((id, first.Value, others));
+            lock (_longDeletes) _longDeletes.Add((id, first.To, others));
         }).ConfigureAwait(false);
         await others.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         lock (_longDeletes) _longDeletes.RemoveAll(open => open.Steps.IsCompleted);
         await others.ConfigureAwait(false);
 
         // A delete that outlasts Akka's timeout is still finished.
-        async Task FinishAsync(Result step)
+        async Task FinishAsync(JournalReply step)
         {
-            while (step.Status == Status.More)
-                step = await StepAsync(step.Value, CancellationToken.None).ConfigureAwait(false);
+            while (step is DeleteContinues more)
+                step = await StepAsync(more.To, CancellationToken.None).ConfigureAwait(false);
         }
 
-        Task<Result> StepAsync(long bound, CancellationToken cancel) => client().ExecuteAsync(
-            new JournalCall(CallKind.DeleteEvents, name) { To = bound }.Encode(), cancel);
+        Task<JournalReply> StepAsync(long bound, CancellationToken cancel) =>
+            client().ExecuteAsync(new DeleteEvents(name, bound), cancel);
     }
 
     // One after the other, so that a failed command leaves no hole before a later one.
@@ -92,14 +93,20 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
                 {
                     // A refused write leaves its numbers unused, as one that is rejected before it is sent.
                     var command = refused is { } before ? next.After(before.Known) : next;
-                    var result = await client().ExecuteAsync(command.Bytes, token).ConfigureAwait(false);
-                    if (result.Status == Status.Conflict)
-                        throw new WriterConflictException(command.Id, command.Known, result.Value);
+                    var reply = await client().ExecuteAsync(command.Request, token).ConfigureAwait(false);
+                    if (reply is WriterConflict conflict)
+                        throw new WriterConflictException(command.Id, command.Known, conflict.Highest);
 
-                    refused =
-                        result.Status is Status.UnknownRecipient or Status.TooManyReminders ? command : null;
-                    if (refused is null) _stored.Set(command.Id, stored = command.Last);
-                    else rejections![command.Reminding!.Index] = command.Reminding.Explain(result);
+                    if (reply is JournalRefusal refusal)
+                    {
+                        refused = command;
+                        rejections![command.Reminding!.Index] = command.Reminding.Explain(refusal);
+                        continue;
+                    }
+
+                    refused = null;
+                    stored = command.Last;
+                    _stored.Set(command.Id, stored);
                 }
 
                 if (refused is { } last) _rejected.Add(last.Id, last.Reminding!.Writer, last.Known);
@@ -153,28 +160,28 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
         // Makes a command of the first events, and keeps the others.
         void Close(int length)
         {
-            var request = new JournalCall(CallKind.Write, open.Name)
-            {
-                From = open.Known,
-                To = Math.Min(_stored.Of(open.Id), open.Known),
-                Reminders = open.Reminding?.Edits,
-                Data = events.Written[..length],
-            };
-            commands.Add(new WriteCommand(open.Id, open.Known, open.Last, request.Encode(), open.Reminding));
+            var bytes = events.Written[..length].ToArray();
+            var request = open.Reminding is { } reminding
+                ? new WriteWithReminders(open.Name, open.Known, bytes, reminding.Edits)
+                : new WriteEvents(open.Name, open.Known, bytes);
+            request = request with { Required = Math.Min(_stored.Of(open.Id), open.Known) };
+            commands.Add(new WriteCommand(open.Id, open.Last, request, open.Reminding));
             var others = events.Written[length..];
             events.Clear().Raw(others);
         }
     }
 
     private readonly record struct WriteCommand(
-        string Id, long Known, long Last, byte[] Bytes, Reminding? Reminding)
+        string Id, long Last, WriteEvents Request, Reminding? Reminding)
     {
-        public WriteCommand After(long known) =>
-            this with { Known = known, Bytes = (JournalCall.Decode(Bytes) with { From = known }).Encode() };
+        public long Known => Request.Known;
+
+        public WriteCommand After(long known) => this with { Request = Request with { Known = known } };
     }
 
     // The reminders of one write, and that write's place in its call.
-    private sealed record Reminding(byte[] Edits, Func<Result, Exception> Explain, int Index, string? Writer)
+    private sealed record Reminding(
+        byte[] Edits, Func<JournalRefusal, Exception> Explain, int Index, string? Writer)
     {
         public void RequireSpace(int eventBytes)
         {

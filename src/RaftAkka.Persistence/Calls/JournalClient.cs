@@ -1,5 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using RaftAkka.Client;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
 
@@ -25,119 +27,69 @@ internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFa
 
     /// <param name="command">The request.</param>
     /// <param name="token">Only ends an unsent call: the next call of an id must see the outcome.</param>
-    public Task<Result> ExecuteAsync(byte[] command, CancellationToken token) =>
-        ActorHistory.Of(this, JournalCall.Decode(command)) is { } actor
-            ? actor.ExecuteAsync(command, stamped => SendAsync(stamped, token))
+    public Task<JournalReply> ExecuteAsync(JournalCommand command, CancellationToken token) =>
+        command is ActorCommand own && ActorHistory.Of(this, own.Id.Span) is { } actor
+            ? actor.ExecuteAsync(own, stamped => SendAsync(stamped, token))
             : SendAsync(command, token);
 
-    private async Task<Result> SendAsync(byte[] command, CancellationToken token)
+    /// <exception cref="EventsLostException">The query has a position that the journal has lost.</exception>
+    public Task<TAnswer> QueryAsync<TAnswer>(JournalQuery<TAnswer> query, CancellationToken token) =>
+        AskAsync(
+            query, bytes => Queueing.BeforeTimeout.RunAsync(() => raft.QueryAsync(bytes, null, token)),
+            token);
+
+    /// <summary>
+    /// Waits for news. Polls are linearizable, so no server answers from behind the position.
+    /// </summary>
+    /// <exception cref="EventsLostException">The query has a position that the journal has lost.</exception>
+    public Task<TAnswer> PollAsync<TAnswer>(JournalQuery<TAnswer> query, CancellationToken token) =>
+        AskAsync(query, bytes => raft.LongPollAsync(bytes, ReadConsistency.Linearizable, token), token);
+
+    /// <summary>
+    /// Asks for state that older servers lack. No journal has any while such a server is a member.
+    /// </summary>
+    /// <param name="query">The query.</param>
+    /// <param name="nothing">The answer in place of an older server's failure.</param>
+    /// <param name="token">Ends the wait.</param>
+    public async Task<TAnswer> QueryNewAsync<TAnswer>(
+        JournalQuery<TAnswer> query, TAnswer nothing, CancellationToken token)
     {
-        var isLarge = command.Length > LargeBytes;
-        if (isLarge) await _largePlaces.WaitAsync(token).ConfigureAwait(false);
         try
         {
-            var sent = Writes.RunAsync(() => raft.ExecuteAsync(command, null, token));
-            return Result.Decode((await sent.ConfigureAwait(false)).Span);
+            return await QueryAsync(query, token).ConfigureAwait(false);
         }
-        catch (RaftClientException e) when (serverFailure?.Invoke() is { } cause)
+        catch (QueryFailedException e) when (OldServers.DoNotKnow(e))
         {
-            throw Explain(e, cause);
-        }
-        finally
-        {
-            ReadAhead.Drop(JournalCall.Decode(command).Name);
-            if (isLarge) _largePlaces.Release();
+            return nothing;
         }
     }
-
-    /// <exception cref="EventsLostException">The query has a position that the journal has lost.</exception>
-    public Task<ReadOnlyMemory<byte>> QueryAsync(byte[] query, CancellationToken token) =>
-        NameLossAsync(query, AskAsync(query, token), token);
 
     /// <summary>Reads the gaps. Servers of 0.2.0 have none, and do not tell their end.</summary>
     /// <param name="token">Ends the wait.</param>
     /// <param name="id">An id that the client may read, if its role is limited to some.</param>
     public async Task<Gaps> GapsAsync(CancellationToken token, byte[]? id = null)
     {
+        var none = new Gaps(0, 0, []);
         try
         {
-            var query = new JournalCall(CallKind.Gaps, id).Encode();
-            return Gaps.Decode((await AskAsync(query, token).ConfigureAwait(false)).Span);
-        }
-        catch (QueryFailedException e) when (e.Message.Contains("has format 2", StringComparison.Ordinal))
-        {
-            return new Gaps(0, 0, []);
+            return await QueryNewAsync(new ReadGaps(id), none, token).ConfigureAwait(false);
         }
         catch (NotPermittedException) when (id is not null)
         {
             // A server of 0.2.0 cannot see that this query stays within the ids of the client's role.
-            return new Gaps(0, 0, []);
+            return none;
         }
     }
 
-    private async Task<ReadOnlyMemory<byte>> AskAsync(byte[] query, CancellationToken token)
-    {
-        try
-        {
-            return await Queueing.BeforeTimeout.RunAsync(() => raft.QueryAsync(query, null, token))
-                .ConfigureAwait(false);
-        }
-        catch (RaftClientException e) when (serverFailure?.Invoke() is { } cause)
-        {
-            throw Explain(e, cause);
-        }
-    }
-
+    /// <summary>Reads a page, on behalf of the calling actor if the page is of its id.</summary>
     public async Task<Page> ReadAsync(
         Source source, byte[] name, long after, long to, CancellationToken token, long? knownOffset = null)
     {
-        var read = new JournalCall(CallKind.Read, name) { Source = source, From = after, To = to };
-        var actor = ActorHistory.Of(this, read);
-        var query = (knownOffset ?? actor?.Offset) is { } known
-            ? KnownOffset.Encode(read, known)
-            : read.Encode();
-        var page = Page.Decode(await QueryAsync(query, token).ConfigureAwait(false));
+        var actor = ActorHistory.Of(this, name);
+        var read = new ReadPage(source, name, after, to) { KnownOffset = knownOffset ?? actor?.Offset };
+        var page = await QueryAsync(read, token).ConfigureAwait(false);
         actor?.OnRead(this, page);
         return page;
-    }
-
-    /// <summary>
-    /// Waits for news. Polls are linearizable, so no server answers from behind the position.
-    /// </summary>
-    public async Task<Page> PollAsync(Source source, byte[] name, long after, CancellationToken token)
-    {
-        var query = new JournalCall(CallKind.Poll, name) { Source = source, From = after }.Encode();
-        return Page.Decode(await PollAsync(query, token).ConfigureAwait(false));
-    }
-
-    public async Task<ReadOnlyMemory<byte>> PollAsync(byte[] query, CancellationToken token)
-    {
-        try
-        {
-            var poll = raft.LongPollAsync(query, ReadConsistency.Linearizable, token);
-            return await NameLossAsync(query, poll, token).ConfigureAwait(false);
-        }
-        catch (RaftClientException e) when (serverFailure?.Invoke() is { } cause)
-        {
-            throw Explain(e, cause);
-        }
-    }
-
-    // The server fails such a query, so that clients of 0.2.0 get the error, too.
-    private async Task<ReadOnlyMemory<byte>> NameLossAsync(
-        byte[] query, Task<ReadOnlyMemory<byte>> answer, CancellationToken token)
-    {
-        try
-        {
-            return await answer.ConfigureAwait(false);
-        }
-        catch (QueryFailedException e) when (e.Message.Contains(Gap.Cause, StringComparison.Ordinal))
-        {
-            var gaps = await GapsAsync(token, JournalCall.Decode(query).Name.ToArray()).ConfigureAwait(false);
-            if (gaps.SeenBy(JournalCall.Decode(query)) is { } gap) throw new EventsLostException(gap);
-
-            throw;
-        }
     }
 
     private static Exception Explain(RaftClientException failed, Exception cause)
@@ -147,5 +99,47 @@ internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFa
         return failed is OutcomeUnknownException
             ? new OutcomeUnknownException($"{message} The write may be stored or not.", cause)
             : new InvalidOperationException(message, cause);
+    }
+
+    private async Task<JournalReply> SendAsync(JournalCommand command, CancellationToken token)
+    {
+        var bytes = command.Encode();
+        var isLarge = bytes.Length > LargeBytes;
+        if (isLarge) await _largePlaces.WaitAsync(token).ConfigureAwait(false);
+        try
+        {
+            var sent = Writes.RunAsync(() => raft.ExecuteAsync(bytes, null, token));
+            return ReplyCodec.Decode(command, await sent.ConfigureAwait(false));
+        }
+        catch (RaftClientException e) when (serverFailure?.Invoke() is { } cause)
+        {
+            throw Explain(e, cause);
+        }
+        finally
+        {
+            ReadAhead.Drop(command.Scope.Span);
+            if (isLarge) _largePlaces.Release();
+        }
+    }
+
+    private async Task<TAnswer> AskAsync<TAnswer>(
+        JournalQuery<TAnswer> query, Func<byte[], Task<ReadOnlyMemory<byte>>> send, CancellationToken token)
+    {
+        try
+        {
+            return AnswerCodec.Decode(query, await send(query.Encode()).ConfigureAwait(false));
+        }
+        catch (RaftClientException e) when (serverFailure?.Invoke() is { } cause)
+        {
+            throw Explain(e, cause);
+        }
+        catch (QueryFailedException e) when (e.IsFinal && query is IPositionedQuery positioned)
+        {
+            // A failed query has no code, so the gaps tell whether a loss is the cause.
+            var gaps = await GapsAsync(token, query.Scope.ToArray()).ConfigureAwait(false);
+            if (positioned.LostIn(gaps) is { } gap) throw new EventsLostException(gap);
+
+            throw;
+        }
     }
 }

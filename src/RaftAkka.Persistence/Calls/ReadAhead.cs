@@ -1,4 +1,4 @@
-using RaftAkka.Persistence.Wire;
+using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Persistence.Calls;
 
@@ -34,18 +34,18 @@ internal sealed class ReadAhead
     /// <param name="id">The persistence id.</param>
     /// <param name="recovery">The sender of the query.</param>
     /// <param name="after">The sequence number after which the page begins.</param>
-    /// <param name="page">The bytes of a <see cref="Page"/>.</param>
-    public void Keep(ReadOnlySpan<byte> id, ActorHistory recovery, long after, ReadOnlySpan<byte> page)
+    /// <param name="page">The events.</param>
+    public void Keep(ReadOnlySpan<byte> id, ActorHistory recovery, long after, Page page)
     {
         // A copy, because the answer's buffer also holds snapshots and the pages of others.
-        var entry = new Entry(recovery, after, page.ToArray());
+        var entry = new Entry(recovery, after, page with { Items = page.Items.ToArray() });
         lock (_entries)
         {
-            if (_bytes + page.Length > BytesMax) Clear();
+            if (_bytes + page.Items.Length > BytesMax) Clear();
             if (Remove(id, recovery) is null) return;
 
             _entries[HashOf(id)] = entry;
-            _bytes += page.Length;
+            _bytes += page.Items.Length;
         }
     }
 
@@ -60,9 +60,7 @@ internal sealed class ReadAhead
     public Page? Take(ReadOnlySpan<byte> id, ActorHistory recovery, long after)
     {
         lock (_entries)
-            return Remove(id, recovery) is { Page: { } page } entry && entry.After == after
-                ? Page.Decode(page)
-                : null;
+            return Remove(id, recovery) is { } entry && entry.After == after ? entry.Page : null;
     }
 
     private static int HashOf(ReadOnlySpan<byte> id)
@@ -79,7 +77,7 @@ internal sealed class ReadAhead
             return null;
 
         _entries.Remove(key);
-        _bytes -= entry.Page?.Length ?? 0;
+        _bytes -= entry.Page?.Items.Length ?? 0;
         return entry;
     }
 
@@ -89,5 +87,5 @@ internal sealed class ReadAhead
         _bytes = 0;
     }
 
-    private readonly record struct Entry(ActorHistory Recovery, long After = 0, byte[]? Page = null);
+    private readonly record struct Entry(ActorHistory Recovery, long After = 0, Page? Page = null);
 }

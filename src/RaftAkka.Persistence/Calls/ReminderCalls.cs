@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
-using RaftAkka.Client;
-using RaftAkka.Persistence.Wire;
+using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Persistence.Calls;
 
@@ -14,36 +13,14 @@ internal static class ReminderCalls
         this JournalClient client, byte[] prefix, long count,
         [EnumeratorCancellation] CancellationToken token, bool isImport = false)
     {
-        for (byte[] after = []; count > 0;)
+        var query = new ListReminders(prefix, count) { IsOfImport = isImport };
+        while (query.CountMax > 0)
         {
-            var query = new JournalCall(CallKind.ListReminders, prefix)
-            {
-                From = isImport ? 1 : 0,
-                To = count,
-                Data = after,
-            }.Encode();
-            var page =
-                StoredReminder.ReadAll((await client.QueryNewAsync(query, token).ConfigureAwait(false)).Span);
+            var page = await client.QueryNewAsync(query, [], token).ConfigureAwait(false);
             if (page.Count == 0) break;
 
             foreach (var reminder in page) yield return reminder;
-            (after, count) = (page[^1].Name(), count - page.Count);
-        }
-    }
-
-    /// <summary>
-    /// Asks for state that 0.2.0 lacks. No journal has any while such a server is a member.
-    /// </summary>
-    public static async Task<ReadOnlyMemory<byte>> QueryNewAsync(
-        this JournalClient client, byte[] query, CancellationToken token)
-    {
-        try
-        {
-            return await client.QueryAsync(query, token).ConfigureAwait(false);
-        }
-        catch (QueryFailedException e) when (e.Message.Contains("has format 2", StringComparison.Ordinal))
-        {
-            return default;
+            query = query with { After = page[^1].Name(), CountMax = query.CountMax - page.Count };
         }
     }
 }

@@ -1,6 +1,7 @@
 using System.Runtime.Serialization;
 using Akka.Persistence;
-using RaftAkka.Persistence.Wire;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Snapshots;
 
 namespace RaftAkka.Persistence.Calls;
 
@@ -40,31 +41,32 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
         var (actor, number) = (ActorHistory.Of(client, name), metadata.SequenceNr);
         actor?.OnSnapshot(metadata.Timestamp.Ticks);
         var (upload, chunks) = (0L, (bytes.Length - 1) / ChunkBytes);
-        for (var index = 0; index <= chunks; index++)
+        for (var index = 0; index < chunks; index++)
         {
-            // After a rejected event, the snapshot would hide a successor's event with that number.
-            var (start, last) = (index * ChunkBytes, Math.Min(number, actor?.Highest ?? number));
-            if (index == chunks && last < number
-                && await client.ReadAsync(Source.Id, name, last, number, token, knownOffset: 0)
-                    .ConfigureAwait(false) is var page
-                && (!page.Items.IsEmpty || page.DeletedTo > last) && actor?.Highest == last)
-                throw new WriterConflictException(metadata.PersistenceId, last, page.Head);
-
-            var command = new JournalCall(index == chunks ? CallKind.SaveSnapshot : CallKind.Stage, name)
+            var stage = new StageChunk(name, upload, index, bytes.AsMemory(index * ChunkBytes, ChunkBytes))
             {
-                From = index,
-                To = index == chunks ? number : last,
-                Earliest = index == chunks ? 0 : bytes.Length - start,
-                Latest = metadata.Timestamp.Ticks,
-                Upload = upload,
-                Data = bytes.AsSpan(start, Math.Min(ChunkBytes, bytes.Length - start)),
-            }.Encode();
-            var outcome = await client.ExecuteAsync(command, token).ConfigureAwait(false);
-            upload = outcome.Status == Status.Done ? outcome.Value : throw new TimeoutException(
-                $"The snapshot of \"{metadata.PersistenceId}\" was not stored: the id was erased, or by "
-                + $"the leader's clock more than {JournalLimits.UploadTimeout.TotalMinutes} minutes passed "
-                + "between two of its chunks.");
+                Known = Math.Min(number, actor?.Highest ?? number),
+                RemainingBytes = bytes.Length - (index * ChunkBytes),
+            };
+            var reply = await client.ExecuteAsync(stage, token).ConfigureAwait(false);
+            upload = reply is ChunkStaged staged ? staged.Upload : throw UploadIsGone(metadata);
         }
+
+        // After a rejected event, the snapshot would hide a successor's event with that number.
+        if (actor?.Highest is { } last && last < number
+            && await client.ReadAsync(Source.Id, name, last, number, token, knownOffset: 0)
+                .ConfigureAwait(false) is var page
+            && (!page.Items.IsEmpty || page.DeletedTo > last) && actor.Highest == last)
+            throw new WriterConflictException(metadata.PersistenceId, last, page.Head);
+
+        var store = new StoreSnapshot(
+            name, number, metadata.Timestamp.Ticks, bytes.AsMemory(chunks * ChunkBytes))
+        {
+            Upload = upload,
+            Chunks = chunks,
+        };
+        if (await client.ExecuteAsync(store, token).ConfigureAwait(false) is not Done)
+            throw UploadIsGone(metadata);
     }
 
     public async Task<SelectedSnapshot?> LoadAsync(
@@ -83,25 +85,23 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
         if (criteria.MaxSequenceNr < 0) return null;
 
         var actor = ActorHistory.Of(client, name);
-        var wanted = actor?.IsFirstRecovery == true ? LoadedSnapshot.WithEvents : LoadedSnapshot.WithOffset;
-        var query = Within(CallKind.LoadSnapshot, name, criteria, criteria.MinSequenceNr, wanted);
+        var readsAhead = actor?.IsFirstRecovery == true;
+        var extras = readsAhead ? SnapshotExtras.LastOffsetAndEvents : SnapshotExtras.LastOffset;
+        var query = new FindSnapshot(name, RangeOf(criteria), extras);
         while (true)
         {
-            if (wanted == LoadedSnapshot.WithEvents) client.ReadAhead.Expect(name, actor!);
-            var (offset, events, record) =
-                LoadedSnapshot.Decode(await client.QueryAsync(query, token).ConfigureAwait(false));
-            var lastBytes = 0;
-            var header = record.IsEmpty ? default : SnapshotHeader.Read(record.Span, out lastBytes);
-            if (!events.IsEmpty) client.ReadAhead.Keep(name, actor!, header.SequenceNr, events.Span);
-            if (record.IsEmpty) return null;
+            if (readsAhead) client.ReadAhead.Expect(name, actor!);
+            var found = await client.QueryAsync(query, token).ConfigureAwait(false);
+            if (found.Events is { } events)
+                client.ReadAhead.Keep(name, actor!, found.Header?.SequenceNr ?? 0, events);
+            if (found.Header is not { } header) return null;
 
             actor?.OnSnapshot(header.Ticks);
-            if (offset is { } known) actor?.Loaded = (client, known);
+            if (found.LastOffset is { } known) actor?.Loaded = (client, known);
 
             // If the snapshot goes while its chunks are read, another one is the newest.
-            var last = record[^lastBytes..];
-            if (await ReadAsync(client, name, header, last, token).ConfigureAwait(false) is { } bytes)
-                return (header, bytes);
+            var whole = await ReadAsync(client, name, header, found.LastBytes, token).ConfigureAwait(false);
+            if (whole is { } bytes) return (header, bytes);
         }
     }
 
@@ -110,33 +110,30 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
         var name = NameOf(id);
         return criteria.MaxSequenceNr < 0 ? Task.CompletedTask : _turns.RunAsync(id, async () =>
         {
-            foreach (var known in await LimitAsync(id, criteria, token).ConfigureAwait(false))
-                for (var step = new Result(Status.More, known.MinSequenceNr); step.Status == Status.More;)
-                    step = await client()
-                        .ExecuteAsync(Within(CallKind.DeleteSnapshots, name, known, step.Value), token)
-                        .ConfigureAwait(false);
+            foreach (var range in await LimitAsync(id, RangeOf(criteria), token).ConfigureAwait(false))
+            {
+                var step = new RemoveSnapshots(name, range);
+                while (await client().ExecuteAsync(step, token).ConfigureAwait(false)
+                    is RemovalContinues more)
+                    step = step with { Range = range with { From = more.From } };
+            }
         });
     }
 
     // The delete of a node that is cut off can arrive after its actor has moved, and must spare the new
     // snapshots, which begin at the actor's last event. One beyond it can only be its own if the journal has
     // no other events: a rejected event uses up its number.
-    private async Task<SnapshotSelectionCriteria[]> LimitAsync(
-        string id, SnapshotSelectionCriteria criteria, CancellationToken token)
+    private async Task<SnapshotRange[]> LimitAsync(string id, SnapshotRange range, CancellationToken token)
     {
         var (journal, name) = (client(), NameOf(id));
         var actor = ActorHistory.Of(journal, name);
-        if (actor?.Highest is not { } last || criteria.MaxSequenceNr < last) return [criteria];
+        if (actor?.Highest is not { } last || range.To < last) return [range];
 
-        var (from, until) = (Math.Max(criteria.MinSequenceNr, 0), criteria.MaxTimeStamp);
-        SnapshotSelectionCriteria[] older =
-            from < last ? [new(last - 1, until, from, criteria.MinTimestamp)] : [];
-        from = Math.Max(from, last);
-        var found = await journal.QueryAsync(Within(CallKind.LoadSnapshot, name, criteria, from), token)
-            .ConfigureAwait(false);
-        if (found.IsEmpty) return older;
+        SnapshotRange[] older = range.From < last ? [range with { To = last - 1 }] : [];
+        var newer = range with { From = Math.Max(range.From, last) };
+        var found = await journal.QueryAsync(new FindSnapshot(name, newer), token).ConfigureAwait(false);
+        if (found.Header is not { } newest) return older;
 
-        var newest = SnapshotHeader.Read(found.Span, out _);
         if (newest.SequenceNr > last
             && await journal.ReadAsync(Source.Id, name, 0, 0, token).ConfigureAwait(false) is var page
             && page.Head > actor.Highest)
@@ -144,22 +141,20 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
         if (newest.Ticks > actor.SnapshotTicks)
             throw WriterConflictException.AfterOtherSnapshot(id, newest.SequenceNr);
 
-        until = new DateTime(Math.Min(until.Ticks, actor.SnapshotTicks));
-        return [.. older, new(newest.SequenceNr, until, from, criteria.MinTimestamp)];
+        var latest = Math.Min(newer.LatestTicks, actor.SnapshotTicks);
+        return [.. older, newer with { To = newest.SequenceNr, LatestTicks = latest }];
     }
 
     private static byte[] NameOf(string id) => Packer.Name(id, "persistence id", JournalLimits.IdBytesMax);
 
-    private static byte[] Within(
-        CallKind kind, byte[] name, SnapshotSelectionCriteria criteria, long from, long upload = 0) =>
-        new JournalCall(kind, name)
-        {
-            From = Math.Max(from, 0),
-            To = criteria.MaxSequenceNr,
-            Earliest = criteria.MinTimestamp?.Ticks ?? 0,
-            Latest = criteria.MaxTimeStamp.Ticks,
-            Upload = upload,
-        }.Encode();
+    private static SnapshotRange RangeOf(SnapshotSelectionCriteria criteria) => new(
+        Math.Max(criteria.MinSequenceNr, 0), criteria.MaxSequenceNr, criteria.MinTimestamp?.Ticks ?? 0,
+        criteria.MaxTimeStamp.Ticks);
+
+    private static TimeoutException UploadIsGone(SnapshotMetadata metadata) => new(
+        $"The snapshot of \"{metadata.PersistenceId}\" was not stored: the id was erased, or by the leader's "
+        + $"clock more than {JournalLimits.UploadTimeout.TotalMinutes} minutes passed between two of its "
+        + "chunks.");
 
     private static async Task<ReadOnlyMemory<byte>?> ReadAsync(
         JournalClient client, byte[] name, SnapshotHeader header, ReadOnlyMemory<byte> last,
@@ -170,12 +165,7 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
         var bytes = new byte[(header.Chunks * ChunkBytes) + last.Length];
         for (var index = 0; index < header.Chunks; index++)
         {
-            var query = new JournalCall(CallKind.ReadChunk, name)
-            {
-                From = index,
-                To = header.SequenceNr,
-                Upload = header.Upload,
-            }.Encode();
+            var query = new ReadChunk(name, header.SequenceNr, header.Upload, index);
             var chunk = await client.QueryAsync(query, token).ConfigureAwait(false);
             if (chunk.IsEmpty) return null;
 

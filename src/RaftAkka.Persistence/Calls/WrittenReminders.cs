@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Persistence;
-using RaftAkka.Persistence.Wire;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Persistence.Calls;
 
@@ -8,7 +9,8 @@ namespace RaftAkka.Persistence.Calls;
 /// <param name="Event">The event.</param>
 /// <param name="Encode">Returns the <see cref="ReminderEdit"/>s. An exception rejects the write.</param>
 /// <param name="Explain">Makes the cause of the rejection, if the servers refuse the edits.</param>
-internal sealed record EventWithReminders(object Event, Func<byte[]> Encode, Func<Result, Exception> Explain);
+internal sealed record EventWithReminders(
+    object Event, Func<byte[]> Encode, Func<JournalRefusal, Exception> Explain);
 
 /// <summary>
 /// Takes the reminders out of an actor's writes before Akka sees them, so that event adapters and the actor's

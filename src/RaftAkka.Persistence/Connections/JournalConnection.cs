@@ -7,6 +7,7 @@ using RaftAkka.Hosting.Configuration;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Hosts;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Storage;
 using RaftAkka.Persistence.Wire;
 
@@ -22,8 +23,8 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     private static readonly TimeSpan HealthTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(30);
 
-    private static readonly byte[] Ping = new JournalCall(CallKind.Ping, []).Encode();
-    private static readonly byte[] WriteProbe = new JournalCall(CallKind.Stage, []).Encode();
+    private static readonly byte[] Ping = new PingJournal().Encode();
+    private static readonly byte[] WriteProbe = new ProbeWrite().Encode();
 
     private readonly Lock _starting = new();
     private volatile Started? _started;
@@ -90,7 +91,7 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         var (host, client) = Start();
         try
         {
-            if (host.IsEmbedded) client.QueryAsync(Ping, default).GetAwaiter().GetResult();
+            if (host.IsEmbedded) client.QueryAsync(new PingJournal(), default).GetAwaiter().GetResult();
         }
         catch (QueryFailedException)
         {

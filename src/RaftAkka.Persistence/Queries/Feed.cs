@@ -1,7 +1,8 @@
 using System.Runtime.CompilerServices;
 using RaftAkka.Client;
 using RaftAkka.Persistence.Calls;
-using RaftAkka.Persistence.Wire;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Persistence.Queries;
 
@@ -21,21 +22,15 @@ internal sealed class Feed(JournalClient client, Source source, byte[] name, boo
     public async Task<(long After, long Head)> RewindAsync(long count, CancellationToken token)
     {
         var end = await AskAsync(() => client.ReadAsync(source, name, 0, 0, token)).ConfigureAwait(false);
-        var step = new Result(Status.More, end.Head);
-        while (step.Status == Status.More)
+        var step = new Rewound(end.Head, Passed: 0, IsFinished: false);
+        while (!step.IsFinished)
         {
-            count -= step.Count;
-            var query = new JournalCall(CallKind.Rewind, name)
-            {
-                Source = source,
-                From = count,
-                To = step.Value,
-            }.Encode();
-            step = Result.Decode(
-                (await AskAsync(() => client.QueryAsync(query, token)).ConfigureAwait(false)).Span);
+            count -= step.Passed;
+            var query = new Rewind(source, name, step.After, count);
+            step = await AskAsync(() => client.QueryAsync(query, token)).ConfigureAwait(false);
         }
 
-        return (step.Value, end.Head);
+        return (step.After, end.Head);
     }
 
     /// <summary>The items after one position and up to another, each with its offset or position.</summary>
@@ -112,7 +107,7 @@ internal sealed class Feed(JournalClient client, Source source, byte[] name, boo
     {
         try
         {
-            return await client.PollAsync(source, name, seen, token).ConfigureAwait(false);
+            return await client.PollAsync(new PollPage(source, name, seen), token).ConfigureAwait(false);
         }
         catch (EventsLostException)
         {

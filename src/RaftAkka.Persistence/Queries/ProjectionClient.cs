@@ -4,6 +4,8 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using RaftAkka.Client;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Wire;
 
 namespace RaftAkka.Persistence.Queries;
@@ -26,7 +28,8 @@ public class ProjectionClient
         CancellationToken cancellationToken = default)
     {
         var all = new List<ProjectionStatus>();
-        await foreach (var (key, _) in PairsAsync(null, default, cancellationToken).ConfigureAwait(false))
+        var names = PairsAsync(new ListProjections(), cancellationToken);
+        await foreach (var (key, _) in names.ConfigureAwait(false))
             if (await ReadAsync(key, cancellationToken).ConfigureAwait(false) is { } progress)
                 all.Add(StatusOf(Encoding.UTF8.GetString(key), progress));
         return all;
@@ -48,9 +51,9 @@ public class ProjectionClient
         ArgumentNullException.ThrowIfNull(name);
         ArgumentNullException.ThrowIfNull(key);
         var wanted = Packer.Name(key, "key", JournalLimits.IdBytesMax);
-        var first = PairsAsync(name, EffectType.Add, cancellationToken, wanted);
+        var first = PairsOfAsync(name, own => new ListTotals(own, wanted, CountMax: 1), cancellationToken);
         await foreach (var pair in first.ConfigureAwait(false))
-            return pair.Key.SequenceEqual(wanted) ? ProjectionEffect.AmountOf(pair.Value) : 0;
+            return pair.Key.SequenceEqual(wanted) ? Amounts.Read(pair.Value) : 0;
         return 0;
     }
 
@@ -60,9 +63,9 @@ public class ProjectionClient
     {
         ArgumentNullException.ThrowIfNull(name);
         var totals = new SortedDictionary<string, decimal>(StringComparer.Ordinal);
-        var all = PairsAsync(name, EffectType.Add, cancellationToken);
+        var all = PairsOfAsync(name, own => new ListTotals(own), cancellationToken);
         await foreach (var (key, value) in all.ConfigureAwait(false))
-            totals[Encoding.UTF8.GetString(key)] = ProjectionEffect.AmountOf(value);
+            totals[Encoding.UTF8.GetString(key)] = Amounts.Read(value);
         return totals;
     }
 
@@ -71,13 +74,13 @@ public class ProjectionClient
         string name, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(name);
-        return PairsAsync(name, EffectType.Skip, cancellationToken).Select(pair =>
+        return PairsOfAsync(name, own => new ListSkipped(own), cancellationToken).Select(pair =>
         {
-            var value = new Unpacker(pair.Value);
+            var details = SkipDetails.Decode(pair.Value);
             return new SkippedEvent(
                 Encoding.UTF8.GetString(pair.Key.AsSpan(2..^8)),
-                BinaryPrimitives.ReadInt64BigEndian(pair.Key.AsSpan(^8)), value.Number(),
-                new DateTimeOffset(value.Number(), TimeSpan.Zero), value.Text());
+                BinaryPrimitives.ReadInt64BigEndian(pair.Key.AsSpan(^8)), details.Offset,
+                new DateTimeOffset(details.Ticks, TimeSpan.Zero), details.Error);
         });
     }
 
@@ -92,7 +95,7 @@ public class ProjectionClient
     public async Task PauseAsync(
         string name, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
-        await ChangeAsync(CallKind.PauseProjection, name, 1, cancellationToken).ConfigureAwait(false);
+        await ChangeAsync(name, own => new PauseProjection(own), cancellationToken).ConfigureAwait(false);
         var (key, clock) = (KeyOf(name), Stopwatch.StartNew());
         if (await ReadAsync(key, cancellationToken).ConfigureAwait(false) is not { } paused) return;
 
@@ -115,7 +118,7 @@ public class ProjectionClient
 
     /// <summary>Lets a paused projection continue. Safe to repeat.</summary>
     public Task ResumeAsync(string name, CancellationToken cancellationToken = default) =>
-        ChangeAsync(CallKind.PauseProjection, name, 0, cancellationToken);
+        ChangeAsync(name, own => new ResumeProjection(own), cancellationToken);
 
     /// <summary>
     /// Lets a projection begin again, and deletes its totals and its records of skipped events. The events
@@ -128,14 +131,14 @@ public class ProjectionClient
     public Task ResetAsync(string name, long afterOffset = 0, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(afterOffset);
-        return ChangeAsync(CallKind.ResetProjection, name, afterOffset, cancellationToken);
+        return ChangeAsync(name, own => new ResetProjection(own, afterOffset), cancellationToken);
     }
 
     /// <summary>
     /// Removes all of a projection but its emitted events. A node that still runs it begins it anew.
     /// </summary>
     public Task RemoveAsync(string name, CancellationToken cancellationToken = default) =>
-        ChangeAsync(CallKind.RemoveProjection, name, 0, cancellationToken);
+        ChangeAsync(name, own => new RemoveProjection(own), cancellationToken);
 
     internal static byte[] KeyOf(string name)
     {
@@ -161,12 +164,9 @@ public class ProjectionClient
     }
 
     /// <returns>Null if the journal has no such projection.</returns>
-    internal async Task<ProjectionProgress?> ReadAsync(
-        byte[] name, CancellationToken token, int worker = Slices.Count)
-    {
-        var query = new JournalCall(CallKind.ReadProjection, name) { Source = Source.All, Earliest = worker };
-        return ProjectionProgress.Decode((await AskAsync(query.Encode(), token).ConfigureAwait(false)).Span);
-    }
+    internal Task<ProjectionProgress?> ReadAsync(
+        byte[] name, CancellationToken token, int worker = Slices.Count) =>
+        AskAsync(new ReadProgress(name, worker), token);
 
     /// <summary>Ends once this process has tried to register a projection that it has started.</summary>
     internal virtual Task RegisteredAsync(string name) => Task.CompletedTask;
@@ -174,13 +174,13 @@ public class ProjectionClient
     private static KeyNotFoundException Unknown(string name) =>
         new($"The journal has no projection '{name}'. A projection appears when a node first starts it.");
 
-    private async Task<ReadOnlyMemory<byte>> AskAsync(byte[] query, CancellationToken token)
+    private async Task<TAnswer> AskAsync<TAnswer>(JournalQuery<TAnswer> query, CancellationToken token)
     {
         try
         {
             return await Journal.QueryAsync(query, token).ConfigureAwait(false);
         }
-        catch (QueryFailedException e) when (e.Message.Contains("has format 2", StringComparison.Ordinal))
+        catch (QueryFailedException e) when (OldServers.DoNotKnow(e))
         {
             const string Reason = "A server of the journal runs 0.2.0, which has no projections. Upgrade it.";
             throw new QueryFailedException(Reason, e) { IsFinal = true };
@@ -194,38 +194,36 @@ public class ProjectionClient
         return key;
     }
 
-    private async Task ChangeAsync(CallKind kind, string name, long to, CancellationToken token)
+    private async Task ChangeAsync(string name, Func<byte[], ProjectionCommand> make, CancellationToken token)
     {
-        var key = await KeyAsync(name, token).ConfigureAwait(false);
-        var command = new JournalCall(kind, key) { Source = Source.All, To = to }.Encode();
-        var result = await Journal.ExecuteAsync(command, token).ConfigureAwait(false);
-        if (result.Status == Status.Gone) throw Unknown(name);
-        if (result.Status == Status.Conflict)
+        var command = make(await KeyAsync(name, token).ConfigureAwait(false));
+        var reply = await Journal.ExecuteAsync(command, token).ConfigureAwait(false);
+        if (reply is UnknownProjection) throw Unknown(name);
+        if (reply is UnknownOffset && command is ResetProjection { AfterOffset: var offset })
             throw new ArgumentOutOfRangeException(
-                null, $"The offset {to} is beyond the journal's end, or was lost. Nothing was reset.");
+                null, $"The offset {offset} is beyond the journal's end, or was lost. Nothing was reset.");
     }
 
-    // Without a name, the projections themselves. With a key, at most the first pair from there on.
-    private async IAsyncEnumerable<(byte[] Key, byte[] Value)> PairsAsync(
-        string? name, EffectType kind, [EnumeratorCancellation] CancellationToken token, byte[]? key = null)
+    private async IAsyncEnumerable<(byte[] Key, byte[] Value)> PairsOfAsync(
+        string name, Func<byte[], ListStored> make, [EnumeratorCancellation] CancellationToken token)
     {
-        if (name is not null) await GetStatusAsync(name, token).ConfigureAwait(false);
-        for (var (from, isFull) = (key ?? [], true); isFull;)
-        {
-            var query = new JournalCall(CallKind.ListProjection, name is null ? [] : KeyOf(name))
-            {
-                Source = Source.All,
-                From = (long)kind,
-                To = key is null ? long.MaxValue : 1,
-                Data = from,
-            }.Encode();
-            var page = await AskAsync(query, token).ConfigureAwait(false);
-            var pairs = new List<(byte[] Key, byte[] Value)>();
-            for (var fields = new Unpacker(page.Span); fields.HasMore;)
-                pairs.Add((fields.Bytes().ToArray(), fields.Bytes().ToArray()));
-            foreach (var pair in pairs) yield return pair;
+        await GetStatusAsync(name, token).ConfigureAwait(false);
+        await foreach (var pair in PairsAsync(make(KeyOf(name)), token).ConfigureAwait(false))
+            yield return pair;
+    }
 
-            if (isFull = page.Length >= Page.SliceBytesMax) from = [.. pairs[^1].Key, 0];
+    private async IAsyncEnumerable<(byte[] Key, byte[] Value)> PairsAsync(
+        ListStored query, [EnumeratorCancellation] CancellationToken token)
+    {
+        while (true)
+        {
+            var page = await AskAsync(query, token).ConfigureAwait(false);
+            var pairs = page.ReadPairs();
+            foreach (var pair in pairs) yield return pair;
+            if (page.Bytes.Length < PairPage.FullBytes) break;
+
+            byte[] afterLast = [.. pairs[^1].Key, 0];
+            query = query with { From = afterLast };
         }
     }
 }

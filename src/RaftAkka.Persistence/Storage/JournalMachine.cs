@@ -1,4 +1,10 @@
+using RaftAkka.Persistence.Copying;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
+using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Rocks;
+using RaftAkka.Persistence.Snapshots;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Engines;
@@ -25,11 +31,11 @@ public sealed class JournalMachine :
     IGrowingMachine
 {
     private readonly Polls _polls = new();
-    private readonly ReminderPolls _reminderPolls = new();
+    private readonly ReminderPolls _reminderPolls = new(AnswerCodec.Encode);
     private JournalState? _state;
 
     /// <inheritdoc/>
-    public byte FeatureLevelMax => JournalCall.FeatureLevelMax;
+    public byte FeatureLevelMax => RequestFrame.FeatureLevelMax;
 
     long? IJournalEnd.LastOffset => _state?.Counters.LastOffset;
 
@@ -53,7 +59,8 @@ public sealed class JournalMachine :
     {
         try
         {
-            JournalCall.DecodeCommand(command);
+            using var copy = Packer.CopyOf(command);
+            CommandCheck.Decode(copy.WrittenMemory);
             return null;
         }
         catch (InvalidDataException e)
@@ -63,30 +70,42 @@ public sealed class JournalMachine :
     }
 
     /// <inheritdoc/>
-    public byte FeatureLevelOf(ReadOnlySpan<byte> command) => JournalCall.FeatureLevelOf(command);
+    public byte FeatureLevelOf(ReadOnlySpan<byte> command) => RequestFrame.FeatureLevelOf(command);
 
-    Growth IGrowingMachine.GrowthOf(ReadOnlySpan<byte> command) => JournalCall.Decode(command) switch
+    Growth IGrowingMachine.GrowthOf(ReadOnlySpan<byte> command)
     {
-        { Kind: CallKind.Advance } or { IsWriteProbe: true } => new(command.Length),
+        using var copy = Packer.CopyOf(command);
+        return RequestDecoder.Decode(copy.WrittenMemory) switch
+        {
+            WriteWithReminders write => new(write.Events.Length + GrowthOfEdits(write.Edits.Span)),
+            WriteEvents write => new(write.Events.Length),
+            ChangeReminders change => new(GrowthOfEdits(change.Edits.Span)),
 
-        { Kind: CallKind.ClaimSlices } => new(0),
+            // An actor needs a snapshot before it can delete its events.
+            StoreSnapshot => new(command.Length, MayUseSpare: true),
+            StageChunk chunk => new(Math.Max(command.Length, chunk.RemainingBytes), MayUseSpare: true),
 
-        // An actor needs a snapshot before it can delete its events.
-        { Kind: CallKind.SaveSnapshot } => new(command.Length, MayUseSpare: true),
-        { Kind: CallKind.Stage } chunk => new(Math.Max(command.Length, chunk.Earliest), MayUseSpare: true),
-        var other => new(other.Data.Length + ReminderEdit.GrowthOf(other)),
-    };
+            AdvanceId or ProbeWrite or RegisterProjection { Tag.IsEmpty: false } => new(command.Length),
+            StoreOffset { Effects.Count: > 0 } => new(command.Length),
+            ImportEvents import => new(import.Items.Length),
+            ImportReminders or ImportProjections => new(command.Length),
+            _ => new(0),
+        };
+    }
 
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> Apply(in CommittedCommand command)
     {
         if (command.LossTime is { } now)
-            return State.OnLoss(now, LeaderCommand.Decode(command.Body.Span)?.CommittedOffset).Encode();
+        {
+            State.OnLoss(now, LeaderCommand.Decode(command.Body.Span)?.CommittedOffset);
+            return default;
+        }
 
-        JournalCall request;
+        JournalCommand request;
         try
         {
-            request = JournalCall.DecodeCommand(command.Body.Span);
+            request = CommandCheck.Decode(command.Body);
         }
         catch (InvalidDataException e)
         {
@@ -94,36 +113,26 @@ public sealed class JournalMachine :
             throw new UnknownCommandException($"The journal cannot apply a command: {e.Message}.", e);
         }
 
-        return State.Apply(request, command.Time.UtcTicks).Encode();
+        return ReplyCodec.Encode(State.Apply(request, command.Time.UtcTicks));
     }
 
     /// <inheritdoc/>
     public void EndBatch(EntryId last) => State.EndBatch();
 
     /// <inheritdoc/>
-    public bool NeedsView(ReadOnlySpan<byte> query) => !JournalCall.IsFromMemory(query);
+    public bool NeedsView(ReadOnlySpan<byte> query) => !RequestFrame.IsFromMemory(query);
 
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query, IStateReader view)
     {
         ArgumentNullException.ThrowIfNull(view);
-        var request = JournalCall.Decode(query.Span);
-        var gaps = Counters.Read(view).Gaps;
-        gaps.Check(request);
-        return request.Kind switch
-        {
-            CallKind.Gaps => (gaps with { ErasedAt = Erasures.OffsetOf(view, request.Name) }).Encode(),
-            CallKind.ListReminders => ReminderReads.List(request, view),
-            CallKind.ReadClaimed => ReminderReads.Claimed(request, view),
-            CallKind.ExportProjections => ImportCommands.ExportProjections(request, view),
-            _ => Reads.Answer(request, view, gaps),
-        };
+        return JournalReads.Answer(RequestDecoder.Decode(query), view);
     }
 
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query)
     {
-        if (JournalCall.Decode(query.Span).Kind == CallKind.Ping) return default;
+        if (RequestDecoder.Decode(query) is PingJournal) return default;
 
         using var poll = BeginPoll(query, static () => { })
             ?? throw new InvalidDataException("the query needs a view of the state");
@@ -133,13 +142,29 @@ public sealed class JournalMachine :
     /// <inheritdoc/>
     public ILongPoll? BeginPoll(ReadOnlyMemory<byte> query, Action wake)
     {
-        var request = JournalCall.Decode(query.Span);
-        if (request.Kind == CallKind.PollReminders) return _reminderPolls.Begin(request, wake);
-        if (request.Kind == CallKind.PollSlices)
-            return _polls.BeginSlices(request, wake, () => _state?.Projections);
-        if (request.Kind != CallKind.Poll) return null;
+        switch (RequestDecoder.Decode(query))
+        {
+            case PollReminders poll:
+                return _reminderPolls.Begin(poll, wake);
+            case PollSlices poll:
+                var worker = new SlicePoll(poll, () => _state?.ProjectionTable, AnswerCodec.Encode);
+                return _polls.Begin(worker.Query, worker, wake);
+            case PollPage poll:
+                if (_state is not null) JournalReads.RequireNoLoss(poll, _state.Counters.Gaps);
+                return _polls.Begin(poll, PageReader.Instance, wake);
+            default:
+                return null;
+        }
+    }
 
-        _state?.Counters.Gaps.Check(request);
-        return _polls.Begin(request, wake);
+    // Cancels and acknowledgements pass on a full disk.
+    private static int GrowthOfEdits(ReadOnlySpan<byte> edits) =>
+        ReminderEdit.ReadAll(edits).Exists(edit => edit.Schedules) ? edits.Length : 0;
+
+    private sealed class PageReader : IPollReader
+    {
+        public static readonly PageReader Instance = new();
+
+        public byte[] Encode(Page page) => AnswerCodec.Encode(page);
     }
 }

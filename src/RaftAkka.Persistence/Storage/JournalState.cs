@@ -1,14 +1,23 @@
-using RaftAkka.Persistence.Wire;
+using RaftAkka.Persistence.Copying;
+using RaftAkka.Persistence.Erasing;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
+using RaftAkka.Persistence.Reminders;
+using RaftAkka.Persistence.Snapshots;
+using RaftAkka.Persistence.State;
 using RaftAkka.Protocol.Engines;
 
 namespace RaftAkka.Persistence.Storage;
 
-/// <summary>One opened state, with all that is cached from it.</summary>
+/// <summary>
+/// One opened state, with all that is cached from it. It gives each command to its feature.
+/// </summary>
 internal sealed class JournalState
 {
     private readonly IStateWriter _state;
     private readonly Polls _polls;
-    private readonly Counters _counters;
+    private readonly ImportLock _importLock;
     private readonly EventCommands _events;
     private readonly SnapshotCommands _snapshots;
     private readonly Losses _losses;
@@ -16,77 +25,112 @@ internal sealed class JournalState
     private readonly ImportCommands _import;
     private readonly ReminderTable _reminderTable;
     private readonly ReminderCommands _reminders;
+    private readonly ProjectionCommands _projections;
 
     public JournalState(IStateWriter state, Polls polls, ReminderPolls reminderPolls)
     {
-        (_state, _polls, _counters) = (state, polls, Counters.Read(state));
-        var ids = new IdTable(state, _counters);
-        _events = new EventCommands(state, _counters, ids, polls);
-        _snapshots = new SnapshotCommands(state, _counters, ids);
-        _reminderTable = new ReminderTable(state, _counters, reminderPolls);
+        _state = state;
+        _polls = polls;
+        Counters = Counters.Read(state);
+        _importLock = new ImportLock(state);
+        var ids = new IdTable(state, Counters);
+        _events = new EventCommands(state, Counters, ids, polls);
+        _losses = new Losses(state, Counters, ids, _events);
+        _snapshots = new SnapshotCommands(state, Counters, ids);
+        _reminderTable = new ReminderTable(state, Counters, reminderPolls);
         _reminders = new ReminderCommands(state, _reminderTable, ids, _events);
-        _erasures = new Erasures(state, _counters, ids, _events, _snapshots, _reminderTable);
-        _import = new ImportCommands(state, _counters, ids, _events, polls);
-        _losses = new Losses(state, _counters, ids, _events);
-        Projections = new ProjectionCommands(state, _counters, ids, _events, _losses, polls);
-        Projections.Load();
-        polls.OnOpened(_counters);
+        ProjectionTable = new ProjectionTable(state, Counters, polls);
+        var effects = new EffectWriter(state, Counters, ids, _events, _losses);
+        _projections = new ProjectionCommands(state, Counters, ProjectionTable, effects);
+        _erasures = new Erasures(
+            state, Counters, ids, _events, polls, _snapshots, _reminderTable, ProjectionTable, _projections);
+        _import = new ImportCommands(state, Counters, _importLock, ids, _events, polls, ProjectionTable);
+
+        ProjectionTable.Load();
+        polls.OnOpened(Counters);
         reminderPolls.OnOpened(state);
     }
 
-    public Counters Counters => _counters;
+    public Counters Counters { get; }
 
-    public ProjectionCommands Projections { get; }
+    public ProjectionTable ProjectionTable { get; }
 
     /// <param name="command">A valid command.</param>
     /// <param name="now">Its time in the log, in ticks.</param>
-    public Result Apply(in JournalCall command, long now)
+    public JournalReply Apply(JournalCommand command, long now)
     {
         _snapshots.Expire(now);
-        if (_erasures.IsOutdated(command)) return new Result(Status.Erased, 0, _counters.LastOffset);
-        if (_losses.Check(command) is { } refusal) return refusal;
+        if (RefusalOf(command) is { } refusal) return refusal;
 
-        var lastId = _counters.LastId;
-        var outcome = command.Kind switch
-        {
-            CallKind.Write when _erasures.HasErased(command.Name, command.From) => new(Status.Conflict),
-            CallKind.Stage or CallKind.SaveSnapshot when KnownOffset.Of(command) is null
-                && _erasures.HasErased(command.Name, command.To) => new(Status.Gone),
-            CallKind.Erase or CallKind.DeleteEvents => Projections.Delete(command, _erasures),
-            CallKind.Import => _import.Import(command),
-            CallKind.EndImport => _import.End(command),
-            CallKind.ImportProjections => _import.ImportProjections(command),
-            CallKind.Write or CallKind.ChangeReminders or CallKind.ClaimReminders
-                when _import.IsUnfinished != (command.Source == Source.All) => new Result(Status.Conflict),
-            CallKind.Write when command.Reminders.IsEmpty => _events.Write(command),
-            CallKind.Write or CallKind.ChangeReminders => _reminders.Change(command, now),
-            CallKind.ClaimReminders => _reminders.Claim(command, now),
-            CallKind.Advance => _events.Advance(command),
-            CallKind.Stage => _snapshots.Stage(command, now),
-            CallKind.SaveSnapshot => _snapshots.Save(command),
-            CallKind.DeleteSnapshots => _snapshots.Delete(command),
-            _ when command.ChangesProjection =>
-                _import.IsUnfinished ? new Result(Status.Gone) : Projections.Apply(command),
-            _ => throw new ArgumentException($"{command.Kind} is no command.", nameof(command)),
-        };
+        var lastId = Counters.LastId;
+        var reply = Dispatch(command, now);
         _reminderTable.EndCommand();
-        if (_counters.LastId > lastId) _polls.OnIdAdded();
-        if (command.Kind == CallKind.ImportProjections) Projections.Load();
-        if (command.Kind != CallKind.Erase || outcome.Count == 0) return outcome;
-
-        _polls.OnErased(command.Name);
-        Projections.OnErased(command.Name);
-        return outcome;
+        if (Counters.LastId > lastId) _polls.OnIdAdded();
+        return reply;
     }
 
     /// <inheritdoc cref="Losses.AddGap"/>
-    public Result OnLoss(long now, long? committed)
+    public void OnLoss(long now, long? committed)
     {
-        _polls.OnOpened(_counters);
-        var (gap, moved) = _losses.AddGap(now, committed ?? _counters.LastOffset);
-        Projections.OnLoss(gap, moved);
-        return default;
+        _polls.OnOpened(Counters);
+        var (gap, moved) = _losses.AddGap(now, committed ?? Counters.LastOffset);
+        _projections.OnLoss(gap, moved);
     }
 
-    public void EndBatch() => _counters.WriteIfChanged(_state);
+    public void EndBatch() => Counters.WriteIfChanged(_state);
+
+    // The refusals for what other features have done: an erase, a loss, or an import.
+    private JournalRefusal? RefusalOf(JournalCommand command)
+    {
+        if (command is ActorCommand ofActor)
+        {
+            if (_erasures.IsOutdated(ofActor)) return new HistoryErased(Counters.LastOffset);
+            if (_losses.Check(ofActor) is { } refusal) return refusal;
+        }
+
+        return command switch
+        {
+            WriteEvents write when _erasures.HasErased(write.Id.Span, write.Known) => new WriterConflict(0),
+            StageChunk stage when _erasures.HasErased(stage.Id.Span, stage.Known) => new UploadGone(),
+            StoreSnapshot { KnownOffset: null } save when _erasures.HasErased(save.Id.Span, save.SequenceNr)
+                => new UploadGone(),
+            WriteEvents or ChangeReminders or ClaimReminders when _importLock.IsHeld =>
+                new ImportUnfinished(),
+            ProjectionCommand when _importLock.IsHeld => new UnknownProjection(),
+            ImportReminders when !_importLock.IsHeld => new NotImporting(),
+            _ => null,
+        };
+    }
+
+    private JournalReply Dispatch(JournalCommand command, long now) => command switch
+    {
+        WriteWithReminders write => _reminders.Write(write, now),
+        WriteEvents write => _events.Write(write),
+        DeleteEvents delete => Delete(delete),
+        AdvanceId advance => _events.Advance(advance.Id.Span, advance.To),
+        StageChunk stage => _snapshots.Stage(stage, now),
+        StoreSnapshot save => _snapshots.Save(save),
+        RemoveSnapshots remove => _snapshots.Delete(remove),
+        ChangeReminders change => _reminders.Change(change.Edits.Span, now),
+        ClaimReminders claim => _reminders.Claim(claim, now),
+        ProjectionCommand ofProjection => _projections.Apply(ofProjection),
+        EraseId erase => _erasures.Erase(erase),
+        ContinueErasing => _erasures.Continue(),
+        ImportEvents import => _import.Import(import),
+        ImportReminders import => _reminders.Change(import.Edits.Span, now),
+        ImportProjections import => _import.Import(import),
+        EndImport end => _import.End(end),
+
+        // Its bytes are those of an empty chunk, which every release refuses.
+        ProbeWrite => new UploadGone(),
+        _ => throw new ArgumentException($"{command.GetType().Name} has no handler.", nameof(command)),
+    };
+
+    private JournalReply Delete(DeleteEvents delete)
+    {
+        var missed = new MissedEvents(_state, ProjectionTable, Slices.OfId(delete.Id.Span));
+        var reply = _events.Delete(delete, missed);
+        missed.Store();
+        return reply;
+    }
 }

@@ -11,13 +11,14 @@ using RaftAkka.Cluster.Formation;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Persistence;
 using RaftAkka.Persistence.Connections;
-using RaftAkka.Persistence.Wire;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Reminders;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Settings;
 using RaftAkka.Testing;
-using MemberStatus = Akka.Cluster.MemberStatus;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tool.Up;
+using MemberStatus = Akka.Cluster.MemberStatus;
 
 namespace RaftAkka.Cluster.Tests.Groups;
 
@@ -78,9 +79,9 @@ public sealed class RaftClusterTests : IAsyncLifetime, IDisposable
 
         // The founding has used a command of reminders, so a later leader needs no answer from all servers.
         var journal = JournalConnection.Of(SystemOf(nodes[1]), RaftPersistence.JournalPluginId).Client;
-        var poll = new JournalCall(CallKind.PollReminders, "/"u8).Encode();
+        var poll = new PollReminders("/"u8.ToArray(), KnownFirst: 0);
         await Within.Eventually(
-            "marked", () => journal.PollAsync(poll, default), told => Result.Decode(told.Span).Value > 0);
+            "marked", () => journal.PollAsync(poll, default), told => told.First > 0);
 
         var server = RaftPersistence.Get(SystemOf(nodes[1])).GetServer();
         await server.StopAsync();
@@ -106,7 +107,7 @@ public sealed class RaftClusterTests : IAsyncLifetime, IDisposable
         var server = (HostedGroup)RaftPersistence.Get(system).GetServer();
         Assert.Equal(4321, server.Settings.SnapshotEveryEntries);
         var journal = JournalConnection.Of(system, RaftPersistence.JournalPluginId).Client;
-        var write = new JournalCall(CallKind.Stage, []).Encode();
+        var write = new ProbeWrite();
         await journal.ExecuteAsync(write, default);
         Assert.True(RaftFormation.Get(system).IsMember);
 
@@ -114,7 +115,7 @@ public sealed class RaftClusterTests : IAsyncLifetime, IDisposable
         var held = journal.ExecuteAsync(write, default);
         var lease = Akka.Coordination.LeaseProvider.Get(system)
             .GetLease("l", Coordination.RaftLease.ConfigPath, "me").Acquire();
-        await journal.QueryAsync(new JournalCall(CallKind.Ping, []).Encode(), default);
+        await journal.QueryAsync(new PingJournal(), default);
         await Coordination.RaftLeases.Get(system).SelfTestAsync();
         Assert.False(held.IsCompleted || lease.IsCompleted);
 

@@ -8,6 +8,9 @@ using Akka.Persistence.Query;
 using RaftAkka.Client;
 using RaftAkka.Cluster.Projections;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Queries;
 using RaftAkka.Persistence.Storage;
 using RaftAkka.Persistence.Wire;
@@ -121,8 +124,7 @@ public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDispos
                 events,
                 from number in Enumerable.Range(1, Count)
                 select new Persistent(new Tagged(new byte[4000], ["t"]), number, "a"));
-            await user.Client.ExecuteAsync(
-                new JournalCall(CallKind.Write, "a"u8) { Data = events.Written }.Encode());
+            await user.Client.ExecuteAsync(new WriteEvents("a"u8.ToArray(), 0, events.ToArray()).Encode());
 
             var servers = new BadDay(user, refusals, bytesPerSecond);
             await WorkAsync(user, servers, worker: 0, TimeSpan.FromSeconds(40), handler);
@@ -140,24 +142,17 @@ public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDispos
             events,
             from number in (long[])[highest + 1, highest + 2, highest + 3]
             select new Persistent(new Tagged(number, ["t"]), number, id));
-        var write = new JournalCall(CallKind.Write, [(byte)id[0]]) { From = highest, Data = events.Written };
-        await journal.ExecuteAsync(write.Encode(), default);
+        var write = new WriteEvents(Encoding.UTF8.GetBytes(id), highest, events.ToArray());
+        await journal.ExecuteAsync(write, default);
     }
 
     private static async Task AdministerAsync(SimulatedUser user, int workers, bool pauses)
     {
         var client = new ProjectionClient(() => new JournalClient(user.Client));
-        var register = new JournalCall(CallKind.RegisterProjection, Name)
-        {
-            Source = Source.All,
-            To = workers,
-            Data = "t"u8,
-        };
-        await client.Journal.ExecuteAsync(register.Encode(), default);
+        await client.Journal.ExecuteAsync(new RegisterProjection(Name, "t"u8.ToArray(), workers), default);
 
         // PauseAsync would wait in real time.
-        var pause = new JournalCall(CallKind.PauseProjection, Name) { Source = Source.All, To = 1 }.Encode();
-        if (pauses) await client.Journal.ExecuteAsync(pause, default);
+        if (pauses) await client.Journal.ExecuteAsync(new PauseProjection(Name), default);
         await client.ResumeAsync("copy");
     }
 
@@ -238,7 +233,7 @@ public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDispos
         public Task<ReadOnlyMemory<byte>> ExecuteAsync(
             ReadOnlyMemory<byte> command, TimeSpan? timeout = null,
             CancellationToken cancellationToken = default) =>
-            JournalCall.Decode(command.Span).Kind == CallKind.StoreOffset && refusals-- > 0
+            RequestDecoder.Decode(command) is StoreOffset && refusals-- > 0
                 ? throw new CommandNotAppliedException("The disk is full.")
                 : user.Client.ExecuteAsync(command, timeout, cancellationToken);
 
@@ -269,14 +264,14 @@ public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDispos
             CancellationToken cancellationToken = default)
         {
             Commands++;
-            var call = JournalCall.Decode(command.Span);
-            if (call.Kind == CallKind.ClaimSlices) claims[call.Earliest] = call.Upload;
-            byte[][] steps = (call.Kind, bug) switch
+            var request = RequestDecoder.Decode(command);
+            if (request is ClaimSlices claim) claims[claim.Worker] = claim.Token;
+            byte[][] steps = (request, bug) switch
             {
-                (CallKind.StoreOffset, PlantedBug.IgnoresTheOwner) =>
-                    [(call with { Upload = claims[call.Earliest] }).Encode()],
-                (CallKind.StoreOffset, PlantedBug.StoresInTwoCommands) =>
-                    [(call with { To = 0 }).Encode(), (call with { Data = [] }).Encode()],
+                (StoreOffset store, PlantedBug.IgnoresTheOwner) =>
+                    [(store with { Token = claims[store.Worker] }).Encode()],
+                (StoreOffset store, PlantedBug.StoresInTwoCommands) =>
+                    [(store with { Offset = 0 }).Encode(), (store with { Effects = [] }).Encode()],
                 _ => [command.ToArray()],
             };
             ReadOnlyMemory<byte> result = default;

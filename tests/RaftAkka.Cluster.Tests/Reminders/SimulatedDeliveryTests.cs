@@ -3,8 +3,8 @@ using Akka.Event;
 using RaftAkka.Cluster.Reminders;
 using RaftAkka.Hosts;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Storage;
-using RaftAkka.Persistence.Wire;
 using RaftAkka.TestKit;
 using Xunit.Abstractions;
 

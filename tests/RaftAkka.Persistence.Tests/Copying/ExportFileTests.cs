@@ -4,10 +4,11 @@ using Akka.Persistence.Query;
 using RaftAkka.Client;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
-using RaftAkka.Persistence.Copying;
+using RaftAkka.Persistence.Erasing;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Moving;
 using RaftAkka.Persistence.Tests.Plugins;
 using RaftAkka.Persistence.Tests.Tool;
-using RaftAkka.Persistence.Wire;
 
 namespace RaftAkka.Persistence.Tests.Copying;
 
@@ -99,7 +100,7 @@ public sealed class ExportFileTests : Moving
         var tags = Enumerable.Range(0, JournalLimits.TagsMax).Select(tag => $"{tag}").ToArray();
         await journal.WriteAsync("a", [.. Enumerable.Repeat(Tag("secret", tags), 30)]);
         var client = JournalConnection.Of(journal.System, RaftPersistence.JournalPluginId).Client;
-        await client.ExecuteAsync(new JournalCall(CallKind.Erase, "a"u8).Encode(), default);
+        await client.ExecuteAsync(new EraseId("a"u8.ToArray()), default);
         if (isUsedAgain) await journal.WriteAsync("a", "new");
 
         await AssertRefusedAsync("purge", LinesAsync(journal));

@@ -1,3 +1,5 @@
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Tests.Tool;
 using RaftAkka.Persistence.Wire;
 using static RaftAkka.Persistence.Tests.Machine.ReminderStateTests;
@@ -16,8 +18,11 @@ public sealed class ReminderCopyTests : Moving
         {
             await RemindAsync(source.Client);
             for (var part = 0; part < 2; part++)
-                await source.Client.ExecuteAsync(Change(
-                    [.. Enumerable.Range(0, 600).Select(key => Due($"many/{part}", $"{key}", Past))]));
+            {
+                var edits = Enumerable.Range(0, 600).Select(key => Due($"many/{part}", $"{key}", Past));
+                await source.Client.ExecuteAsync(Change([.. edits]).Encode());
+            }
+
             await File.WriteAllLinesAsync(Folder["export"], lines = await LinesAsync(source));
         }
 
@@ -76,11 +81,11 @@ public sealed class ReminderCopyTests : Moving
         using Packer content = new(), events = new();
         content.Number(1).Number(Past.Ticks).Text("w").Text("").Number(1).Text("");
         EventFields.Write(events, 1, [], content.Written);
-        var write = new JournalCall(CallKind.Write, "id"u8) { Data = events.Written }.Encode();
+        var write = new WriteEvents("id"u8.ToArray(), Known: 0, events.ToArray());
         var edit = Due("orders/1", "k", Past);
         var repeating = edit.Reminder with { Token = long.MaxValue, Interval = TimeSpan.TicksPerHour };
         await client.ExecuteAsync(
-            With(write, edit with { Reminder = repeating }, Due("orders/10", "k", Past)));
-        await client.ExecuteAsync(Claim("orders/", Past));
+            With(write, edit with { Reminder = repeating }, Due("orders/10", "k", Past)).Encode());
+        await client.ExecuteAsync(Claim("orders/", Past).Encode());
     }
 }

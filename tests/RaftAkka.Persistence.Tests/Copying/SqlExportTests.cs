@@ -1,6 +1,6 @@
 using Akka.Persistence.Query;
 using Akka.Streams.Dsl;
-using RaftAkka.Persistence.Copying;
+using RaftAkka.Persistence.Moving;
 using RaftAkka.Persistence.Tests.Plugins;
 
 namespace RaftAkka.Persistence.Tests.Copying;

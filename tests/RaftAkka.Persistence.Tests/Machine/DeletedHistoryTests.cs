@@ -1,4 +1,7 @@
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Rocks;
+using RaftAkka.Persistence.Snapshots;
 using RaftAkka.Persistence.Storage;
 using RaftAkka.Persistence.Tests.Engines;
 using RaftAkka.Persistence.Wire;
@@ -14,6 +17,8 @@ namespace RaftAkka.Persistence.Tests.Machine;
 public sealed class DeletedHistoryTests : IDisposable
 {
     private const int History = 5000;
+
+    private static readonly FindSnapshot Newest = new(Name("id"), new SnapshotRange(0, long.MaxValue));
 
     private readonly TempFolder _folder = new();
     private readonly JournalMachine _machine = new();
@@ -34,19 +39,19 @@ public sealed class DeletedHistoryTests : IDisposable
         SaveAndDeleteOlder(History);
 
         Assert.InRange(skips + SkipsOf(() => SaveAndDeleteOlder(History + 1)), 0, History);
-        Assert.InRange(SkipsOf(() => Query(Snapshots(CallKind.LoadSnapshot, long.MaxValue))), 0, 1);
+        Assert.InRange(SkipsOf(() => Query(Newest)), 0, 1);
     }
 
     [Fact]
     public void A_snapshot_below_deleted_ones_is_found_by_the_next_delete()
     {
         Repeat.Times(3, SaveAndDeleteOlder);
-        Apply(Snapshots(CallKind.DeleteSnapshots, long.MaxValue));
+        Apply(RemoveUpTo(long.MaxValue));
 
-        Apply(Snapshots(CallKind.SaveSnapshot, 0));
-        Apply(Snapshots(CallKind.DeleteSnapshots, 1));
+        Apply(Save(0));
+        Apply(RemoveUpTo(1));
 
-        Assert.Empty(Query(Snapshots(CallKind.LoadSnapshot, long.MaxValue)));
+        Assert.Empty(Query(Newest));
     }
 
     [Theory]
@@ -54,13 +59,12 @@ public sealed class DeletedHistoryTests : IDisposable
     [InlineData("snapshot", true)]
     public async Task A_read_across_deleted_history_soon_passes_none_of_it(string by, bool restartsFirst)
     {
-        var query = by switch
+        JournalQuery query = by switch
         {
-            "offset" => Events(CallKind.Read, Source.All, ""),
-            "tag" => Events(CallKind.Read, Source.Tag, "t"),
-            "rewind" => new JournalCall(CallKind.Rewind, []) { Source = Source.All, From = 5, To = 99_999 }
-                .Encode(),
-            _ => Snapshots(CallKind.LoadSnapshot, long.MaxValue),
+            "offset" => Read(Source.All, ""),
+            "tag" => Read(Source.Tag, "t"),
+            "rewind" => new Rewind(Source.All, default, From: 99_999, Count: 5),
+            _ => Newest,
         };
         WriteAndDeleteHistory();
         if (restartsFirst) Restart(1);
@@ -79,7 +83,7 @@ public sealed class DeletedHistoryTests : IDisposable
         WriteAndDeleteHistory();
         Restart(1);
 
-        Assert.Equal(0, SkipsOf(() => Query(Events(CallKind.Read, Source.Id, "id"))));
+        Assert.Equal(0, SkipsOf(() => Query(Read(Source.Id, "id"))));
     }
 
     public void Dispose()
@@ -96,39 +100,39 @@ public sealed class DeletedHistoryTests : IDisposable
         return DeletedRanges.SkippedByThread - before;
     }
 
-    private static byte[] Events(CallKind kind, Source source, string name) =>
-        new JournalCall(kind, Name(name)) { Source = source, To = long.MaxValue }.Encode();
+    private static ReadPage Read(Source source, string name) => new(source, Name(name), 0, long.MaxValue);
 
-    private static byte[] Snapshots(CallKind kind, long to) =>
-        new JournalCall(kind, "id"u8) { To = to, Latest = 1 }.Encode();
+    private static StoreSnapshot Save(long number) => new(Name("id"), number, Ticks: 1, default);
+
+    private static RemoveSnapshots RemoveUpTo(long to) => new(Name("id"), new SnapshotRange(0, to));
 
     // Too few bytes for a compaction of everything, and between events that remain.
     private void WriteAndDeleteHistory()
     {
         Apply(WriteOf("before", 0, (1, 1, ["t"])));
         Repeat.Times(History, at => Apply(WriteOf("id", at, (at + 1, 1, ["t"]))));
-        Repeat.Times(History, at => Apply(Snapshots(CallKind.SaveSnapshot, at)));
+        Repeat.Times(History, at => Apply(Save(at)));
         Apply(WriteOf("after", 0, (1, 1, ["t"])));
-        Repeat.Times(3, _ => Apply(new JournalCall(CallKind.DeleteEvents, "id"u8) { To = History }.Encode()));
-        Apply(Snapshots(CallKind.DeleteSnapshots, long.MaxValue));
+        Repeat.Times(3, _ => Apply(new DeleteEvents(Name("id"), History)));
+        Apply(RemoveUpTo(long.MaxValue));
     }
 
     private void SaveAndDeleteOlder(int number)
     {
-        Apply(Snapshots(CallKind.SaveSnapshot, number + 1));
-        Apply(Snapshots(CallKind.DeleteSnapshots, number));
+        Apply(Save(number + 1));
+        Apply(RemoveUpTo(number));
     }
 
-    private void Apply(byte[] command)
+    private void Apply(JournalCommand command)
     {
-        _machine.Apply(new CommittedCommand(default, default, default, command));
+        _machine.Apply(new CommittedCommand(default, default, default, command.Encode()));
         _machine.EndBatch(default);
     }
 
-    private byte[] Query(byte[] query)
+    private byte[] Query(JournalQuery query)
     {
         using var view = _state.OpenView();
-        return _machine.Query(query, view).ToArray();
+        return _machine.Query(query.Encode(), view).ToArray();
     }
 
     private void Restart(long checkpoint)

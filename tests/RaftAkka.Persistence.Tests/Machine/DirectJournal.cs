@@ -1,5 +1,7 @@
 using RaftAkka.Client;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Storage;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
@@ -51,7 +53,7 @@ internal sealed class DirectJournal : IRaftClient, IDisposable
         return all;
     }
 
-    public static byte[] WriteOf(
+    public static WriteEvents WriteOf(
         string id, long known, params (long SequenceNr, int Bytes, string[] Tags)[] events)
     {
         using var data = new Packer();
@@ -63,10 +65,13 @@ internal sealed class DirectJournal : IRaftClient, IDisposable
             EventFields.Write(data, next.SequenceNr, tags.Written, new byte[next.Bytes]);
         }
 
-        return new JournalCall(CallKind.Write, Name(id)) { From = known, Data = data.Written }.Encode();
+        return new WriteEvents(Name(id), known, data.ToArray());
     }
 
-    public Result Apply(byte[] command, bool endsBatch = true)
+    public JournalReply Apply(JournalCommand command, bool endsBatch = true) =>
+        ReplyCodec.Decode(command, Apply(command.Encode(), endsBatch));
+
+    public ReadOnlyMemory<byte> Apply(byte[] command, bool endsBatch = true)
     {
         lock (_polls)
         {
@@ -74,12 +79,12 @@ internal sealed class DirectJournal : IRaftClient, IDisposable
             var result =
                 Machine.Apply(new CommittedCommand(default, default, default, command) { Time = Now });
             if (endsBatch) EndBatch();
-            return Result.Decode(result.Span);
+            return result;
         }
     }
 
     /// <summary>What a restart or a snapshot from the leader does to the machine.</summary>
-    public void Reopen(params byte[][] missed)
+    public void Reopen(params JournalCommand[] missed)
     {
         lock (_polls)
         {
@@ -87,7 +92,7 @@ internal sealed class DirectJournal : IRaftClient, IDisposable
             var leader = new JournalMachine();
             leader.Open(_state);
             foreach (var command in missed)
-                leader.Apply(new CommittedCommand(default, default, default, command) { Time = Now });
+                leader.Apply(new CommittedCommand { Body = command.Encode(), Time = Now });
             leader.EndBatch(default);
             Machine.Open(_state);
             EndBatch();
@@ -111,7 +116,7 @@ internal sealed class DirectJournal : IRaftClient, IDisposable
     public Task<ReadOnlyMemory<byte>> ExecuteAsync(
         ReadOnlyMemory<byte> command, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
-        Task.FromResult<ReadOnlyMemory<byte>>(Apply(command.ToArray()).Encode());
+        Task.FromResult(Apply(command.ToArray()));
 
     public Task<ReadOnlyMemory<byte>> QueryAsync(
         ReadOnlyMemory<byte> query, ReadConsistency consistency, TimeSpan? timeout = null,

@@ -1,5 +1,9 @@
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Erasing;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Queries;
+using RaftAkka.Persistence.Snapshots;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Testing;
 using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
@@ -17,18 +21,16 @@ public sealed class EraseTests : IDisposable
         Stage("other");
         var others = _journal.Dump().Skip(1).ToList();
         WriteMany("a", 5000);
-        _journal.Apply(new JournalCall(CallKind.DeleteEvents, "a"u8) { To = 10 }.Encode());
+        _journal.Apply(new DeleteEvents(Name("a"), 10));
         for (var number = 1; number <= 7000; number++)
-            _journal.Apply(
-                new JournalCall(CallKind.SaveSnapshot, "a"u8) { To = number }.Encode(), endsBatch: false);
-        _journal.Apply(
-            new JournalCall(CallKind.SaveSnapshot, "a"u8) { From = 1, Upload = Stage("a") }.Encode());
+            _journal.Apply(new StoreSnapshot(Name("a"), number, 0, default), endsBatch: false);
+        _journal.Apply(new StoreSnapshot(Name("a"), 0, 0, default) { Chunks = 1, Upload = Stage("a") });
         Stage("a");
 
-        Assert.Equal(1, (await _journal.Client.EraseAsync(Name("a"), default)).Count);
+        Assert.True((await _journal.Client.EraseAsync(Name("a"), default))!.HasRemovedId);
 
         Assert.Equal(others, _journal.Dump().Skip(1).Where(pair => pair[0] != 'Y'));
-        Assert.Equal(Status.Done, (await _journal.Client.EraseAsync(Name("a"), default)).Status);
+        Assert.Null(await _journal.Client.EraseAsync(Name("a"), default));
     }
 
     [Fact]
@@ -36,14 +38,14 @@ public sealed class EraseTests : IDisposable
     {
         WriteMany("a", 5000);
 
-        _journal.Apply(new JournalCall(CallKind.Erase, "a"u8).Encode());
+        _journal.Apply(new EraseId(Name("a")));
         _journal.Reopen();
 
         Assert.Contains('O', _journal.KindsOfKeys());
         var page = await _journal.Client.ReadAsync(Source.Id, Name("a"), 0, long.MaxValue, default);
         Assert.Equal((0, 0), (page.Head, page.Items.Length));
 
-        Assert.Equal(default, _journal.Apply(WriteOf("a", 0, (1, 1, ["t"]))));
+        Assert.IsType<Done>(_journal.Apply(WriteOf("a", 0, (1, 1, ["t"]))));
         await _journal.Client.FinishErasesAsync(Name("a"), default);
 
         Assert.Equal("#EINOTY", _journal.KindsOfKeys());
@@ -82,12 +84,12 @@ public sealed class EraseTests : IDisposable
     [Fact]
     public void An_erase_keeps_the_buffers_of_the_live_queries()
     {
-        var query = new JournalCall(CallKind.Poll, []) { Source = Source.All }.Encode();
+        var query = new PollPage(Source.All, default, 0).Encode();
         using var poll = _journal.Machine.BeginPoll(query, () => { });
         WriteMany("a", 1);
         var before = GC.GetAllocatedBytesForCurrentThread();
 
-        _journal.Apply(new JournalCall(CallKind.Erase, "a"u8).Encode());
+        _journal.Apply(new EraseId(Name("a")));
 
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1 << 20);
     }
@@ -98,9 +100,9 @@ public sealed class EraseTests : IDisposable
         WriteMany("a", 3);
         await _journal.Client.EraseAsync(Name("a"), default);
 
-        var saved = _journal.Apply(new JournalCall(CallKind.SaveSnapshot, "a"u8) { To = number }.Encode());
+        var saved = _journal.Apply(new StoreSnapshot(Name("a"), number, 0, default));
 
-        Assert.Equal((Status.Gone, "#Y"), (saved.Status, _journal.KindsOfKeys()));
+        Assert.Equal((new UploadGone(), "#Y"), (saved, _journal.KindsOfKeys()));
     }
 
     [Fact]
@@ -125,7 +127,9 @@ public sealed class EraseTests : IDisposable
     private void WriteMany(string id, int count) => _journal.Apply(
         WriteOf(id, 0, [.. Enumerable.Range(1, count).Select(number => ((long)number, 1, new[] { "t" }))]));
 
-    private long Stage(string id) => _journal.Apply(
-        new JournalCall(CallKind.Stage, Name(id)) { Data = new byte[JournalLimits.ChunkBytesMax] }.Encode())
-            .Value;
+    private long Stage(string id)
+    {
+        var chunk = new StageChunk(Name(id), Upload: 0, Index: 0, new byte[JournalLimits.ChunkBytesMax]);
+        return ((ChunkStaged)_journal.Apply(chunk)).Upload;
+    }
 }

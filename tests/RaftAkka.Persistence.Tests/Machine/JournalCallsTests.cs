@@ -2,7 +2,8 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Persistence;
 using RaftAkka.Persistence.Calls;
-using RaftAkka.Persistence.Wire;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Persistence.Tests.Machine;
 
@@ -101,7 +102,7 @@ public sealed class JournalCallsTests : IDisposable
     public async Task A_recovery_fails_rather_than_skip_events_that_are_deleted_between_its_pages()
     {
         await _writer.WriteAsync(Enumerable.Range(1, 5).Select(at => Write(at, 60_000)), default);
-        var delete = new JournalCall(CallKind.DeleteEvents, "id"u8) { To = 4 }.Encode();
+        var delete = new DeleteEvents(DirectJournal.Name("id"), 4);
         _journal.BeforeQuery = () => _ = _journal.Queries == 2 ? _journal.Apply(delete) : default;
 
         var failure = await Assert.ThrowsAsync<InvalidOperationException>(RecoverAsync);

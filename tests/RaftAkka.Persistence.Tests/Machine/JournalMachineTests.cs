@@ -1,4 +1,7 @@
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Queries;
+using RaftAkka.Persistence.Snapshots;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
 using RaftAkka.Testing;
@@ -17,10 +20,9 @@ public sealed class JournalMachineTests : IDisposable
     {
         var write = WriteOf("id", 4, (5, 2, ["t"]));
         _journal.Apply(write);
-        _journal.Apply(
-            new JournalCall(CallKind.SaveSnapshot, "id"u8) { To = 5, Latest = 9, Data = [7] }.Encode());
+        _journal.Apply(new StoreSnapshot(Name("id"), SequenceNr: 5, Ticks: 9, new byte[] { 7 }));
 
-        Assert.Equal("4A010100026964040000000005020174020000", Convert.ToHexString(write));
+        Assert.Equal("4A010100026964040000000005020174020000", Convert.ToHexString(write.Encode()));
         Assert.Equal(
             [
                 "# 23 4 01010100",
@@ -39,15 +41,14 @@ public sealed class JournalMachineTests : IDisposable
     {
         _journal.Apply(WriteOf("id", 0, (1, 2, ["t"])));
         var requests =
-            Enum.GetValues<CallKind>().SelectMany(kind => new[] { 0, 1, long.MaxValue }.SelectMany(number =>
-                Enum.GetValues<Source>().Select(source => new JournalCall(kind, "id"u8)
+            Enum.GetValues<FrameKind>().SelectMany(kind => new[] { 0, 1, long.MaxValue }.SelectMany(number =>
+                Enum.GetValues<Source>().Select(source => new RequestFrame(kind, source, Name("id"))
                 {
-                    Source = source,
-                    From = number,
-                    To = long.MaxValue,
-                    Upload = number,
+                    N1 = number,
+                    N2 = long.MaxValue,
+                    N5 = number,
                 }.Encode())))
-            .Append(WriteOf("id", 1, (2, 2, ["t", "t"]), (long.MaxValue, 0, [])));
+            .Append(WriteOf("id", 1, (2, 2, ["t", "t"]), (long.MaxValue, 0, [])).Encode());
 
         foreach (var bytes in requests.SelectMany(valid =>
             Corrupted.CutShort(valid).Concat(Corrupted.InOneByte(valid, 0x01, 0x80)).Prepend(valid)))
@@ -75,13 +76,12 @@ public sealed class JournalMachineTests : IDisposable
         _journal.Apply(
             WriteOf("id", 0, [.. Enumerable.Range(1, 2500).Select(at => ((long)at, 0, new[] { "t" }))]));
 
-        var step =
-            _journal.Apply(new JournalCall(CallKind.DeleteEvents, "id"u8) { To = long.MaxValue }.Encode());
+        var step = _journal.Apply(new DeleteEvents(Name("id"), long.MaxValue));
         _journal.Apply(WriteOf("id", 2500, (2501, 0, ["t"])));
-        var last =
-            _journal.Apply(new JournalCall(CallKind.DeleteEvents, "id"u8) { To = step.Value }.Encode());
+        var last = _journal.Apply(new DeleteEvents(Name("id"), 2500));
 
-        Assert.Equal((new Result(Status.More, 2500), default(Result)), (step, last));
+        Assert.Equal(new DeleteContinues(2500), step);
+        Assert.IsType<Done>(last);
         var tagged =
             new Feed(_journal.Client, Source.Tag, Name("t"), false).ReadAsync(0, long.MaxValue, default);
         Assert.Equal(2501, Assert.Single(await ListAsync(tagged)).Position);
@@ -90,35 +90,35 @@ public sealed class JournalMachineTests : IDisposable
     [Fact]
     public void The_chunks_of_an_abandoned_snapshot_go_with_the_first_command_after_ten_minutes()
     {
-        var upload = _journal.Apply(new JournalCall(CallKind.Stage, "id"u8) { Data = Chunk }.Encode()).Value;
-        var save = new JournalCall(CallKind.SaveSnapshot, "id"u8) { From = 1, Upload = upload }.Encode();
+        var upload = ((ChunkStaged)_journal.Apply(new StageChunk(Name("id"), 0, 0, Chunk))).Upload;
+        var save = Save("id", 1, upload);
         _journal.Reopen();
 
         _journal.Now += TimeSpan.FromMinutes(9);
-        _journal.Apply(new JournalCall(CallKind.DeleteEvents, "other"u8).Encode());
+        _journal.Apply(new DeleteEvents(Name("other"), 0));
         Assert.Equal("#CU", _journal.KindsOfKeys());
 
         _journal.Now += TimeSpan.FromMinutes(1);
-        Assert.Equal(Status.Gone, _journal.Apply(save).Status);
+        Assert.IsType<UploadGone>(_journal.Apply(save));
         Assert.Equal("#", _journal.KindsOfKeys());
     }
 
     [Fact]
     public async Task Another_id_can_neither_finish_nor_read_an_upload()
     {
-        var upload = _journal.Apply(new JournalCall(CallKind.Stage, "id"u8) { Data = Chunk }.Encode()).Value;
+        var upload = ((ChunkStaged)_journal.Apply(new StageChunk(Name("id"), 0, 0, Chunk))).Upload;
 
-        Assert.Equal(Status.Gone, _journal.Apply(Save("other", 1, upload)).Status);
-        Assert.Equal(Status.Done, _journal.Apply(Save("id", 1, upload)).Status);
+        Assert.IsType<UploadGone>(_journal.Apply(Save("other", 1, upload)));
+        Assert.IsType<Done>(_journal.Apply(Save("id", 1, upload)));
         _journal.Apply(Save("other", 0, 0));
         Assert.Equal((Chunk.Length, 0), (await ReadAsync("id"), await ReadAsync("other")));
 
-        static byte[] Save(string id, long chunks, long upload) =>
-            new JournalCall(CallKind.SaveSnapshot, Name(id)) { From = chunks, Upload = upload }.Encode();
-
-        async Task<int> ReadAsync(string id) => (await _journal.Client.QueryAsync(
-            new JournalCall(CallKind.ReadChunk, Name(id)) { Upload = upload }.Encode(), default)).Length;
+        async Task<int> ReadAsync(string id) =>
+            (await _journal.Client.QueryAsync(new ReadChunk(Name(id), 0, upload, 0), default)).Length;
     }
 
     public void Dispose() => _journal.Dispose();
+
+    private static StoreSnapshot Save(string id, long chunks, long upload) =>
+        new(Name(id), 0, 0, default) { Chunks = chunks, Upload = upload };
 }

@@ -1,7 +1,9 @@
 using Akka.Persistence;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Queries;
-using RaftAkka.Persistence.Wire;
+using RaftAkka.Persistence.Snapshots;
 using RaftAkka.Testing;
 using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
 using Reader = System.Collections.Generic.IAsyncEnumerator<(long Position, System.ReadOnlyMemory<byte>)>;
@@ -183,16 +185,16 @@ public sealed class LossTests : IDisposable
     {
         LosesAfter(2);
         Writes("a", after: 2, count: 3);
-        _journal.Apply(new JournalCall(CallKind.DeleteEvents, "a"u8) { To = 5 }.Encode());
+        _journal.Apply(new DeleteEvents(Name("a"), 5));
         _journal.Restore(_journal.Backup(), Today + Minute);
         _journal.Server.Reopen();
         Writes("a", after: 5, count: 1);
         Writes("new", after: 0, count: 1);
 
-        Assert.Equal((Status.Outdated, 2), Deletes("a", knownOffset: 4));
-        Assert.Equal((Status.Outdated, 5), Deletes("a", knownOffset: Today));
-        Assert.Equal((Status.Outdated, 0), Deletes("new", knownOffset: 4));
-        Assert.Equal((Status.Done, 0), Deletes("a", knownOffset: Today + Minute));
+        Assert.Equal(2, Assert.IsType<HistoryLost>(Deletes("a", knownOffset: 4)).Survived);
+        Assert.Equal(5, Assert.IsType<HistoryLost>(Deletes("a", knownOffset: Today)).Survived);
+        Assert.Equal(0, Assert.IsType<HistoryLost>(Deletes("new", knownOffset: 4)).Survived);
+        Assert.IsType<Done>(Deletes("a", knownOffset: Today + Minute));
     }
 
     [Fact]
@@ -200,10 +202,10 @@ public sealed class LossTests : IDisposable
     {
         LosesAfter(2);
 
-        Assert.Equal(new Result(Status.Conflict, 2), _journal.Apply(WriteOf("a", 4, (5, 1, []))));
-        Assert.Equal(new Result(Status.Conflict, 0), _journal.Apply(WriteOf("gone", 4, (5, 1, []))));
+        Assert.Equal(new WriterConflict(2), _journal.Apply(WriteOf("a", 4, (5, 1, []))));
+        Assert.Equal(new WriterConflict(0), _journal.Apply(WriteOf("gone", 4, (5, 1, []))));
 
-        _journal.Apply(new JournalCall(CallKind.SaveSnapshot, "a"u8) { To = 3 }.Encode());
+        _journal.Apply(new StoreSnapshot(Name("a"), 3, 0, default));
         Writes("a", after: 3, count: 1);
     }
 
@@ -213,7 +215,7 @@ public sealed class LossTests : IDisposable
         using var plain = new DirectJournal();
         var write = WriteOf("a", 0, (1, 1, []));
 
-        Assert.Equal(plain.Apply(write), _journal.Apply(KnownOffset.Encode(JournalCall.Decode(write), 7)));
+        Assert.Equal(plain.Apply(write), _journal.Apply(write with { KnownOffset = 7 }));
 
         Assert.Equal(plain.Dump(), _journal.Server.Dump());
         Assert.Equal("# 23 4 01010100", plain.Dump()[0]);
@@ -243,15 +245,11 @@ public sealed class LossTests : IDisposable
     {
         string[] tags = ["t"];
         var events = Enumerable.Range(after + 1, count).Select(at => ((long)at, bytes, tags));
-        Assert.Equal(default, _journal.Apply(WriteOf(id, after, [.. events])));
+        Assert.IsType<Done>(_journal.Apply(WriteOf(id, after, [.. events])));
     }
 
-    private (Status, long) Deletes(string id, long knownOffset)
-    {
-        var delete = new JournalCall(CallKind.DeleteEvents, Name(id)) { To = 1 };
-        var result = _journal.Apply(KnownOffset.Encode(delete, knownOffset));
-        return (result.Status, result.Value);
-    }
+    private JournalReply Deletes(string id, long knownOffset) =>
+        _journal.Apply(new DeleteEvents(Name(id), 1) { KnownOffset = knownOffset });
 
     private void LosesAfter(int kept)
     {

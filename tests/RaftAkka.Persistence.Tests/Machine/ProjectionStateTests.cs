@@ -1,3 +1,8 @@
+using RaftAkka.Persistence.Copying;
+using RaftAkka.Persistence.Erasing;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Queries;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
@@ -9,6 +14,8 @@ namespace RaftAkka.Persistence.Tests.Machine;
 /// <summary>The servers' part of projections. The id "a" is in slice 300, and "e" in slice 736.</summary>
 public sealed class ProjectionStateTests : IDisposable
 {
+    private static readonly byte[] P = Name("p");
+
     private readonly DirectJournal _journal = new();
 
     private ProjectionClient Client => new(() => _journal.Client);
@@ -26,15 +33,15 @@ public sealed class ProjectionStateTests : IDisposable
         Write("a", 1);
         Register(workers: 1);
         Claim(worker: 0, token: 1);
-        var waiting = _journal.LongPollAsync(Call(CallKind.PollSlices, 0, 1, offset: 1));
+        var waiting = _journal.Client.PollAsync(new PollSlices(P, Worker: 0, Token: 1, After: 1), default);
 
         Claim(worker: 0, token: 2);
         var before = _journal.Dump();
 
-        Assert.True((await waiting).IsEmpty);
+        Assert.Null(await waiting);
         Assert.Null(await ReadAsync(0, token: 1, after: 0));
-        Assert.Equal(Status.Gone, Store(0, token: 1, offset: 1, Emit("out")).Status);
-        Assert.Equal(Status.Conflict, Store(0, token: 2, offset: 9, Emit("out")).Status);
+        Assert.IsType<NotOwner>(Store(0, token: 1, offset: 1, Emit("out")));
+        Assert.IsType<UnknownOffset>(Store(0, token: 2, offset: 9, Emit("out")));
         Assert.Equal(before, _journal.Dump());
     }
 
@@ -49,12 +56,12 @@ public sealed class ProjectionStateTests : IDisposable
         Register(workers: 1);
         Claim(worker: 0, token: 1);
 
-        var page = await _journal.Client.QueryAsync(Call(CallKind.ReadSlices, 0, 1, offset: 0), default);
+        var page =
+            await _journal.Client.QueryAsync(new ReadSlices(P, Worker: 0, Token: 1, After: 0), default);
 
         Assert.Equal(
             tagged,
-            Page.Decode(page).ReadItems()
-                .Select(item => EventFields.OfRecord(item.Bytes.Span, out _).SequenceNr));
+            page!.ReadItems().Select(item => EventFields.OfRecord(item.Bytes.Span, out _).SequenceNr));
     }
 
     [Fact]
@@ -67,11 +74,11 @@ public sealed class ProjectionStateTests : IDisposable
 
         var busy = await Assert.ThrowsAsync<TimeoutException>(() => Client.PauseAsync("p", TimeSpan.Zero));
         Assert.Contains("worker 1", busy.Message);
-        Assert.Equal(Status.Gone, Store(1, token: 2, offset: 1).Status);
+        Assert.IsType<NotOwner>(Store(1, token: 2, offset: 1));
         await Client.ResetAsync("p");
         await Assert.ThrowsAsync<TimeoutException>(() => Client.PauseAsync("p", TimeSpan.Zero));
 
-        Assert.Equal(Status.Gone, Claim(worker: 1, token: 2).Status);
+        Assert.IsType<NotOwner>(Claim(worker: 1, token: 2));
         await Client.PauseAsync("p", TimeSpan.Zero);
     }
 
@@ -87,7 +94,7 @@ public sealed class ProjectionStateTests : IDisposable
         _journal.Reopen();
         Register(workers: 1);
 
-        Assert.Equal(0, Claim(worker: 0, token: 2).Value);
+        Assert.Equal(new SlicesClaimed(0, FollowsLoss: false), Claim(worker: 0, token: 2));
         Store(0, token: 2, offset: 1);
         Assert.Equal([3], await ReadAsync(0, token: 2, after: 1));
         Assert.Equal(2, (await Client.GetStatusAsync("p")).Offset);
@@ -106,8 +113,8 @@ public sealed class ProjectionStateTests : IDisposable
             new LeaderCommand(LeaderCommandKind.SkipRevisions, Resumed) { CommittedOffset = 1 }.Encode();
         _journal.Machine.Apply(new CommittedCommand { LossTime = Resumed, Body = committed });
 
-        Assert.Equal(Status.Gone, Store(0, token: 1, offset: 4).Status);
-        Assert.Equal(new Result(Status.Done, Resumed + 2, Count: 1), Claim(worker: 0, token: 2));
+        Assert.IsType<NotOwner>(Store(0, token: 1, offset: 4));
+        Assert.Equal(new SlicesClaimed(Resumed + 2, FollowsLoss: true), Claim(worker: 0, token: 2));
         Assert.Equal([Resumed + 3], await ReadAsync(0, token: 2, after: Resumed + 2));
         await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => Client.ResetAsync("p", 3));
     }
@@ -115,13 +122,13 @@ public sealed class ProjectionStateTests : IDisposable
     [Fact]
     public async Task An_imported_projection_continues_unless_it_is_beyond_the_end()
     {
-        _journal.Apply(new JournalCall(CallKind.Import, []) { Source = Source.All, To = 5 }.Encode());
+        _journal.Apply(new ImportEvents(After: 0, LastOffset: 5));
 
-        Assert.Equal(Status.Conflict, _journal.Apply(Import(At(6))).Status);
+        Assert.IsType<NotImporting>(_journal.Apply(Import(At(6))));
         _journal.Apply(Import(At(4)));
-        _journal.Apply(new JournalCall(CallKind.EndImport, []) { Source = Source.All, From = 5 }.Encode());
+        _journal.Apply(new EndImport(5));
 
-        Assert.Equal(new Result(Status.Done, 4), Claim(worker: 0, token: 1));
+        Assert.Equal(new SlicesClaimed(4, FollowsLoss: false), Claim(worker: 0, token: 1));
         Assert.Equal("t", (await Client.GetStatusAsync("p")).Tag);
 
         static ProjectionRecord At(long offset) =>
@@ -137,8 +144,7 @@ public sealed class ProjectionStateTests : IDisposable
         Claim(worker: 0, token: 1);
         Store(0, token: 1, offset: 1);
 
-        _journal.Apply(new JournalCall(erases ? CallKind.Erase : CallKind.DeleteEvents, "a"u8) { To = 4 }
-            .Encode());
+        _journal.Apply(erases ? new EraseId(Name("a")) : new DeleteEvents(Name("a"), 4));
 
         var status = await Client.GetStatusAsync("p");
         Assert.Equal((2, status.LastOffset), (status.Deleted, status.Offset));
@@ -149,14 +155,14 @@ public sealed class ProjectionStateTests : IDisposable
     {
         Register(workers: 2);
         Claim(worker: 1, token: 1);
-        var waiting = _journal.LongPollAsync(Call(CallKind.PollSlices, 1, 1, offset: 0));
+        var waiting = _journal.Client.PollAsync(new PollSlices(P, Worker: 1, Token: 1, After: 0), default);
 
         _journal.Apply(WriteOf("e", 0, [.. Enumerable.Range(1, 1000).Select(at => (at, 20, (string[])[]))]));
-        Array.ForEach([.. Enumerable.Range(1, Page.PassedMax - 1)], number => Write("a", number));
+        Array.ForEach([.. Enumerable.Range(1, SlicePage.PassedMax - 1)], number => Write("a", number));
         Assert.False(waiting.IsCompleted);
-        Write("a", Page.PassedMax);
+        Write("a", SlicePage.PassedMax);
 
-        Assert.Equal(Page.PassedMax, Page.Decode(await waiting).DeletedTo);
+        Assert.Equal(SlicePage.PassedMax, (await waiting)!.Passed);
     }
 
     [Fact]
@@ -165,10 +171,8 @@ public sealed class ProjectionStateTests : IDisposable
         Write("a", 1);
         Register(workers: 1);
         Claim(worker: 0, token: 1);
-        using var amount = new Packer();
-        Store(0, token: 1, offset: 1, [
-            .. Effect(new(EffectType.Add, "sum"u8, ProjectionEffect.WriteAmount(amount, -1.5m))),
-            .. Effect(new(EffectType.Skip, "a"u8, [1, 1, 0], 1))]);
+        var skip = new RecordSkip(Name("a"), 1, new SkipDetails(1, 1, "").Encode());
+        Store(0, token: 1, offset: 1, new AddToTotal(Name("sum"), -1.5m), skip);
         Assert.Equal(3, _journal.KindsOfKeys().Count(kind => kind == 'P'));
         Assert.Matches("^# 23 . 02", _journal.Dump()[0]);
 
@@ -181,72 +185,52 @@ public sealed class ProjectionStateTests : IDisposable
     [Fact]
     public void Invalid_commands_are_refused_before_the_log_and_need_a_rule_without_keys()
     {
-        using var amount = new Packer();
-        var huge = ProjectionEffect.WriteAmount(amount, decimal.MaxValue);
-        byte[][] invalid =
+        JournalCommand[] invalid =
         [
-            Call(CallKind.RegisterProjection, 0, 0, offset: 0),
-            Call(CallKind.RegisterProjection, 0, 0, offset: 1025),
-            new JournalCall(CallKind.PauseProjection, new byte[65]) { Source = Source.All }.Encode(),
-            new JournalCall(CallKind.RegisterProjection, [0xFF]) { Source = Source.All, To = 1 }.Encode(),
+            new RegisterProjection(P, default, Workers: 0),
+            new RegisterProjection(P, default, Workers: 1025),
+            new PauseProjection(new byte[65]),
+            new RegisterProjection(new byte[] { 0xFF }, default, Workers: 1),
             Import(new(new byte[2000], [default], new long[Slices.Count])),
             Import(new([], [default], new long[Slices.Count]) { Skipped = long.MaxValue }),
-            Call(CallKind.StoreOffset, 0, 1, 0, Effect(new(EffectType.Add, [0xFF], [1, 0, 0, 0, 0]))),
-            Call(CallKind.StoreOffset, 0, 1, 0, Emit("out")[..^2]),
-            Call(CallKind.StoreOffset, 0, 1, 0, Effect(new(EffectType.Emit, "out"u8, [1]))),
-            Call(CallKind.StoreOffset, 0, 1, 0, Effect(new(EffectType.Fail, [], new byte[2000]))),
-            Call(CallKind.StoreOffset, 0, 1, 0, Effect(new(EffectType.Add, [], huge))),
+            With(new AddToTotal(new byte[] { 0xFF }, 1)),
+            With(new EmitEvent(Name("out"), new byte[] { 1 })),
+            With(new RecordFailure(new byte[2000])),
+            With(new AddToTotal(default, decimal.MaxValue)),
         ];
-        var valid = Call(CallKind.StoreOffset, 0, 1, 0, Emit("p"));
+        var valid = With(Emit("p")).Encode();
 
-        Assert.All(invalid, command => Assert.NotNull(_journal.Machine.Validate(command)));
+        Assert.All(invalid, command => Assert.NotNull(_journal.Machine.Validate(command.Encode())));
+        Assert.NotNull(_journal.Machine.Validate(valid.AsSpan(..^2)));
         Assert.Equal(1, _journal.Machine.FeatureLevelOf(valid));
         Assert.False(new JournalPolicy().IsWithin(valid, "p"u8));
+
+        static StoreOffset With(ProjectionEffect effect) => new(P, Worker: 0, Token: 1, Offset: 0, [effect]);
     }
 
     public void Dispose() => _journal.Dispose();
 
-    private static byte[] Call(CallKind kind, int worker, long token, long offset, byte[]? data = null) =>
-        new JournalCall(kind, "p"u8)
-        {
-            Source = Source.All,
-            Earliest = worker,
-            Upload = token,
-            To = offset,
-            Data = data,
-        }.Encode();
-
-    private static byte[] Import(ProjectionRecord record)
+    private static ImportProjections Import(ProjectionRecord record)
     {
         using Packer value = new(), pairs = new();
         pairs.Bytes("Ppp"u8).Bytes(record.WriteTo(value).Written);
-        return new JournalCall(CallKind.ImportProjections, []) { Source = Source.All, Data = pairs.Written }
-            .Encode();
+        return new ImportProjections(new PairPage(pairs.ToArray()));
     }
 
-    private static byte[] Emit(string id) => Effect(new(EffectType.Emit, Name(id), [1, 0, 0]));
-
-    private static byte[] Effect(ProjectionEffect effect)
-    {
-        using var fields = new Packer();
-        effect.WriteTo(fields);
-        return fields.ToArray();
-    }
+    private static EmitEvent Emit(string id) => new(Name(id), new byte[] { 1, 0, 0 });
 
     private void Write(string id, int number) => _journal.Apply(WriteOf(id, number - 1, (number, 20, ["t"])));
 
-    private void Register(int workers) =>
-        _journal.Apply(Call(CallKind.RegisterProjection, 0, 0, workers, Name("t")));
+    private void Register(int workers) => _journal.Apply(new RegisterProjection(P, Name("t"), workers));
 
-    private Result Claim(int worker, long token) =>
-        _journal.Apply(Call(CallKind.ClaimSlices, worker, token, 0, Name("t")));
+    private JournalReply Claim(int worker, long token) =>
+        _journal.Apply(new ClaimSlices(P, worker, token, Name("t")));
 
-    private Result Store(int worker, long token, long offset, byte[]? effects = null) =>
-        _journal.Apply(Call(CallKind.StoreOffset, worker, token, offset, effects));
+    private JournalReply Store(int worker, long token, long offset, params ProjectionEffect[] effects) =>
+        _journal.Apply(new StoreOffset(P, worker, token, offset, effects));
 
     private async Task<List<long>?> ReadAsync(int worker, long token, long after) =>
-        await _journal.Client.QueryAsync(Call(CallKind.ReadSlices, worker, token, after), default)
-            is { IsEmpty: false } page
-            ? [.. Page.Decode(page).ReadItems().Select(item => item.Position)]
+        await _journal.Client.QueryAsync(new ReadSlices(P, worker, token, after), default) is { } page
+            ? [.. page.ReadItems().Select(item => item.Position)]
             : null;
 }

@@ -1,8 +1,9 @@
 using System.Collections.Concurrent;
 using System.Text;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Queries;
-using RaftAkka.Persistence.Wire;
 using RaftAkka.Testing;
 using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
 
@@ -36,7 +37,7 @@ public sealed class RandomJournalTests : IDisposable
 
         Assert.Equal(_journal.Dump(), _twin.Dump());
         foreach (var id in Names)
-            _journal.Apply(new JournalCall(CallKind.DeleteEvents, Name(id)) { To = long.MaxValue }.Encode());
+            _journal.Apply(new DeleteEvents(Name(id), long.MaxValue));
         Assert.Matches("^#I+N+$", _journal.KindsOfKeys());
     }
 
@@ -83,8 +84,7 @@ public sealed class RandomJournalTests : IDisposable
         if (deletes && random.Next(8) == 0)
         {
             var to = random.Next(5) == 0 ? long.MaxValue : random.NextInt64(_highest[id] + 3);
-            Assert.Equal(
-                default, Apply(new JournalCall(CallKind.DeleteEvents, Name(id)) { To = to }.Encode()));
+            Assert.IsType<Done>(Apply(new DeleteEvents(Name(id), to)));
             _deletedTo[id] = Math.Max(_deletedTo[id], Math.Min(to, _highest[id]));
             return;
         }
@@ -98,7 +98,7 @@ public sealed class RandomJournalTests : IDisposable
         var command = WriteOf(id, known, events);
         if (known < _highest[id])
         {
-            Assert.Equal(new Result(Status.Conflict, _highest[id]), Apply(command));
+            Assert.Equal(new WriterConflict(_highest[id]), Apply(command));
             return;
         }
 
@@ -109,7 +109,7 @@ public sealed class RandomJournalTests : IDisposable
         }
         else
         {
-            Assert.Equal(default, Apply(command));
+            Assert.IsType<Done>(Apply(command));
         }
 
         if (!_ids.Contains(id)) _ids.Add(id);
@@ -117,10 +117,10 @@ public sealed class RandomJournalTests : IDisposable
         foreach (var next in events)
             _written.Add(new Stored(_written.Count + 1, id, next.SequenceNr, next.Tags));
 
-        Result Apply(byte[] bytes)
+        JournalReply Apply(JournalCommand next)
         {
-            var result = _journal.Apply(bytes, endsBatch: random.Next(3) == 0);
-            Assert.Equal(result, _twin.Apply(bytes));
+            var result = _journal.Apply(next, endsBatch: random.Next(3) == 0);
+            Assert.Equal(result, _twin.Apply(next));
             return result;
         }
     }

@@ -1,6 +1,9 @@
 using Akka.Actor;
 using Akka.Persistence;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Snapshots;
 using RaftAkka.Persistence.Tests.Plugins;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Testing;
@@ -25,7 +28,7 @@ public sealed class ReadAheadTests : IAsyncLifetime, IDisposable
         _journal.Apply(WriteOf("a", 0, (1, 1, []), (2, 1, [])));
     }
 
-    private static byte[] Third => WriteOf("a", 2, (3, 1, []));
+    private static WriteEvents Third => WriteOf("a", 2, (3, 1, []));
 
     [Theory, InlineData(0), InlineData(1), InlineData(2)]
     public async Task A_short_recovery_has_one_query(long snapshot)
@@ -60,7 +63,7 @@ public sealed class ReadAheadTests : IAsyncLifetime, IDisposable
 
         var highest = await HighestAsync(actor);
         var result = await _journal.Client.ExecuteAsync(WriteOf("a", highest, (highest + 1, 1, [])), default);
-        Assert.Equal((2, Wire.Status.Conflict), (highest, result.Status));
+        Assert.Equal((2, typeof(WriterConflict)), (highest, result.GetType()));
     }
 
     [Fact]
@@ -143,26 +146,29 @@ public sealed class ReadAheadTests : IAsyncLifetime, IDisposable
         var (pages, a, b) = (new ReadAhead(), new ActorHistory("a"), new ActorHistory("b"));
         pages.Expect("a"u8, a);
         pages.Drop("a"u8);
-        pages.Keep("a"u8, a, 0, new byte[4]);
+        pages.Keep("a"u8, a, 0, PageOf(4));
         Assert.Null(pages.Take("a"u8, a, 0));
 
         pages.Expect("a"u8, a);
-        pages.Keep("a"u8, a, 0, new byte[ReadAhead.BytesMax]);
+        pages.Keep("a"u8, a, 0, PageOf(ReadAhead.BytesMax));
         pages.Expect("b"u8, b);
-        pages.Keep("b"u8, b, 0, new byte[4]);
+        pages.Keep("b"u8, b, 0, PageOf(4));
         Assert.Null(pages.Take("a"u8, a, 0));
+
+        static Page PageOf(int bytes) => new(0, 0, 0, 0, new byte[bytes]);
     }
 
     [Fact]
     public async Task The_answer_of_a_server_that_ignores_the_request_for_events_is_only_the_snapshot()
     {
         await _snapshots.SaveAsync(new("a", 0, DateTime.UnixEpoch), "s", default);
-        var plain = new JournalCall(CallKind.LoadSnapshot, "a"u8) { Latest = long.MaxValue }.Encode();
-        var record = await _journal.Client.QueryAsync(plain, default);
+        var asked = new FindSnapshot("a"u8.ToArray(), new(0, 0), SnapshotExtras.LastOffsetAndEvents);
+        var plain = asked with { Extras = SnapshotExtras.None };
+        var record = await _journal.QueryAsync(plain.Encode(), Protocol.ReadConsistency.Stale);
 
-        Assert.False(record.IsEmpty);
-        Assert.Equal(new(null, default, record), LoadedSnapshot.Decode(record));
-        Assert.Equal(default, LoadedSnapshot.Decode(default));
+        Assert.True(
+            AnswerCodec.Decode(asked, record) is { Header: not null, LastOffset: null, Events: null });
+        Assert.Equal(FoundSnapshot.None, AnswerCodec.Decode(asked, default));
     }
 
     public Task InitializeAsync() => Task.CompletedTask;

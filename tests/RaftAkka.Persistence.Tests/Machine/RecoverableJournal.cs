@@ -1,5 +1,6 @@
 using RaftAkka.Client;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
 
@@ -34,7 +35,9 @@ internal sealed class RecoverableJournal : IRaftClient, IDisposable
             .SetResult();
     }
 
-    public Result Apply(byte[] command)
+    public JournalReply Apply(JournalCommand command) => ReplyCodec.Decode(command, Apply(command.Encode()));
+
+    public ReadOnlyMemory<byte> Apply(byte[] command)
     {
         _log.Add(new CommittedCommand { Body = command, Time = Server.Now });
         return Server.Apply(command);
@@ -43,7 +46,7 @@ internal sealed class RecoverableJournal : IRaftClient, IDisposable
     public Task<ReadOnlyMemory<byte>> ExecuteAsync(
         ReadOnlyMemory<byte> command, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
-        Task.FromResult<ReadOnlyMemory<byte>>(Apply(command.ToArray()).Encode());
+        Task.FromResult(Apply(command.ToArray()));
 
     public Task<ReadOnlyMemory<byte>> QueryAsync(
         ReadOnlyMemory<byte> query, ReadConsistency consistency, TimeSpan? timeout = null,

@@ -29,7 +29,7 @@ public sealed class ReleasedRequestsTests
     private static async Task RunAsync(int seed, StringBuilder commands, StringBuilder queries)
     {
         using var journal = new DirectJournal();
-        var requests = new RandomRequests(seed);
+        var requests = new RandomFrames(seed);
         for (var step = 0; step < 400; step++)
         {
             requests.LastOffset = ((IJournalEnd)journal.Machine).LastOffset!.Value;

@@ -1,5 +1,10 @@
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Copying;
+using RaftAkka.Persistence.Erasing;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Moving;
+using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol.Engines;
 using RaftAkka.Testing;
@@ -21,10 +26,10 @@ public sealed class ReminderStateTests : IDisposable
             ReminderAction.ScheduleKnown, new("t/e", "k") { Token = 7, Due = 9, Message = [1, 0] }, 0, 5));
         _journal.Apply(write);
 
-        Assert.Equal(1, _journal.Machine.FeatureLevelOf(write));
+        Assert.Equal(1, _journal.Machine.FeatureLevelOf(write.Encode()));
         Assert.Equal(
             "4A0209000169000000000013010005" + "03742F65016B00" + "070900000000020100" + "010000",
-            Convert.ToHexString(write));
+            Convert.ToHexString(write.Encode()));
         Assert.Equal(
             [
                 "# 23 4 02010100",
@@ -65,17 +70,17 @@ public sealed class ReminderStateTests : IDisposable
         var outdated = acknowledge with { Reminder = old.Reminder with { Token = 1 } };
         _journal.Apply(Change(old));
 
-        Assert.Equal(Status.TooManyReminders, _journal.Apply(Change(outdated, next)).Status);
-        Assert.Equal(Status.Done, _journal.Apply(Change(acknowledge, next)).Status);
+        Assert.IsType<TooManyReminders>(_journal.Apply(Change(outdated, next)));
+        Assert.IsType<RemindersChanged>(_journal.Apply(Change(acknowledge, next)));
     }
 
     [Fact]
     public async Task An_unfinished_import_neither_changes_nor_claims_nor_lists_reminders()
     {
-        _journal.Apply(new JournalCall(CallKind.Import, []) { Source = Source.All }.Encode());
+        _journal.Apply(new ImportEvents(0, 0));
 
-        Assert.Equal(Status.Conflict, _journal.Apply(Change(Due("a", "k", Start))).Status);
-        Assert.Equal(Status.Conflict, _journal.Apply(Claim("a", Start)).Status);
+        Assert.IsType<ImportUnfinished>(_journal.Apply(Change(Due("a", "k", Start))));
+        Assert.IsType<ImportUnfinished>(_journal.Apply(Claim("a", Start)));
         await Assert.ThrowsAsync<InvalidDataException>(ListAsync);
     }
 
@@ -105,7 +110,7 @@ public sealed class ReminderStateTests : IDisposable
         _journal.Apply(Change(Due("a", "7", Start)));
         Assert.Equal(3000, (await ListAsync()).Count);
 
-        _journal.Apply(new JournalCall(CallKind.Erase, "id"u8).Encode());
+        _journal.Apply(new EraseId(Name("id")));
         Assert.Equal("7", (await ListAsync()).Single().Key);
 
         await _journal.Client.FinishErasesAsync([], default);
@@ -115,37 +120,38 @@ public sealed class ReminderStateTests : IDisposable
     [Fact]
     public void Only_scheduling_counts_against_a_filling_disk()
     {
-        var (machine, cancel) =
-            ((IGrowingMachine)_journal.Machine, new ReminderEdit(ReminderAction.Cancel, new("a", "k")));
+        var cancel = new ReminderEdit(ReminderAction.Cancel, new("a", "k"));
 
-        Assert.Equal(
-            0, machine.GrowthOf(Change(cancel, cancel with { Action = ReminderAction.Acknowledge })).Bytes);
-        Assert.Equal(0, machine.GrowthOf(Claim("a", Start)).Bytes);
-        Assert.NotEqual(0, machine.GrowthOf(Change(cancel, Due("a", "k", Start))).Bytes);
+        Assert.Equal(0, GrowthOf(Change(cancel, cancel with { Action = ReminderAction.Acknowledge })));
+        Assert.Equal(0, GrowthOf(Claim("a", Start)));
+        Assert.NotEqual(0, GrowthOf(Change(cancel, Due("a", "k", Start))));
+
+        long GrowthOf(JournalCommand command) =>
+            ((IGrowingMachine)_journal.Machine).GrowthOf(command.Encode()).Bytes;
     }
 
     [Fact]
     public void A_role_needs_the_id_and_every_recipient_among_its_prefixes()
     {
         var (own, foreign) = (Due("orders/1", "k", Start), Due("bills/1", "k", Start));
-        byte[][] permitted =
+        JournalRequest[] permitted =
         [
             Change(own), With(WriteOf("order-1", 0, (1, 0, [])), own), Claim("orders/", Start),
-            new JournalCall(CallKind.ListReminders, "orders/1"u8).Encode(),
+            new ListReminders(Name("orders/1"), 1),
         ];
-        byte[][] denied =
+        JournalRequest[] denied =
         [
             Change(own, foreign), Claim("bills/", Start),
             With(WriteOf("order-1", 0, (1, 0, [])), own, foreign),
-            With(WriteOf("bill-1", 0, (1, 0, [])), own), new JournalCall(CallKind.ListReminders, []).Encode(),
-            new JournalCall(CallKind.ChangeReminders, "orders/"u8) { Source = Source.All }.Encode(),
+            With(WriteOf("bill-1", 0, (1, 0, [])), own), new ListReminders(default, 1),
+            new ImportReminders(ReminderEdit.Encode([own with { Action = ReminderAction.Import }])),
         ];
 
         Assert.All(permitted, request => Assert.True(IsWithin(request)));
         Assert.All(denied, request => Assert.False(IsWithin(request)));
 
-        static bool IsWithin(byte[] request) =>
-            new JournalPolicy().IsWithinAny(request, [Name("order-"), Name("orders/")]);
+        static bool IsWithin(JournalRequest request) =>
+            new JournalPolicy().IsWithinAny(request.Encode(), [Name("order-"), Name("orders/")]);
     }
 
     [Fact]
@@ -153,13 +159,13 @@ public sealed class ReminderStateTests : IDisposable
     {
         var end = StoredReminder.TicksMax;
         var last = new StoredReminder("a", "k") { Due = end, Interval = end, Message = [1, 0] };
-        byte[][] commands =
+        JournalCommand[] commands =
         [
             With(WriteOf("id", 0, (1, 0, [])), Due("a", "k", Start)), Claim("a", Start),
             Change(new(ReminderAction.Schedule, last, end), new(ReminderAction.Acknowledge, last)),
         ];
 
-        foreach (var bytes in commands.SelectMany(
+        foreach (var bytes in commands.Select(command => command.Encode()).SelectMany(
             valid => Corrupted.InOneByte(valid, 0x01, 0x80).Prepend(valid)))
             if (_journal.Machine.Validate(bytes) is null) _journal.Apply(bytes);
 
@@ -174,20 +180,13 @@ public sealed class ReminderStateTests : IDisposable
     internal static ReminderEdit Due(string recipient, string key, DateTimeOffset due) =>
         new(ReminderAction.ScheduleKnown, new(recipient, key) { Due = due.UtcTicks, Message = [1, 0, 65] });
 
-    internal static byte[] Change(params ReminderEdit[] edits) =>
-        new JournalCall(CallKind.ChangeReminders, []) { Reminders = ReminderEdit.Encode(edits) }.Encode();
+    internal static ChangeReminders Change(params ReminderEdit[] edits) => new(ReminderEdit.Encode(edits));
 
-    internal static byte[] With(byte[] write, params ReminderEdit[] edits) =>
-        (JournalCall.Decode(write) with { Reminders = ReminderEdit.Encode(edits) }).Encode();
+    internal static WriteWithReminders With(WriteEvents write, params ReminderEdit[] edits) =>
+        new(write.Id, write.Known, write.Events, ReminderEdit.Encode(edits));
 
-    internal static byte[] Claim(string to, DateTimeOffset now) =>
-        new JournalCall(CallKind.ClaimReminders, Name(to))
-        {
-            From = Second.Ticks,
-            To = 60 * Second.Ticks,
-            Earliest = 10,
-            Latest = now.UtcTicks,
-        }.Encode();
+    internal static ClaimReminders Claim(string to, DateTimeOffset now) =>
+        new(Name(to), now.UtcTicks, CountMax: 10, MinBackoff: Second.Ticks, MaxBackoff: 60 * Second.Ticks);
 
     private Task<List<StoredReminder>> ListAsync() =>
         DirectJournal.ListAsync(_journal.Client.ListRemindersAsync([], long.MaxValue, default));
@@ -195,15 +194,13 @@ public sealed class ReminderStateTests : IDisposable
     private async Task<List<StoredReminder>> ClaimAsync(DateTimeOffset leader, DateTimeOffset node)
     {
         _journal.Now = leader;
-        var places = _journal.Apply(Claim("a", node)).Data;
-        var read = new JournalCall(CallKind.ReadClaimed, "a"u8) { Data = places }.Encode();
-        return StoredReminder.ReadAll((await _journal.Client.QueryAsync(read, default)).Span);
+        var claimed = (RemindersClaimed)_journal.Apply(Claim("a", node));
+        return await _journal.Client.QueryAsync(new ReadClaimed(Name("a"), claimed.Positions), default);
     }
 
     private async Task<long> PollAsync(DateTimeOffset known)
     {
-        var poll = new JournalCall(CallKind.PollReminders, "a"u8) { From = known.UtcTicks }.Encode();
-        return Result.Decode((await _journal.Client.PollAsync(poll, default).WaitAsync(Within.Deadline)).Span)
-            .Value;
+        var poll = new PollReminders(Name("a"), known.UtcTicks);
+        return (await _journal.Client.PollAsync(poll, default).WaitAsync(Within.Deadline)).First;
     }
 }

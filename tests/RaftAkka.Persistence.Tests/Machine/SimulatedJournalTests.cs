@@ -1,4 +1,6 @@
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Storage;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
@@ -40,14 +42,13 @@ public sealed class SimulatedJournalTests
         {
             var id = user.Pick("a", "ab");
             var before = acknowledged[id];
-            var read = new JournalCall(
-                CallKind.Read, Name(id))
-            { From = Math.Max(0, before - 3), To = long.MaxValue };
-            var highest = Page.Decode(await user.Client.QueryAsync(read.Encode())).Head;
+            var journal = new JournalClient(user.Client);
+            var read = new ReadPage(Source.Id, Name(id), Math.Max(0, before - 3), long.MaxValue);
+            var highest = (await journal.QueryAsync(read, default)).Head;
             cluster.Require("no acknowledged event is lost", highest >= before);
 
             var write = WriteOf(id, highest, (highest + 1, 20, ["t"]), (highest + 2, 20, []));
-            if (Result.Decode((await user.Client.ExecuteAsync(write)).Span).Status == Status.Conflict) return;
+            if (await journal.ExecuteAsync(write, default) is WriterConflict) return;
 
             cluster.Require("a number has one writer", taken.Add((id, highest)));
             acknowledged[id] = Math.Max(acknowledged[id], highest + 2);
@@ -62,15 +63,12 @@ public sealed class SimulatedJournalTests
         cluster.AddUsers(1, async user =>
         {
             var consistency = user.Pick(ReadConsistency.Linearizable, ReadConsistency.Stale);
-            var query = new JournalCall(isBehind ? CallKind.Read : CallKind.Poll, "t"u8)
-            {
-                Source = Source.Tag,
-                From = after,
-                To = long.MaxValue,
-            }.Encode();
-            var page = Page.Decode(await (isBehind
-                ? user.Client.QueryAsync(query, consistency)
-                : user.Client.LongPollAsync(query, consistency, user.Stopping)));
+            JournalQuery<Page> query = isBehind
+                ? new ReadPage(Source.Tag, Name("t"), after, long.MaxValue)
+                : new PollPage(Source.Tag, Name("t"), after);
+            var page = AnswerCodec.Decode(query, await (isBehind
+                ? user.Client.QueryAsync(query.Encode(), consistency)
+                : user.Client.LongPollAsync(query.Encode(), consistency, user.Stopping)));
             foreach (var (position, record) in page.ReadItems())
             {
                 EventFields.OfRecord(record.Span, out var id);

@@ -1,3 +1,7 @@
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Storage;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
@@ -25,15 +29,15 @@ public sealed class SimulatedReminderTests
             () => new JournalMachine(), cluster => Add(cluster, seen), new() { Seeds = seeds, Workers = 1 });
 
         Assert.Equal(
-            ["Conflict", "Done", "TooManyReminders", "UnknownRecipient", "compared", "delivered"],
+            ["Done", "TooManyReminders", "UnknownRecipient", "WriterConflict", "compared", "delivered"],
             seen.Order(StringComparer.Ordinal));
     }
 
-    [Theory, InlineData((int)Status.Conflict), InlineData((int)Status.TooManyReminders)]
-    public void A_machine_that_stores_one_half_of_a_failed_write_is_caught(int status)
+    [Theory, InlineData(nameof(WriterConflict)), InlineData(nameof(TooManyReminders))]
+    public void A_machine_that_stores_one_half_of_a_failed_write_is_caught(string refusal)
     {
         var broken = Assert.Throws<BrokenPromiseException>(() => Simulator.Run(
-            () => new HalfWriting((Status)status), cluster => Add(cluster, []),
+            () => new HalfWriting(refusal), cluster => Add(cluster, []),
             new() { Seeds = 3, Workers = 1 }));
 
         Assert.Contains(Atomic, broken.Message, StringComparison.Ordinal);
@@ -47,9 +51,9 @@ public sealed class SimulatedReminderTests
         cluster.AddUsers(3, async user =>
         {
             var (highest, token) = await LastEventAsync(user);
-            var list = new JournalCall(CallKind.ListReminders, []) { To = 9 }.Encode();
-            var pending =
-                StoredReminder.ReadAll((await user.Client.QueryAsync(list)).Span).Select(one => one.Token);
+            var journal = new JournalClient(user.Client);
+            var all = await journal.QueryAsync(new ListReminders(default, CountMax: 9), default);
+            var pending = all.Select(one => one.Token);
             if ((await LastEventAsync(user)).Highest == highest)
             {
                 var isGone = !pending.Any() && (highest == 0 || acknowledged.Contains(token));
@@ -59,26 +63,27 @@ public sealed class SimulatedReminderTests
             }
 
             var write = Write(highest, ++tokens, user.Pick("", "", "", "actor", "nobody"));
-            seen.Add($"{Result.Decode((await user.Client.ExecuteAsync(write)).Span).Status}");
+            seen.Add((await journal.ExecuteAsync(write, default)).GetType().Name);
         });
         cluster.AddUsers(1, async user =>
         {
             var claim = ReminderStateTests.Claim("actor", DateTimeOffset.MaxValue);
-            var claimed = Result.Decode((await user.Client.ExecuteAsync(claim)).Span);
-            var read = new JournalCall(CallKind.ReadClaimed, "actor"u8) { Data = claimed.Data }.Encode();
-            foreach (var due in StoredReminder.ReadAll((await user.Client.QueryAsync(read)).Span))
+            var journal = new JournalClient(user.Client);
+            var claimed = (RemindersClaimed)await journal.ExecuteAsync(claim, default);
+            var read = new ReadClaimed(claim.Queue, claimed.Positions);
+            foreach (var due in await journal.QueryAsync(read, default))
             {
-                cluster.Require("no reminder is early", due.Due <= claimed.Count);
+                cluster.Require("no reminder is early", due.Due <= claimed.LeaderTime);
                 seen.Add("delivered");
                 acknowledged.Add(due.Token);
-                await user.Client.ExecuteAsync(
-                    ReminderStateTests.Change(new ReminderEdit(ReminderAction.Acknowledge, due)));
+                await journal.ExecuteAsync(
+                    ReminderStateTests.Change(new ReminderEdit(ReminderAction.Acknowledge, due)), default);
             }
         });
     }
 
     // A second reminder makes the servers refuse the write: its recipient is full or unknown.
-    private static byte[] Write(long highest, long token, string second)
+    private static WriteWithReminders Write(long highest, long token, string second)
     {
         using Packer content = new(), events = new();
         EventFields.Write(events, highest + 1, [], content.Number(token).Written);
@@ -87,8 +92,7 @@ public sealed class SimulatedReminderTests
         var other = reminder with { Recipient = second, Key = "second" };
         var edits =
             ReminderEdit.Encode(second == "" ? [first] : [first, new(ReminderAction.Schedule, other)]);
-        var write = new JournalCall(CallKind.Write, "id"u8) { From = highest, Data = events.Written };
-        return (write with { Reminders = edits }).Encode();
+        return new WriteWithReminders("id"u8.ToArray(), highest, events.ToArray(), edits);
     }
 
     private static async Task<(long Highest, long Token)> LastEventAsync(SimulatedUser user)
@@ -99,13 +103,12 @@ public sealed class SimulatedReminderTests
         var record = (await ReadAsync(highest - 1, highest)).ReadItems().Single().Bytes;
         return (highest, new Unpacker(EventFields.OfRecord(record.Span, out _).Content).Number());
 
-        async Task<Page> ReadAsync(long after, long to) => Page.Decode(
-            await user.Client.QueryAsync(
-                new JournalCall(CallKind.Read, "id"u8) { From = after, To = to }.Encode()));
+        Task<Page> ReadAsync(long after, long to) =>
+            new JournalClient(user.Client).ReadAsync(Source.Id, [.. "id"u8], after, to, default);
     }
 
     /// <summary>The planted bug: a conflict stores the reminder, or a refusal stores the event.</summary>
-    private sealed class HalfWriting(Status failure) : IDiskStateMachine
+    private sealed class HalfWriting(string refusal) : IDiskStateMachine
     {
         private readonly JournalMachine _machine = new();
 
@@ -121,12 +124,13 @@ public sealed class SimulatedReminderTests
         public ReadOnlyMemory<byte> Apply(in CommittedCommand command)
         {
             var result = _machine.Apply(command);
-            if (Result.Decode(result.Span).Status != failure) return result;
+            if (RequestDecoder.Decode(command.Body) is not WriteWithReminders write
+                || ReplyCodec.Decode(write, result).GetType().Name != refusal)
+                return result;
 
-            var write = JournalCall.Decode(command.Body.Span);
-            var half = failure == Status.Conflict
-                ? new JournalCall(CallKind.ChangeReminders, []) { Reminders = write.Reminders }
-                : write with { Reminders = [] };
+            JournalCommand half = refusal == nameof(WriterConflict)
+                ? new ChangeReminders(write.Edits)
+                : new WriteEvents(write.Id, write.Known, write.Events);
             _machine.Apply(command with { Body = half.Encode() });
             return result;
         }

@@ -3,7 +3,7 @@ using Akka.Persistence;
 using RaftAkka.Client;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Log;
-using RaftAkka.Persistence.Copying;
+using RaftAkka.Persistence.Moving;
 using RaftAkka.Protocol;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;

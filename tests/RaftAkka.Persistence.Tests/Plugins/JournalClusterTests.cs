@@ -2,7 +2,9 @@ using Akka.Persistence.Journal;
 using Akka.Persistence.Query;
 using Akka.Streams.Dsl;
 using RaftAkka.Client;
+using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Tests.Machine;
+using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
@@ -36,11 +38,12 @@ public sealed class JournalClusterTests : IDisposable
         var schedule = ReminderStateTests.Change(ReminderStateTests.Due("a", "k", DateTimeOffset.UnixEpoch));
         await using (DiaryApplication n1 = Server(1, Members(3)), n2 = Server(2, Members(3)),
             n3 = Server(3, Members(3)))
-            await n1.Client.ExecuteAsync(schedule);
+            await n1.Client.ExecuteAsync(schedule.Encode());
 
         await using DiaryApplication again = Server(1, Members(3)), other = Server(2, Members(3));
 
-        Assert.Equal(1, Wire.Result.Decode((await again.Client.ExecuteAsync(schedule)).Span).Count);
+        var reply = ReplyCodec.Decode(schedule, await again.Client.ExecuteAsync(schedule.Encode()));
+        Assert.Equal(new RemindersChanged(Found: 1), reply);
     }
 
     [Fact]

@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Akka.Persistence;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Tests.Machine;
-using RaftAkka.Persistence.Wire;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using static RaftAkka.Persistence.Tests.Plugins.DiaryApplication;

@@ -2,7 +2,7 @@ using System.IO.Pipes;
 using System.Runtime.Versioning;
 using System.Security.Cryptography;
 using System.Text;
-using RaftAkka.Persistence.Copying;
+using RaftAkka.Persistence.Moving;
 using RaftAkka.Persistence.Tests.Plugins;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Akka.Persistence.Journal;
-using RaftAkka.Persistence.Copying;
+using RaftAkka.Persistence.Moving;
 using RaftAkka.Persistence.Tests.Plugins;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;

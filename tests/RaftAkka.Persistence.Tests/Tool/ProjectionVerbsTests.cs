@@ -1,4 +1,5 @@
 using Akka.Persistence.Journal;
+using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Tests.Plugins;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Testing.Disks;
@@ -41,20 +42,18 @@ public sealed class ProjectionVerbsTests
 
     internal static byte[][] SkipTheFirstEvent()
     {
-        using Packer effects = new(), value = new();
-        new ProjectionEffect(EffectType.Skip, "a"u8, value.Number(1).Number(0).Text("bad\n").Written, 1)
-            .WriteTo(effects);
-        new ProjectionEffect(EffectType.Add, "tea"u8, ProjectionEffect.WriteAmount(value, 2.50m))
-            .WriteTo(effects);
-        new ProjectionEffect(EffectType.Fail, [], "no database"u8).WriteTo(effects);
+        byte[] name = [.. "sales"u8], tag = [.. "t"u8];
+        ProjectionEffect[] effects =
+        [
+            new RecordSkip("a"u8.ToArray(), SequenceNr: 1, new SkipDetails(1, 0, "bad\n").Encode()),
+            new AddToTotal("tea"u8.ToArray(), 2.50m),
+            new RecordFailure("no database"u8.ToArray()),
+        ];
         return
         [
-            Call(CallKind.RegisterProjection, "t"u8), Call(CallKind.ClaimSlices, "t"u8),
-            Call(CallKind.StoreOffset, effects.Written),
+            new RegisterProjection(name, tag, Workers: 1).Encode(),
+            new ClaimSlices(name, Worker: 0, Token: 1, tag).Encode(),
+            new StoreOffset(name, Worker: 0, Token: 1, Offset: 1, effects).Encode(),
         ];
-
-        static byte[] Call(CallKind kind, ReadOnlySpan<byte> data) =>
-            new JournalCall(kind, "sales"u8) { Source = Source.All, To = 1, Upload = 1, Data = data }
-                .Encode();
     }
 }

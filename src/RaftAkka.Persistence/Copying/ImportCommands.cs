@@ -1,0 +1,82 @@
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
+using RaftAkka.Persistence.State;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Copying;
+
+/// <summary>Applies the commands of an import.</summary>
+internal sealed class ImportCommands(
+    IStateWriter state, Counters counters, ImportLock closed, IdTable ids, EventCommands events, Polls polls,
+    ProjectionTable projections)
+{
+    public JournalReply Import(ImportEvents import)
+    {
+        if (counters.LastOffset != import.After) return new ImportConflict(import.After);
+
+        closed.Take();
+
+        // The tail of the live queries has no holes, so they continue from the state.
+        polls.OnOpened(counters);
+        for (var items = new Unpacker(import.Items.Span); items.HasMore;)
+        {
+            var item = ImportItem.Read(ref items);
+            if (item.Offset is not { } offset) RaiseHighest(item.Id, item.Event.SequenceNr);
+            else if (!TryStore(item.Id, item.Event, offset)) return new ImportConflict(offset - 1);
+        }
+
+        if (import.Gap is { } gap) counters.AddGap(gap);
+        counters.LastOffset = import.LastOffset;
+        return Done.Instance;
+    }
+
+    /// <summary>An import keeps the offsets, so the state of projections stays valid as it is.</summary>
+    public JournalReply Import(ImportProjections import)
+    {
+        // A projection beyond the end would skip later events.
+        var pairs = import.Pairs.ReadPairs();
+        if (!closed.IsHeld || pairs.Exists(pair => pair.Key.StartsWith(Keys.Projection([]))
+            && ProjectionRecord.Decode(pair.Value).Offsets.Max() > counters.LastOffset))
+            return new NotImporting();
+
+        foreach (var (key, value) in pairs) state.Put(key, value);
+        counters.HasNewKeys = true;
+        projections.Load();
+        return Done.Instance;
+    }
+
+    public JournalReply End(EndImport end)
+    {
+        if (counters.LastOffset != end.LastOffset) return new ImportConflict(end.LastOffset);
+
+        closed.Release();
+        return Done.Instance;
+    }
+
+    private void RaiseHighest(ReadOnlySpan<byte> name, long sequenceNr)
+    {
+        var id = ids.FindOrAdd(name);
+        if (id.Highest == 0) SetDeletedTo(name, id, sequenceNr);
+        events.Advance(name, sequenceNr);
+    }
+
+    private bool TryStore(ReadOnlySpan<byte> name, EventFields next, long offset)
+    {
+        // A source may have committed the events of an id in another order than that of their numbers.
+        var id = ids.FindOrAdd(name);
+        var index = new Keys(stackalloc byte[Keys.ShortBytes]).Sequence(id.Record.Number, next.SequenceNr);
+        if (next.SequenceNr <= id.Highest
+            && (next.SequenceNr <= id.Record.HighestMin || state.Find(index) is not null))
+            return false;
+
+        if (id.Highest == 0 || next.SequenceNr <= id.Record.DeletedTo)
+            SetDeletedTo(name, id, next.SequenceNr - 1);
+        events.Store(name, id, next, offset);
+        return true;
+    }
+
+    // The numbers below an id's lowest event count as deleted. A recovery without its snapshot checks that.
+    private void SetDeletedTo(ReadOnlySpan<byte> name, KnownId id, long sequenceNr) =>
+        (id.Record = id.Record with { DeletedTo = sequenceNr }).Write(state, name);
+}

@@ -1,0 +1,119 @@
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.State;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Events;
+
+/// <summary>Hears of each event that a command deletes, while the state still has it.</summary>
+internal interface IDeletionObserver
+{
+    /// <param name="index">The event's offset and tags, as its id's index has them.</param>
+    void OnDeleting(ReadOnlySpan<byte> index);
+}
+
+/// <summary>Applies the commands that store and delete events.</summary>
+internal sealed class EventCommands(IStateWriter state, Counters counters, IdTable ids, Polls polls)
+{
+    private readonly byte[] _key = new byte[Keys.Bytes];
+
+    public JournalReply Write(WriteEvents write)
+    {
+        // Numbers may have gaps: a rejected event uses up its number. So the writer says what it knows.
+        var id = ids.FindOrAdd(write.Id.Span);
+        if (id.Highest > write.Known || id.Highest < write.Required) return new WriterConflict(id.Highest);
+
+        for (var events = new Unpacker(write.Events.Span); events.HasMore;)
+            Store(write.Id.Span, id, EventFields.Read(ref events), counters.LastOffset + 1);
+        return Done.Instance;
+    }
+
+    /// <summary>Stores an event at an offset above the last one.</summary>
+    public void Store(ReadOnlySpan<byte> name, KnownId id, EventFields next, long offset)
+    {
+        var keys = new Keys(_key);
+        using var value = new Packer();
+        (counters.LastOffset, id.Highest) = (offset, Math.Max(id.Highest, next.SequenceNr));
+
+        // The index repeats the tags, so that a delete does not read the event.
+        value.Clear().Number(offset).Raw(next.Tags);
+        state.Put(keys.Sequence(id.Record.Number, next.SequenceNr), value.Written);
+        for (var tags = new Unpacker(next.Tags); tags.HasMore;)
+            state.Put(keys.Tag(tags.Bytes(), offset), []);
+
+        value.Clear().Bytes(name).Raw(next.Whole);
+        state.Put(keys.Offset(offset), value.Written);
+        polls.OnEvent(offset, value.Written);
+    }
+
+    /// <summary>Gives a stored event the next offset.</summary>
+    /// <returns>Its id; null if an unfinished erase has left the event, which is then only deleted.</returns>
+    public KnownId? Move(ReadOnlySpan<byte> name, EventFields stored, long offset)
+    {
+        DeleteRecord(offset, new Unpacker(stored.Tags));
+        if (ids.Find(name) is not { } id
+            || state.Find(new Keys(_key).Sequence(id.Record.Number, stored.SequenceNr)) is not { } index
+            || new Unpacker(index).Number() != offset)
+            return null;
+
+        Store(name, id, stored, counters.LastOffset + 1);
+        return id;
+    }
+
+    /// <summary>
+    /// Deletes from the lowest number upwards, so each step leaves the state of a smaller delete.
+    /// </summary>
+    public JournalReply Delete(DeleteEvents delete, IDeletionObserver observer)
+    {
+        if (ids.Find(delete.Id.Span) is not { } id) return Done.Instance;
+
+        // Later steps get this bound, so they spare the events that are written meanwhile.
+        var to = Math.Min(delete.To, id.Highest);
+        if (to <= id.Record.DeletedTo) return Done.Instance;
+
+        var (reached, deleted) = (to, 0);
+        using (var events = id.Record.ScanEvents(state, 0, to))
+            while (events.MoveNext())
+            {
+                deleted += DeleteEvent(events.Key, events.Value, observer);
+                if (deleted < JournalLimits.DeleteKeysMax) continue;
+
+                reached = Keys.Position(events.Key);
+                break;
+            }
+
+        id.Record =
+            id.Record with { DeletedTo = reached, HighestMin = Math.Max(id.Record.HighestMin, reached) };
+        id.Record.Write(state, delete.Id.Span);
+        return reached < to ? new DeleteContinues(to) : Done.Instance;
+    }
+
+    /// <summary>Raises an id's highest sequence number, unless it is that high already.</summary>
+    public Done Advance(ReadOnlySpan<byte> name, long to)
+    {
+        var id = ids.FindOrAdd(name);
+        if (to <= id.Highest) return Done.Instance;
+
+        id.Highest = to;
+        id.Record = id.Record with { HighestMin = to };
+        id.Record.Write(state, name);
+        return Done.Instance;
+    }
+
+    /// <returns>The number of keys.</returns>
+    public int DeleteEvent(
+        ReadOnlySpan<byte> indexKey, ReadOnlySpan<byte> indexValue, IDeletionObserver observer)
+    {
+        observer.OnDeleting(indexValue);
+        state.Delete(indexKey);
+        var fields = new Unpacker(indexValue);
+        return 1 + DeleteRecord(fields.Number(), fields);
+    }
+
+    private int DeleteRecord(long offset, Unpacker tags)
+    {
+        var count = 1;
+        for (; tags.HasMore; count++) state.Delete(new Keys(_key).Tag(tags.Bytes(), offset));
+        state.Delete(new Keys(_key).Offset(offset));
+        return count;
+    }
+}

@@ -1,0 +1,35 @@
+using RaftAkka.Persistence.Formats;
+
+namespace RaftAkka.Persistence.Events;
+
+/// <summary>
+/// A step of a delete is done. The next step must use this bound, which spares later events.
+/// </summary>
+internal sealed record DeleteContinues(long To) : JournalReply;
+
+/// <summary>The id's events are not those that the writer knows.</summary>
+/// <param name="Highest">The id's highest sequence number.</param>
+internal sealed record WriterConflict(long Highest) : JournalRefusal;
+
+/// <summary>
+/// The id's history has changed since the <see cref="ActorCommand.KnownOffset"/>. A sender that knows no more
+/// than what survived may repeat its command with the new offset.
+/// </summary>
+/// <param name="Survived">The id's highest sequence number that survived.</param>
+/// <param name="LastOffset">The journal's last offset now.</param>
+internal abstract record HistoryChanged(long Survived, long LastOffset) : JournalRefusal;
+
+/// <summary>The journal was restored or recovered.</summary>
+internal sealed record HistoryLost(long Survived, long LastOffset) : HistoryChanged(Survived, LastOffset);
+
+/// <summary>The id was erased.</summary>
+internal sealed record HistoryErased(long LastOffset) : HistoryChanged(Survived: 0, LastOffset);
+
+/// <summary>Where a <see cref="Rewind"/> has got to.</summary>
+/// <param name="After">The offset before the last event that it has passed.</param>
+/// <param name="Passed">The number of events that it has passed.</param>
+/// <param name="IsFinished">False if another query must continue from there.</param>
+internal sealed record Rewound(long After, long Passed, bool IsFinished)
+{
+    public static readonly Rewound ToStart = new(0, 0, IsFinished: true);
+}

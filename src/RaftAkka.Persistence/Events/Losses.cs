@@ -1,0 +1,101 @@
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.State;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Events;
+
+/// <summary>
+/// Leaves a gap in the offsets after a restore or a recovery, and stops the writers that know of lost events.
+/// </summary>
+internal sealed class Losses(IStateWriter state, Counters counters, IdTable ids, EventCommands events)
+{
+    // In 2005. An earlier clock was never set, and may be among the lost offsets.
+    private const long ClockMin = 1L << 50;
+
+    /// <param name="now">The leader's time, in microseconds since 1970.</param>
+    /// <param name="committed">
+    /// The last offset that was surely committed. Another leader may have given the later ones to other
+    /// events, so the events that have them here move behind the gap.
+    /// </param>
+    /// <returns>The gap, and the former offsets of the events that have moved.</returns>
+    public (Gap Gap, List<long> Moved) AddGap(long now, long committed)
+    {
+        // A journal stores less than one event per microsecond, so the time is ahead of all lost offsets, and
+        // differs each time that a backup is restored. Where the journal is ahead of the clock, it takes a
+        // share of the remaining offsets, which never run out that way, plus a hash of the time.
+        var last = Math.Max(counters.LastOffset, Math.Max(counters.LastId, counters.LastUpload));
+        var step = Math.Max((Gaps.Limit - last) >> 12, 1);
+        var hash = unchecked((ulong)(now ^ last) * 0x9E3779B97F4A7C15);
+        var resumed = now > Math.Max(last, ClockMin) && now <= Gaps.OffsetMax
+            ? now
+            : last + step + (long)((hash ^ (hash >> 32)) % (ulong)step);
+        var start = counters.Gaps.All is [.., var earlier] ? earlier.Resumed : 0;
+        var gap = new Gap(Math.Clamp(committed, start, counters.LastOffset), resumed, counters.LastId);
+        counters.AddGap(gap);
+        counters.LastId = counters.LastUpload = resumed;
+
+        var moved = new List<long>();
+        using var doubtful = state.Scan(
+            new Keys(stackalloc byte[Keys.ShortBytes]).Offset(gap.Survived + 1),
+            new Keys(stackalloc byte[Keys.ShortBytes]).Offset(resumed + 1));
+        while (doubtful.MoveNext())
+        {
+            var next = EventFields.OfRecord(doubtful.Value, out var name);
+            if (events.Move(name, next, Keys.Position(doubtful.Key)) is not { } id) continue;
+
+            KeepHighest(id, gap, next.SequenceNr - 1);
+            moved.Add(Keys.Position(doubtful.Key));
+        }
+
+        return (gap, moved);
+    }
+
+    /// <summary>Call before each command of an actor.</summary>
+    /// <returns>Null if the command may be applied.</returns>
+    public JournalRefusal? Check(ActorCommand command)
+    {
+        if (counters.Gaps.All is not [.., var last]) return null;
+
+        var id = ids.Find(command.Id.Span);
+        if (command.KnownOffset is { } known && (known < last.Resumed || known > counters.LastOffset))
+        {
+            var first = counters.Gaps.All.FirstOrDefault(gap => gap.Resumed > known, last);
+            return new HistoryLost(HighestAt(first, id), counters.LastOffset);
+        }
+
+        if (command is not WriteEvents write) return null;
+
+        // For clients of 0.2.0, and snapshots in other stores.
+        if (ids.Lacks(write.Id.Span, write.Known)) return new WriterConflict(id?.Highest ?? 0);
+
+        if (id is not null) BeforeWrite(id);
+        return null;
+    }
+
+    /// <summary>Call before an id gets new events.</summary>
+    public void BeforeWrite(KnownId id)
+    {
+        if (counters.Gaps.All is [.., var last]) KeepHighest(id, last, id.Highest);
+    }
+
+    // The first write after a loss keeps the number that survived, so the loss itself visits no id.
+    private void KeepHighest(KnownId id, Gap gap, long highest)
+    {
+        if (id.Record.Number > gap.Resumed || id.KeptAt == gap.Resumed) return;
+
+        var key = new Keys(stackalloc byte[Keys.ShortBytes]).Survivor(id.Record.Number, gap.Resumed);
+        using var value = new Packer();
+        if (state.Find(key) is null) state.Put(key, value.Number(highest).Written);
+        id.KeptAt = gap.Resumed;
+    }
+
+    private long HighestAt(Gap gap, KnownId? id)
+    {
+        if (id is null || id.Record.Number > gap.Resumed) return 0;
+
+        using var kept = state.Scan(
+            new Keys(stackalloc byte[Keys.ShortBytes]).Survivor(id.Record.Number, gap.Resumed),
+            new Keys(stackalloc byte[Keys.ShortBytes]).Survivor(id.Record.Number, long.MaxValue));
+        return kept.MoveNext() ? new Unpacker(kept.Value).Number() : id.Highest;
+    }
+}

@@ -1,0 +1,58 @@
+namespace RaftAkka.Persistence.Formats;
+
+/// <summary>
+/// The limits of requests. They decide the effect of commands, so they belong to the format.
+/// </summary>
+internal static class JournalLimits
+{
+    /// <summary>The maximum size of a persistence id in UTF-8.</summary>
+    public const int IdBytesMax = 4096;
+
+    /// <summary>The maximum size of a tag in UTF-8.</summary>
+    public const int TagBytesMax = 1024;
+
+    /// <summary>The maximum number of tags of one event.</summary>
+    public const int TagsMax = 256;
+
+    /// <summary>The maximum size of the events of one command, with their tags and manifests.</summary>
+    public const int WriteBytesMax = 2 * 1024 * 1024;
+
+    /// <summary>The maximum number of events of one command. Those of an actor fill it sooner.</summary>
+    public const int WriteEventsMax = 65_536;
+
+    /// <summary>The maximum size of the part of a snapshot that one command carries.</summary>
+    public const int ChunkBytesMax = 512 * 1024;
+
+    /// <summary>The maximum size of a snapshot.</summary>
+    public const int SnapshotBytesMax = 1024 * 1024 * 1024;
+
+    /// <summary>The maximum size of a reminder's recipient, and of its key, in UTF-8.</summary>
+    public const int ReminderNameBytesMax = 1024;
+
+    /// <summary>
+    /// The maximum size of a reminder's message with its manifest. It fits Akka.Remote's frames.
+    /// </summary>
+    public const int ReminderBytesMax = 64 * 1024;
+
+    /// <summary>The maximum number of reminders that one command changes or claims.</summary>
+    public const int ReminderEditsMax = 1000;
+
+    /// <summary>The maximum number of projections. Servers keep their offsets in memory.</summary>
+    public const int ProjectionsMax = 256;
+
+    /// <summary>The maximum length of a projection's name.</summary>
+    public const int ProjectionNameMax = 64;
+
+    /// <summary>The maximum size of what a projection stores about a failed event.</summary>
+    public const int FailureBytesMax = 1536;
+
+    /// <summary>
+    /// The number of keys after which a delete ends its command, so that others get a turn.
+    /// </summary>
+    public const int DeleteKeysMax = 6000;
+
+    /// <summary>
+    /// The time after which the chunks of a snapshot are deleted if no further one arrives.
+    /// </summary>
+    public static readonly TimeSpan UploadTimeout = TimeSpan.FromMinutes(10);
+}

@@ -1,0 +1,121 @@
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using System.Text.Json;
+using RaftAkka.Log;
+using RaftAkka.Platform;
+
+namespace RaftAkka.Persistence.Moving;
+
+/// <summary>
+/// An export: JSON lines between a header and a hash. It gets its name once it is whole, and only its owner
+/// can read it.
+/// </summary>
+internal sealed class ExportFile(string path) : IRawTarget, IDisposable
+{
+    private static readonly RawHeader Header = new("raftakka-journal", 1);
+
+    private readonly string _partial = !Path.Exists(path) ? $"{path}.{Guid.NewGuid():N}.partial"
+        : throw new InvalidOperationException($"{path} exists. Nothing was copied. Choose another name.");
+
+    private bool _isWritten;
+
+    /// <exception cref="InvalidDataException">The file is no whole export.</exception>
+    public static IEnumerable<RawRecord> Read(string path)
+    {
+        using var file = File.OpenRead(path);
+        if (!file.CanSeek)
+            throw new InvalidDataException(
+                $"{path} can be read only once, and a copy reads it three times. Save it as a file.");
+
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        using var lines = JsonSerializer.DeserializeAsyncEnumerable<JsonElement>(file, topLevelValues: true)
+            .ToBlockingEnumerable().GetEnumerator();
+        var number = 0L;
+        if (Next() != Header) throw Invalid($"expected the header of version {Header.Version} of the format");
+
+        while (true)
+        {
+            hash.AppendData(JsonMarshal.GetRawUtf8Value(lines.Current));
+            hash.AppendData("\n"u8);
+            var record = Next() ?? throw Invalid("the file ends before its closing record");
+            if (record is RawEnd) break;
+
+            yield return record;
+        }
+
+        var end = RawRecord.FromJson(lines.Current);
+        if (end != End(hash) && end != EndOfBytesBefore(lines.Current, path))
+            throw Invalid("the lines do not have this hash");
+        if (Next() is not null) throw Invalid("it follows the closing record");
+
+        RawRecord? Next()
+        {
+            try
+            {
+                number++;
+                if (!lines.MoveNext()) return null;
+
+                return RawRecord.FromJson(lines.Current) ?? throw Invalid("it is no record");
+            }
+            catch (Exception e) when (e is JsonException or NotSupportedException)
+            {
+                throw Invalid(e.Message.TrimEnd('.'));
+            }
+        }
+
+        InvalidDataException Invalid(string fault) => new(
+            $"{path} is no whole export of a journal. Line {number}: {fault}. Export or transfer it again.");
+    }
+
+    public IEnumerable<RawRecord> Read() => _isWritten ? Read(_partial) : [];
+
+    public void Write(IEnumerable<RawRecord> records)
+    {
+        using var directory = DirectoryHandle.Open(Path.GetDirectoryName(Path.GetFullPath(_partial))!);
+        using var created = directory.OpenFile(
+            "create", Path.GetFileName(_partial), OpenFlags.Write | OpenFlags.Create | OpenFlags.Exclusive);
+        using var file = new FileStream(created.Handle, FileAccess.Write);
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        foreach (var record in records.Prepend(Header))
+        {
+            byte[] line = [.. record.ToJson(), (byte)'\n'];
+            hash.AppendData(line);
+            file.Write(line);
+        }
+
+        file.Write([.. End(hash).ToJson(), (byte)'\n']);
+        file.Flush(flushToDisk: true);
+        _isWritten = true;
+    }
+
+    public void Commit() => File.Move(_partial, path);
+
+    public void Dispose()
+    {
+        if (File.Exists(_partial)) File.Delete(_partial);
+    }
+
+    // The hash that sha256sum gives. It also covers carriage returns and a byte order mark.
+    private static RawEnd? EndOfBytesBefore(JsonElement closing, string path)
+    {
+        using var file = File.OpenRead(path);
+        var buffer = new byte[64 * 1024];
+        var tailStart = file.Position = Math.Max(0, file.Length - buffer.Length);
+        var tail = buffer.AsSpan(0, file.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false));
+        var inTail = tail.LastIndexOf(JsonMarshal.GetRawUtf8Value(closing));
+        if (inTail < 0) return null;
+
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        file.Position = 0;
+        for (var left = tailStart + inTail; left > 0; left -= buffer.Length)
+        {
+            var block = buffer.AsSpan(0, (int)Math.Min(left, buffer.Length));
+            file.ReadExactly(block);
+            hash.AppendData(block);
+        }
+
+        return End(hash);
+    }
+
+    private static RawEnd End(IncrementalHash hash) => new(Convert.ToHexStringLower(hash.GetCurrentHash()));
+}

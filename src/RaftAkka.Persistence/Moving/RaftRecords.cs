@@ -1,0 +1,184 @@
+using System.Text;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Copying;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
+
+namespace RaftAkka.Persistence.Moving;
+
+/// <summary>The raw records of one of our journals.</summary>
+internal sealed class RaftRecords(JournalClient client) : IRawTarget
+{
+    private const int BatchBytes = 256 * 1024;
+    private const int CallsAtOnce = 16;
+
+    private long _lastOffset;
+
+    public IEnumerable<RawRecord> Export() => Events().Concat(Snapshots());
+
+    public IEnumerable<RawRecord> Read() => Events(isImport: true).Concat(Snapshots(isImport: true));
+
+    /// <summary>All records but the snapshots.</summary>
+    /// <param name="isImport">Whether an import reads its own target, which is closed to others.</param>
+    public IEnumerable<RawRecord> Events(bool isImport = false)
+    {
+        foreach (var (offset, record) in Items(isImport, Source.All))
+            yield return RawEvent.Decode(offset, record.Span);
+
+        foreach (var gap in Wait(client.GapsAsync(default)).All)
+            yield return new RawGap(gap.Survived, gap.Resumed);
+
+        yield return new RawLastOffset(_lastOffset = Wait(ReadAsync(isImport, Source.All, "", 0, 0)).Head);
+        foreach (var (id, page) in ForIds(isImport, id => ReadAsync(isImport, Source.Id, id, 0, 0)))
+            if (page.Head > 0) yield return new RawId(id, page.Head);
+
+        var reminders = client.ListRemindersAsync([], long.MaxValue, default, isImport);
+        foreach (var reminder in reminders.ToBlockingEnumerable()) yield return RawReminder.Of(reminder);
+
+        for (var pairs = ProjectionsAfter([]); pairs is [.., var last]; pairs = ProjectionsAfter(last.Key))
+            foreach (var (key, value) in pairs) yield return new RawProjection(key, value);
+    }
+
+    public IEnumerable<RawRecord> Snapshots(bool isImport = false)
+    {
+        foreach (var (id, newest) in ForIds(isImport, id => LoadAsync(id, long.MaxValue)))
+            for (var next = newest; next is not null; next = Wait(LoadAsync(id, next.SequenceNr - 1)))
+                yield return next;
+
+        Task<RawSnapshot?> LoadAsync(string id, long to) => RawSnapshot.LoadAsync(client, id, to, default);
+    }
+
+    public RawRecord Admit(RawRecord record)
+    {
+        try
+        {
+            Encode(record);
+            return record;
+        }
+        catch (Exception e) when (e is ArgumentException or InvalidDataException)
+        {
+            throw new InvalidDataException($"In the source, {record} is beyond a limit: {e.Message}", e);
+        }
+    }
+
+    public void Write(IEnumerable<RawRecord> records)
+    {
+        using Packer items = new(), reminders = new(), projections = new();
+        var (saves, edits) = (new List<Task>(), 0);
+        var (isLocked, offset, bytes) = (false, 0L, 0L);
+        foreach (var record in records)
+        {
+            // The first command closes the journal to applications.
+            if (!isLocked || bytes >= BatchBytes || saves.Count == CallsAtOnce
+                || edits == JournalLimits.ReminderEditsMax)
+                Flush();
+
+            var encoded = Encode(record);
+            (isLocked, bytes) = (true, bytes + encoded.Length);
+            if (record is RawSnapshot snapshot)
+                saves.Add(SnapshotCalls.SaveBytesAsync(
+                    client, new(snapshot.PersistenceId, snapshot.SequenceNr, snapshot.Timestamp), encoded,
+                    default));
+            else (record is RawReminder ? reminders : record is RawProjection ? projections : items)
+                .Raw(encoded);
+            if (record is RawReminder) edits++;
+            offset = (record as RawEvent)?.Offset ?? (record as RawLastOffset)?.Offset ?? offset;
+            if (record is RawGap gap) Flush(gap);
+        }
+
+        if (isLocked) Flush();
+
+        void Flush(RawGap? gap = null)
+        {
+            Task.WhenAll(saves).GetAwaiter().GetResult();
+            var to = Math.Max(Math.Max(offset, _lastOffset), gap?.Resumed ?? 0);
+            var lost = gap is null ? (Gap?)null : new Gap(gap.Survived, gap.Resumed);
+            Execute(new ImportEvents(_lastOffset, to, items.ToArray(), lost));
+            _lastOffset = to;
+            if (edits > 0) Execute(new ImportReminders(reminders.ToArray()));
+            if (projections.Length > 0) Execute(new ImportProjections(new PairPage(projections.ToArray())));
+            (saves, items.Length, reminders.Length, projections.Length, edits, bytes) = ([], 0, 0, 0, 0, 0);
+        }
+    }
+
+    public void Commit() => Execute(new EndImport(_lastOffset));
+
+    private static T Wait<T>(Task<T> call) => call.GetAwaiter().GetResult();
+
+    private static byte[] NameOf(string id) => Packer.Name(id, "persistence id", JournalLimits.IdBytesMax);
+
+    // An item of the command that imports the record, or the bytes of a snapshot.
+    private static byte[] Encode(RawRecord record)
+    {
+        if (record is RawReminder reminder) return reminder.ToEdit();
+
+        using Packer item = new(), tags = new(), content = new();
+        var (limit, before) = (JournalLimits.WriteBytesMax, 0);
+        if (record is RawId id)
+        {
+            ImportItem.WriteStart(item, offset: null, NameOf(id.PersistenceId));
+            EventFields.Write(item, id.HighestSequenceNr, [], []);
+        }
+        else if (record is RawProjection pair)
+        {
+            ProjectionPairs.Check(new PairPage(item.Bytes(pair.Key).Bytes(pair.Value).WrittenMemory));
+            limit -= BatchBytes;
+        }
+        else if (record is RawSnapshot snapshot)
+        {
+            (_, limit) = (NameOf(snapshot.PersistenceId), JournalLimits.SnapshotBytesMax);
+            item.Number(SnapshotCalls.Format).Number((long)snapshot.Timestamp.Kind)
+                .Number(snapshot.SerializerId).Text(snapshot.Manifest).Raw(snapshot.Payload);
+        }
+        else if (record is RawEvent stored)
+        {
+            ArgumentOutOfRangeException.ThrowIfGreaterThan(stored.Tags.Length, JournalLimits.TagsMax);
+            foreach (var tag in stored.Tags) tags.Bytes(Packer.Name(tag, "tag", JournalLimits.TagBytesMax));
+            content.Number(EventEncoder.Format).Number(stored.Timestamp.Ticks).Text(stored.Writer)
+                .Text(stored.AdapterManifest).Number(stored.SerializerId).Text(stored.Manifest);
+            before = ImportItem.WriteStart(item, stored.Offset, NameOf(stored.PersistenceId)).Length;
+            EventFields.Write(item, stored.SequenceNr, tags.Written, content.Raw(stored.Payload).Written);
+        }
+
+        return item.Length - before <= limit ? item.ToArray() : throw new ArgumentException(
+            $"It has {item.Length - before} bytes; the limit is {limit}. Delete or shrink it there.");
+    }
+
+    private void Execute(JournalCommand command)
+    {
+        var reply = Wait(client.ExecuteAsync(command, default));
+        if (reply is ImportConflict conflict)
+            throw new InvalidDataException(
+                $"The target refuses the records after offset {conflict.After}: it has had a later one, or "
+                + "the next event's sequence number. Copy into an empty target, while no application "
+                + "uses it.");
+        if (reply is JournalRefusal)
+            throw new InvalidDataException("Another import into the target has ended. Run only one.");
+    }
+
+    private List<(byte[] Key, byte[] Value)> ProjectionsAfter(byte[] key) =>
+        Wait(client.QueryNewAsync(new ExportProjections(key), new PairPage(default), default)).ReadPairs();
+
+    private Task<Page> ReadAsync(bool isImport, Source source, string id, long after, long to)
+    {
+        var read = new ReadPage(source, NameOf(id), after, to);
+        return client.QueryAsync<Page>(isImport ? new ReadImported(read) : read, default);
+    }
+
+    // Ends where the journal ended at the first page, so that a busy writer cannot keep it running.
+    private IEnumerable<(long Position, ReadOnlyMemory<byte> Bytes)> Items(bool isImport, Source source)
+    {
+        for (var (after, to) = (0L, long.MaxValue); after < to;)
+        {
+            var page = Wait(ReadAsync(isImport, source, "", after, to));
+            foreach (var item in page.ReadItems()) yield return item;
+            (after, to) = (page.Reached, Math.Min(to, page.Head));
+        }
+    }
+
+    private IEnumerable<(string Id, T Answer)> ForIds<T>(bool isImport, Func<string, Task<T>> ask) =>
+        Items(
+            isImport, Source.Ids).Select(item => Encoding.UTF8.GetString(item.Bytes.Span)).Chunk(CallsAtOnce)
+            .SelectMany(ids => ids.Zip(Wait(Task.WhenAll(ids.Select(ask)))));
+}

@@ -1,0 +1,110 @@
+using System.Text;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Persistence.Moving;
+
+/// <summary>A part of a journal as it is stored. Its JSON is one line of an export file.</summary>
+[JsonPolymorphic(TypeDiscriminatorPropertyName = "type")]
+[JsonDerivedType(typeof(RawEvent), "event"), JsonDerivedType(typeof(RawSnapshot), "snapshot")]
+[JsonDerivedType(typeof(RawId), "id"), JsonDerivedType(typeof(RawLastOffset), "lastOffset")]
+[JsonDerivedType(typeof(RawHeader), "header"), JsonDerivedType(typeof(RawEnd), "end")]
+[JsonDerivedType(typeof(RawGap), "gap"), JsonDerivedType(typeof(RawReminder), "reminder")]
+[JsonDerivedType(typeof(RawProjection), "projection")]
+internal abstract record RawRecord
+{
+    // Strict: a missing, unknown, repeated or null member is an error.
+    private static readonly JsonSerializerOptions Json = new(JsonSerializerOptions.Strict)
+    {
+        PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
+        AllowOutOfOrderMetadataProperties = true,
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+    };
+
+    public static RawRecord? FromJson(JsonElement line) => line.Deserialize<RawRecord>(Json);
+
+    /// <summary>One line of UTF-8, without its line break.</summary>
+    public byte[] ToJson() => JsonText.EscapeInvisible(JsonSerializer.SerializeToUtf8Bytes(this, Json));
+}
+
+/// <summary>An event. <c>Manifest</c> is its serializer's, and the timestamp is in UTC.</summary>
+internal sealed record RawEvent(
+    long Offset, string PersistenceId, long SequenceNr, DateTime Timestamp, string Writer, string[] Tags,
+    string AdapterManifest, int SerializerId, string Manifest, byte[] Payload) : RawRecord
+{
+    /// <summary>Decodes an item of a page.</summary>
+    public static RawEvent Decode(long offset, ReadOnlySpan<byte> record)
+    {
+        var stored = EventFields.OfRecord(record, out var id);
+        var fields = Content(stored.Content, EventEncoder.Format);
+        return new(
+            offset, Encoding.UTF8.GetString(id), stored.SequenceNr, new(fields.Number(), DateTimeKind.Utc),
+            fields.Text(), EventDecoder.TagsOf(record), fields.Text(), (int)fields.SignedNumber(),
+            fields.Text(), fields.Rest.ToArray());
+    }
+
+    public override string ToString() => $"event {SequenceNr} of \"{PersistenceId}\" at offset {Offset}";
+
+    internal static Unpacker Content(ReadOnlySpan<byte> bytes, int format)
+    {
+        var fields = new Unpacker(bytes);
+        return fields.Number() == format ? fields : throw new InvalidDataException(
+            "The journal has data in a later format: upgrade RaftAkka.Persistence.");
+    }
+}
+
+/// <summary>A snapshot. Its timestamp keeps its kind.</summary>
+internal sealed record RawSnapshot(
+    string PersistenceId, long SequenceNr, DateTime Timestamp, int SerializerId, string Manifest,
+    byte[] Payload) : RawRecord
+{
+    /// <summary>Loads the newest snapshot up to a sequence number; null if there is none.</summary>
+    public static async Task<RawSnapshot?> LoadAsync(
+        JournalClient client, string id, long to, CancellationToken token)
+    {
+        if (await SnapshotCalls.LoadBytesAsync(client, id, new(to), token).ConfigureAwait(false)
+            is not var (header, bytes))
+            return null;
+
+        var fields = RawEvent.Content(bytes.Span, SnapshotCalls.Format);
+        return new(
+            id, header.SequenceNr, new(header.Ticks, (DateTimeKind)fields.Number()),
+            (int)fields.SignedNumber(), fields.Text(), fields.Rest.ToArray());
+    }
+
+    public override string ToString() => $"snapshot {SequenceNr} of \"{PersistenceId}\"";
+}
+
+/// <summary>An id that has had events, with its highest sequence number.</summary>
+internal sealed record RawId(string PersistenceId, long HighestSequenceNr) : RawRecord
+{
+    public override string ToString() => $"the highest sequence number of \"{PersistenceId}\"";
+}
+
+/// <summary>The highest offset that the journal has given out. Its event may be deleted.</summary>
+internal sealed record RawLastOffset(long Offset) : RawRecord
+{
+    public override string ToString() => "the last offset";
+}
+
+/// <summary>The offsets that a restore or a recovery has lost: see <see cref="Gap"/>.</summary>
+internal sealed record RawGap(long Survived, long Resumed) : RawRecord
+{
+    public override string ToString() => $"the gap after offset {Survived}";
+}
+
+/// <summary>A key and its value in the state of the projections, as they are stored.</summary>
+internal sealed record RawProjection(byte[] Key, byte[] Value) : RawRecord
+{
+    public override string ToString() => $"the projections' record {Convert.ToBase64String(Key)}";
+}
+
+/// <summary>The first line of a file.</summary>
+internal sealed record RawHeader(string Format, int Version) : RawRecord;
+
+/// <summary>The last line of a file, with the hash of all lines before it.</summary>
+internal sealed record RawEnd(string Sha256) : RawRecord;

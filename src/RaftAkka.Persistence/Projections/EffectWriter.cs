@@ -1,0 +1,57 @@
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.State;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Projections;
+
+/// <summary>
+/// Stores the effects that come with a worker's offset, outside the projection's own record.
+/// </summary>
+internal sealed class EffectWriter(
+    IStateWriter state, Counters counters, IdTable ids, EventCommands events, Losses losses)
+{
+    /// <summary>Applies all effects, or none.</summary>
+    /// <returns>Null if they are applied.</returns>
+    public JournalRefusal? Apply(ReadOnlySpan<byte> projection, IReadOnlyList<ProjectionEffect> effects)
+    {
+        if (effects.OfType<EmitEvent>().FirstOrDefault(LacksNumbers) is { } stuck)
+            return new NumbersUsedUp(stuck.Id);
+
+        using var value = new Packer();
+        foreach (var effect in effects)
+            switch (effect)
+            {
+                case EmitEvent emit:
+                    Emit(emit, value.Clear());
+                    break;
+                case AddToTotal add:
+                    Add(projection, add, value);
+                    break;
+                case RecordSkip skip when ids.Find(skip.Id.Span) is not null:
+                    state.Put(Keys.Skipped(projection, skip.Id.Span, skip.SequenceNr), skip.Details.Span);
+                    break;
+            }
+
+        return null;
+    }
+
+    private bool LacksNumbers(EmitEvent emit) =>
+        ids.Find(emit.Id.Span)?.Highest >= long.MaxValue - JournalLimits.WriteEventsMax;
+
+    private void Emit(EmitEvent emit, Packer numbered)
+    {
+        var id = ids.FindOrAdd(emit.Id.Span);
+        losses.BeforeWrite(id);
+        var emitted = EventFields.Of(emit.Event.Span);
+        EventFields.Write(numbered, id.Highest + 1, emitted.Tags, emitted.Content);
+        events.Store(emit.Id.Span, id, EventFields.Of(numbered.Written), counters.LastOffset + 1);
+    }
+
+    private void Add(ReadOnlySpan<byte> projection, AddToTotal add, Packer value)
+    {
+        byte[] key = [.. Keys.Totals(projection), .. add.Key.Span];
+        var total = state.Find(key) is { } stored ? add.Amount + Amounts.Read(stored) : add.Amount;
+        state.Put(key, Amounts.Write(value, Math.Clamp(total, -Amounts.Max, Amounts.Max)));
+    }
+}

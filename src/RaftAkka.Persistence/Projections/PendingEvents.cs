@@ -1,0 +1,43 @@
+using RaftAkka.Persistence.Formats;
+
+namespace RaftAkka.Persistence.Projections;
+
+/// <summary>Selects the events that a projection has yet to handle in some slices, for one request.</summary>
+internal sealed class PendingEvents(ReadOnlySpan<byte> name, ProjectionRecord record, Slices slices)
+{
+    private readonly byte[] _writer = ProjectionRecord.WriterOf(name);
+
+    /// <summary>The number of events that it has not selected.</summary>
+    public int Passed { get; private set; }
+
+    /// <summary>The timestamp and the writer, with which our clients begin an event's content.</summary>
+    public static long TicksOf(EventFields stored, out ReadOnlySpan<byte> writer)
+    {
+        try
+        {
+            var fields = new Unpacker(stored.Content);
+            var (_, ticks) = (fields.Number(), fields.Number());
+            writer = fields.Bytes();
+            return ticks;
+        }
+        catch (InvalidDataException)
+        {
+            writer = [];   // The worker reports the event as unreadable.
+            return 0;
+        }
+    }
+
+    public bool Selects(long offset, ReadOnlySpan<byte> stored)
+    {
+        var next = EventFields.OfRecord(stored, out var id);
+        if (Slices.Of(id) is var slice && slices.Contains(slice) && offset > record.Offsets[slice])
+        {
+            // A projection that handled its own output could feed itself forever.
+            TicksOf(next, out var writer);
+            if (!writer.SequenceEqual(_writer)) return true;
+        }
+
+        Passed++;
+        return false;
+    }
+}

@@ -1,0 +1,131 @@
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.State;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Projections;
+
+/// <summary>
+/// Applies the commands of projections. Only the owner of a worker's slices reads them and stores their
+/// offset. Whatever else changes offsets or slices ends all claims, so an owner's position is never outdated.
+/// </summary>
+internal sealed class ProjectionCommands(
+    IStateWriter state, Counters counters, ProjectionTable table, EffectWriter effects)
+{
+    public JournalReply Apply(ProjectionCommand command)
+    {
+        var record = table.Find(command.Name.Span);
+        if (command is RegisterProjection register) return Register(register, record);
+
+        return record is null ? new UnknownProjection() : command switch
+        {
+            StoreOffset store => Store(store, record),
+            ClaimSlices claim => Claim(claim, record),
+            PauseProjection => SetPaused(command.Name.Span, record, isPaused: true),
+            ResumeProjection => SetPaused(command.Name.Span, record, isPaused: false),
+            ResetProjection reset => Reset(reset, record),
+            _ => throw new ArgumentException($"{command.GetType().Name} has no handler.", nameof(command)),
+        };
+    }
+
+    /// <param name="gap">The new gap.</param>
+    /// <param name="moved">The former offsets of the events behind the gap, in ascending order.</param>
+    public void OnLoss(Gap gap, List<long> moved)
+    {
+        foreach (var (name, record) in table.ToArray())
+        {
+            long[] offsets = [.. record.Offsets.Select(Move)];
+            table.PutAndWake(name, record.WithoutOwners() with { Offsets = offsets, HasLoss = true });
+        }
+
+        // An event that was handled under its former offset must not be handled again under its new one.
+        long Move(long offset) => offset <= gap.Survived
+            ? offset
+            : gap.Resumed + (moved.BinarySearch(offset) is var at && at >= 0 ? at + 1 : ~at);
+    }
+
+    /// <summary>The records of skipped events name their id, and may quote the event.</summary>
+    public void OnErased(ReadOnlySpan<byte> id)
+    {
+        foreach (var (name, record) in table.ToArray())
+            if (record.Skipped > 0) DeleteAll(Keys.Skipped(name, id));
+    }
+
+    private JournalReply Register(RegisterProjection register, ProjectionRecord? record)
+    {
+        if (record is null && table.Count >= JournalLimits.ProjectionsMax) return new TooManyProjections();
+
+        record ??= new ProjectionRecord(register.Tag.ToArray(), [], new long[Slices.Count]);
+        if (!register.Tag.Span.SequenceEqual(record.Tag) || record.Owners.Length == register.Workers)
+            return Done.Instance;
+
+        counters.HasNewKeys = true;
+        table.PutAndWake(register.Name.Span, record with { Owners = new SliceOwner[register.Workers] });
+        return Done.Instance;
+    }
+
+    private JournalReply Claim(ClaimSlices claim, ProjectionRecord record)
+    {
+        if (claim.Worker >= record.Owners.Length || !claim.Tag.Span.SequenceEqual(record.Tag))
+            return new NotOwner();
+        if (record.IsPaused)
+        {
+            table.Put(claim.Name.Span, record.WithOwner(claim.Worker, default));
+            return new NotOwner();
+        }
+
+        var claimed = record.WithOwner(claim.Worker, new SliceOwner(claim.Token));
+        table.PutAndWake(claim.Name.Span, claimed with { HasLoss = false });
+        return new SlicesClaimed(record.LowestOffset(record.SlicesOf(claim.Worker)), record.HasLoss);
+    }
+
+    private JournalReply Store(StoreOffset store, ProjectionRecord record)
+    {
+        if (!record.IsOwner(store.Worker, store.Token)) return new NotOwner();
+        if (store.Offset > counters.LastOffset) return new UnknownOffset();
+        if (effects.Apply(store.Name.Span, store.Effects) is { } refusal) return refusal;
+
+        // After a change of the workers, some of these slices may be further already.
+        long[] offsets = [.. record.Offsets];
+        var (first, end) = record.SlicesOf(store.Worker);
+        foreach (ref var offset in offsets.AsSpan(first..end)) offset = Math.Max(offset, store.Offset);
+
+        var failure = store.Effects.OfType<RecordFailure>().LastOrDefault()?.Text.ToArray();
+        table.Put(store.Name.Span, record.WithOwner(store.Worker, new SliceOwner(store.Token, failure)) with
+        {
+            Offsets = offsets,
+            Skipped = record.Skipped + store.Effects.Count(effect => effect is RecordSkip),
+        });
+        return Done.Instance;
+    }
+
+    // A pause keeps the tokens until their workers confirm it.
+    private Done SetPaused(ReadOnlySpan<byte> name, ProjectionRecord record, bool isPaused)
+    {
+        if (record.IsPaused == isPaused) return Done.Instance;
+
+        SliceOwner[] owners = [.. record.Owners.Select(old => new SliceOwner(isPaused ? old.Token : 0))];
+        table.PutAndWake(name, record with { IsPaused = isPaused, Owners = owners });
+        return Done.Instance;
+    }
+
+    private JournalReply Reset(ResetProjection reset, ProjectionRecord record)
+    {
+        var offset = reset.AfterOffset == long.MaxValue ? counters.LastOffset : reset.AfterOffset;
+        if (offset > counters.LastOffset || counters.Gaps.Around(offset, Source.All) is not null)
+            return new UnknownOffset();
+
+        var name = reset.Name.Span;
+        DeleteAll(Keys.Totals(name));
+        DeleteAll(Keys.Skipped(name));
+        long[] offsets = [.. Enumerable.Repeat(offset, Slices.Count)];
+
+        // A pause still waits for the workers that have not confirmed it.
+        SliceOwner[] owners =
+            [.. record.Owners.Select(old => new SliceOwner(record.IsPaused ? old.Token : 0))];
+        table.PutAndWake(name, new(record.Tag, owners, offsets) { IsPaused = record.IsPaused });
+        if (reset is RemoveProjection) table.Remove(name);
+        return Done.Instance;
+    }
+
+    private void DeleteAll(byte[] prefix) => state.DeleteRange(prefix, Keys.EndOf(prefix));
+}

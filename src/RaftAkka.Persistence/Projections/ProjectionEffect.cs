@@ -1,0 +1,46 @@
+using RaftAkka.Persistence.Formats;
+
+namespace RaftAkka.Persistence.Projections;
+
+/// <summary>One of the things that a worker stores with its offset.</summary>
+internal abstract record ProjectionEffect;
+
+/// <summary>Appends an event to an id, with that id's next number.</summary>
+/// <param name="Id">The persistence id.</param>
+/// <param name="Event">The <see cref="EventFields"/>, whose sequence number is ignored.</param>
+internal sealed record EmitEvent(ReadOnlyMemory<byte> Id, ReadOnlyMemory<byte> Event) : ProjectionEffect;
+
+/// <summary>Adds an amount to the total with a key.</summary>
+internal sealed record AddToTotal(ReadOnlyMemory<byte> Key, decimal Amount) : ProjectionEffect;
+
+/// <summary>Records that an event was skipped.</summary>
+/// <param name="Id">The event's persistence id.</param>
+/// <param name="SequenceNr">The event's sequence number.</param>
+/// <param name="Details">The <see cref="SkipDetails"/>.</param>
+internal sealed record RecordSkip(ReadOnlyMemory<byte> Id, long SequenceNr, ReadOnlyMemory<byte> Details)
+    : ProjectionEffect;
+
+/// <summary>
+/// Says why the worker retries the event after its offset. The text stays until the worker stores again.
+/// </summary>
+internal sealed record RecordFailure(ReadOnlyMemory<byte> Text) : ProjectionEffect;
+
+/// <summary>What the state has about a skipped event, beside its id and number.</summary>
+/// <param name="Offset">The event's offset.</param>
+/// <param name="Ticks">When it was skipped.</param>
+/// <param name="Error">Why it was skipped.</param>
+internal sealed record SkipDetails(long Offset, long Ticks, string Error)
+{
+    public static SkipDetails Decode(ReadOnlySpan<byte> bytes)
+    {
+        var fields = new Unpacker(bytes);
+        return new(fields.Number(), fields.Number(), fields.Text());
+    }
+
+    public byte[] Encode()
+    {
+        // The error may have half of a surrogate pair, which this encoding replaces.
+        using var fields = new Packer();
+        return fields.Number(Offset).Number(Ticks).Bytes(System.Text.Encoding.UTF8.GetBytes(Error)).ToArray();
+    }
+}

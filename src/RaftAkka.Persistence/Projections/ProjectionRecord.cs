@@ -1,0 +1,85 @@
+using System.Buffers;
+using RaftAkka.Persistence.Formats;
+
+namespace RaftAkka.Persistence.Projections;
+
+/// <summary>Who owns one worker's slices.</summary>
+/// <param name="Token">
+/// The random number of the last claim; 0 if nobody owns them. In a pause, it stays until the worker stops.
+/// </param>
+/// <param name="Failure">Why the owner retries an event, in UTF-8; empty if it does not.</param>
+internal readonly record struct SliceOwner(long Token, ReadOnlyMemory<byte> Failure = default);
+
+/// <summary>
+/// What the journal stores about a projection. A change makes a new record, and leaves the arrays alone.
+/// Its bytes have one offset for each range of slices with the same offset.
+/// </summary>
+/// <param name="Tag">The tag of its events; empty for all events.</param>
+/// <param name="Owners">One for each worker.</param>
+/// <param name="Offsets">For each slice, the offset up to which its events are handled.</param>
+internal sealed record ProjectionRecord(byte[] Tag, SliceOwner[] Owners, long[] Offsets)
+{
+    private static readonly SearchValues<byte> NameBytes =
+        SearchValues.Create("-.0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz"u8);
+
+    public bool IsPaused { get; init; }
+
+    /// <summary>Whether the journal has lost events, and no worker has been told yet.</summary>
+    public bool HasLoss { get; init; }
+
+    public long Skipped { get; init; }
+
+    /// <summary>The number of its events that were deleted before their offset was stored.</summary>
+    public long Deleted { get; init; }
+
+    public Source Source => Tag.Length == 0 ? Source.All : Source.Tag;
+
+    /// <summary>Whether bytes are a valid name: letters, digits, dots, dashes or underscores.</summary>
+    public static bool IsName(ReadOnlySpan<byte> name) =>
+        name.Length is > 0 and <= JournalLimits.ProjectionNameMax && !name.ContainsAnyExcept(NameBytes);
+
+    /// <summary>The writer of the events that a projection emits.</summary>
+    public static byte[] WriterOf(ReadOnlySpan<byte> name) => [.. "projection:"u8, .. name];
+
+    public static ProjectionRecord Decode(ReadOnlySpan<byte> bytes)
+    {
+        var fields = new Unpacker(bytes);
+        var record = new ProjectionRecord(
+            fields.Bytes(JournalLimits.TagBytesMax).ToArray(), new SliceOwner[fields.Number(Slices.Count)],
+            new long[Slices.Count])
+        {
+            IsPaused = fields.Number() > 0,
+            HasLoss = fields.Number() > 0,
+            Skipped = fields.Number(),
+            Deleted = fields.Number(),
+        };
+        foreach (ref var owner in record.Owners.AsSpan())
+            owner = new(fields.Number(), fields.Bytes(JournalLimits.FailureBytesMax).ToArray());
+        while (fields.HasMore) record.Offsets.AsSpan((int)fields.Number(Slices.Count)).Fill(fields.Number());
+        return record;
+    }
+
+    public Packer WriteTo(Packer fields)
+    {
+        fields.Bytes(Tag).Number(Owners.Length).Number(IsPaused ? 1 : 0).Number(HasLoss ? 1 : 0);
+        fields.Number(Skipped).Number(Deleted);
+        foreach (var owner in Owners) fields.Number(owner.Token).Bytes(owner.Failure.Span);
+        for (var slice = 0; slice < Slices.Count; slice++)
+            if (slice == 0 || Offsets[slice] != Offsets[slice - 1])
+                fields.Number(slice).Number(Offsets[slice]);
+        return fields;
+    }
+
+    public bool IsOwner(long worker, long token) =>
+        !IsPaused && token > 0 && worker < Owners.Length && Owners[worker].Token == token;
+
+    public Slices SlicesOf(long worker) => Slices.OfWorker(worker, Owners.Length);
+
+    public long LowestOffset(Slices slices) => Offsets[slices.First..slices.End].Min();
+
+    /// <summary>Ends all claims. No worker reads or stores anything until it has claimed again.</summary>
+    public ProjectionRecord WithoutOwners() => this with { Owners = new SliceOwner[Owners.Length] };
+
+    public ProjectionRecord WithOwner(long worker, SliceOwner owner) =>
+        this with { Owners = [.. Owners[..(int)worker], owner, .. Owners[((int)worker + 1)..]] };
+}

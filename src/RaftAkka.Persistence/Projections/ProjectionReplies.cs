@@ -1,0 +1,62 @@
+using RaftAkka.Persistence.Formats;
+
+namespace RaftAkka.Persistence.Projections;
+
+/// <summary>The token owns the worker's slices.</summary>
+/// <param name="After">The offset after which the worker continues.</param>
+/// <param name="FollowsLoss">Whether this is the first claim after a restore or a recovery.</param>
+internal sealed record SlicesClaimed(long After, bool FollowsLoss) : JournalReply;
+
+/// <summary>The journal has no such projection, or an unfinished import hides it.</summary>
+internal sealed record UnknownProjection : JournalRefusal;
+
+/// <summary>The journal has its limit of projections.</summary>
+internal sealed record TooManyProjections : JournalRefusal;
+
+/// <summary>The token does not own the slices: the worker is replaced, paused or removed.</summary>
+internal sealed record NotOwner : JournalRefusal;
+
+/// <summary>The offset is beyond the journal's end, or was lost.</summary>
+internal sealed record UnknownOffset : JournalRefusal;
+
+/// <summary>An event is emitted to an id that has no sequence numbers left.</summary>
+internal sealed record NumbersUsedUp(ReadOnlyMemory<byte> Id) : JournalRefusal;
+
+/// <summary>A run of one worker's events.</summary>
+/// <param name="Reached">The page has all its events after the query's offset, up to this one.</param>
+/// <param name="LastOffset">The offset of the journal's last event.</param>
+/// <param name="Passed">The number of other workers' events that the server has passed over.</param>
+/// <param name="Items">The events, as in a <see cref="Page"/>.</param>
+internal sealed record SlicePage(long Reached, long LastOffset, long Passed, ReadOnlyMemory<byte> Items)
+{
+    /// <summary>These pages are large, because workers must keep up with all writers.</summary>
+    public const int BytesMax = 1024 * 1024;
+
+    /// <summary>A worker stores its offset once it has passed over so many events of others.</summary>
+    public const int PassedMax = 256;
+
+    public IEnumerable<(long Position, ReadOnlyMemory<byte> Bytes)> ReadItems() => Page.ReadItems(Items);
+}
+
+/// <summary>Keys and values, each after its length.</summary>
+internal sealed record PairPage(ReadOnlyMemory<byte> Bytes)
+{
+    /// <summary>A list of this size may continue on another page.</summary>
+    public const int FullBytes = 1024 * 1024;
+
+    public List<(byte[] Key, byte[] Value)> ReadPairs()
+    {
+        var pairs = new List<(byte[] Key, byte[] Value)>();
+        for (var fields = new Unpacker(Bytes.Span); fields.HasMore;)
+            pairs.Add((fields.Bytes(ushort.MaxValue).ToArray(), fields.Bytes().ToArray()));
+        return pairs;
+    }
+}
+
+/// <summary>How far a projection, or one of its workers, has got.</summary>
+/// <param name="Record">The projection.</param>
+/// <param name="Offset">All events up to this offset are handled.</param>
+/// <param name="LastOffset">The journal's last offset.</param>
+/// <param name="PendingTicks">The timestamp of the event after <c>Offset</c>, if there is one.</param>
+internal sealed record ProjectionProgress(
+    ProjectionRecord Record, long Offset, long LastOffset, long PendingTicks);

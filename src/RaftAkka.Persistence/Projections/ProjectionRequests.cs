@@ -1,0 +1,85 @@
+using RaftAkka.Persistence.Formats;
+
+namespace RaftAkka.Persistence.Projections;
+
+/// <summary>A command for the projection with a name.</summary>
+internal abstract record ProjectionCommand(ReadOnlyMemory<byte> Name) : JournalCommand;
+
+/// <summary>Adds a projection, or changes the number of its workers if it has that tag.</summary>
+/// <param name="Name">The projection's name.</param>
+/// <param name="Tag">The tag of its events; empty for all events.</param>
+/// <param name="Workers">The number of its workers.</param>
+internal sealed record RegisterProjection(ReadOnlyMemory<byte> Name, ReadOnlyMemory<byte> Tag, long Workers)
+    : ProjectionCommand(Name);
+
+/// <summary>
+/// Makes a token the owner of a worker's slices, if the projection has that tag. In a pause, it only ends the
+/// last claim, and so confirms that the worker has stopped.
+/// </summary>
+internal sealed record ClaimSlices(
+    ReadOnlyMemory<byte> Name, long Worker, long Token, ReadOnlyMemory<byte> Tag) : ProjectionCommand(Name);
+
+/// <summary>Stores the offset of a worker with its effects, if the token owns its slices.</summary>
+internal sealed record StoreOffset(
+    ReadOnlyMemory<byte> Name, long Worker, long Token, long Offset, IReadOnlyList<ProjectionEffect> Effects)
+    : ProjectionCommand(Name);
+
+/// <summary>Stops all workers of a projection from reading and storing.</summary>
+internal sealed record PauseProjection(ReadOnlyMemory<byte> Name) : ProjectionCommand(Name);
+
+/// <summary>Ends a pause.</summary>
+internal sealed record ResumeProjection(ReadOnlyMemory<byte> Name) : ProjectionCommand(Name);
+
+/// <summary>Lets a projection begin again after an offset, or at the end for the highest number.</summary>
+internal record ResetProjection(ReadOnlyMemory<byte> Name, long AfterOffset) : ProjectionCommand(Name);
+
+/// <summary>Resets a projection, and then removes it.</summary>
+internal sealed record RemoveProjection(ReadOnlyMemory<byte> Name) : ResetProjection(Name, AfterOffset: 0);
+
+/// <summary>
+/// Reads the progress of one worker, or of all if there is no such worker. The answer is null if there is no
+/// such projection.
+/// </summary>
+internal sealed record ReadProgress(ReadOnlyMemory<byte> Name, long Worker = Slices.Count)
+    : JournalQuery<ProjectionProgress?>;
+
+/// <summary>Reads a page of what projections have stored, as keys without their prefix, and values.</summary>
+/// <param name="From">The first key that the page may have.</param>
+/// <param name="CountMax">The most pairs that the page may have.</param>
+internal abstract record ListStored(ReadOnlyMemory<byte> From, long CountMax) : JournalQuery<PairPage>;
+
+/// <summary>Lists each projection's name and <see cref="ProjectionRecord"/>.</summary>
+internal sealed record ListProjections(ReadOnlyMemory<byte> From = default, long CountMax = long.MaxValue)
+    : ListStored(From, CountMax);
+
+/// <summary>Lists the keys of a projection's totals, with their <see cref="Amounts"/>.</summary>
+internal sealed record ListTotals(
+    ReadOnlyMemory<byte> Name, ReadOnlyMemory<byte> From = default, long CountMax = long.MaxValue)
+    : ListStored(From, CountMax);
+
+/// <summary>Lists the events that a projection has skipped, with their <see cref="SkipDetails"/>.</summary>
+internal sealed record ListSkipped(
+    ReadOnlyMemory<byte> Name, ReadOnlyMemory<byte> From = default, long CountMax = long.MaxValue)
+    : ListStored(From, CountMax);
+
+/// <summary>
+/// Asks for a worker's events after an offset. The answer is null unless the token owns the worker's slices.
+/// </summary>
+internal abstract record SliceQuery(
+    ReadOnlyMemory<byte> Name, long Worker, long Token, long After, long WantedBytes)
+    : JournalQuery<SlicePage?>
+{
+    /// <summary>The size that only a page with one event exceeds.</summary>
+    public int PageBytes =>
+        WantedBytes is > 0 and < SlicePage.BytesMax ? (int)WantedBytes : SlicePage.BytesMax;
+}
+
+/// <summary>Reads a worker's events from the state.</summary>
+internal sealed record ReadSlices(
+    ReadOnlyMemory<byte> Name, long Worker, long Token, long After, long WantedBytes = 0)
+    : SliceQuery(Name, Worker, Token, After, WantedBytes);
+
+/// <summary>Waits for a worker's events, and reads them from the server's memory.</summary>
+internal sealed record PollSlices(
+    ReadOnlyMemory<byte> Name, long Worker, long Token, long After, long WantedBytes = 0)
+    : SliceQuery(Name, Worker, Token, After, WantedBytes);

@@ -1,0 +1,141 @@
+using System.Text;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.State;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Reminders;
+
+/// <summary>Applies the commands that change and claim reminders. Times are the log's, in ticks.</summary>
+internal sealed class ReminderCommands(
+    IStateWriter state, ReminderTable table, IdTable ids, EventCommands events)
+{
+    // A claim ends after so many bytes, so that one answer holds its reminders.
+    private const int ClaimBytesMax = 256 * 1024;
+
+    /// <summary>Applies all edits, or none.</summary>
+    public JournalReply Change(ReadOnlySpan<byte> encoded, long now)
+    {
+        var edits = ReminderEdit.ReadAll(encoded);
+        if (Refusal(edits) is { } refusal) return refusal;
+
+        return new RemindersChanged(Found: edits.Count(edit => Apply(edit, writer: 0, now)));
+    }
+
+    /// <summary>Applies the write and its edits, or neither.</summary>
+    public JournalReply Write(WriteWithReminders write, long now)
+    {
+        var edits = ReminderEdit.ReadAll(write.Edits.Span);
+        if (Refusal(edits) is { } refusal) return refusal;
+
+        var written = events.Write(write);
+        if (written is not Done) return written;
+
+        var writer = ids.FindOrAdd(write.Id.Span).Record.Number;
+        foreach (var edit in edits) Apply(edit, writer, now);
+        return written;
+    }
+
+    public RemindersClaimed Claim(ClaimReminders claim, long leaderTime)
+    {
+        // With the earlier clock, one that jumps ahead neither fires a reminder nor strands its retry.
+        var now = Math.Min(claim.NodeTime, claim.IgnoresLeaderClock ? StoredReminder.TicksMax : leaderTime);
+        var countMax = Math.Min(claim.CountMax, JournalLimits.ReminderEditsMax);
+        var queue = table.Open(Encoding.UTF8.GetString(claim.Queue.Span));
+        var positions = new List<QueuePosition>();
+        using var due = state.Scan(
+            ReminderTable.DueKey(queue.Name, queue.First),
+            ReminderTable.DueKey(queue.Name, ReminderQueue.Empty));
+        queue.First = ReminderQueue.Empty;
+        for (var (count, bytes) = (0, 0); due.MoveNext(); count++)
+        {
+            var place = (Time: Keys.Position(due.Key[..^8]), Serial: Keys.Position(due.Key));
+            if (place.Time > now || count == countMax || bytes >= ClaimBytesMax)
+            {
+                if (place.CompareTo(queue.First) < 0) queue.First = place;
+                break;
+            }
+
+            var old = ReminderTable.Find(state, due.Value)!;
+            var attempts = Math.Min(old.Reminder.Attempts, int.MaxValue - 1);
+            var backoff = Int128.Min((Int128)claim.MinBackoff << Math.Min(attempts, 62), claim.MaxBackoff);
+            var next = (long)Int128.Min(now + backoff, StoredReminder.TicksMax);
+            table.Put(
+                old, old.Reminder with { Attempts = attempts + 1, Claimed = now, Next = next }, old.Writer);
+            positions.Add(new QueuePosition(next, queue.LastSerial));
+            bytes += due.Value.Length + old.Reminder.Message.Length;
+        }
+
+        return new RemindersClaimed(queue.First.Time, leaderTime, positions);
+    }
+
+    // Replacing a reminder is always possible.
+    private JournalRefusal? Refusal(List<ReminderEdit> edits)
+    {
+        foreach (var some in edits.Where(edit => edit.Schedules).GroupBy(edit => edit.Reminder.Queue))
+        {
+            var count = ReminderTable.FindQueue(state, some.Key)?.Count;
+            if (count is null && some.All(edit => edit.Action == ReminderAction.Schedule))
+                return new UnknownRecipient(some.Key);
+
+            var free = Math.Max(0, some.Min(edit => edit.Limit) - (count ?? 0));
+            if (some.Count() > free && Added(edits.Where(edit => edit.Reminder.Queue == some.Key)) > free)
+                return new TooManyReminders(some.Key, count ?? 0);
+        }
+
+        return null;
+    }
+
+    // The number of reminders that edits add, less those that they remove.
+    private int Added(IEnumerable<ReminderEdit> edits) =>
+        edits.GroupBy(edit => (edit.Reminder.Recipient, edit.Reminder.Key)).Sum(ofOne =>
+        {
+            var old = ReminderTable.Find(state, ofOne.First().Reminder.Name())?.Reminder;
+            if (ofOne.Any(edit => edit.Schedules)) return old is null ? 1 : 0;
+
+            var ends = old is not null && ofOne.Any(edit =>
+                edit.Action == ReminderAction.Cancel || (old.Interval == 0 && IsSame(old, edit.Reminder)));
+            return ends ? -1 : 0;
+        });
+
+    private static bool IsSame(StoredReminder one, StoredReminder other) =>
+        (one.Token, one.Due) == (other.Token, other.Due);
+
+    private bool Apply(ReminderEdit edit, long writer, long now)
+    {
+        var (wanted, old) = (edit.Reminder, ReminderTable.Find(state, edit.Reminder.Name()));
+        if (edit.Schedules)
+        {
+            // A delay ends by the clocks of both the sender and the leader, because either may be behind.
+            var start = edit.Delay == 0 ? wanted.Due : Math.Max(wanted.Due, now + edit.Delay);
+            table.Put(old, DueAt(wanted, start), writer);
+        }
+        else if (edit.Action == ReminderAction.Import)
+            table.Put(old, wanted, wanted.Writer is { } id ? NumberOf(id) : 0);
+        else if (old is not null && edit.Action == ReminderAction.Cancel) table.Delete(old);
+        else if (old is not null && IsSame(old.Reminder, wanted)) Acknowledge(old);
+        return old is not null;
+    }
+
+    // The next time follows the last claim, so the times that passed in an outage are skipped.
+    private void Acknowledge(ReminderRow old)
+    {
+        var (due, interval) = (old.Reminder.Due, old.Reminder.Interval);
+        if (interval == 0)
+        {
+            table.Delete(old);
+            return;
+        }
+
+        var skipped = Math.Max(0, old.Reminder.Claimed - due) / interval;
+        table.Put(old, DueAt(old.Reminder, due + (skipped * interval) + interval), old.Writer);
+    }
+
+    private static StoredReminder DueAt(StoredReminder reminder, long time)
+    {
+        var due = Math.Min(time, StoredReminder.TicksMax);
+        return reminder with { Due = due, Next = due, Attempts = 0, Claimed = 0 };
+    }
+
+    private long NumberOf(string id) => ids.FindOrAdd(Encoding.UTF8.GetBytes(id)).Record.Number;
+}

@@ -1,0 +1,63 @@
+using RaftAkka.Persistence.Formats;
+
+namespace RaftAkka.Persistence.Reminders;
+
+/// <summary>What a <see cref="ReminderEdit"/> does. The numbers are part of the format.</summary>
+internal enum ReminderAction
+{
+    /// <summary>Stores or replaces the reminder, if the journal knows its queue.</summary>
+    Schedule = 0,
+
+    /// <summary>As <see cref="Schedule"/>, from a node that has the recipient. It adds the queue.</summary>
+    ScheduleKnown = 1,
+
+    Cancel = 2,
+
+    /// <summary>Ends or repeats the reminder, if it still has that token and due time.</summary>
+    Acknowledge = 3,
+
+    /// <summary>Stores the reminder as it is. Only an import has this action.</summary>
+    Import = 4,
+}
+
+/// <summary>One change of a reminder. A command applies all of its edits in their order, or none.</summary>
+/// <param name="Action">What it does.</param>
+/// <param name="Reminder">The reminder, with the members that the action needs.</param>
+/// <param name="Delay">Unless it is 0, it is not due before so many ticks after the command's time.</param>
+/// <param name="Limit">The number of reminders that the queue may have afterwards.</param>
+internal sealed record ReminderEdit(
+    ReminderAction Action, StoredReminder Reminder, long Delay = 0, long Limit = long.MaxValue)
+{
+    public bool Schedules => Action is ReminderAction.Schedule or ReminderAction.ScheduleKnown;
+
+    public static byte[] Encode(IEnumerable<ReminderEdit> edits)
+    {
+        using var fields = new Packer();
+        foreach (var edit in edits)
+            edit.Reminder.WriteTo(fields.Number((long)edit.Action).Number(edit.Delay).Number(edit.Limit));
+        return fields.ToArray();
+    }
+
+    /// <exception cref="InvalidDataException">The edits are invalid.</exception>
+    public static List<ReminderEdit> ReadAll(ReadOnlySpan<byte> edits)
+    {
+        var all = new List<ReminderEdit>();
+        for (var fields = new Unpacker(edits); fields.HasMore;)
+        {
+            var action = (ReminderAction)fields.Number((long)ReminderAction.Import);
+            if (all.Count == JournalLimits.ReminderEditsMax)
+                throw new InvalidDataException($"a command changes at most {all.Count} reminders");
+
+            var (delay, limit) = (fields.Number(StoredReminder.TicksMax), fields.Number());
+            all.Add(new ReminderEdit(action, StoredReminder.Read(ref fields), delay, limit));
+            if (action is ReminderAction.Cancel or ReminderAction.Acknowledge) continue;
+
+            // Lists and exports read the serializer's id and the manifest.
+            var message = new Unpacker(all[^1].Reminder.Message);
+            message.SignedNumber();
+            message.Bytes();
+        }
+
+        return all;
+    }
+}

@@ -1,0 +1,55 @@
+using System.Text;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.State;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Reminders;
+
+/// <summary>Answers the queries for reminders from a view of the state.</summary>
+internal static class ReminderReads
+{
+    public static List<StoredReminder> List(ListReminders query, IStateReader view)
+    {
+        if (!query.IsOfImport) ImportLock.RequireOpen(view);
+
+        var prefix = ReminderTable.KeyOf(query.Prefix.Span);
+        var continues = !query.After.IsEmpty && query.After.Span.SequenceCompareTo(query.Prefix.Span) >= 0;
+        using var rows = view.Scan(
+            continues ? [.. ReminderTable.KeyOf(query.After.Span), 0] : prefix, [.. prefix, 0xFF, 0xFF]);
+        var page = new ReminderPage(view);
+        while (page.Reminders.Count < query.CountMax && page.Bytes < Page.BytesMax && rows.MoveNext())
+            page.Add(ReminderTable.Decode(rows.Key[1..], rows.Value));
+        return page.Reminders;
+    }
+
+    public static List<StoredReminder> Claimed(ReadClaimed query, IStateReader view)
+    {
+        var queue = Encoding.UTF8.GetString(query.Queue.Span);
+        var page = new ReminderPage(view);
+        foreach (var (time, serial) in query.Positions)
+            if (view.Find(ReminderTable.DueKey(queue, (time, serial))) is { } name
+                && page.Bytes < JournalLimits.WriteBytesMax / 2)
+                page.Add(ReminderTable.Find(view, name)!);
+        return page.Reminders;
+    }
+
+    private sealed class ReminderPage(IStateReader view)
+    {
+        public List<StoredReminder> Reminders { get; } = [];
+
+        public int Bytes { get; private set; }
+
+        // The reminders of an id vanish with the first step of its erase.
+        public void Add(ReminderRow row)
+        {
+            var keys = new Keys(stackalloc byte[Keys.ShortBytes]);
+            var id = row.Writer == 0 ? null : view.Find(keys.Number(row.Writer));
+            if (row.Writer > 0 && id is null) return;
+
+            var reminder = row.Reminder with { Writer = id is null ? null : Encoding.UTF8.GetString(id) };
+            using var encoded = new Packer();
+            Bytes += reminder.WriteTo(encoded).Length;
+            Reminders.Add(reminder);
+        }
+    }
+}

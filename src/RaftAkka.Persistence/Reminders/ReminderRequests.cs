@@ -1,0 +1,53 @@
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+
+namespace RaftAkka.Persistence.Reminders;
+
+/// <summary>Applies <see cref="ReminderEdit"/>s in their order: all, or none.</summary>
+internal sealed record ChangeReminders(ReadOnlyMemory<byte> Edits) : JournalCommand;
+
+/// <summary>Stores events and applies <see cref="ReminderEdit"/>s: both, or neither.</summary>
+internal sealed record WriteWithReminders(
+    ReadOnlyMemory<byte> Id, long Known, ReadOnlyMemory<byte> Events, ReadOnlyMemory<byte> Edits)
+    : WriteEvents(Id, Known, Events);
+
+/// <summary>
+/// Claims the reminders of a queue that are due by the clocks of both the leader and the node. Nobody gets
+/// them again for a back-off, which doubles with each attempt. Times are in ticks.
+/// </summary>
+internal sealed record ClaimReminders(
+    ReadOnlyMemory<byte> Queue, long NodeTime, long CountMax, long MinBackoff, long MaxBackoff)
+    : JournalCommand
+{
+    /// <summary>Whether a test sets the node's time, which the leader's clock must then not limit.</summary>
+    public bool IgnoresLeaderClock { get; init; }
+
+    public override ReadOnlyMemory<byte> Scope => Queue;
+}
+
+/// <summary>Reads the reminders that are still at the positions which a claim has given them.</summary>
+internal sealed record ReadClaimed(ReadOnlyMemory<byte> Queue, IReadOnlyList<QueuePosition> Positions)
+    : JournalQuery<List<StoredReminder>>
+{
+    public override ReadOnlyMemory<byte> Scope => Queue;
+}
+
+/// <summary>Reads a page of reminders, in the order of their <see cref="StoredReminder.Name"/>s.</summary>
+/// <param name="Prefix">The beginning of their names.</param>
+/// <param name="CountMax">The most that the page may have.</param>
+/// <param name="After">The name of the last one of the page before; empty for the first page.</param>
+internal sealed record ListReminders(
+    ReadOnlyMemory<byte> Prefix, long CountMax, ReadOnlyMemory<byte> After = default)
+    : JournalQuery<List<StoredReminder>>
+{
+    /// <summary>Whether the sender is an import, which may read while it is unfinished.</summary>
+    public bool IsOfImport { get; init; }
+
+    public override ReadOnlyMemory<byte> Scope => Prefix;
+}
+
+/// <summary>Waits until the first time of a queue is not the known one.</summary>
+internal sealed record PollReminders(ReadOnlyMemory<byte> Queue, long KnownFirst) : JournalQuery<QueueStart>
+{
+    public override ReadOnlyMemory<byte> Scope => Queue;
+}

@@ -1,0 +1,151 @@
+using System.Buffers.Binary;
+using System.Text;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.State;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Reminders;
+
+/// <summary>
+/// The reminders of one named actor or shard type, in the order in which they can be claimed.
+/// </summary>
+internal sealed class ReminderQueue(string name)
+{
+    public static readonly (long Time, long Serial) Empty = (long.MaxValue, 0);
+
+    public string Name => name;
+
+    public long Count { get; set; }
+
+    /// <summary>Each place in the order gets the next number, which orders those of one time.</summary>
+    public long LastSerial { get; set; }
+
+    /// <summary>
+    /// No reminder lies before it. The engine skips deleted keys slowly, so claims begin here.
+    /// </summary>
+    public (long Time, long Serial) First { get; set; } = Empty;
+}
+
+/// <summary>A reminder in the state.</summary>
+/// <param name="Reminder">The reminder, without the name of its writer.</param>
+/// <param name="Serial">Its number in the queue.</param>
+/// <param name="Writer">The number of the id whose write has scheduled it; 0 if there is none.</param>
+internal sealed record ReminderRow(StoredReminder Reminder, long Serial, long Writer);
+
+/// <summary>
+/// Stores the reminders with their indexes: see <see cref="Keys"/>. Nothing stays in memory between commands.
+/// </summary>
+internal sealed class ReminderTable(IStateWriter state, Counters counters, ReminderPolls polls)
+{
+    // The queues that the current command uses, each with the time that polls know.
+    private readonly Dictionary<string, (ReminderQueue Queue, long Before)> _open =
+        new(StringComparer.Ordinal);
+
+    public static ReminderQueue? FindQueue(IStateReader view, string name)
+    {
+        if (view.Find(QueueKey(name)) is not { } stored) return null;
+
+        var fields = new Unpacker(stored);
+        return new ReminderQueue(name)
+        {
+            Count = fields.Number(),
+            LastSerial = fields.Number(),
+            First = (fields.Number(), fields.Number()),
+        };
+    }
+
+    public static byte[] KeyOf(ReadOnlySpan<byte> name) => [(byte)'R', .. name];
+
+    public static byte[] DueKey(string queue, (long Time, long Serial) place) =>
+        [(byte)'D', .. Encoding.UTF8.GetBytes(queue), 0xFF, .. Bytes(place.Time), .. Bytes(place.Serial)];
+
+    public static ReminderRow? Find(IStateReader view, ReadOnlySpan<byte> name) =>
+        view.Find(KeyOf(name)) is { } stored ? Decode(name, stored) : null;
+
+    public static ReminderRow Decode(ReadOnlySpan<byte> name, ReadOnlySpan<byte> stored)
+    {
+        var fields = new Unpacker(stored);
+        var (serial, writer) = (fields.Number(), fields.Number());
+        return new ReminderRow(StoredReminder.OfName(name).WithBody(ref fields), serial, writer);
+    }
+
+    /// <summary>Finds or adds a queue, which <see cref="EndCommand"/> writes.</summary>
+    public ReminderQueue Open(string name)
+    {
+        if (_open.TryGetValue(name, out var open)) return open.Queue;
+
+        var stored = FindQueue(state, name);
+        return (_open[name] = (stored ?? new ReminderQueue(name), stored?.First.Time ?? 0)).Queue;
+    }
+
+    /// <summary>Stores a reminder in place of the old one with its name.</summary>
+    public void Put(ReminderRow? old, StoredReminder reminder, long writer)
+    {
+        var (queue, name) = (Open(reminder.Queue), reminder.Name());
+        if (old is null) queue.Count++;
+        else state.Delete(DueKey(queue.Name, (old.Reminder.Next, old.Serial)));
+        if (old?.Writer != writer)
+        {
+            if (old is { Writer: > 0 }) state.Delete(WriterKey(old.Writer, name));
+            if (writer > 0) state.Put(WriterKey(writer, name), []);
+        }
+
+        var place = (reminder.Next, ++queue.LastSerial);
+        if (place.CompareTo(queue.First) < 0) queue.First = place;
+        using var value = new Packer();
+        state.Put(KeyOf(name), reminder.WriteBody(value.Number(queue.LastSerial).Number(writer)).Written);
+        state.Put(DueKey(queue.Name, place), name);
+    }
+
+    public void Delete(ReminderRow old)
+    {
+        var (queue, name) = (Open(old.Reminder.Queue), old.Reminder.Name());
+        state.Delete(KeyOf(name));
+        state.Delete(DueKey(queue.Name, (old.Reminder.Next, old.Serial)));
+        if (old.Writer > 0) state.Delete(WriterKey(old.Writer, name));
+        if (--queue.Count == 0) queue.First = ReminderQueue.Empty;
+    }
+
+    /// <summary>Deletes reminders that the writes of an id have scheduled.</summary>
+    /// <param name="writer">The id's number.</param>
+    /// <param name="from">The name to begin at. It becomes the last one that is deleted.</param>
+    /// <returns>
+    /// The number of keys; below <see cref="JournalLimits.DeleteKeysMax"/> if none is left.
+    /// </returns>
+    public int DeleteOf(long writer, ref byte[] from)
+    {
+        var keys = 0;
+        using var index = state.Scan(WriterKey(writer, from), WriterKey(writer + 1, []));
+        for (; keys < JournalLimits.DeleteKeysMax && index.MoveNext(); keys += 3)
+            Delete(Find(state, from = index.Key[9..].ToArray())!);
+        return keys;
+    }
+
+    public void EndCommand()
+    {
+        if (_open.Count == 0) return;
+
+        counters.HasNewKeys = true;
+        using var value = new Packer();
+        foreach (var (queue, before) in _open.Values)
+        {
+            value.Clear().Number(queue.Count).Number(queue.LastSerial);
+            state.Put(
+                QueueKey(queue.Name), value.Number(queue.First.Time).Number(queue.First.Serial).Written);
+            if (queue.First.Time != before) polls.OnChanged(queue.Name, queue.First.Time);
+        }
+
+        _open.Clear();
+    }
+
+    private static byte[] QueueKey(string name) => [(byte)'Q', .. Encoding.UTF8.GetBytes(name)];
+
+    private static byte[] WriterKey(long writer, byte[] name) => [(byte)'W', .. Bytes(writer), .. name];
+
+    private static byte[] Bytes(long number)
+    {
+        var bytes = new byte[8];
+        BinaryPrimitives.WriteInt64BigEndian(bytes, number);
+        return bytes;
+    }
+}

@@ -1,0 +1,94 @@
+using System.Text;
+using System.Text.Unicode;
+using RaftAkka.Persistence.Formats;
+
+namespace RaftAkka.Persistence.Reminders;
+
+/// <summary>
+/// A reminder as servers see it. Times are ticks in UTC, and only clients read the message.
+/// </summary>
+/// <param name="Recipient">An actor's name; or a shard type's name, a slash, and an entity's id.</param>
+/// <param name="Key">Tells the reminders of one recipient apart.</param>
+internal sealed record StoredReminder(string Recipient, string Key)
+{
+    /// <summary>The last time that a <see cref="DateTime"/> holds. Sums of two do not overflow.</summary>
+    public static readonly long TicksMax = DateTime.MaxValue.Ticks;
+
+    /// <summary>A random number that tells it from those that it replaces, even after a restore.</summary>
+    public long Token { get; init; }
+
+    public long Due { get; init; }
+
+    /// <summary>0 if it does not repeat.</summary>
+    public long Interval { get; init; }
+
+    /// <summary>The number of claims since it is due.</summary>
+    public int Attempts { get; init; }
+
+    /// <summary>The time of the last of those claims; 0 if there is none.</summary>
+    public long Claimed { get; init; }
+
+    /// <summary>The time from which it can be claimed: the due time, or the end of its back-off.</summary>
+    public long Next { get; init; }
+
+    /// <summary>What <c>Payloads</c> writes.</summary>
+    public byte[] Message { get; init; } = [];
+
+    /// <summary>The persistence id whose write has scheduled it; null if there is none.</summary>
+    public string? Writer { get; init; }
+
+    /// <summary>The recipient without an entity's id. Its nodes claim the reminders of that name.</summary>
+    public string Queue => Recipient.IndexOf('/', StringComparison.Ordinal) is >= 0 and var slash
+        ? Recipient[..(slash + 1)]
+        : Recipient;
+
+    /// <summary>The bytes that identify it, and by which lists are sorted. UTF-8 has no 0xFF.</summary>
+    public byte[] Name() => [.. Encoding.UTF8.GetBytes(Recipient), 0xFF, .. Encoding.UTF8.GetBytes(Key)];
+
+    public static StoredReminder OfName(ReadOnlySpan<byte> name)
+    {
+        var end = name.IndexOf((byte)0xFF);
+        return new(Encoding.UTF8.GetString(name[..end]), Encoding.UTF8.GetString(name[(end + 1)..]));
+    }
+
+    public static StoredReminder Read(ref Unpacker fields) => new StoredReminder(
+        Text(ref fields, JournalLimits.ReminderNameBytesMax),
+        Text(ref fields, JournalLimits.ReminderNameBytesMax))
+    {
+        Writer = fields.Number(1) == 0 ? null : Text(ref fields, JournalLimits.IdBytesMax),
+    }.WithBody(ref fields);
+
+    public static List<StoredReminder> ReadAll(ReadOnlySpan<byte> bytes)
+    {
+        var all = new List<StoredReminder>();
+        for (var fields = new Unpacker(bytes); fields.HasMore;) all.Add(Read(ref fields));
+        return all;
+    }
+
+    public StoredReminder WithBody(ref Unpacker fields) => this with
+    {
+        Token = fields.Number(),
+        Due = fields.Number(TicksMax),
+        Interval = fields.Number(TicksMax),
+        Attempts = (int)fields.Number(int.MaxValue),
+        Claimed = fields.Number(TicksMax),
+        Next = fields.Number(TicksMax),
+        Message = fields.Bytes(JournalLimits.ReminderBytesMax).ToArray(),
+    };
+
+    public Packer WriteTo(Packer fields)
+    {
+        fields.Text(Recipient).Text(Key);
+        return WriteBody(Writer is null ? fields.Number(0) : fields.Number(1).Text(Writer));
+    }
+
+    /// <summary>Writes all but the names, which the state has elsewhere.</summary>
+    public Packer WriteBody(Packer fields) => fields
+        .Number(Token).Number(Due).Number(Interval).Number(Attempts).Number(Claimed).Number(Next)
+        .Bytes(Message);
+
+    private static string Text(ref Unpacker fields, int bytesMax) =>
+        fields.Bytes(bytesMax) is var bytes && Utf8.IsValid(bytes)
+            ? Encoding.UTF8.GetString(bytes)
+            : throw new InvalidDataException("a name in a reminder is no valid UTF-8");
+}

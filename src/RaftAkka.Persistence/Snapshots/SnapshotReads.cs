@@ -1,0 +1,57 @@
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.State;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Snapshots;
+
+/// <summary>Answers the queries for snapshots from a view of the state.</summary>
+internal static class SnapshotReads
+{
+    /// <param name="query">The query.</param>
+    /// <param name="view">The state.</param>
+    /// <param name="lastOffset">Its last offset.</param>
+    /// <param name="items">The buffer for the events of the answer.</param>
+    public static FoundSnapshot Find(FindSnapshot query, IStateReader view, long lastOffset, Packer items)
+    {
+        var id = IdRecord.Find(view, query.Id.Span);
+        var found = id is { } stored ? Newest(query.Range, view, stored) : FoundSnapshot.None;
+        if (query.Extras == SnapshotExtras.None) return found;
+
+        // The page would wait for the chunks, and a read refuses the events of an unfinished import.
+        var header = found.Header ?? default;
+        var addsEvents = query.Extras == SnapshotExtras.LastOffsetAndEvents
+            && header.Chunks == 0 && !ImportLock.IsHeldIn(view);
+        var events = addsEvents
+            ? EventReads.PageOf(id, header.SequenceNr, long.MaxValue, view, lastOffset, items)
+            : null;
+        return found with
+        {
+            LastOffset = lastOffset,
+            Events = events?.Items.Length <= Page.KeptBytesMax ? events : null,
+        };
+    }
+
+    // The upload alone would let a client read any id's chunks.
+    public static byte[] Chunk(ReadChunk query, IStateReader view)
+    {
+        var keys = new Keys(stackalloc byte[Keys.ShortBytes]);
+        return IdRecord.Find(view, query.Id.Span) is { } id
+            && view.Find(keys.Snapshot(id.Number, query.SequenceNr)) is { } record
+            && SnapshotHeader.Read(record, out _).Upload == query.Upload
+                ? view.Find(keys.Chunk(query.Upload, query.Index)) ?? []
+                : [];
+    }
+
+    private static FoundSnapshot Newest(SnapshotRange range, IStateReader view, IdRecord id)
+    {
+        if (range.From > range.To) return FoundSnapshot.None;
+
+        using var snapshots = id.ScanSnapshots(view, range.From, range.To, descending: true);
+        while (snapshots.MoveNext())
+            if (range.HasTime(SnapshotHeader.Read(snapshots.Value, out _).Ticks))
+                return FoundSnapshot.Of(snapshots.Value.ToArray());
+
+        return FoundSnapshot.None;
+    }
+}

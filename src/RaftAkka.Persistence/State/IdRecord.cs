@@ -1,0 +1,49 @@
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.State;
+
+/// <summary>
+/// What the state has about a persistence id. A write does not change it, which saves a key.
+/// </summary>
+/// <param name="Number">The id's position among the ids, which stands for it in keys.</param>
+/// <param name="DeletedTo">The sequence number up to which its events are deleted.</param>
+/// <param name="HighestMin">A lower bound of its highest sequence number, which outlasts the events.</param>
+internal readonly record struct IdRecord(long Number, long DeletedTo, long HighestMin)
+{
+    public static IdRecord? Find(IStateReader state, ReadOnlySpan<byte> id)
+    {
+        if (state.Find(new Keys(stackalloc byte[1 + id.Length]).Id(id)) is not { } stored) return null;
+
+        var fields = new Unpacker(stored);
+        return new IdRecord(fields.Number(), fields.Number(), fields.Number());
+    }
+
+    public void Write(IStateWriter state, ReadOnlySpan<byte> id)
+    {
+        using var fields = new Packer();
+        fields.Number(Number).Number(DeletedTo).Number(HighestMin);
+        state.Put(new Keys(stackalloc byte[1 + id.Length]).Id(id), fields.Written);
+    }
+
+    public long ReadHighest(IStateReader state)
+    {
+        using var last = ScanEvents(state, HighestMin, long.MaxValue, descending: true);
+        return last.MoveNext() ? Keys.Position(last.Key) : HighestMin;
+    }
+
+    /// <summary>
+    /// The index of the id's events. It begins after the deleted ones, which the engine skips slowly.
+    /// </summary>
+    public IStateCursor ScanEvents(IStateReader state, long after, long to, bool descending = false) =>
+        state.Scan(
+            new Keys(stackalloc byte[Keys.ShortBytes])
+                .Sequence(Number, Keys.After(Math.Max(after, DeletedTo))),
+            new Keys(stackalloc byte[Keys.ShortBytes]).Sequence(Number, Keys.After(to)),
+            descending);
+
+    public IStateCursor ScanSnapshots(IStateReader state, long from, long to, bool descending) => state.Scan(
+        new Keys(stackalloc byte[Keys.ShortBytes]).Snapshot(Number, from),
+        new Keys(stackalloc byte[Keys.ShortBytes]).Snapshot(Number, Keys.After(to)),
+        descending);
+}

@@ -1,0 +1,89 @@
+using RaftAkka.Hosting.Systems;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.State;
+
+/// <summary>A persistence id that commands have used lately.</summary>
+internal sealed class KnownId(IdRecord record, long highest)
+{
+    public IdRecord Record { get; set; } = record;
+
+    public long Highest { get; set; } = highest;
+
+    /// <summary>The gap for which <c>Losses</c> has kept the number that survived.</summary>
+    public long KeptAt { get; set; }
+
+    /// <summary>Caches <see cref="EraseMarks.OffsetOf"/>.</summary>
+    public long? ErasedAt { get; set; }
+
+    /// <summary>The id has no snapshot below this number. The engine skips deleted ones slowly.</summary>
+    public long SnapshotsFrom { get; set; }
+}
+
+/// <summary>The persistence ids, with a cache, so that the write of an active id reads nothing.</summary>
+internal sealed class IdTable(
+    IStateWriter state, Counters counters, int generationBytes = JournalMemory.IdGenerationBytes)
+{
+    private const int EntryBytes = 112;
+
+    // An id that is not used for a whole generation is forgotten.
+    private Dictionary<byte[], KnownId>.AlternateLookup<ReadOnlySpan<byte>> _young =
+        NameComparer.NewTable<KnownId>();
+    private Dictionary<byte[], KnownId>.AlternateLookup<ReadOnlySpan<byte>> _old =
+        NameComparer.NewTable<KnownId>();
+    private int _youngBytes;
+
+    public KnownId? Find(ReadOnlySpan<byte> id)
+    {
+        if (_young.TryGetValue(id, out var known)) return known;
+        if (_old.TryGetValue(id, out known)) return Remember(id, known);
+
+        return IdRecord.Find(state, id) is { } record
+            ? Remember(id, new KnownId(record, record.ReadHighest(state)))
+            : null;
+    }
+
+    public KnownId FindOrAdd(ReadOnlySpan<byte> id)
+    {
+        if (Find(id) is { } known) return known;
+
+        var record = new IdRecord(++counters.LastId, 0, 0);
+        record.Write(state, id);
+        state.Put(new Keys(stackalloc byte[Keys.ShortBytes]).Number(record.Number), id);
+        return Remember(id, new KnownId(record, 0));
+    }
+
+    /// <summary>Whether neither the events reach a number, nor a snapshot after a rejected event.</summary>
+    public bool Lacks(ReadOnlySpan<byte> name, long sequenceNr)
+    {
+        var id = Find(name);
+        if (id is null || sequenceNr <= id.Highest) return id is null && sequenceNr > 0;
+
+        using var snapshots = id.Record.ScanSnapshots(state, sequenceNr, long.MaxValue, descending: false);
+        return !snapshots.MoveNext();
+    }
+
+    /// <summary>Removes an id, but not the keys of its number.</summary>
+    public KnownId? Remove(ReadOnlySpan<byte> id)
+    {
+        if (Find(id) is not { } known) return null;
+
+        _young.Remove(id);
+        _old.Remove(id);
+        state.Delete(new Keys(stackalloc byte[1 + id.Length]).Id(id));
+        state.Delete(new Keys(stackalloc byte[Keys.ShortBytes]).Number(known.Record.Number));
+        return known;
+    }
+
+    private KnownId Remember(ReadOnlySpan<byte> id, KnownId known)
+    {
+        if (_youngBytes > generationBytes)
+        {
+            (_young, _old, _youngBytes) = (_old, _young, 0);
+            _young.Dictionary.Clear();
+        }
+
+        _youngBytes += id.Length + EntryBytes;
+        return _young[id] = known;
+    }
+}

@@ -1,0 +1,115 @@
+using System.Buffers.Binary;
+using RaftAkka.Persistence.Formats;
+
+namespace RaftAkka.Persistence.State;
+
+/// <summary>
+/// The layout of the state. A key is a letter and its parts; numbers have 8 bytes, the highest first.
+/// Events lie in the order of their offsets, so the engine hardly ever moves them again.
+/// </summary>
+/// <remarks>
+/// <code>
+/// !                   nothing, while an import is unfinished
+/// #                   format, last offset, last id number, last upload, gaps (Counters)
+/// C upload index      a chunk of a snapshot
+/// D queue time serial the name of a reminder                              (ReminderTable)
+/// E number sequence   the event's offset, then its tags
+/// H number offset     the id's highest number that survived the gap up to there (Losses)
+/// I id                the id's number, and what is left of deleted events (IdRecord)
+/// N number            the id
+/// O offset            the id, then the event                              (EventFields)
+/// Pp name             a projection                                        (ProjectionRecord)
+/// Ps length name length id sequence  an event that it has skipped         (SkipDetails)
+/// Pt length name key  one of its totals                                   (Amounts)
+/// Q queue             its reminders' count, last serial and first place   (ReminderTable)
+/// R name              a reminder's serial, its writer's number, its body  (StoredReminder)
+/// S number sequence   a snapshot                                          (SnapshotHeader)
+/// T length tag offset nothing
+/// U upload            the time of its last chunk, their count, the id
+/// W number name       nothing: the id's write has scheduled that reminder
+/// X number            how far the keys of an erased id are deleted        (Erasures)
+/// Y hash              the offset of the last erase of the id with that hash (EraseMarks)
+/// </code>
+/// A method overwrites the key that the same instance returned before.
+/// </remarks>
+internal readonly ref struct Keys(Span<byte> buffer)
+{
+    /// <summary>The size of a buffer for every key.</summary>
+    public const int Bytes = 1 + JournalLimits.IdBytesMax;
+
+    /// <summary>The size of a buffer for keys without a name.</summary>
+    public const int ShortBytes = 17;
+
+    private readonly Span<byte> _buffer = buffer;
+
+    public static ReadOnlySpan<byte> Counters => "#"u8;
+
+    public static ReadOnlySpan<byte> Importing => "!"u8;
+
+    /// <summary>The last number in a key.</summary>
+    public static long Position(ReadOnlySpan<byte> key) => BinaryPrimitives.ReadInt64BigEndian(key[^8..]);
+
+    /// <summary>The number after a position. The highest wraps around to bytes that sort after all.</summary>
+    public static long After(long position) => unchecked(position + 1);
+
+    /// <summary>The key after all that continue a prefix with UTF-8 or with a number.</summary>
+    public static byte[] EndOf(ReadOnlySpan<byte> prefix) => [.. prefix, 0xFF];
+
+    public static byte[] Projection(ReadOnlySpan<byte> name) => [.. "Pp"u8, .. name];
+
+    public static byte[] Totals(ReadOnlySpan<byte> name) => [.. "Pt"u8, (byte)name.Length, .. name];
+
+    public static byte[] Skipped(ReadOnlySpan<byte> name) => [.. "Ps"u8, (byte)name.Length, .. name];
+
+    public static byte[] Skipped(ReadOnlySpan<byte> name, ReadOnlySpan<byte> id) =>
+        [.. Skipped(name), (byte)(id.Length >> 8), (byte)id.Length, .. id];
+
+    public static byte[] Skipped(ReadOnlySpan<byte> name, ReadOnlySpan<byte> id, long sequenceNr) =>
+        [.. Skipped(name, id), .. new Keys(new byte[8]).Ending(0, sequenceNr)];
+
+    public ReadOnlySpan<byte> Chunk(long upload, long index) => Of('C', upload, index);
+
+    public ReadOnlySpan<byte> Sequence(long number, long sequenceNr) => Of('E', number, sequenceNr);
+
+    public ReadOnlySpan<byte> Survivor(long number, long resumed) => Of('H', number, resumed);
+
+    public ReadOnlySpan<byte> Number(long number) => Of('N', number);
+
+    public ReadOnlySpan<byte> Offset(long offset) => Of('O', offset);
+
+    public ReadOnlySpan<byte> Snapshot(long number, long sequenceNr) => Of('S', number, sequenceNr);
+
+    public ReadOnlySpan<byte> Upload(long upload) => Of('U', upload);
+
+    public ReadOnlySpan<byte> Erasure(long number) => Of('X', number);
+
+    public ReadOnlySpan<byte> Id(scoped ReadOnlySpan<byte> id)
+    {
+        _buffer[0] = (byte)'I';
+        id.CopyTo(_buffer[1..]);
+        return _buffer[..(1 + id.Length)];
+    }
+
+    public ReadOnlySpan<byte> Tag(scoped ReadOnlySpan<byte> tag, long offset)
+    {
+        _buffer[0] = (byte)'T';
+        BinaryPrimitives.WriteUInt16BigEndian(_buffer[1..], (ushort)tag.Length);
+        tag.CopyTo(_buffer[3..]);
+        return Ending(3 + tag.Length, offset);
+    }
+
+    private ReadOnlySpan<byte> Of(char letter, long number)
+    {
+        _buffer[0] = (byte)letter;
+        return Ending(1, number);
+    }
+
+    private ReadOnlySpan<byte> Of(char letter, long first, long second) =>
+        Ending(Of(letter, first).Length, second);
+
+    private ReadOnlySpan<byte> Ending(int at, long number)
+    {
+        BinaryPrimitives.WriteInt64BigEndian(_buffer[at..], number);
+        return _buffer[..(at + 8)];
+    }
+}

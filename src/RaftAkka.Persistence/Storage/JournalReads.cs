@@ -1,0 +1,51 @@
+using RaftAkka.Persistence.Copying;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
+using RaftAkka.Persistence.Reminders;
+using RaftAkka.Persistence.Snapshots;
+using RaftAkka.Persistence.State;
+using RaftAkka.Persistence.Wire;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Storage;
+
+/// <summary>Gives each query of a view to its feature.</summary>
+internal static class JournalReads
+{
+    /// <exception cref="InvalidDataException">The query cannot be answered; the message says why.</exception>
+    public static byte[] Answer(JournalRequest request, IStateReader view)
+    {
+        var end = Counters.Read(view).Gaps;
+        RequireNoLoss(request, end);
+        if (request is ReadPage) ImportLock.RequireOpen(view);
+
+        using var items = new Packer(Page.BytesMax);
+        return request switch
+        {
+            ReadPage query => AnswerCodec.Encode(EventReads.Read(query, view, end, items)),
+            ReadImported query => AnswerCodec.Encode(EventReads.Read(query.Read, view, end, items)),
+            Rewind query => AnswerCodec.Encode(EventReads.StepBack(query, view, end.LastOffset)),
+            ReadGaps query =>
+                AnswerCodec.Encode(end with { ErasedAt = EraseMarks.OffsetOf(view, query.Id.Span) }),
+            FindSnapshot query => AnswerCodec.Encode(SnapshotReads.Find(query, view, end.LastOffset, items)),
+            ReadChunk query => SnapshotReads.Chunk(query, view),
+            ListReminders query => AnswerCodec.Encode(ReminderReads.List(query, view)),
+            ReadClaimed query => AnswerCodec.Encode(ReminderReads.Claimed(query, view)),
+            ReadSlices query =>
+                AnswerCodec.Encode(ProjectionReads.Events(query, view, end.LastOffset, items)),
+            ReadProgress query => AnswerCodec.Encode(ProjectionReads.Progress(query, view, end.LastOffset)),
+            ListStored query => AnswerCodec.Encode(ProjectionReads.List(query, view, items)),
+            ExportProjections query => AnswerCodec.Encode(ProjectionPairs.Read(query, view, items)),
+            _ => throw new InvalidDataException($"{request.GetType().Name} is no query of the state"),
+        };
+    }
+
+    /// <summary>The server fails such a query, so that clients of 0.2.0 get the error, too.</summary>
+    /// <exception cref="InvalidDataException">The sender has seen lost events.</exception>
+    public static void RequireNoLoss(JournalRequest request, Gaps end)
+    {
+        if ((request as IPositionedQuery)?.LostIn(end) is { } gap)
+            throw new InvalidDataException(gap.Explanation);
+    }
+}

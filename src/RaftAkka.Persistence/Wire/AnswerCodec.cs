@@ -1,0 +1,140 @@
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
+using RaftAkka.Persistence.Reminders;
+using RaftAkka.Persistence.Snapshots;
+
+namespace RaftAkka.Persistence.Wire;
+
+/// <summary>Converts the answers to queries to and from their frozen bytes. Null has no bytes.</summary>
+internal static class AnswerCodec
+{
+    /// <summary>A decoded answer refers to the bytes.</summary>
+    /// <exception cref="InvalidOperationException">A page is refused, because its id was erased.</exception>
+    public static TAnswer Decode<TAnswer>(JournalQuery<TAnswer> query, ReadOnlyMemory<byte> bytes)
+    {
+        object? answer = (JournalQuery)query switch
+        {
+            JournalQuery<Page> => DecodePage(bytes),
+            SliceQuery => bytes.IsEmpty ? null : SlicePageOf(DecodePage(bytes)),
+            FindSnapshot => DecodeSnapshot(bytes),
+            ReadChunk => bytes,
+            Rewind => RewoundOf(ReplyFrame.Decode(bytes)),
+            ReadGaps => DecodeGaps(bytes.Span),
+            ReadProgress => bytes.IsEmpty ? null : DecodeProgress(bytes.Span),
+            JournalQuery<PairPage> => new PairPage(bytes),
+            JournalQuery<List<StoredReminder>> => StoredReminder.ReadAll(bytes.Span),
+            PollReminders => new QueueStart(ReplyFrame.Decode(bytes).N1),
+            PingJournal => bytes.IsEmpty,
+            _ => throw new ArgumentException($"{query.GetType().Name} has no answer.", nameof(query)),
+        };
+        return (TAnswer)answer!;
+    }
+
+    public static byte[] Encode(Page? page)
+    {
+        if (page is null) return [];
+
+        using var fields = new Packer();
+        return [.. WriteStart(fields, page).Written, .. page.Items.Span];
+    }
+
+    // Its bytes are those of a page, with the passed events in the place of the deleted ones.
+    public static byte[] Encode(SlicePage? page) => page is null
+        ? []
+        : Encode(new Page(page.Reached, page.LastOffset, page.LastOffset, page.Passed, page.Items));
+
+    // The offset has all bits inverted. No record begins with a negative number, so the answer of a server
+    // of 0.2.0, which is only the record, differs from one with extras.
+    public static byte[] Encode(FoundSnapshot found)
+    {
+        using var fields = new Packer();
+        if (found.LastOffset is { } offset)
+        {
+            using var start = new Packer();
+            var items = (found.Events?.Items ?? default).Span;
+            if (found.Events is { } events) WriteStart(start, events);
+            fields.Number(~offset).Number(start.Length + items.Length).Raw(start.Written).Raw(items);
+        }
+
+        found.Header?.WriteTo(fields);
+        return [.. fields.Written, .. found.LastBytes.Span];
+    }
+
+    public static byte[] Encode(Rewound step) =>
+        new ReplyFrame(step.IsFinished ? ReplyCode.Done : ReplyCode.More, step.After, step.Passed).Encode();
+
+    public static byte[] Encode(Gaps gaps)
+    {
+        using var fields = new Packer();
+        return gaps.WriteAll(
+            fields.Number(gaps.ErasedAt).Number(gaps.LastOffset).Number(gaps.LastId)).ToArray();
+    }
+
+    public static byte[] Encode(ProjectionProgress? progress)
+    {
+        if (progress is null) return [];
+
+        using var fields = new Packer();
+        fields.Number(progress.Offset).Number(progress.LastOffset).Number(progress.PendingTicks);
+        return progress.Record.WriteTo(fields).ToArray();
+    }
+
+    public static byte[] Encode(PairPage pairs) => pairs.Bytes.ToArray();
+
+    public static byte[] Encode(List<StoredReminder> reminders)
+    {
+        using var fields = new Packer();
+        foreach (var reminder in reminders) reminder.WriteTo(fields);
+        return fields.ToArray();
+    }
+
+    public static byte[] Encode(QueueStart start) => new ReplyFrame(ReplyCode.Done, start.First).Encode();
+
+    private static Packer WriteStart(Packer fields, Page page) =>
+        fields.Number(page.Reached).Number(page.Head).Number(page.LastOffset).Number(page.DeletedTo);
+
+    private static Page DecodePage(ReadOnlyMemory<byte> bytes)
+    {
+        if (bytes.IsEmpty)
+            throw new InvalidOperationException(
+                "The id was erased after this reader had read a part of it. Read it again from its start.");
+
+        var fields = new Unpacker(bytes.Span);
+        return new(fields.Number(), fields.Number(), fields.Number(), fields.Number(), fields.RestOf(bytes));
+    }
+
+    private static SlicePage SlicePageOf(Page page) =>
+        new(page.Reached, page.LastOffset, Passed: page.DeletedTo, page.Items);
+
+    private static Rewound RewoundOf(ReplyFrame frame) =>
+        new(After: frame.N1, Passed: frame.N2, IsFinished: frame.Code == ReplyCode.Done);
+
+    private static FoundSnapshot DecodeSnapshot(ReadOnlyMemory<byte> bytes)
+    {
+        var fields = new Unpacker(bytes.Span);
+        if (!fields.HasMore || ~fields.SignedNumber() is not (>= 0 and var offset))
+            return FoundSnapshot.Of(bytes);
+
+        var events = fields.BytesOf(bytes);
+        return FoundSnapshot.Of(fields.RestOf(bytes)) with
+        {
+            LastOffset = offset,
+            Events = events.IsEmpty ? null : DecodePage(events),
+        };
+    }
+
+    private static Gaps DecodeGaps(ReadOnlySpan<byte> bytes)
+    {
+        var fields = new Unpacker(bytes);
+        var erasedAt = fields.Number();
+        return Gaps.Read(fields.Number(), fields.Number(), fields) with { ErasedAt = erasedAt };
+    }
+
+    private static ProjectionProgress DecodeProgress(ReadOnlySpan<byte> bytes)
+    {
+        var fields = new Unpacker(bytes);
+        var (offset, lastOffset, ticks) = (fields.Number(), fields.Number(), fields.Number());
+        return new(ProjectionRecord.Decode(fields.Rest), offset, lastOffset, ticks);
+    }
+}

@@ -1,0 +1,97 @@
+using RaftAkka.Persistence.Copying;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
+using RaftAkka.Persistence.Reminders;
+using RaftAkka.Persistence.Snapshots;
+
+namespace RaftAkka.Persistence.Wire;
+
+/// <summary>
+/// Decides which bytes are a valid command. The leader asks before the log, and each server again before it
+/// applies them, so the rules of a released kind never change.
+/// </summary>
+internal static class CommandCheck
+{
+    /// <summary>Decodes a command, and checks all of it.</summary>
+    /// <exception cref="InvalidDataException">The bytes are no valid command.</exception>
+    public static JournalCommand Decode(ReadOnlyMemory<byte> bytes)
+    {
+        var frame = RequestFrame.Decode(bytes);
+        var request = RequestDecoder.Decode(frame);
+        if (request is not JournalCommand command)
+            throw new InvalidDataException($"{request.GetType().Name} is a query, not a command");
+        if (DataBytesMax(command) is var limit && frame.Data.Length > limit)
+            throw new InvalidDataException($"the data has {frame.Data.Length} bytes; the limit is {limit}");
+
+        if (command is WriteEvents write) CheckEvents(write);
+        if (command is ImportEvents import) CheckItems(import);
+        if (command is ImportProjections projections) ProjectionPairs.Check(projections.Pairs);
+        if (command is ProjectionCommand ofProjection) CheckProjection(ofProjection);
+        if (!frame.Edits.IsEmpty) CheckEdits(frame.Edits.Span, command);
+        return command;
+    }
+
+    private static int DataBytesMax(JournalCommand command) => command switch
+    {
+        WriteWithReminders write => JournalLimits.WriteBytesMax - write.Edits.Length,
+        WriteEvents or ImportProjections => JournalLimits.WriteBytesMax,
+        RegisterProjection or ClaimSlices => JournalLimits.TagBytesMax,
+        ImportEvents or StoreOffset => JournalLimits.WriteBytesMax + JournalLimits.ChunkBytesMax,
+        StageChunk or StoreSnapshot => JournalLimits.ChunkBytesMax,
+        _ => 0,
+    };
+
+    private static void CheckEvents(WriteEvents write)
+    {
+        var events = new Unpacker(write.Events.Span);
+        var (last, count) = (write.Known, 0);
+        do
+        {
+            var next = EventFields.Read(ref events);
+            if (next.SequenceNr <= last)
+                throw new InvalidDataException($"sequence number {next.SequenceNr} follows {last}");
+
+            if (++count > JournalLimits.WriteEventsMax)
+                throw new InvalidDataException($"a write has at most {JournalLimits.WriteEventsMax} events");
+
+            next.CheckTags();
+            last = next.SequenceNr;
+        }
+        while (events.HasMore);
+    }
+
+    private static void CheckItems(ImportEvents import)
+    {
+        var last = import.After;
+        for (var items = new Unpacker(import.Items.Span); items.HasMore;)
+        {
+            var item = ImportItem.Read(ref items);
+            item.Event.CheckTags();
+            if (item.Offset <= last) throw new InvalidDataException($"offset {item.Offset} follows {last}");
+
+            last = item.Offset ?? last;
+        }
+
+        if (import.LastOffset < Math.Max(last, import.Gap?.Resumed ?? 0)
+            || import.LastOffset > Gaps.OffsetMax)
+            throw new InvalidDataException(
+                $"the last offset {import.LastOffset} is below an item, or too high");
+    }
+
+    private static void CheckProjection(ProjectionCommand command)
+    {
+        if (!ProjectionRecord.IsName(command.Name.Span))
+            throw new InvalidDataException("a projection's name is empty, too long, or has other characters");
+        if (command is RegisterProjection { Workers: 0 or > Slices.Count } register)
+            throw new InvalidDataException(
+                $"a projection has {register.Workers} workers; expected 1 to 1024");
+    }
+
+    private static void CheckEdits(ReadOnlySpan<byte> edits, JournalCommand command)
+    {
+        foreach (var edit in ReminderEdit.ReadAll(edits))
+            if ((edit.Action == ReminderAction.Import) != (command is ImportReminders))
+                throw new InvalidDataException($"the action {edit.Action} does not fit the request");
+    }
+}

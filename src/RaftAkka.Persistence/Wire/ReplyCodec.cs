@@ -1,0 +1,124 @@
+using System.Text;
+using RaftAkka.Persistence.Copying;
+using RaftAkka.Persistence.Erasing;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
+using RaftAkka.Persistence.Reminders;
+using RaftAkka.Persistence.Snapshots;
+
+namespace RaftAkka.Persistence.Wire;
+
+/// <summary>How a command ended, in bytes. The numbers are part of the format.</summary>
+internal enum ReplyCode
+{
+    Done = 0,
+    More = 1,
+    Conflict = 2,
+    Gone = 3,
+    Lost = 4,
+    Erased = 5,
+    UnknownRecipient = 16,
+    TooManyReminders = 17,
+}
+
+/// <summary>
+/// The frozen bytes of every reply: a code, two numbers, and data up to the end. The usual reply is empty.
+/// </summary>
+internal readonly record struct ReplyFrame(
+    ReplyCode Code, long N1 = 0, long N2 = 0, ReadOnlyMemory<byte>? Data = null)
+{
+    public static ReplyFrame Decode(ReadOnlyMemory<byte> bytes)
+    {
+        var fields = new Unpacker(bytes.Span);
+        if (!fields.HasMore) return default;
+
+        // The data is copied, because the answer's buffer also holds the results of other calls.
+        return new((ReplyCode)fields.Number(), fields.Number(), fields.Number(), fields.Rest.ToArray());
+    }
+
+    public byte[] Encode()
+    {
+        if (this is { Code: ReplyCode.Done, N1: 0, N2: 0, Data: null }) return [];
+
+        using var fields = new Packer();
+        return fields.Number((long)Code).Number(N1).Number(N2).Raw(Data.GetValueOrDefault().Span).ToArray();
+    }
+}
+
+/// <summary>
+/// Converts replies to and from their <see cref="ReplyFrame"/>s. Released commands share their codes, so the
+/// command says which reply a code stands for.
+/// </summary>
+internal static class ReplyCodec
+{
+    public static byte[] Encode(JournalReply reply) => FrameOf(reply).Encode();
+
+    /// <exception cref="InvalidDataException">The bytes are no reply to that command.</exception>
+    public static JournalReply Decode(JournalCommand command, ReadOnlyMemory<byte> bytes)
+    {
+        var frame = ReplyFrame.Decode(bytes);
+        var data = frame.Data.GetValueOrDefault();
+        return (frame.Code, command) switch
+        {
+            (ReplyCode.Done, StageChunk) => new ChunkStaged(Upload: frame.N1),
+            (ReplyCode.Done, ChangeReminders or ImportReminders) => new RemindersChanged(Found: frame.N2),
+            (ReplyCode.Done, ClaimReminders) =>
+                new RemindersClaimed(First: frame.N1, LeaderTime: frame.N2, PositionCodec.Decode(data.Span)),
+            (ReplyCode.Done, ClaimSlices) => new SlicesClaimed(After: frame.N1, FollowsLoss: frame.N2 > 0),
+            (ReplyCode.Done, _) => Done.Instance,
+
+            (ReplyCode.More, DeleteEvents) => new DeleteContinues(To: frame.N1),
+            (ReplyCode.More, RemoveSnapshots) => new RemovalContinues(From: frame.N1),
+            (ReplyCode.More, EraseId or ContinueErasing) => new EraseContinues(HasRemovedId: frame.N2 > 0),
+
+            (ReplyCode.Conflict, WriteEvents) => new WriterConflict(Highest: frame.N1),
+            (ReplyCode.Conflict, ChangeReminders or ClaimReminders) => new ImportUnfinished(),
+            (ReplyCode.Conflict, RegisterProjection) => new TooManyProjections(),
+            (ReplyCode.Conflict, StoreOffset) when !data.IsEmpty => new NumbersUsedUp(data),
+            (ReplyCode.Conflict, StoreOffset or ResetProjection) => new UnknownOffset(),
+            (ReplyCode.Conflict, ImportEvents or EndImport) => new ImportConflict(After: frame.N1),
+            (ReplyCode.Conflict, ImportReminders or ImportProjections) => new NotImporting(),
+
+            (ReplyCode.Gone, StageChunk or StoreSnapshot or ProbeWrite) => new UploadGone(),
+            (ReplyCode.Gone, ClaimSlices or StoreOffset) => new NotOwner(),
+            (ReplyCode.Gone, ProjectionCommand) => new UnknownProjection(),
+
+            (ReplyCode.Lost, _) => new HistoryLost(Survived: frame.N1, LastOffset: frame.N2),
+            (ReplyCode.Erased, _) => new HistoryErased(LastOffset: frame.N2),
+            (ReplyCode.UnknownRecipient, _) => new UnknownRecipient(Encoding.UTF8.GetString(data.Span)),
+            (ReplyCode.TooManyReminders, _) =>
+                new TooManyReminders(Encoding.UTF8.GetString(data.Span), frame.N1),
+            _ => throw new InvalidDataException(
+                $"The reply to {command.GetType().Name} has the unknown code {(int)frame.Code}."),
+        };
+    }
+
+    private static ReplyFrame FrameOf(JournalReply reply) => reply switch
+    {
+        Done => default,
+        ChunkStaged staged => new(ReplyCode.Done, staged.Upload),
+        RemindersChanged changed => new(ReplyCode.Done, N2: changed.Found),
+        RemindersClaimed claimed =>
+            new(ReplyCode.Done, claimed.First, claimed.LeaderTime, PositionCodec.Encode(claimed.Positions)),
+        SlicesClaimed claimed => new(ReplyCode.Done, claimed.After, claimed.FollowsLoss ? 1 : 0),
+
+        DeleteContinues more => new(ReplyCode.More, more.To),
+        RemovalContinues more => new(ReplyCode.More, more.From),
+        EraseContinues more => new(ReplyCode.More, N2: more.HasRemovedId ? 1 : 0),
+
+        WriterConflict conflict => new(ReplyCode.Conflict, conflict.Highest),
+        ImportConflict conflict => new(ReplyCode.Conflict, conflict.After),
+        NumbersUsedUp usedUp => new(ReplyCode.Conflict, Data: usedUp.Id),
+        ImportUnfinished or NotImporting or TooManyProjections or UnknownOffset => new(ReplyCode.Conflict),
+        UploadGone or NotOwner or UnknownProjection => new(ReplyCode.Gone),
+
+        HistoryLost lost => new(ReplyCode.Lost, lost.Survived, lost.LastOffset),
+        HistoryErased erased => new(ReplyCode.Erased, N2: erased.LastOffset),
+        UnknownRecipient unknown =>
+            new(ReplyCode.UnknownRecipient, Data: Encoding.UTF8.GetBytes(unknown.Queue)),
+        TooManyReminders full =>
+            new(ReplyCode.TooManyReminders, full.Count, Data: Encoding.UTF8.GetBytes(full.Queue)),
+        _ => throw new ArgumentException($"{reply.GetType().Name} has no bytes.", nameof(reply)),
+    };
+}

@@ -1,0 +1,136 @@
+using RaftAkka.Persistence.Copying;
+using RaftAkka.Persistence.Erasing;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
+using RaftAkka.Persistence.Reminders;
+using RaftAkka.Persistence.Snapshots;
+
+namespace RaftAkka.Persistence.Wire;
+
+/// <summary>
+/// Takes each request out of its <see cref="RequestFrame"/>. See <see cref="RequestEncoder"/>.
+/// </summary>
+internal static class RequestDecoder
+{
+    /// <summary>Decodes a request. <see cref="CommandCheck"/> also checks what a command carries.</summary>
+    /// <exception cref="InvalidDataException">The bytes are no request.</exception>
+    public static JournalRequest Decode(ReadOnlyMemory<byte> bytes) => Decode(RequestFrame.Decode(bytes));
+
+    public static JournalRequest Decode(in RequestFrame frame) =>
+        OfEvents(frame) ?? OfSnapshots(frame) ?? OfReminders(frame) ?? OfProjections(frame)
+            ?? OfCopying(frame)
+        ?? throw new InvalidDataException($"the request has the unknown kind {(int)frame.Kind}");
+
+    private static long? Known(long number) => number > 0 ? number - 1 : null;
+
+    private static JournalRequest? OfEvents(in RequestFrame frame) => frame.Kind switch
+    {
+        FrameKind.Write => new WriteEvents(frame.Name, Known: frame.N1, frame.Data)
+        {
+            Required = frame.N2,
+            KnownOffset = Known(frame.N3),
+        },
+        FrameKind.DeleteEvents =>
+            new DeleteEvents(frame.Name, To: frame.N2) { KnownOffset = Known(frame.N3) },
+        FrameKind.Advance => new AdvanceId(frame.Name, To: frame.N2),
+        FrameKind.Erase => frame.N1 == 0 ? new EraseId(frame.Name) : new ContinueErasing(frame.Name),
+        FrameKind.Read => OfRead(frame) with { KnownOffset = Known(frame.N3) },
+        FrameKind.Poll => new PollPage(frame.Source, frame.Name, After: frame.N1),
+        FrameKind.Rewind => new Rewind(frame.Source, frame.Name, From: frame.N2, Count: frame.N1),
+        FrameKind.ReadGaps => new ReadGaps(frame.Name),
+        FrameKind.Ping => new PingJournal(),
+        _ => null,
+    };
+
+    private static ReadPage OfRead(in RequestFrame frame) =>
+        new(frame.Source, frame.Name, After: frame.N1, To: frame.N2);
+
+    private static JournalRequest? OfSnapshots(in RequestFrame frame) => frame.Kind switch
+    {
+        FrameKind.Stage when frame.Data.IsEmpty => new ProbeWrite(),
+        FrameKind.Stage => new StageChunk(frame.Name, Upload: frame.N5, Index: frame.N1, frame.Data)
+        {
+            Known = frame.N2,
+            RemainingBytes = frame.N3,
+        },
+        FrameKind.StoreSnapshot => new StoreSnapshot(
+            frame.Name, SequenceNr: frame.N2, Ticks: frame.N4, frame.Data)
+        {
+            Chunks = frame.N1,
+            KnownOffset = Known(frame.N3),
+            Upload = frame.N5,
+        },
+        FrameKind.RemoveSnapshots =>
+            new RemoveSnapshots(frame.Name, RangeOf(frame)) { KnownOffset = Known(frame.N5) },
+        FrameKind.FindSnapshot => new FindSnapshot(frame.Name, RangeOf(frame), (SnapshotExtras)frame.N5),
+        FrameKind.ReadChunk =>
+            new ReadChunk(frame.Name, SequenceNr: frame.N2, Upload: frame.N5, Index: frame.N1),
+        _ => null,
+    };
+
+    private static SnapshotRange RangeOf(in RequestFrame frame) =>
+        new(From: frame.N1, To: frame.N2, EarliestTicks: frame.N3, LatestTicks: frame.N4);
+
+    private static JournalRequest? OfReminders(in RequestFrame frame) => frame.Kind switch
+    {
+        FrameKind.WriteWithReminders => new WriteWithReminders(
+            frame.Name, Known: frame.N1, frame.Data, frame.Edits)
+        {
+            Required = frame.N2,
+            KnownOffset = Known(frame.N3),
+        },
+        FrameKind.ChangeReminders when frame.Source == Source.Id => new ChangeReminders(frame.Edits),
+        FrameKind.ClaimReminders => new ClaimReminders(
+            frame.Name, NodeTime: frame.N4, CountMax: frame.N3, MinBackoff: frame.N1, MaxBackoff: frame.N2)
+        {
+            IgnoresLeaderClock = frame.N5 == 1,
+        },
+        FrameKind.ReadClaimed => new ReadClaimed(frame.Name, PositionCodec.Decode(frame.Data.Span)),
+        FrameKind.ListReminders =>
+            new ListReminders(
+                frame.Name, CountMax: frame.N2, After: frame.Data) { IsOfImport = frame.N1 > 0 },
+        FrameKind.PollReminders => new PollReminders(frame.Name, KnownFirst: frame.N1),
+        _ => null,
+    };
+
+    private static JournalRequest? OfProjections(in RequestFrame frame) => frame.Kind switch
+    {
+        FrameKind.RegisterProjection =>
+            new RegisterProjection(frame.Name, Tag: frame.Data, Workers: frame.N2),
+        FrameKind.ClaimSlices =>
+            new ClaimSlices(frame.Name, Worker: frame.N3, Token: frame.N5, Tag: frame.Data),
+        FrameKind.StoreOffset => new StoreOffset(
+            frame.Name, Worker: frame.N3, Token: frame.N5, Offset: frame.N2, EffectCodec.Decode(frame.Data)),
+        FrameKind.PauseProjection when frame.N2 > 0 => new PauseProjection(frame.Name),
+        FrameKind.PauseProjection => new ResumeProjection(frame.Name),
+        FrameKind.ResetProjection => new ResetProjection(frame.Name, AfterOffset: frame.N2),
+        FrameKind.RemoveProjection => new RemoveProjection(frame.Name) { AfterOffset = frame.N2 },
+        FrameKind.ReadProgress => new ReadProgress(frame.Name, Worker: frame.N3),
+        FrameKind.ListStored when frame.Name.IsEmpty => new ListProjections(frame.Data, CountMax: frame.N2),
+        FrameKind.ListStored when frame.N1 == (long)EffectCode.Add =>
+            new ListTotals(frame.Name, frame.Data, CountMax: frame.N2),
+        FrameKind.ListStored => new ListSkipped(frame.Name, frame.Data, CountMax: frame.N2),
+        FrameKind.ReadSlices =>
+            new ReadSlices(
+                frame.Name, Worker: frame.N3, Token: frame.N5, After: frame.N2, WantedBytes: frame.N1),
+        FrameKind.PollSlices =>
+            new PollSlices(
+                frame.Name, Worker: frame.N3, Token: frame.N5, After: frame.N2, WantedBytes: frame.N1),
+        _ => null,
+    };
+
+    private static JournalRequest? OfCopying(in RequestFrame frame) => frame.Kind switch
+    {
+        FrameKind.ImportEvents => new ImportEvents(After: frame.N1, LastOffset: frame.N2, frame.Data)
+        {
+            Gap = frame.N4 > 0 ? new Gap(Survived: frame.N3, Resumed: frame.N4) : null,
+        },
+        FrameKind.ChangeReminders => new ImportReminders(frame.Edits),
+        FrameKind.ImportProjections => new ImportProjections(new PairPage(frame.Data)),
+        FrameKind.EndImport => new EndImport(LastOffset: frame.N1),
+        FrameKind.ReadImported => new ReadImported(OfRead(frame)),
+        FrameKind.ExportProjections => new ExportProjections(After: frame.Data),
+        _ => null,
+    };
+}

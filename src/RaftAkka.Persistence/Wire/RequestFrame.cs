@@ -1,0 +1,148 @@
+using RaftAkka.Persistence.Formats;
+
+namespace RaftAkka.Persistence.Wire;
+
+/// <summary>The kinds of requests in bytes. The numbers are part of the format.</summary>
+internal enum FrameKind
+{
+    Write = 1,
+    DeleteEvents = 2,
+    Advance = 3,
+    Stage = 4,
+    StoreSnapshot = 5,
+    RemoveSnapshots = 6,
+    ImportEvents = 7,
+    Erase = 8,
+    WriteWithReminders = 9,
+    ChangeReminders = 10,
+    ClaimReminders = 11,
+    EndImport = 12,
+    ImportProjections = 13,
+
+    Read = 16,
+    Poll = 17,
+    Rewind = 18,
+    FindSnapshot = 19,
+    ReadChunk = 20,
+    Ping = 21,
+    ReadGaps = 22,
+    ListReminders = 23,
+    PollReminders = 24,
+    ReadImported = 25,
+    ReadClaimed = 26,
+    ExportProjections = 27,
+
+    RegisterProjection = 32,
+    ClaimSlices = 33,
+    StoreOffset = 34,
+    PauseProjection = 35,
+    ResetProjection = 36,
+    RemoveProjection = 37,
+    ReadProgress = 40,
+    ListStored = 41,
+    ReadSlices = 42,
+    PollSlices = 43,
+}
+
+/// <summary>
+/// The frozen bytes of every request: <c>J</c>, the format's version, kind, source, name, five numbers, the
+/// edits of reminders for the kinds that have them, and data up to the end. The numbers mean something else
+/// for each kind, so only <see cref="RequestEncoder"/> and <see cref="RequestDecoder"/> use them.
+/// </summary>
+internal readonly record struct RequestFrame(FrameKind Kind, Source Source, ReadOnlyMemory<byte> Name)
+{
+    /// <summary>The highest feature level that this version knows.</summary>
+    public const byte FeatureLevelMax = 1;
+
+    private const byte Mark = (byte)'J';
+
+    // The format's version at feature level 0. Each level adds 1, so older servers ask for an upgrade.
+    private const byte Version = 1;
+
+    public long N1 { get; init; }
+
+    public long N2 { get; init; }
+
+    public long N3 { get; init; }
+
+    public long N4 { get; init; }
+
+    public long N5 { get; init; }
+
+    public ReadOnlyMemory<byte> Edits { get; init; }
+
+    public ReadOnlyMemory<byte> Data { get; init; }
+
+    /// <summary>Whether bytes claim to be a query that the machine answers from memory.</summary>
+    public static bool IsFromMemory(ReadOnlySpan<byte> bytes) =>
+        bytes is [Mark, _, var kind, ..] && (FrameKind)kind
+            is FrameKind.Poll or FrameKind.Ping or FrameKind.PollReminders or FrameKind.PollSlices;
+
+    /// <summary>The feature level of a request's kind; 0 for other bytes.</summary>
+    public static byte FeatureLevelOf(ReadOnlySpan<byte> bytes) =>
+        bytes is [Mark, _, var kind, ..] && Enum.IsDefined((FrameKind)kind)
+            ? LevelOf((FrameKind)kind)
+            : default;
+
+    /// <exception cref="InvalidDataException">The bytes are no request.</exception>
+    public static RequestFrame Decode(ReadOnlyMemory<byte> bytes)
+    {
+        if (bytes.Span is not [Mark, var version, ..])
+            throw new InvalidDataException(
+                "this cluster stores a journal of Akka.Persistence, and the request is not for a journal");
+
+        // Later clients recognize an old server by these words: see OldServers.
+        if (version is < Version or > Version + FeatureLevelMax)
+            throw new InvalidDataException(
+                $"the request has format {version}, and this server knows {Version + FeatureLevelMax}: "
+                + "upgrade the servers");
+
+        var fields = new Unpacker(bytes.Span[2..]);
+        var kind = (FrameKind)fields.Number(sbyte.MaxValue);
+        var source = (Source)fields.Number((long)Source.Ids);
+        if (!Enum.IsDefined(kind) || !Fits(kind, source) || version != Version + LevelOf(kind))
+            throw new InvalidDataException($"the request has the unknown kind {(int)kind}.{(int)source}");
+
+        var nameMax = source == Source.Tag ? JournalLimits.TagBytesMax : JournalLimits.IdBytesMax;
+        return new RequestFrame(kind, source, fields.BytesOf(bytes, nameMax))
+        {
+            N1 = fields.Number(),
+            N2 = fields.Number(),
+            N3 = fields.Number(),
+            N4 = fields.Number(),
+            N5 = fields.Number(),
+            Edits = HasEdits(kind) ? fields.BytesOf(bytes, JournalLimits.WriteBytesMax) : default,
+            Data = fields.RestOf(bytes),
+        };
+    }
+
+    public byte[] Encode()
+    {
+        using var head = new Packer();
+        head.Raw([Mark, (byte)(Version + LevelOf(Kind))]);
+        head.Number((long)Kind).Number((long)Source).Bytes(Name.Span);
+        head.Number(N1).Number(N2).Number(N3).Number(N4).Number(N5);
+        if (HasEdits(Kind)) head.Bytes(Edits.Span);
+        return [.. head.Written, .. Data.Span];
+    }
+
+    private static bool HasEdits(FrameKind kind) =>
+        kind is FrameKind.WriteWithReminders or FrameKind.ChangeReminders;
+
+    private static byte LevelOf(FrameKind kind) => kind switch
+    {
+        <= FrameKind.RemoveSnapshots or (>= FrameKind.Read and <= FrameKind.Ping) => 0,
+        _ => 1,
+    };
+
+    private static bool Fits(FrameKind kind, Source source) => kind switch
+    {
+        FrameKind.Read or FrameKind.ReadImported or FrameKind.Poll => true,
+        FrameKind.ImportEvents or FrameKind.EndImport => source == Source.All,
+        FrameKind.ImportProjections or FrameKind.ExportProjections => source == Source.All,
+        FrameKind.ChangeReminders => source is Source.Id or Source.All,
+        >= FrameKind.RegisterProjection and <= FrameKind.PollSlices => source == Source.All,
+        FrameKind.Rewind => source is Source.Tag or Source.All,
+        _ => source == Source.Id,
+    };
+}

@@ -1,0 +1,143 @@
+using RaftAkka.Persistence.Copying;
+using RaftAkka.Persistence.Erasing;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
+using RaftAkka.Persistence.Reminders;
+using RaftAkka.Persistence.Snapshots;
+using RaftAkka.Persistence.Wire;
+using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
+
+namespace RaftAkka.Persistence.Tests.Machine;
+
+/// <summary>The bytes of each request and reply. A line never changes once it is released.</summary>
+public sealed class RequestBytesTests
+{
+    private static readonly byte[] N = Name("n"), Data = [0xDD], Edits = [0xEE];
+    private static readonly SnapshotRange Range = new(From: 1, To: 2, EarliestTicks: 3, LatestTicks: 4);
+    private static readonly ReadPage Read = new(Source.Tag, N, After: 1, To: 2);
+
+    private static readonly ClaimReminders Claim =
+        new(N, NodeTime: 4, CountMax: 3, MinBackoff: 1, MaxBackoff: 2);
+
+    private static readonly ProjectionEffect[] Effects =
+    [
+        new EmitEvent(N, new byte[] { 1, 0, 0 }), new AddToTotal(N, -1.5m), new RecordSkip(N, 7, Data),
+        new RecordFailure(Data),
+    ];
+
+    // The mark and the version; the kind and the source; the name; five numbers; the rest.
+    private static readonly (JournalRequest Request, string Bytes)[] Requests =
+    [
+        (new WriteEvents(N, Known: 1, Data) { Required = 2, KnownOffset = 2 },
+            "4A01 0100 016E 0102030000 DD"),
+        (new DeleteEvents(N, To: 2) { KnownOffset = 2 }, "4A01 0200 016E 0002030000"),
+        (new AdvanceId(N, To: 2), "4A01 0300 016E 0002000000"),
+        (new StageChunk(N, Upload: 5, Index: 1, Data) { Known = 2, RemainingBytes = 3 },
+            "4A01 0400 016E 0102030005 DD"),
+        (new ProbeWrite(), "4A01 0400 00 0000000000"),
+        (new StoreSnapshot(N, SequenceNr: 2, Ticks: 4, Data) { Chunks = 1, KnownOffset = 2, Upload = 5 },
+            "4A01 0500 016E 0102030405 DD"),
+        (new RemoveSnapshots(N, Range) { KnownOffset = 4 }, "4A01 0600 016E 0102030405"),
+        (new ImportEvents(After: 1, LastOffset: 2, Data, new Gap(3, 4)), "4A02 0702 00 0102030400 DD"),
+        (new EraseId(N), "4A02 0800 016E 0000000000"),
+        (new ContinueErasing(N), "4A02 0800 016E 0100000000"),
+        (new WriteWithReminders(N, Known: 1, Data, Edits) { Required = 2, KnownOffset = 2 },
+            "4A02 0900 016E 0102030000 01EE DD"),
+        (new ChangeReminders(Edits), "4A02 0A00 00 0000000000 01EE"),
+        (new ImportReminders(Edits), "4A02 0A02 00 0000000000 01EE"),
+        (Claim with { IgnoresLeaderClock = true }, "4A02 0B00 016E 0102030401"),
+        (new EndImport(LastOffset: 1), "4A02 0C02 00 0100000000"),
+        (new ImportProjections(new PairPage(Data)), "4A02 0D02 00 0000000000 DD"),
+        (Read with { KnownOffset = 2 }, "4A01 1001 016E 0102030000"),
+        (new PollPage(Source.Ids, N, After: 1), "4A01 1103 016E 0100000000"),
+        (new Rewind(Source.Tag, N, From: 2, Count: 1), "4A01 1201 016E 0102000000"),
+        (new FindSnapshot(N, Range, SnapshotExtras.LastOffsetAndEvents), "4A01 1300 016E 0102030402"),
+        (new ReadChunk(N, SequenceNr: 2, Upload: 5, Index: 1), "4A01 1400 016E 0102000005"),
+        (new PingJournal(), "4A01 1500 00 0000000000"),
+        (new ReadGaps(N), "4A02 1600 016E 0000000000"),
+        (new ListReminders(N, CountMax: 2, Data) { IsOfImport = true }, "4A02 1700 016E 0102000000 DD"),
+        (new PollReminders(N, KnownFirst: 1), "4A02 1800 016E 0100000000"),
+        (new ReadImported(Read), "4A02 1901 016E 0102000000"),
+        (new ReadClaimed(N, [new(Time: 6, Serial: 7)]), "4A02 1A00 016E 0000000000 0607"),
+        (new ExportProjections(Data), "4A02 1B02 00 0000000000 DD"),
+        (new RegisterProjection(N, Data, Workers: 2), "4A02 2002 016E 0002000000 DD"),
+        (new ClaimSlices(N, Worker: 3, Token: 5, Data), "4A02 2102 016E 0000030005 DD"),
+        (new StoreOffset(N, Worker: 3, Token: 5, Offset: 2, Effects),
+            "4A02 2202 016E 0002030005 00016E0301000000 01016E050F0000010100 02016E01DD07 030001DD00"),
+        (new PauseProjection(N), "4A02 2302 016E 0001000000"),
+        (new ResumeProjection(N), "4A02 2302 016E 0000000000"),
+        (new ResetProjection(N, AfterOffset: 2), "4A02 2402 016E 0002000000"),
+        (new RemoveProjection(N), "4A02 2502 016E 0000000000"),
+        (new ReadProgress(N, Worker: 3), "4A02 2802 016E 0000030000"),
+        (new ListProjections(Data, CountMax: 2), "4A02 2902 00 0002000000 DD"),
+        (new ListTotals(N, Data, CountMax: 2), "4A02 2902 016E 0102000000 DD"),
+        (new ListSkipped(N, Data, CountMax: 2), "4A02 2902 016E 0202000000 DD"),
+        (new ReadSlices(N, Worker: 3, Token: 5, After: 2, WantedBytes: 1), "4A02 2A02 016E 0102030005"),
+        (new PollSlices(N, Worker: 3, Token: 5, After: 2, WantedBytes: 1), "4A02 2B02 016E 0102030005"),
+    ];
+
+    // The code, two numbers, and the rest; with the type of a command that can get the reply.
+    private static readonly (JournalReply Reply, string Bytes, Type Command)[] Replies =
+    [
+        (Done.Instance, "", typeof(WriteEvents)),
+        (new ChunkStaged(1), "000100", typeof(StageChunk)),
+        (new RemindersChanged(2), "000002", typeof(ChangeReminders)),
+        (new RemindersClaimed(First: 1, LeaderTime: 2, [new(6, 7)]), "000102 0607", typeof(ClaimReminders)),
+        (new SlicesClaimed(After: 2, FollowsLoss: true), "000201", typeof(ClaimSlices)),
+        (new DeleteContinues(2), "010200", typeof(DeleteEvents)),
+        (new RemovalContinues(2), "010200", typeof(RemoveSnapshots)),
+        (new EraseContinues(HasRemovedId: true), "010001", typeof(EraseId)),
+        (new WriterConflict(1), "020100", typeof(WriteWithReminders)),
+        (new ImportConflict(1), "020100", typeof(ImportEvents)),
+        (new NumbersUsedUp(N), "020000 6E", typeof(StoreOffset)),
+        (new ImportUnfinished(), "020000", typeof(ClaimReminders)),
+        (new NotImporting(), "020000", typeof(ImportReminders)),
+        (new TooManyProjections(), "020000", typeof(RegisterProjection)),
+        (new UnknownOffset(), "020000", typeof(ResetProjection)),
+        (new UploadGone(), "030000", typeof(StoreSnapshot)),
+        (new NotOwner(), "030000", typeof(StoreOffset)),
+        (new UnknownProjection(), "030000", typeof(PauseProjection)),
+        (new HistoryLost(Survived: 1, LastOffset: 2), "040102", typeof(DeleteEvents)),
+        (new HistoryErased(LastOffset: 2), "050002", typeof(WriteEvents)),
+        (new UnknownRecipient("n"), "100000 6E", typeof(ChangeReminders)),
+        (new TooManyReminders("n", 1), "110100 6E", typeof(WriteWithReminders)),
+    ];
+
+    [Fact]
+    public void Each_request_has_its_bytes_and_is_read_back_from_them() => Assert.All(Requests, golden =>
+    {
+        var decoded = RequestDecoder.Decode(Parse(golden.Bytes));
+
+        Assert.Equal(Parse(golden.Bytes), golden.Request.Encode());
+        Assert.IsType(golden.Request.GetType(), decoded);
+        Assert.Equal(Parse(golden.Bytes), decoded.Encode());
+    });
+
+    [Fact]
+    public void Each_reply_has_its_bytes_and_is_read_back_from_them() => Assert.All(Replies, golden =>
+    {
+        var command = (JournalCommand)Requests.First(one => one.Request.GetType() == golden.Command).Request;
+        var decoded = ReplyCodec.Decode(command, Parse(golden.Bytes));
+
+        Assert.Equal(Parse(golden.Bytes), ReplyCodec.Encode(golden.Reply));
+        Assert.IsType(golden.Reply.GetType(), decoded);
+        Assert.Equal(Parse(golden.Bytes), ReplyCodec.Encode(decoded));
+    });
+
+    [Fact]
+    public void No_request_or_reply_lacks_its_line() => Assert.Empty(
+        typeof(JournalRequest).Assembly.GetTypes()
+            .Where(type => type.IsSubclassOf(typeof(JournalRequest))
+                || type.IsSubclassOf(typeof(JournalReply)))
+            .Where(type => !type.IsAbstract)
+            .Except(Requests.Select(golden => golden.Request.GetType()))
+            .Except(Replies.Select(golden => golden.Reply.GetType())));
+
+    [Fact]
+    public void An_unknown_code_is_no_success() =>
+        Assert.Throws<InvalidDataException>(() => ReplyCodec.Decode(new DeleteEvents(N, 1), Parse("630000")));
+
+    private static byte[] Parse(string hex) =>
+        Convert.FromHexString(hex.Replace(" ", "", StringComparison.Ordinal));
+}
