@@ -105,7 +105,7 @@ public sealed partial class FolderTests
             Wire        : Copying Erasing Projections Reminders Snapshots Events Formats
             Copying     : Projections Reminders Events State Formats
             Erasing     : Projections Reminders Snapshots Events State Formats
-            Projections : Events State Formats
+            Projections : Reminders Events State Formats
             Reminders   : Events State Formats
             Snapshots   : Events State Formats
             Events      : State Formats

@@ -2,6 +2,7 @@ using Akka.Event;
 using RaftAkka.Client;
 using RaftAkka.Coordination.Store;
 using RaftAkka.KeyValue;
+using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Wire;
 
@@ -25,6 +26,7 @@ internal sealed class GroupFounding(RaftClient store, RaftClient journal, ILoggi
     {
         // The store remembers the journal, so that an empty one never replaces it while the store survives.
         var founded = $"{leases.Prefix}#journal/{clusterId}";
+        var mark = EmptyClaim;
         while (!leases.IsDisposed)
         {
             try
@@ -32,11 +34,13 @@ internal sealed class GroupFounding(RaftClient store, RaftClient journal, ILoggi
                 await InitAsync(store, "the store of the leases").ConfigureAwait(false);
                 if (await leases.Client.GetAsync(founded).ConfigureAwait(false) is null)
                 {
-                    await InitAsync(journal, "the journal").ConfigureAwait(false);
+                    // A new journal has no way back to an earlier release to keep.
+                    if (await InitAsync(journal, "the journal").ConfigureAwait(false))
+                        mark = new AdoptRules().Encode();
                     await leases.Client.PutAsync(founded, "").ConfigureAwait(false);
                 }
 
-                await MarkAsync(leases).ConfigureAwait(false);
+                await MarkAsync(leases, mark).ConfigureAwait(false);
                 return;
             }
             catch (RaftClientException e) when (e is NotPermittedException || e.Kind == FailureKind.Permanent)
@@ -55,14 +59,14 @@ internal sealed class GroupFounding(RaftClient store, RaftClient journal, ILoggi
         }
     }
 
-    // The leader refuses the claim until every server has told its release.
-    private async Task MarkAsync(LeaseStore leases)
+    // The leader refuses the mark until every server has told its release.
+    private async Task MarkAsync(LeaseStore leases, byte[] mark)
     {
         while (!leases.IsDisposed)
         {
             try
             {
-                await journal.ExecuteAsync(EmptyClaim).ConfigureAwait(false);
+                await journal.ExecuteAsync(mark).ConfigureAwait(false);
                 return;
             }
             catch (NotPermittedException)
@@ -78,9 +82,10 @@ internal sealed class GroupFounding(RaftClient store, RaftClient journal, ILoggi
         }
     }
 
-    private async Task InitAsync(RaftClient group, string name)
+    private async Task<bool> InitAsync(RaftClient group, string name)
     {
-        if (await new RaftAdminClient(group).InitAsync(timeout: Timeout).ConfigureAwait(false))
-            log.Info("All servers were empty, and have founded {0}.", name);
+        var isNew = await new RaftAdminClient(group).InitAsync(timeout: Timeout).ConfigureAwait(false);
+        if (isNew) log.Info("All servers were empty, and have founded {0}.", name);
+        return isNew;
     }
 }

@@ -102,6 +102,30 @@ public sealed class RaftReminders : IExtension
         CancellationToken cancellationToken = default) =>
         ApplyAsync([ReminderChange.Schedule(recipient, key, message, due, interval)], cancellationToken);
 
+    /// <summary>
+    /// Schedules a reminder, unless the recipient has one with that key. So every start of an application can
+    /// call it for a repeating job. <see cref="ReminderChange"/> explains the arguments.
+    /// </summary>
+    /// <returns>Whether this call has scheduled it.</returns>
+    /// <inheritdoc cref="ApplyAsync" path="/exception"/>
+    public Task<bool> ScheduleUnlessExistsAsync(
+        Recipient recipient, string key, object message, TimeSpan delay, TimeSpan? interval = null,
+        CancellationToken cancellationToken = default) =>
+        AddAsync(
+            ReminderChange.ScheduleUnlessExists(recipient, key, message, delay, interval), cancellationToken);
+
+    /// <summary>
+    /// Schedules a reminder, unless the recipient has one with that key. So every start of an application can
+    /// call it for a repeating job. <see cref="ReminderChange"/> explains the arguments.
+    /// </summary>
+    /// <returns>Whether this call has scheduled it.</returns>
+    /// <inheritdoc cref="ApplyAsync" path="/exception"/>
+    public Task<bool> ScheduleUnlessExistsAsync(
+        Recipient recipient, string key, object message, DateTimeOffset due, TimeSpan? interval = null,
+        CancellationToken cancellationToken = default) =>
+        AddAsync(
+            ReminderChange.ScheduleUnlessExists(recipient, key, message, due, interval), cancellationToken);
+
     /// <summary>Removes a reminder. A delivery that is under way still arrives.</summary>
     /// <returns>Whether there was one.</returns>
     /// <exception cref="RaftClientException">The call has failed. It is safe to repeat.</exception>
@@ -170,6 +194,9 @@ public sealed class RaftReminders : IExtension
         return change.Target;
     }
 
+    private async Task<bool> AddAsync(ReminderChange change, CancellationToken token) =>
+        await Store.ChangeAsync(Encode([change]), token).ConfigureAwait(false) == 0;
+
     // A node without the region and a proxy cannot know the route. The region's nodes try it in any case.
     private ReminderEdit Routed(ReminderEdit edit, Dictionary<string, EntityRoute?> routes)
     {
@@ -195,8 +222,11 @@ public sealed class RaftReminders : IExtension
             Interval = change.Interval?.Ticks ?? 0,
             Message = Store.WriteMessage(target, change.Message),
         };
+        var known = change.Action == ReminderAction.Schedule
+            ? ReminderAction.ScheduleKnown
+            : ReminderAction.ScheduleKnownUnlessExists;
         return new ReminderEdit(
-            Recipients.Has(target.Queue) ? ReminderAction.ScheduleKnown : ReminderAction.Schedule, reminder,
+            Recipients.Has(target.Queue) ? known : change.Action, reminder,
             change.Due is null && !Store.HasTestClock ? Math.Max(change.Delay.Ticks, 1) : 0,
             Settings.MaxPending);
 

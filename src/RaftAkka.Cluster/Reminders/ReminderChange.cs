@@ -19,7 +19,7 @@ public sealed class ReminderChange
         : this(ReminderAction.Schedule, recipient, key) =>
         Message = message ?? throw new ArgumentNullException(nameof(message));
 
-    internal ReminderAction Action { get; }
+    internal ReminderAction Action { get; private init; }
 
     internal StoredReminder Target { get; private init; }
 
@@ -50,6 +50,34 @@ public sealed class ReminderChange
     public static ReminderChange Schedule(
         Recipient recipient, string key, object message, DateTimeOffset due, TimeSpan? interval = null) =>
         new(recipient, key, message) { Due = due, Interval = interval };
+
+    /// <summary>
+    /// Schedules a reminder, unless the recipient has one with that key. That one then stays as it is. All
+    /// servers need 0.4.0.
+    /// </summary>
+    /// <inheritdoc cref="Schedule(Recipient, string, object, TimeSpan, TimeSpan?)" path="/param"/>
+    public static ReminderChange ScheduleUnlessExists(
+        Recipient recipient, string key, object message, TimeSpan delay, TimeSpan? interval = null) =>
+        new(recipient, key, message)
+        {
+            Action = ReminderAction.ScheduleUnlessExists,
+            Delay = delay,
+            Interval = interval,
+        };
+
+    /// <summary>
+    /// Schedules a reminder, unless the recipient has one with that key. That one then stays as it is. All
+    /// servers need 0.4.0.
+    /// </summary>
+    /// <inheritdoc cref="Schedule(Recipient, string, object, DateTimeOffset, TimeSpan?)" path="/param"/>
+    public static ReminderChange ScheduleUnlessExists(
+        Recipient recipient, string key, object message, DateTimeOffset due, TimeSpan? interval = null) =>
+        new(recipient, key, message)
+        {
+            Action = ReminderAction.ScheduleUnlessExists,
+            Due = due,
+            Interval = interval,
+        };
 
     /// <summary>Removes a reminder, if there is one. A delivery that is under way still arrives.</summary>
     public static ReminderChange Cancel(Recipient recipient, string key) =>

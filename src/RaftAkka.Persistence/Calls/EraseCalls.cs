@@ -1,15 +1,22 @@
+using System.Text;
 using RaftAkka.Client;
 using RaftAkka.Persistence.Erasing;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Persistence.Calls;
 
 /// <summary>Sends the steps of an erase.</summary>
 internal static class EraseCalls
 {
+    // So many fit a command, even with the longest names.
+    private const int CancelsMax = 500;
+
     /// <returns>The result of the first step; null if there was nothing to erase.</returns>
     public static async Task<EraseContinues?> EraseAsync(
         this JournalClient client, byte[] id, CancellationToken token)
     {
+        await CancelRemindersAsync(client, id, token).ConfigureAwait(false);
         var reply = await client.ExecuteAsync(new EraseId(id), token).ConfigureAwait(false);
         if (reply is not EraseContinues first) return null;
 
@@ -31,5 +38,26 @@ internal static class EraseCalls
     {
         var step = new ContinueErasing(id);
         while (await client.ExecuteAsync(step, token).ConfigureAwait(false) is EraseContinues) continue;
+    }
+
+    // The servers find the reminders that the id's writes have scheduled. Others name it as their recipient.
+    private static async Task CancelRemindersAsync(JournalClient client, byte[] id, CancellationToken token)
+    {
+        if (id.Length > JournalLimits.ReminderNameBytesMax) return;
+
+        var prefix = new StoredReminder(Encoding.UTF8.GetString(id), Key: "").Name();
+        var pending = client.ListRemindersAsync(prefix, long.MaxValue, token);
+        await foreach (var some in pending.Chunk(CancelsMax).ConfigureAwait(false))
+        {
+            // A recipient that never had events may only share its name with a mistyped id.
+            if ((await client.ReadAsync(Source.Id, id, 0, 0, token).ConfigureAwait(false)).Head == 0
+                && (await client.GapsAsync(token, id).ConfigureAwait(false)).ErasedAt == 0)
+                return;
+
+            var cancels =
+                some.Select(one => new ReminderEdit(ReminderAction.Cancel, new(one.Recipient, one.Key)));
+            var command = new ChangeReminders(ReminderEdit.Encode(cancels));
+            await client.ExecuteAsync(command, token).ConfigureAwait(false);
+        }
     }
 }

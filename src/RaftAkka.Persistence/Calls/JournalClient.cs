@@ -1,7 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
 using RaftAkka.Client;
+using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
 
@@ -22,6 +24,7 @@ internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFa
     private static readonly Queueing Writes = Queueing.BeforeTimeout with { CancelsOnlyUnsent = true };
 
     private readonly SemaphoreSlim _largePlaces = new(LargeCallsMax);
+    private volatile bool _hasStrictRules;
 
     public ReadAhead ReadAhead { get; } = new();
 
@@ -31,6 +34,25 @@ internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFa
         command is ActorCommand own && ActorHistory.Of(this, own.Id.Span) is { } actor
             ? actor.ExecuteAsync(own, stamped => SendAsync(stamped, token))
             : SendAsync(command, token);
+
+    /// <summary>
+    /// Lets the servers apply the rules of level 2, unless one of them is older. That ends the way back to
+    /// 0.3.0, so only a command whose effect the rules mend calls it first.
+    /// </summary>
+    public async Task AdoptRulesAsync(CancellationToken token)
+    {
+        if (_hasStrictRules) return;
+
+        try
+        {
+            await SendAsync(new AdoptRules(), token).ConfigureAwait(false);
+            _hasStrictRules = true;
+        }
+        catch (RaftClientException e) when (e.Kind == FailureKind.Permanent || e is OutcomeUnknownException)
+        {
+            return;   // The command follows the old rules, as it must while an older server is a member.
+        }
+    }
 
     /// <exception cref="EventsLostException">The query has a position that the journal has lost.</exception>
     public Task<TAnswer> QueryAsync<TAnswer>(JournalQuery<TAnswer> query, CancellationToken token) =>
@@ -92,6 +114,13 @@ internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFa
         return page;
     }
 
+    private static bool NeedsStrictRules(JournalCommand command) => command switch
+    {
+        EraseId or ContinueErasing => true,
+        ChangeReminders change => ReminderEdit.ReadAll(change.Edits.Span).Exists(edit => edit.Schedules),
+        _ => false,
+    };
+
     private static Exception Explain(RaftClientException failed, Exception cause)
     {
         var message = $"The journal's embedded server has failed: {cause.Message.TrimEnd('.')}. It stays "
@@ -103,6 +132,8 @@ internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFa
 
     private async Task<JournalReply> SendAsync(JournalCommand command, CancellationToken token)
     {
+        if (!_hasStrictRules && NeedsStrictRules(command)) await AdoptRulesAsync(token).ConfigureAwait(false);
+
         var bytes = command.Encode();
         var isLarge = bytes.Length > LargeBytes;
         if (isLarge) await _largePlaces.WaitAsync(token).ConfigureAwait(false);

@@ -41,7 +41,7 @@ internal sealed class ImportCommands(
             return new NotImporting();
 
         foreach (var (key, value) in pairs) state.Put(key, value);
-        counters.HasNewKeys = true;
+        counters.RaiseLevel(1);
         projections.Load();
         return Done.Instance;
     }

@@ -15,35 +15,39 @@ namespace RaftAkka.Persistence.Erasing;
 /// </summary>
 internal sealed class Erasures(
     IStateWriter state, Counters counters, IdTable ids, EventCommands events, Polls polls,
-    SnapshotCommands snapshots, ReminderTable reminders, ProjectionTable projections,
-    ProjectionCommands projectionCommands)
+    SnapshotCommands snapshots, ReminderTable reminders, ProjectionTable projections)
 {
     private const int KeysMax = JournalLimits.DeleteKeysMax;
 
     // A snapshot's record counts as one key for so many of its bytes.
     private const int BytesPerKey = 4096;
 
+    private readonly ProjectionTraces _traces = new(state, counters, projections);
+
+    // The numbers of the unfinished erases. The engine skips the keys of finished ones slowly.
+    private readonly SortedSet<long> _unfinished = ReadUnfinished(state);
+
     public JournalReply Erase(EraseId erase)
     {
         var id = erase.Id.Span;
-        if (!TryRemove(id)) return Continue();
+        var exists = TryRemove(id);
 
-        Continue();
+        // An erase by the old rules may have left traces.
+        if (exists || (counters.HasStrictRules && EraseMarks.OffsetOf(state, id) > 0)) _traces.Remove(id);
+        var step = Continue();
+        if (!exists) return step;
+
         polls.OnErased(id);
-        projectionCommands.OnErased(id);
         return new EraseContinues(HasRemovedId: true);
     }
 
     /// <summary>Deletes some keys of the first id whose erase is unfinished.</summary>
     public JournalReply Continue()
     {
-        using var unfinished = state.Scan("X"u8, "Y"u8);
-        if (!unfinished.MoveNext()) return Done.Instance;
-
-        var missed = new MissedEvents(state, projections, Slices.All);
-        DeleteKeys(unfinished.Key, new Unpacker(unfinished.Value), missed);
-        missed.Store();
-        return new EraseContinues(HasRemovedId: false);
+        var hasWork = _unfinished.Count > 0;
+        if (hasWork) Step(_unfinished.Min);
+        if (counters.HasStrictRules) _traces.ClearFailures();
+        return hasWork ? new EraseContinues(HasRemovedId: false) : Done.Instance;
     }
 
     /// <summary>Whether the sender has read the id before its last erase.</summary>
@@ -60,6 +64,14 @@ internal sealed class Erasures(
         sequenceNr > (ids.Find(id)?.Highest ?? 0) && EraseMarks.OffsetOf(state, id) > 0
         && ids.Lacks(id, sequenceNr);
 
+    private static SortedSet<long> ReadUnfinished(IStateReader state)
+    {
+        var numbers = new SortedSet<long>();
+        using var all = state.Scan("X"u8, "Y"u8);
+        while (all.MoveNext()) numbers.Add(Keys.Position(all.Key));
+        return numbers;
+    }
+
     private bool TryRemove(ReadOnlySpan<byte> name)
     {
         snapshots.DeleteUploads(name);
@@ -68,16 +80,39 @@ internal sealed class Erasures(
         // Without events, another journal may count.
         if (id.Highest > 0) EraseMarks.Put(state, name, ++counters.LastOffset);
 
-        var erasure = new Keys(stackalloc byte[Keys.ShortBytes]).Erasure(id.Record.Number);
-        StoreProgress(erasure, id.Record.DeletedTo, 0, []);
+        _unfinished.Add(id.Record.Number);
+        StoreProgress(id.Record, snapshotsFrom: 0, remindersFrom: []);
         return true;
     }
 
-    private void DeleteKeys(ReadOnlySpan<byte> erasure, Unpacker progress, MissedEvents missed)
+    private void Step(long number)
     {
-        var (deletedTo, snapshotsFrom) = (progress.Number(), progress.Number());
-        var (id, remindersFrom) =
-            (new IdRecord(Keys.Position(erasure), deletedTo, 0), progress.Rest.ToArray());
+        var progress = new Unpacker(state.Find(new Keys(stackalloc byte[Keys.ShortBytes]).Erasure(number)));
+        var id = new IdRecord(number, DeletedTo: progress.Number(), HighestMin: 0);
+        var name = counters.HasStrictRules && projections.Count > 0 ? NameInEvents(id) : null;
+        var missed = new MissedEvents(state, projections, Slices.All);
+        DeleteKeys(id, snapshotsFrom: progress.Number(), remindersFrom: progress.Rest.ToArray(), missed);
+        missed.Store();
+        if (name is null) return;
+
+        // Until this step, workers could read the events. The totals of a new id with that name stay.
+        _traces.EndClaims(missed.Projections, name);
+        if (ids.Find(name) is null) _traces.Remove(name);
+    }
+
+    private byte[]? NameInEvents(IdRecord id)
+    {
+        using var index = id.ScanEvents(state, 0, long.MaxValue);
+        if (!index.MoveNext()) return null;
+
+        // A loss deletes the records of an unfinished erase, and leaves their index.
+        var key = new Keys(stackalloc byte[Keys.ShortBytes]).Offset(new Unpacker(index.Value).Number());
+        return state.Find(key) is { } record ? new Unpacker(record).Bytes().ToArray() : null;
+    }
+
+    private void DeleteKeys(IdRecord id, long snapshotsFrom, byte[] remindersFrom, MissedEvents missed)
+    {
+        var deletedTo = id.DeletedTo;
         var keys = reminders.DeleteOf(id.Number, ref remindersFrom);
         using (var index = id.ScanEvents(state, 0, long.MaxValue))
             for (; keys < KeysMax && index.MoveNext(); deletedTo = Keys.Position(index.Key))
@@ -91,15 +126,21 @@ internal sealed class Erasures(
             state.Delete(stored.Key);
         }
 
-        if (keys < KeysMax) state.Delete(erasure);
-        else StoreProgress(erasure, deletedTo, snapshotsFrom, remindersFrom);
+        if (keys >= KeysMax)
+        {
+            StoreProgress(id with { DeletedTo = deletedTo }, snapshotsFrom, remindersFrom);
+            return;
+        }
+
+        state.Delete(new Keys(stackalloc byte[Keys.ShortBytes]).Erasure(id.Number));
+        _unfinished.Remove(id.Number);
     }
 
     // The engine skips deleted keys slowly, so the next step begins behind them.
-    private void StoreProgress(
-        ReadOnlySpan<byte> erasure, long deletedTo, long snapshotsFrom, byte[] remindersFrom)
+    private void StoreProgress(IdRecord id, long snapshotsFrom, byte[] remindersFrom)
     {
         using var progress = new Packer();
-        state.Put(erasure, progress.Number(deletedTo).Number(snapshotsFrom).Raw(remindersFrom).Written);
+        progress.Number(id.DeletedTo).Number(snapshotsFrom).Raw(remindersFrom);
+        state.Put(new Keys(stackalloc byte[Keys.ShortBytes]).Erasure(id.Number), progress.Written);
     }
 }

@@ -35,6 +35,12 @@ internal abstract record JournalQuery : JournalRequest;
 /// <summary>A query with the type of its answer.</summary>
 internal abstract record JournalQuery<TAnswer> : JournalQuery;
 
+/// <summary>
+/// Raises the state to feature level 2, as any other command of that level does. From then on, the servers
+/// apply the commands of all clients by that level's stricter rules. Earlier log entries replay as before.
+/// </summary>
+internal sealed record AdoptRules : JournalCommand;
+
 /// <summary>A health check that reads nothing. The answer says whether a journal has given it.</summary>
 internal sealed record PingJournal : JournalQuery<bool>;
 

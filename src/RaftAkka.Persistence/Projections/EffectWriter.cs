@@ -1,5 +1,6 @@
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.State;
 using RaftAkka.Protocol.Engines;
 
@@ -9,14 +10,19 @@ namespace RaftAkka.Persistence.Projections;
 /// Stores the effects that come with a worker's offset, outside the projection's own record.
 /// </summary>
 internal sealed class EffectWriter(
-    IStateWriter state, Counters counters, IdTable ids, EventCommands events, Losses losses)
+    IStateWriter state, Counters counters, IdTable ids, EventCommands events, Losses losses,
+    ReminderCommands reminders)
 {
     /// <summary>Applies all effects, or none.</summary>
     /// <returns>Null if they are applied.</returns>
-    public JournalRefusal? Apply(ReadOnlySpan<byte> projection, IReadOnlyList<ProjectionEffect> effects)
+    public JournalRefusal? Apply(
+        ReadOnlySpan<byte> projection, IReadOnlyList<ProjectionEffect> effects, long now)
     {
         if (effects.OfType<EmitEvent>().FirstOrDefault(LacksNumbers) is { } stuck)
             return new NumbersUsedUp(stuck.Id);
+
+        var edits = effects.OfType<EditReminders>().SelectMany(some => ReminderEdit.ReadAll(some.Edits.Span));
+        if (reminders.Refusal([.. edits]) is { } refusal) return refusal;
 
         using var value = new Packer();
         foreach (var effect in effects)
@@ -27,6 +33,9 @@ internal sealed class EffectWriter(
                     break;
                 case AddToTotal add:
                     Add(projection, add, value);
+                    break;
+                case EditReminders edit:
+                    reminders.ApplyFor(edit.Id.Span, ReminderEdit.ReadAll(edit.Edits.Span), now);
                     break;
                 case RecordSkip skip when ids.Find(skip.Id.Span) is not null:
                     state.Put(Keys.Skipped(projection, skip.Id.Span, skip.SequenceNr), skip.Details.Span);

@@ -28,6 +28,10 @@ internal sealed class MissedEvents : IDeletionObserver
         _counts = new int[_projections.Length];
     }
 
+    /// <summary>The names of the projections that have missed an event.</summary>
+    public IEnumerable<byte[]> Projections =>
+        _projections.Where((_, at) => _counts[at] > 0).Select(pair => pair.Key);
+
     public void OnDeleting(ReadOnlySpan<byte> index)
     {
         var fields = new Unpacker(index);

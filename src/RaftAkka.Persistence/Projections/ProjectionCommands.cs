@@ -1,3 +1,4 @@
+using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.State;
 using RaftAkka.Protocol.Engines;
@@ -11,14 +12,15 @@ namespace RaftAkka.Persistence.Projections;
 internal sealed class ProjectionCommands(
     IStateWriter state, Counters counters, ProjectionTable table, EffectWriter effects)
 {
-    public JournalReply Apply(ProjectionCommand command)
+    public JournalReply Apply(ProjectionCommand command, long now)
     {
         var record = table.Find(command.Name.Span);
         if (command is RegisterProjection register) return Register(register, record);
 
         return record is null ? new UnknownProjection() : command switch
         {
-            StoreOffset store => Store(store, record),
+            StoreOffset store => Store(store, record, now),
+            SkipEvent skip => Skip(skip, record, now),
             ClaimSlices claim => Claim(claim, record),
             PauseProjection => SetPaused(command.Name.Span, record, isPaused: true),
             ResumeProjection => SetPaused(command.Name.Span, record, isPaused: false),
@@ -43,13 +45,6 @@ internal sealed class ProjectionCommands(
             : gap.Resumed + (moved.BinarySearch(offset) is var at && at >= 0 ? at + 1 : ~at);
     }
 
-    /// <summary>The records of skipped events name their id, and may quote the event.</summary>
-    public void OnErased(ReadOnlySpan<byte> id)
-    {
-        foreach (var (name, record) in table.ToArray())
-            if (record.Skipped > 0) DeleteAll(Keys.Skipped(name, id));
-    }
-
     private JournalReply Register(RegisterProjection register, ProjectionRecord? record)
     {
         if (record is null && table.Count >= JournalLimits.ProjectionsMax) return new TooManyProjections();
@@ -58,7 +53,7 @@ internal sealed class ProjectionCommands(
         if (!register.Tag.Span.SequenceEqual(record.Tag) || record.Owners.Length == register.Workers)
             return Done.Instance;
 
-        counters.HasNewKeys = true;
+        counters.RaiseLevel(1);
         table.PutAndWake(register.Name.Span, record with { Owners = new SliceOwner[register.Workers] });
         return Done.Instance;
     }
@@ -78,11 +73,11 @@ internal sealed class ProjectionCommands(
         return new SlicesClaimed(record.LowestOffset(record.SlicesOf(claim.Worker)), record.HasLoss);
     }
 
-    private JournalReply Store(StoreOffset store, ProjectionRecord record)
+    private JournalReply Store(StoreOffset store, ProjectionRecord record, long now)
     {
         if (!record.IsOwner(store.Worker, store.Token)) return new NotOwner();
         if (store.Offset > counters.LastOffset) return new UnknownOffset();
-        if (effects.Apply(store.Name.Span, store.Effects) is { } refusal) return refusal;
+        if (effects.Apply(store.Name.Span, store.Effects, now) is { } refusal) return refusal;
 
         // After a change of the workers, some of these slices may be further already.
         long[] offsets = [.. record.Offsets];
@@ -90,11 +85,41 @@ internal sealed class ProjectionCommands(
         foreach (ref var offset in offsets.AsSpan(first..end)) offset = Math.Max(offset, store.Offset);
 
         var failure = store.Effects.OfType<RecordFailure>().LastOrDefault()?.Text.ToArray();
+
+        // The event may have been deleted while its handler ran, and the text may quote it.
+        if (failure is not null && counters.HasStrictRules && !EventReads.Exists(store.Offset + 1, state))
+            failure = null;
+
         table.Put(store.Name.Span, record.WithOwner(store.Worker, new SliceOwner(store.Token, failure)) with
         {
             Offsets = offsets,
             Skipped = record.Skipped + store.Effects.Count(effect => effect is RecordSkip),
         });
+        return Done.Instance;
+    }
+
+    private JournalReply Skip(SkipEvent skip, ProjectionRecord record, long now)
+    {
+        var name = skip.Name.Span;
+        if (state.Find(new Keys(stackalloc byte[Keys.ShortBytes]).Offset(skip.Offset)) is not { } stored)
+            return new NotPending();
+
+        var skipped = EventFields.OfRecord(stored, out var id);
+        var slice = Slices.OfId(id);
+        if ((record.Tag is not [] && !skipped.HasTag(record.Tag))
+            || !new PendingEvents(name, record, slice).Selects(skip.Offset, stored))
+            return new NotPending();
+
+        var reached = ProjectionReads.ProgressOf(name, record, slice, state, skip.Offset).Offset;
+        if (reached < skip.Offset - 1) return new NotReached(reached);
+
+        var details = new SkipDetails(skip.Offset, now, "An operator has skipped it.").Encode();
+        effects.Apply(name, [new RecordSkip(id.ToArray(), skipped.SequenceNr, details)], now);
+        long[] offsets = [.. record.Offsets];
+        offsets[slice.First] = skip.Offset;
+        table.PutAndWake(
+            name, record.WithoutClaimOf(
+                slice.First) with { Offsets = offsets, Skipped = record.Skipped + 1 });
         return Done.Instance;
     }
 

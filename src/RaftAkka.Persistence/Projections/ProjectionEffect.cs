@@ -1,4 +1,5 @@
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Persistence.Projections;
 
@@ -12,6 +13,11 @@ internal sealed record EmitEvent(ReadOnlyMemory<byte> Id, ReadOnlyMemory<byte> E
 
 /// <summary>Adds an amount to the total with a key.</summary>
 internal sealed record AddToTotal(ReadOnlyMemory<byte> Key, decimal Amount) : ProjectionEffect;
+
+/// <summary>
+/// Applies <see cref="ReminderEdit"/>s on behalf of the id whose event the worker has handled.
+/// </summary>
+internal sealed record EditReminders(ReadOnlyMemory<byte> Id, ReadOnlyMemory<byte> Edits) : ProjectionEffect;
 
 /// <summary>Records that an event was skipped.</summary>
 /// <param name="Id">The event's persistence id.</param>

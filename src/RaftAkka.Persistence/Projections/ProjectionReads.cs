@@ -40,7 +40,16 @@ internal static class ProjectionReads
         if (Find(query.Name.Span, view) is not { } record) return null;
 
         var slices = query.Worker < record.Owners.Length ? record.SlicesOf(query.Worker) : Slices.All;
-        var pending = new PendingEvents(query.Name.Span, record, slices);
+        return ProgressOf(query.Name.Span, record, slices, view, last);
+    }
+
+    /// <summary>
+    /// Finds the first event of some slices that is not handled, up to the offset <c>last</c>.
+    /// </summary>
+    public static ProjectionProgress ProgressOf(
+        ReadOnlySpan<byte> name, ProjectionRecord record, Slices slices, IStateReader view, long last)
+    {
+        var pending = new PendingEvents(name, record, slices);
         using var records = new RecordReader(view);
         using var cursor =
             EventReads.Scan(view, record.Source, record.Tag, record.LowestOffset(slices), last);

@@ -80,6 +80,13 @@ internal sealed record ProjectionRecord(byte[] Tag, SliceOwner[] Owners, long[] 
     /// <summary>Ends all claims. No worker reads or stores anything until it has claimed again.</summary>
     public ProjectionRecord WithoutOwners() => this with { Owners = new SliceOwner[Owners.Length] };
 
+    /// <summary>Ends the claim of the worker with a slice. A pause still waits for that worker.</summary>
+    public ProjectionRecord WithoutClaimOf(int slice) => this with
+    {
+        Owners = [.. Owners.Select((owner, worker) =>
+            SlicesOf(worker).Contains(slice) ? new SliceOwner(IsPaused ? owner.Token : 0) : owner)],
+    };
+
     public ProjectionRecord WithOwner(long worker, SliceOwner owner) =>
         this with { Owners = [.. Owners[..(int)worker], owner, .. Owners[((int)worker + 1)..]] };
 }

@@ -19,6 +19,12 @@ internal sealed record NotOwner : JournalRefusal;
 /// <summary>The offset is beyond the journal's end, or was lost.</summary>
 internal sealed record UnknownOffset : JournalRefusal;
 
+/// <summary>The projection has no event at that offset, or has handled it.</summary>
+internal sealed record NotPending : JournalRefusal;
+
+/// <summary>The projection has yet to get to that event: it is at or before this offset.</summary>
+internal sealed record NotReached(long Offset) : JournalRefusal;
+
 /// <summary>An event is emitted to an id that has no sequence numbers left.</summary>
 internal sealed record NumbersUsedUp(ReadOnlyMemory<byte> Id) : JournalRefusal;
 

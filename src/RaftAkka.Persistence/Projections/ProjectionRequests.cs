@@ -24,6 +24,12 @@ internal sealed record StoreOffset(
     ReadOnlyMemory<byte> Name, long Worker, long Token, long Offset, IReadOnlyList<ProjectionEffect> Effects)
     : ProjectionCommand(Name);
 
+/// <summary>
+/// Passes over the event at an offset, records it as skipped, and ends the claim of its worker. It must be
+/// the next event of its slice that the projection has not handled.
+/// </summary>
+internal sealed record SkipEvent(ReadOnlyMemory<byte> Name, long Offset) : ProjectionCommand(Name);
+
 /// <summary>Stops all workers of a projection from reading and storing.</summary>
 internal sealed record PauseProjection(ReadOnlyMemory<byte> Name) : ProjectionCommand(Name);
 

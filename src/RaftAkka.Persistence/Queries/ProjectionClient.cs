@@ -140,6 +140,21 @@ public class ProjectionClient
     public Task RemoveAsync(string name, CancellationToken cancellationToken = default) =>
         ChangeAsync(name, own => new RemoveProjection(own), cancellationToken);
 
+    /// <summary>
+    /// Passes over one event, and records it as skipped. If a handler runs for it, its token is canceled.
+    /// </summary>
+    /// <param name="name">The projection's name.</param>
+    /// <param name="offset">The event's offset, as the status, the log and the health check name it.</param>
+    /// <param name="cancellationToken">Ends the call unless it was sent.</param>
+    /// <exception cref="ArgumentOutOfRangeException">
+    /// The projection has no such event, has passed it, or has yet to get to it.
+    /// </exception>
+    public Task SkipAsync(string name, long offset, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(offset);
+        return ChangeAsync(name, own => new SkipEvent(own, offset), cancellationToken);
+    }
+
     internal static byte[] KeyOf(string name)
     {
         ArgumentNullException.ThrowIfNull(name);
@@ -199,9 +214,20 @@ public class ProjectionClient
         var command = make(await KeyAsync(name, token).ConfigureAwait(false));
         var reply = await Journal.ExecuteAsync(command, token).ConfigureAwait(false);
         if (reply is UnknownProjection) throw Unknown(name);
-        if (reply is UnknownOffset && command is ResetProjection { AfterOffset: var offset })
-            throw new ArgumentOutOfRangeException(
-                null, $"The offset {offset} is beyond the journal's end, or was lost. Nothing was reset.");
+        var mistake = (reply, command) switch
+        {
+            (UnknownOffset, ResetProjection reset) =>
+                $"The offset {reset.AfterOffset} is beyond the journal's end, or was lost. Nothing was "
+                + "reset.",
+            (NotPending, SkipEvent skip) =>
+                $"The projection '{name}' has no event at offset {skip.Offset}, or has passed it. Nothing "
+                + "was skipped. Its status names the events that it waits at.",
+            (NotReached behind, SkipEvent skip) =>
+                $"The projection '{name}' has stored offset {behind.Offset}, and has events before offset "
+                + $"{skip.Offset} left. Nothing was skipped. Skip the event when its status names it.",
+            _ => null,
+        };
+        if (mistake is not null) throw new ArgumentOutOfRangeException(null, mistake);
     }
 
     private async IAsyncEnumerable<(byte[] Key, byte[] Value)> PairsOfAsync(

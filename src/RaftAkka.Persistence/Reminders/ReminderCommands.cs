@@ -8,7 +8,7 @@ namespace RaftAkka.Persistence.Reminders;
 
 /// <summary>Applies the commands that change and claim reminders. Times are the log's, in ticks.</summary>
 internal sealed class ReminderCommands(
-    IStateWriter state, ReminderTable table, IdTable ids, EventCommands events)
+    IStateWriter state, Counters counters, ReminderTable table, IdTable ids, EventCommands events)
 {
     // A claim ends after so many bytes, so that one answer holds its reminders.
     private const int ClaimBytesMax = 256 * 1024;
@@ -31,9 +31,15 @@ internal sealed class ReminderCommands(
         var written = events.Write(write);
         if (written is not Done) return written;
 
-        var writer = ids.FindOrAdd(write.Id.Span).Record.Number;
-        foreach (var edit in edits) Apply(edit, writer, now);
+        ApplyFor(write.Id.Span, edits, now);
         return written;
+    }
+
+    /// <summary>Applies edits that have no refusal. An erase of the id removes what they schedule.</summary>
+    public void ApplyFor(ReadOnlySpan<byte> id, List<ReminderEdit> edits, long now)
+    {
+        var writer = ids.Find(id)?.Record.Number ?? 0;
+        foreach (var edit in edits) Apply(edit, writer, now);
     }
 
     public RemindersClaimed Claim(ClaimReminders claim, long leaderTime)
@@ -69,13 +75,13 @@ internal sealed class ReminderCommands(
         return new RemindersClaimed(queue.First.Time, leaderTime, positions);
     }
 
-    // Replacing a reminder is always possible.
-    private JournalRefusal? Refusal(List<ReminderEdit> edits)
+    /// <summary>Why the edits cannot be applied together. Replacing a reminder is always possible.</summary>
+    public JournalRefusal? Refusal(List<ReminderEdit> edits)
     {
         foreach (var some in edits.Where(edit => edit.Schedules).GroupBy(edit => edit.Reminder.Queue))
         {
             var count = ReminderTable.FindQueue(state, some.Key)?.Count;
-            if (count is null && some.All(edit => edit.Action == ReminderAction.Schedule))
+            if (count is null && !some.Any(edit => edit.AddsQueue))
                 return new UnknownRecipient(some.Key);
 
             var free = Math.Max(0, some.Min(edit => edit.Limit) - (count ?? 0));
@@ -101,20 +107,37 @@ internal sealed class ReminderCommands(
     private static bool IsSame(StoredReminder one, StoredReminder other) =>
         (one.Token, one.Due) == (other.Token, other.Due);
 
+    // Returns whether the edit has found a reminder with its name.
     private bool Apply(ReminderEdit edit, long writer, long now)
     {
         var (wanted, old) = (edit.Reminder, ReminderTable.Find(state, edit.Reminder.Name()));
-        if (edit.Schedules)
+
+        // A reminder vanishes with the first step of its id's erase, and only its keys remain.
+        if (counters.HasStrictRules && old is { Writer: > 0 } && !IsId(old.Writer))
         {
-            // A delay ends by the clocks of both the sender and the leader, because either may be behind.
-            var start = edit.Delay == 0 ? wanted.Due : Math.Max(wanted.Due, now + edit.Delay);
-            table.Put(old, DueAt(wanted, start), writer);
+            table.Delete(old);
+            old = null;
         }
+
+        if (edit.Schedules) Schedule(edit, old, writer, now);
         else if (edit.Action == ReminderAction.Import)
             table.Put(old, wanted, wanted.Writer is { } id ? NumberOf(id) : 0);
         else if (old is not null && edit.Action == ReminderAction.Cancel) table.Delete(old);
         else if (old is not null && IsSame(old.Reminder, wanted)) Acknowledge(old);
         return old is not null;
+    }
+
+    private void Schedule(ReminderEdit edit, ReminderRow? old, long writer, long now)
+    {
+        if (old is not null && edit.KeepsExisting) return;
+
+        // A replacement without a write still belongs to the id that has scheduled the first one.
+        if (writer == 0 && counters.HasStrictRules) writer = old?.Writer ?? 0;
+
+        // A delay ends by the clocks of both the sender and the leader, because either may be behind.
+        var wanted = edit.Reminder;
+        var start = edit.Delay == 0 ? wanted.Due : Math.Max(wanted.Due, now + edit.Delay);
+        table.Put(old, DueAt(wanted, start), writer);
     }
 
     // The next time follows the last claim, so the times that passed in an outage are skipped.
@@ -136,6 +159,9 @@ internal sealed class ReminderCommands(
         var due = Math.Min(time, StoredReminder.TicksMax);
         return reminder with { Due = due, Next = due, Attempts = 0, Claimed = 0 };
     }
+
+    private bool IsId(long number) =>
+        state.Find(new Keys(stackalloc byte[Keys.ShortBytes]).Number(number)) is not null;
 
     private long NumberOf(string id) => ids.FindOrAdd(Encoding.UTF8.GetBytes(id)).Record.Number;
 }

@@ -18,6 +18,12 @@ internal enum ReminderAction
 
     /// <summary>Stores the reminder as it is. Only an import has this action.</summary>
     Import = 4,
+
+    /// <summary>As <see cref="Schedule"/>, but it leaves a reminder with that name alone.</summary>
+    ScheduleUnlessExists = 5,
+
+    /// <summary>As <see cref="ScheduleKnown"/>, but it leaves a reminder with that name alone.</summary>
+    ScheduleKnownUnlessExists = 6,
 }
 
 /// <summary>One change of a reminder. A command applies all of its edits in their order, or none.</summary>
@@ -28,7 +34,15 @@ internal enum ReminderAction
 internal sealed record ReminderEdit(
     ReminderAction Action, StoredReminder Reminder, long Delay = 0, long Limit = long.MaxValue)
 {
-    public bool Schedules => Action is ReminderAction.Schedule or ReminderAction.ScheduleKnown;
+    public bool Schedules =>
+        Action is ReminderAction.Schedule or ReminderAction.ScheduleKnown || KeepsExisting;
+
+    public bool KeepsExisting =>
+        Action is ReminderAction.ScheduleUnlessExists or ReminderAction.ScheduleKnownUnlessExists;
+
+    /// <summary>Whether its sender has the recipient, so that it may add the queue.</summary>
+    public bool AddsQueue =>
+        Action is ReminderAction.ScheduleKnown or ReminderAction.ScheduleKnownUnlessExists;
 
     public static byte[] Encode(IEnumerable<ReminderEdit> edits)
     {
@@ -44,7 +58,7 @@ internal sealed record ReminderEdit(
         var all = new List<ReminderEdit>();
         for (var fields = new Unpacker(edits); fields.HasMore;)
         {
-            var action = (ReminderAction)fields.Number((long)ReminderAction.Import);
+            var action = (ReminderAction)fields.Number((long)ReminderAction.ScheduleKnownUnlessExists);
             if (all.Count == JournalLimits.ReminderEditsMax)
                 throw new InvalidDataException($"a command changes at most {all.Count} reminders");
 

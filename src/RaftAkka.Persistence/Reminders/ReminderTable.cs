@@ -125,7 +125,7 @@ internal sealed class ReminderTable(IStateWriter state, Counters counters, Remin
     {
         if (_open.Count == 0) return;
 
-        counters.HasNewKeys = true;
+        counters.RaiseLevel(1);
         using var value = new Packer();
         foreach (var (queue, before) in _open.Values)
         {

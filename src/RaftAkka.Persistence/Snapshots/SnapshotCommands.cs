@@ -125,6 +125,9 @@ internal sealed class SnapshotCommands
 
     public void DeleteUploads(ReadOnlySpan<byte> id)
     {
+        // No upload exists then, and the engine skips the keys of finished ones slowly.
+        if (_nextExpiry == long.MaxValue) return;
+
         using var uploads = _state.Scan("U"u8, "V"u8);
         while (uploads.MoveNext())
         {

@@ -6,11 +6,10 @@ namespace RaftAkka.Persistence.State;
 /// <summary>The last numbers that the journal has given out. Commands change them in memory.</summary>
 internal sealed class Counters
 {
-    // Release 0.2.0 knows only the first, so it cannot open a journal with gaps or new kinds of keys.
-    private const int Format = 1;
-    private const int FormatWithGaps = 2;
+    // The format is the feature level plus 1, so that a release cannot open a state beyond its level.
+    private const int FormatMax = 3;
 
-    private (long, long, long, int, bool) _stored;
+    private (long, long, long, int, byte) _stored;
     private IReadOnlyList<Gap> _gaps = [];
 
     public long LastOffset { get; set; }
@@ -20,14 +19,16 @@ internal sealed class Counters
     public long LastUpload { get; set; }
 
     /// <summary>
-    /// Whether the state may have keys that 0.2.0 does not know, such as those of reminders.
+    /// The feature level that a server needs for this state. Level 1 has gaps, reminders and projections.
     /// </summary>
-    public bool HasNewKeys { get; set; }
+    public byte Level { get; private set; }
+
+    /// <summary>Whether commands follow the rules of level 2: see <see cref="AdoptRules"/>.</summary>
+    public bool HasStrictRules => Level >= 2;
 
     public Gaps Gaps => new(LastOffset, LastId, _gaps);
 
-    private (long, long, long, int, bool) Current =>
-        (LastOffset, LastId, LastUpload, _gaps.Count, HasNewKeys);
+    private (long, long, long, int, byte) Current => (LastOffset, LastId, LastUpload, _gaps.Count, Level);
 
     /// <exception cref="InvalidDataException">The state has an unknown format.</exception>
     public static Counters Read(IStateReader state)
@@ -36,12 +37,12 @@ internal sealed class Counters
 
         var fields = new Unpacker(stored);
         var format = fields.Number();
-        if (format is not (Format or FormatWithGaps))
+        if (format is < 1 or > FormatMax)
             throw new InvalidDataException(
-                $"The journal's state has format {format}, and this version knows up to {FormatWithGaps}. "
+                $"The journal's state has format {format}, and this version knows up to {FormatMax}. "
                 + "Nothing was changed. Start the server with the version that wrote it.");
 
-        var counters = new Counters { HasNewKeys = format == FormatWithGaps };
+        var counters = new Counters { Level = (byte)(format - 1) };
         (counters.LastOffset, counters.LastId, counters.LastUpload) =
             (fields.Number(), fields.Number(), fields.Number());
         counters._gaps = Gaps.Read(0, 0, fields).All;
@@ -49,12 +50,16 @@ internal sealed class Counters
         return counters;
     }
 
+    public void RaiseLevel(byte level) => Level = Math.Max(Level, level);
+
     /// <summary>Adds a gap and continues after it, unless it does not lie behind the last one.</summary>
     public void AddGap(Gap gap)
     {
         if (_gaps is [.., var last] && gap.Survived < last.Resumed) return;
 
-        (_gaps, LastOffset) = ([.. _gaps, gap], Math.Max(LastOffset, gap.Resumed));
+        _gaps = [.. _gaps, gap];
+        LastOffset = Math.Max(LastOffset, gap.Resumed);
+        RaiseLevel(1);
     }
 
     public void WriteIfChanged(IStateWriter state)
@@ -62,7 +67,7 @@ internal sealed class Counters
         if (_stored == Current) return;
 
         using var fields = new Packer();
-        fields.Number(_gaps.Count == 0 && !HasNewKeys ? Format : FormatWithGaps);
+        fields.Number(Level + 1);
         fields.Number(LastOffset).Number(LastId).Number(LastUpload);
         state.Put(Keys.Counters, Gaps.WriteAll(fields).Written);
         _stored = Current;

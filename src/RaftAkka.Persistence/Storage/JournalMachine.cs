@@ -39,7 +39,7 @@ public sealed class JournalMachine :
 
     long? IJournalEnd.LastOffset => _state?.Counters.LastOffset;
 
-    byte IJournalEnd.FeatureLevelOfState => _state?.Counters.HasNewKeys == true ? (byte)1 : (byte)0;
+    byte IJournalEnd.FeatureLevelOfState => _state?.Counters.Level ?? 0;
 
     private JournalState State =>
         _state ?? throw new InvalidOperationException("The machine has no state yet.");
@@ -113,6 +113,8 @@ public sealed class JournalMachine :
             throw new UnknownCommandException($"The journal cannot apply a command: {e.Message}.", e);
         }
 
+        // Commands of level 1 only raise the state's level if they store its new keys.
+        if (FeatureLevelOf(command.Body.Span) is > 1 and var level) State.Counters.RaiseLevel(level);
         return ReplyCodec.Encode(State.Apply(request, command.Time.UtcTicks));
     }
 

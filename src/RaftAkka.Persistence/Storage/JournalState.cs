@@ -38,12 +38,12 @@ internal sealed class JournalState
         _losses = new Losses(state, Counters, ids, _events);
         _snapshots = new SnapshotCommands(state, Counters, ids);
         _reminderTable = new ReminderTable(state, Counters, reminderPolls);
-        _reminders = new ReminderCommands(state, _reminderTable, ids, _events);
+        _reminders = new ReminderCommands(state, Counters, _reminderTable, ids, _events);
         ProjectionTable = new ProjectionTable(state, Counters, polls);
-        var effects = new EffectWriter(state, Counters, ids, _events, _losses);
+        var effects = new EffectWriter(state, Counters, ids, _events, _losses, _reminders);
         _projections = new ProjectionCommands(state, Counters, ProjectionTable, effects);
         _erasures = new Erasures(
-            state, Counters, ids, _events, polls, _snapshots, _reminderTable, ProjectionTable, _projections);
+            state, Counters, ids, _events, polls, _snapshots, _reminderTable, ProjectionTable);
         _import = new ImportCommands(state, Counters, _importLock, ids, _events, polls, ProjectionTable);
 
         ProjectionTable.Load();
@@ -113,13 +113,14 @@ internal sealed class JournalState
         RemoveSnapshots remove => _snapshots.Delete(remove),
         ChangeReminders change => _reminders.Change(change.Edits.Span, now),
         ClaimReminders claim => _reminders.Claim(claim, now),
-        ProjectionCommand ofProjection => _projections.Apply(ofProjection),
+        ProjectionCommand ofProjection => _projections.Apply(ofProjection, now),
         EraseId erase => _erasures.Erase(erase),
         ContinueErasing => _erasures.Continue(),
         ImportEvents import => _import.Import(import),
         ImportReminders import => _reminders.Change(import.Edits.Span, now),
         ImportProjections import => _import.Import(import),
         EndImport end => _import.End(end),
+        AdoptRules => Done.Instance,
 
         // Its bytes are those of an empty chunk, which every release refuses.
         ProbeWrite => new UploadGone(),

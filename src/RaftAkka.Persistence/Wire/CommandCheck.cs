@@ -28,7 +28,8 @@ internal static class CommandCheck
         if (command is ImportEvents import) CheckItems(import);
         if (command is ImportProjections projections) ProjectionPairs.Check(projections.Pairs);
         if (command is ProjectionCommand ofProjection) CheckProjection(ofProjection);
-        if (!frame.Edits.IsEmpty) CheckEdits(frame.Edits.Span, command);
+        if (!frame.Edits.IsEmpty) CheckEdits(frame.Edits.Span, command, frame.Level);
+        if (command is StoreOffset store) CheckEffects(store, frame.Level);
         return command;
     }
 
@@ -88,10 +89,26 @@ internal static class CommandCheck
                 $"a projection has {register.Workers} workers; expected 1 to 1024");
     }
 
-    private static void CheckEdits(ReadOnlySpan<byte> edits, JournalCommand command)
+    private static void CheckEffects(StoreOffset store, byte level)
     {
-        foreach (var edit in ReminderEdit.ReadAll(edits))
-            if ((edit.Action == ReminderAction.Import) != (command is ImportReminders))
+        if (ContentLevels.OfEffects(store.Effects) > level)
+            throw new InvalidDataException("an effect needs a later format than the request has");
+
+        var count =
+            store.Effects.OfType<EditReminders>().Sum(some => CheckEdits(some.Edits.Span, store, level));
+        if (count > JournalLimits.ReminderEditsMax)
+            throw new InvalidDataException(
+                $"a command changes at most {JournalLimits.ReminderEditsMax} reminders");
+    }
+
+    // Returns their number.
+    private static int CheckEdits(ReadOnlySpan<byte> bytes, JournalCommand command, byte level)
+    {
+        var edits = ReminderEdit.ReadAll(bytes);
+        foreach (var edit in edits)
+            if ((edit.Action == ReminderAction.Import) != (command is ImportReminders)
+                || (edit.KeepsExisting && level < 2))
                 throw new InvalidDataException($"the action {edit.Action} does not fit the request");
+        return edits.Count;
     }
 }

@@ -13,6 +13,7 @@ internal enum EffectCode
     Add = 1,
     Skip = 2,
     Fail = 3,
+    EditReminders = 4,
 }
 
 /// <summary>The bytes of an effect are its kind, a name, a value and a sequence number.</summary>
@@ -37,6 +38,9 @@ internal static class EffectCodec
                 case RecordFailure failure:
                     Write(fields, EffectCode.Fail, [], failure.Text.Span);
                     break;
+                case EditReminders edit:
+                    Write(fields, EffectCode.EditReminders, edit.Id.Span, edit.Edits.Span);
+                    break;
                 default:
                     throw new ArgumentException($"{effect.GetType().Name} has no bytes.", nameof(effects));
             }
@@ -53,7 +57,7 @@ internal static class EffectCodec
             if (effects.Count == JournalLimits.WriteEventsMax)
                 throw new InvalidDataException($"there are over {JournalLimits.WriteEventsMax} effects");
 
-            var kind = (EffectCode)fields.Number((long)EffectCode.Fail);
+            var kind = (EffectCode)fields.Number((long)EffectCode.EditReminders);
             var name = fields.BytesOf(bytes, JournalLimits.IdBytesMax);
             effects.Add(Read(kind, name, value: fields.BytesOf(bytes), sequenceNr: fields.Number()));
         }
@@ -78,6 +82,7 @@ internal static class EffectCodec
             EffectCode.Emit => new EmitEvent(name, value),
             EffectCode.Add => new AddToTotal(name, Amounts.Read(value.Span)),
             EffectCode.Skip => new RecordSkip(name, sequenceNr, value),
+            EffectCode.EditReminders => new EditReminders(name, value),
             _ => new RecordFailure(value),
         };
     }

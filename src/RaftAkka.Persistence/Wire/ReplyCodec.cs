@@ -20,6 +20,8 @@ internal enum ReplyCode
     Erased = 5,
     UnknownRecipient = 16,
     TooManyReminders = 17,
+    NotPending = 18,
+    NotReached = 19,
 }
 
 /// <summary>
@@ -89,6 +91,8 @@ internal static class ReplyCodec
             (ReplyCode.UnknownRecipient, _) => new UnknownRecipient(Encoding.UTF8.GetString(data.Span)),
             (ReplyCode.TooManyReminders, _) =>
                 new TooManyReminders(Encoding.UTF8.GetString(data.Span), frame.N1),
+            (ReplyCode.NotPending, _) => new NotPending(),
+            (ReplyCode.NotReached, _) => new NotReached(Offset: frame.N1),
             _ => throw new InvalidDataException(
                 $"The reply to {command.GetType().Name} has the unknown code {(int)frame.Code}."),
         };
@@ -119,6 +123,8 @@ internal static class ReplyCodec
             new(ReplyCode.UnknownRecipient, Data: Encoding.UTF8.GetBytes(unknown.Queue)),
         TooManyReminders full =>
             new(ReplyCode.TooManyReminders, full.Count, Data: Encoding.UTF8.GetBytes(full.Queue)),
+        NotPending => new(ReplyCode.NotPending),
+        NotReached behind => new(ReplyCode.NotReached, behind.Offset),
         _ => throw new ArgumentException($"{reply.GetType().Name} has no bytes.", nameof(reply)),
     };
 }

@@ -39,6 +39,7 @@ internal static class RequestDecoder
         FrameKind.Poll => new PollPage(frame.Source, frame.Name, After: frame.N1),
         FrameKind.Rewind => new Rewind(frame.Source, frame.Name, From: frame.N2, Count: frame.N1),
         FrameKind.ReadGaps => new ReadGaps(frame.Name),
+        FrameKind.AdoptRules => new AdoptRules(),
         FrameKind.Ping => new PingJournal(),
         _ => null,
     };
@@ -106,6 +107,7 @@ internal static class RequestDecoder
         FrameKind.PauseProjection => new ResumeProjection(frame.Name),
         FrameKind.ResetProjection => new ResetProjection(frame.Name, AfterOffset: frame.N2),
         FrameKind.RemoveProjection => new RemoveProjection(frame.Name) { AfterOffset = frame.N2 },
+        FrameKind.SkipEvent => new SkipEvent(frame.Name, Offset: frame.N2),
         FrameKind.ReadProgress => new ReadProgress(frame.Name, Worker: frame.N3),
         FrameKind.ListStored when frame.Name.IsEmpty => new ListProjections(frame.Data, CountMax: frame.N2),
         FrameKind.ListStored when frame.N1 == (long)EffectCode.Add =>

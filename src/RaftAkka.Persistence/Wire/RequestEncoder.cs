@@ -29,10 +29,13 @@ internal static class RequestEncoder
 
     private static long Flag(bool isSet) => isSet ? 1 : 0;
 
+    private static RequestFrame WithEdits(RequestFrame frame, ReadOnlyMemory<byte> edits) =>
+        frame with { Edits = edits, Level = ContentLevels.OfEdits(edits.Span) };
+
     private static RequestFrame? OfEvents(JournalRequest request) => request switch
     {
         WriteWithReminders write =>
-            OfWrite(write) with { Kind = FrameKind.WriteWithReminders, Edits = write.Edits },
+            WithEdits(OfWrite(write) with { Kind = FrameKind.WriteWithReminders }, write.Edits),
         WriteEvents write => OfWrite(write),
         DeleteEvents delete =>
             OfId(FrameKind.DeleteEvents, delete.Id) with { N2 = delete.To, N3 = Known(delete.KnownOffset) },
@@ -44,6 +47,7 @@ internal static class RequestEncoder
         Rewind rewind =>
             new(FrameKind.Rewind, rewind.Source, rewind.Tag) { N1 = rewind.Count, N2 = rewind.From },
         ReadGaps read => OfId(FrameKind.ReadGaps, read.Id),
+        AdoptRules => OfId(FrameKind.AdoptRules, default),
         PingJournal => OfId(FrameKind.Ping, default),
         _ => null,
     };
@@ -108,7 +112,7 @@ internal static class RequestEncoder
 
     private static RequestFrame? OfReminders(JournalRequest request) => request switch
     {
-        ChangeReminders change => OfId(FrameKind.ChangeReminders, default) with { Edits = change.Edits },
+        ChangeReminders change => WithEdits(OfId(FrameKind.ChangeReminders, default), change.Edits),
         ClaimReminders claim => OfId(FrameKind.ClaimReminders, claim.Queue) with
         {
             N1 = claim.MinBackoff,
@@ -141,6 +145,7 @@ internal static class RequestEncoder
         },
         StoreOffset store => OfAll(FrameKind.StoreOffset, store.Name) with
         {
+            Level = ContentLevels.OfEffects(store.Effects),
             N2 = store.Offset,
             N3 = store.Worker,
             N5 = store.Token,
@@ -150,6 +155,7 @@ internal static class RequestEncoder
         ResumeProjection resume => OfAll(FrameKind.PauseProjection, resume.Name),
         RemoveProjection remove => OfAll(FrameKind.RemoveProjection, remove.Name),
         ResetProjection reset => OfAll(FrameKind.ResetProjection, reset.Name) with { N2 = reset.AfterOffset },
+        SkipEvent skip => OfAll(FrameKind.SkipEvent, skip.Name) with { N2 = skip.Offset },
         ReadProgress read => OfAll(FrameKind.ReadProgress, read.Name) with { N3 = read.Worker },
         ListProjections list => OfList(list, default, EffectCode.Emit),
         ListTotals list => OfList(list, list.Name, EffectCode.Add),

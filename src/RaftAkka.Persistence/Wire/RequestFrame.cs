@@ -42,6 +42,9 @@ internal enum FrameKind
     ListStored = 41,
     ReadSlices = 42,
     PollSlices = 43,
+
+    AdoptRules = 48,
+    SkipEvent = 49,
 }
 
 /// <summary>
@@ -52,12 +55,15 @@ internal enum FrameKind
 internal readonly record struct RequestFrame(FrameKind Kind, Source Source, ReadOnlyMemory<byte> Name)
 {
     /// <summary>The highest feature level that this version knows.</summary>
-    public const byte FeatureLevelMax = 1;
+    public const byte FeatureLevelMax = 2;
 
     private const byte Mark = (byte)'J';
 
     // The format's version at feature level 0. Each level adds 1, so older servers ask for an upgrade.
     private const byte Version = 1;
+
+    /// <summary>The level of its kind, or a higher one that its edits or effects need.</summary>
+    public byte Level { get => Math.Max(field, LevelOf(Kind)); init; }
 
     public long N1 { get; init; }
 
@@ -78,10 +84,10 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
         bytes is [Mark, _, var kind, ..] && (FrameKind)kind
             is FrameKind.Poll or FrameKind.Ping or FrameKind.PollReminders or FrameKind.PollSlices;
 
-    /// <summary>The feature level of a request's kind; 0 for other bytes.</summary>
+    /// <summary>The feature level of a request; 0 for other bytes.</summary>
     public static byte FeatureLevelOf(ReadOnlySpan<byte> bytes) =>
-        bytes is [Mark, _, var kind, ..] && Enum.IsDefined((FrameKind)kind)
-            ? LevelOf((FrameKind)kind)
+        bytes is [Mark, >= Version and <= Version + FeatureLevelMax and var version, ..]
+            ? (byte)(version - Version)
             : default;
 
     /// <exception cref="InvalidDataException">The bytes are no request.</exception>
@@ -100,12 +106,15 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
         var fields = new Unpacker(bytes.Span[2..]);
         var kind = (FrameKind)fields.Number(sbyte.MaxValue);
         var source = (Source)fields.Number((long)Source.Ids);
-        if (!Enum.IsDefined(kind) || !Fits(kind, source) || version != Version + LevelOf(kind))
+        var level = (byte)(version - Version);
+        var hasLevel = level == LevelOf(kind) || (level > LevelOf(kind) && HasContentLevel(kind));
+        if (!Enum.IsDefined(kind) || !Fits(kind, source) || !hasLevel)
             throw new InvalidDataException($"the request has the unknown kind {(int)kind}.{(int)source}");
 
         var nameMax = source == Source.Tag ? JournalLimits.TagBytesMax : JournalLimits.IdBytesMax;
         return new RequestFrame(kind, source, fields.BytesOf(bytes, nameMax))
         {
+            Level = level,
             N1 = fields.Number(),
             N2 = fields.Number(),
             N3 = fields.Number(),
@@ -119,7 +128,7 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
     public byte[] Encode()
     {
         using var head = new Packer();
-        head.Raw([Mark, (byte)(Version + LevelOf(Kind))]);
+        head.Raw([Mark, (byte)(Version + Level)]);
         head.Number((long)Kind).Number((long)Source).Bytes(Name.Span);
         head.Number(N1).Number(N2).Number(N3).Number(N4).Number(N5);
         if (HasEdits(Kind)) head.Bytes(Edits.Span);
@@ -129,16 +138,19 @@ internal readonly record struct RequestFrame(FrameKind Kind, Source Source, Read
     private static bool HasEdits(FrameKind kind) =>
         kind is FrameKind.WriteWithReminders or FrameKind.ChangeReminders;
 
+    private static bool HasContentLevel(FrameKind kind) => HasEdits(kind) || kind == FrameKind.StoreOffset;
+
     private static byte LevelOf(FrameKind kind) => kind switch
     {
         <= FrameKind.RemoveSnapshots or (>= FrameKind.Read and <= FrameKind.Ping) => 0,
-        _ => 1,
+        <= FrameKind.PollSlices => 1,
+        _ => 2,
     };
 
     private static bool Fits(FrameKind kind, Source source) => kind switch
     {
         FrameKind.Read or FrameKind.ReadImported or FrameKind.Poll => true,
-        FrameKind.ImportEvents or FrameKind.EndImport => source == Source.All,
+        FrameKind.ImportEvents or FrameKind.EndImport or FrameKind.SkipEvent => source == Source.All,
         FrameKind.ImportProjections or FrameKind.ExportProjections => source == Source.All,
         FrameKind.ChangeReminders => source is Source.Id or Source.All,
         >= FrameKind.RegisterProjection and <= FrameKind.PollSlices => source == Source.All,

@@ -1,3 +1,4 @@
+using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Rocks;
@@ -84,6 +85,21 @@ public sealed class DeletedHistoryTests : IDisposable
         Restart(1);
 
         Assert.Equal(0, SkipsOf(() => Query(Read(Source.Id, "id"))));
+    }
+
+    [Fact]
+    public void Erasing_many_ids_passes_no_key_that_an_earlier_erase_has_deleted()
+    {
+        const int Ids = 500;
+        Repeat.Times(Ids, at => Apply(WriteOf($"{at}", 0, (1, 1, ["t"]))));
+
+        var skips = SkipsOf(() => Repeat.Times(Ids, at =>
+        {
+            Apply(new EraseId(Name($"{at}")));
+            Apply(new ContinueErasing(default));
+        }));
+
+        Assert.InRange(skips, 0, 4 * Ids);
     }
 
     public void Dispose()

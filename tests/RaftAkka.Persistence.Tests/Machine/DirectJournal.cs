@@ -33,6 +33,9 @@ internal sealed class DirectJournal : IRaftClient, IDisposable
     /// <summary>Runs before each query.</summary>
     public Action? BeforeQuery { get; set; }
 
+    /// <summary>Commands of a higher feature level are refused, as a leader refuses them.</summary>
+    public byte LevelOfMembers { get; set; } = byte.MaxValue;
+
     public int Queries { get; private set; }
 
     public int WaitingPolls
@@ -116,7 +119,9 @@ internal sealed class DirectJournal : IRaftClient, IDisposable
     public Task<ReadOnlyMemory<byte>> ExecuteAsync(
         ReadOnlyMemory<byte> command, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
-        Task.FromResult(Apply(command.ToArray()));
+        Machine.FeatureLevelOf(command.Span) <= LevelOfMembers
+            ? Task.FromResult(Apply(command.ToArray()))
+            : throw new CommandNotAppliedException("A member is older.") { Kind = FailureKind.Permanent };
 
     public Task<ReadOnlyMemory<byte>> QueryAsync(
         ReadOnlyMemory<byte> query, ReadConsistency consistency, TimeSpan? timeout = null,

@@ -13,9 +13,14 @@ namespace RaftAkka.Persistence.Tests.Machine;
 /// <summary>The bytes of each request and reply. A line never changes once it is released.</summary>
 public sealed class RequestBytesTests
 {
-    private static readonly byte[] N = Name("n"), Data = [0xDD], Edits = [0xEE];
+    private static readonly byte[] N = Name("n"), Data = [0xDD];
+    private static readonly byte[] Edits =
+        ReminderEdit.Encode([new(ReminderAction.Cancel, new("r", "k"), Limit: 0)]);
     private static readonly SnapshotRange Range = new(From: 1, To: 2, EarliestTicks: 3, LatestTicks: 4);
     private static readonly ReadPage Read = new(Source.Tag, N, After: 1, To: 2);
+
+    private static readonly byte[] UnlessExists = ReminderEdit.Encode(
+        [new(ReminderAction.ScheduleUnlessExists, new("r", "k") { Message = [1, 0] }, Limit: 0)]);
 
     private static readonly ClaimReminders Claim =
         new(N, NodeTime: 4, CountMax: 3, MinBackoff: 1, MaxBackoff: 2);
@@ -43,9 +48,9 @@ public sealed class RequestBytesTests
         (new EraseId(N), "4A02 0800 016E 0000000000"),
         (new ContinueErasing(N), "4A02 0800 016E 0100000000"),
         (new WriteWithReminders(N, Known: 1, Data, Edits) { Required = 2, KnownOffset = 2 },
-            "4A02 0900 016E 0102030000 01EE DD"),
-        (new ChangeReminders(Edits), "4A02 0A00 00 0000000000 01EE"),
-        (new ImportReminders(Edits), "4A02 0A02 00 0000000000 01EE"),
+            "4A02 0900 016E 0102030000 0F 020000 0172 016B 00 00000000000000 DD"),
+        (new ChangeReminders(Edits), "4A02 0A00 00 0000000000 0F 020000 0172 016B 00 00000000000000"),
+        (new ImportReminders(Edits), "4A02 0A02 00 0000000000 0F 020000 0172 016B 00 00000000000000"),
         (Claim with { IgnoresLeaderClock = true }, "4A02 0B00 016E 0102030401"),
         (new EndImport(LastOffset: 1), "4A02 0C02 00 0100000000"),
         (new ImportProjections(new PairPage(Data)), "4A02 0D02 00 0000000000 DD"),
@@ -75,6 +80,12 @@ public sealed class RequestBytesTests
         (new ListSkipped(N, Data, CountMax: 2), "4A02 2902 016E 0202000000 DD"),
         (new ReadSlices(N, Worker: 3, Token: 5, After: 2, WantedBytes: 1), "4A02 2A02 016E 0102030005"),
         (new PollSlices(N, Worker: 3, Token: 5, After: 2, WantedBytes: 1), "4A02 2B02 016E 0102030005"),
+        (new AdoptRules(), "4A03 3000 00 0000000000"),
+        (new SkipEvent(N, Offset: 2), "4A03 3102 016E 0002000000"),
+        (new ChangeReminders(UnlessExists),
+            "4A03 0A00 00 0000000000 11 050000 0172 016B 00 000000000000 020100"),
+        (new StoreOffset(N, Worker: 3, Token: 5, Offset: 2, [new EditReminders(N, Data)]),
+            "4A03 2202 016E 0002030005 04016E01DD00"),
     ];
 
     // The code, two numbers, and the rest; with the type of a command that can get the reply.
@@ -102,6 +113,8 @@ public sealed class RequestBytesTests
         (new HistoryErased(LastOffset: 2), "050002", typeof(WriteEvents)),
         (new UnknownRecipient("n"), "100000 6E", typeof(ChangeReminders)),
         (new TooManyReminders("n", 1), "110100 6E", typeof(WriteWithReminders)),
+        (new NotPending(), "120000", typeof(SkipEvent)),
+        (new NotReached(1), "130100", typeof(SkipEvent)),
     ];
 
     [Fact]

@@ -1,0 +1,62 @@
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Projections;
+using RaftAkka.Persistence.State;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Erasing;
+
+/// <summary>Removes what projections keep about erased ids, or are about to store.</summary>
+internal sealed class ProjectionTraces(IStateWriter state, Counters counters, ProjectionTable table)
+{
+    /// <summary>
+    /// Deletes the records of an id's skipped events, and the totals with the id as their key.
+    /// </summary>
+    public void Remove(ReadOnlySpan<byte> id)
+    {
+        foreach (var (name, record) in table.ToArray())
+        {
+            if (record.Skipped > 0) DeleteAll(Keys.Skipped(name, id));
+            if (!counters.HasStrictRules) continue;
+
+            byte[] total = [.. Keys.Totals(name), .. id];
+            if (state.Find(total) is not null) state.Delete(total);
+        }
+    }
+
+    /// <summary>
+    /// A worker may have read the erased events already. Without its claim, it stores nothing of them.
+    /// </summary>
+    /// <param name="projections">The projections that had yet to handle the events.</param>
+    /// <param name="id">The id of the events.</param>
+    public void EndClaims(IEnumerable<byte[]> projections, ReadOnlySpan<byte> id)
+    {
+        foreach (var name in projections)
+            table.PutAndWake(name, table.Find(name)!.WithoutClaimOf(Slices.Of(id)));
+    }
+
+    /// <summary>
+    /// Clears the failures whose event no longer exists, because their texts name it, and may quote it. A
+    /// worker that fails has stored the offset just before its event.
+    /// </summary>
+    public void ClearFailures()
+    {
+        foreach (var (name, record) in table.ToArray())
+        {
+            SliceOwner[] owners = [.. record.Owners.Select((owner, worker) =>
+                owner.Failure.IsEmpty
+                    || EventReads.Exists(record.LowestOffset(record.SlicesOf(worker)) + 1, state)
+                    ? owner
+                    : new SliceOwner(owner.Token))];
+            if (!owners.SequenceEqual(record.Owners)) table.Put(name, record with { Owners = owners });
+        }
+    }
+
+    // Each deleted range slows the engine's later reads, so an empty one is not deleted.
+    private void DeleteAll(byte[] prefix)
+    {
+        var end = Keys.EndOf(prefix);
+        using (var first = state.Scan(prefix, end))
+            if (!first.MoveNext()) return;
+        state.DeleteRange(prefix, end);
+    }
+}
