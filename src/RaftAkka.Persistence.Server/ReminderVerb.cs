@@ -1,53 +1,135 @@
 using System.CommandLine;
 using System.Text;
+using System.Text.Json;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Moving;
+using RaftAkka.Persistence.Reminders;
+using RaftAkka.Settings;
 using RaftAkka.Tool.Cli;
 using RaftAkka.Tool.Output;
 
 namespace RaftAkka.Persistence.Server;
 
-/// <summary>The verb <c>reminders</c>.</summary>
-internal static class ReminderVerb
+/// <summary>
+/// The verb <c>reminders</c>. The word <c>cancel</c> is an argument and no verb of its own, because alone it
+/// is the name of a recipient.
+/// </summary>
+internal sealed class ReminderVerb(ToolConsole console)
 {
-    public static Verb Make(ToolConsole console)
-    {
-        var recipient = new Argument<string?>("RECIPIENT")
-        {
-            Description = "An actor's name, TYPE/ID for an entity, or TYPE/ for a shard type. Default: all.",
-            Arity = ArgumentArity.ZeroOrOne,
-        };
-        var limit = new Option<int?>("--limit")
-        {
-            Description = "End after this number of lines.",
-            HelpName = "COUNT",
-            CustomParser = Parse.Count("limit", 1, int.MaxValue),
-        };
-        return new Verb(
-            "reminders",
-            "Lists the pending reminders. A line has recipient, key, due time, interval, unacknowledged "
-                + "attempts, manifest and payload, with tabs between them. Exit status 0: done; 1: no "
-                + "journal; 2: wrong usage; 3: no answer; 4: not permitted.",
-            "raftakka-journal reminders --seed 127.0.0.1:4051 orders/") { recipient, limit }
-            .WithJournal(console, async run =>
-            {
-                var name = run.Line.GetValue(recipient) ?? "";
-                var bytes = ClientVerb.Name(name, "recipient", JournalLimits.ReminderNameBytesMax);
-                var isPrefix = name.IndexOf('/', StringComparison.Ordinal) == name.Length - 1;
-                await foreach (var stored in run.Journal.ListRemindersAsync(
-                    isPrefix ? bytes : [.. bytes, 0xFF], run.Line.GetValue(limit) ?? long.MaxValue, run.Stop))
-                {
-                    var raw = RawReminder.Of(stored);
-                    console.Out.WriteLine(run.IsJson
-                        ? Encoding.UTF8.GetString(raw.ToJson())
-                        : ReadVerbs.Columns(
-                            raw.Recipient, raw.Key, raw.Due, $"{raw.Interval}", raw.Attempts, raw.Manifest,
-                            raw.Payload));
-                    console.RequireReader();
-                }
+    private const string CancelUsage = "To cancel reminders, run 'reminders cancel RECIPIENT [KEY]'.";
 
-                return ExitCode.Done;
-            });
+    // So many fit a command, even with the longest names.
+    private const int CancelsMax = 500;
+
+    private readonly Argument<string[]> _words = new("RECIPIENT")
+    {
+        Description = "An actor's name, TYPE/ID for an entity, or TYPE/ for a shard type. Default: all.",
+        Arity = new ArgumentArity(0, 3),
+    };
+
+    private readonly Option<int?> _limit = new("--limit")
+    {
+        Description = "End the list after this number of lines.",
+        HelpName = "COUNT",
+        CustomParser = Parse.Count("limit", 1, int.MaxValue),
+    };
+
+    public static Verb Make(ToolConsole console) => new ReminderVerb(console).Make();
+
+    private static bool IsActor(string recipient) =>
+        recipient != "" && !recipient.Contains('/', StringComparison.Ordinal);
+
+    // The empty text stands for all recipients.
+    private static bool IsMany(string recipient) =>
+        recipient.IndexOf('/', StringComparison.Ordinal) == recipient.Length - 1;
+
+    private static string Hint(string recipient) => IsActor(recipient)
+        ? $" For the shard type of that name, write '{MessageText.Line(recipient)}/'."
+        : "";
+
+    private static IAsyncEnumerable<StoredReminder> Read(VerbRun run, string recipient, long count)
+    {
+        var bytes = ClientVerb.Name(recipient, "recipient", JournalLimits.ReminderNameBytesMax);
+        return run.Journal.ListRemindersAsync(IsMany(recipient) ? bytes : [.. bytes, 0xFF], count, run.Stop);
+    }
+
+    private static IAsyncEnumerable<StoredReminder> Select(VerbRun run, string recipient, string? key)
+    {
+        if (key is null) return Read(run, recipient, long.MaxValue);
+
+        ClientVerb.Name(key, "key", JournalLimits.ReminderNameBytesMax);
+        if (IsMany(recipient)) return Read(run, recipient, long.MaxValue).Where(one => one.Key == key);
+
+        ClientVerb.Name(recipient, "recipient", JournalLimits.ReminderNameBytesMax);
+        return AsyncEnumerable.Repeat(new StoredReminder(recipient, key), 1);
+    }
+
+    private Verb Make() => new Verb(
+        "reminders",
+        "Lists the pending reminders. A line has recipient, key, due time, interval, unacknowledged "
+            + "attempts, manifest and payload, with tabs between them. 'reminders cancel RECIPIENT [KEY]' "
+            + "cancels the recipient's reminders, or those with the key. Exit status 0: done; 1: no journal, "
+            + "or nothing to cancel; 2: wrong usage; 3: no answer; 4: not permitted.",
+        "raftakka-journal reminders --seed 127.0.0.1:4051 orders/",
+        "raftakka-journal reminders cancel --seed 127.0.0.1:4051 orders/42 expiry") { _words, _limit }
+        .WithJournal(console, run => (run.Line.GetValue(_words) ?? []) switch
+        {
+            [] => ListAsync(run, ""),
+            [var recipient] => ListAsync(run, recipient),
+            ["cancel", var recipient] => CancelAsync(run, recipient, key: null),
+            ["cancel", var recipient, var key] => CancelAsync(run, recipient, key),
+            _ => throw ToolException.Usage($"A list takes one recipient. {CancelUsage}"),
+        });
+
+    private async Task<int> ListAsync(VerbRun run, string recipient)
+    {
+        var isEmpty = true;
+        await foreach (var stored in Read(run, recipient, run.Line.GetValue(_limit) ?? long.MaxValue))
+        {
+            isEmpty = false;
+            var raw = RawReminder.Of(stored);
+            console.Out.WriteLine(run.IsJson
+                ? Encoding.UTF8.GetString(raw.ToJson())
+                : ReadVerbs.Columns(
+                    raw.Recipient, raw.Key, raw.Due, $"{raw.Interval}", raw.Attempts, raw.Manifest,
+                    raw.Payload));
+            console.RequireReader();
+        }
+
+        if (isEmpty && recipient == "cancel")
+            throw ToolException.Usage($"No actor named 'cancel' has reminders. {CancelUsage}");
+        if (isEmpty && IsActor(recipient))
+            console.Warn([$"No actor named '{MessageText.Line(recipient)}' has reminders.{Hint(recipient)}"]);
+        return ExitCode.Done;
+    }
+
+    private async Task<int> CancelAsync(VerbRun run, string recipient, string? key)
+    {
+        if (recipient == "")
+            throw ToolException.Usage("The recipient is empty: expected NAME, TYPE/ID or TYPE/.");
+        if (run.Line.GetValue(_limit) is not null) throw ToolException.Usage("--limit is only for lists.");
+
+        var canceled = 0L;
+        var cancels = Select(run, recipient, key).Select(
+            one => new ReminderEdit(ReminderAction.Cancel, new StoredReminder(one.Recipient, one.Key)));
+        await foreach (var some in cancels.Chunk(CancelsMax))
+        {
+            var command = new ChangeReminders(ReminderEdit.Encode(some));
+            canceled += await run.Journal.ExecuteAsync(command, run.Stop) is RemindersChanged changed
+                ? changed.Found
+                : throw ToolException.Failed(
+                    "An import into the journal is unfinished. Run it to its end, and cancel again.");
+        }
+
+        if (canceled == 0)
+            throw ToolException.Failed(
+                $"'{MessageText.Line(recipient)}' has no reminder"
+                + $"{(key is null ? "" : $" with the key '{MessageText.Line(key)}'")}.{Hint(recipient)}");
+
+        console.Out.WriteLine(run.IsJson
+            ? JsonSerializer.Serialize(new { canceled }, JsonSerializerOptions.Web)
+            : $"Canceled {canceled} {(canceled == 1 ? "reminder" : "reminders")}.");
+        return ExitCode.Done;
     }
 }
