@@ -6,6 +6,7 @@ using Akka.Hosting;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RaftAkka.Cluster.Formation;
 using RaftAkka.Cluster.Groups;
+using RaftAkka.Cluster.Reminders;
 using RaftAkka.Hocon;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Persistence;
@@ -85,6 +86,7 @@ public static class RaftClusterHosting
             .WithExtension<RaftClusterProvider>()
             .WithRaftFormation()
             .WithRaftPersistence(journal => journal.Journal = options.Journal)
+            .WithReminders()
             .WithStart((system, _) =>
             {
                 if (plan.IsEmbedded && !RaftCluster.Get(system).IsEmbedded)

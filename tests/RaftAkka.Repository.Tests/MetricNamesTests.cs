@@ -15,6 +15,7 @@ public sealed partial class MetricNamesTests
     [
         .. Repository.Files(Repository.PathOf("src", "RaftAkka"), ".cs")
             .Concat(Repository.Files(Repository.PathOf("src", "RaftAkka.Cluster", "Projections"), ".cs"))
+            .Concat(Repository.Files(Repository.PathOf("src", "RaftAkka.Cluster", "Reminders"), ".cs"))
             .SelectMany(file => QuotedName().Matches(File.ReadAllText(file))).Select(name => name.Groups[1].Value),
     ]);
 

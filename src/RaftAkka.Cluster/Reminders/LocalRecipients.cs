@@ -25,6 +25,12 @@ internal sealed class LocalRecipients(
             .Where(type => !type.StartsWith("raft-projection-", StringComparison.Ordinal))
         : [];
 
+    /// <summary>The queues whose recipients this node has had.</summary>
+    public string[] Queues()
+    {
+        lock (_changing) return [.. _deliveries.Keys];
+    }
+
     /// <summary>Whether this node has had the recipients of a queue, or is configured to have them.</summary>
     public bool Has(string queue)
     {

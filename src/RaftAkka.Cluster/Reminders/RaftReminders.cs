@@ -30,25 +30,35 @@ public sealed class RaftReminders : IExtension
         var (log, tests) = (Logging.GetLogger(system, typeof(RaftReminders)), TestHooks.Of(system));
         var payloads =
             Payloads.Of(system, Settings.Journal, system.Settings.Config.GetConfig(Settings.Journal));
-        Store = new ReminderStore(
-            JournalConnection.Of(system, Settings.Journal).Client, payloads, Settings, tests, log);
+        var journal = JournalConnection.Of(system, Settings.Journal).Client;
+        Store = new ReminderStore(journal, payloads, Settings, tests, log);
 
-        Recipients = new(system, (queue, send) => new ReminderDelivery(queue, send, Store, Settings, log));
+        var overdue = new OverdueReminders(journal, Store.Clock, () => Recipients!.Queues());
+        Monitor = new ReminderMonitor(system.Name, overdue, Store, Settings);
+        Recipients = new(system, (queue, send) =>
+            new ReminderDelivery(queue, send, Store, Settings, log) { OnClaimed = overdue.Report });
         foreach (var (name, path) in Settings.Actors) Recipients.Expect(name, system.ActorSelection(path));
         tests.DeliverReminders = async token =>
         {
             await Store.Acknowledged.WaitAsync(token).ConfigureAwait(false);
             await Recipients.DrainAsync(token).ConfigureAwait(false);
         };
-        SystemEnd.Run(system, Recipients.Stop);
+        SystemEnd.Run(system, Stop);
         ShutdownPhases.Add(system, CoordinatedShutdown.PhaseServiceUnbind, "raft-reminders", () =>
         {
-            Recipients.Stop();
+            Stop();
             return Task.CompletedTask;
         });
         ShutdownPhases.Add(system, CoordinatedShutdown.PhaseClusterLeave, "raft-reminders",
             () => Task.WhenAny(Store.Acknowledged, Task.Delay(StopTimeout)));
         _ = Recipients.RunAsync();
+        _ = Monitor.RunAsync();
+
+        void Stop()
+        {
+            Recipients.Stop();
+            Monitor.Stop();
+        }
     }
 
     internal ReminderSettings Settings { get; }
@@ -56,6 +66,8 @@ public sealed class RaftReminders : IExtension
     internal ReminderStore Store { get; }
 
     internal LocalRecipients Recipients { get; }
+
+    internal ReminderMonitor Monitor { get; }
 
     /// <summary>Starts the reminders of an actor system, and its journal, unless they run.</summary>
     /// <exception cref="RaftConfigurationException">

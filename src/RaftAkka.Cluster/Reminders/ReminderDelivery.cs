@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Runtime.Serialization;
 using System.Text;
 using Akka.Event;
+using RaftAkka.Persistence.Reminders;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Cluster.Reminders;
@@ -30,6 +31,9 @@ internal sealed class ReminderDelivery(
     private readonly SemaphoreSlim _claiming = new(1);
     private readonly ReminderBrake _brake = new(queue, store, settings);
     private bool _isFailing;
+
+    /// <summary>Gets the oldest reminder of each claim.</summary>
+    public Action<StoredReminder>? OnClaimed { get; init; }
 
     /// <summary>Delivers until the token is canceled. It never fails.</summary>
     public async Task RunAsync(CancellationToken stop)
@@ -142,6 +146,8 @@ internal sealed class ReminderDelivery(
         try
         {
             var claim = await store.ClaimAsync(_queue, token).ConfigureAwait(false);
+            if (claim.Reminders.MinBy(one => one.Reminder.Due) is { } oldest)
+                OnClaimed?.Invoke(oldest.Reminder);
             var failures = claim.Reminders.Select(TrySend).OfType<Exception>().ToList();
             if (failures is [var first, ..])
                 log.Error("{0} reminders were not sent. {1}", failures.Count, first.Message);

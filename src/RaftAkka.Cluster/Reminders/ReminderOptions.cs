@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Hosting;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RaftAkka.Hocon;
 using RaftAkka.Hosting.Systems;
 
@@ -62,8 +63,8 @@ public sealed class ReminderOptions
 public static class ReminderHosting
 {
     /// <summary>
-    /// Starts <see cref="RaftReminders"/> on the journal of <c>WithRaftPersistence</c>.
-    /// Call it before shard regions start. A further call adds to the options.
+    /// Starts <see cref="RaftReminders"/> on the journal of <c>WithRaftPersistence</c>, with the health check
+    /// <c>raft-reminders</c>. Call it before shard regions start. A further call adds to the options.
     /// </summary>
     /// <param name="builder">The builder of the application's actor system.</param>
     /// <param name="configure">Sets the options; null if all come from HOCON.</param>
@@ -75,6 +76,10 @@ public static class ReminderHosting
         var options = new ReminderOptions();
         configure?.Invoke(options);
         if (options.ToConfig() is { IsEmpty: false } config) builder.AddHocon(config, HoconAddMode.Prepend);
+        builder.WithHealthCheck(
+            ReminderMonitor.HealthCheckName,
+            (system, _, stop) => RaftReminders.Get(system).Monitor.CheckHealthAsync(stop),
+            HealthStatus.Degraded);
         return builder.WithStart((system, registry) =>
         {
             var recipients = RaftReminders.Get(system).Recipients;

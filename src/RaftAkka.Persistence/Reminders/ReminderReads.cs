@@ -8,6 +8,12 @@ namespace RaftAkka.Persistence.Reminders;
 /// <summary>Answers the queries for reminders from a view of the state.</summary>
 internal static class ReminderReads
 {
+    // A search reads so many bytes of one queue and of all queues, but at least one reminder of each.
+    private const int SearchedBytesMax = 1024 * 1024, AllSearchedBytesMax = 8 * SearchedBytesMax;
+
+    // A small reminder counts as so many bytes, for its two look-ups.
+    private const int RowBytesMin = 1024;
+
     public static List<StoredReminder> List(ListReminders query, IStateReader view)
     {
         if (!query.IsOfImport) ImportLock.RequireOpen(view);
@@ -31,6 +37,29 @@ internal static class ReminderReads
                 && page.Bytes < JournalLimits.WriteBytesMax / 2)
                 page.Add(ReminderTable.Find(view, name)!);
         return page.Reminders;
+    }
+
+    public static List<StoredReminder> Oldest(FindOldestReminder query, IStateReader view)
+    {
+        var queues = ReminderTable.FindQueues(view, query.Prefix.Span)
+            .FindAll(queue => queue.First.Time < query.Before);
+        var bytesMax = Math.Clamp(AllSearchedBytesMax / Math.Max(queues.Count, 1), 1, SearchedBytesMax);
+        var page = new ReminderPage(view);
+        if (queues.SelectMany(Search).MinBy(row => row.Reminder.Due) is { } oldest) page.Add(oldest);
+        return page.Reminders;
+
+        IEnumerable<ReminderRow> Search(ReminderQueue queue)
+        {
+            using var next = view.Scan(
+                ReminderTable.DueKey(queue.Name, queue.First),
+                ReminderTable.DueKey(queue.Name, (query.Before, 0)));
+            for (var bytes = 0; bytes < bytesMax && next.MoveNext();)
+            {
+                var row = ReminderTable.Find(view, next.Value)!;
+                bytes += Math.Max(row.Reminder.Message.Length, RowBytesMin);
+                yield return row;
+            }
+        }
     }
 
     private sealed class ReminderPage(IStateReader view)

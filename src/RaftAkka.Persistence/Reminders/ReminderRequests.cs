@@ -46,6 +46,18 @@ internal sealed record ListReminders(
     public override ReadOnlyMemory<byte> Scope => Prefix;
 }
 
+/// <summary>
+/// Finds the reminder with the earliest due time among the next ones of each queue. The answer has at most
+/// one. The work does not grow with the number of reminders.
+/// </summary>
+/// <param name="Prefix">The beginning of the queues' names.</param>
+/// <param name="Before">Only reminders whose next attempt is before this time count.</param>
+internal sealed record FindOldestReminder(ReadOnlyMemory<byte> Prefix, long Before)
+    : JournalQuery<List<StoredReminder>>
+{
+    public override ReadOnlyMemory<byte> Scope => Prefix;
+}
+
 /// <summary>Waits until the first time of a queue is not the known one.</summary>
 internal sealed record PollReminders(ReadOnlyMemory<byte> Queue, long KnownFirst) : JournalQuery<QueueStart>
 {

@@ -54,6 +54,15 @@ internal sealed class ReminderTable(IStateWriter state, Counters counters, Remin
         };
     }
 
+    /// <summary>The queues whose names have a prefix.</summary>
+    public static List<ReminderQueue> FindQueues(IStateReader view, ReadOnlySpan<byte> prefix)
+    {
+        var queues = new List<ReminderQueue>();
+        using var rows = view.Scan([(byte)'Q', .. prefix], [(byte)'Q', .. prefix, 0xFF]);
+        while (rows.MoveNext()) queues.Add(FindQueue(view, Encoding.UTF8.GetString(rows.Key[1..]))!);
+        return queues;
+    }
+
     public static byte[] KeyOf(ReadOnlySpan<byte> name) => [(byte)'R', .. name];
 
     public static byte[] DueKey(string queue, (long Time, long Serial) place) =>

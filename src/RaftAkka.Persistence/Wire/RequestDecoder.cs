@@ -92,6 +92,7 @@ internal static class RequestDecoder
             new ListReminders(
                 frame.Name, CountMax: frame.N2, After: frame.Data) { IsOfImport = frame.N1 > 0 },
         FrameKind.PollReminders => new PollReminders(frame.Name, KnownFirst: frame.N1),
+        FrameKind.FindOldestReminder => new FindOldestReminder(frame.Name, Before: frame.N1),
         _ => null,
     };
 

@@ -130,6 +130,7 @@ internal static class RequestEncoder
             Data = list.After,
         },
         PollReminders poll => OfId(FrameKind.PollReminders, poll.Queue) with { N1 = poll.KnownFirst },
+        FindOldestReminder find => OfId(FrameKind.FindOldestReminder, find.Prefix) with { N1 = find.Before },
         _ => null,
     };
 

@@ -45,6 +45,7 @@ internal enum FrameKind
 
     AdoptRules = 48,
     SkipEvent = 49,
+    FindOldestReminder = 50,
 }
 
 /// <summary>

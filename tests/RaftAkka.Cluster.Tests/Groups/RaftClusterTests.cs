@@ -76,6 +76,7 @@ public sealed class RaftClusterTests : IAsyncLifetime, IDisposable
 
         Assert.Equal(1, await CountingEntity.AddAsync(nodes[1], "a"));
         await Within.Eventually("ready", () => HealthOf(nodes[1]), seen => seen == HealthStatus.Healthy);
+        Assert.NotEqual(HealthStatus.Unhealthy, await HealthOf(nodes[1], "raft-reminders"));
 
         // The founding has used a command of reminders, so a later leader needs no answer from all servers.
         var journal = JournalConnection.Of(SystemOf(nodes[1]), RaftPersistence.JournalPluginId).Client;
@@ -180,9 +181,9 @@ public sealed class RaftClusterTests : IAsyncLifetime, IDisposable
 
     private static ActorSystem SystemOf(IHost host) => host.Services.GetRequiredService<ActorSystem>();
 
-    private static async Task<HealthStatus> HealthOf(IHost host) =>
+    private static async Task<HealthStatus> HealthOf(IHost host, string name = "raft-cluster") =>
         Assert.Single((await host.Services.GetRequiredService<HealthCheckService>()
-            .CheckHealthAsync(check => check.Name == "raft-cluster")).Entries).Value.Status;
+            .CheckHealthAsync(check => check.Name == name)).Entries).Value.Status;
 
     private static string? ObstacleOf(IHost host) => RaftFormation.Get(SystemOf(host)).Obstacle;
 

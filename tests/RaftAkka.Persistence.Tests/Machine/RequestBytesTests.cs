@@ -82,6 +82,7 @@ public sealed class RequestBytesTests
         (new PollSlices(N, Worker: 3, Token: 5, After: 2, WantedBytes: 1), "4A02 2B02 016E 0102030005"),
         (new AdoptRules(), "4A03 3000 00 0000000000"),
         (new SkipEvent(N, Offset: 2), "4A03 3102 016E 0002000000"),
+        (new FindOldestReminder(N, Before: 1), "4A03 3200 016E 0100000000"),
         (new ChangeReminders(UnlessExists),
             "4A03 0A00 00 0000000000 11 050000 0172 016B 00 000000000000 020100"),
         (new StoreOffset(N, Worker: 3, Token: 5, Offset: 2, [new EditReminders(N, Data)]),

@@ -1,0 +1,103 @@
+using System.Text;
+using RaftAkka.Client;
+using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Reminders;
+
+namespace RaftAkka.Cluster.Reminders;
+
+/// <summary>
+/// Finds the pending reminder with the earliest due time, with bounded work. The journal orders a queue by
+/// the next attempt, and searches only its start. A reminder that waits for its back-off can lie behind
+/// that, so the deliveries of this node report what they claim, and the oldest one is followed by its name.
+/// </summary>
+/// <param name="journal">The journal.</param>
+/// <param name="clock">Times the refusals of servers.</param>
+/// <param name="ownQueues">The queues of this node, which are all that a limited role may read.</param>
+internal sealed class OverdueReminders(
+    JournalClient journal, TimeProvider clock, Func<IEnumerable<string>> ownQueues)
+{
+    // Servers log what they refuse, so a refused query is not repeated for this time.
+    private static readonly TimeSpan RefusalMemory = TimeSpan.FromMinutes(10);
+
+    private readonly Lock _following = new();
+    private StoredReminder? _followed;
+    private long? _roleRefusedAt;
+    private long? _queryRefusedAt;
+
+    /// <summary>Follows a reminder that was pending a moment ago, unless an older one is followed.</summary>
+    public void Report(StoredReminder reminder)
+    {
+        // After the time of its next attempt, the followed one has ended, or a claim reports it again.
+        lock (_following)
+            if (_followed is null || reminder.Due <= _followed.Due || reminder.Claimed > _followed.Next)
+                _followed = reminder;
+    }
+
+    /// <param name="now">The time of reminders.</param>
+    /// <param name="backoff">No next attempt is further ahead than this.</param>
+    /// <param name="token">Ends the wait.</param>
+    /// <returns>The oldest reminder that is due; null if there is none.</returns>
+    public async Task<StoredReminder?> FindOldestAsync(
+        DateTimeOffset now, TimeSpan backoff, CancellationToken token)
+    {
+        var before = (long)Int128.Min((Int128)now.UtcTicks + backoff.Ticks + 1, StoredReminder.TicksMax);
+        var found = await SearchAllAsync(before, token).ConfigureAwait(false);
+        if (await ReadFollowedAsync(token).ConfigureAwait(false) is { } followed) found.Add(followed);
+
+        var oldest = found.Where(reminder => reminder.Due <= now.UtcTicks).MinBy(reminder => reminder.Due);
+        if (oldest is not null) Report(oldest);
+        return oldest;
+    }
+
+    private bool IsRecent(long? time) => time is { } then && clock.GetElapsedTime(then) < RefusalMemory;
+
+    private async Task<StoredReminder?> ReadFollowedAsync(CancellationToken token)
+    {
+        StoredReminder? followed;
+        lock (_following) followed = _followed;
+        if (followed is null) return null;
+
+        var name = followed.Name();
+        var current = await journal.ListRemindersAsync(name, 1, token).FirstOrDefaultAsync(token)
+            .ConfigureAwait(false);
+        if (current is not null && current.Token == followed.Token && current.Due == followed.Due)
+            return current;
+
+        lock (_following)
+            if (ReferenceEquals(_followed, followed)) _followed = null;
+        return null;
+    }
+
+    private async Task<List<StoredReminder>> SearchAllAsync(long before, CancellationToken token)
+    {
+        try
+        {
+            if (!IsRecent(_roleRefusedAt)) return await SearchAsync([], before, token).ConfigureAwait(false);
+        }
+        catch (NotPermittedException)
+        {
+            _roleRefusedAt = clock.GetTimestamp();
+        }
+
+        var found = new List<StoredReminder>();
+        foreach (var queue in ownQueues())
+            found.AddRange(
+                await SearchAsync(Encoding.UTF8.GetBytes(queue), before, token).ConfigureAwait(false));
+        return found;
+    }
+
+    private async Task<List<StoredReminder>> SearchAsync(byte[] prefix, long before, CancellationToken token)
+    {
+        if (!IsRecent(_queryRefusedAt))
+        {
+            var found = await journal.FindOldestReminderAsync(prefix, before, token).ConfigureAwait(false);
+            if (found is not null) return found;
+
+            _queryRefusedAt = clock.GetTimestamp();
+        }
+
+        // Older servers cannot search. One page has all reminders of a small journal.
+        return await journal.QueryNewAsync(new ListReminders(prefix, CountMax: 1000), [], token)
+            .ConfigureAwait(false);
+    }
+}

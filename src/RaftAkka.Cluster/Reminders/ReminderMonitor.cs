@@ -1,0 +1,107 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using RaftAkka.Persistence.Reminders;
+using RaftAkka.Settings;
+using RaftAkka.Telemetry;
+
+namespace RaftAkka.Cluster.Reminders;
+
+/// <summary>Shows the oldest overdue reminder in a gauge and in a health check.</summary>
+/// <param name="system">The name of the actor system.</param>
+/// <param name="overdue">Finds that reminder.</param>
+/// <param name="store">Has the time of reminders.</param>
+/// <param name="settings">Has their back-off.</param>
+internal sealed class ReminderMonitor(
+    string system, OverdueReminders overdue, ReminderStore store, ReminderSettings settings)
+{
+    public const string HealthCheckName = "raft-reminders";
+
+    // Long enough for a fail-over and three attempts.
+    private static readonly TimeSpan LatenessMax = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LookTimeout = TimeSpan.FromSeconds(5);
+    private static readonly ConcurrentDictionary<ReminderMonitor, Measurement<double>> Latest = new();
+    private static readonly Meter Meter = new(RaftTelemetry.MeterName);
+
+    private static readonly ObservableGauge<double> Gauge = Meter.CreateObservableGauge(
+        "raft.reminder.overdue", () => Latest.Values, "s",
+        "The time since the oldest unacknowledged reminder was due.");
+
+    private volatile bool _isStopped;
+
+    /// <summary>Keeps the gauge current, while something collects it.</summary>
+    public async Task RunAsync()
+    {
+        while (!_isStopped)
+        {
+            var isCollected = Gauge.Enabled;
+            if (isCollected) await MeasureAsync().ConfigureAwait(false);
+            else Latest.TryRemove(this, out _);
+            await store.DelayAsync(isCollected ? LookInterval : IdleInterval, default).ConfigureAwait(false);
+        }
+
+        Latest.TryRemove(this, out _);
+    }
+
+    public void Stop()
+    {
+        _isStopped = true;
+        Latest.TryRemove(this, out _);
+    }
+
+    /// <summary>Never unhealthy: a node with late reminders can still serve.</summary>
+    public async Task<HealthCheckResult> CheckHealthAsync(CancellationToken token)
+    {
+        try
+        {
+            var oldest = await LookAsync(token).ConfigureAwait(false);
+            return oldest is not null && LatenessOf(oldest) > LatenessMax
+                ? HealthCheckResult.Degraded(Describe(oldest))
+                : HealthCheckResult.Healthy("No reminder is overdue by more than a minute.");
+        }
+        catch (Exception e) when (!token.IsCancellationRequested)
+        {
+            var cause = e is OperationCanceledException ? "no answer within 5 s." : e.Message;
+            return HealthCheckResult.Degraded(
+                $"The journal did not tell whether reminders are overdue: {MessageText.Line(cause)}");
+        }
+    }
+
+    private TimeSpan LatenessOf(StoredReminder reminder) => new(store.Now.UtcTicks - reminder.Due);
+
+    private string Describe(StoredReminder oldest)
+    {
+        var cure = oldest.Attempts == 0
+            ? "No node has tried to send it. Check that a node has its recipient, and that the recipient "
+                + "acknowledges the reminders before it."
+            : $"It is not acknowledged after attempt {oldest.Attempts}. Check that a node has its "
+                + "recipient, that the recipient acknowledges it, and whether that node's log says "
+                + "\"reminders were not sent\".";
+        return $"The oldest overdue reminder is {(long)LatenessOf(oldest).TotalSeconds} s late: "
+            + $"{ReminderText.Of(oldest)}. {cure} Or run 'raftakka-journal reminders cancel RECIPIENT KEY'.";
+    }
+
+    private async Task MeasureAsync()
+    {
+        try
+        {
+            var oldest = await LookAsync(CancellationToken.None).ConfigureAwait(false);
+            var seconds = oldest is null ? 0 : LatenessOf(oldest).TotalSeconds;
+            Latest[this] = new Measurement<double>(seconds, [new("akka.system", system)]);
+        }
+        catch (Exception)
+        {
+            Latest.TryRemove(this, out _);   // The health check has the cause.
+        }
+    }
+
+    private async Task<StoredReminder?> LookAsync(CancellationToken token)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
+        limit.CancelAfter(LookTimeout);
+        return await overdue.FindOldestAsync(store.Now, settings.MaxBackoff, limit.Token)
+            .ConfigureAwait(false);
+    }
+}
