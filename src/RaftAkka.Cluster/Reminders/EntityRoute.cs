@@ -15,8 +15,9 @@ namespace RaftAkka.Cluster.Reminders;
 internal sealed class EntityRoute
 {
     private const string ShardRemedy =
-        "Let the extractor compute the shard from the entity id, without a use of messageHint. Or let it "
-        + "return the shard of the entity's own messages for a ShardingEnvelope, and null for unknown ones";
+        "Let the extractor compute the shard from the entity id, without a use of messageHint. Or let "
+        + "its ShardId or ExtractShardId return the shard of the entity's own messages for a "
+        + "ShardingEnvelope, and null for unknown messages";
 
     private const string MessageRemedy =
         "Let the extractor pass a Reminder on as it is, in EntityMessage or ExtractEntityId";
