@@ -26,7 +26,7 @@ internal sealed class GroupFounding(RaftClient store, RaftClient journal, ILoggi
     {
         // The store remembers the journal, so that an empty one never replaces it while the store survives.
         var founded = $"{leases.Prefix}#journal/{clusterId}";
-        var mark = EmptyClaim;
+        var isNew = false;
         while (!leases.IsDisposed)
         {
             try
@@ -34,13 +34,14 @@ internal sealed class GroupFounding(RaftClient store, RaftClient journal, ILoggi
                 await InitAsync(store, "the store of the leases").ConfigureAwait(false);
                 if (await leases.Client.GetAsync(founded).ConfigureAwait(false) is null)
                 {
-                    // A new journal has no way back to an earlier release to keep.
-                    if (await InitAsync(journal, "the journal").ConfigureAwait(false))
-                        mark = new AdoptRules().Encode();
+                    isNew |= await InitAsync(journal, "the journal").ConfigureAwait(false);
                     await leases.Client.PutAsync(founded, "").ConfigureAwait(false);
                 }
 
-                await MarkAsync(leases, mark).ConfigureAwait(false);
+                await MarkAsync(leases, EmptyClaim).ConfigureAwait(false);
+
+                // A new journal has no way back to an earlier release to keep.
+                if (isNew) await MarkAsync(leases, new AdoptRules().Encode()).ConfigureAwait(false);
                 return;
             }
             catch (RaftClientException e) when (e is NotPermittedException || e.Kind == FailureKind.Permanent)
