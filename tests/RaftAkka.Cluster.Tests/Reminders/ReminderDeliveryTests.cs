@@ -62,6 +62,18 @@ public sealed class ReminderDeliveryTests : IClassFixture<RemindingSystem>
     }
 
     [Fact]
+    public async Task A_start_that_schedules_unless_it_exists_does_not_push_a_job_back()
+    {
+        Assert.True(await _reminders.ScheduleUnlessExistsAsync(_to, "job", "first", Minute));
+        Assert.False(await _reminders.ScheduleUnlessExistsAsync(_to, "job", "second", 9 * Minute));
+
+        var reminder = await NextAsync(Minute);
+
+        Assert.Equal("first", reminder.Message);
+        reminder.Acknowledge();
+    }
+
+    [Fact]
     public async Task A_probe_stands_in_for_the_entities_of_a_type()
     {
         var entity = Recipient.Entity(_name, "42");
