@@ -68,6 +68,8 @@ internal sealed class ReminderTable(IStateWriter state, Counters counters, Remin
     public static byte[] DueKey(string queue, (long Time, long Serial) place) =>
         [(byte)'D', .. Encoding.UTF8.GetBytes(queue), 0xFF, .. Bytes(place.Time), .. Bytes(place.Serial)];
 
+    public static byte[] WriterKey(long writer, byte[] name) => [(byte)'W', .. Bytes(writer), .. name];
+
     public static ReminderRow? Find(IStateReader view, ReadOnlySpan<byte> name) =>
         view.Find(KeyOf(name)) is { } stored ? Decode(name, stored) : null;
 
@@ -148,8 +150,6 @@ internal sealed class ReminderTable(IStateWriter state, Counters counters, Remin
     }
 
     private static byte[] QueueKey(string name) => [(byte)'Q', .. Encoding.UTF8.GetBytes(name)];
-
-    private static byte[] WriterKey(long writer, byte[] name) => [(byte)'W', .. Bytes(writer), .. name];
 
     private static byte[] Bytes(long number)
     {

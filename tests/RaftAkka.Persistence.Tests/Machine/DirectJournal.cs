@@ -113,6 +113,15 @@ internal sealed class DirectJournal : IRaftClient, IDisposable
         return pairs;
     }
 
+    public IReadOnlyList<string> BrokenInvariants()
+    {
+        Machine.EndBatch(default);
+        return JournalInvariants.BrokenIn(_state);
+    }
+
+    /// <summary>Damages the state behind the machine's back.</summary>
+    public void Delete(ReadOnlySpan<byte> key) => _state.Delete(key);
+
     /// <summary>The first letters of all keys.</summary>
     public string KindsOfKeys() => string.Concat(Dump().Select(pair => pair[0]));
 

@@ -1,0 +1,202 @@
+using System.Text;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
+using RaftAkka.Persistence.Reminders;
+using RaftAkka.Persistence.Snapshots;
+using RaftAkka.Persistence.State;
+using RaftAkka.Protocol.Engines;
+
+namespace RaftAkka.Persistence.Storage;
+
+/// <summary>
+/// What holds in the journal's state between any two commands. The check reads every key, so only tests and
+/// the simulator run it. <see cref="Keys"/> has the layout.
+/// </summary>
+internal sealed class JournalInvariants
+{
+    private readonly IStateReader _state;
+    private readonly Counters _counters;
+    private readonly List<string> _broken = [];
+
+    // The ids by their numbers, and the numbers whose erase is unfinished.
+    private readonly Dictionary<long, byte[]> _ids;
+    private readonly HashSet<long> _erasing;
+
+    private JournalInvariants(IStateReader state)
+    {
+        _state = state;
+        _counters = Counters.Read(state);
+        _ids = All("N"u8).ToDictionary(pair => Keys.Position(pair.Key), pair => pair.Value);
+        _erasing = [.. All("X"u8).Select(pair => Keys.Position(pair.Key))];
+    }
+
+    /// <summary>The invariants that a state breaks. Its counters must be written.</summary>
+    public static IReadOnlyList<string> BrokenIn(IStateReader state)
+    {
+        var check = new JournalInvariants(state);
+        check.CheckIds();
+        check.CheckEvents();
+        check.CheckSnapshots();
+        check.CheckReminders();
+        check.CheckProjections();
+        return [.. check._broken.Distinct()];
+    }
+
+    private static Keys NewKeys() => new(new byte[Keys.Bytes]);
+
+    // The number after a key's letter.
+    private static long OwnerOf(byte[] key) => Keys.Position(key.AsSpan(..9));
+
+    private void CheckIds()
+    {
+        Require(All("I"u8).Count == _ids.Count, "each id has one number");
+        foreach (var (number, id) in _ids)
+        {
+            Require(IdRecord.Find(_state, id)?.Number == number, "a number and its id name each other");
+            Require(number <= _counters.LastId, "no id's number is above the counter");
+            Require(!_erasing.Contains(number), "an erased number has no id");
+        }
+    }
+
+    private void CheckEvents()
+    {
+        var (records, tags) = (0, 0);
+        foreach (var (key, index) in All("E"u8))
+        {
+            Require(IsInUse(OwnerOf(key)), "an event belongs to an id, or to an unfinished erase");
+            var fields = new Unpacker(index);
+            var offset = fields.Number();
+            var record = _state.Find(NewKeys().Offset(offset));
+
+            // A loss deletes the doubtful records of an unfinished erase, and leaves their index to it.
+            Require(record is not null || _erasing.Contains(OwnerOf(key)), "an indexed event has its record");
+            if (record is null) continue;
+
+            records++;
+            tags += CheckRecord(key, offset, fields.Rest, record);
+        }
+
+        Require(All("O"u8).Count == records, "each record is in the index of one id");
+        Require(All("T"u8).Count == tags, "each key of a tag has its event");
+    }
+
+    // Returns the number of its different tags.
+    private int CheckRecord(byte[] indexKey, long offset, ReadOnlySpan<byte> indexTags, byte[] record)
+    {
+        var stored = EventFields.OfRecord(record, out var id);
+        Require(IsGivenOut(offset), "an event's offset is at most the last one, and in no gap");
+        Require(
+            stored.SequenceNr == Keys.Position(indexKey) && stored.Tags.SequenceEqual(indexTags),
+            "an index repeats its event's number and tags");
+        if (_ids.TryGetValue(OwnerOf(indexKey), out var owner))
+        {
+            Require(id.SequenceEqual(owner), "an event is in the index of its own id");
+            Require(stored.SequenceNr > IdRecord.Find(_state, owner)?.DeletedTo, "no deleted event remains");
+        }
+
+        var different = new HashSet<string>(StringComparer.Ordinal);
+        for (var tags = new Unpacker(stored.Tags); tags.HasMore;)
+        {
+            var tag = tags.Bytes();
+            different.Add(Convert.ToHexString(tag));
+            Require(_state.Find(NewKeys().Tag(tag, offset)) is not null, "each tag of an event has its key");
+        }
+
+        return different.Count;
+    }
+
+    private void CheckSnapshots()
+    {
+        var chunks = new Dictionary<long, long>();
+        foreach (var (key, value) in All("U"u8))
+        {
+            var fields = new Unpacker(value);
+            fields.Number();
+            chunks[Keys.Position(key)] = fields.Number();
+        }
+
+        foreach (var (key, value) in All("S"u8))
+        {
+            var header = SnapshotHeader.Read(value, out _);
+            Require(IsInUse(OwnerOf(key)), "a snapshot belongs to an id, or to an unfinished erase");
+            Require(header.SequenceNr == Keys.Position(key), "a snapshot is stored under its number");
+            Require(
+                header.Upload == 0 || chunks.TryAdd(header.Upload, header.Chunks), "an upload has one owner");
+        }
+
+        var stored = All("C"u8).CountBy(pair => OwnerOf(pair.Key)).ToDictionary();
+        Require(
+            stored.Count == chunks.Count
+                && chunks.All(upload => stored.GetValueOrDefault(upload.Key) == upload.Value),
+            "the chunks are those of the uploads and the snapshots");
+        Require(chunks.Keys.All(upload => upload <= _counters.LastUpload), "no upload is above the counter");
+    }
+
+    private void CheckReminders()
+    {
+        var rows = All("R"u8).ConvertAll(pair => ReminderTable.Decode(pair.Key.AsSpan(1), pair.Value));
+        foreach (var (reminder, serial, writer) in rows)
+        {
+            var place = (reminder.Next, serial);
+            var name = _state.Find(ReminderTable.DueKey(reminder.Queue, place));
+            Require(name?.SequenceEqual(reminder.Name()) == true, "a reminder has its place in its queue");
+            Require(
+                ReminderTable.FindQueue(_state, reminder.Queue)?.First.CompareTo(place) <= 0,
+                "no reminder lies before the start of its queue");
+            Require(writer == 0 || IsInUse(writer), "a reminder's writer is an id, or an unfinished erase");
+            Require(
+                writer == 0 || _state.Find(ReminderTable.WriterKey(writer, reminder.Name())) is not null,
+                "a reminder is in the index of its writer");
+        }
+
+        Require(All("D"u8).Count == rows.Count, "each place in a queue has its reminder");
+        Require(
+            All("W"u8).Count == rows.Count(row => row.Writer > 0), "a writer's index has only its reminders");
+        foreach (var queue in All("Q"u8).Select(pair => Encoding.UTF8.GetString(pair.Key.AsSpan(1))))
+            Require(
+                ReminderTable.FindQueue(
+                    _state, queue)!.Count == rows.Count(row => row.Reminder.Queue == queue),
+                "a queue counts its reminders");
+    }
+
+    private void CheckProjections()
+    {
+        var owned = 0;
+        var projections = All(Keys.Projection([]));
+        foreach (var (key, value) in projections)
+        {
+            var (name, record) = (key[2..], ProjectionRecord.Decode(value));
+            var skipped = All(Keys.Skipped(name));
+            owned += skipped.Count + All(Keys.Totals(name)).Count;
+            Require(record.Offsets.Max() <= _counters.LastOffset, "no projection is beyond the last offset");
+            Require(skipped.Count <= record.Skipped, "a projection counts its skipped events");
+            foreach (var (skip, _) in skipped)
+                Require(
+                    IdRecord.Find(_state, skip.AsSpan((Keys.Skipped(name).Length + 2)..^8)) is not null,
+                    "no record of a skipped event outlasts its id");
+        }
+
+        // An import brings the keys one after the other.
+        Require(
+            All("P"u8).Count == projections.Count + owned || ImportLock.IsHeldIn(_state),
+            "totals and skipped events belong to a projection");
+    }
+
+    private bool IsInUse(long number) => _ids.ContainsKey(number) || _erasing.Contains(number);
+
+    private bool IsGivenOut(long offset) =>
+        offset <= _counters.LastOffset && _counters.Gaps.Around(offset, Source.All) is null;
+
+    private void Require(bool holds, string invariant)
+    {
+        if (!holds) _broken.Add(invariant);
+    }
+
+    private List<(byte[] Key, byte[] Value)> All(ReadOnlySpan<byte> prefix)
+    {
+        var pairs = new List<(byte[] Key, byte[] Value)>();
+        using var cursor = _state.Scan(prefix, [.. prefix, 0xFF, 0xFF]);
+        while (cursor.MoveNext()) pairs.Add((cursor.Key.ToArray(), cursor.Value.ToArray()));
+        return pairs;
+    }
+}
