@@ -46,8 +46,11 @@ public sealed class RaftJournal : AsyncWriteJournal
         CancellationToken cancellationToken = default) => _connection.CheckHealthAsync(cancellationToken);
 
     /// <inheritdoc/>
-    protected override bool AroundReceive(Receive receive, object message) => WrittenReminders.Receive(
-        message, plain => ActorHistory.Receive(plain, Sender, () => base.AroundReceive(receive, plain)));
+    protected override bool AroundReceive(Receive receive, object message)
+    {
+        var plain = WrittenReminders.Detach(message);
+        return ActorHistory.Receive(plain, Sender, () => base.AroundReceive(receive, plain));
+    }
 
     /// <inheritdoc/>
     protected override Task<IImmutableList<Exception?>?> WriteMessagesAsync(

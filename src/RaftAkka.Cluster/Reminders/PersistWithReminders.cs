@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Persistence;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Settings;
 
 namespace RaftAkka.Cluster.Reminders;
 
@@ -25,7 +26,8 @@ public static class PersistWithReminders
         Action<TEvent> handler)
     {
         ArgumentNullException.ThrowIfNull(actor);
-        actor.PersistAll(Attach(actor, events, reminders), stored => handler((TEvent)stored));
+        var all = Attach(actor, events, reminders);
+        actor.PersistAll(all, Checked(actor, all, handler));
     }
 
     /// <summary>As the actor's <c>PersistAsync</c>, with changes of reminders.</summary>
@@ -44,7 +46,21 @@ public static class PersistWithReminders
         Action<TEvent> handler)
     {
         ArgumentNullException.ThrowIfNull(actor);
-        actor.PersistAllAsync(Attach(actor, events, reminders), stored => handler((TEvent)stored));
+        var all = Attach(actor, events, reminders);
+        actor.PersistAllAsync(all, Checked(actor, all, handler));
+    }
+
+    // Should a later Akka or another plugin store the events alone, the actor must not take that for success.
+    private static Action<object> Checked<TEvent>(Eventsourced actor, object[] events, Action<TEvent> handler)
+    {
+        var attached = events.FirstOrDefault() as EventWithReminders;
+        var id = actor.PersistenceId;
+        return stored => handler(attached is { IsTaken: false }
+            ? throw new InvalidOperationException(
+                $"The journal has reported the events of \"{MessageText.Line(id)}\" as stored, but their "
+                + "reminders did not reach RaftAkka's plugin, and are not stored. Use RaftJournal as the "
+                + "journal's class, without a proxy, and a version of Akka that this package supports.")
+            : (TEvent)stored);
     }
 
     private static object[] Attach<TEvent>(

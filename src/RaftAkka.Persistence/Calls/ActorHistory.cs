@@ -26,7 +26,31 @@ internal sealed class ActorHistory(string id)
     private long _offset;
     private long _highest;
     private long _snapshot;
+    private long _recoveredSnapshot;
+    private SnapshotLoad _load;
     private bool _doubtsSnapshot;
+
+    private enum SnapshotLoad
+    {
+        /// <summary>The actor has asked none of our stores.</summary>
+        None,
+
+        /// <summary>Its recovery has bounds, so it may pass over a snapshot.</summary>
+        Bounded,
+
+        /// <summary>
+        /// It has asked for the newest one. With <c>snapshot-is-optional</c>, that may fail.
+        /// </summary>
+        Asked,
+
+        Newest,
+    }
+
+    /// <summary>Whether the recovery began with the newest snapshot, or found that there is none.</summary>
+    public bool HasNewestSnapshot => _load == SnapshotLoad.Newest;
+
+    /// <summary>Whether the actor's next number may be at or below that of a stored snapshot.</summary>
+    public bool MayHaveSkippedSnapshot => _load is SnapshotLoad.Bounded or SnapshotLoad.Asked;
 
     /// <summary>The journal of the snapshot that the actor has loaded, and its last offset then.</summary>
     public (JournalClient Journal, long Offset)? Loaded { get; set; }
@@ -56,13 +80,21 @@ internal sealed class ActorHistory(string id)
             var isFirst = history is null && !Loading.TryGetValue(actor, out _)
                 && actor is ActorRefWithCell cell
                 && typeof(Eventsourced).IsAssignableFrom(cell.Underlying.Props.Type);
-            Loading.AddOrUpdate(actor, history = new(load.PersistenceId) { IsFirstRecovery = isFirst });
+            var isBounded = load.ToSequenceNr < long.MaxValue
+                || !SnapshotSelectionCriteria.Latest.Equals(load.Criteria);
+            history = new ActorHistory(load.PersistenceId)
+            {
+                IsFirstRecovery = isFirst,
+                _load = isBounded ? SnapshotLoad.Bounded : SnapshotLoad.Asked,
+            };
+            Loading.AddOrUpdate(actor, history);
         }
 
         if (message is ReplayMessages { PersistenceId: var name } recovery)
         {
             if (!Loading.Remove(actor, out history) || history._id != name) history = new(name);
             else history._snapshot = recovery.FromSequenceNr - 1;
+            history._recoveredSnapshot = recovery.FromSequenceNr - 1;
             ByActor.AddOrUpdate(actor, history);
         }
 
@@ -100,6 +132,18 @@ internal sealed class ActorHistory(string id)
         {
             lock (_changing) return _journal is null ? null : _highest;
         }
+    }
+
+    /// <summary>
+    /// The last number that the actor's state has from the journal or from its snapshot. Its own last number
+    /// is higher after a rejected event. Null before the recovery's first page.
+    /// </summary>
+    public long? Known => Highest is { } highest ? Math.Max(highest, _recoveredSnapshot) : null;
+
+    /// <summary>Call when the snapshot store has an answer for the actor.</summary>
+    public void OnLoaded()
+    {
+        if (_load == SnapshotLoad.Asked) _load = SnapshotLoad.Newest;
     }
 
     /// <summary>Call with each snapshot that the actor loads, or tries to save.</summary>

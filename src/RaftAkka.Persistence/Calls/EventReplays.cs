@@ -1,5 +1,6 @@
 using Akka.Persistence;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Snapshots;
 
 namespace RaftAkka.Persistence.Calls;
 
@@ -36,6 +37,9 @@ internal sealed class EventReplays(
                 .ConfigureAwait(false);
         actor?.OnRead(journal, page);
         skipped?.CheckReplay(id, after, page.DeletedTo);
+        if (ahead is null && page.DeletedTo > after && actor?.HasNewestSnapshot == true)
+            await RequireNoNewerSnapshotAsync(id, name, after, token).ConfigureAwait(false);
+
         lock (_firstPages)
         {
             if (_firstPages.Count == FirstPagesMax) _firstPages.Clear();
@@ -79,6 +83,18 @@ internal sealed class EventReplays(
         }
 
         Task<Page> ReadAsync() => client().ReadAsync(Source.Id, name, after, to, CancellationToken.None);
+    }
+
+    // Since the load, an earlier incarnation may have saved a snapshot, and deleted the events before that.
+    private async Task RequireNoNewerSnapshotAsync(
+        string id, byte[] name, long after, CancellationToken token)
+    {
+        var query = new FindSnapshot(name, new SnapshotRange(From: after + 1, To: long.MaxValue));
+        if ((await client().QueryAsync(query, token).ConfigureAwait(false)).Header is { } newer)
+            throw new InvalidOperationException(
+                $"While \"{id}\" recovered from number {after}, another writer saved snapshot "
+                + $"{newer.SequenceNr} and deleted events before it. The recovery fails, because it would "
+                + "lack them. Start the actor again.");
     }
 
     // The page may be that of another recovery of the same id, so it must be as new as this one's bound.

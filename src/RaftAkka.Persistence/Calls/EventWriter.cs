@@ -14,7 +14,6 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
     private const int SharedBytesMax = 512 * 1024;
 
     private readonly Turns _writes = new();
-    private readonly RejectedNumbers _rejected = new();
     private readonly List<(string Id, long To, Task Steps)> _longDeletes = [];
 
     // A write requires the last acknowledged one, so an actor cannot write behind a hole after a restore.
@@ -86,30 +85,20 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
         _writes.RunAsync(commands[0].Id, async () =>
         {
             var stored = 0L;
-            WriteCommand? refused = null;
             try
             {
-                foreach (var next in commands)
+                foreach (var command in commands)
                 {
-                    // A refused write leaves its numbers unused, as one that is rejected before it is sent.
-                    var command = refused is { } before ? next.After(before.Known) : next;
-                    var reply = await client().ExecuteAsync(command.Request, token).ConfigureAwait(false);
+                    var journal = client();
+                    var request = Stamp(command, journal);
+                    var reply = await journal.ExecuteAsync(request, token).ConfigureAwait(false);
                     if (reply is WriterConflict conflict)
-                        throw new WriterConflictException(command.Id, command.Known, conflict.Highest);
+                        throw new WriterConflictException(command.Id, request.Known, conflict.Highest);
 
                     if (reply is JournalRefusal refusal)
-                    {
-                        refused = command;
                         rejections![command.Reminding!.Index] = command.Reminding.Explain(refusal);
-                        continue;
-                    }
-
-                    refused = null;
-                    stored = command.Last;
-                    _stored.Set(command.Id, stored);
+                    else _stored.Set(command.Id, stored = command.Last);
                 }
-
-                if (refused is { } last) _rejected.Add(last.Id, last.Reminding!.Writer, last.Known);
             }
             catch (CommandNotAppliedException e) when (stored > 0)
             {
@@ -117,6 +106,15 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
                 throw new OutcomeUnknownException($"Only events up to {stored} are stored. {e.Message}", e);
             }
         });
+
+    // After a rejected event, the write skips a number, and must fail if another writer has used that.
+    private WriteEvents Stamp(WriteCommand command, JournalClient journal)
+    {
+        var request = command.Request;
+        var known =
+            Math.Min(request.Known, ActorHistory.Of(journal, request.Id.Span)?.Known ?? long.MaxValue);
+        return request with { Known = known, Required = Math.Min(_stored.Of(command.Id), known) };
+    }
 
     private (List<WriteCommand> Commands, Exception?[]? Rejections) Encode(List<AtomicWrite> writes)
     {
@@ -128,13 +126,14 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
         {
             var (write, start) = (writes[index], events.Length);
             var all = (IImmutableList<IPersistentRepresentation>)write.Payload;
-            var known = _rejected.TakeKnown(write.PersistenceId, all[0].WriterGuid, write.LowestSequenceNr);
+            var known = Math.Max(write.LowestSequenceNr, 1) - 1;
+            var attached = WrittenReminders.Take(all[0]);
             try
             {
                 var name = Packer.Name(write.PersistenceId, "persistence id", JournalLimits.IdBytesMax);
                 encoder.Write(events, all);
-                var reminding = WrittenReminders.Of(write) is { } attached
-                    ? new Reminding(attached.Encode(), attached.Explain, index, all[0].WriterGuid)
+                var reminding = attached is not null
+                    ? new Reminding(attached.TakeEdits(), attached.Explain, index)
                     : null;
                 reminding?.RequireSpace(events.Length - start);
                 if (reminding is not null) rejections ??= new Exception?[writes.Count];
@@ -150,7 +149,6 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
             {
                 events.Length = start;
                 (rejections ??= new Exception?[writes.Count])[index] = e;
-                _rejected.Add(write.PersistenceId, all[0].WriterGuid, known);
             }
         }
 
@@ -164,7 +162,6 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
             var request = open.Reminding is { } reminding
                 ? new WriteWithReminders(open.Name, open.Known, bytes, reminding.Edits)
                 : new WriteEvents(open.Name, open.Known, bytes);
-            request = request with { Required = Math.Min(_stored.Of(open.Id), open.Known) };
             commands.Add(new WriteCommand(open.Id, open.Last, request, open.Reminding));
             var others = events.Written[length..];
             events.Clear().Raw(others);
@@ -172,16 +169,10 @@ internal sealed class EventWriter(Func<JournalClient> client, EventEncoder encod
     }
 
     private readonly record struct WriteCommand(
-        string Id, long Last, WriteEvents Request, Reminding? Reminding)
-    {
-        public long Known => Request.Known;
-
-        public WriteCommand After(long known) => this with { Request = Request with { Known = known } };
-    }
+        string Id, long Last, WriteEvents Request, Reminding? Reminding);
 
     // The reminders of one write, and that write's place in its call.
-    private sealed record Reminding(
-        byte[] Edits, Func<JournalRefusal, Exception> Explain, int Index, string? Writer)
+    private sealed record Reminding(byte[] Edits, Func<JournalRefusal, Exception> Explain, int Index)
     {
         public void RequireSpace(int eventBytes)
         {

@@ -1,8 +1,10 @@
 using System.Diagnostics.CodeAnalysis;
 using RaftAkka.Client;
+using RaftAkka.Persistence.Copying;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Reminders;
 using RaftAkka.Persistence.Wire;
 using RaftAkka.Protocol;
@@ -34,25 +36,6 @@ internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFa
         command is ActorCommand own && ActorHistory.Of(this, own.Id.Span) is { } actor
             ? actor.ExecuteAsync(own, stamped => SendAsync(stamped, token))
             : SendAsync(command, token);
-
-    /// <summary>
-    /// Lets the servers apply the rules of level 2, unless one of them is older. That ends the way back to
-    /// 0.3.0, so only a command whose effect the rules mend calls it first.
-    /// </summary>
-    public async Task AdoptRulesAsync(CancellationToken token)
-    {
-        if (_hasStrictRules) return;
-
-        try
-        {
-            await SendAsync(new AdoptRules(), token).ConfigureAwait(false);
-            _hasStrictRules = true;
-        }
-        catch (RaftClientException e) when (e.Kind == FailureKind.Permanent || e is OutcomeUnknownException)
-        {
-            return;   // The command follows the old rules, as it must while an older server is a member.
-        }
-    }
 
     /// <exception cref="EventsLostException">The query has a position that the journal has lost.</exception>
     public Task<TAnswer> QueryAsync<TAnswer>(JournalQuery<TAnswer> query, CancellationToken token) =>
@@ -114,9 +97,15 @@ internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFa
         return page;
     }
 
-    private static bool NeedsStrictRules(JournalCommand command) => command switch
+    private bool NeedsStrictRules(JournalCommand command) => command switch
     {
         EraseId or ContinueErasing => true,
+
+        // The source, or a client of 0.3.0, may have left a snapshot that is ahead of its id's events.
+        EndImport => true,
+        StoreOffset store => store.Effects.Any(effect => effect is EmitEvent),
+        WriteEvents write => ActorHistory.Of(this, write.Id.Span)?.MayHaveSkippedSnapshot == true,
+
         ChangeReminders change => ReminderEdit.ReadAll(change.Edits.Span).Exists(edit => edit.Schedules),
         _ => false,
     };
@@ -128,6 +117,21 @@ internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFa
         return failed is OutcomeUnknownException
             ? new OutcomeUnknownException($"{message} The write may be stored or not.", cause)
             : new InvalidOperationException(message, cause);
+    }
+
+    // Lets the servers apply the rules of level 2, unless one of them is older. That ends the way back to
+    // 0.3.0, so only a command whose effect the rules mend calls it first.
+    private async Task AdoptRulesAsync(CancellationToken token)
+    {
+        try
+        {
+            await SendAsync(new AdoptRules(), token).ConfigureAwait(false);
+            _hasStrictRules = true;
+        }
+        catch (RaftClientException e) when (e.Kind == FailureKind.Permanent || e is OutcomeUnknownException)
+        {
+            return;   // The command follows the old rules, as it must while an older server is a member.
+        }
     }
 
     private async Task<JournalReply> SendAsync(JournalCommand command, CancellationToken token)

@@ -1,5 +1,6 @@
 using System.Runtime.Serialization;
 using Akka.Persistence;
+using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Snapshots;
 
@@ -52,30 +53,33 @@ internal sealed class SnapshotCalls(Func<JournalClient> client, Payloads payload
             upload = reply is ChunkStaged staged ? staged.Upload : throw UploadIsGone(metadata);
         }
 
-        // After a rejected event, the snapshot would hide a successor's event with that number.
-        if (actor?.Highest is { } last && last < number
-            && await client.ReadAsync(Source.Id, name, last, number, token, knownOffset: 0)
-                .ConfigureAwait(false) is var page
-            && (!page.Items.IsEmpty || page.DeletedTo > last) && actor.Highest == last)
-            throw new WriterConflictException(metadata.PersistenceId, last, page.Head);
-
         var store = new StoreSnapshot(
             name, number, metadata.Timestamp.Ticks, bytes.AsMemory(chunks * ChunkBytes))
         {
             Upload = upload,
             Chunks = chunks,
         };
-        if (await client.ExecuteAsync(store, token).ConfigureAwait(false) is not Done)
-            throw UploadIsGone(metadata);
+        var known = actor?.Known ?? number;
+        var stored = await client.ExecuteAsync(
+            known < number ? new StoreSnapshotAhead(store, known) : store, token)
+            .ConfigureAwait(false);
+
+        // The actor's own later write shows that no other writer has used the numbers in between.
+        if (stored is WriterConflict && actor?.Known > number)
+            stored = await client.ExecuteAsync(store, token).ConfigureAwait(false);
+        if (stored is WriterConflict conflict)
+            throw new WriterConflictException(metadata.PersistenceId, known, conflict.Highest);
+        if (stored is not Done) throw UploadIsGone(metadata);
     }
 
     public async Task<SelectedSnapshot?> LoadAsync(
         string id, SnapshotSelectionCriteria criteria, CancellationToken token)
     {
         await _turns.EndedAsync(id).WaitAsync(token).ConfigureAwait(false);
-        return await LoadBytesAsync(client(), id, criteria, token).ConfigureAwait(false) is { } stored
-            ? Decode(id, stored.Header, stored.Bytes.Span)
-            : null;
+        var found = await LoadBytesAsync(client(), id, criteria, token).ConfigureAwait(false);
+        var snapshot = found is { } stored ? Decode(id, stored.Header, stored.Bytes.Span) : null;
+        ActorHistory.Of(client(), NameOf(id))?.OnLoaded();
+        return snapshot;
     }
 
     public static async Task<(SnapshotHeader Header, ReadOnlyMemory<byte> Bytes)?> LoadBytesAsync(

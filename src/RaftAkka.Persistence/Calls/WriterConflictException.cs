@@ -11,7 +11,8 @@ public sealed class WriterConflictException : Exception
             persistenceId, highest,
             $"The journal's highest sequence number of \"{persistenceId}\" is {highest}, and this writer "
             + $"knows {known}, so the write was not stored. " + (highest > known
-                ? "Another writer has stored events. Run only one actor for each persistence id."
+                ? "Another writer has stored events or a snapshot. Run only one actor for each "
+                    + "persistence id."
                 : "The id was erased, or the journal was restored or replaced. Start the actor again."))
     {
     }

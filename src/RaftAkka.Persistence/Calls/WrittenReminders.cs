@@ -1,53 +1,67 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 using Akka.Persistence;
 using RaftAkka.Persistence.Formats;
-using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Persistence.Calls;
 
 /// <summary>The payload of a write's first event, if that write also changes reminders.</summary>
-/// <param name="Event">The event.</param>
-/// <param name="Encode">Returns the <see cref="ReminderEdit"/>s. An exception rejects the write.</param>
-/// <param name="Explain">Makes the cause of the rejection, if the servers refuse the edits.</param>
-internal sealed record EventWithReminders(
-    object Event, Func<byte[]> Encode, Func<JournalRefusal, Exception> Explain);
+/// <param name="event">The event.</param>
+/// <param name="encode">Returns the edits of reminders. An exception rejects the write.</param>
+/// <param name="explain">Makes the cause of the rejection, if the servers refuse the edits.</param>
+internal sealed class EventWithReminders(
+    object @event, Func<byte[]> encode, Func<JournalRefusal, Exception> explain)
+{
+    private volatile bool _isTaken;
+
+    public object Event => @event;
+
+    public Func<JournalRefusal, Exception> Explain => explain;
+
+    /// <summary>Whether the plugin has put the reminders into the command of their events.</summary>
+    public bool IsTaken => _isTaken;
+
+    public byte[] TakeEdits()
+    {
+        _isTaken = true;
+        return encode();
+    }
+}
 
 /// <summary>
 /// Takes the reminders out of an actor's writes before Akka sees them, so that event adapters and the actor's
-/// handlers get the plain events. The reminders flow to the <see cref="EventWriter"/> with the call.
+/// handlers get the plain events. The <see cref="EventWriter"/> finds them again by the writer and the number
+/// of the first event, whenever and on whichever thread Akka calls the plugin.
 /// </summary>
 internal static class WrittenReminders
 {
-    private static readonly AsyncLocal<Dictionary<long, EventWithReminders>?> BySequenceNr = new();
+    // Each incarnation of an actor has one instance of its writer's text, which all its events share.
+    // So what a failed write leaves here goes with that actor.
+    private static readonly ConditionalWeakTable<string, ConcurrentDictionary<long, EventWithReminders>>
+        ByWriter = [];
 
-    public static EventWithReminders? Of(AtomicWrite write) =>
-        BySequenceNr.Value?.GetValueOrDefault(write.LowestSequenceNr);
+    /// <summary>Returns a message of the journal with plain events.</summary>
+    public static object Detach(object message) =>
+        message is WriteMessages writes && writes.Messages.Any(write => Attached(write) is not null)
+            ? new WriteMessages(
+                [.. writes.Messages.Select(Unwrap)], writes.PersistentActor, writes.ActorInstanceId)
+            : message;
 
-    /// <summary>Handles a message of the journal.</summary>
-    public static bool Receive(object message, Func<object, bool> receive)
+    /// <summary>Returns the reminders of the write that begins with an event, once.</summary>
+    public static EventWithReminders? Take(IPersistentRepresentation first) =>
+        first.WriterGuid is { } writer && ByWriter.TryGetValue(writer, out var waiting)
+        && waiting.TryRemove(first.SequenceNr, out var attached)
+            ? attached
+            : null;
+
+    private static IPersistentEnvelope Unwrap(IPersistentEnvelope write)
     {
-        if (message is not WriteMessages writes || !writes.Messages.Any(write => Attached(write) is not null))
-            return receive(message);
+        if (Attached(write) is not { } attached) return write;
 
-        var found = BySequenceNr.Value = [];
-        try
-        {
-            return receive(new WriteMessages(
-                [.. writes.Messages.Select(Unwrap)], writes.PersistentActor, writes.ActorInstanceId));
-        }
-        finally
-        {
-            BySequenceNr.Value = null;
-        }
-
-        IPersistentEnvelope Unwrap(IPersistentEnvelope write)
-        {
-            if (Attached(write) is not { } attached) return write;
-
-            var events = (IImmutableList<IPersistentRepresentation>)write.Payload;
-            found[events[0].SequenceNr] = attached;
-            return new AtomicWrite(events.SetItem(0, events[0].WithPayload(attached.Event)));
-        }
+        var events = (IImmutableList<IPersistentRepresentation>)write.Payload;
+        ByWriter.GetOrCreateValue(events[0].WriterGuid)[events[0].SequenceNr] = attached;
+        return new AtomicWrite(events.SetItem(0, events[0].WithPayload(attached.Event)));
     }
 
     private static EventWithReminders? Attached(IPersistentEnvelope write) =>

@@ -22,6 +22,13 @@ internal sealed class EventCommands(IStateWriter state, Counters counters, IdTab
         var id = ids.FindOrAdd(write.Id.Span);
         if (id.Highest > write.Known || id.Highest < write.Required) return new WriterConflict(id.Highest);
 
+        // The writer's restart must continue after the snapshot, even if it recovers without that.
+        if (ids.LastUsed(id) is var used && EventFields.Of(write.Events.Span).SequenceNr <= used)
+        {
+            Advance(write.Id.Span, used);
+            return new WriterConflict(used);
+        }
+
         for (var events = new Unpacker(write.Events.Span); events.HasMore;)
             Store(write.Id.Span, id, EventFields.Read(ref events), counters.LastOffset + 1);
         return Done.Instance;

@@ -46,14 +46,14 @@ internal sealed class EffectWriter(
     }
 
     private bool LacksNumbers(EmitEvent emit) =>
-        ids.Find(emit.Id.Span)?.Highest >= long.MaxValue - JournalLimits.WriteEventsMax;
+        ids.Find(emit.Id.Span) is { } id && ids.LastUsed(id) >= long.MaxValue - JournalLimits.WriteEventsMax;
 
     private void Emit(EmitEvent emit, Packer numbered)
     {
         var id = ids.FindOrAdd(emit.Id.Span);
         losses.BeforeWrite(id);
         var emitted = EventFields.Of(emit.Event.Span);
-        EventFields.Write(numbered, id.Highest + 1, emitted.Tags, emitted.Content);
+        EventFields.Write(numbered, ids.LastUsed(id) + 1, emitted.Tags, emitted.Content);
         events.Store(emit.Id.Span, id, EventFields.Of(numbered.Written), counters.LastOffset + 1);
     }
 

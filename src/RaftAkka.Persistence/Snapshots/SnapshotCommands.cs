@@ -1,3 +1,4 @@
+using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.State;
 using RaftAkka.Protocol.Engines;
@@ -63,6 +64,17 @@ internal sealed class SnapshotCommands
         return new ChunkStaged(upload);
     }
 
+    public JournalReply SaveAhead(StoreSnapshotAhead save)
+    {
+        if (_ids.Find(save.Id.Span) is { } id && id.Highest > save.Known)
+        {
+            using var unknown = id.Record.ScanEvents(_state, save.Known, save.SequenceNr);
+            if (id.Record.DeletedTo > save.Known || unknown.MoveNext()) return new WriterConflict(id.Highest);
+        }
+
+        return Save(save);
+    }
+
     public JournalReply Save(StoreSnapshot save)
     {
         var chunks = save.Upload == 0 ? 0 : ChunksOf(save.Upload, save.Id.Span);
@@ -73,6 +85,7 @@ internal sealed class SnapshotCommands
 
         var id = _ids.FindOrAdd(save.Id.Span);
         id.SnapshotsFrom = Math.Min(id.SnapshotsFrom, save.SequenceNr);
+        if (save.SequenceNr > id.Highest) id.SnapshotAhead = null;
         var key = keys.Snapshot(id.Record.Number, save.SequenceNr);
         if (_state.Find(key) is { } replaced) DeleteChunks(SnapshotHeader.Read(replaced, out _).Upload);
 
@@ -104,6 +117,7 @@ internal sealed class SnapshotCommands
             isFirst &= !remains;
             if (remains) continue;
 
+            if (header.SequenceNr > id.Highest) id.SnapshotAhead = null;
             DeleteChunks(header.Upload);
             _state.Delete(snapshots.Key);
         }

@@ -43,6 +43,19 @@ internal record StoreSnapshot(
     public long Chunks { get; init; }
 }
 
+/// <summary>
+/// Stores a snapshot whose number is above the last stored event of its actor, because later ones were
+/// rejected. It fails if another writer has used one of those numbers, whose event the snapshot would hide.
+/// </summary>
+internal sealed record StoreSnapshotAhead : StoreSnapshot
+{
+    public StoreSnapshotAhead(StoreSnapshot snapshot, long known)
+        : base(snapshot) => Known = known;
+
+    /// <summary>The number of the actor's last stored event.</summary>
+    public long Known { get; }
+}
+
 /// <summary>Deletes the first snapshots of an id within a range.</summary>
 internal sealed record RemoveSnapshots(ReadOnlyMemory<byte> Id, SnapshotRange Range) : ActorCommand(Id);
 

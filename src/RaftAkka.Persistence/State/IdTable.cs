@@ -16,6 +16,9 @@ internal sealed class KnownId(IdRecord record, long highest)
     /// <summary>Caches <see cref="EraseMarks.OffsetOf"/>.</summary>
     public long? ErasedAt { get; set; }
 
+    /// <summary>Caches <see cref="IdTable.LastUsed"/>, as far as that is above the highest number.</summary>
+    public long? SnapshotAhead { get; set; }
+
     /// <summary>The id has no snapshot below this number. The engine skips deleted ones slowly.</summary>
     public long SnapshotsFrom { get; set; }
 }
@@ -50,7 +53,7 @@ internal sealed class IdTable(
         var record = new IdRecord(++counters.LastId, 0, 0);
         record.Write(state, id);
         state.Put(new Keys(stackalloc byte[Keys.ShortBytes]).Number(record.Number), id);
-        return Remember(id, new KnownId(record, 0));
+        return Remember(id, new KnownId(record, 0) { SnapshotAhead = 0 });
     }
 
     /// <summary>Whether neither the events reach a number, nor a snapshot after a rejected event.</summary>
@@ -61,6 +64,24 @@ internal sealed class IdTable(
 
         using var snapshots = id.Record.ScanSnapshots(state, sequenceNr, long.MaxValue, descending: false);
         return !snapshots.MoveNext();
+    }
+
+    /// <summary>
+    /// The number that an id's next event must exceed. A rejected event uses up its number, so a snapshot can
+    /// be ahead of the events, and would hide a new one up to its own number. The old rules ignore that.
+    /// </summary>
+    public long LastUsed(KnownId id)
+    {
+        if (!counters.HasStrictRules || id.Highest == long.MaxValue) return id.Highest;
+
+        if (id.SnapshotAhead is null)
+        {
+            using var newest =
+                id.Record.ScanSnapshots(state, id.Highest + 1, long.MaxValue, descending: true);
+            id.SnapshotAhead = newest.MoveNext() ? Keys.Position(newest.Key) : 0;
+        }
+
+        return Math.Max(id.Highest, id.SnapshotAhead.Value);
     }
 
     /// <summary>Removes an id, but not the keys of its number.</summary>

@@ -109,6 +109,7 @@ internal sealed class JournalState
         DeleteEvents delete => Delete(delete),
         AdvanceId advance => _events.Advance(advance.Id.Span, advance.To),
         StageChunk stage => _snapshots.Stage(stage, now),
+        StoreSnapshotAhead save => _snapshots.SaveAhead(save),
         StoreSnapshot save => _snapshots.Save(save),
         RemoveSnapshots remove => _snapshots.Delete(remove),
         ChangeReminders change => _reminders.Change(change.Edits.Span, now),

@@ -21,8 +21,10 @@ internal static class CommandCheck
         var request = RequestDecoder.Decode(frame);
         if (request is not JournalCommand command)
             throw new InvalidDataException($"{request.GetType().Name} is a query, not a command");
-        if (DataBytesMax(command) is var limit && frame.Data.Length > limit)
-            throw new InvalidDataException($"the data has {frame.Data.Length} bytes; the limit is {limit}");
+
+        var length = (command is StoreSnapshot save ? save.LastBytes : frame.Data).Length;
+        if (DataBytesMax(command) is var limit && length > limit)
+            throw new InvalidDataException($"the data has {length} bytes; the limit is {limit}");
 
         if (command is WriteEvents write) CheckEvents(write);
         if (command is ImportEvents import) CheckItems(import);

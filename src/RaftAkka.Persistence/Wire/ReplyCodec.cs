@@ -74,7 +74,7 @@ internal static class ReplyCodec
             (ReplyCode.More, RemoveSnapshots) => new RemovalContinues(From: frame.N1),
             (ReplyCode.More, EraseId or ContinueErasing) => new EraseContinues(HasRemovedId: frame.N2 > 0),
 
-            (ReplyCode.Conflict, WriteEvents) => new WriterConflict(Highest: frame.N1),
+            (ReplyCode.Conflict, WriteEvents or StoreSnapshotAhead) => new WriterConflict(Highest: frame.N1),
             (ReplyCode.Conflict, ChangeReminders or ClaimReminders) => new ImportUnfinished(),
             (ReplyCode.Conflict, RegisterProjection) => new TooManyProjections(),
             (ReplyCode.Conflict, StoreOffset) when !data.IsEmpty => new NumbersUsedUp(data),

@@ -55,13 +55,8 @@ internal static class RequestDecoder
             Known = frame.N2,
             RemainingBytes = frame.N3,
         },
-        FrameKind.StoreSnapshot => new StoreSnapshot(
-            frame.Name, SequenceNr: frame.N2, Ticks: frame.N4, frame.Data)
-        {
-            Chunks = frame.N1,
-            KnownOffset = Known(frame.N3),
-            Upload = frame.N5,
-        },
+        FrameKind.StoreSnapshot => OfSave(frame, frame.Data),
+        FrameKind.StoreSnapshotAhead => OfSaveAhead(frame),
         FrameKind.RemoveSnapshots =>
             new RemoveSnapshots(frame.Name, RangeOf(frame)) { KnownOffset = Known(frame.N5) },
         FrameKind.FindSnapshot => new FindSnapshot(frame.Name, RangeOf(frame), (SnapshotExtras)frame.N5),
@@ -69,6 +64,21 @@ internal static class RequestDecoder
             new ReadChunk(frame.Name, SequenceNr: frame.N2, Upload: frame.N5, Index: frame.N1),
         _ => null,
     };
+
+    private static StoreSnapshot OfSave(in RequestFrame frame, ReadOnlyMemory<byte> lastBytes) =>
+        new(frame.Name, SequenceNr: frame.N2, Ticks: frame.N4, lastBytes)
+        {
+            Chunks = frame.N1,
+            KnownOffset = Known(frame.N3),
+            Upload = frame.N5,
+        };
+
+    private static StoreSnapshotAhead OfSaveAhead(in RequestFrame frame)
+    {
+        var data = new Unpacker(frame.Data.Span);
+        var known = data.Number();
+        return new StoreSnapshotAhead(OfSave(frame, data.RestOf(frame.Data)), known);
+    }
 
     private static SnapshotRange RangeOf(in RequestFrame frame) =>
         new(From: frame.N1, To: frame.N2, EarliestTicks: frame.N3, LatestTicks: frame.N4);

@@ -78,15 +78,8 @@ internal static class RequestEncoder
             N5 = stage.Upload,
             Data = stage.Chunk,
         },
-        StoreSnapshot save => OfId(FrameKind.StoreSnapshot, save.Id) with
-        {
-            N1 = save.Chunks,
-            N2 = save.SequenceNr,
-            N3 = Known(save.KnownOffset),
-            N4 = save.Ticks,
-            N5 = save.Upload,
-            Data = save.LastBytes,
-        },
+        StoreSnapshotAhead save => OfSaveAhead(save),
+        StoreSnapshot save => OfSave(save),
         RemoveSnapshots remove =>
             OfRange(
                 FrameKind.RemoveSnapshots, remove.Id, remove.Range) with { N5 = Known(remove.KnownOffset) },
@@ -100,6 +93,24 @@ internal static class RequestEncoder
         },
         _ => null,
     };
+
+    private static RequestFrame OfSave(StoreSnapshot save) => OfId(FrameKind.StoreSnapshot, save.Id) with
+    {
+        N1 = save.Chunks,
+        N2 = save.SequenceNr,
+        N3 = Known(save.KnownOffset),
+        N4 = save.Ticks,
+        N5 = save.Upload,
+        Data = save.LastBytes,
+    };
+
+    // Its sixth number begins the data.
+    private static RequestFrame OfSaveAhead(StoreSnapshotAhead save)
+    {
+        using var data = new Packer();
+        data.Number(save.Known).Raw(save.LastBytes.Span);
+        return OfSave(save) with { Kind = FrameKind.StoreSnapshotAhead, Data = data.ToArray() };
+    }
 
     private static RequestFrame OfRange(
         FrameKind kind, ReadOnlyMemory<byte> id, SnapshotRange range) => OfId(kind, id) with

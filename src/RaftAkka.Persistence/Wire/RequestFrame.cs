@@ -46,6 +46,7 @@ internal enum FrameKind
     AdoptRules = 48,
     SkipEvent = 49,
     FindOldestReminder = 50,
+    StoreSnapshotAhead = 51,
 }
 
 /// <summary>

@@ -4,6 +4,7 @@ using Akka.Persistence;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Reminders;
 
 namespace RaftAkka.Persistence.Tests.Machine;
 
@@ -48,13 +49,20 @@ public sealed class JournalCallsTests : IDisposable
     }
 
     [Fact]
-    public async Task A_writer_whose_number_was_rejected_and_then_used_by_another_one_fails()
+    public async Task The_reminders_of_a_write_reach_a_plugin_that_is_called_later_on_another_thread()
     {
-        await _writer.WriteAsync([Write(1, 3_000_000)], default);
-        await _writer.WriteAsync([Write(1, 10, "other")], default);
+        var edits = ReminderEdit.Encode([ReminderStateTests.Due("r", "k", DateTimeOffset.UnixEpoch)]);
+        var payload = new EventWithReminders("event", () => edits, _ => new IOException());
+        var write = new AtomicWrite(new Persistent(payload, 1, "id", writerGuid: $"{Guid.NewGuid()}"));
+        var plain = (WriteMessages)WrittenReminders.Detach(new WriteMessages([write], ActorRefs.Nobody, 1));
 
-        await Assert.ThrowsAsync<WriterConflictException>(() => _writer.WriteAsync([Write(2, 10)], default));
-        Assert.Equal([1], await RecoverAsync());
+        Task written;
+        using (ExecutionContext.SuppressFlow())
+            written = Task.Run(() => _writer.WriteAsync(plain.Messages.Cast<AtomicWrite>(), default));
+        await written;
+
+        Assert.True(payload.IsTaken);
+        Assert.Single(await DirectJournal.ListAsync(_journal.Client.ListRemindersAsync([], 9, default)));
     }
 
     [Fact]

@@ -81,6 +81,8 @@ public sealed class RequestBytesTests
         (new ReadSlices(N, Worker: 3, Token: 5, After: 2, WantedBytes: 1), "4A02 2A02 016E 0102030005"),
         (new PollSlices(N, Worker: 3, Token: 5, After: 2, WantedBytes: 1), "4A02 2B02 016E 0102030005"),
         (new AdoptRules(), "4A03 3000 00 0000000000"),
+        (new StoreSnapshotAhead(new(N, SequenceNr: 2, Ticks: 4, Data) { Chunks = 1, Upload = 5 }, known: 6),
+            "4A03 3300 016E 0102000405 06 DD"),
         (new SkipEvent(N, Offset: 2), "4A03 3102 016E 0002000000"),
         (new FindOldestReminder(N, Before: 1), "4A03 3200 016E 0100000000"),
         (new ChangeReminders(UnlessExists),

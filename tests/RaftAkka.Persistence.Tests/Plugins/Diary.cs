@@ -6,12 +6,19 @@ namespace RaftAkka.Persistence.Tests.Plugins;
 /// <summary>
 /// Persists every message, and answers with its sequence number or the reason why it has none.
 /// </summary>
-internal sealed class Diary(string id) : UntypedPersistentActor
+internal sealed class Diary(string id, Recovery recovery) : UntypedPersistentActor
 {
     private readonly List<object> _entries = [];
     private IActorRef _asker = ActorRefs.Nobody;
 
+    public Diary(string id)
+        : this(id, Recovery.Default)
+    {
+    }
+
     public override string PersistenceId => id;
+
+    public override Recovery Recovery => recovery;
 
     protected override void OnRecover(object message)
     {
