@@ -1,0 +1,67 @@
+using Akka.Actor;
+using RaftAkka.Persistence.Erasing;
+using RaftAkka.Persistence.Events;
+using RaftAkka.Persistence.Snapshots;
+using RaftAkka.TestKit;
+using Xunit.Abstractions;
+
+namespace RaftAkka.Cluster.Tests.Together;
+
+/// <summary>
+/// Rejections, snapshots, moves, deletes, erases, reminders, emitted events and restores at the same time,
+/// under all faults. After each command, the state must keep its invariants and match a plain model.
+/// JOURNAL_SEEDS sets the number of seeds.
+/// </summary>
+public sealed class FeaturesTogetherTests(ITestOutputHelper output) : IDisposable
+{
+    private readonly ActorSystem _system = ActorSystem.Create(
+        "simulated", "akka { loglevel = OFF, stdout-loglevel = OFF }");
+
+    private readonly List<JournalModel> _models = [];
+
+    [Fact]
+    public void No_acknowledged_event_is_lost_where_features_meet()
+    {
+        var seeds =
+            int.TryParse(Environment.GetEnvironmentVariable("JOURNAL_SEEDS"), out var count) ? count : 6;
+
+        var report = Run(seeds, PlantedFault.None);
+
+        var seen = _models.SelectMany(model => model.Seen)
+            .AggregateBy(pair => pair.Key, 0, (sum, pair) => sum + pair.Value).ToDictionary();
+        output.WriteLine($"{report}; {string.Join(", ", seen)}");
+        string[] wanted =
+        [
+            "rejection", "restore", "emit", "reminder", nameof(WriterConflict), nameof(HistoryLost),
+            nameof(EraseId), nameof(DeleteEvents), nameof(StoreSnapshot), nameof(RemoveSnapshots),
+        ];
+        Assert.Empty(wanted.Except(seen.Keys));
+    }
+
+    [Theory]
+    [InlineData(PlantedFault.KeepsOldRules, JournalModel.Recovers)]
+    [InlineData(PlantedFault.IgnoresLosses, JournalModel.Recovers)]
+    [InlineData(PlantedFault.DropsReminders, JournalModel.KeepsReminders)]
+    public void The_simulator_catches_a_planted_fault(PlantedFault fault, string promise)
+    {
+        var broken = Assert.Throws<BrokenPromiseException>(() => Run(40, fault));
+
+        output.WriteLine(broken.Message[..300]);
+        Assert.Contains(promise, broken.Message, StringComparison.Ordinal);
+    }
+
+    public void Dispose() => _system.Dispose();
+
+    private SimulationReport Run(int seeds, PlantedFault fault) => Simulator.Run(
+        () => new RestorableJournal(() => _models[^1], fault),
+        cluster =>
+        {
+            _models.Add(new JournalModel(cluster.Require));
+            var users = new JournalUsers((ExtendedActorSystem)_system, cluster, _models[^1]);
+            cluster.AddUsers(4, users.RunActorAsync);
+            cluster.AddUsers(1, JournalUsers.OperateAsync);
+            cluster.AddUsers(1, users.ProjectAsync);
+            cluster.AddUsers(1, users.DeliverAsync);
+        },
+        new SimulationOptions { Seeds = seeds, Workers = 1 });
+}
