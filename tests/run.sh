@@ -88,7 +88,7 @@ projects=$(sed -E 's#.*/(.*)\.csproj#\1#' <<<"$files" | sort)
 [ -n "$projects" ] || { echo "RaftAkka.sln lists no test project."; give_up; }
 
 # The sweeps over damaged logs are half of RaftAkka.Tests, and need no real time. So they are a stage of their own.
-sweeps=RaftAkka.Tests.Log.Journal
+sweeps=RaftAkka.Tests.Log.SegmentedLog
 projects="$projects $sweeps"
 
 prefix=

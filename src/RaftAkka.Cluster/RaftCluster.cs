@@ -28,9 +28,9 @@ public sealed class RaftCluster : IExtension
     private static readonly Config Defaults = ConfigurationFactory
         .FromResource("RaftAkka.Cluster.Groups.reference.conf", typeof(RaftCluster).Assembly);
 
-    private readonly JournalHost _store;
+    private readonly GroupNode _store;
     private readonly JournalConnection _journal;
-    private readonly JournalHost _journalHost;
+    private readonly GroupNode _journalHost;
     private readonly Departure? _departure;
 
     internal RaftCluster(ExtendedActorSystem system)
@@ -38,7 +38,7 @@ public sealed class RaftCluster : IExtension
         RequireSettings(system);
         var plan = new ClusterPlan(system.Settings.Config, system.Name);
         plan.CheckDirectory(system.Settings.Config);
-        var store = JournalPlan.Read(
+        var store = GroupPlan.Read(
             plan.Store.WithFallback($"akka.loglevel = {system.Settings.LogLevel}"), ClusterPlan.Section);
         var log = Logging.GetLogger(system, typeof(RaftCluster));
         log.Info(
@@ -54,7 +54,7 @@ public sealed class RaftCluster : IExtension
         system.Settings.InjectTopLevelFallback(plan.JournalAt(RaftPersistence.JournalPluginId));
         var journal = RaftPersistence.Get(system).GetClient();
 
-        _store = new JournalHost(system, store, () => new KeyValueMachine());
+        _store = new GroupNode(system, store, () => new KeyValueMachine());
         _journalHost = _journal.TakeOverStop();
         var leases = StartLeases(system);
         if (plan.MayFound)
@@ -113,7 +113,7 @@ public sealed class RaftCluster : IExtension
         var (config, mistakes) = (system.Settings.Config, new List<string>());
         if (!config.HasPath($"{RaftLease.ConfigPath}.lease-class"))
             mistakes.Add("The defaults are missing. Make RaftCluster.DefaultConfiguration() the fallback.");
-        if (JournalPlan.IsSet(config.GetConfig(RaftPersistence.JournalPluginId)))
+        if (GroupPlan.IsSet(config.GetConfig(RaftPersistence.JournalPluginId)))
             mistakes.Add(
                 $"{ClusterPlan.Section} already says where the journal is. Remove that from "
                 + $"{RaftPersistence.JournalPluginId}, or give your other journal another Identifier.");

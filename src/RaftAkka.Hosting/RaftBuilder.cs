@@ -56,7 +56,7 @@ public sealed class RaftBuilder
 
         Services.TryAddScoped<TService>();
         Services.AddSingleton<IHostedService>(provider =>
-            new LeaderServiceHost<TService>(provider.GetRequiredKeyedService<HostedServer>(Name), provider, timeout));
+            new LeaderServiceRunner<TService>(provider.GetRequiredKeyedService<HostedServer>(Name), provider, timeout));
         return this;
     }
 

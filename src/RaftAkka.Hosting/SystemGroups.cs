@@ -103,7 +103,7 @@ internal sealed class SystemGroups(ActorSystem application) : IExtension
         var server = FindHosted(group) ?? throw new InvalidOperationException(
             $"The leader service {typeof(TService).Name} finds no server of the Raft group \"{(group is "" ? "raft" : group)}\", so "
             + "the application does not start. Call WithRaft before it; after services.AddRaft, use AddLeaderService.");
-        var host = new LeaderServiceHost<TService>(server, Services, stopTimeout);
+        var host = new LeaderServiceRunner<TService>(server, Services, stopTimeout);
         SystemEnd.Run(application, host.Dispose);
 
         // In the first phase, the application's actors and the client still work.

@@ -26,7 +26,7 @@ internal sealed class RestoredBackup : IDisposable
     /// <summary>Restores the directory's snapshot again, for an embedded server.</summary>
     public void CopyFrom(DataReport data) => Restoration.Run(
         Path.Combine(data.Directory, SnapshotFileNames.Directory, data.Snapshots[0].Name), CopyPath,
-        new ClusterId($"{Guid.NewGuid():N}"), new ServerId(JournalPlan.EmbeddedId));
+        new ClusterId($"{Guid.NewGuid():N}"), new ServerId(GroupPlan.EmbeddedId));
 
     public void Dispose() => _copy.Delete(recursive: true);
 

@@ -24,7 +24,7 @@ public sealed class RaftPersistence : IExtension
     {
         _system = system;
         system.Settings.InjectTopLevelFallback(DefaultConfiguration());
-        if (JournalPlan.IsSet(system.Settings.Config.GetConfig(JournalPluginId))) GetClient();
+        if (GroupPlan.IsSet(system.Settings.Config.GetConfig(JournalPluginId))) GetClient();
     }
 
     /// <summary>The defaults of the journal, the snapshot store and the read journal.</summary>

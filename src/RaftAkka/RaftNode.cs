@@ -181,7 +181,7 @@ public sealed class RaftNode : UntypedActor
         var log = Start(_parts.Log, "log");
         var snapshots = Start(SnapshotWriter.Props(_snapshots), "snapshots");
         _machine = Start(
-            MachineHost.Props(() => stateMachine.Value, new MachineSnapshots(_snapshots, snapshots, Settings.Server), _parts.Executor)
+            MachineActor.Props(() => stateMachine.Value, new MachineSnapshots(_snapshots, snapshots, Settings.Server), _parts.Executor)
                 .WithDispatcher(CallerRunsDispatcher.MachineName),
             "machine");
         _machine.Tell(new LeaderKnown(false));

@@ -72,7 +72,7 @@ public sealed class RecoverVerbTests : IDisposable
     {
         var path = Path.Combine(_folder, "n1");
         using var disk = FileDisk.At(path);
-        using var journal = Journal.Open(
+        using var journal = SegmentedLog.Open(
             disk, new LogIdentity(new ClusterId("demo"), new GroupName("raft"), new ServerId("n1")),
             new LogSettings { SegmentBytes = 64 * 1024 }, new DiskId(7));
         var members = Configuration.Of(

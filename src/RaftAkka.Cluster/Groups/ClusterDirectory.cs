@@ -49,9 +49,9 @@ internal sealed class ClusterDirectory
     {
         if (_journal.Identity is not { } stored) return null;
 
-        if (isEmbedded && stored.Server.WithoutGeneration().Value != JournalPlan.EmbeddedId)
+        if (isEmbedded && stored.Server.WithoutGeneration().Value != GroupPlan.EmbeddedId)
             return $"{_journal.FullPath} has the journal of server {stored.Server}, and a node that is alone "
-                + $"is {JournalPlan.EmbeddedId}. Set raft.servers to the addresses of its cluster's servers.";
+                + $"is {GroupPlan.EmbeddedId}. Set raft.servers to the addresses of its cluster's servers.";
         if (stored.Cluster.Value == clusterId) return null;
 
         var section =

@@ -39,7 +39,7 @@ internal sealed class ClusterPlan
         var clusterId = Text("cluster-id");
         Address = Text("address");
         _listen = Text("listen");
-        _directory = JournalPlan.DirectoryOf(own, file);
+        _directory = GroupPlan.DirectoryOf(own, file);
         var id = Source("id").Name("id", default, text => new ServerId(text));
         var journal = application.GetConfig(RaftPersistence.JournalPluginId)?.Root;
         _mayBegin = own.Boolean("auto-initialize", true)
@@ -94,7 +94,7 @@ internal sealed class ClusterPlan
 
         var directory = new ClusterDirectory(_directory!);
         var journal = new SettingReader(application.GetValue(RaftPersistence.JournalPluginId), "raft", []);
-        var mistake = directory.MistakeOfPlace(JournalPlan.DirectoriesIn(application))
+        var mistake = directory.MistakeOfPlace(GroupPlan.DirectoriesIn(application))
             ?? directory.MistakeOfIdentity(journal.Text("cluster-id") ?? ClusterId, IsEmbedded);
         if (mistake is not null) throw new RaftConfigurationException(Owner, [mistake]);
     }

@@ -47,7 +47,7 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     public Config Overrides { get; set; } = Config.Empty;
 
     /// <summary>Whether the settings say where the journal is.</summary>
-    public bool IsConfigured => JournalPlan.IsSet(Settings.GetConfig(plugin));
+    public bool IsConfigured => GroupPlan.IsSet(Settings.GetConfig(plugin));
 
     private Config Settings => Overrides.WithFallback(application.Settings.Config);
 
@@ -102,7 +102,7 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     }
 
     /// <summary>Returns the host, which the caller now has to stop after the actor system.</summary>
-    public JournalHost TakeOverStop()
+    public GroupNode TakeOverStop()
     {
         var host = Start().Host;
         _isStopTakenOver = true;
@@ -151,12 +151,12 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
 
     private Started StartHost()
     {
-        var plan = JournalPlan.Read(Settings, plugin);
+        var plan = GroupPlan.Read(Settings, plugin);
         if (plan.Server?.Settings.DataDirectory is { } directory)
             SettingWarnings.Log(application, NearbyJournals.Check(
-                JournalPlan.Owner(plugin), directory, JournalPlan.DirectoriesIn(Settings)));
+                GroupPlan.Owner(plugin), directory, GroupPlan.DirectoriesIn(Settings)));
 
-        var host = new JournalHost(application, plan, () => new JournalMachine(), JournalMemory.Share);
+        var host = new GroupNode(application, plan, () => new JournalMachine(), JournalMemory.Share);
         if (plan.IsEmbedded && application.Settings.HasCluster && !IsOnlyNode)
             SettingWarnings.Log(application, [
                 $"{plugin} is embedded, so no other node of the Akka cluster sees its events. Unless this is "
@@ -180,7 +180,7 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
         return new Started(host, new JournalClient(gated, failure));
     }
 
-    private sealed record Started(JournalHost Host, JournalClient Client);
+    private sealed record Started(GroupNode Host, JournalClient Client);
 
     private sealed class Connections(ExtendedActorSystem system) : IExtension
     {

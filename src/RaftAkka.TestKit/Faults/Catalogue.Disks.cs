@@ -84,13 +84,13 @@ internal static partial class Catalogue
     {
         var server = nemesis.AnyServer();
         var files = server.Disk.DurableFiles.Values
-            .Where(file => file.IsSynced && JournalProofs.Records(file).Count > 0).ToArray();
+            .Where(file => file.IsSynced && LogProofs.Records(file).Count > 0).ToArray();
         if (files.Length == 0) return null;
         if (!nemesis.MayDamage(server)) return null;
 
         var file = nemesis.Dice.Pick(files);
         server.IsDamaged = true;
-        file.Flip(nemesis.Dice.Below(JournalProofs.Records(file)[^1].End), (byte)(1 << nemesis.Dice.Below(8)));
+        file.Flip(nemesis.Dice.Below(LogProofs.Records(file)[^1].End), (byte)(1 << nemesis.Dice.Below(8)));
         return Strike.NothingToUndo;
     }
 

@@ -14,7 +14,7 @@ internal static class LogDamage
     public static void ZeroEnd(SimulatedServer server, int count)
     {
         var file = server.Disk.Files.LastOrDefault(file => SegmentHeader.TryParseName(file.Key, out _)).Value;
-        if (file is null || JournalProofs.Records(file).TakeLast(count).ToList() is not [var first, ..])
+        if (file is null || LogProofs.Records(file).TakeLast(count).ToList() is not [var first, ..])
             return;
 
         var from = first.Start + (server.HasStoppedInOrder ? 0 : sizeof(int));

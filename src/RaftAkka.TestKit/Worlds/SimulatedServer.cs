@@ -35,7 +35,7 @@ internal sealed class SimulatedServer
         _dice = world.Loop.Dice.Fork($"server {id}");
         Disk = new SimulatedDisk($"disk of {id}", world.Loop.Dice.Fork($"disk {id}"))
         {
-            DamageableBytes = JournalProofs.ProvenBytes,
+            DamageableBytes = LogProofs.ProvenBytes,
         };
         SnapshotDisk = new SimulatedDisk($"snapshots of {id}", world.Loop.Dice.Fork($"snapshots {id}"));
         Addresses = [World.AddressAt(Name)];

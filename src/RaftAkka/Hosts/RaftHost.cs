@@ -46,7 +46,7 @@ internal sealed class RaftHost : IExtension
     /// </summary>
     public MemoryPlan Memory { get; } = MemoryPlan.Process;
 
-    public HostedGroups Groups { get; } = new();
+    public LocalGroups Groups { get; } = new();
 
     public SystemCertificates Certificates { get; }
 

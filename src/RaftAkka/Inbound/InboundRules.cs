@@ -35,7 +35,7 @@ internal sealed record InboundRules(bool OnlyRaft, bool ChecksOrigin, Address Ow
     public string ServerSystem { get; init; } = Own.System;
 
     /// <summary>The groups whose servers have started in this system. Their actors accept messages, too.</summary>
-    public HostedGroups Hosted { get; init; } = new();
+    public LocalGroups Hosted { get; init; } = new();
 
     /// <summary>The other systems with which the application has exchanged messages.</summary>
     public ApplicationPeers ApplicationPeers { get; } = new();

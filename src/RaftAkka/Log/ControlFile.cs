@@ -4,7 +4,7 @@ using RaftAkka.Protocol.Entries;
 
 namespace RaftAkka.Log;
 
-/// <summary>What a journal must still know after damage to its end.</summary>
+/// <summary>What a log must still know after damage to its end.</summary>
 /// <param name="HardState">A copy of the latest term and vote.</param>
 /// <param name="Doubt">The last term whose entries recovery may have cut off; 0 if there is no doubt.</param>
 /// <param name="Stop">Where the records ended at the last orderly stop. They never end earlier.</param>
@@ -14,7 +14,7 @@ internal readonly record struct ControlState(HardState HardState, Term Doubt, En
 internal sealed record KeptMembers(LogIndex Snapshot, ReadOnlyMemory<byte> Configuration);
 
 /// <summary>
-/// Keeps a journal's <see cref="ControlState"/> apart from its records, in one sector that is overwritten in
+/// Keeps a log's <see cref="ControlState"/> apart from its records, in one sector that is overwritten in
 /// place, so that a full disk does not prevent it:
 /// <code>
 /// record of kind 0xF4 (doubt as its term; i64 segment, i32 offset) | record of term and vote | zeros
@@ -59,7 +59,7 @@ internal sealed class ControlFile(IDisk disk) : IDisposable
     public void Keep(KeptMembers members)
     {
         var id = new EntryId(Term.Zero, members.Snapshot);
-        _file?.Write(Bytes, RecordCodec.Encode(id, JournalRecords.Control, members.Configuration.Span));
+        _file?.Write(Bytes, RecordCodec.Encode(id, LogRecords.Control, members.Configuration.Span));
         _file?.Sync();
     }
 
@@ -95,20 +95,20 @@ internal sealed class ControlFile(IDisk disk) : IDisposable
         var (bytes, stop) = (new byte[Bytes], new byte[sizeof(long) + sizeof(int)]);
         BinaryPrimitives.WriteInt64LittleEndian(stop, state.Stop.Segment);
         BinaryPrimitives.WriteInt32LittleEndian(stop.AsSpan(sizeof(long)), state.Stop.Offset);
-        var first = RecordCodec.Encode(new EntryId(state.Doubt, LogIndex.Zero), JournalRecords.Control, stop);
+        var first = RecordCodec.Encode(new EntryId(state.Doubt, LogIndex.Zero), LogRecords.Control, stop);
         first.CopyTo(bytes, 0);
-        JournalRecords.Encode(state.HardState).CopyTo(bytes, first.Length);
+        LogRecords.Encode(state.HardState).CopyTo(bytes, first.Length);
         return bytes;
     }
 
     private bool TryDecode(ReadOnlySpan<byte> bytes)
     {
-        if (!RecordCodec.TryReadHeader(bytes, out var first) || first.Kind != JournalRecords.Control)
+        if (!RecordCodec.TryReadHeader(bytes, out var first) || first.Kind != LogRecords.Control)
             return false;
 
         var rest = bytes[first.RecordBytes..];
         if (!RecordCodec.TryReadHeader(rest, out var second)
-            || !JournalRecords.TryDecodeHardState(rest[..second.RecordBytes], second.Id.Term, out var copy))
+            || !LogRecords.TryDecodeHardState(rest[..second.RecordBytes], second.Id.Term, out var copy))
             return false;
 
         State = new ControlState(copy.Value, first.Id.Term, new EntryPosition(

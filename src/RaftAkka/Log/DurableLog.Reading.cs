@@ -26,12 +26,12 @@ internal sealed partial class DurableLog
     {
         var entries = new List<LogEntry>();
         var to = LogIndex.Min(read.To, LastIndex(log));
-        if (read.From > (_queue.Base ?? log.Journal.Contents.Base).Index && read.From <= to)
+        if (read.From > (_queue.Base ?? log.SegmentedLog.Contents.Base).Index && read.From <= to)
         {
-            // Queued entries replace the journal's entries from the first queued index on.
+            // Queued entries replace the log's entries from the first queued index on.
             var waitsFrom = _queue.FirstIndex ?? to.Next;
             var bytes = read.From < waitsFrom
-                ? OnDisk(log, () => log.Journal.Read(
+                ? OnDisk(log, () => log.SegmentedLog.Read(
                     read.From, LogIndex.Min(to, waitsFrom.Previous), read.BytesMax, entries))
                 : 0;
             var next = read.From + entries.Count;
@@ -41,7 +41,7 @@ internal sealed partial class DurableLog
         return entries;
     }
 
-    private LogIndex LastIndex(OpenedLog log) => _queue.Last ?? log.Journal.Contents.Last.Index;
+    private LogIndex LastIndex(OpenedLog log) => _queue.Last ?? log.SegmentedLog.Contents.Last.Index;
 
     private static T OnDisk<T>(OpenedLog log, Func<T> read)
     {

@@ -21,18 +21,18 @@ internal sealed partial class DurableLog
     {
         CheckOrder(log, compact.Ticket);
         if (compact.Members is { } members)
-            TryOnDisk(() => log.Journal.Control.Keep(members), log.Errors.NotWritten);
-        _queue.Add(compact, log.Journal.Contents);
+            TryOnDisk(() => log.SegmentedLog.Control.Keep(members), log.Errors.NotWritten);
+        _queue.Add(compact, log.SegmentedLog.Contents);
     }
 
     // Only whole segments can be deleted, and they also hold the entries that later leaders have replaced.
     private void OnPurgeLog(OpenedLog log, PurgeLog purge)
     {
-        var journal = log.Journal;
+        var segmented = log.SegmentedLog;
         var noSpace = purge.Through <= _purge.Through ? null : TryOnDisk(
-            () => _purge = (purge.Through, journal.EndSegment(), journal.Contents.Last.Index),
+            () => _purge = (purge.Through, segmented.EndSegment(), segmented.Contents.Last.Index),
             log.Errors.NotWritten);
-        var remains = journal.HasSegmentsBefore(_purge.FirstNewSegment);
+        var remains = segmented.HasSegmentsBefore(_purge.FirstNewSegment);
         var problem = noSpace?.Message ?? OldDataProblem();
         log.Server.Tell(new LogPurging(purge, remains ? _purge.LastOldEntry : null, problem));
     }
@@ -53,16 +53,16 @@ internal sealed partial class DurableLog
 
     private void OnFindSegment(OpenedLog log, FindSegment find, bool hasSpace)
     {
-        var (journal, contents) = (log.Journal, log.Journal.Contents);
+        var (segmented, contents) = (log.SegmentedLog, log.SegmentedLog.Contents);
         if (find.Drops && hasSpace)
         {
-            if (find.Number == journal.Segments.Active) TryOnDisk(() => journal.EndSegment(), log.Errors.NotWritten);
+            if (find.Number == segmented.Segments.Active) TryOnDisk(() => segmented.EndSegment(), log.Errors.NotWritten);
             SendDeletion(log);
         }
 
         var last = contents.Segments.Where(segment => segment.Number <= find.Number)
             .Select(segment => segment.Last).LastOrDefault(contents.Base.Index);
-        Sender.Tell(new SegmentFound(find, journal.HasSegmentsBefore(find.Number + 1) ? last : null));
+        Sender.Tell(new SegmentFound(find, segmented.HasSegmentsBefore(find.Number + 1) ? last : null));
     }
 
     private void CheckOrder(OpenedLog log, WriteTicket ticket)
@@ -120,18 +120,18 @@ internal sealed partial class DurableLog
     // A moved directory matters when a new file is created in it, so check it then.
     private void LogProblemInNewSegment(OpenedLog log)
     {
-        if (log.Journal.ActiveName == _lastSegment) return;
-        _lastSegment = log.Journal.ActiveName;
+        if (log.SegmentedLog.ActiveName == _lastSegment) return;
+        _lastSegment = log.SegmentedLog.ActiveName;
         LogProblem(log.Name);
     }
 
     private DiskException? TryWrite(OpenedLog log)
     {
-        if (!ServerMetrics.ObservesSyncs) return TryOnDisk(() => _queue.WriteTo(log.Journal), log.Errors.NotWritten);
+        if (!ServerMetrics.ObservesSyncs) return TryOnDisk(() => _queue.WriteTo(log.SegmentedLog), log.Errors.NotWritten);
 
         var clock = Context.System.Scheduler;
         var began = clock.HighResMonotonicClock;
-        var noSpace = TryOnDisk(() => _queue.WriteTo(log.Journal), log.Errors.NotWritten);
+        var noSpace = TryOnDisk(() => _queue.WriteTo(log.SegmentedLog), log.Errors.NotWritten);
         if (noSpace is null) log.Metrics.Synced(clock.HighResMonotonicClock - began);
         return noSpace;
     }
@@ -141,13 +141,13 @@ internal sealed partial class DurableLog
     {
         var noSpace = TryOnDisk(() =>
         {
-            _queue.CompactAhead(log.Journal);
-            log.Journal.Sync();
+            _queue.CompactAhead(log.SegmentedLog);
+            log.SegmentedLog.Sync();
         }, log.Errors.NotWritten);
-        if (noSpace is not null || !log.Journal.HasObsoleteSegments) return false;
+        if (noSpace is not null || !log.SegmentedLog.HasObsoleteSegments) return false;
 
-        while (noSpace is null && log.Journal.HasObsoleteSegments)
-            noSpace = TryOnDisk(() => log.Journal.DeleteOldest(isSpaceNeeded: true), log.Errors.NotDeleted);
+        while (noSpace is null && log.SegmentedLog.HasObsoleteSegments)
+            noSpace = TryOnDisk(() => log.SegmentedLog.DeleteOldest(isSpaceNeeded: true), log.Errors.NotDeleted);
         return true;
     }
 
@@ -156,8 +156,8 @@ internal sealed partial class DurableLog
     private void OnDeleteObsolete(OpenedLog log)
     {
         _deletion.Clear();
-        if (!log.Journal.HasObsoleteSegments) return;
-        if (TryOnDisk(() => log.Journal.DeleteOldest(isSpaceNeeded: false), log.Errors.NotDeleted) is { } refused)
+        if (!log.SegmentedLog.HasObsoleteSegments) return;
+        if (TryOnDisk(() => log.SegmentedLog.DeleteOldest(isSpaceNeeded: false), log.Errors.NotDeleted) is { } refused)
         {
             // Every write triggers another attempt, but only the first failure is logged.
             if (!_hasLoggedDeletion)
@@ -174,7 +174,7 @@ internal sealed partial class DurableLog
 
     private void SendDeletion(OpenedLog log)
     {
-        if (log.Journal.HasObsoleteSegments) _deletion.Schedule(Self);
+        if (log.SegmentedLog.HasObsoleteSegments) _deletion.Schedule(Self);
     }
 
     /// <returns>Null if the operation succeeded; otherwise the disk's temporary error.</returns>
@@ -205,6 +205,6 @@ internal sealed partial class DurableLog
     private void OnMarkIfIdle(OpenedLog log)
     {
         if (_flush.IsScheduled) return;   // The next write includes the mark.
-        TryOnDisk(log.Journal.WriteMark, log.Errors.NotWritten);
+        TryOnDisk(log.SegmentedLog.WriteMark, log.Errors.NotWritten);
     }
 }

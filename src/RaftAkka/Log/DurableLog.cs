@@ -24,7 +24,7 @@ internal sealed partial class DurableLog : UntypedActor
 
     // Closed when the actor stops.
     private IDisk? _disk;
-    private Journal? _journal;
+    private SegmentedLog? _segmented;
     private ICancelable? _retry;
 
     private bool _lacksResources;
@@ -66,7 +66,7 @@ internal sealed partial class DurableLog : UntypedActor
         _retry?.Cancel();
         try
         {
-            if (!_writing) _journal?.Finish();
+            if (!_writing) _segmented?.Finish();
         }
         finally
         {
@@ -76,9 +76,9 @@ internal sealed partial class DurableLog : UntypedActor
 
     private void CloseAll()
     {
-        _journal?.Dispose();
+        _segmented?.Dispose();
         _disk?.Dispose();
-        (_journal, _disk) = (null, null);
+        (_segmented, _disk) = (null, null);
     }
 
     // Logs each concern once, because it persists until the operator acts.
@@ -109,7 +109,7 @@ internal sealed partial class DurableLog : UntypedActor
             case SelfTick tick when tick == _flush: OnFlush(log); break;
             case MarkIfIdle: OnMarkIfIdle(log); break;
             case PurgeLog purge: OnPurgeLog(log, purge); break;
-            case ListSegments: Sender.Tell(log.Journal.Segments); break;
+            case ListSegments: Sender.Tell(log.SegmentedLog.Segments); break;
             case FindSegment find: OnFindSegment(log, find, hasSpace: true); break;
             case SelfTick tick when tick == _deletion: OnDeleteObsolete(log); break;
             case ReadLog read: OnReadLog(log, read); break;
@@ -126,7 +126,7 @@ internal sealed partial class DurableLog : UntypedActor
             case CompactLog compact: OnCompactLog(log, compact); break;   // Written by the retry.
             case EndDoubt end: _queue.Add(end); break;   // Written by the retry.
             case RetryFlush: OnRetryFlush(log); break;
-            case ListSegments: Sender.Tell(log.Journal.Segments); break;
+            case ListSegments: Sender.Tell(log.SegmentedLog.Segments); break;
             case FindSegment find: OnFindSegment(log, find, hasSpace: false); break;
             case PurgeLog purge: log.Server.Tell(new LogPurging(purge, null, "its log has no space")); break;
             case ReadLog read: OnReadLog(log, read); break;
@@ -177,12 +177,12 @@ internal sealed partial class DurableLog : UntypedActor
             errors = new LogErrors(open.Identity, _disk.Location);
             if (open.SetsAside) SetAside.Run(_disk, _settings.OldData!, open.NewDisk);
             open = open with { SetsAside = false };
-            if (!Journal.IsIn(_disk) && _hasSnapshots()) throw errors.SnapshotsWithoutLog();
-            _journal = Journal.Open(_disk, open.Identity, _settings, open.NewDisk);
+            if (!SegmentedLog.IsIn(_disk) && _hasSnapshots()) throw errors.SnapshotsWithoutLog();
+            _segmented = SegmentedLog.Open(_disk, open.Identity, _settings, open.NewDisk);
             LogProblem(open.Identity.Server);
             var identity = open.Identity;
             var metrics = new ServerMetrics(identity.Cluster.Value, identity.Group.Value, identity.Server.Value);
-            return new OpenedLog(identity.Server, Sender, _journal, errors, metrics);
+            return new OpenedLog(identity.Server, Sender, _segmented, errors, metrics);
         }
         catch (UnusableLogException e) when (e.IsDamage)
         {
@@ -197,16 +197,16 @@ internal sealed partial class DurableLog : UntypedActor
 
     private LogOpened Answer(OpenedLog log)
     {
-        var contents = log.Journal.Contents;
-        if (log.Journal.BytesCut > 0)
+        var contents = log.SegmentedLog.Contents;
+        if (log.SegmentedLog.BytesCut > 0)
             _log.Warning(
                 LogId.TornWriteRemoved,
                 "raft {0}: removed {1} bytes from {2} on, which are an incomplete record without a sync mark after "
                 + "it. Usually this is an unacknowledged write that a crash interrupted, for example a power "
                 + "failure. It could also be an acknowledged write whose end the disk has lost; the log cannot "
                 + "distinguish the two.",
-                log.Name, log.Journal.BytesCut, log.Journal.Position);
-        if (log.Journal.WasControlFileDamaged)
+                log.Name, log.SegmentedLog.BytesCut, log.SegmentedLog.Position);
+        if (log.SegmentedLog.WasControlFileDamaged)
             _log.Warning(
                 LogId.ControlFileDamaged, "raft {0}: replaced the damaged control file {1} in {2}. Without it the "
                 + "server cannot tell whether its log is complete. Check the disk.",
@@ -214,22 +214,22 @@ internal sealed partial class DurableLog : UntypedActor
         _log.Debug("raft {0}: the log in {1} is open: term {2}, base {3}, last entry {4}.",
             log.Name, _disk!.Location, contents.HardState.Term, contents.Base, contents.Last);
 
-        var tail = OnDisk(log, () => log.Journal.ReadTail(_settings.TailBytesMax));
+        var tail = OnDisk(log, () => log.SegmentedLog.ReadTail(_settings.TailBytesMax));
         return new LogOpened(contents.HardState, [.. contents.Terms], contents.Last, tail)
         {
             Base = contents.Base,
             Configurations = [.. contents.Configurations],
             LastLoss = contents.LastLoss,
-            Disk = log.Journal.Disk,
-            IsNew = log.Journal.IsNew,
-            Doubt = log.Journal.Doubt,
-            Members = log.Journal.Control.Members,
+            Disk = log.SegmentedLog.Disk,
+            IsNew = log.SegmentedLog.IsNew,
+            Doubt = log.SegmentedLog.Doubt,
+            Members = log.SegmentedLog.Control.Members,
             OldData = _settings.OldData?.Find(),
         };
     }
 
     /// <summary>An open log, and the server that gets the acknowledgements.</summary>
-    private sealed record OpenedLog(ServerId Name, IActorRef Server, Journal Journal, LogErrors Errors, ServerMetrics Metrics);
+    private sealed record OpenedLog(ServerId Name, IActorRef Server, SegmentedLog SegmentedLog, LogErrors Errors, ServerMetrics Metrics);
 
     private sealed class RetryFlush
     {

@@ -6,7 +6,7 @@ namespace RaftAkka.Log;
 internal readonly record struct EntryPosition(long Segment, int Offset);
 
 /// <summary>
-/// The state that a journal's records add up to: term, vote, and the positions of the log's entries. It needs
+/// The state that a log's records add up to: term, vote, and the positions of the log's entries. It needs
 /// four bytes of memory per entry after the base.
 /// </summary>
 internal sealed class LogContents

@@ -2,7 +2,7 @@ using RaftAkka.Protocol;
 
 namespace RaftAkka.Log;
 
-/// <summary>An open segment of a journal.</summary>
+/// <summary>An open segment of a log.</summary>
 internal sealed class Segment(SegmentHeader header, IDiskFile file) : IDisposable
 {
     public SegmentHeader Header => header;
@@ -16,15 +16,15 @@ internal sealed class Segment(SegmentHeader header, IDiskFile file) : IDisposabl
     public int Length => header.Length;
 
     /// <summary>The length of a mark or seal in this segment.</summary>
-    public int MarkBytes => JournalRecords.MarkBytes(header.MarkKey);
+    public int MarkBytes => LogRecords.MarkBytes(header.MarkKey);
 
     /// <summary>Encodes a mark or a seal for an offset in this segment.</summary>
     public byte[] EncodeMark(byte kind, long offset) =>
-        JournalRecords.EncodeMark(kind, header.Number, offset, header.MarkKey);
+        LogRecords.EncodeMark(kind, header.Number, offset, header.MarkKey);
 
     /// <summary>Whether a valid mark or seal is at the position in its payload.</summary>
     public bool IsMarkAt(ReadOnlySpan<byte> record, long offset) =>
-        JournalRecords.IsMarkAt(record, header.Number, offset, header.MarkKey);
+        LogRecords.IsMarkAt(record, header.Number, offset, header.MarkKey);
 
     /// <summary>
     /// Creates a segment that starts with term and vote, so that it needs no earlier one. A crash at any step
@@ -35,7 +35,7 @@ internal sealed class Segment(SegmentHeader header, IDiskFile file) : IDisposabl
     /// <param name="header">The segment's header.</param>
     /// <param name="state">The term and vote.</param>
     /// <param name="replaces">
-    /// Whether an existing segment with this number may be replaced, because this journal created it and
+    /// Whether an existing segment with this number may be replaced, because this log created it and
     /// never used it.
     /// </param>
     /// <param name="errors">Creates the error for an existing file.</param>
@@ -47,7 +47,7 @@ internal sealed class Segment(SegmentHeader header, IDiskFile file) : IDisposabl
         {
             file.Allocate(header.Length);
             file.Write(0, header.Encode());
-            file.Write(SegmentHeader.Bytes, JournalRecords.Encode(state));
+            file.Write(SegmentHeader.Bytes, LogRecords.Encode(state));
             file.Sync();
             file.Dispose();   // Reopened below, so that its errors show the final name.
             if (replaces) disk.Rename(unfinished, header.Name);

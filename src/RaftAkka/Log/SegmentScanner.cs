@@ -95,12 +95,12 @@ internal sealed class SegmentScanner(Segment segment, int end)
         if (first.Length < RecordCodec.HeaderBytes) return null;
         var length = BinaryPrimitives.ReadUInt32LittleEndian(first);
         return length >= RecordCodec.HeaderBytes && length <= end - offset && length <= _window.Length
-            ? JournalRecords.UnknownVersionOf(Peek(offset, (int)length))
+            ? LogRecords.UnknownVersionOf(Peek(offset, (int)length))
             : null;
     }
 
     private bool IsMark(int offset) =>
         TryRead(offset, out var header, out var record)
-        && header.Kind is JournalRecords.SyncMark or JournalRecords.Seal
+        && header.Kind is LogRecords.SyncMark or LogRecords.Seal
         && segment.IsMarkAt(record, offset);
 }

@@ -4,7 +4,7 @@ using RaftAkka.Protocol;
 namespace RaftAkka.Log;
 
 /// <summary>
-/// Verifies a journal's segments beside its writes. The answer to <see cref="ListSegments"/>.
+/// Verifies a log's segments beside its writes. The answer to <see cref="ListSegments"/>.
 /// </summary>
 /// <param name="Disk">The log's directory.</param>
 /// <param name="Identity">The log's owner.</param>
@@ -29,7 +29,7 @@ internal sealed record SegmentScrub(IDisk Disk, LogIdentity Identity, long Oldes
             if (!scanner.TryRead(offset, out var header, out _))
                 throw errors.Damaged(
                     segment.Name, offset, "a record is invalid", "It was valid when it was written.");
-            if (header.Kind == JournalRecords.Seal) yield break;
+            if (header.Kind == LogRecords.Seal) yield break;
 
             offset += header.RecordBytes;
             yield return header.RecordBytes;

@@ -4,7 +4,7 @@ using RaftAkka.Protocol.Entries;
 namespace RaftAkka.Log;
 
 /// <summary>
-/// The writes that are not durable yet: as records in their order, for the journal, and as the resulting log,
+/// The writes that are not durable yet: as records in their order, for the segments, and as the resulting log,
 /// for readers.
 /// </summary>
 internal sealed class WriteQueue
@@ -44,15 +44,15 @@ internal sealed class WriteQueue
     public void Add(EndDoubt end) => _records.Enqueue(end);
 
     /// <param name="compact">The new base.</param>
-    /// <param name="journal">The journal's contents, which precede the queued writes.</param>
-    public void Add(CompactLog compact, LogContents journal)
+    /// <param name="segmented">The log's contents, which precede the queued writes.</param>
+    public void Add(CompactLog compact, LogContents segmented)
     {
         LastTicket = compact.Ticket;
         var @base = compact.Base;
-        if (@base.Index <= (Base ?? journal.Base).Index) return;
+        if (@base.Index <= (Base ?? segmented.Base).Index) return;
 
         _records.Enqueue(@base);
-        if (@base.Index < (Last ?? journal.Last.Index) && TermAt(@base.Index, journal) == @base.Term)
+        if (@base.Index < (Last ?? segmented.Last.Index) && TermAt(@base.Index, segmented) == @base.Term)
         {
             if (FirstIndex is { } from) _entries.RemoveRange(0, (int)long.Max(0, @base.Index.Next - from));
         }
@@ -65,7 +65,7 @@ internal sealed class WriteQueue
         Base = @base;
     }
 
-    /// <summary>Adds queued entries to those that were read from the journal.</summary>
+    /// <summary>Adds queued entries to those that were read from the log.</summary>
     public void Read(LogIndex from, LogIndex to, int bytesMax, List<LogEntry> entries)
     {
         foreach (var entry in _entries.Skip((int)(from - _entries[0].Index)))
@@ -80,33 +80,33 @@ internal sealed class WriteQueue
     /// Makes all queued writes durable. After a "no space" error the next call continues where this one
     /// stopped.
     /// </summary>
-    public void WriteTo(Journal journal)
+    public void WriteTo(SegmentedLog segmented)
     {
         while (_records.TryPeek(out var next))
         {
             switch (next)
             {
-                case LogEntry entry: journal.Append(entry); break;
-                case HardState state: journal.Append(state); break;
-                case EntryId @base: journal.Compact(@base); break;
-                case EndDoubt: journal.EndDoubt(); break;
+                case LogEntry entry: segmented.Append(entry); break;
+                case HardState state: segmented.Append(state); break;
+                case EntryId @base: segmented.Compact(@base); break;
+                case EndDoubt: segmented.EndDoubt(); break;
             }
 
             _records.Dequeue();
         }
 
-        journal.Sync();
+        segmented.Sync();
         _entries.Clear();
         (Base, _isEmptied) = (null, false);
     }
 
     /// <summary>
-    /// Passes a queued base to the journal, not durable yet, before the writes that need the space that it
-    /// will free. This is only possible if it does not change the result: the journal must contain the base,
+    /// Passes a queued base to the log, not durable yet, before the writes that need the space that it
+    /// will free. This is only possible if it does not change the result: the log must contain the base,
     /// and no earlier write may affect the entries up to it. The base also stays in the queue, where it has
     /// no further effect.
     /// </summary>
-    public void CompactAhead(Journal journal)
+    public void CompactAhead(SegmentedLog segmented)
     {
         LogIndex? lowest = null;
         EntryId? ahead = null;
@@ -114,14 +114,14 @@ internal sealed class WriteQueue
         {
             if (record is LogEntry entry) lowest = LogIndex.Min(lowest ?? entry.Index, entry.Index);
             if (record is not EntryId @base) continue;
-            if (@base.Index >= lowest || journal.Contents.TermAt(@base.Index) != @base.Term) break;
+            if (@base.Index >= lowest || segmented.Contents.TermAt(@base.Index) != @base.Term) break;
             ahead = @base;
         }
 
         // The reserve has room for one base, and is kept for a base that frees space.
-        if (ahead is { } first && journal.FreesSegment(first)) journal.Compact(first);
+        if (ahead is { } first && segmented.FreesSegment(first)) segmented.Compact(first);
     }
 
-    private Term? TermAt(LogIndex index, LogContents journal) =>
-        FirstIndex is { } from && index >= from ? _entries[(int)(index - from)].Term : journal.TermAt(index);
+    private Term? TermAt(LogIndex index, LogContents segmented) =>
+        FirstIndex is { } from && index >= from ? _entries[(int)(index - from)].Term : segmented.TermAt(index);
 }

@@ -39,7 +39,7 @@ internal static class DataDirectory
     /// <summary>Inspects open disks, which must ignore all changes.</summary>
     public static DataReport Inspect(IDisk log, IDisk? snapshots)
     {
-        var journal = new JournalInspection(log);
+        var journal = new LogInspection(log);
         journal.Run();
         var store = new SnapshotInspection(snapshots, journal.Identity, StateStorage.DirectoryIn(log.Location));
         store.Run();
@@ -76,20 +76,20 @@ internal static class DataDirectory
         };
     }
 
-    private static bool Holds(JournalInspection journal, EntryId id) => journal.Contents.TermAt(id.Index) == id.Term;
+    private static bool Holds(LogInspection journal, EntryId id) => journal.Contents.TermAt(id.Index) == id.Term;
 
     // The server does the same: the snapshot's term may have reached the disk before the log's.
     private static HardState HardStateWith(HardState state, EntryId? beyondLog) =>
         beyondLog is { } last && last.Term > state.Term ? new HardState(last.Term, Vote: null) : state;
 
-    private static Configuration? MembersIn(JournalInspection journal, SnapshotInspection store, EntryId? beyondLog)
+    private static Configuration? MembersIn(LogInspection journal, SnapshotInspection store, EntryId? beyondLog)
     {
         var inLog = journal.Contents.Configurations;
         var bytes = inLog.Count > 0 && beyondLog is null ? inLog[^1].Bytes : store.NewestConfiguration;
         return ConfigurationCodec.TryDecode(bytes.Span, out var members) ? members : null;
     }
 
-    private static string? Missing(JournalInspection journal, SnapshotInspection store)
+    private static string? Missing(LogInspection journal, SnapshotInspection store)
     {
         var (begin, newest) = (journal.Contents.Base, store.NewestValid);
         if (begin.Index <= newest.Index) return null;

@@ -80,7 +80,7 @@ internal static class LostQuorum
         var (hadControlFile, mayHaveDoubt) = (disk.List().Contains(ControlFile.Name), true);
         try
         {
-            using var journal = Journal.Open(disk, plan.Identity, settings);
+            using var journal = SegmentedLog.Open(disk, plan.Identity, settings);
             mayHaveDoubt = journal.Doubt != Term.Zero;
             AppendMembers(journal, plan);
             mayHaveDoubt = false;
@@ -91,7 +91,7 @@ internal static class LostQuorum
         }
     }
 
-    private static void AppendMembers(Journal journal, LostQuorumPlan plan)
+    private static void AppendMembers(SegmentedLog journal, LostQuorumPlan plan)
     {
         if (journal.Contents.Last != plan.LogLast || journal.Contents.HardState.Term > plan.Term)
             throw new OperationRefusedException(

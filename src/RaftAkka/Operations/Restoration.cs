@@ -39,7 +39,7 @@ internal static class Restoration
         RefuseSameName(backup, cluster);
 
         var names = ReadOnlyDisk.NamesIn(directory);
-        if (!names.Contains(Journal.RestoreMarker) && names.Any(name => name != "lost+found"))
+        if (!names.Contains(SegmentedLog.RestoreMarker) && names.Any(name => name != "lost+found"))
             throw new OperationRefusedException(
                 $"The directory {Path.GetFullPath(directory)} is not empty: it contains {names[0]}. A restore creates a new "
                 + "server's data and replaces nothing. Use an empty directory. Nothing was changed.");
@@ -68,7 +68,7 @@ internal static class Restoration
                 using (var file = snapshots.Create(OffsetMarker.Name))
                     end.WriteTo(file);
         WriteLog(data, identity, restored.Last, settings);
-        data.Delete(Journal.RestoreMarker);
+        data.Delete(SegmentedLog.RestoreMarker);
         data.SyncDirectory();
         return restored;
     }
@@ -86,7 +86,7 @@ internal static class Restoration
     // and are deleted. With any other marker, the files may be a server's data.
     private static void Mark(IDisk data, Func<IDisk> openSnapshots, string text)
     {
-        if (data.List().Contains(Journal.RestoreMarker))
+        if (data.List().Contains(SegmentedLog.RestoreMarker))
         {
             var found = MarkIn(data);
             if (found == text) return;
@@ -96,7 +96,7 @@ internal static class Restoration
             if (!isAlone) throw OtherMarker(data, found);
         }
 
-        using (var marker = data.Create(Journal.RestoreMarker))
+        using (var marker = data.Create(SegmentedLog.RestoreMarker))
         {
             marker.Write(0, Encoding.ASCII.GetBytes(text));
             marker.Sync();
@@ -107,7 +107,7 @@ internal static class Restoration
 
     private static string MarkIn(IDisk data)
     {
-        using var marker = data.Open(Journal.RestoreMarker);
+        using var marker = data.Open(SegmentedLog.RestoreMarker);
         var bytes = new byte[(int)Math.Min(marker.Length, MarkBytesMax)];
         return Encoding.ASCII.GetString(bytes, 0, marker.Read(0, bytes)).TrimEnd('\0');
     }
@@ -119,7 +119,7 @@ internal static class Restoration
     }
 
     private static OperationRefusedException OtherMarker(IDisk data, string found) => new(
-        $"{data.Location} contains a file '{Journal.RestoreMarker}' that this restore did not create"
+        $"{data.Location} contains a file '{SegmentedLog.RestoreMarker}' that this restore did not create"
         + (found.Length == 0 ? "" : $" ({found.Trim().ReplaceLineEndings(" ")})")
         + ", and other files. A restore deletes only the files of an interrupted restore with the same backup, "
         + "cluster and id, because others may be a server's data. Repeat the interrupted restore with the same "
@@ -157,7 +157,7 @@ internal static class Restoration
 
     private static void WriteLog(IDisk data, LogIdentity identity, EntryId last, LogSettings settings)
     {
-        using var journal = Journal.Open(
+        using var journal = SegmentedLog.Open(
             new WithoutMarker(data), identity, settings, new DiskId(Incarnations.Draw()));
         journal.Append(new HardState(last.Term, Vote: null));
         journal.Compact(last);
@@ -170,7 +170,7 @@ internal static class Restoration
     {
         public string Location => disk.Location;
 
-        public IReadOnlyList<string> List() => [.. disk.List().Where(name => name != Journal.RestoreMarker)];
+        public IReadOnlyList<string> List() => [.. disk.List().Where(name => name != SegmentedLog.RestoreMarker)];
 
         public IDiskFile Open(string name) => disk.Open(name);
 

@@ -22,7 +22,7 @@ public class LogBenchmarks
     [Benchmark(OperationsPerInvoke = Entries)]
     public LogIndex AppendAndSync()
     {
-        using var journal = Journal.Open(new NoDisk(), Identity, new LogSettings());
+        using var journal = SegmentedLog.Open(new NoDisk(), Identity, new LogSettings());
         var queue = new WriteQueue();
         foreach (var write in _writes)
         {

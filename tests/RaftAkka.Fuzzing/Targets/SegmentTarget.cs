@@ -19,7 +19,7 @@ internal sealed class SegmentTarget() : FuzzTarget("segments")
     public override IEnumerable<byte[]> Seeds()
     {
         var disk = new MemoryDisk { DeletesOpenFiles = true };
-        using (var journal = Journal.Open(disk, Identity, Settings, new DiskId(9)))
+        using (var journal = SegmentedLog.Open(disk, Identity, Settings, new DiskId(9)))
         {
             yield return First(disk);
 
@@ -43,8 +43,8 @@ internal sealed class SegmentTarget() : FuzzTarget("segments")
         disk.Put("00000001.seg", input);
         try
         {
-            using (Journal.Open(disk, Identity, Settings)) { }
-            using (Journal.Open(disk, Identity, Settings)) { }   // What was recovered once is sound.
+            using (SegmentedLog.Open(disk, Identity, Settings)) { }
+            using (SegmentedLog.Open(disk, Identity, Settings)) { }   // What was recovered once is sound.
         }
         catch (UnusableLogException)
         {

@@ -131,7 +131,7 @@ public sealed class DamagedLogEnds
     private static void Tear(SimulatedServer server)
     {
         var file = server.Disk.Files.Last(file => SegmentHeader.TryParseName(file.Key, out _)).Value;
-        file.Flip(JournalProofs.Records(file)[^1].End, 1);
+        file.Flip(LogProofs.Records(file)[^1].End, 1);
     }
 
     // Candidates read replies as an earlier release does.

@@ -76,7 +76,7 @@ internal sealed class HealingStory : Breakage
     /// <summary>The server finds this damage when it next opens its log.</summary>
     public static void DamagesLog(SimulatedServer server)
     {
-        var segment = server.Disk.DurableFiles.Values.Last(file => JournalProofs.ProvenBytes(file) > 0);
+        var segment = server.Disk.DurableFiles.Values.Last(file => LogProofs.ProvenBytes(file) > 0);
         segment.Flip(SegmentHeader.Bytes, bits: 1);
         server.IsDamaged = true;
     }

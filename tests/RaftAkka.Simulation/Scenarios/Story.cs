@@ -58,7 +58,7 @@ internal sealed class Story
         var host = new Host(World.Loop, $"preparing {target.Name}");
         var identity = new LogIdentity(World.Cluster, World.Group, target.Id);
         using var disk = target.Disk.Mount(host);
-        using var journal = Journal.Open(disk, identity, new LogSettings { SegmentBytes = 16 * 1024 });
+        using var journal = SegmentedLog.Open(disk, identity, new LogSettings { SegmentBytes = 16 * 1024 });
         var state = new HardState(new Term(term), null);
         var entries = LogSlice.Of([.. terms.Select((its, place) =>
             LogEntry.Create(new EntryId(new Term(its), new LogIndex(place + 1)), EntryKind.NoOp, []))]);

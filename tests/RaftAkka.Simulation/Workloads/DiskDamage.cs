@@ -22,11 +22,11 @@ internal sealed class DiskDamage(World world)
     public static Action? FlipBit(SimulatedServer server, Dice dice)
     {
         var files = server.Disk.DurableFiles.Values
-            .Where(file => file.IsSynced && JournalProofs.ProvenBytes(file) > 0).ToArray();
+            .Where(file => file.IsSynced && LogProofs.ProvenBytes(file) > 0).ToArray();
         if (files.Length == 0) return null;
 
         var file = dice.Pick(files);
-        var (at, bit) = (dice.Below((int)JournalProofs.ProvenBytes(file)), (byte)(1 << dice.Below(8)));
+        var (at, bit) = (dice.Below((int)LogProofs.ProvenBytes(file)), (byte)(1 << dice.Below(8)));
         server.IsDamaged = true;
         file.Flip(at, bit);
         return () => file.Flip(at, bit);

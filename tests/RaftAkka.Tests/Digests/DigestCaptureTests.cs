@@ -17,7 +17,7 @@ public sealed class DigestCaptureTests : Akka.TestKit.Xunit2.TestKit
         : base("raft.snapshot-dispatcher.type = PinnedDispatcher, akka.test.single-expect-default = 30s")
     {
         var snapshots = MachineSnapshots.None with { Writer = TestActor };
-        _host = Sys.ActorOf(MachineHost.Props(() => new SlowSnapshots(_mayWrite.Task), snapshots));
+        _host = Sys.ActorOf(MachineActor.Props(() => new SlowSnapshots(_mayWrite.Task), snapshots));
         ApplyEntry(1);
     }
 

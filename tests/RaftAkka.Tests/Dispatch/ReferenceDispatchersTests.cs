@@ -80,7 +80,7 @@ public sealed class ReferenceDispatchersTests() : Akka.TestKit.Xunit2.TestKit(Re
         var snapshot = Written(rig);
         var machine = new Slow(restores, _mayContinue);
         var snapshots = new MachineSnapshots(rig.Store, ActorRefs.Nobody, new ServerId("n1"));
-        var host = Sys.ActorOf(MachineHost.Props(() => machine, snapshots).WithDispatcher(dispatcher));
+        var host = Sys.ActorOf(MachineActor.Props(() => machine, snapshots).WithDispatcher(dispatcher));
         var other = Actor("raft.dispatcher", message => TestActor.Tell(message));
 
         var thread = new Thread(() =>
@@ -110,7 +110,7 @@ public sealed class ReferenceDispatchersTests() : Akka.TestKit.Xunit2.TestKit(Re
     {
         using var works = new ManualResetEventSlim();
         var machine = new Slow(works, _mayContinue);
-        var host = Sys.ActorOf(MachineHost.Props(() => machine).WithDispatcher("shared"));
+        var host = Sys.ActorOf(MachineActor.Props(() => machine).WithDispatcher("shared"));
         host.Tell(Apply(Entry(1, EntryKind.RegisterSession, [1])), TestActor);
         ExpectMsg<Applied>(WaitMax);
 
@@ -139,7 +139,7 @@ public sealed class ReferenceDispatchersTests() : Akka.TestKit.Xunit2.TestKit(Re
     [Fact]
     public void An_exception_of_a_long_command_stops_the_machine()
     {
-        var machine = MachineHost.Props(() => new Slow(_mayContinue, _mayContinue)).WithDispatcher("shared");
+        var machine = MachineActor.Props(() => new Slow(_mayContinue, _mayContinue)).WithDispatcher("shared");
         var entries = Apply(Entry(1, EntryKind.RegisterSession, [1]), Entry(2, EntryKind.Commands, Batch(Slow.Failing)));
         Action<IActorRef> apply = host => host.Tell(entries, TestActor);
         Func<Exception, Directive> decide = failure =>

@@ -21,7 +21,7 @@ public sealed class ControlFileTests
     {
         var older = _rig.Disk.Bytes(First);
         _rig.Write(null, LogRig.Entry(2, 1));
-        _rig.Journal.Finish();
+        _rig.SegmentedLog.Finish();
         var disk = _rig.Disk.AfterPowerLoss();
 
         disk.Put(First, older);
@@ -42,7 +42,7 @@ public sealed class ControlFileTests
     {
         var older = _rig.Disk.Bytes(First);
         _rig.Write(null, LogRig.Entry(2, 1, 3500));
-        _rig.Journal.Finish();
+        _rig.SegmentedLog.Finish();
         var disk = _rig.Disk.Copy();
 
         disk.Put(First, older);
@@ -146,7 +146,7 @@ public sealed class ControlFileTests
     [Fact]
     public void A_flipped_bit_in_the_control_file_causes_a_doubt_and_loses_nothing()
     {
-        _rig.Journal.Finish();
+        _rig.SegmentedLog.Finish();
 
         Assert.All(Enumerable.Range(0, 71), at =>
         {
@@ -227,8 +227,8 @@ public sealed class ControlFileTests
     private static void FillUp(MemoryDisk disk) => disk.FaultAt = (_, operation) =>
         operation is DiskOperation.Create or DiskOperation.Allocate ? DiskFault.FailForSpace : DiskFault.None;
 
-    private static Journal Open(MemoryDisk disk) =>
-        Journal.Open(disk, LogRig.Ann, new LogSettings { SegmentBytes = 4096 });
+    private static SegmentedLog Open(MemoryDisk disk) =>
+        SegmentedLog.Open(disk, LogRig.Ann, new LogSettings { SegmentBytes = 4096 });
 
     private static string Refusal(MemoryDisk disk) =>
         Assert.Throws<UnusableLogException>(() => Open(disk)).Message;

@@ -48,7 +48,7 @@ internal static class CrashStory
                 {
                     crashes++;
                     rig.LosePower(new Random(seed));
-                    rig.Model.ShouldBe(rig.Journal);
+                    rig.Model.ShouldBe(rig.SegmentedLog);
                 }
 
                 bool StartCrashes(int operation)

@@ -194,7 +194,7 @@ public sealed class DurableLogCompactionTests() : Akka.TestKit.Xunit2.TestKit(Du
         Watch(log);
         log.Tell(PoisonPill.Instance);
         ExpectTerminated(log);
-        using var journal = Journal.Open(_disk.AfterKill(), LogRig.Ann, new LogSettings());
+        using var journal = SegmentedLog.Open(_disk.AfterKill(), LogRig.Ann, new LogSettings());
         model.Acknowledge();
         model.ShouldBe(journal);
     }

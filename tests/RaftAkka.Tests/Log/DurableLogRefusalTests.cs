@@ -35,7 +35,7 @@ public sealed class DurableLogRefusalTests() : Akka.TestKit.Xunit2.TestKit(Durab
     [Fact]
     public void An_existing_log_does_not_check_for_snapshots()
     {
-        Journal.Open(_disk, LogRig.Ann, Settings).Dispose();
+        SegmentedLog.Open(_disk, LogRig.Ann, Settings).Dispose();
         var log = Sys.ActorOf(DurableLog.Props(() => _disk, Settings, hasSnapshots: () => true));
 
         log.Tell(new OpenLog(LogRig.Ann), TestActor);
@@ -47,7 +47,7 @@ public sealed class DurableLogRefusalTests() : Akka.TestKit.Xunit2.TestKit(Durab
     [Fact]
     public void The_warning_about_a_truncated_write_does_not_claim_that_it_was_unacknowledged()
     {
-        Journal.Open(_disk, LogRig.Ann, Settings).Dispose();
+        SegmentedLog.Open(_disk, LogRig.Ann, Settings).Dispose();
         _disk.Damage(SegmentHeader.NameOf(1), 3000);
 
         EventFilter.Warning(contains: "the log cannot distinguish the two").ExpectOne(() => OpenLog());
@@ -83,7 +83,7 @@ public sealed class DurableLogRefusalTests() : Akka.TestKit.Xunit2.TestKit(Durab
     [Fact]
     public void A_start_waits_for_a_free_file_descriptor()
     {
-        Journal.Open(_disk, LogRig.Ann, Settings).Dispose();
+        SegmentedLog.Open(_disk, LogRig.Ann, Settings).Dispose();
         var left = 2;
         _disk.RefusesToOpen = _ => left-- > 0 ? DiskFailure.OutOfResources : null;
 

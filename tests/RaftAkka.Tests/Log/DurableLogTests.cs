@@ -195,7 +195,7 @@ public sealed class DurableLogTests() : Akka.TestKit.Xunit2.TestKit(Config)
         Assert.Equal(["1@1", "2@3"], opened.Terms.Select(first => first.ToString()));
         Assert.Equal("1@1 2@3 3@3", string.Join(' ', opened.Tail.Select(entry => entry.Id)));
         Assert.Equal(LogRig.Entry(3, 3).Id, opened.Last);
-        Assert.Equal(JournalRecords.SyncMark, LastRecord(_disk.Bytes("00000001.seg")).Kind);
+        Assert.Equal(LogRecords.SyncMark, LastRecord(_disk.Bytes("00000001.seg")).Kind);
     }
 
     [Fact]
@@ -207,7 +207,7 @@ public sealed class DurableLogTests() : Akka.TestKit.Xunit2.TestKit(Config)
         var syncs = _disk.Syncs;
         Read(log, 1, 1);   // The log has handled its own earlier messages by now.
 
-        Assert.Equal(JournalRecords.SyncMark, LastRecord(_disk.Bytes("00000001.seg")).Kind);
+        Assert.Equal(LogRecords.SyncMark, LastRecord(_disk.Bytes("00000001.seg")).Kind);
         Assert.Equal(syncs, _disk.Syncs);
     }
 

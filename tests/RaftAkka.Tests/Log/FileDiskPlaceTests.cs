@@ -217,7 +217,7 @@ public sealed class FileDiskPlaceTests : IDisposable
         Directory.CreateDirectory(Path.Combine(Data, "00000002.seg"));
         disk.Create("00000003.seg").Dispose();
 
-        var error = Assert.Throws<UnusableLogException>(() => Journal.Open(disk, LogRig.Ann, new LogSettings()));
+        var error = Assert.Throws<UnusableLogException>(() => SegmentedLog.Open(disk, LogRig.Ann, new LogSettings()));
 
         Assert.Contains("errno 21", error.Message, StringComparison.Ordinal);
     }

@@ -17,7 +17,7 @@ public sealed class FileDiskTests : IDisposable
         for (var start = 0; start < 4; start++)
         {
             using var disk = FileDisk.At(_folder.Path);
-            using var journal = Journal.Open(disk, LogRig.Ann, settings);
+            using var journal = SegmentedLog.Open(disk, LogRig.Ann, settings);
             model.ShouldHaveRecoveredTo(journal);
 
             var queue = new WriteQueue();

@@ -45,7 +45,7 @@ internal sealed class LogModel(bool keepsHistory = false)
     /// A recovered log must equal the model after some record, and include all acknowledged ones. The model continues from
     /// there, because an opened log is durable.
     /// </summary>
-    public void ShouldHaveRecoveredTo(Journal journal)
+    public void ShouldHaveRecoveredTo(SegmentedLog journal)
     {
         ShouldBeDurable(journal);
         _now = _acknowledged.Copy();
@@ -58,7 +58,7 @@ internal sealed class LogModel(bool keepsHistory = false)
     }
 
     /// <summary>A damaged log must have its latest term and vote, and entries that it once had.</summary>
-    public void ShouldBeEarlier(Journal journal)
+    public void ShouldBeEarlier(SegmentedLog journal)
     {
         Assert.Equal(HardState, journal.Contents.HardState);
         Assert.Contains(State.Of(journal).Log, History);
@@ -68,7 +68,7 @@ internal sealed class LogModel(bool keepsHistory = false)
     public void SubmitAhead(EntryId @base) => _ahead = @base;
 
     /// <summary>A log must hold exactly what was submitted.</summary>
-    public void ShouldBe(Journal journal)
+    public void ShouldBe(SegmentedLog journal)
     {
         var found = State.Of(journal);
         if (!_now.IsSameAs(found)) Assert.Fail($"The log should be\n{_now}\nbut it is\n{found}");
@@ -78,7 +78,7 @@ internal sealed class LogModel(bool keepsHistory = false)
             journal.Contents.Terms);
     }
 
-    public static List<LogEntry> ReadAll(Journal journal)
+    public static List<LogEntry> ReadAll(SegmentedLog journal)
     {
         var entries = new List<LogEntry>();
         var last = journal.Contents.Last.Index;
@@ -92,7 +92,7 @@ internal sealed class LogModel(bool keepsHistory = false)
     }
 
     /// <summary>The log has all acknowledged records and a prefix of the others, and they are durable.</summary>
-    public void ShouldBeDurable(Journal journal)
+    public void ShouldBeDurable(SegmentedLog journal)
     {
         var durable = State.Of(journal);
         for (var taken = 0; ; taken++)
@@ -143,7 +143,7 @@ internal sealed class LogModel(bool keepsHistory = false)
 
         public EntryId Last => Entries.Count == 0 ? Base : Entries[^1].Id;
 
-        public static State Of(Journal journal) =>
+        public static State Of(SegmentedLog journal) =>
             new(journal.Contents.HardState, journal.Contents.Base, ReadAll(journal));
 
         public State Copy() => new(HardState, Base, [.. Entries]);

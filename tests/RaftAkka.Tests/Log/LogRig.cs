@@ -17,19 +17,19 @@ internal sealed class LogRig(int segmentBytes, bool keepsHistory = false, long m
     private readonly LogSettings _settings = new() { SegmentBytes = segmentBytes, DrawMarkKey = () => markKey };
     private WriteQueue _queue = new();
     private WriteTicket _ticket;
-    private Journal? _journal;
+    private SegmentedLog? _journal;
 
     public MemoryDisk Disk { get; set; } = new();
 
     public LogModel Model { get; } = new(keepsHistory);
 
-    public Journal Journal => _journal ?? throw new InvalidOperationException("not open");
+    public SegmentedLog SegmentedLog => _journal ?? throw new InvalidOperationException("not open");
 
     /// <summary>Opens the log: it must hold everything that was acknowledged.</summary>
     public void Open()
     {
         _queue = new WriteQueue();
-        _journal = Journal.Open(Disk, Ann, _settings);
+        _journal = SegmentedLog.Open(Disk, Ann, _settings);
         Model.ShouldHaveRecoveredTo(_journal);
     }
 
@@ -46,7 +46,7 @@ internal sealed class LogRig(int segmentBytes, bool keepsHistory = false, long m
         _ticket = _ticket.Next;
         var compact = new CompactLog(_ticket, new EntryId(new Term(term), new LogIndex(index)));
         Model.Submit(compact);
-        _queue.Add(compact, Journal.Contents);
+        _queue.Add(compact, SegmentedLog.Contents);
     }
 
     public void Compact(long index, long term)
@@ -58,7 +58,7 @@ internal sealed class LogRig(int segmentBytes, bool keepsHistory = false, long m
     /// <summary>Deletes all segments that are not needed.</summary>
     public void DeleteUnneeded()
     {
-        while (Journal.HasObsoleteSegments) Journal.DeleteOldest(isSpaceNeeded: false);
+        while (SegmentedLog.HasObsoleteSegments) SegmentedLog.DeleteOldest(isSpaceNeeded: false);
     }
 
     /// <summary>Reacts to a full disk as the log does.</summary>
@@ -66,10 +66,10 @@ internal sealed class LogRig(int segmentBytes, bool keepsHistory = false, long m
     {
         try
         {
-            _queue.CompactAhead(Journal);
-            Model.SubmitAhead(Journal.Contents.Base);
-            Journal.Sync();
-            Model.ShouldBeDurable(Journal);
+            _queue.CompactAhead(SegmentedLog);
+            Model.SubmitAhead(SegmentedLog.Contents.Base);
+            SegmentedLog.Sync();
+            Model.ShouldBeDurable(SegmentedLog);
             DeleteUnneeded();
         }
         catch (DiskException e) when (e.IsTemporary)
@@ -83,7 +83,7 @@ internal sealed class LogRig(int segmentBytes, bool keepsHistory = false, long m
     {
         try
         {
-            _queue.WriteTo(Journal);
+            _queue.WriteTo(SegmentedLog);
         }
         catch (DiskException e) when (e.IsTemporary)
         {
@@ -108,7 +108,7 @@ internal sealed class LogRig(int segmentBytes, bool keepsHistory = false, long m
 
     public void Reopen()
     {
-        Journal.Finish();
+        SegmentedLog.Finish();
         Disk = Disk.AfterKill();
         Open();
     }

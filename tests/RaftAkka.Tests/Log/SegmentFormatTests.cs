@@ -13,7 +13,7 @@ public sealed class SegmentFormatTests
         rig.Open();
         rig.Write(LogRig.State(2, "bea"), LogRig.Entry(1, 2, 3));
         rig.Write(null, LogRig.Entry(2, 2, 0));
-        rig.Journal.Finish();
+        rig.SegmentedLog.Finish();
 
         var bytes = rig.Disk.Bytes("00000001.seg");
 
@@ -47,7 +47,7 @@ public sealed class SegmentFormatTests
         var rig = new LogRig(4096);
         rig.Open();
         rig.Write(LogRig.State(2, "bea"), LogRig.Entry(1, 2, 3));
-        rig.Journal.Finish();
+        rig.SegmentedLog.Finish();
 
         var bytes = rig.Disk.Bytes("00000001.seg");
 
@@ -66,11 +66,11 @@ public sealed class SegmentFormatTests
         var old = new LogRig(4096, markKey: 0);
         old.Open();
         old.Write(LogRig.State(2, "bea"), LogRig.Entry(1, 2, 3000), LogRig.Entry(2, 2, 1000));
-        old.Journal.Finish();
+        old.SegmentedLog.Finish();
 
         var disk = old.Disk.AfterKill();
         var settings = new LogSettings { SegmentBytes = 4096 };
-        using (var journal = Journal.Open(disk, LogRig.Ann, settings))
+        using (var journal = SegmentedLog.Open(disk, LogRig.Ann, settings))
         {
             journal.Append(LogRig.Entry(3, 2, 100));    // Into the old segment,
             journal.Append(LogRig.Entry(4, 2, 3000));   // and into a new one.
@@ -78,7 +78,7 @@ public sealed class SegmentFormatTests
             journal.Finish();
         }
 
-        using var again = Journal.Open(disk, LogRig.Ann, settings);
+        using var again = SegmentedLog.Open(disk, LogRig.Ann, settings);
         Assert.Equal([1L, 2L, 3L, 4L], LogModel.ReadAll(again).Select(entry => entry.Index.Value));
         Assert.Equal([1, 1, 2], disk.Segments().Select(name => (int)disk.Bytes(name)[8]));
     }
@@ -90,7 +90,7 @@ public sealed class SegmentFormatTests
         var settings = new LogSettings { SegmentBytes = 4096 };
         WriteThreeEntries(disk, settings, new DiskId(0x0102_0304_0506_0708));
 
-        using var again = Journal.Open(disk, LogRig.Ann, settings, new DiskId(77));
+        using var again = SegmentedLog.Open(disk, LogRig.Ann, settings, new DiskId(77));
 
         Assert.Equal(new DiskId(0x0102_0304_0506_0708), again.Disk);
         Assert.All(disk.Segments(), name => ShouldBe(disk.Bytes(name), 264, "0807060504030201"));
@@ -106,7 +106,7 @@ public sealed class SegmentFormatTests
 
         disk.Put("00000002.seg", other.Bytes("00000002.seg"));
 
-        var refused = Assert.Throws<UnusableLogException>(() => Journal.Open(disk, LogRig.Ann, new LogSettings()));
+        var refused = Assert.Throws<UnusableLogException>(() => SegmentedLog.Open(disk, LogRig.Ann, new LogSettings()));
         Assert.Contains("the files come from two directories", refused.Message, StringComparison.Ordinal);
     }
 
@@ -152,7 +152,7 @@ public sealed class SegmentFormatTests
 
     private static void WriteThreeEntries(MemoryDisk disk, LogSettings settings, DiskId name)
     {
-        using var journal = Journal.Open(disk, LogRig.Ann, settings, name);
+        using var journal = SegmentedLog.Open(disk, LogRig.Ann, settings, name);
         journal.Append(LogRig.State(2, "bea"));
         for (var index = 1; index < 4; index++) journal.Append(LogRig.Entry(index, 2, 3000));
         journal.Sync();

@@ -156,7 +156,7 @@ public sealed class SetAsideTests : IDisposable
         Create("data/00000002.seg", "data/setting-aside-000000000000000a", $"{Place}/00000001.seg");
         using (var disk = FileDisk.At(Data))
             Assert.True(Assert.Throws<UnusableLogException>(
-                () => Journal.Open(disk, Owner, new LogSettings())).IsDamage);
+                () => SegmentedLog.Open(disk, Owner, new LogSettings())).IsDamage);
 
         Run(new DiskId(11));
 
@@ -169,7 +169,7 @@ public sealed class SetAsideTests : IDisposable
     public void Damage_does_not_hide_that_a_log_is_another_servers(string cluster, string server)
     {
         using (var disk = FileDisk.At(Data))
-            Journal.Open(disk, new(new(cluster), Owner.Group, new(server)), new LogSettings()).Dispose();
+            SegmentedLog.Open(disk, new(new(cluster), Owner.Group, new(server)), new LogSettings()).Dispose();
         Create("data/00000003.seg");
 
         Assert.True(

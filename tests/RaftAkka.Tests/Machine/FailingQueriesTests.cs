@@ -22,7 +22,7 @@ public sealed class FailingQueriesTests : StillTestKit
     {
         (_cora, _warnings) = (CreateTestProbe(), CreateTestProbe());
         Sys.EventStream.Subscribe(_warnings.Ref, typeof(Warning));
-        _host = Start(MachineHost.Props(() => _machine));
+        _host = Start(MachineActor.Props(() => _machine));
     }
 
     [Fact]

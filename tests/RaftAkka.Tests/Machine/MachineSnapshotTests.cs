@@ -251,7 +251,7 @@ public sealed class MachineSnapshotTests : StillTestKit
     }
 
     private IActorRef StartHost(Diary diary) => StartSupervised(
-        MachineHost.Props(() => diary, new MachineSnapshots(_rig.Store, _writer.Ref, new ServerId("n1"))),
+        MachineActor.Props(() => diary, new MachineSnapshots(_rig.Store, _writer.Ref, new ServerId("n1"))),
         cause => _failure = cause);
 
     private static SessionsNow OneSession => new(1, TimeSpan.Zero);

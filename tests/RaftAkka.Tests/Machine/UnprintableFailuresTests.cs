@@ -67,7 +67,7 @@ public sealed class UnprintableFailuresTests : StillTestKit
         writer.Tell(new OpenSnapshots(SnapshotRig.Ann), _requester.Ref);
 
         var host = StartSupervised(
-            MachineHost.Props(machine.Made, new MachineSnapshots(_rig.Store, writer, new ServerId("n1"))), _failures.Add);
+            MachineActor.Props(machine.Made, new MachineSnapshots(_rig.Store, writer, new ServerId("n1"))), _failures.Add);
         var entry = LogEntry.Create(Id(1), EntryKind.RegisterSession, [1]);
         host.Tell(new ApplyEntries(LogSlice.Of([entry, Command(2)]), []), _requester.Ref);
         var query = new QueuedRead(_requester.Ref, 1, Batch(1));

@@ -19,7 +19,7 @@ public sealed class ViewReadsTests : StillTestKit
 
     public ViewReadsTests()
     {
-        _host = Start(MachineHost.Props(
+        _host = Start(MachineActor.Props(
             () => new MachineFeatures(new KeyValueMachine()), MachineSnapshots.None, _executor));
         Apply(EntryKind.RegisterSession, [1]);
         for (byte key = 0; key < 100; key++) Execute(Request.Put([key], []));

@@ -20,7 +20,7 @@ public sealed class WaitingPollsTests : StillTestKit
     public WaitingPollsTests()
     {
         (_server, _cora) = (CreateTestProbe(), CreateTestProbe());
-        _host = Start(MachineHost.Props(() => _board));
+        _host = Start(MachineActor.Props(() => _board));
     }
 
     [Fact]

@@ -61,7 +61,7 @@ internal sealed class DataFolder : IDisposable
     private void WriteLog()
     {
         using var disk = FileDisk.At(Path);
-        using var journal = Journal.Open(disk, LogRig.Ann, new LogSettings { SegmentBytes = SegmentBytes });
+        using var journal = SegmentedLog.Open(disk, LogRig.Ann, new LogSettings { SegmentBytes = SegmentBytes });
         journal.Append(LogRig.State(3, "bea"));
         for (var index = 1; index <= 60; index++)
         {

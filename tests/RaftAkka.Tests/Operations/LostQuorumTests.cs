@@ -29,7 +29,7 @@ public sealed class LostQuorumTests : IDisposable
         LostQuorum.Run(_disk, plan, Small);
 
         Assert.Equal([Bea, Cid], plan.Gone);
-        using var journal = Journal.Open(_disk, LogRig.Ann, Small);
+        using var journal = SegmentedLog.Open(_disk, LogRig.Ann, Small);
         Assert.Equal(new EntryId(new Term(4), new LogIndex(3)), journal.Contents.Last);
         Assert.Equal(new HardState(new Term(4), null), journal.Contents.HardState);
         Assert.True(ConfigurationCodec.TryDecode(journal.Contents.Configurations[^1].Bytes.Span, out var members));
@@ -110,7 +110,7 @@ public sealed class LostQuorumTests : IDisposable
     public void A_term_without_room_for_an_election_is_refused(int fromGreatest, bool isPossible)
     {
         Write(new Member(Ann, "ann:1"), new Member(Bea, "bea:1"));
-        using (var journal = Journal.Open(_disk, LogRig.Ann, Small))
+        using (var journal = SegmentedLog.Open(_disk, LogRig.Ann, Small))
         {
             journal.Append(new HardState(new Term(Headroom.TermMax + fromGreatest), Vote: null));
             journal.Sync();
@@ -140,7 +140,7 @@ public sealed class LostQuorumTests : IDisposable
         Assert.Equal((last, new EntryId(new Term(3), new LogIndex(2))), (report.Last, report.LogLast));
         Assert.Equal([Cid], plan.Gone);
         Assert.Equal("ann:7", plan.Members.Members[0].Address);
-        using var journal = Journal.Open(_disk.AfterKill(), LogRig.Ann, Small);
+        using var journal = SegmentedLog.Open(_disk.AfterKill(), LogRig.Ann, Small);
         Assert.Equal(last, journal.Contents.Base);
         Assert.Equal(new EntryId(last.Term.Next, last.Index.Next), journal.Contents.Last);
         var after = DataDirectory.Inspect(_disk.AfterKill(), rig.Disk.AfterKill());
@@ -153,7 +153,7 @@ public sealed class LostQuorumTests : IDisposable
     {
         Write(new Member(Ann, "ann:1"), new Member(Bea, "bea:1"));
         var plan = Plan();
-        using (var journal = Journal.Open(_disk, LogRig.Ann, Small))
+        using (var journal = SegmentedLog.Open(_disk, LogRig.Ann, Small))
         {
             journal.Append(LogRig.State(9));
             journal.Sync();
@@ -162,7 +162,7 @@ public sealed class LostQuorumTests : IDisposable
 
         Assert.Throws<OperationRefusedException>(() => LostQuorum.Run(_disk, plan, Small));
 
-        using var after = Journal.Open(_disk, LogRig.Ann, Small);
+        using var after = SegmentedLog.Open(_disk, LogRig.Ann, Small);
         Assert.Equal(new LogIndex(2), after.Contents.Last.Index);
     }
 
@@ -176,7 +176,7 @@ public sealed class LostQuorumTests : IDisposable
 
         Assert.Throws<OperationRefusedException>(() => LostQuorum.Run(_disk, outdated, Small));
 
-        using var after = Journal.Open(_disk, LogRig.Ann, Small);
+        using var after = SegmentedLog.Open(_disk, LogRig.Ann, Small);
         Assert.Equal(new Term(3), after.Doubt);
     }
 
@@ -189,7 +189,7 @@ public sealed class LostQuorumTests : IDisposable
     /// <summary>Two entries of term 3, the first with the configuration.</summary>
     private void Write(Configuration? members)
     {
-        using var journal = Journal.Open(_disk, LogRig.Ann, Small, AnnsDisk);
+        using var journal = SegmentedLog.Open(_disk, LogRig.Ann, Small, AnnsDisk);
         journal.Append(LogRig.State(3, "bea"));
         journal.Append(members is null
             ? LogRig.Entry(1, 3)

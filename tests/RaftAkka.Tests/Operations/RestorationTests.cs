@@ -30,7 +30,7 @@ public sealed class RestorationTests
 
         Restore(log, snapshots);
 
-        Assert.DoesNotContain(Journal.RestoreMarker, log.List());
+        Assert.DoesNotContain(SegmentedLog.RestoreMarker, log.List());
         ShouldBeWhole(log, snapshots);
         Assert.Equal(DataVerdict.Valid, DataDirectory.Inspect(log.AfterKill(), snapshots.AfterKill()).Verdict);
     }
@@ -95,11 +95,11 @@ public sealed class RestorationTests
                 var (logAfter, snapshotsAfter) = seed == 0
                     ? (log.AfterKill(), snapshots.AfterKill())
                     : (log.AfterPowerLoss(new Random(seed)), snapshots.AfterPowerLoss(new Random(-seed)));
-                if (logAfter.List().Contains(Journal.RestoreMarker))
+                if (logAfter.List().Contains(SegmentedLog.RestoreMarker))
                 {
                     refused++;
                     Assert.Contains("is incomplete",
-                        Assert.Throws<UnusableLogException>(() => Journal.Open(logAfter, Restored, Small)).Message,
+                        Assert.Throws<UnusableLogException>(() => SegmentedLog.Open(logAfter, Restored, Small)).Message,
                         StringComparison.Ordinal);
                     Restore(logAfter, snapshotsAfter);
                 }
@@ -131,14 +131,14 @@ public sealed class RestorationTests
     {
         var (log, snapshots) = (new MemoryDisk(), new MemoryDisk());
         Restore(log, snapshots);
-        log.Put(Journal.RestoreMarker, System.Text.Encoding.ASCII.GetBytes(text));
+        log.Put(SegmentedLog.RestoreMarker, System.Text.Encoding.ASCII.GetBytes(text));
         var before = log.List();
 
         var refused = Assert.Throws<OperationRefusedException>(() => Restore(log, snapshots));
 
         Assert.Contains("that this restore did not create", refused.Message, StringComparison.Ordinal);
         Assert.Equal(before, log.List());
-        log.Remove(Journal.RestoreMarker);
+        log.Remove(SegmentedLog.RestoreMarker);
         ShouldBeWhole(log, snapshots);
     }
 
@@ -177,7 +177,7 @@ public sealed class RestorationTests
 
     private static void ShouldBeWhole(MemoryDisk log, MemoryDisk snapshots)
     {
-        using var journal = Journal.Open(log.AfterKill(), Restored, Small);
+        using var journal = SegmentedLog.Open(log.AfterKill(), Restored, Small);
         var last = SnapshotRig.Last(50);
         Assert.Equal((last, last), (journal.Contents.Base, journal.Contents.Last));
         Assert.Equal(new HardState(last.Term, Vote: null), journal.Contents.HardState);

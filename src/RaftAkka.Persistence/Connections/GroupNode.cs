@@ -13,15 +13,15 @@ namespace RaftAkka.Persistence.Connections;
 /// A journal's client, and perhaps one of its servers. They run in a host beside the application's actor
 /// system, which keeps its serializers and its remoting. The store beside a journal is hosted likewise.
 /// </summary>
-internal sealed class JournalHost
+internal sealed class GroupNode
 {
-    private readonly JournalPlan _plan;
+    private readonly GroupPlan _plan;
     private readonly HostOwner _owner;
     private volatile OwnClient? _client;
     private volatile Exception? _refusal;
 
-    public JournalHost(
-        ActorSystem application, JournalPlan plan, Func<IStateMachine> machine, MemoryShare? memory = null)
+    public GroupNode(
+        ActorSystem application, GroupPlan plan, Func<IStateMachine> machine, MemoryShare? memory = null)
     {
         (_plan, _owner) = (plan, HostOwner.Of(application));
         Client = new RaftClient(plan.Client.Settings.Timeout);

@@ -7,7 +7,7 @@ namespace RaftAkka.Tests.Log;
 /// The disk refuses one step of a write that needs a new segment; then a base goes ahead of the write to free space, and
 /// any of its steps fails too; then the process ends in any way. Whatever was acknowledged is there at the next start.
 /// </summary>
-public sealed class JournalSpaceTests
+public sealed class SegmentedLogSpaceTests
 {
     private const int Endings = 8;
 
@@ -34,7 +34,7 @@ public sealed class JournalSpaceTests
     public void A_new_log_takes_one_mebibyte_and_its_segments_grow_to_the_setting()
     {
         var disk = new MemoryDisk();
-        using var journal = Journal.Open(disk, LogRig.Ann, new LogSettings { SegmentBytes = 5 << 20 });
+        using var journal = SegmentedLog.Open(disk, LogRig.Ann, new LogSettings { SegmentBytes = 5 << 20 });
         journal.Append(LogRig.State(1, "ann"));
 
         for (var index = 1; index <= 12; index++) journal.Append(LogRig.Entry(index, term: 1, payloadBytes: 500_000));
@@ -117,7 +117,7 @@ public sealed class JournalSpaceTests
         rig.FreeSpace();
 
         Assert.DoesNotContain(next, rig.Disk.Segments());
-        Assert.Equal(index - 1, rig.Journal.Contents.Base.Index.Value);
+        Assert.Equal(index - 1, rig.SegmentedLog.Contents.Base.Index.Value);
         Assert.Single(rig.Disk.Segments());   // The base has let the log delete the old segments.
     }
 
@@ -139,7 +139,7 @@ public sealed class JournalSpaceTests
         rig.SubmitBase(last, 1);
         rig.FreeSpace();
 
-        Assert.Equal(last, rig.Journal.Contents.Base.Index.Value);
+        Assert.Equal(last, rig.SegmentedLog.Contents.Base.Index.Value);
         Assert.Single(rig.Disk.Segments());
     }
 
@@ -174,7 +174,7 @@ public sealed class JournalSpaceTests
             rig.FreeSpace();
             rig.Disk.FaultAt = (_, _) => DiskFault.None;
             if (ending is 1 or 3) rig.Flush();
-            if (ending is 2 or 3) rig.Journal.Finish();
+            if (ending is 2 or 3) rig.SegmentedLog.Finish();
         }
         catch (SimulatedCrashException)
         {
@@ -189,7 +189,7 @@ public sealed class JournalSpaceTests
             : rig.Disk.AfterPowerLoss(new Random(ending));
         rig.Open();   // The log has all acknowledged entries, and only submitted ones.
 
-        var last = rig.Journal.Contents.Last.Index.Value;
+        var last = rig.SegmentedLog.Contents.Last.Index.Value;
         rig.Write(null, LogRig.Entry(last + 1, 1, 3000), LogRig.Entry(last + 2, 1, 100));
         rig.Reopen();
         return (firstStep.IsTaken, secondStep.IsTaken);

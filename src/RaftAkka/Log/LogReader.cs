@@ -4,8 +4,8 @@ using RaftAkka.Protocol.Entries;
 
 namespace RaftAkka.Log;
 
-/// <summary>Reads entries from a journal's segments and verifies each.</summary>
-internal sealed class JournalReader(IDisk disk, LogContents contents, LogErrors errors) : IDisposable
+/// <summary>Reads entries from a log's segments and verifies each.</summary>
+internal sealed class LogReader(IDisk disk, LogContents contents, LogErrors errors) : IDisposable
 {
     // Small enough to stay off the large object heap; entries keep views of these bytes.
     private const int ReadBytes = 64 * 1024;

@@ -6,7 +6,7 @@ namespace RaftAkka.Operations;
 
 /// <summary>Inspects the log in a data directory.</summary>
 /// <param name="disk">The directory, which must ignore all changes.</param>
-internal sealed class JournalInspection(IDisk disk)
+internal sealed class LogInspection(IDisk disk)
 {
     private readonly List<string> _leftovers = [];
     private readonly List<string> _damages = [];
@@ -32,7 +32,7 @@ internal sealed class JournalInspection(IDisk disk)
     {
         var names = disk.List();
         var segments = names.Where(name => SegmentHeader.TryParseName(name, out _)).ToList();
-        IsEmpty = segments.Count == 0 && !names.Contains(Journal.RestoreMarker) && !names.Contains(ControlFile.Name);
+        IsEmpty = segments.Count == 0 && !names.Contains(SegmentedLog.RestoreMarker) && !names.Contains(ControlFile.Name);
         foreach (var name in names.Where(SegmentHeader.IsUnfinished))
             _leftovers.Add($"{name}: a segment that was never used; a start deletes it.");
 
@@ -47,7 +47,7 @@ internal sealed class JournalInspection(IDisk disk)
         // Default settings are fine, because only a new log uses them.
         var errors = new LogErrors(Identity ?? LogIdentity.Unknown, disk.Location);
         using var control = new ControlFile(disk);
-        var recovery = new JournalRecovery(disk, control, Identity ?? LogIdentity.Unknown, new LogSettings(), errors)
+        var recovery = new LogRecovery(disk, control, Identity ?? LogIdentity.Unknown, new LogSettings(), errors)
         {
             IsInspection = true,
         };

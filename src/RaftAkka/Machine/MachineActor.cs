@@ -18,7 +18,7 @@ namespace RaftAkka.Machine;
 /// <c>EntryApplier</c> applies entries, <c>QueryRunner</c> answers queries, and <c>MachineGate</c> holds
 /// messages back while another thread has the machine.
 /// </remarks>
-internal sealed class MachineHost : UntypedActor
+internal sealed class MachineActor : UntypedActor
 {
     private readonly MachineGate _gate;
     private readonly StateOnDisk? _disk;
@@ -32,7 +32,7 @@ internal sealed class MachineHost : UntypedActor
     private readonly SnapshotLoader _loader;
     private readonly DigestCaptures _digests;
 
-    public MachineHost(Func<MachineFeatures> create, MachineSnapshots snapshots, IMachineExecutor executor)
+    public MachineActor(Func<MachineFeatures> create, MachineSnapshots snapshots, IMachineExecutor executor)
     {
         var features = Create(create);
         _store = snapshots.Store;
@@ -54,7 +54,7 @@ internal sealed class MachineHost : UntypedActor
 
     public static Props Props(
         Func<MachineFeatures> create, MachineSnapshots snapshots, IMachineExecutor executor) =>
-        Akka.Actor.Props.Create(() => new MachineHost(create, snapshots, executor));
+        Akka.Actor.Props.Create(() => new MachineActor(create, snapshots, executor));
 
     protected override void PreStart() => _sweeper.Schedule();
 

@@ -4,7 +4,7 @@ using RaftAkka.Testing;
 
 namespace RaftAkka.Tests.Log;
 
-public sealed class JournalCrashTests
+public sealed class SegmentedLogCrashTests
 {
     [Theory, MemberData(nameof(CrashStory.Crashes), MemberType = typeof(CrashStory))]
     public void A_crash_at_any_operation_loses_no_acknowledged_entry(string crash)
@@ -12,7 +12,7 @@ public sealed class JournalCrashTests
         var crashes = CrashStory.AtEachOperation(at => CrashesAt(at, Enum.Parse<DiskFault>(crash)), (rig, _) =>
         {
             rig.Open();
-            rig.Model.ShouldBe(rig.Journal);
+            rig.Model.ShouldBe(rig.SegmentedLog);
         });
 
         Assert.True(crashes > 60, $"only {crashes} operations");
@@ -41,7 +41,7 @@ public sealed class JournalCrashTests
         rig.Disk = new MemoryDisk();
         rig.Disk.Put("00000001.seg", bytes);
         rig.Open();
-        Assert.Equal(1, rig.Journal.Contents.Last.Index.Value);
+        Assert.Equal(1, rig.SegmentedLog.Contents.Last.Index.Value);
 
         // A new entry that ends right where they begin reaches the disk, and perhaps nothing else of its write.
         SubmitAndCrash(rig, LogRig.Entry(2, 1, 1000, fill: 9));
@@ -57,10 +57,10 @@ public sealed class JournalCrashTests
 
         rig.Disk = rig.Disk.AfterKill();        // The process ended before its sync; the machine still runs,
         rig.Open();                             // and the server acts on what it finds here,
-        Assert.Equal(1, rig.Journal.Contents.Last.Index.Value);
+        Assert.Equal(1, rig.SegmentedLog.Contents.Last.Index.Value);
 
         rig.LosePower(new Random(seed));        // so these entries must be durable.
-        Assert.Equal(1, rig.Journal.Contents.Last.Index.Value);
+        Assert.Equal(1, rig.SegmentedLog.Contents.Last.Index.Value);
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public sealed class JournalCrashTests
         rig.Write(LogRig.State(1, "ann"), LogRig.Entry(1, 1));
         rig.LosePower(new Random(1));
 
-        Assert.Equal(1, rig.Journal.Contents.Last.Index.Value);
+        Assert.Equal(1, rig.SegmentedLog.Contents.Last.Index.Value);
     }
 
     // With the mark key, such a mark would prove something: no client knows it.
@@ -86,18 +86,18 @@ public sealed class JournalCrashTests
     {
         var rig = new LogRig(4096);
         rig.Open();
-        var place = SegmentHeader.Bytes + JournalRecords.Encode(default(HardState)).Length + RecordCodec.HeaderBytes;
-        var markBytes = JournalRecords.EncodeMark(JournalRecords.SyncMark, 1, place, key).Length;
+        var place = SegmentHeader.Bytes + LogRecords.Encode(default(HardState)).Length + RecordCodec.HeaderBytes;
+        var markBytes = LogRecords.EncodeMark(LogRecords.SyncMark, 1, place, key).Length;
         var marks = Enumerable.Range(0, 20).SelectMany(
-            mark => JournalRecords.EncodeMark(JournalRecords.SyncMark, 1, place + mark * markBytes, key));
+            mark => LogRecords.EncodeMark(LogRecords.SyncMark, 1, place + mark * markBytes, key));
         SubmitAndCrash(rig, LogEntry.Create(LogRig.Entry(1, 1).Id, EntryKind.Commands, [.. marks]));
         rig.Disk = rig.Disk.AfterKill();
         rig.Disk.Damage("00000001.seg", place + 12);
 
         rig.Open();
 
-        Assert.Equal(EntryId.Zero, rig.Journal.Contents.Last);
-        Assert.True(rig.Journal.BytesCut > 800);
+        Assert.Equal(EntryId.Zero, rig.SegmentedLog.Contents.Last);
+        Assert.True(rig.SegmentedLog.BytesCut > 800);
     }
 
     // Without the seal, the loss of the last segment would go unnoticed.
@@ -133,7 +133,7 @@ public sealed class JournalCrashTests
         rig.Open();
         rig.LosePower(new Random(1));
 
-        Assert.Equal(1, rig.Journal.Contents.Last.Index.Value);
+        Assert.Equal(1, rig.SegmentedLog.Contents.Last.Index.Value);
     }
 
     private static void SubmitAndCrash(LogRig rig, params LogEntry[] entries)
@@ -157,7 +157,7 @@ public sealed class JournalCrashTests
         {
             rig.Open();
             rig.Write(LogRig.State(1, "ann"), LogRig.Entry(1, 1));
-            rig.Journal.WriteMark();
+            rig.SegmentedLog.WriteMark();
             for (var i = 0; i < 6; i++)
             {
                 rig.Submit(null, LogRig.Entry(2 + 2 * i, 1, 700), LogRig.Entry(3 + 2 * i, 1, 300));
@@ -168,13 +168,13 @@ public sealed class JournalCrashTests
             rig.Submit(LogRig.State(9, "ann"), LogRig.Entry(5, 9, 100), LogRig.Entry(6, 9, 3000));
             rig.Submit(LogRig.State(10));
             rig.Flush();
-            rig.Journal.WriteMark();
-            rig.Journal.Finish();
+            rig.SegmentedLog.WriteMark();
+            rig.SegmentedLog.Finish();
             rig.Disk = rig.Disk.AfterKill();
             rig.Disk.FaultAt = Fault;
             rig.Open();
             rig.Write(LogRig.State(11, "ann"), LogRig.Entry(7, 11, 5000), LogRig.Entry(8, 11));
-            rig.Journal.Finish();
+            rig.SegmentedLog.Finish();
         }
 
         DiskFault Fault(int number, DiskOperation _) => ++done == operation ? crash : DiskFault.None;

@@ -6,7 +6,7 @@ using RaftAkka.Hosting.Leadership;
 namespace RaftAkka.Hosting;
 
 /// <summary>Runs a leader service beside the application's other hosted services, while this server leads.</summary>
-internal sealed class LeaderServiceHost<TService>(HostedServer server, IServiceProvider services, TimeSpan stopTimeout)
+internal sealed class LeaderServiceRunner<TService>(HostedServer server, IServiceProvider services, TimeSpan stopTimeout)
     : IHostedService, IDisposable
     where TService : class, ILeaderService
 {

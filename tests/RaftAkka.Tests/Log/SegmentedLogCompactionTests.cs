@@ -3,7 +3,7 @@ using RaftAkka.TestKit.Disks;
 
 namespace RaftAkka.Tests.Log;
 
-public sealed class JournalCompactionTests
+public sealed class SegmentedLogCompactionTests
 {
     [Theory, MemberData(nameof(CrashStory.Crashes), MemberType = typeof(CrashStory))]
     public void A_crash_at_any_operation_of_a_compaction_loses_no_acknowledged_entry(string crash)
@@ -38,11 +38,11 @@ public sealed class JournalCompactionTests
         rig.Compact(12, 1);
         rig.DeleteUnneeded();
 
-        Assert.Equal(12, rig.Journal.Contents.Base.Index.Value);
-        Assert.Equal(20, rig.Journal.Contents.Last.Index.Value);
+        Assert.Equal(12, rig.SegmentedLog.Contents.Base.Index.Value);
+        Assert.Equal(20, rig.SegmentedLog.Contents.Last.Index.Value);
         Assert.Equal("00000005.seg", rig.Disk.Segments()[0]);   // Three entries of 1000 bytes in each.
         Assert.Equal(segments - 4, rig.Disk.Segments().Count);
-        rig.Model.ShouldBe(rig.Journal);
+        rig.Model.ShouldBe(rig.SegmentedLog);
         rig.Reopen();
     }
 
@@ -51,11 +51,11 @@ public sealed class JournalCompactionTests
     {
         var rig = Written();
 
-        rig.Journal.Compact(new EntryId(new Term(1), new LogIndex(12)));
-        Assert.False(rig.Journal.HasObsoleteSegments);
+        rig.SegmentedLog.Compact(new EntryId(new Term(1), new LogIndex(12)));
+        Assert.False(rig.SegmentedLog.HasObsoleteSegments);
 
-        rig.Journal.Sync();
-        Assert.True(rig.Journal.HasObsoleteSegments);
+        rig.SegmentedLog.Sync();
+        Assert.True(rig.SegmentedLog.HasObsoleteSegments);
     }
 
     [Fact]
@@ -81,13 +81,13 @@ public sealed class JournalCompactionTests
     public void A_segment_is_closed_before_it_is_deleted()
     {
         var rig = Written();
-        rig.Journal.Read(new LogIndex(1), new LogIndex(2), 5000, []);
+        rig.SegmentedLog.Read(new LogIndex(1), new LogIndex(2), 5000, []);
         rig.Compact(12, 1);
 
         rig.DeleteUnneeded();   // The memory disk refuses to delete an open file.
 
-        rig.Journal.Read(new LogIndex(13), new LogIndex(20), 50_000, []);
-        rig.Model.ShouldBe(rig.Journal);
+        rig.SegmentedLog.Read(new LogIndex(13), new LogIndex(20), 50_000, []);
+        rig.Model.ShouldBe(rig.SegmentedLog);
     }
 
     [Fact]
@@ -97,15 +97,15 @@ public sealed class JournalCompactionTests
         rig.Compact(500, 7);
         rig.DeleteUnneeded();
 
-        Assert.Equal("500@7", rig.Journal.Contents.Last.ToString());
+        Assert.Equal("500@7", rig.SegmentedLog.Contents.Last.ToString());
         Assert.Single(rig.Disk.Segments());
-        Assert.Empty(rig.Journal.ReadTail(1000));
+        Assert.Empty(rig.SegmentedLog.ReadTail(1000));
         rig.Reopen();
 
         rig.Write(LogRig.State(8), LogRig.Entry(501, 8), LogRig.Entry(502, 8));
-        Assert.Equal("501@8 502@8", string.Join(' ', rig.Journal.ReadTail(1000).Select(entry => entry.Id)));
+        Assert.Equal("501@8 502@8", string.Join(' ', rig.SegmentedLog.ReadTail(1000).Select(entry => entry.Id)));
         rig.Reopen();
-        Assert.Equal("500@7 502@8", $"{rig.Journal.Contents.Base} {rig.Journal.Contents.Last}");
+        Assert.Equal("500@7 502@8", $"{rig.SegmentedLog.Contents.Base} {rig.SegmentedLog.Contents.Last}");
     }
 
     [Theory]
@@ -117,8 +117,8 @@ public sealed class JournalCompactionTests
         rig.Compact(index, term);
         rig.DeleteUnneeded();
 
-        Assert.Equal($"{index}@{term}", rig.Journal.Contents.Last.ToString());
-        Assert.Empty(rig.Journal.Contents.Terms);
+        Assert.Equal($"{index}@{term}", rig.SegmentedLog.Contents.Last.ToString());
+        Assert.Empty(rig.SegmentedLog.Contents.Terms);
         Assert.Single(rig.Disk.Segments());
         rig.Reopen();
     }
@@ -133,7 +133,7 @@ public sealed class JournalCompactionTests
         rig.Compact(12, 9);
         rig.Compact(3, 1);
 
-        Assert.Equal("12@1", rig.Journal.Contents.Base.ToString());
+        Assert.Equal("12@1", rig.SegmentedLog.Contents.Base.ToString());
         Assert.Equal(operations, rig.Disk.Operations);
     }
 
@@ -148,7 +148,7 @@ public sealed class JournalCompactionTests
 
         rig.Reopen();
 
-        Assert.Equal("9@1 11@2", $"{rig.Journal.Contents.Base} {rig.Journal.Contents.Last}");
+        Assert.Equal("9@1 11@2", $"{rig.SegmentedLog.Contents.Base} {rig.SegmentedLog.Contents.Last}");
         Assert.True(rig.Disk.Segments().Count <= 2);
     }
 
@@ -158,14 +158,14 @@ public sealed class JournalCompactionTests
         var rig = Written();
         rig.Compact(5, 1);   // Entry 6 is the last one of the second segment.
         rig.DeleteUnneeded();
-        rig.Journal.Finish();
+        rig.SegmentedLog.Finish();
         var names = rig.Disk.Segments();
         Assert.Equal("00000002.seg", names[0]);
         var disk = rig.Disk.Copy();
         disk.Remove(names[0]);
 
         var refusal = Assert.Throws<UnusableLogException>(
-            () => Journal.Open(disk, LogRig.Ann, new LogSettings())).Message;
+            () => SegmentedLog.Open(disk, LogRig.Ann, new LogSettings())).Message;
 
         Assert.Contains("00000002.seg is missing", refusal, StringComparison.Ordinal);
         Assert.Contains("entries up to 6 were before 00000003.seg", refusal, StringComparison.Ordinal);
@@ -181,7 +181,7 @@ public sealed class JournalCompactionTests
         disk.Remove("00000003.seg");
 
         var refusal = Assert.Throws<UnusableLogException>(
-            () => Journal.Open(disk, LogRig.Ann, new LogSettings())).Message;
+            () => SegmentedLog.Open(disk, LogRig.Ann, new LogSettings())).Message;
 
         Assert.Contains("00000003.seg is missing", refusal, StringComparison.Ordinal);
     }
@@ -203,11 +203,11 @@ public sealed class JournalCompactionTests
             Assert.False(rig.Flush());
             rig.FreeSpace();
 
-            Assert.Equal("15@1", rig.Journal.Contents.Base.ToString());
+            Assert.Equal("15@1", rig.SegmentedLog.Contents.Base.ToString());
             Assert.Equal("00000006.seg", rig.Disk.Segments()[0]);
             rig.Disk.FaultAt = (_, _) => DiskFault.None;
             Assert.True(rig.Flush());
-            rig.Model.ShouldBe(rig.Journal);
+            rig.Model.ShouldBe(rig.SegmentedLog);
             rig.LosePower(new Random(payload));
         });
     }
@@ -224,7 +224,7 @@ public sealed class JournalCompactionTests
         Assert.False(rig.Flush());
         rig.FreeSpace();
 
-        Assert.Equal(EntryId.Zero, rig.Journal.Contents.Base);
+        Assert.Equal(EntryId.Zero, rig.SegmentedLog.Contents.Base);
     }
 
     [Fact]
@@ -292,13 +292,13 @@ public sealed class JournalCompactionTests
             rig.SubmitBase(11, 1);
             rig.Submit(LogRig.State(2, "bea"), [.. Entries(12, 15, 2)]);
             rig.Flush();
-            rig.Journal.Finish();
+            rig.SegmentedLog.Finish();
             rig.Disk = rig.Disk.AfterKill();
             rig.Disk.FaultAt = Fault;
             rig.Open();
             rig.Write(null, [.. Entries(16, 20, 2)]);
             rig.DeleteUnneeded();
-            rig.Journal.WriteMark();
+            rig.SegmentedLog.WriteMark();
 
             rig.Write(LogRig.State(3), [.. Entries(17, 18, 3)]);
             rig.SubmitBase(18, 4);
@@ -312,7 +312,7 @@ public sealed class JournalCompactionTests
             rig.DeleteUnneeded();
             rig.Compact(105, 5);
             rig.DeleteUnneeded();
-            rig.Journal.Finish();
+            rig.SegmentedLog.Finish();
         }
 
         DiskFault Fault(int number, DiskOperation _) => ++done == operation ? crash : DiskFault.None;

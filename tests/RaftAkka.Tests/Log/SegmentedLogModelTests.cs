@@ -3,7 +3,7 @@ using RaftAkka.TestKit.Disks;
 
 namespace RaftAkka.Tests.Log;
 
-public sealed class JournalModelTests
+public sealed class SegmentedLogModelTests
 {
     [Theory]
     [InlineData(1, 4096, false)]
@@ -30,7 +30,7 @@ public sealed class JournalModelTests
             {
                 case < 70: SubmitSomething(rig, random); break;
                 case < 88: Flush(rig, random); break;
-                case < 93: rig.Journal.WriteMark(); break;
+                case < 93: rig.SegmentedLog.WriteMark(); break;
                 case < 95: Reopen(rig); break;
                 case < 97: rig.Disk = rig.Disk.AfterKill(); rig.Open(); break;
                 case < 99: rig.LosePower(random); break;
@@ -39,14 +39,14 @@ public sealed class JournalModelTests
 
             if (!compacts) continue;
             if (random.Next(20) == 0) SubmitSomeBase(rig, random);
-            if (random.Next(20) == 0 && rig.Journal.HasObsoleteSegments) rig.Journal.DeleteOldest(isSpaceNeeded: false);
+            if (random.Next(20) == 0 && rig.SegmentedLog.HasObsoleteSegments) rig.SegmentedLog.DeleteOldest(isSpaceNeeded: false);
         }
 
         rig.Flush();
         rig.DeleteUnneeded();
         var files = rig.Disk.Segments();
         if (compacts)
-            Assert.Equal(rig.Journal.Contents.FirstSegment is { } first ? SegmentHeader.NameOf(first) : files[^1],
+            Assert.Equal(rig.SegmentedLog.Contents.FirstSegment is { } first ? SegmentHeader.NameOf(first) : files[^1],
                 files[0]);
         rig.Reopen();
     }
@@ -78,7 +78,7 @@ public sealed class JournalModelTests
 
         Assert.Equal(4096, rig.Disk.Bytes("00000001.seg").Length);
         Assert.True(rig.Disk.Bytes("00000002.seg").Length > RecordCodec.PayloadBytesMax);
-        Assert.Equal(3, rig.Journal.Contents.Last.Index.Value);
+        Assert.Equal(3, rig.SegmentedLog.Contents.Last.Index.Value);
     }
 
     [Fact]
@@ -90,8 +90,8 @@ public sealed class JournalModelTests
 
         rig.Reopen();
 
-        Assert.Equal(1_000_000, rig.Journal.Contents.Last.Index.Value);
-        Assert.Equal(4, rig.Journal.Contents.Terms.Count);
+        Assert.Equal(1_000_000, rig.SegmentedLog.Contents.Last.Index.Value);
+        Assert.Equal(4, rig.SegmentedLog.Contents.Terms.Count);
     }
 
     [Theory]
@@ -106,7 +106,7 @@ public sealed class JournalModelTests
         // 38 bytes each.
         rig.WriteEach(Enumerable.Range(1, 200).Select(index => LogRig.Entry(index, 1)));
 
-        var tail = rig.Journal.ReadTail(bytesMax);
+        var tail = rig.SegmentedLog.ReadTail(bytesMax);
 
         Assert.Equal(200, tail.Last.Index.Value);
         // Marks and segment headers lie between entries, so a read may return fewer entries than would fit.
@@ -130,7 +130,7 @@ public sealed class JournalModelTests
         int Count(long from, long to, int bytesMax)
         {
             var entries = new List<LogEntry>();
-            rig.Journal.Read(new LogIndex(from), new LogIndex(to), bytesMax, entries);
+            rig.SegmentedLog.Read(new LogIndex(from), new LogIndex(to), bytesMax, entries);
             Assert.Equal(from, entries[0].Index.Value);
             return LogSlice.Of([.. entries]).Count;
         }
@@ -149,7 +149,7 @@ public sealed class JournalModelTests
             return null;
         };
 
-        var tail = rig.Journal.ReadTail(bytesMax: 10 * LogRig.Entry(1, 1).Record.Length);
+        var tail = rig.SegmentedLog.ReadTail(bytesMax: 10 * LogRig.Entry(1, 1).Record.Length);
 
         Assert.Equal((10, 1), (tail.Count, reads));
     }
@@ -161,7 +161,7 @@ public sealed class JournalModelTests
         rig.Open();
         queue.Add(new WriteLog(new WriteTicket(1), null, LogSlice.Of(LogRig.Entry(1, 1))));
 
-        queue.WriteTo(rig.Journal);
+        queue.WriteTo(rig.SegmentedLog);
 
         Assert.Null(queue.FirstIndex);
     }
@@ -177,8 +177,8 @@ public sealed class JournalModelTests
 
         rig.Reopen();
 
-        Assert.Equal([1L, 3L], rig.Journal.Contents.Terms.Select(first => first.Term.Value));
-        Assert.Equal(4, rig.Journal.Contents.Last.Index.Value);
+        Assert.Equal([1L, 3L], rig.SegmentedLog.Contents.Terms.Select(first => first.Term.Value));
+        Assert.Equal(4, rig.SegmentedLog.Contents.Last.Index.Value);
     }
 
     private static void WriteMany(LogRig rig, int count, int perTerm)
@@ -262,7 +262,7 @@ public sealed class JournalModelTests
         {
             SubmitSomething(rig, random);
             rig.Flush();
-            rig.Journal.WriteMark();
+            rig.SegmentedLog.WriteMark();
         }
         catch (SimulatedCrashException)
         {

@@ -12,7 +12,7 @@ namespace RaftAkka.Persistence.Connections;
 /// <param name="Server">The server in this process; null if there is none.</param>
 /// <param name="Client">The client.</param>
 /// <param name="IsEmbedded">Whether the server is alone, and has no port.</param>
-internal sealed record JournalPlan(ServerPlan? Server, ClientPlan Client, bool IsEmbedded)
+internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsEmbedded)
 {
     public const string EmbeddedId = "n1";
 
@@ -54,7 +54,7 @@ internal sealed record JournalPlan(ServerPlan? Server, ClientPlan Client, bool I
     /// <param name="application">The application's configuration.</param>
     /// <param name="plugin">The path of the journal's section.</param>
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
-    public static JournalPlan Read(Config application, string plugin)
+    public static GroupPlan Read(Config application, string plugin)
     {
         var owner = Owner(plugin);
         var mistakes = new List<string>();

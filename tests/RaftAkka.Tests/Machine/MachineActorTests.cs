@@ -8,7 +8,7 @@ using RaftAkka.Tests.Support;
 
 namespace RaftAkka.Tests.Machine;
 
-public sealed class MachineHostTests : StillTestKit
+public sealed class MachineActorTests : StillTestKit
 {
     private readonly Journal _journal = new();
     private readonly TestProbe _server;
@@ -16,10 +16,10 @@ public sealed class MachineHostTests : StillTestKit
     private readonly IActorRef _host;
     private bool _hasStopped;
 
-    public MachineHostTests()
+    public MachineActorTests()
     {
         (_server, _cora) = (CreateTestProbe(), CreateTestProbe());
-        _host = StartSupervised(MachineHost.Props(() => _journal), _ => _hasStopped = true);
+        _host = StartSupervised(MachineActor.Props(() => _journal), _ => _hasStopped = true);
     }
 
     [Fact]

@@ -3,7 +3,7 @@ using RaftAkka.TestKit.Disks;
 
 namespace RaftAkka.Tests.Log;
 
-public sealed class JournalDamageTests
+public sealed class SegmentedLogDamageTests
 {
     private const int SegmentBytes = 4096;
 
@@ -115,7 +115,7 @@ public sealed class JournalDamageTests
         var bea = LogRig.Ann with { Server = new ServerId("bea"), Cluster = new ClusterId("other") };
 
         var refusal =
-            Assert.Throws<UnusableLogException>(() => Journal.Open(disk, bea, new LogSettings())).Message;
+            Assert.Throws<UnusableLogException>(() => SegmentedLog.Open(disk, bea, new LogSettings())).Message;
 
         Assert.Contains("server ann of group raft in cluster cluster", refusal, StringComparison.Ordinal);
         Assert.Contains("server bea of group raft in cluster other", refusal, StringComparison.Ordinal);
@@ -166,7 +166,7 @@ public sealed class JournalDamageTests
         var rig = new LogRig(SegmentBytes);
         rig.Open();
         rig.Write(LogRig.State(1, "ann"), LogRig.Entry(1, 1, 50));
-        if (isMarked) rig.Journal.WriteMark();
+        if (isMarked) rig.SegmentedLog.WriteMark();
         var disk = rig.Disk.Copy();
         var bytes = disk.Bytes("00000001.seg");
         var record = bytes.AsSpan(512 + 28 + 31, RecordCodec.HeaderBytes + 50);
@@ -214,7 +214,7 @@ public sealed class JournalDamageTests
         var rig = Written();
         rig.Disk.Damage("00000001.seg", 512 + 28 + 40);
 
-        var refusal = Assert.Throws<UnusableLogException>(() => LogModel.ReadAll(rig.Journal)).Message;
+        var refusal = Assert.Throws<UnusableLogException>(() => LogModel.ReadAll(rig.SegmentedLog)).Message;
 
         Assert.Contains("00000001.seg in /memory is damaged at byte 571", refusal, StringComparison.Ordinal);
     }
@@ -229,14 +229,14 @@ public sealed class JournalDamageTests
 
     [Theory]
     [InlineData("00000007.seg", true)]
-    [InlineData(Journal.RestoreMarker, true)]
+    [InlineData(SegmentedLog.RestoreMarker, true)]
     [InlineData("notes.txt", false)]
     public void Only_a_segment_or_an_unfinished_restore_counts_as_a_log(string file, bool isLog)
     {
         using var disk = new MemoryDisk();
         disk.Put(file, [1]);
 
-        Assert.Equal(isLog, Journal.IsIn(disk));
+        Assert.Equal(isLog, SegmentedLog.IsIn(disk));
     }
 
     [Fact]
@@ -262,7 +262,7 @@ public sealed class JournalDamageTests
             rig.Write(
                 LogRig.State(2 + i), LogRig.Entry(2 + 2 * i, 2 + i, 900),
                 LogRig.Entry(3 + 2 * i, 2 + i, 300));
-            if (i % 2 == 0) rig.Journal.WriteMark();
+            if (i % 2 == 0) rig.SegmentedLog.WriteMark();
             rig.Write(null, LogRig.Entry(3 + 2 * i, 2 + i, i));
         }
 
@@ -270,7 +270,7 @@ public sealed class JournalDamageTests
         if (compacted) rig.Compact(6, 4);
         rig.DeleteUnneeded();
         if (compacted) rig.Write(null, LogRig.Entry(12, 9, 5));
-        if (finished) rig.Journal.Finish();
+        if (finished) rig.SegmentedLog.Finish();
         rig.Disk = rig.Disk.AfterKill();
         if (finished) rig.Open();
         return rig;
@@ -278,7 +278,7 @@ public sealed class JournalDamageTests
 
     /// <summary>Damages each segment at each offset, starts the log, and checks the starts that succeed.</summary>
     private static (int Refused, int Started) Starts(
-        LogRig rig, int places, Action<MemoryDisk, string, int> damage, Action<string, Journal>? check = null)
+        LogRig rig, int places, Action<MemoryDisk, string, int> damage, Action<string, SegmentedLog>? check = null)
     {
         var (refused, started) = (0, 0);
         foreach (var name in rig.Disk.Segments())
@@ -303,11 +303,11 @@ public sealed class JournalDamageTests
     private static void ZeroFrom(MemoryDisk disk, string name, int from) =>
         disk.Put(name, [.. disk.Bytes(name)[..from], .. new byte[SegmentBytes - from]]);
 
-    private static Journal? Recover(MemoryDisk disk)
+    private static SegmentedLog? Recover(MemoryDisk disk)
     {
         try
         {
-            return Journal.Open(disk, LogRig.Ann, new LogSettings { SegmentBytes = SegmentBytes });
+            return SegmentedLog.Open(disk, LogRig.Ann, new LogSettings { SegmentBytes = SegmentBytes });
         }
         catch (UnusableLogException)
         {
@@ -316,5 +316,5 @@ public sealed class JournalDamageTests
     }
 
     private static string Refusal(MemoryDisk disk) =>
-        Assert.Throws<UnusableLogException>(() => Journal.Open(disk, LogRig.Ann, new LogSettings())).Message;
+        Assert.Throws<UnusableLogException>(() => SegmentedLog.Open(disk, LogRig.Ann, new LogSettings())).Message;
 }

@@ -5,7 +5,7 @@ using RaftAkka.Protocol.Membership;
 
 namespace RaftAkka.Log;
 
-/// <summary>The result of a journal's recovery. All of it is durable.</summary>
+/// <summary>The result of a log's recovery. All of it is durable.</summary>
 /// <param name="Contents">The log, term and vote.</param>
 /// <param name="Oldest">The number of the first segment.</param>
 /// <param name="Last">The segment to continue with.</param>
@@ -13,7 +13,7 @@ namespace RaftAkka.Log;
 /// <param name="MarkDue">Whether there is no sync mark yet for everything before the end.</param>
 /// <param name="IsNew">Whether the log did not exist and was created.</param>
 /// <param name="BytesCut">The number of bytes of an interrupted write after the end.</param>
-internal sealed record RecoveredJournal(
+internal sealed record RecoveredLog(
     LogContents Contents, long Oldest, Segment Last, int End, bool MarkDue, bool IsNew, int BytesCut)
 {
     /// <summary>Whether only the control file has the term and vote, so that they must be appended.</summary>
@@ -24,15 +24,15 @@ internal sealed record RecoveredJournal(
 }
 
 /// <summary>
-/// Opens a journal and verifies every byte. It refuses to start if data is damaged that is known to have been
+/// Opens a log and verifies every byte. It refuses to start if data is damaged that is known to have been
 /// durable. It removes what looks like an interrupted write, after it has recorded a doubt.
 /// </summary>
-internal sealed class JournalRecovery(
+internal sealed class LogRecovery(
     IDisk disk, ControlFile control, LogIdentity identity, LogSettings settings, LogErrors errors)
 {
     private LogContents _contents = new(EntryId.Zero, EntryId.Zero);
 
-    /// <summary>The id for the disk if there is no journal yet.</summary>
+    /// <summary>The id for the disk if there is no log yet.</summary>
     public DiskId NewDisk { get; init; }
 
     /// <summary>Whether the disk ignores changes, and so cannot create a control file.</summary>
@@ -41,7 +41,7 @@ internal sealed class JournalRecovery(
     /// <summary>The recovered contents; after an exception for damage, the contents before the damage.</summary>
     public LogContents Contents => _contents;
 
-    public RecoveredJournal Run()
+    public RecoveredLog Run()
     {
         var (segments, unfinished) = Inventory();
 
@@ -64,7 +64,7 @@ internal sealed class JournalRecovery(
             if (SegmentHeader.TryParseName(name, out var number)) segments.Add(number);
             else if (SegmentHeader.IsUnfinished(name)) unfinished.Add(name);
             else if (name == ControlFile.Name) control.Open();
-            else if (name == Journal.RestoreMarker) throw errors.RestoreUnfinished();
+            else if (name == SegmentedLog.RestoreMarker) throw errors.RestoreUnfinished();
             else if (SetAside.IsMarker(name)) throw errors.SetAsideUnfinished();
             else throw errors.ForeignFile(name);
 
@@ -90,18 +90,18 @@ internal sealed class JournalRecovery(
         }
     }
 
-    private RecoveredJournal CreateFirst()
+    private RecoveredLog CreateFirst()
     {
         var header = new SegmentHeader(
             identity, 1, settings.BytesOfSegment(1), PreviousEnd: 0, PreviousLast: EntryId.Zero, Base: EntryId.Zero,
             NewDisk, settings.DrawMarkKey());
         var first = Segment.Create(disk, header, default, replaces: false, errors);
-        var end = SegmentHeader.Bytes + JournalRecords.Encode(default(HardState)).Length;
-        return new RecoveredJournal(
+        var end = SegmentHeader.Bytes + LogRecords.Encode(default(HardState)).Length;
+        return new RecoveredLog(
             _contents, Oldest: 1, first, end, MarkDue: false, IsNew: true, BytesCut: 0);
     }
 
-    private RecoveredJournal RecoverAll(List<long> numbers)
+    private RecoveredLog RecoverAll(List<long> numbers)
     {
         Segment? current = null;
         Segment? next = null;
@@ -158,14 +158,14 @@ internal sealed class JournalRecovery(
         // Writing the seal is the last step of starting a new segment. A crash may have prevented it.
         var sealing = new SegmentScanner(segment, segment.Length);
         var isSealed = sealing.TryRead(scan.End, out var header, out var record)
-            && header.Kind == JournalRecords.Seal
+            && header.Kind == LogRecords.Seal
             && segment.IsMarkAt(record, scan.End);
         if (isSealed) return;
-        segment.File.Write(scan.End, segment.EncodeMark(JournalRecords.Seal, scan.End));
+        segment.File.Write(scan.End, segment.EncodeMark(LogRecords.Seal, scan.End));
         segment.File.Sync();
     }
 
-    private RecoveredJournal RecoverLast(Segment segment, long oldest)
+    private RecoveredLog RecoverLast(Segment segment, long oldest)
     {
         var scanner = new SegmentScanner(segment, segment.Length);
         var scan = Scan(segment, scanner, segment.Length);
@@ -198,7 +198,7 @@ internal sealed class JournalRecovery(
         if (!IsInspection) control.Save(new ControlState(_contents.HardState, doubt, stop), segment.File);
         var cut = EraseInterruptedWrite(segment, scanner, scan.End);
         if (cut > 0) segment.File.Sync();
-        return new RecoveredJournal(
+        return new RecoveredLog(
             _contents, oldest, segment, scan.End, MarkDue: scan.End > scan.LastMarkEnd, IsNew: false,
             BytesCut: cut) { LacksHardState = lacksHardState, Doubt = doubt };
     }
@@ -242,22 +242,22 @@ internal sealed class JournalRecovery(
         while (offset < limit && scanner.TryRead(offset, out var header, out var record))
         {
             var isFirst = offset == SegmentHeader.Bytes;
-            if (isFirst && header.Kind != JournalRecords.HardState) break;
+            if (isFirst && header.Kind != LogRecords.HardState) break;
 
             switch (header.Kind)
             {
-                case JournalRecords.SyncMark or JournalRecords.Seal
+                case LogRecords.SyncMark or LogRecords.Seal
                     when !segment.IsMarkAt(record, offset):
                     return new ScanResult(offset, lastMark, lastMarkEnd, IsSealed: false);
-                case JournalRecords.SyncMark:
+                case LogRecords.SyncMark:
                     (lastMark, lastMarkEnd) = (offset, offset + header.RecordBytes);
                     break;
-                case JournalRecords.Seal:
+                case LogRecords.Seal:
                     return new ScanResult(offset, lastMark, lastMarkEnd, IsSealed: true);
-                case JournalRecords.HardState:
+                case LogRecords.HardState:
                     AddHardState(segment, offset, header, record);
                     break;
-                case JournalRecords.Base:
+                case LogRecords.Base:
                     AddBase(segment, offset, header, record);
                     break;
                 case var kind when Enum.IsDefined((EntryKind)kind):
@@ -289,7 +289,7 @@ internal sealed class JournalRecovery(
 
     private void AddHardState(Segment segment, int offset, RecordHeader header, ReadOnlySpan<byte> record)
     {
-        if (!JournalRecords.TryDecodeHardState(record, header.Id.Term, out var state))
+        if (!LogRecords.TryDecodeHardState(record, header.Id.Term, out var state))
             throw Invalid(segment, offset, "its vote is not a valid server id");
         if (_contents.Objection(state.Value) is { } objection) throw Invalid(segment, offset, objection);
         _contents.Set(state.Value);
@@ -297,7 +297,7 @@ internal sealed class JournalRecovery(
 
     private void AddBase(Segment segment, int offset, RecordHeader header, ReadOnlySpan<byte> record)
     {
-        if (!JournalRecords.TryDecodeBase(record, out var last))
+        if (!LogRecords.TryDecodeBase(record, out var last))
             throw Invalid(segment, offset, "its base has no last entry");
         if (_contents.ObjectionToBase(header.Id, last) is { } objection)
             throw Invalid(segment, offset, objection);

@@ -5,7 +5,7 @@ using Akka.Actor;
 namespace RaftAkka.Hosts;
 
 /// <summary>The groups whose servers run in an actor system, or have run there. Thread-safe.</summary>
-internal sealed class HostedGroups
+internal sealed class LocalGroups
 {
     private readonly Lock _adding = new();
     private ImmutableArray<(byte[] Name, LocalGroup Group)> _groups = [];

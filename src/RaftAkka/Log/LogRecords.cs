@@ -10,7 +10,7 @@ namespace RaftAkka.Log;
 /// The record kinds that occur only in log files, encoded like entries (<see cref="RecordCodec"/>). Their
 /// numbers are 0x80 and above, never occur on the wire, and are never reused.
 /// </summary>
-internal static class JournalRecords
+internal static class LogRecords
 {
     /// <summary>
     /// A sync mark: everything before it in the file has been synced. Its payload contains its own position

@@ -5,9 +5,9 @@ using RaftAkka.Protocol.Membership;
 namespace RaftAkka.Log;
 
 /// <summary>
-/// The log as a journal of records in preallocated segments. The journal is append-only: an entry replaces
+/// The log as a sequence of records in preallocated segments. That is append-only: an entry replaces
 /// the earlier entry with the same index and all entries after that one, so the record of the new entry also
-/// truncates the log. Term and vote are records of the same journal, so that one sync covers them and the
+/// truncates the log. Term and vote are records of the same sequence, so that one sync covers them and the
 /// entries.
 /// <code>
 /// segment: header (512 bytes) | term and vote | records … | seal | zeros
@@ -26,15 +26,15 @@ namespace RaftAkka.Log;
 /// durable before the next.
 /// </para>
 /// </summary>
-internal sealed class Journal : IDisposable
+internal sealed class SegmentedLog : IDisposable
 {
     // The space reserved after each record: for the mark before the next record, the mark after it, and the seal.
-    private const int ReserveBytes = 3 * JournalRecords.MarkBytesMax;
+    private const int ReserveBytes = 3 * LogRecords.MarkBytesMax;
 
     // An additional reserve that only a base may use. A base frees space, so it must fit when there is none
     // for a new segment.
     private const int BaseReserveBytes =
-        2 * JournalRecords.MarkBytesMax + JournalRecords.BaseBytes + ReserveBytes;
+        2 * LogRecords.MarkBytesMax + LogRecords.BaseBytes + ReserveBytes;
 
     private const int BufferBytes = 256 * 1024;
 
@@ -47,7 +47,7 @@ internal sealed class Journal : IDisposable
     private readonly LogIdentity _identity;
     private readonly LogSettings _settings;
     private readonly LogErrors _errors;
-    private readonly JournalReader _reader;
+    private readonly LogReader _reader;
 
     // Records that are not written to the file yet. The last one ends at _end.
     private readonly byte[] _buffer = GC.AllocateUninitializedArray<byte>(BufferBytes);
@@ -63,13 +63,13 @@ internal sealed class Journal : IDisposable
     // The next segment may exist although this one is not sealed: see RemoveSuccessor.
     private bool _mayHaveSuccessor;
 
-    private Journal(
+    private SegmentedLog(
         IDisk disk, ControlFile control, LogIdentity identity, LogSettings settings, LogErrors errors,
-        RecoveredJournal found)
+        RecoveredLog found)
     {
         (_disk, _control, _identity, _settings, _errors) = (disk, control, identity, settings, errors);
         (Contents, IsNew, BytesCut) = (found.Contents, found.IsNew, found.BytesCut);
-        _reader = new JournalReader(disk, Contents, errors);
+        _reader = new LogReader(disk, Contents, errors);
         (_oldest, _active) = (found.Oldest, found.Last);
         _markDue = found.MarkDue;
         _end = _durableEnd = _zeroedTo = found.End;
@@ -78,10 +78,10 @@ internal sealed class Journal : IDisposable
     /// <summary>The log, term and vote, including appended records that are not durable yet.</summary>
     public LogContents Contents { get; }
 
-    /// <summary>The id of the disk on which the journal was created.</summary>
+    /// <summary>The id of the disk on which the log was created.</summary>
     public DiskId Disk => _active.Header.Disk;
 
-    /// <summary>Whether the journal has just been created.</summary>
+    /// <summary>Whether the log has just been created.</summary>
     public bool IsNew { get; }
 
     /// <summary>The number of bytes of an interrupted write that recovery removed.</summary>
@@ -110,38 +110,38 @@ internal sealed class Journal : IDisposable
     /// </summary>
     public const string RestoreMarker = "restore-unfinished";
 
-    /// <summary>Whether a directory contains a journal or an unfinished restore.</summary>
+    /// <summary>Whether a directory contains a log or an unfinished restore.</summary>
     public static bool IsIn(IDisk disk) =>
         disk.List().Any(name => SegmentHeader.TryParseName(name, out _) || name == RestoreMarker);
 
     /// <summary>
-    /// Opens the journal, or creates it in an empty directory. Its contents are durable afterwards.
+    /// Opens the log, or creates it in an empty directory. Its contents are durable afterwards.
     /// </summary>
     /// <param name="disk">The directory.</param>
-    /// <param name="identity">The expected owner of the journal.</param>
+    /// <param name="identity">The expected owner of the log.</param>
     /// <param name="settings">The settings for its files.</param>
-    /// <param name="newDisk">The id for the disk if the journal is created.</param>
+    /// <param name="newDisk">The id for the disk if the log is created.</param>
     /// <exception cref="UnusableLogException">
     /// The files are damaged, incomplete, or belong to another server.
     /// </exception>
     /// <exception cref="DiskException">The disk failed.</exception>
-    public static Journal Open(IDisk disk, LogIdentity identity, LogSettings settings, DiskId newDisk = default)
+    public static SegmentedLog Open(IDisk disk, LogIdentity identity, LogSettings settings, DiskId newDisk = default)
     {
         var errors = new LogErrors(identity, disk.Location);
         var control = new ControlFile(disk);
-        Journal? journal = null;
+        SegmentedLog? segmented = null;
         try
         {
-            var found = new JournalRecovery(disk, control, identity, settings, errors) { NewDisk = newDisk }.Run();
-            journal = new Journal(disk, control, identity, settings, errors, found);
+            var found = new LogRecovery(disk, control, identity, settings, errors) { NewDisk = newDisk }.Run();
+            segmented = new SegmentedLog(disk, control, identity, settings, errors, found);
             if (found.IsNew) control.Save(default);   // Now, so that the first election need not create it.
-            if (found.LacksHardState) journal.Append(found.Contents.HardState);
-            journal.Sync();
-            return journal;
+            if (found.LacksHardState) segmented.Append(found.Contents.HardState);
+            segmented.Sync();
+            return segmented;
         }
         catch
         {
-            journal?.Dispose();
+            segmented?.Dispose();
             control.Dispose();
             throw;
         }
@@ -154,7 +154,7 @@ internal sealed class Journal : IDisposable
     public void Append(HardState state)
     {
         if (Contents.Objection(state) is { } objection) throw _errors.InvalidWrite(objection);
-        AppendRecord(JournalRecords.Encode(state), BaseReserveBytes);
+        AppendRecord(LogRecords.Encode(state), BaseReserveBytes);
         Contents.Set(state);
     }
 
@@ -179,7 +179,7 @@ internal sealed class Journal : IDisposable
         if (@base.Index <= Contents.Base.Index) return;
         var last = Contents.TermAt(@base.Index) == @base.Term ? Contents.Last : @base;
         if (Contents.ObjectionToBase(@base, last) is { } objection) throw _errors.InvalidWrite(objection);
-        AppendRecord(JournalRecords.EncodeBase(@base, last), ReserveBytes);
+        AppendRecord(LogRecords.EncodeBase(@base, last), ReserveBytes);
         Contents.Compact(@base, last);
     }
 
@@ -246,7 +246,7 @@ internal sealed class Journal : IDisposable
     public void WriteMark()
     {
         if (!_markDue || _end != _durableEnd || _mayHaveSuccessor) return;
-        var mark = _active.EncodeMark(JournalRecords.SyncMark, _end);
+        var mark = _active.EncodeMark(LogRecords.SyncMark, _end);
         try
         {
             _active.File.Write(_end, mark);
@@ -273,7 +273,7 @@ internal sealed class Journal : IDisposable
     public LogSlice ReadTail(int bytesMax) => _reader.ReadTail(bytesMax, _active, _end);
 
     /// <summary>
-    /// Records the end of the journal before it is closed, so that later damage can be detected. Unacknowledged
+    /// Records the end of the log before it is closed, so that later damage can be detected. Unacknowledged
     /// records that still wait for space do not count.
     /// </summary>
     public void Finish()
@@ -297,7 +297,7 @@ internal sealed class Journal : IDisposable
         else RemoveSuccessor();
         if (_markDue && _end == _durableEnd)
         {
-            AddToBuffer(_active.EncodeMark(JournalRecords.SyncMark, _end));
+            AddToBuffer(_active.EncodeMark(LogRecords.SyncMark, _end));
             _markDue = false;
         }
 
@@ -315,7 +315,7 @@ internal sealed class Journal : IDisposable
         if (_end != _durableEnd) Sync();
         else _active.File.Sync();   // The last record may be a mark, which is not synced yet.
 
-        var first = JournalRecords.Encode(Contents.HardState).Length;
+        var first = LogRecords.Encode(Contents.HardState).Length;
         var length = Math.Max(
             _settings.BytesOfSegment(_active.Number + 1), SegmentHeader.Bytes + first + recordBytes + BaseReserveBytes);
         var header = new SegmentHeader(
@@ -325,7 +325,7 @@ internal sealed class Journal : IDisposable
         var next = Segment.Create(_disk, header, Contents.HardState, replaces, _errors);
         try
         {
-            _active.File.Write(_end, _active.EncodeMark(JournalRecords.Seal, _end));
+            _active.File.Write(_end, _active.EncodeMark(LogRecords.Seal, _end));
             _active.File.Sync();
         }
         catch
