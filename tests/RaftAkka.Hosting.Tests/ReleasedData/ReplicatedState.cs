@@ -37,7 +37,7 @@ internal sealed class ReplicatedState(IStateMachine machine)
     {
         var (state, identity) = (new ReplicatedState(machine), DataDirectory.Inspect(directory).Identity!);
         using var disk = FileDisk.At(directory);
-        using var journal = Journal.Open(disk, identity, new LogSettings());
+        using var journal = SegmentedLog.Open(disk, identity, new LogSettings());
         using var snapshots = new SnapshotStore(() => FileDisk.Below(directory, SnapshotFileNames.Directory));
         if (snapshots.Open(identity) is { } newest) state.Restore(snapshots.Read(newest));
 
