@@ -172,7 +172,8 @@ public sealed partial class DocumentationTests : IDisposable
     public void The_table_of_folders_has_every_folder() => Assert.Equal(
         FolderTests.Plan("RaftAkka").Select(line => line.Folder).Where(folder => folder != ".").Order(StringComparer.Ordinal),
         MarkdownPage.Read("docs/architecture.md").Rows("folder", "contents")
-            .Select(row => row[0].Trim('`').Replace('/', '.')).Order(StringComparer.Ordinal));
+            .Select(row => FolderTests.NamespaceOf($"RaftAkka/{row[0].Trim('`')}")["RaftAkka.".Length..])
+            .Order(StringComparer.Ordinal));
 
     [Fact]
     public void The_table_of_test_projects_has_every_project() => Assert.Equal(

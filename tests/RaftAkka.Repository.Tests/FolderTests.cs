@@ -262,6 +262,11 @@ public sealed partial class FolderTests
             source => Assert.Equal(source.Folder, source.Namespace));
 
     [Fact]
+    public void The_core_shows_its_design_in_five_folders() => Assert.Equal(
+        ["Applications", "Client", "Foundation", "Server", "Sessions"],
+        new DirectoryInfo(PathOf("RaftAkka")).EnumerateDirectories().Select(folder => folder.Name).Except(["bin", "obj"]).Order());
+
+    [Fact]
     public void No_two_types_have_the_same_name() =>
         Assert.Empty(Plans.Keys.Concat(TestProjects()).SelectMany(Sources)
             .SelectMany(source => source.Types.Select(type => (Type: type, source.Folder))).Distinct()
@@ -270,6 +275,11 @@ public sealed partial class FolderTests
     internal static List<(string Folder, string[] Used)> Plan(string project) =>
         [.. PlanEntry().Matches(Plans.GetValueOrDefault(project) ?? PlansOfTests[project]).Select(entry => (
             entry.Groups["folder"].Value, entry.Groups["used"].Value.Split((char[])[' ', '\n'], StringSplitOptions.RemoveEmptyEntries)))];
+
+    /// <summary>A folder that only groups others adds nothing to the namespace. Values are a part of Typed.</summary>
+    internal static string NamespaceOf(string path) =>
+        GroupingFolder().Replace(path.Replace("RaftAkka/Foundation/Values/", "RaftAkka/Typed/", StringComparison.Ordinal), "")
+            .Replace('/', '.');
 
     private static IEnumerable<string> TestProjects() =>
         new DirectoryInfo(Repository.PathOf("tests")).EnumerateDirectories("RaftAkka.*").Select(folder => folder.Name);
@@ -297,6 +307,9 @@ public sealed partial class FolderTests
 
     private static string PathOf(string project) => Repository.PathOf(Plans.ContainsKey(project) ? "src" : "tests", project);
 
+    [GeneratedRegex("(?<=^RaftAkka/)(Applications|Foundation/(Storage|Remoting|Runtime))/")]
+    private static partial Regex GroupingFolder();
+
     // A long list of names continues in the next line.
     [GeneratedRegex(@"^(?<folder>\S+) +:(?<used>[^:]*)(?=^\S|\z)", RegexOptions.Multiline)]
     private static partial Regex PlanEntry();
@@ -323,7 +336,7 @@ public sealed partial class FolderTests
         public Source(string file, string path)
         {
             var text = File.ReadAllText(file);
-            Folder = Path.GetRelativePath(Path.GetDirectoryName(path)!, Path.GetDirectoryName(file)!).Replace('/', '.');
+            Folder = NamespaceOf(Path.GetRelativePath(Path.GetDirectoryName(path)!, Path.GetDirectoryName(file)!));
             Namespace = NamespaceLine().Match(text).Groups[1].Value;
             Usings = [.. UsingLine().Matches(text).Select(found => found.Groups[1].Value)];
             Types = [.. TypeLine().Matches(text).Select(found => found.Groups[1].Value)];

@@ -18,7 +18,7 @@ public sealed partial class LogIdTests
         to write an alert. Ids and names never change, but the wording of a line can. Ids below 100 belong to
         the host, such as those of leader services, and are unique only within their category.
 
-        The page is generated from `src/RaftAkka/Telemetry/LogId.cs` by this command:
+        The page is generated from `src/RaftAkka/Foundation/Runtime/Telemetry/LogId.cs` by this command:
 
         ```sh
         {Generate}
@@ -32,7 +32,7 @@ public sealed partial class LogIdTests
     [Fact]
     public void The_page_of_events_is_generated_from_the_code()
     {
-        var source = File.ReadAllText(Repository.PathOf("src", "RaftAkka", "Telemetry", "LogId.cs"));
+        var source = File.ReadAllText(Repository.PathOf("src", "RaftAkka", "Foundation", "Runtime", "Telemetry", "LogId.cs"));
         var generated = Introduction + string.Concat(
             Member().Matches(source).Select(member => member.Result("| ${id} | `${name}` | ${meaning} |\n")));
         if (Environment.GetEnvironmentVariable("GENERATE") == "1")
