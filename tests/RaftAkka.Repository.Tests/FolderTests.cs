@@ -100,7 +100,7 @@ public sealed partial class FolderTests
             Connections : Calls Storage Wire Formats
             Moving      : Calls Copying Projections Reminders Events Formats
             Queries     : Calls Wire Projections Events Formats
-            Calls       : Wire Erasing Reminders Snapshots Events Formats
+            Calls       : Wire Copying Erasing Projections Reminders Snapshots Events Formats
             Storage     : Wire Copying Erasing Projections Reminders Snapshots Events State Formats Rocks
             Wire        : Copying Erasing Projections Reminders Snapshots Events Formats
             Copying     : Projections Reminders Events State Formats
