@@ -80,7 +80,7 @@ public sealed partial class FolderTests
             .           : Formation Groups Reminders
             Formation   :
             Groups      :
-            Projections :
+            Projections : Reminders
             Reminders   :
             """,
         ["RaftAkka.Coordination"] = """

@@ -1,118 +1,153 @@
-using System.Text;
-using Akka.Actor;
-using Akka.Persistence;
-using Akka.Persistence.Query;
-using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
-using RaftAkka.Persistence.Projections;
 
 namespace RaftAkka.Cluster.Projections;
 
-/// <summary>Runs a handler, and collects what a worker stores with its next offset.</summary>
-internal sealed class ProjectionBatch(ProjectionPlan plan, IProjectionHandler handler) : IDisposable
+/// <summary>
+/// The progress of a handler through some events, which the worker then stores with one offset. The handler's
+/// thread advances it, while the worker's thread looks at it, takes the results so far, or closes it.
+/// </summary>
+/// <param name="clock">Measures the handler's time.</param>
+/// <param name="events">The events that the batch may take, at least one.</param>
+/// <param name="end">The offset that the worker has reached after all of them.</param>
+internal sealed class ProjectionBatch(TimeProvider clock, ArraySegment<PendingEvent> events, long end)
 {
-    // With the effects of one more event, a batch stays within the limits of a command.
+    // With the effects of one more event, a batch stays within the bytes of a command.
     private const int FullBytes = 256 * 1024;
-    private const int EventEffectsMax = 10_000;
-    private const int EffectOverheadBytes = 24;
-    private const int ErrorLengthMax = JournalLimits.FailureBytesMax / 4;
 
-    private readonly string _writer = Encoding.UTF8.GetString(ProjectionRecord.WriterOf(plan.Key));
-    private readonly EventDecoder _decoder = new(plan.Payloads);
-    private readonly EventEncoder _encoder = new(plan.Payloads, plan.Clock.GetUtcNow);
-    private readonly Packer _value = new();
-    private readonly List<ProjectionEffect> _effects = [];
+    // The time of handlers after which the offset is stored, and so about the work that a crash repeats.
+    private static readonly TimeSpan FullTime = TimeSpan.FromMilliseconds(250);
 
-    // The handler's additions to one total are summed here, so the servers apply one for each batch.
-    private readonly Dictionary<string, decimal> _totals = new(StringComparer.Ordinal);
+    private readonly Lock _lock = new();
+    private readonly List<HandledEvent> _handled = [];
+    private int _position;
     private int _bytes;
+    private int _reminderEdits;
+    private long _start;
+    private long _eventStart;
+    private Phase _phase;
 
-    public bool IsFull => _bytes >= FullBytes;
+    private enum Phase { Between, Creating, Handling, Closed }
 
-    /// <summary>Handles an event. After an exception, the batch has nothing of that event.</summary>
-    public async Task HandleAsync(long offset, ReadOnlyMemory<byte> record, CancellationToken stop)
+    /// <summary>Whether the batch ends after its first event.</summary>
+    public bool IsSingle { get; init; }
+
+    /// <summary>Why the batch has ended early. Read it when the handler has ended, or is timed out.</summary>
+    public EventFailure? Failure { get; private set; }
+
+    /// <summary>All events up to this offset are handled.</summary>
+    public long Offset
     {
-        var (stored, tags) = (_decoder.Read(record.Span), EventDecoder.TagsOf(record.Span));
-        var context = new ProjectionContext(stop);
-        try
+        get
         {
-            var adapter = plan.Adapters.Get(stored.Payload.GetType());
-            foreach (var payload in adapter.FromJournal(stored.Payload, stored.Manifest).Events)
-            {
-                var envelope = new EventEnvelope(
-                    new Sequence(offset), stored.PersistenceId, stored.SequenceNr, payload, stored.Timestamp,
-                    tags);
-                await handler.HandleAsync(envelope, context).ConfigureAwait(false);
-            }
-        }
-        finally
-        {
-            context.IsClosed = true;
-        }
-
-        Collect(context);
-    }
-
-    public void Skip(long offset, ReadOnlySpan<byte> record, Exception error)
-    {
-        var number = EventFields.OfRecord(record, out var id).SequenceNr;
-        var details = new SkipDetails(offset, plan.Clock.GetUtcNow().UtcTicks, TextOf("", error)).Encode();
-        _effects.Add(new RecordSkip(id.ToArray(), number, details));
-        _bytes += id.Length + details.Length + EffectOverheadBytes;
-    }
-
-    public void Fail(string @event, Exception error) =>
-        _effects.Add(new RecordFailure(Encoding.UTF8.GetBytes(TextOf($"{@event}: ", error))));
-
-    /// <summary>The effects for the command. The batch is empty afterwards.</summary>
-    public List<ProjectionEffect> Take()
-    {
-        List<ProjectionEffect> all =
-            [.. _effects, .. _totals.Select(total => new AddToTotal(KeyOf(total.Key), total.Value))];
-        _effects.Clear();
-        _totals.Clear();
-        _bytes = 0;
-        return all;
-    }
-
-    public void Dispose() => _value.Dispose();
-
-    private static byte[] KeyOf(string key) => Packer.Name(key, "key of a total", JournalLimits.IdBytesMax);
-
-    private static int SizeOf(string key) => KeyOf(key).Length + EffectOverheadBytes;
-
-    private static string TextOf(string start, Exception error) =>
-        new([.. $"{start}{error.GetType().Name}: {error.Message}".Take(ErrorLengthMax)]);
-
-    private void Collect(ProjectionContext context)
-    {
-        var emits = context.Emitted.Select(emitted => Encode(emitted.PersistenceId, emitted.Event)).ToList();
-        var emittedBytes = emits.Sum(emit => (long)emit.Id.Length + emit.Event.Length + 8);
-        var bytes = emittedBytes + context.Added.Sum(added => (long)SizeOf(added.Key));
-        var count = context.Added.Count + emits.Count;
-        if (bytes > JournalLimits.WriteBytesMax || count > EventEffectsMax)
-            throw new ArgumentException(
-                $"For one event, the handler emits or adds {count} times, with {bytes} bytes. The limits are "
-                + $"{EventEffectsMax} and {JournalLimits.WriteBytesMax}. Nothing of it was stored.");
-
-        _effects.AddRange(emits);
-        _bytes += (int)emittedBytes;
-        foreach (var (key, amount) in context.Added)
-        {
-            if (!_totals.TryGetValue(key, out var sum)) _bytes += SizeOf(key);
-            _totals[key] = sum + amount;
+            lock (_lock) return _position < events.Count ? events[_position].Offset - 1 : end;
         }
     }
 
-    private EmitEvent Encode(string id, object emitted)
+    /// <summary>The event that the application's code works on now, and for how long.</summary>
+    public (PendingEvent Event, TimeSpan Time)? Running
     {
-        var name = Packer.Name(id, "persistence id", JournalLimits.IdBytesMax);
-        var adapter = plan.Adapters.Get(emitted.GetType());
-
-        // The servers give the event its number.
-        _encoder.Write(_value.Clear(), [new Persistent(
-            adapter.ToJournal(emitted), 1, id, adapter.Manifest(emitted), false, ActorRefs.NoSender,
-            _writer)]);
-        return new EmitEvent(name, _value.ToArray());
+        get
+        {
+            lock (_lock)
+                return _phase is Phase.Creating or Phase.Handling
+                    ? (events[_position], clock.GetElapsedTime(_eventStart))
+                    : null;
+        }
     }
+
+    /// <summary>Begins to create the handler for the first event.</summary>
+    /// <returns>False if the batch is closed.</returns>
+    public bool TryBeginCreating()
+    {
+        lock (_lock)
+        {
+            if (_phase == Phase.Closed) return false;
+
+            _eventStart = clock.GetTimestamp();
+            _phase = Phase.Creating;
+            return true;
+        }
+    }
+
+    /// <summary>Begins the next event.</summary>
+    /// <returns>False if the batch is full or closed, or has no more events.</returns>
+    public bool TryBegin(out PendingEvent next)
+    {
+        lock (_lock)
+        {
+            next = default;
+            _eventStart = clock.GetTimestamp();
+            if (_position == 0) _start = _eventStart;
+            if (_phase == Phase.Closed || _position == events.Count || (_position > 0 && IsFull()))
+                return false;
+
+            next = events[_position];
+            _phase = Phase.Handling;
+            return true;
+        }
+    }
+
+    /// <summary>Ends the running event. A closed batch ignores that.</summary>
+    /// <param name="handled">Null if the event has no effects.</param>
+    public void Complete(HandledEvent? handled)
+    {
+        lock (_lock)
+        {
+            if (_phase == Phase.Closed) return;
+
+            _phase = Phase.Between;
+            _position++;
+            if (handled is null) return;
+
+            _handled.Add(handled);
+            _bytes += handled.Bytes;
+            _reminderEdits += handled.ReminderEdits;
+        }
+    }
+
+    /// <summary>Closes the batch with a failure of the running event. A closed batch ignores that.</summary>
+    public void Fail(Exception error)
+    {
+        lock (_lock)
+        {
+            if (_phase == Phase.Creating) Failure = new HandlerMissing(events[_position], error);
+            if (_phase == Phase.Handling) Failure = new AttemptFailed(events[_position], error);
+            _phase = Phase.Closed;
+        }
+    }
+
+    /// <summary>Fails the running event if its time is up.</summary>
+    public bool TryTimeOut(TimeSpan limit)
+    {
+        lock (_lock)
+        {
+            if (Running is not { } running || running.Time < limit) return false;
+
+            Fail(new TimeoutException(
+                $"The handler has not ended within the projection's HandlerTimeout of {limit:c}, so its "
+                + "token was canceled."));
+            return true;
+        }
+    }
+
+    /// <summary>Whatever the handler does from now on is neither a result nor a failure.</summary>
+    public void Close()
+    {
+        lock (_lock) _phase = Phase.Closed;
+    }
+
+    /// <summary>Removes and returns the events with effects, up to an offset.</summary>
+    public List<HandledEvent> TakeUpTo(long offset)
+    {
+        lock (_lock)
+        {
+            var taken = _handled.FindAll(handled => handled.Event.Offset <= offset);
+            _handled.RemoveRange(0, taken.Count);
+            return taken;
+        }
+    }
+
+    private bool IsFull() => IsSingle || _bytes >= FullBytes
+        || _reminderEdits >= JournalLimits.ReminderEditsMax
+        || clock.GetElapsedTime(_start, _eventStart) >= FullTime;
 }

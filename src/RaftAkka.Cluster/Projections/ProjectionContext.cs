@@ -1,4 +1,7 @@
+using System.Runtime.ExceptionServices;
 using Akka.Persistence.Query;
+using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.Formats;
 
 namespace RaftAkka.Cluster.Projections;
 
@@ -7,7 +10,8 @@ public interface IProjectionHandler
 {
     /// <summary>
     /// Handles one event. A worker waits for each call, so the events of an id come in order, and several
-    /// workers call at the same time. After a crash or a failure, events come again.
+    /// workers call at the same time. After a crash or a failure, events come again. The offset may be stored
+    /// as soon as the task ends, so keep no work back for a later call.
     /// </summary>
     /// <param name="envelope">The event, as a query has it.</param>
     /// <param name="context">Takes what is to be stored with the event's offset.</param>
@@ -15,19 +19,35 @@ public interface IProjectionHandler
 }
 
 /// <summary>
-/// What a handler stores for one event: exactly once, and nothing if the handler throws. Use it from one
-/// thread at a time, until the handler's task ends. To test a handler, create one and look at its contents.
+/// What a handler stores for one event: exactly once, and nothing if the handler throws. A call that exceeds
+/// a limit or cannot be serialized throws, and the event fails even if the handler catches that. Use it from
+/// one thread at a time, until the handler's task ends. To test a handler, create one and look at its
+/// contents.
 /// </summary>
-/// <param name="cancellationToken">Is canceled when the worker stops.</param>
+/// <param name="cancellationToken">See <see cref="CancellationToken"/>.</param>
 public sealed class ProjectionContext(CancellationToken cancellationToken = default)
 {
     private const decimal AmountMax = 1e19m;
+    private const int CallsMax = 10_000;
 
     private readonly List<(string, object)> _emitted = [];
     private readonly List<(string, decimal)> _added = [];
+    private readonly List<ReminderChange> _reminderChanges = [];
+    private ExceptionDispatchInfo? _refusal;
+    private volatile bool _isClosed;
+    private int _part;
 
-    /// <summary>Is canceled when the worker stops.</summary>
+    /// <summary>
+    /// Is canceled when the worker gives up this handler: when it stops or is replaced, after a failure, at
+    /// the <see cref="ProjectionOptions.HandlerTimeout"/>, and by a pause, a reset, a remove or a skip.
+    /// </summary>
     public CancellationToken CancellationToken => cancellationToken;
+
+    /// <summary>
+    /// The index of this event, from 0, among those that an event adapter has made of one stored event. They
+    /// share offset and sequence number, and all come again if one of them fails.
+    /// </summary>
+    public int Part { get => _part; init => _part = value; }
 
     /// <summary>The arguments of the calls of <see cref="Emit"/>.</summary>
     public IReadOnlyList<(string PersistenceId, object Event)> Emitted => _emitted;
@@ -35,17 +55,23 @@ public sealed class ProjectionContext(CancellationToken cancellationToken = defa
     /// <summary>The arguments of the calls of <see cref="Add"/>.</summary>
     public IReadOnlyList<(string Key, decimal Amount)> Added => _added;
 
-    internal bool IsClosed { get; set; }
+    /// <summary>The arguments of the calls of <see cref="ChangeReminder"/>.</summary>
+    public IReadOnlyList<ReminderChange> ReminderChanges => _reminderChanges;
+
+    /// <summary>Null in an application's unit test.</summary>
+    internal EventEffects? Effects { get; init; }
 
     /// <summary>
-    /// Appends an event to a persistence id. Event adapters and <c>Tagged</c> work as for <c>Persist</c>.
+    /// Appends an event to a persistence id. Event adapters and <c>Tagged</c> work as for <c>Persist</c>. The
+    /// call serializes the event.
     /// </summary>
     public void Emit(string persistenceId, object @event)
     {
         ArgumentException.ThrowIfNullOrEmpty(persistenceId);
         ArgumentNullException.ThrowIfNull(@event);
-        RequireOpen();
-        _emitted.Add((persistenceId, @event));
+        Take(
+            _emitted, (persistenceId, @event),
+            static (effects, call) => effects.Emit(call.Item1, call.Item2));
     }
 
     /// <summary>
@@ -55,14 +81,59 @@ public sealed class ProjectionContext(CancellationToken cancellationToken = defa
     {
         ArgumentNullException.ThrowIfNull(key);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(Math.Abs(amount), AmountMax, nameof(amount));
-        RequireOpen();
-        _added.Add((key, amount));
+        Take(_added, (key, amount), static (effects, call) => effects.Add(call.Item1, call.Item2));
     }
 
-    private void RequireOpen()
+    /// <summary>
+    /// Schedules or cancels a reminder. The reminders must be in the projection's journal, and all its
+    /// servers need 0.4.0. An erase of the handled event's id removes what this has scheduled.
+    /// </summary>
+    public void ChangeReminder(ReminderChange change)
     {
-        if (IsClosed)
+        ArgumentNullException.ThrowIfNull(change);
+        Take(_reminderChanges, change, static (effects, call) => effects.ChangeReminder(call));
+    }
+
+    /// <summary>Throws the first refusal again, which the handler may have caught.</summary>
+    internal void EndPart()
+    {
+        _refusal?.Throw();
+        _part++;
+    }
+
+    internal void Close() => _isClosed = true;
+
+    private void Take<TCall>(List<TCall> calls, TCall call, Action<EventEffects, TCall> encode)
+    {
+        if (_isClosed)
             throw new InvalidOperationException(
-                "The handler's task has ended, so this was not stored. Await all work in the handler.");
+                "The handler's task has ended, or its worker has given it up, so this was not stored. Await "
+                + "all work in the handler, and heed its CancellationToken.");
+
+        _refusal?.Throw();
+        try
+        {
+            calls.Add(call);
+            RequireCounts();
+            if (Effects is not null) encode(Effects, call);
+        }
+        catch (Exception e)
+        {
+            calls.RemoveAt(calls.Count - 1);
+            _refusal = ExceptionDispatchInfo.Capture(e);
+            throw;
+        }
+    }
+
+    private void RequireCounts()
+    {
+        if (_emitted.Count + _added.Count > CallsMax)
+            throw new ArgumentException(
+                $"For one event, the handler emits or adds more than {CallsMax} times. Nothing of it was "
+                + "stored. Make fewer calls.");
+        if (_reminderChanges.Count > JournalLimits.ReminderEditsMax)
+            throw new ArgumentException(
+                $"For one event, the handler changes more than {JournalLimits.ReminderEditsMax} reminders. "
+                + "Nothing of it was stored. Change fewer.");
     }
 }

@@ -5,6 +5,7 @@ using Akka.Event;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Queries;
+using RaftAkka.Settings;
 using RaftAkka.Telemetry;
 
 namespace RaftAkka.Cluster.Projections;
@@ -51,7 +52,8 @@ internal sealed class ProjectionMonitor(ActorSystem system, ProjectionPlan plan)
                 {
                     if (e.GetType() != Failure?.GetType())
                         plan.Log.Error(
-                            e, "The projection {0} cannot run, and waits: {1}", plan.Name, e.Message);
+                            ProjectionText.ForLog(e), "The projection {0} cannot run, and waits: {1}",
+                            plan.Name, ProjectionText.MessageOf(e));
                     Latest.TryRemove(this, out _);
                     Failure = e;
                 }
@@ -72,7 +74,8 @@ internal sealed class ProjectionMonitor(ActorSystem system, ProjectionPlan plan)
         + $"{Describe(plan.Options.Tag)}. Give the new projection another name. Or stop the old one "
         + $"everywhere, and run 'raftakka-journal projections remove {plan.Name}'.";
 
-    private static string Describe(string? tag) => tag is null ? "all events" : $"the tag '{tag}'";
+    private static string Describe(string? tag) =>
+        tag is null ? "all events" : $"the tag '{MessageText.Line(tag)}'";
 
     private static Meter NewMeter()
     {

@@ -41,6 +41,12 @@ public sealed record ProjectionOptions
     /// <summary>The longest wait after a failure, at most a day. Default 10 s.</summary>
     public TimeSpan MaxBackoff { get; set; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>
+    /// The time after which the handler's token is canceled, and its attempt of an event has failed. By
+    /// default null, for no limit.
+    /// </summary>
+    public TimeSpan? HandlerTimeout { get; set; }
+
     /// <summary>The lag above which the health check is degraded. Default 1 minute.</summary>
     public TimeSpan MaxLag { get; set; } = TimeSpan.FromMinutes(1);
 
@@ -58,7 +64,7 @@ public sealed record ProjectionOptions
     {
         section.RefuseUnknown([
             "handler", "tag", "workers", "on-failure", "attempts", "min-backoff", "max-backoff", "max-lag",
-            "role", "journal-plugin-id",
+            "handler-timeout", "role", "journal-plugin-id",
         ]);
         var usual = new ProjectionOptions();
         return new ProjectionOptions
@@ -71,6 +77,8 @@ public sealed record ProjectionOptions
             Attempts = section.Count("attempts", usual.Attempts),
             MinBackoff = section.Duration("min-backoff", usual.MinBackoff),
             MaxBackoff = section.Duration("max-backoff", usual.MaxBackoff),
+            HandlerTimeout =
+                section.Has("handler-timeout") ? section.Duration("handler-timeout", usual.MaxLag) : null,
             MaxLag = section.Duration("max-lag", usual.MaxLag),
             Role = section.Text("role"),
             JournalPluginId = section.Text("journal-plugin-id") ?? usual.JournalPluginId,
@@ -86,6 +94,8 @@ public sealed record ProjectionOptions
         if (Attempts < 1) yield return $"It has {Attempts} attempts. Expected at least 1.";
         if (MinBackoff <= TimeSpan.Zero || MinBackoff > MaxBackoff || MaxBackoff > TimeSpan.FromDays(1))
             yield return $"The back-off is {MinBackoff} to {MaxBackoff}. Expected above 0, up to a day.";
+        if (HandlerTimeout <= TimeSpan.Zero)
+            yield return $"The handler's timeout is {HandlerTimeout}. Expected more than 0, or none.";
         if (MaxLag <= TimeSpan.Zero) yield return $"The maximum lag is {MaxLag}. Expected more than 0.";
     }
 

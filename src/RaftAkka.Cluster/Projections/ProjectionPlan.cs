@@ -1,6 +1,9 @@
+using System.Text;
 using Akka.Event;
 using Akka.Persistence.Journal;
+using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Queries;
 
 namespace RaftAkka.Cluster.Projections;
@@ -21,6 +24,16 @@ internal sealed record ProjectionPlan(
 
     public byte[] Tag { get; } = Options.TagBytes;
 
+    /// <summary>The writer of the events that it emits.</summary>
+    public string Writer { get; } =
+        Encoding.UTF8.GetString(ProjectionRecord.WriterOf(ProjectionClient.KeyOf(Name)));
+
+    public RunningHandlers Handlers { get; } = new();
+
+    /// <summary>Validates a change, and encodes it as one edit for the projection's journal.</summary>
+    public Func<ReminderChange, byte[]> EncodeReminder { get; init; } =
+        static _ => throw new InvalidOperationException("This projection has no reminders.");
+
     /// <summary>
     /// The last error of a worker that was not about an event; null once an offset is stored.
     /// </summary>
@@ -34,4 +47,12 @@ internal sealed record ProjectionPlan(
     /// <summary>Waits, and continues in a work item of its own, also after no time.</summary>
     public Func<TimeSpan, CancellationToken, Task> DelayAsync { get; init; } = static async (delay, token) =>
         await Task.Delay(delay, token).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+
+    /// <summary>Waits for a task that never fails, for at most a time on <see cref="Clock"/>.</summary>
+    public async Task<bool> EndsWithinAsync(Task task, TimeSpan time, CancellationToken stop)
+    {
+        await task.WaitAsync(time, Clock, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        stop.ThrowIfCancellationRequested();
+        return task.IsCompleted;
+    }
 }

@@ -4,6 +4,7 @@ using Akka.Event;
 using Akka.Persistence.Query;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RaftAkka.Client;
+using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Connections;
@@ -42,7 +43,9 @@ public sealed class RaftProjections : ProjectionClient, IExtension
     /// every node of its role, and sharding places its workers. Otherwise they run in this process.
     /// </summary>
     /// <param name="name">1 to 64 letters, digits, dots, dashes or underscores. Offsets belong to it.</param>
-    /// <param name="handler">The handler, which all workers of this process share.</param>
+    /// <param name="handler">
+    /// The handler. All workers of this process share it, and it stays after a failure.
+    /// </param>
     /// <param name="options">The options; null for the defaults.</param>
     /// <exception cref="RaftConfigurationException">The options have mistakes.</exception>
     /// <exception cref="ArgumentException">The name is invalid, or was started already.</exception>
@@ -95,7 +98,7 @@ public sealed class RaftProjections : ProjectionClient, IExtension
     }
 
     /// <summary>
-    /// Degraded if a projection is paused, retries an event, lags more than its <see
+    /// Degraded if a projection is paused, is stuck at an event, lags more than its <see
     /// cref="ProjectionOptions.MaxLag"/>, or has no answer from the journal within 2 s. Unhealthy only if
     /// this node has another tag for it, or its embedded server has failed: with a lag, it can still serve.
     /// </summary>
@@ -115,12 +118,14 @@ public sealed class RaftProjections : ProjectionClient, IExtension
         }
         catch (InvalidOperationException e)
         {
-            return HealthCheckResult.Unhealthy(e.Message, e);
+            return HealthCheckResult.Unhealthy(ProjectionText.MessageOf(e), ProjectionText.ForLog(e));
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested
             && e is RaftClientException or KeyNotFoundException or OperationCanceledException)
         {
-            return HealthCheckResult.Degraded($"The projection '{name}' has no status: {e.Message}", e);
+            return HealthCheckResult.Degraded(
+                $"The projection '{name}' has no status: {ProjectionText.MessageOf(e)}",
+                ProjectionText.ForLog(e));
         }
     }
 
@@ -134,11 +139,17 @@ public sealed class RaftProjections : ProjectionClient, IExtension
                 $"Its journal '{plugin}' is not configured. Call WithRaftPersistence, or set that section.");
         if (mistakes.Count > 0) throw new RaftConfigurationException($"The projection '{name}'", mistakes);
 
-        var monitor = new ProjectionMonitor(_system, new ProjectionPlan(
+        var reminders =
+            new Lazy<RaftReminders>(() => RemindersIn(plugin), LazyThreadSafetyMode.PublicationOnly);
+        var plan = new ProjectionPlan(
             name, options with { }, handler, Of(plugin),
             Payloads.Of(_system, plugin, config.GetConfig(plugin)),
             Akka.Persistence.Persistence.Instance.Apply(_system).AdaptersFor(plugin),
-            Logging.GetLogger(_system, typeof(RaftProjections))));
+            Logging.GetLogger(_system, typeof(RaftProjections)))
+        {
+            EncodeReminder = change => reminders.Value.Encode([change]),
+        };
+        var monitor = new ProjectionMonitor(_system, plan);
         if (!_started.TryAdd(name, monitor))
             throw new ArgumentException($"This actor system has started the projection '{name}' already.");
 
@@ -150,13 +161,26 @@ public sealed class RaftProjections : ProjectionClient, IExtension
         if (_started.TryGetValue(name, out var monitor)) await monitor.Tried.ConfigureAwait(false);
     }
 
+    internal override bool RunsHandlerOf(string name) =>
+        _started.TryGetValue(name, out var monitor) && monitor.Plan.Handlers.IsAnyRunning;
+
+    // Starting the reminders would start their journal, so the settings are checked first.
+    private RaftReminders RemindersIn(string plugin)
+    {
+        var theirs = ReminderSettings.Read(_system.Settings.Config).Journal;
+        return theirs == plugin ? RaftReminders.Get(_system) : throw new InvalidOperationException(
+            $"The projection uses the journal {plugin}, but the reminders are in {theirs}, so one command "
+            + "cannot hold both. Nothing was stored. Set the projection's JournalPluginId or "
+            + $"{ReminderSettings.Section}.journal-plugin-id.");
+    }
+
     private string Describe(ProjectionStatus status) =>
         $"The projection '{status.Name}' is {(status.IsPaused ? "paused " : "")}at offset {status.Offset} of "
         + $"{status.LastOffset}, with a lag of {status.Lag.TotalSeconds:0} s."
-        + string.Concat(status.Failures.Select(failure => $" It retries {failure.TrimEnd('.')}."))
+        + string.Concat(MessageText.Lines(status.Failures).Select(failure => $" {failure}"))
         + (status.Offset < status.LastOffset && _started.GetValueOrDefault(status.Name) is { } own
             && (own.Failure?.Message ?? own.Plan.WorkerError) is { } error
-                ? $" The last error on this node: {error}"
+                ? $" The last error on this node: {MessageText.Line(error)}"
                 : "");
 
     private RaftProjections Of(string plugin) => new(_system, plugin, _started);
@@ -173,7 +197,8 @@ public sealed class RaftProjections : ProjectionClient, IExtension
         }
         catch (KeyNotFoundException e) when (monitor?.Failure is { } cause)
         {
-            throw new KeyNotFoundException($"The projection '{name}' is not registered: {cause.Message}", e);
+            throw new KeyNotFoundException(
+                $"The projection '{name}' is not registered: {ProjectionText.MessageOf(cause)}", e);
         }
     }
 

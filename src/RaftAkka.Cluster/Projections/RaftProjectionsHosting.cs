@@ -13,7 +13,7 @@ public static class RaftProjectionsHosting
 {
     /// <summary>
     /// Adds a projection whose handler comes from dependency injection, and needs no registration. Each
-    /// worker gets one in a scope of its own, and a new one when it claims its slices again.
+    /// worker gets one in a scope of its own, and a new one after each failure and each claim.
     /// </summary>
     /// <param name="builder">The builder of the application's actor system.</param>
     /// <param name="name">1 to 64 letters, digits, dots, dashes or underscores. Offsets belong to it.</param>

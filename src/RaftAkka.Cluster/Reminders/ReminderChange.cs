@@ -23,13 +23,23 @@ public sealed class ReminderChange
 
     internal StoredReminder Target { get; private init; }
 
-    internal object? Message { get; }
+    /// <summary>Who gets the reminder.</summary>
+    public Recipient Recipient => Recipient.Parse(Target.Recipient);
 
-    internal DateTimeOffset? Due { get; private init; }
+    /// <summary>The reminder's name among those of its recipient.</summary>
+    public string Key => Target.Key;
 
-    internal TimeSpan Delay { get; private init; }
+    /// <summary>The message; null if this cancels or acknowledges.</summary>
+    public object? Message { get; }
 
-    internal TimeSpan? Interval { get; private init; }
+    /// <summary>When it is due, if it was scheduled with a time.</summary>
+    public DateTimeOffset? Due { get; private init; }
+
+    /// <summary>Its delay, if it was scheduled with one; otherwise zero.</summary>
+    public TimeSpan Delay { get; private init; }
+
+    /// <summary>The time between its repetitions; null if it comes once.</summary>
+    public TimeSpan? Interval { get; private init; }
 
     /// <summary>Schedules a reminder, in place of the recipient's reminder with that key.</summary>
     /// <param name="recipient">Who gets it.</param>

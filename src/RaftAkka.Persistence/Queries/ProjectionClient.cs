@@ -7,6 +7,7 @@ using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Wire;
+using RaftAkka.Settings;
 
 namespace RaftAkka.Persistence.Queries;
 
@@ -85,8 +86,8 @@ public class ProjectionClient
     }
 
     /// <summary>
-    /// Pauses a projection, also across restarts, and waits until its workers have left their handlers.
-    /// Safe to repeat.
+    /// Pauses a projection, also across restarts, cancels the tokens of its handlers, and waits until its
+    /// workers have left them. Safe to repeat.
     /// </summary>
     /// <param name="name">The projection's name.</param>
     /// <param name="timeout">The longest wait for the workers, in real time. Default 30 s.</param>
@@ -99,21 +100,39 @@ public class ProjectionClient
         var (key, clock) = (KeyOf(name), Stopwatch.StartNew());
         if (await ReadAsync(key, cancellationToken).ConfigureAwait(false) is not { } paused) return;
 
-        for (var (worker, wait) = (0, 2); worker < paused.Record.Owners.Length;)
-            if (paused.Record.Owners[worker].Token == 0
-                || HasStopped(await ReadAsync(key, cancellationToken, worker).ConfigureAwait(false), worker))
-                worker++;
-            else if (clock.Elapsed < (timeout ?? TimeSpan.FromSeconds(30)))
-                await Task.Delay(wait = Math.Min(2 * wait, 100), cancellationToken).ConfigureAwait(false);
-            else
-                throw new TimeoutException(
-                    $"The projection '{name}' is paused, but worker {worker} has not confirmed that within "
-                    + $"{clock.Elapsed.TotalSeconds:0} s. Unless its process has ended, its handler may "
-                    + "still run. Pause again to wait longer.");
+        var wait = 2;
+        for (var worker = 0; worker < paused.Record.Owners.Length; worker++)
+            while (paused.Record.Owners[worker].Token != 0
+                && !HasStopped(await ReadAsync(key, cancellationToken, worker).ConfigureAwait(false), worker))
+                await WaitAsync(
+                    $"worker {worker} has not confirmed that",
+                    "Unless its process has ended, its handler may still run.").ConfigureAwait(false);
+
+        // The journal does not know of a handler whose claim has just ended, or whose event was skipped.
+        while (RunsHandlerOf(name)
+            && await ReadAsync(key, cancellationToken).ConfigureAwait(false) is { Record.IsPaused: true })
+            await WaitAsync("a handler in this process has not ended", "It can store nothing.")
+                .ConfigureAwait(false);
 
         // A worker without events need not confirm, so a stopped application does not cause a timeout.
-        bool HasStopped(ProjectionProgress? now, int worker) => now is not { Record.IsPaused: true }
-            || now.Record.Owners.ElementAtOrDefault(worker).Token == 0 || now.Offset >= paused.LastOffset;
+        bool HasStopped(ProjectionProgress? now, int worker)
+        {
+            if (now is not { Record.IsPaused: true }) return true;
+
+            var token = now.Record.Owners.ElementAtOrDefault(worker).Token;
+            return token == 0 || (now.Offset >= paused.LastOffset && !ClaimTokens.MustConfirmPause(token));
+        }
+
+        Task WaitAsync(string missing, string meaning)
+        {
+            if (clock.Elapsed >= (timeout ?? TimeSpan.FromSeconds(30)))
+                throw new TimeoutException(
+                    $"The projection '{name}' is paused, but {missing} within "
+                    + $"{clock.Elapsed.TotalSeconds:0} s. {meaning} Pause again to wait longer.");
+
+            wait = Math.Min(2 * wait, 100);
+            return Task.Delay(wait, cancellationToken);
+        }
     }
 
     /// <summary>Lets a paused projection continue. Safe to repeat.</summary>
@@ -160,8 +179,8 @@ public class ProjectionClient
         ArgumentNullException.ThrowIfNull(name);
         var key = Encoding.UTF8.GetBytes(name);
         return ProjectionRecord.IsName(key) ? key : throw new ArgumentException(
-            $"The projection's name is '{name}'. Expected 1 to {JournalLimits.ProjectionNameMax} "
-            + "letters, digits, dots, dashes or underscores.");
+            $"The projection's name is '{MessageText.Line(name)}'. Expected 1 to "
+            + $"{JournalLimits.ProjectionNameMax} letters, digits, dots, dashes or underscores.");
     }
 
     internal static ProjectionStatus StatusOf(string name, ProjectionProgress progress)
@@ -185,6 +204,9 @@ public class ProjectionClient
 
     /// <summary>Ends once this process has tried to register a projection that it has started.</summary>
     internal virtual Task RegisteredAsync(string name) => Task.CompletedTask;
+
+    /// <summary>Whether a handler of a projection runs in this process now.</summary>
+    internal virtual bool RunsHandlerOf(string name) => false;
 
     private static KeyNotFoundException Unknown(string name) =>
         new($"The journal has no projection '{name}'. A projection appears when a node first starts it.");

@@ -10,7 +10,10 @@ namespace RaftAkka.Persistence.Queries;
 /// <param name="Lag">The age of the oldest event that it has not handled; zero at the end.</param>
 /// <param name="Skipped">The number of events that it has skipped since its last reset.</param>
 /// <param name="Deleted">The number of events that were deleted or erased before it had passed them.</param>
-/// <param name="Failures">For each worker that retries an event, that event and its last error.</param>
+/// <param name="Failures">
+/// A sentence for each worker that is stuck at an event: one that it retries, with the last error, or one
+/// whose handler runs long.
+/// </param>
 public sealed record ProjectionStatus(
     string Name, string? Tag, int Workers, bool IsPaused, long Offset, long LastOffset, TimeSpan Lag,
     long Skipped, long Deleted, IReadOnlyList<string> Failures);

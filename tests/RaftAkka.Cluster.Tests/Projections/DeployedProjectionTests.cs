@@ -6,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using RaftAkka.Cluster.Projections;
+using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence;
 using RaftAkka.Settings;
 using RaftAkka.Testing;
@@ -136,6 +137,40 @@ public sealed class DeployedProjectionTests : IDisposable
     }
 
     [Fact]
+    public async Task A_handler_from_hocon_is_replaced_after_its_time_limit()
+    {
+        await using var application = new ProjectingApplication(At(_folder["n1"]), $$"""
+            akka.raft-projections.t {
+              handler = "{{typeof(Impatient).AssemblyQualifiedName}}"
+              handler-timeout = 1s, on-failure = skip, attempts = 1
+            }
+            """);
+        await application.WriteAsync("t", "t", "hangs", "second");
+
+        Assert.Equal(1, (await application.Projections.WaitForEndAsync("t")).Skipped);
+
+        Assert.Equal(["second"], await application.EventsAsync("copy-t"));
+    }
+
+    [Fact]
+    public async Task A_reminder_of_another_journal_fails_the_event_with_the_cure()
+    {
+        await using var application = new ProjectingApplication(
+            At(_folder["n1"]), "akka.raft-reminders.journal-plugin-id = akka.persistence.journal.other");
+        await application.WriteAsync("o", "o", 1);
+
+        application.Projections.Start("o", (_, context) =>
+        {
+            context.ChangeReminder(ReminderChange.Cancel(Recipient.Actor("r"), "k"));
+            return Task.CompletedTask;
+        }, new() { OnFailure = ProjectionFailure.Skip, Attempts = 1 });
+        await application.Projections.WaitForEndAsync("o");
+
+        var skipped = Assert.Single(await application.Projections.GetSkippedAsync("o").ToListAsync());
+        Assert.Contains("Set the projection's JournalPluginId or akka.raft-reminders", skipped.Error);
+    }
+
+    [Fact]
     public async Task The_test_kit_runs_a_projection_to_its_end()
     {
         await using var application = new ProjectingApplication(JournalTestKit.Config());
@@ -153,16 +188,31 @@ public sealed class DeployedProjectionTests : IDisposable
         var system = ActorSystem.Create("shop", """
             akka { loglevel = OFF, stdout-loglevel = OFF }
             akka.raft-projections.sales { handler = "No.Such", worker = 2, on-failure = ignore, attempts = 0 }
+            akka.raft-projections.sales.handler-timeout = 0s
             """);
 
         var mistakes = Assert.Throws<RaftConfigurationException>(() => RaftProjections.Get(system)).Mistakes;
         await system.Terminate();
 
-        Assert.Equal(4, mistakes.Count);
+        Assert.Equal(5, mistakes.Count);
         Assert.Contains("Did you mean akka.raft-projections.sales.workers?", mistakes[0]);
     }
 
     public void Dispose() => _folder.Dispose();
+
+    internal sealed class Impatient : IProjectionHandler
+    {
+        private bool _hasHung;
+
+        public Task HandleAsync(EventEnvelope envelope, ProjectionContext context)
+        {
+            Assert.False(_hasHung);
+            _hasHung = envelope.Event is "hangs";
+            if (_hasHung) return new TaskCompletionSource().Task.WaitAsync(context.CancellationToken);
+
+            return Copy(envelope, context);
+        }
+    }
 
     internal sealed class Counting(ConcurrentQueue<object>? seen = null) : IProjectionHandler
     {

@@ -12,10 +12,23 @@ using RaftAkka.Testing;
 namespace RaftAkka.Cluster.Tests.Projections;
 
 /// <summary>An actor system with plain HOCON, whose actors persist every message.</summary>
-internal sealed class ProjectingApplication(Config config) : IAsyncDisposable
+internal sealed class ProjectingApplication(ActorSystem system) : IAsyncDisposable
 {
+    public ProjectingApplication(Config config)
+        : this(ActorSystem.Create("shop", config))
+    {
+    }
+
     public ProjectingApplication(string journal, string more = "")
-        : this(ConfigurationFactory.ParseString($$"""
+        : this(ConfigOf(journal, more))
+    {
+    }
+
+    public ActorSystem System => system;
+
+    public RaftProjections Projections => RaftProjections.Get(System);
+
+    public static Config ConfigOf(string journal, string more) => ConfigurationFactory.ParseString($$"""
         akka.loglevel = {{Environment.GetEnvironmentVariable("JOURNAL_LOG") ?? "OFF"}}
         akka.stdout-loglevel = OFF
         akka.extensions = ["RaftAkka.Cluster.Projections.RaftProjectionsProvider, RaftAkka.Cluster"]
@@ -24,13 +37,7 @@ internal sealed class ProjectingApplication(Config config) : IAsyncDisposable
           {{journal}}
         }
         {{more}}
-        """))
-    {
-    }
-
-    public ActorSystem System { get; } = ActorSystem.Create("shop", config);
-
-    public RaftProjections Projections => RaftProjections.Get(System);
+        """);
 
     public static string At(string directory) => $"data-directory = {HoconPath.Quoted(directory)}\n";
 

@@ -4,6 +4,7 @@ using Akka.Actor;
 using Akka.Persistence.Journal;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RaftAkka.Cluster.Projections;
+using RaftAkka.Cluster.Reminders;
 using RaftAkka.Persistence;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Settings;
@@ -182,6 +183,67 @@ public sealed class RunningProjectionTests(RunningProjectionTests.Embedded embed
         await Projections.PauseAsync("busy", Within.Deadline);
         await Projections.ResumeAsync("busy");
         await _app.AssertCopiedAsync("busy", ids: 1, count: 1);
+    }
+
+    [Fact]
+    public async Task A_handler_that_blocks_its_thread_is_named_skipped_and_awaited_by_a_pause()
+    {
+        using var released = new ManualResetEventSlim();
+        await _app.WriteAsync("blocked\n", "blocked", "blocks", "second");
+        Projections.Start("blocked", (envelope, context) =>
+        {
+            if (envelope.Event is "blocks") released.Wait(Within.Deadline);
+            return Copy(envelope, context);
+        }, new() { Tag = "blocked", MaxLag = Soon });
+
+        var status = await Within.Eventually(
+            "it is named", () => Projections.GetStatusAsync("blocked"), seen => seen.Failures.Count > 0);
+        var health = await Projections.CheckHealthAsync("blocked");
+        Assert.Contains(@"It has been handling event 1 of ""blocked\n"" at offset", health.Description);
+
+        // The skip ends the claim, so only this process knows of the handler.
+        await Projections.SkipAsync("blocked", status.Offset + 1);
+        await Assert.ThrowsAsync<TimeoutException>(() => Projections.PauseAsync("blocked", 100 * Soon));
+        await Projections.ResumeAsync("blocked");
+        await Projections.WaitForEndAsync("blocked", Within.Deadline);
+
+        released.Set();
+        await Projections.PauseAsync("blocked", Within.Deadline);
+        Assert.Equal(["second"], await _app.EventsAsync("copy-blocked\n"));
+    }
+
+    [Fact]
+    public async Task A_handler_schedules_and_cancels_reminders_which_an_erase_removes()
+    {
+        var (reminders, to) = (RaftReminders.Get(_app.System), Recipient.Actor("dunning"));
+        var day = TimeSpan.FromDays(1);
+        reminders.Register(to.Name, _app.Open("dunning"));
+        await _app.WriteAsync("remind", "remind", "a", "b", "unless", "cancel", "unknown", "too late", "c");
+
+        Projections.Start("remind", (envelope, context) =>
+        {
+            context.ChangeReminder(envelope.Event switch
+            {
+                "unless" => ReminderChange.ScheduleUnlessExists(to, "a", "second", day),
+                "cancel" => ReminderChange.Cancel(to, "b"),
+                "unknown" => ReminderChange.Schedule(Recipient.Actor("nobody"), "k", "first", day),
+                "too late" => ReminderChange.Schedule(to, "k", "first", 50_000 * day),
+                var key => ReminderChange.Schedule(to, (string)key, "first", day),
+            });
+            return Task.CompletedTask;
+        }, new() { Tag = "remind", OnFailure = ProjectionFailure.Skip, Attempts = 1 });
+        await Projections.WaitForEndAsync("remind");
+
+        Assert.Equal(
+            ["a first", "c first"],
+            await reminders.ListAsync(to).Select(one => $"{one.Key} {one.Message}").ToListAsync());
+        Assert.Collection(
+            await Projections.GetSkippedAsync("remind").Select(e => $"{e.SequenceNr} {e.Error}")
+                .ToListAsync(),
+            line => Assert.Matches("^5 ReminderRefusedException: Unknown recipient", line),
+            line => Assert.Matches("^6 .*out of range", line));
+        await RaftPersistence.Get(_app.System).EraseAsync("remind");
+        Assert.Empty(await reminders.ListAsync(to).ToListAsync());
     }
 
     [Fact]

@@ -21,12 +21,13 @@ using Xunit.Abstractions;
 namespace RaftAkka.Cluster.Tests.Projections;
 
 /// <summary>
-/// The real workers against simulated servers, under all faults. Workers crash, stall, fail and replace each
-/// other, while their number changes. JOURNAL_SEEDS sets the number of seeds.
+/// The real workers against simulated servers, under all faults. Workers crash, hang, fail and replace each
+/// other, while their number changes and an operator skips events. JOURNAL_SEEDS sets the number of seeds.
 /// </summary>
 public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDisposable
 {
     private const string ExactlyOnce = "each event is emitted and counted once, in order";
+    private const string FreshHandler = "a handler gets no event after a failure, a cancel or its disposal";
 
     private static readonly string[] Ids = ["a", "b", "e"];   // In the slices 300, 485 and 736.
     private static readonly byte[] Name = "copy"u8.ToArray();
@@ -35,6 +36,8 @@ public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDispos
     private readonly ActorSystem _system = ActorSystem.Create(
         "simulated", "akka { loglevel = OFF, stdout-loglevel = OFF }");
     private long _checked;
+    private long _skipped;
+    private long _deaf;
 
     public enum PlantedBug { None, IgnoresTheOwner, StoresInTwoCommands }
 
@@ -48,8 +51,8 @@ public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDispos
 
         var report = Run(seeds, PlantedBug.None);
 
-        output.WriteLine($"{report}, {_checked} checked");
-        Assert.True(report.Elections > seeds && _checked > 20 * seeds);
+        output.WriteLine($"{report}, {_checked} checked, {_skipped} skipped, {_deaf} deaf");
+        Assert.True(report.Elections > seeds && _checked > 20 * seeds && _skipped > 0 && _deaf > 0);
     }
 
     [Theory, InlineData(PlantedBug.IgnoresTheOwner), InlineData(PlantedBug.StoresInTwoCommands)]
@@ -68,7 +71,7 @@ public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDispos
         {
             await AdministerAsync(user, workers: 1, pauses: false);
             var servers = new BuggyServers(user.Client, PlantedBug.None, []);
-            await WorkAsync(user, servers, worker: 0, TimeSpan.FromSeconds(25));
+            await WorkAsync(user, servers, worker: 0, TimeSpan.FromSeconds(25), () => new Counter());
             cluster.Require("the worker only claims", servers.Commands == 1, $"{servers.Commands} commands");
         }),
         new SimulationOptions { Seeds = 1, Servers = 1, Faults = SimulatedFaults.None });
@@ -94,7 +97,9 @@ public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDispos
             });
             cluster.AddUsers(3, user => WorkAsync(
                 user, new BuggyServers(user.Client, bug, claims), worker: user.Pick(0, 0, 1, 2),
-                life: TimeSpan.FromSeconds(2 * user.Random.NextDouble())));
+                life: TimeSpan.FromSeconds(user.Pick(2, 2, 2, 6) * user.Random.NextDouble()),
+                () => new Copier(this, user, cluster)));
+            cluster.AddUsers(1, SkipAsync);
             Array.ForEach(Ids, id => cluster.AddUsers(1, user => CheckAsync(user, id, cluster)));
         },
         new SimulationOptions { Seeds = seeds, Workers = 1 });
@@ -127,7 +132,7 @@ public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDispos
             await user.Client.ExecuteAsync(new WriteEvents("a"u8.ToArray(), 0, events.ToArray()).Encode());
 
             var servers = new BadDay(user, refusals, bytesPerSecond);
-            await WorkAsync(user, servers, worker: 0, TimeSpan.FromSeconds(40), handler);
+            await WorkAsync(user, servers, worker: 0, TimeSpan.FromSeconds(40), () => handler);
             total = await new ProjectionClient(() => new(user.Client)).GetTotalAsync("copy", "count");
         }
     }
@@ -156,12 +161,28 @@ public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDispos
         await client.ResumeAsync("copy");
     }
 
-    private async Task WorkAsync(
-        SimulatedUser user, IRaftClient servers, int worker, TimeSpan life, Counter? counter = null)
+    // Skips the first event that is not handled, whether its handler runs or not.
+    private static async Task SkipAsync(SimulatedUser user)
     {
+        var client = new ProjectionClient(() => new JournalClient(user.Client));
+        if (await client.ReadAsync(Name, default) is { } progress)
+            await client.Journal.ExecuteAsync(new SkipEvent(Name, progress.Offset + 1), default);
+        await user.DelayAsync(TimeSpan.FromSeconds(4 * user.Random.NextDouble()), user.Stopping);
+    }
+
+    private async Task WorkAsync(
+        SimulatedUser user, IRaftClient servers, int worker, TimeSpan life, Func<IProjectionHandler> create)
+    {
+        var options = new ProjectionOptions
+        {
+            Tag = "t",
+            MaxLag = TimeSpan.FromSeconds(0.4),
+            HandlerTimeout = user.Pick<TimeSpan?>(null, TimeSpan.FromSeconds(0.7)),
+            OnFailure = user.Pick(ProjectionFailure.Retry, ProjectionFailure.Skip),
+            Attempts = user.Pick(1, 2),
+        };
         var plan = new ProjectionPlan(
-            "copy", new() { Tag = "t" }, () => (counter ?? (IProjectionHandler)new Copier(user), null),
-            new(() => new JournalClient(servers)),
+            "copy", options, NewHandler, new(() => new JournalClient(servers)),
             Payloads, EventAdapters.Create((ExtendedActorSystem)_system, Config.Empty), NoLogger.Instance)
         {
             Clock = user.Clock,
@@ -177,6 +198,12 @@ public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDispos
         {
             return;   // The next round is its successor.
         }
+
+        (IProjectionHandler, IAsyncDisposable?) NewHandler()
+        {
+            var handler = create();
+            return (handler, handler as IAsyncDisposable);
+        }
     }
 
     private async Task CheckAsync(SimulatedUser user, string id, SimulatedCluster<JournalMachine> cluster)
@@ -190,28 +217,56 @@ public sealed class SimulatedProjectionTests(ITestOutputHelper output) : IDispos
         var copies = (await ReadAsync(client.Journal, $"copy-{id}", 0)).ReadItems()
             .Select(item => (long)new EventDecoder(Payloads).Read(item.Bytes.Span).Payload).ToList();
         var after = await client.GetTotalAsync("copy", id);
+        var skipped = await client.GetSkippedAsync("copy").Where(e => e.PersistenceId == id)
+            .Select(e => e.SequenceNr).ToListAsync();
 
+        var expected = Enumerable.Range(1, int.MaxValue).Select(number => (long)number).Except(skipped);
         cluster.Require(
             ExactlyOnce,
-            copies.Index().All(copy => copy.Item == copy.Index + 1)
-                && handled <= before && before <= copies.Count && copies.Count <= after,
-            $"{id}: {handled} handled, totals {before} and {after}, copies {string.Join(' ', copies)}");
+            copies.SequenceEqual(expected.Take(copies.Count))
+                && handled - skipped.Count(number => number <= handled) <= before
+                && before <= copies.Count && copies.Count <= after,
+            $"{id}: {handled} handled, totals {before} and {after}, copies {string.Join(' ', copies)}, "
+            + $"skipped {string.Join(' ', skipped)}");
         _checked += copies.Count;
+        _skipped += skipped.Count;
         await user.DelayAsync(TimeSpan.FromMilliseconds(500), user.Stopping);
     }
 
     private static Task<Page> ReadAsync(JournalClient journal, string id, long after) =>
         journal.ReadAsync(Source.Id, Encoding.UTF8.GetBytes(id), after, long.MaxValue, default);
 
-    private sealed class Copier(SimulatedUser user) : IProjectionHandler
+    /// <summary>Like a database's context, it is of no use after a call that has not succeeded.</summary>
+    private sealed class Copier(
+        SimulatedProjectionTests test, SimulatedUser user, SimulatedCluster<JournalMachine> cluster)
+        : IProjectionHandler, IAsyncDisposable
     {
+        private bool _isSpoiled;
+
         public async Task HandleAsync(EventEnvelope envelope, ProjectionContext context)
         {
+            cluster.Require(FreshHandler, !_isSpoiled, $"it gets {envelope.Event}");
+            _isSpoiled = true;
             context.Emit($"copy-{envelope.PersistenceId}", envelope.Event);
+            var fate = user.Random.Next(100);
+            if (fate < 4) await user.DelayAsync(TimeSpan.FromSeconds(0.6), context.CancellationToken);
+            if (fate == 4) await user.DelayAsync(TimeSpan.FromHours(1), context.CancellationToken);
+            if (fate == 5)
+            {
+                test._deaf++;
+                await user.DelayAsync(TimeSpan.FromSeconds(4), CancellationToken.None);
+            }
+
             context.Add(envelope.PersistenceId, 1);
-            if (user.Random.Next(20) == 0)
-                await user.DelayAsync(TimeSpan.FromSeconds(0.5), context.CancellationToken);
-            if (user.Random.Next(30) == 0) throw new IOException("The handler fails.");
+            if (fate > 96) throw new IOException("The handler fails.");
+
+            _isSpoiled = context.CancellationToken.IsCancellationRequested;
+        }
+
+        public ValueTask DisposeAsync()
+        {
+            _isSpoiled = true;
+            return ValueTask.CompletedTask;
         }
     }
 

@@ -1,0 +1,69 @@
+using Akka.Event;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
+
+namespace RaftAkka.Cluster.Projections;
+
+/// <summary>Counts the failures of a worker's current event, and decides to retry or skip it.</summary>
+internal sealed class EventAttempts(ProjectionPlan plan)
+{
+    private const int ErrorLengthMax = JournalLimits.FailureBytesMax / 4;
+
+    private long _offset;
+    private int _attempts;
+
+    /// <summary>The number of the event's failures, with those that were no attempt.</summary>
+    public int Failures { get; private set; }
+
+    /// <summary>Counts and logs a failure.</summary>
+    /// <returns>A <see cref="RecordSkip"/>, or a <see cref="RecordFailure"/> for a retry.</returns>
+    public ProjectionEffect OnFailure(EventFailure failure)
+    {
+        var (failed, error) = failure;
+        if (failed.Offset != _offset) CountFor(failed.Offset);
+
+        Failures++;
+        var cause = ProjectionText.Of(error);
+        if (failure is HandlerMissing)
+        {
+            Warn(error, $"has no handler for {failed}, and tries again: {cause}.");
+            return ProjectionText.ForStatus($"It has no handler for {failed}: {cause}.");
+        }
+
+        _attempts++;
+        var details = $"{failed}, whose attempt {_attempts} has failed: {ProjectionText.MessageOf(error)}";
+        if (plan.Options.OnFailure == ProjectionFailure.Skip && _attempts >= plan.Options.Attempts)
+        {
+            Warn(error, $"skips {details}");
+            return SkipOf(failed, error);
+        }
+
+        var cure = ProjectionText.HowToSkip(plan.Name, failed);
+        Warn(error, $"retries {details.TrimEnd('.')}. {cure}");
+        return ProjectionText.ForStatus($"It retries {failed}: {cause}. {cure}");
+    }
+
+    /// <summary>Forgets the failures of an event that is passed, because a reset may bring it back.</summary>
+    public void OnStored(long offset)
+    {
+        if (offset >= _offset) CountFor(0);
+    }
+
+    private void CountFor(long offset)
+    {
+        _offset = offset;
+        _attempts = 0;
+        Failures = 0;
+    }
+
+    // The record is data, which its readers escape.
+    private RecordSkip SkipOf(PendingEvent skipped, Exception error)
+    {
+        string text = new([.. $"{error.GetType().Name}: {error.Message}".Take(ErrorLengthMax)]);
+        var details = new SkipDetails(skipped.Offset, plan.Clock.GetUtcNow().UtcTicks, text);
+        return new RecordSkip(skipped.ReadId(), skipped.SequenceNr, details.Encode());
+    }
+
+    private void Warn(Exception error, string text) =>
+        plan.Log.Warning(ProjectionText.ForLog(error), "The projection {0} {1}", plan.Name, text);
+}

@@ -1,0 +1,18 @@
+namespace RaftAkka.Cluster.Projections;
+
+/// <summary>Why a worker cannot simply continue with its next event.</summary>
+internal abstract record Interruption;
+
+/// <summary>The worker no longer owns its slices. That is no failure of an event.</summary>
+internal sealed record ClaimLost : Interruption;
+
+/// <summary>The worker has not got past an event.</summary>
+internal abstract record EventFailure(PendingEvent Event, Exception Error) : Interruption;
+
+/// <summary>
+/// The event is unreadable, its handler has thrown or timed out, or the servers have refused its effects.
+/// </summary>
+internal sealed record AttemptFailed(PendingEvent Event, Exception Error) : EventFailure(Event, Error);
+
+/// <summary>The worker has no handler. That says nothing about the event, so it is no attempt.</summary>
+internal sealed record HandlerMissing(PendingEvent Event, Exception Error) : EventFailure(Event, Error);

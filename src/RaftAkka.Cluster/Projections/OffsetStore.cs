@@ -1,0 +1,133 @@
+using System.Text;
+using Akka.Event;
+using RaftAkka.Client;
+using RaftAkka.Cluster.Reminders;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
+using RaftAkka.Persistence.Reminders;
+using RaftAkka.Persistence.State;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Cluster.Projections;
+
+/// <summary>Stores a worker's offset with the effects of its events. One call runs at a time.</summary>
+internal sealed class OffsetStore(ProjectionPlan plan, int worker, WorkerClaim claim)
+{
+    /// <param name="handled">The events with effects, up to the offset.</param>
+    /// <param name="offset">The offset that the worker has reached.</param>
+    /// <param name="note">The record of a failure or of a skip, which belongs to that offset.</param>
+    /// <param name="stop">Ends the waits.</param>
+    /// <returns>
+    /// Null if all is stored. If the servers refuse an event's effects, those of earlier events are stored.
+    /// </returns>
+    public async Task<Interruption?> StoreAsync(
+        List<HandledEvent> handled, long offset, ProjectionEffect? note, CancellationToken stop)
+    {
+        var isOneByOne = false;
+        var first = 0;
+        while (true)
+        {
+            var some = handled.Slice(first, isOneByOne ? 1 : CountForOneCommand(handled, first));
+            var next = first + some.Count;
+            var isLast = next == handled.Count;
+            var store = isLast
+                ? CommandOf(some, offset, note)
+                : CommandOf(some, handled[next].Event.Offset - 1, note: null);
+            var reply = await InsistAsync(store, some, stop).ConfigureAwait(false);
+            if (reply is Done)
+            {
+                plan.WorkerError = null;
+                if (isLast) return null;
+
+                first = next;
+            }
+            else if (ErrorOf(reply) is not { } refusal) return new ClaimLost();
+            else if (some is [var refused]) return new AttemptFailed(refused.Event, refusal);
+            else isOneByOne = true;   // A refusal does not say which event has caused it.
+        }
+    }
+
+    private static int CountForOneCommand(List<HandledEvent> handled, int first)
+    {
+        var edits = 0;
+        for (var at = first; at < handled.Count; at++)
+        {
+            edits += handled[at].ReminderEdits;
+            if (edits > JournalLimits.ReminderEditsMax) return at - first;
+        }
+
+        return handled.Count - first;
+    }
+
+    private static Exception? ErrorOf(JournalReply reply) => reply switch
+    {
+        NumbersUsedUp usedUp => new InvalidOperationException(
+            $"The handler emits to \"{MessageText.Line(Encoding.UTF8.GetString(usedUp.Id.Span))}\", which "
+            + "has no sequence numbers left. Nothing was stored. Emit to another id, or erase that one."),
+        UnknownRecipient or TooManyReminders => ReminderRefusedException.Of((JournalRefusal)reply),
+        _ => null,
+    };
+
+    // The additions to one total are summed here, so the servers apply one for each command.
+    private StoreOffset CommandOf(List<HandledEvent> handled, long offset, ProjectionEffect? note)
+    {
+        var effects = new List<ProjectionEffect>();
+        var totals = NameComparer.NewTable<decimal>();
+        foreach (var effect in handled.SelectMany(one => one.Effects))
+        {
+            if (effect is not AddToTotal add) effects.Add(effect);
+            else if (totals.TryGetValue(add.Key.Span, out var sum)) totals[add.Key.Span] = sum + add.Amount;
+            else totals[add.Key.Span] = add.Amount;
+        }
+
+        effects.AddRange(totals.Dictionary.Select(total => new AddToTotal(total.Key, total.Value)));
+        if (note is not null) effects.Add(note);
+        return new StoreOffset(plan.Key, worker, claim.Token, offset, effects);
+    }
+
+    // A full disk or an older server refuses a store for a long time. Starting again would repeat the
+    // handler's other effects.
+    private async Task<JournalReply> InsistAsync(
+        StoreOffset store, List<HandledEvent> handled, CancellationToken stop)
+    {
+        var isReported = handled.Count == 0;
+        for (var refusals = 1; ; refusals++)
+        {
+            try
+            {
+                return await plan.Client.Journal.ExecuteAsync(store, stop).ConfigureAwait(false);
+            }
+            catch (CommandNotAppliedException e) when (!stop.IsCancellationRequested)
+            {
+                plan.WorkerError = ProjectionText.MessageOf(e);
+                plan.Log.Warning(
+                    "Worker {0} of the projection {1} waits to store its offset: {2}",
+                    worker, plan.Name, ProjectionText.MessageOf(e));
+                if (!isReported)
+                    isReported = await TryReportAsync(handled[0].Event, e, stop).ConfigureAwait(false);
+            }
+
+            // A refused command cannot tell of a pause or a successor.
+            if (!await claim.BackOffAsync(refusals, stop).ConfigureAwait(false)
+                || await claim.IsHeldAsync(stop).ConfigureAwait(false) == false)
+                return new NotOwner();
+        }
+    }
+
+    // Those servers still take an offset without effects.
+    private async Task<bool> TryReportAsync(PendingEvent first, Exception refusal, CancellationToken stop)
+    {
+        var status = ProjectionText.ForStatus(
+            $"It waits to store the effects from {first} on: {ProjectionText.Of(refusal)}.");
+        try
+        {
+            await plan.Client.Journal.ExecuteAsync(CommandOf([], first.Offset - 1, status), stop)
+                .ConfigureAwait(false);
+            return true;
+        }
+        catch (CommandNotAppliedException)
+        {
+            return false;
+        }
+    }
+}

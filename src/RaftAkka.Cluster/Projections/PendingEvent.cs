@@ -1,0 +1,35 @@
+using System.Text;
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
+
+namespace RaftAkka.Cluster.Projections;
+
+/// <summary>An event that a worker has read, and whose offset is not stored yet.</summary>
+/// <param name="Offset">The event's offset.</param>
+/// <param name="Record">The event as the journal stores it.</param>
+internal readonly record struct PendingEvent(long Offset, ReadOnlyMemory<byte> Record)
+{
+    private const int ShownIdBytesMax = 400;
+
+    public long SequenceNr => EventFields.OfRecord(Record.Span, out _).SequenceNr;
+
+    /// <summary>A copy of the persistence id, in UTF-8.</summary>
+    public byte[] ReadId()
+    {
+        EventFields.OfRecord(Record.Span, out var id);
+        return id.ToArray();
+    }
+
+    /// <summary>Names the event in one short line, for the log and the status.</summary>
+    public override string ToString() =>
+        $"event {SequenceNr} of \"{ProjectionText.Line(Encoding.UTF8.GetString(ReadId()), ShownIdBytesMax)}\""
+        + $" at offset {Offset}";
+}
+
+/// <summary>An event whose handler has succeeded, with what the worker has to store for it.</summary>
+/// <param name="Event">The event.</param>
+/// <param name="Effects">The handler's encoded calls of its context.</param>
+/// <param name="Bytes">About the size of the effects in a command.</param>
+/// <param name="ReminderEdits">The number of changes of reminders in the effects.</param>
+internal sealed record HandledEvent(
+    PendingEvent Event, IReadOnlyList<ProjectionEffect> Effects, int Bytes, int ReminderEdits);

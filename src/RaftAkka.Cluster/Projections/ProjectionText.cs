@@ -1,0 +1,56 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text;
+using RaftAkka.Persistence.Projections;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Cluster.Projections;
+
+/// <summary>Makes ids and errors safe for the log, and short enough for the journal's status.</summary>
+internal static class ProjectionText
+{
+    // With an event's name, a cure and the words between them, that fits JournalLimits.FailureBytesMax.
+    private const int ErrorBytesMax = 800;
+
+    /// <summary>One escaped line, which loses its end beyond a size in UTF-8.</summary>
+    public static string Line(string text, int bytesMax)
+    {
+        var line = new StringBuilder();
+        foreach (var rune in MessageText.Line(text).EnumerateRunes())
+        {
+            bytesMax -= rune.Utf8SequenceLength;
+            if (bytesMax < 0) return line.Append('…').ToString();
+
+            line.Append(rune.ToString());
+        }
+
+        return line.ToString();
+    }
+
+    /// <summary>The type and the beginning of the message, without a final period.</summary>
+    public static string Of(Exception error) =>
+        Line($"{error.GetType().Name}: {MessageOf(error)}", ErrorBytesMax).TrimEnd('.');
+
+    public static string MessageOf(Exception error) => MessageText.Line(error.Message ?? "");
+
+    public static string HowToSkip(string projection, PendingEvent stuck) =>
+        $"To pass over it, run 'raftakka-journal projections skip {projection} {stuck.Offset}'.";
+
+    /// <summary>A sentence for the status on all nodes. Store it with the offset before its event.</summary>
+    public static RecordFailure ForStatus(string sentence) => new(Encoding.UTF8.GetBytes(sentence));
+
+    /// <summary>The exception, or a stand-in if a logger would print a message of it unescaped.</summary>
+    public static Exception ForLog(Exception error)
+    {
+        for (var next = error; next is not null; next = next.InnerException)
+            if (MessageOf(next) != next.Message) return new EscapedException(error);
+        return error;
+    }
+
+    [SuppressMessage("Design", "CA1064", Justification = "It is only logged, and never thrown.")]
+    private sealed class EscapedException(Exception original) : Exception(
+        $"{original.GetType()}: {MessageOf(original)}",
+        original.InnerException is { } inner ? ForLog(inner) : null)
+    {
+        public override string? StackTrace => original.StackTrace;
+    }
+}

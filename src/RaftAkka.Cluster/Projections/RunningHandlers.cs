@@ -1,0 +1,51 @@
+namespace RaftAkka.Cluster.Projections;
+
+/// <summary>
+/// The handlers of a projection that run in this process. An abandoned handler has ignored its token, and may
+/// outlast its worker. All members are thread-safe.
+/// </summary>
+internal sealed class RunningHandlers
+{
+    /// <summary>Each abandoned handler holds a scope, and perhaps a thread.</summary>
+    public const int AbandonedMax = 8;
+
+    private readonly Lock _lock = new();
+    private readonly List<(int Worker, Task Disposed)> _abandoned = [];
+    private int _running;
+
+    /// <summary>Whether a handler is in a call now, be it abandoned or not.</summary>
+    public bool IsAnyRunning => Volatile.Read(ref _running) > 0;
+
+    public void Enter() => Interlocked.Increment(ref _running);
+
+    public void Leave() => Interlocked.Decrement(ref _running);
+
+    /// <param name="worker">The index of the handler's worker.</param>
+    /// <param name="disposed">Ends when the handler has ended, and its scope is disposed.</param>
+    public void Abandon(int worker, Task disposed)
+    {
+        lock (_lock) _abandoned.Add((worker, disposed));
+    }
+
+    public bool HasAbandoned(int worker) => CountAbandoned(worker) > 0;
+
+    /// <exception cref="InvalidOperationException">The worker must not create another handler.</exception>
+    public void RequireFewAbandoned(int worker)
+    {
+        if (CountAbandoned(worker) >= AbandonedMax)
+            throw new InvalidOperationException(
+                $"Worker {worker} has {AbandonedMax} canceled handlers that have not ended, and waits for "
+                + "one of them. Let handlers heed the context's CancellationToken, and restart the process.");
+    }
+
+    private int CountAbandoned(int worker)
+    {
+        lock (_lock)
+        {
+            if (_abandoned.Count == 0) return 0;
+
+            _abandoned.RemoveAll(handler => handler.Disposed.IsCompleted);
+            return _abandoned.Count(handler => handler.Worker == worker);
+        }
+    }
+}

@@ -1,0 +1,118 @@
+using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
+using RaftAkka.Persistence.Queries;
+
+namespace RaftAkka.Cluster.Projections;
+
+/// <summary>A worker's claim of its slices: when to make it, and whether it still holds.</summary>
+internal sealed class WorkerClaim(ProjectionPlan plan, int worker)
+{
+    /// <summary>A worker that waits for a handler or a back-off checks its claim this often.</summary>
+    public static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(500);
+
+    private static readonly TimeSpan LookMin = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan LookMax = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan TakeoverMin = TimeSpan.FromSeconds(10);
+
+    private TimeSpan _takeover = TakeoverMin;
+    private bool _wasGranted;
+
+    /// <summary>The random number of the last claim; 0 before the first.</summary>
+    public long Token { get; private set; }
+
+    /// <summary>Whether the token no longer tells a pause the truth about abandoned handlers.</summary>
+    public bool IsOutdated => ClaimTokens.MustConfirmPause(Token) != plan.Handlers.HasAbandoned(worker);
+
+    /// <summary>
+    /// Waits until the worker may claim, and confirms a pause meanwhile. A new worker claims at once. A
+    /// replaced one leaves the slices to its successor unless that stalls, or the two would take them from
+    /// each other forever.
+    /// </summary>
+    /// <returns>False if the journal's projection no longer has this worker.</returns>
+    public async Task<bool> AwaitClaimableAsync(CancellationToken stop)
+    {
+        _wasGranted = false;
+        SignOfLife? last = null;
+        var since = 0L;
+        for (var wait = LookMin; ; wait = wait * 2 < LookMax ? wait * 2 : LookMax)
+        {
+            if (await plan.Client.ReadAsync(plan.Key, stop, worker).ConfigureAwait(false) is not { } progress
+                || worker >= progress.Record.Owners.Length || !progress.Record.Tag.SequenceEqual(plan.Tag))
+                return false;
+
+            var owner = progress.Record.Owners[worker];
+            if (Token == 0 || owner.Token == 0 || owner.Token == Token)
+            {
+                if (!progress.Record.IsPaused) return true;
+
+                // The caller of the pause waits for this confirmation.
+                if (owner.Token != 0 && !plan.Handlers.HasAbandoned(worker))
+                    await SendAsync(stop).ConfigureAwait(false);
+            }
+
+            var isIdle = progress.Record.IsPaused || progress.Offset == progress.LastOffset;
+            var seen = new SignOfLife(progress.Offset, isIdle, Convert.ToBase64String(owner.Failure.Span));
+            if (isIdle || seen != last) since = plan.Clock.GetTimestamp();
+            else if (plan.Clock.GetElapsedTime(since) >= _takeover) break;
+
+            last = seen;
+            await plan.DelayAsync(wait, stop).ConfigureAwait(false);
+        }
+
+        // If the successor was alive and only slow to say so, it gets more time when it is back.
+        _takeover *= 2;
+        return true;
+    }
+
+    /// <summary>Claims with a new token, which voids the commands that are still under way.</summary>
+    /// <returns>Null if the projection is paused, or no longer has this worker.</returns>
+    public async Task<SlicesClaimed?> ClaimAsync(CancellationToken stop)
+    {
+        Token = ClaimTokens.Draw(plan.Random, mustConfirmPause: plan.Handlers.HasAbandoned(worker));
+        var claimed = await SendAsync(stop).ConfigureAwait(false) as SlicesClaimed;
+        _wasGranted = claimed is not null;
+        return claimed;
+    }
+
+    /// <summary>Call it when the worker has stored the outcome of a batch.</summary>
+    public void OnProgress() => _takeover = TakeoverMin;
+
+    /// <summary>Asks the journal.</summary>
+    /// <returns>Null without an answer, because an outage of the journal ends no claim.</returns>
+    public async Task<bool?> IsHeldAsync(CancellationToken stop)
+    {
+        try
+        {
+            // Only the owner gets a page, and this one is empty.
+            var query = new ReadSlices(plan.Key, worker, Token, After: long.MaxValue);
+            return await plan.Client.Journal.QueryAsync(query, stop).ConfigureAwait(false) is not null;
+        }
+        catch (Exception) when (!stop.IsCancellationRequested)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Waits for a back-off, which ends early with the claim.</summary>
+    /// <returns>False if the claim is lost.</returns>
+    public async Task<bool> BackOffAsync(int failures, CancellationToken stop)
+    {
+        var start = plan.Clock.GetTimestamp();
+        var backoff = plan.Options.Backoff(failures);
+        for (var rest = backoff; rest > TimeSpan.Zero; rest = backoff - plan.Clock.GetElapsedTime(start))
+        {
+            var isLast = !_wasGranted || rest <= CheckInterval;
+            await plan.DelayAsync(isLast ? rest : CheckInterval, stop).ConfigureAwait(false);
+            if (isLast) break;
+            if (await IsHeldAsync(stop).ConfigureAwait(false) == false) return false;
+        }
+
+        return true;
+    }
+
+    private Task<JournalReply> SendAsync(CancellationToken stop) =>
+        plan.Client.Journal.ExecuteAsync(new ClaimSlices(plan.Key, worker, Token, plan.Tag), stop);
+
+    // An owner with a slow handler keeps its offset, and stores the handler's time again and again.
+    private sealed record SignOfLife(long Offset, bool IsIdle, string Status);
+}
