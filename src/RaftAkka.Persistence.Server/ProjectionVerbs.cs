@@ -21,6 +21,8 @@ internal sealed class ProjectionVerbs(ToolConsole console)
         DefaultValueFactory = _ => "0",
     };
 
+    private readonly Argument<string> _offset = new("OFFSET") { Description = "The event's offset." };
+
     private delegate Task Work(VerbRun run, ProjectionClient client, string name);
 
     public Verb Make()
@@ -31,8 +33,13 @@ internal sealed class ProjectionVerbs(ToolConsole console)
             (run, client, name) =>
                 client.ResetAsync(name, Offset(run.Line.GetRequiredValue(_after)), run.Stop));
         reset.Add(_after);
+        var skip = Named(
+            "skip", "Passes over the one event that 'list' names, cancels its handler, and records it as "
+                + "skipped.",
+            SkipAsync, "sales 42");
+        skip.Add(_offset);
         return new Verb(
-            "projections", "Lists, pauses and resets projections.",
+            "projections", "Lists, pauses and resets projections, and skips their events.",
             "raftakka-journal projections list --seed 127.0.0.1:4051")
         {
             new Verb(
@@ -60,6 +67,7 @@ internal sealed class ProjectionVerbs(ToolConsole console)
                 (run, client, name) => client.PauseAsync(name, null, run.Stop)),
             Change("resume", "resumed", "Lets a paused projection continue.",
                 (run, client, name) => client.ResumeAsync(name, run.Stop)),
+            skip,
             reset,
             Change("remove", "removed", "Removes a projection. A node that still runs it begins it anew.",
                 (run, client, name) => client.RemoveAsync(name, run.Stop)),
@@ -89,6 +97,19 @@ internal sealed class ProjectionVerbs(ToolConsole console)
         return ExitCode.Done;
     }
 
+    private async Task SkipAsync(VerbRun run, ProjectionClient client, string name)
+    {
+        var text = run.Line.GetRequiredValue(_offset);
+        if (!long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var offset)
+            || offset == 0)
+            throw ToolException.Usage($"invalid offset '{MessageText.Line(text)}': expected 1 or more.");
+
+        await client.SkipAsync(name, offset, run.Stop);
+        Write(
+            run, new { name, done = "skipped", offset },
+            $"The projection '{name}' has skipped the event at offset {offset}.");
+    }
+
     private Verb Change(string verb, string done, string description, Work work) =>
         Named(verb, description, async (run, client, name) =>
         {
@@ -96,10 +117,10 @@ internal sealed class ProjectionVerbs(ToolConsole console)
             Write(run, new { name, done }, $"The projection '{name}' is {done}.");
         });
 
-    private Verb Named(string verb, string description, Work work)
+    private Verb Named(string verb, string description, Work work, string arguments = "sales")
     {
         var name = new Argument<string>("NAME") { Description = "The projection's name." };
-        var example = $"raftakka-journal projections {verb} --seed 127.0.0.1:4051 sales";
+        var example = $"raftakka-journal projections {verb} --seed 127.0.0.1:4051 {arguments}";
         return new Verb(verb, description + Statuses, example) { name }.WithJournal(console, async run =>
         {
             try

@@ -40,6 +40,26 @@ public sealed class ProjectionVerbsTests
             Assert.Single(await tool.LinesAsync(["projections", .. words]));
     }
 
+    [Fact]
+    public async Task Skip_passes_over_one_event_of_a_stopped_application()
+    {
+        using var folder = new TempFolder();
+        await using (var application = DiaryApplication.Start(DiaryApplication.At(folder["n1"])))
+        {
+            await application.WriteAsync("a", [.. Enumerable.Range(1, 3).Select(n => new Tagged(n, ["t"]))]);
+            foreach (var command in SkipTheFirstEvent()) await application.Client.ExecuteAsync(command);
+        }
+
+        var tool = new JournalTool("--data", folder["n1"]);
+        await tool.FailsAsync(2, "invalid offset '0'", "projections", "skip", "sales", "0");
+        await tool.FailsAsync(1, "has events before offset 3", "projections", "skip", "sales", "3");
+
+        Assert.Equal(
+            ["The projection 'sales' has skipped the event at offset 2."],
+            await tool.LinesAsync("projections", "skip", "sales", "2"));
+        Assert.Matches("^sales\tt\tbehind\t1\t2\t", (await tool.LinesAsync("projections", "list"))[0]);
+    }
+
     internal static byte[][] SkipTheFirstEvent()
     {
         byte[] name = [.. "sales"u8], tag = [.. "t"u8];
