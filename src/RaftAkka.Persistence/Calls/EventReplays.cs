@@ -37,7 +37,7 @@ internal sealed class EventReplays(
                 .ConfigureAwait(false);
         actor?.OnRead(journal, page);
         skipped?.CheckReplay(id, after, page.DeletedTo);
-        if (ahead is null && page.DeletedTo > after && actor?.HasNewestSnapshot == true)
+        if (ahead is null && page.DeletedTo > after)
             await RequireNoNewerSnapshotAsync(id, name, after, token).ConfigureAwait(false);
 
         lock (_firstPages)
@@ -55,7 +55,14 @@ internal sealed class EventReplays(
     {
         var name = Packer.Name(id, "persistence id", JournalLimits.IdBytesMax);
         var (after, decoder) = (Math.Max(from, 1) - 1, new EventDecoder(payloads));
-        var page = TakeFirstPage(id, after, to) ?? await ReadAsync().ConfigureAwait(false);
+        var page = TakeFirstPage(id, after, to);
+        if (page is null)
+        {
+            page = await ReadAsync().ConfigureAwait(false);
+            if (page.DeletedTo > after)
+                await RequireNoNewerSnapshotAsync(id, name, after, default).ConfigureAwait(false);
+        }
+
         while (true)
         {
             // Akka lowers the bound to the highest number that the recovery has found.
@@ -89,6 +96,8 @@ internal sealed class EventReplays(
     private async Task RequireNoNewerSnapshotAsync(
         string id, byte[] name, long after, CancellationToken token)
     {
+        if (ActorHistory.Of(client(), name)?.HasNewestSnapshot != true) return;
+
         var query = new FindSnapshot(name, new SnapshotRange(From: after + 1, To: long.MaxValue));
         if ((await client().QueryAsync(query, token).ConfigureAwait(false)).Header is { } newer)
             throw new InvalidOperationException(
