@@ -2,7 +2,9 @@ using System.Text;
 using RaftAkka.Client;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Reminders;
+using RaftAkka.Persistence.Snapshots;
 
 namespace RaftAkka.Persistence.Calls;
 
@@ -40,6 +42,37 @@ internal static class EraseCalls
         while (await client.ExecuteAsync(step, token).ConfigureAwait(false) is EraseContinues) continue;
     }
 
+    /// <summary>
+    /// Names the projections with a failure whose event no longer exists. The old rules keep its text.
+    /// </summary>
+    public static async Task<List<string>> FindFailuresOfDeletedEventsAsync(
+        this JournalClient client, CancellationToken token)
+    {
+        var names = new List<string>();
+        for (var query = new ListProjections(); ;)
+        {
+            var page = await client.QueryNewAsync(query, new PairPage(default), token).ConfigureAwait(false);
+            var pairs = page.ReadPairs();
+            if (pairs.Count == 0) return names;
+
+            foreach (var (name, value) in pairs)
+            {
+                foreach (var offset in ProjectionRecord.Decode(value).FailedOffsets())
+                {
+                    var failed = await client.ReadAsync(Source.All, [], offset - 1, offset, token)
+                        .ConfigureAwait(false);
+                    if (!failed.Items.IsEmpty) continue;
+
+                    names.Add(Encoding.UTF8.GetString(name));
+                    break;
+                }
+            }
+
+            byte[] afterLast = [.. pairs[^1].Key, 0];
+            query = query with { From = afterLast };
+        }
+    }
+
     // The servers find the reminders that the id's writes have scheduled. Others name it as their recipient.
     private static async Task CancelRemindersAsync(JournalClient client, byte[] id, CancellationToken token)
     {
@@ -49,15 +82,22 @@ internal static class EraseCalls
         var pending = client.ListRemindersAsync(prefix, long.MaxValue, token);
         await foreach (var some in pending.Chunk(CancelsMax).ConfigureAwait(false))
         {
-            // A recipient that never had events may only share its name with a mistyped id.
-            if ((await client.ReadAsync(Source.Id, id, 0, 0, token).ConfigureAwait(false)).Head == 0
-                && (await client.GapsAsync(token, id).ConfigureAwait(false)).ErasedAt == 0)
-                return;
+            // Otherwise the recipient may only share its name with a mistyped id.
+            if (!await HasStoredAsync(client, id, token).ConfigureAwait(false)) return;
 
             var cancels =
                 some.Select(one => new ReminderEdit(ReminderAction.Cancel, new(one.Recipient, one.Key)));
             var command = new ChangeReminders(ReminderEdit.Encode(cancels));
             await client.ExecuteAsync(command, token).ConfigureAwait(false);
         }
+    }
+
+    // Whether the id has a snapshot, or has ever had events.
+    private static async Task<bool> HasStoredAsync(JournalClient client, byte[] id, CancellationToken token)
+    {
+        var snapshot = new FindSnapshot(id, new SnapshotRange(From: 0, To: long.MaxValue));
+        return (await client.ReadAsync(Source.Id, id, 0, 0, token).ConfigureAwait(false)).Head > 0
+            || (await client.GapsAsync(token, id).ConfigureAwait(false)).ErasedAt > 0
+            || (await client.QueryAsync(snapshot, token).ConfigureAwait(false)).Header is not null;
     }
 }

@@ -97,9 +97,34 @@ internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFa
         return page;
     }
 
+    /// <summary>
+    /// Lets the servers apply the rules of level 2. That ends the way back to 0.3.0, so only a command whose
+    /// effect the rules mend calls it first.
+    /// </summary>
+    /// <returns>False if a member is older, or may be. Commands then follow the old rules.</returns>
+    public async Task<bool> AdoptRulesAsync(CancellationToken token)
+    {
+        try
+        {
+            await SendAsync(new AdoptRules(), token).ConfigureAwait(false);
+            _hasStrictRules = true;
+            return true;
+        }
+        catch (RaftClientException e) when (e.Kind == FailureKind.Permanent)
+        {
+            return false;
+        }
+        catch (OutcomeUnknownException e)
+        {
+            throw new CommandNotAppliedException(
+                "The command was not sent, because the servers did not confirm the step before it. "
+                + "Try again.", e);
+        }
+    }
+
     private bool NeedsStrictRules(JournalCommand command) => command switch
     {
-        EraseId or ContinueErasing => true,
+        ContinueErasing => true,
 
         // The source, or a client of 0.3.0, may have left a snapshot that is ahead of its id's events.
         EndImport => true,
@@ -119,24 +144,11 @@ internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFa
             : new InvalidOperationException(message, cause);
     }
 
-    // Lets the servers apply the rules of level 2, unless one of them is older. That ends the way back to
-    // 0.3.0, so only a command whose effect the rules mend calls it first.
-    private async Task AdoptRulesAsync(CancellationToken token)
-    {
-        try
-        {
-            await SendAsync(new AdoptRules(), token).ConfigureAwait(false);
-            _hasStrictRules = true;
-        }
-        catch (RaftClientException e) when (e.Kind == FailureKind.Permanent || e is OutcomeUnknownException)
-        {
-            return;   // The command follows the old rules, as it must while an older server is a member.
-        }
-    }
-
     private async Task<JournalReply> SendAsync(JournalCommand command, CancellationToken token)
     {
-        if (!_hasStrictRules && NeedsStrictRules(command)) await AdoptRulesAsync(token).ConfigureAwait(false);
+        // A restore may have brought the old rules back, and the erase after it must leave no trace.
+        if (command is EraseId || (!_hasStrictRules && NeedsStrictRules(command)))
+            await AdoptRulesAsync(token).ConfigureAwait(false);
 
         var bytes = command.Encode();
         var isLarge = bytes.Length > LargeBytes;

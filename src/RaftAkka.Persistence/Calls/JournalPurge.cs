@@ -26,7 +26,7 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
     /// <exception cref="PurgeFailedException">A server is not purged.</exception>
     public async Task RunAsync(Action<ServerId> onPurged, CancellationToken token)
     {
-        await journal.FinishErasesAsync([], token).ConfigureAwait(false);
+        await PrepareAsync(journal, token).ConfigureAwait(false);
         var leader = await FindLeaderAsync(token).ConfigureAwait(false);
         var (problems, lacksAnswer) = (new List<string>(), false);
         foreach (var member in leader.View.Members.OrderBy(member => member.Server == leader.Server))
@@ -47,6 +47,23 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
         throw new PurgeFailedException("The purge is incomplete. These servers may still have deleted data:\n"
             + $"{string.Join('\n', problems)}\nPurge again when that is resolved.")
         { LacksAnswer = lacksAnswer };
+    }
+
+    /// <summary>Removes from the state what erases have left.</summary>
+    /// <exception cref="PurgeFailedException">The servers cannot remove all of it.</exception>
+    public static async Task PrepareAsync(JournalClient journal, CancellationToken token)
+    {
+        var hasStrictRules = await journal.AdoptRulesAsync(token).ConfigureAwait(false);
+        await journal.FinishErasesAsync([], token).ConfigureAwait(false);
+        if (hasStrictRules) return;
+
+        var names = await journal.FindFailuresOfDeletedEventsAsync(token).ConfigureAwait(false);
+        if (names.Count == 0) return;
+
+        throw new PurgeFailedException(
+            "Nothing was purged. These projections keep the error of a deleted event, which may quote it: "
+            + $"{string.Join(", ", names)}. Only servers of 0.4.0 remove that, and a member is older or does "
+            + "not answer. Upgrade and start all servers, or run those projections. Then purge again.");
     }
 
     private async Task<ServerStatus> FindLeaderAsync(CancellationToken token)

@@ -34,7 +34,9 @@ internal sealed class EffectWriter(
                 case AddToTotal add:
                     Add(projection, add, value);
                     break;
-                case EditReminders edit:
+
+                // Between the steps of its erase, an id is gone while workers still read its events.
+                case EditReminders edit when ids.Find(edit.Id.Span) is not null:
                     reminders.ApplyFor(edit.Id.Span, ReminderEdit.ReadAll(edit.Edits.Span), now);
                     break;
                 case RecordSkip skip when ids.Find(skip.Id.Span) is not null:

@@ -36,6 +36,9 @@ internal sealed class DirectJournal : IRaftClient, IDisposable
     /// <summary>Commands of a higher feature level are refused, as a leader refuses them.</summary>
     public byte LevelOfMembers { get; set; } = byte.MaxValue;
 
+    /// <summary>The next command of the client fails with it, and is not applied.</summary>
+    public Exception? NextFailure { get; set; }
+
     public int Queries { get; private set; }
 
     public int WaitingPolls
@@ -102,6 +105,20 @@ internal sealed class DirectJournal : IRaftClient, IDisposable
         }
     }
 
+    /// <returns>The action that restores the present state.</returns>
+    public Action Backup()
+    {
+        var pairs = new List<(byte[] Key, byte[] Value)>();
+        using var all = _state.Scan([], []);
+        while (all.MoveNext()) pairs.Add((all.Key.ToArray(), all.Value.ToArray()));
+        return () =>
+        {
+            _state.DeleteRange([0], [0xFF]);
+            foreach (var (key, value) in pairs) _state.Put(key, value);
+            Machine.Open(_state);
+        };
+    }
+
     public List<string> Dump()
     {
         Machine.EndBatch(default);
@@ -127,10 +144,18 @@ internal sealed class DirectJournal : IRaftClient, IDisposable
 
     public Task<ReadOnlyMemory<byte>> ExecuteAsync(
         ReadOnlyMemory<byte> command, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) =>
-        Machine.FeatureLevelOf(command.Span) <= LevelOfMembers
+        CancellationToken cancellationToken = default)
+    {
+        if (NextFailure is { } failure)
+        {
+            NextFailure = null;
+            throw failure;
+        }
+
+        return Machine.FeatureLevelOf(command.Span) <= LevelOfMembers
             ? Task.FromResult(Apply(command.ToArray()))
             : throw new CommandNotAppliedException("A member is older.") { Kind = FailureKind.Permanent };
+    }
 
     public Task<ReadOnlyMemory<byte>> QueryAsync(
         ReadOnlyMemory<byte> query, ReadConsistency consistency, TimeSpan? timeout = null,

@@ -1,4 +1,5 @@
 using System.Text;
+using RaftAkka.Client;
 using RaftAkka.Persistence.Calls;
 using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Events;
@@ -6,6 +7,7 @@ using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Queries;
 using RaftAkka.Persistence.Reminders;
+using RaftAkka.Persistence.Snapshots;
 using static RaftAkka.Persistence.Tests.Machine.DirectJournal;
 using static RaftAkka.Persistence.Tests.Machine.ReminderStateTests;
 
@@ -140,6 +142,73 @@ public sealed class ErasedTracesTests : IDisposable
         await _journal.Client.EraseAsync(Name("daily"), default);
 
         Assert.Single(await ListAsync(_journal.Client.ListRemindersAsync([], 9, default)));
+    }
+
+    [Fact]
+    public async Task A_projection_schedules_no_reminder_for_an_id_whose_erase_is_unfinished()
+    {
+        _journal.Apply(
+            WriteOf(Zoe, 1, [.. Enumerable.Range(2, 5000).Select(at => ((long)at, 0, (string[])[]))]));
+        _journal.Apply(new AdoptRules());
+        _journal.Apply(new EraseId(Name(Zoe)));
+        _journal.Apply(new ClaimSlices(P, Worker: 0, Token: 1, default));
+        var edits = ReminderEdit.Encode([Due("mail", Zoe, DateTimeOffset.UnixEpoch)]);
+        Assert.IsType<Done>(Store(offset: 5002, new EditReminders(Name(Zoe), edits)));
+
+        await _journal.Client.FinishErasesAsync([], default);
+
+        AssertNoTrace();
+    }
+
+    [Fact]
+    public async Task The_reminders_to_an_id_go_if_it_has_only_a_snapshot()
+    {
+        _journal.Apply(new StoreSnapshot(Name("cart/7"), SequenceNr: 0, Ticks: 0, default));
+        _journal.Apply(Change(Due("cart/7", "k", DateTimeOffset.UnixEpoch)));
+
+        await _journal.Client.EraseAsync(Name("cart/7"), default);
+
+        Assert.Empty(await ListAsync(_journal.Client.ListRemindersAsync([], 9, default)));
+    }
+
+    [Fact]
+    public async Task A_client_that_has_erased_before_a_restore_leaves_no_trace_after_it()
+    {
+        Store(offset: 0, Failure);
+        var restore = _journal.Backup();
+        await EraseAsync();
+
+        restore();
+
+        await EraseAsync();
+    }
+
+    [Fact]
+    public async Task An_erase_does_not_fall_back_to_the_old_rules_if_the_servers_give_no_answer()
+    {
+        Store(offset: 0, Failure);
+        _journal.NextFailure = new OutcomeUnknownException("No answer in time.");
+
+        await Assert.ThrowsAsync<CommandNotAppliedException>(
+            () => _journal.Client.EraseAsync(Name(Zoe), default));
+
+        await EraseAsync();
+    }
+
+    [Fact]
+    public async Task Beside_an_older_server_a_purge_fails_only_while_the_failure_of_an_erased_event_remains()
+    {
+        Store(offset: 0, Failure);
+        _journal.LevelOfMembers = 1;
+        await JournalPurge.PrepareAsync(_journal.Client, default);
+        await _journal.Client.EraseAsync(Name(Zoe), default);
+
+        await Assert.ThrowsAsync<PurgeFailedException>(
+            () => JournalPurge.PrepareAsync(_journal.Client, default));
+
+        _journal.LevelOfMembers = 2;
+        await JournalPurge.PrepareAsync(_journal.Client, default);
+        AssertNoTrace();
     }
 
     public void Dispose() => _journal.Dispose();
