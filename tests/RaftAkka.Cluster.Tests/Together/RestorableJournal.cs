@@ -48,30 +48,35 @@ internal sealed class RestorableJournal(Func<JournalModel> model, PlantedFault f
     {
         var count = (_state.Find(CountKey) is { } stored ? BitConverter.ToInt64(stored) : 0) + 1;
         _state.Put(CountKey, BitConverter.GetBytes(count));
-        var judge = model().Applied < count ? model() : null;
+        Action<JournalModel> tell;
         ReadOnlyMemory<byte> result = default;
         if (command.Body.Span.SequenceEqual(Backup))
         {
             Replace(
                 BackupPrefix, End, [.. Pairs([], CountKey).Select(pair => (Prefixed(pair.Key), pair.Value))]);
-            judge?.OnBackup();
+            tell = judge => judge.OnBackup();
         }
         else if (command.Body.Span.SequenceEqual(Restore))
         {
             Replace([0], CountKey, [.. Pairs(BackupPrefix, End).Select(pair => (pair.Key[1..], pair.Value))]);
             _machine.Open(_state);
             _machine.Apply(new CommittedCommand { LossTime = (1L << 51) + (count * 1000) });
-            judge?.OnRestore();
+            tell = judge => judge.OnRestore();
         }
         else
         {
             var request = CommandCheck.Decode(command.Body);
             result = _machine.Apply(command with { Body = WithFault(request).Encode() });
-            judge?.OnCommand(request, ReplyCodec.Decode(request, result));
+            var reply = ReplyCodec.Decode(request, result);
+            tell = judge => judge.OnCommand(request, reply);
         }
 
+        // A simulated disk may fail up to here, and another server then is the first.
         _machine.EndBatch(default);
-        judge?.Check(count, _state);
+        if (model().Applied >= count) return result;
+
+        tell(model());
+        model().Check(count, _state);
         return result;
 
         static byte[] Prefixed(byte[] key) => [.. BackupPrefix, .. key];
