@@ -255,6 +255,19 @@ public sealed class ClientVerbTests
         Assert.Contains("\"valueBase64\":\"/w==\"", _call.With(["get", "k", "--json", .. At]).Out, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("get")]
+    [InlineData("list")]
+    public void Json_escapes_direction_marks(string verb)
+    {
+        _call.With(["put", "k\u202e", "ü\u2066", .. At]);
+
+        var json = _call.With([verb, "k\u202e", "--json", .. At]).Out;
+
+        Assert.Contains("\"key\":\"k\\u202E\"", json, StringComparison.Ordinal);
+        Assert.Contains("\"value\":\"ü\\u2066\"", json, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void The_options_determine_the_target()
     {

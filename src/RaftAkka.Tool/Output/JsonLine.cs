@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using RaftAkka.Settings;
 
 namespace RaftAkka.Tool.Output;
 
@@ -17,7 +18,7 @@ internal static class JsonLine
         var line = new ArrayBufferWriter<byte>();
         using (var json = new Utf8JsonWriter(line, Options)) document.WriteTo(json);
         line.Write("\n"u8);
-        return line.WrittenSpan;
+        return JsonText.EscapeInvisible(line.WrittenSpan.ToArray());
     }
 
     public static JsonArray ToJson<T>(this IEnumerable<T> items, Func<T, JsonNode?> convert) =>

@@ -5,6 +5,7 @@ using RaftAkka.Client;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Recipes;
 using RaftAkka.Protocol;
+using RaftAkka.Settings;
 
 namespace RaftAkka.Tool.Output;
 
@@ -168,7 +169,7 @@ internal sealed class JsonResults(ToolConsole console) : Results
     private void WriteOut(Utf8JsonWriter json, ArrayBufferWriter<byte> buffer)
     {
         json.Flush();
-        console.WriteBytes(buffer.WrittenSpan);
+        console.WriteBytes(JsonText.EscapeInvisible(buffer.WrittenSpan.ToArray()));
         buffer.Clear();
     }
 }
