@@ -63,16 +63,16 @@ public sealed class EnumChangeTests
     [Fact]
     public void A_name_for_no_bits_is_refused_once_it_has_some()
     {
-        Refactoring<Roles, OtherRoles>.Refuses(Roles.Guest);
-        Refactoring<Roles, OtherRoles>.Refuses(Roles.Guest, Codecs.SnakeCase);
+        Refactoring<Roles, OtherRoles>.RefusesStored(Roles.Guest);
+        Refactoring<Roles, OtherRoles>.RefusesStored(Roles.Guest, Codecs.SnakeCase);
     }
 
     // Either the name or the number may be what the application means.
     [Fact]
     public void A_name_with_unnamed_bits_is_refused_once_it_has_another_number()
     {
-        Refactoring<Roles, OtherRoles>.Refuses(Roles.Owner);
-        Refactoring<Roles, OtherRoles>.Refuses(Roles.Owner | Roles.Auditor);
+        Refactoring<Roles, OtherRoles>.RefusesStored(Roles.Owner);
+        Refactoring<Roles, OtherRoles>.RefusesStored(Roles.Owner | Roles.Auditor);
         Refactoring<Roles, OtherRoles>.Keeps(Roles.Editor, OtherRoles.Editor);
         Refactoring<Roles, OtherRoles>.Keeps(Roles.Everything, OtherRoles.Everything);
     }
@@ -112,10 +112,24 @@ public sealed class EnumChangeTests
     {
         Rights[] rights = [Rights.ReadWrite, Rights.None, (Rights)64];
 
-        Assert.Equal("""["Read, Write","None ",64] """, TextOf(Request(rights)));
+        Assert.Equal("""["Read, Write","None",64] """, TextOf(Request(rights)));
         Assert.Equal("""["Editor, Auditor\t \t\t"] """, TextOf(Request<Roles[]>([(Roles)11])));
+        Assert.Equal("""["Guest "] """, TextOf(Request<Roles[]>([Roles.Guest])));
         Assert.Equal("3 ", TextOf(Request(Rights.ReadWrite, new JsonStateMachineCodec(new()))));
     }
+
+    // Programs in any language read them.
+    [Fact]
+    public void Results_have_only_names()
+    {
+        var result = new Dictionary<Roles, Roles> { [Roles.Guest] = Roles.Everything };
+
+        Assert.Equal("""{"Guest":"Everything"}""", TextOf(Codec.EncodeReply(result, result.GetType())));
+    }
+
+    [Fact]
+    public void No_flags_can_become_a_text() =>
+        Assert.Equal("None", Receive<AsRecord<string>>(Request(new AsRecord<Rights>(Rights.None))).Value);
 
     [Fact]
     public void Digests_are_not_compared_while_servers_have_other_combinations() =>

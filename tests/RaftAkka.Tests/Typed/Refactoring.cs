@@ -22,15 +22,14 @@ internal static class Refactoring<TOld, TNew>
     public static void Keeps(TOld value, TNew expected, JsonStateMachineCodec? codec = null) =>
         AllGive($"{expected}", Reads(value, codec ?? Codec));
 
-    public static void Refuses(TOld value, JsonStateMachineCodec? codec = null) =>
-        AllGive(Refused, Reads(value, codec ?? Codec));
+    public static void Refuses(TOld value) => AllGive(Refused, Reads(value, Codec));
 
     /// <summary>Leaves out results, which are not stored.</summary>
     public static void KeepsStored(TOld value, TNew expected, JsonStateMachineCodec? codec = null) =>
         AllGive($"{expected}", Reads(value, codec ?? Codec).Where(one => one.Role != ValueRole.Reply));
 
-    public static void RefusesStored(TOld value) =>
-        AllGive(Refused, Reads(value, Codec).Where(one => one.Role != ValueRole.Reply));
+    public static void RefusesStored(TOld value, JsonStateMachineCodec? codec = null) =>
+        AllGive(Refused, Reads(value, codec ?? Codec).Where(one => one.Role != ValueRole.Reply));
 
     private static void AllGive(string expected, IEnumerable<Read> reads) =>
         Assert.All(reads, read => Assert.Equal(expected, read.Outcome));
