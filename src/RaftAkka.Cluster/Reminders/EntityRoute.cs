@@ -22,6 +22,9 @@ internal sealed class EntityRoute
     private const string MessageRemedy =
         "Let the extractor pass a Reminder on as it is, in EntityMessage or ExtractEntityId";
 
+    // Also ends the search among extractors that refer to each other.
+    private const int CallDepthMax = 8;
+
     private static readonly MethodInfo HashedShardId = typeof(HashCodeMessageExtractor).GetMethod(
         nameof(HashCodeMessageExtractor.ShardId), [typeof(string), typeof(object)])!;
 
@@ -34,7 +37,7 @@ internal sealed class EntityRoute
         // Akka has no query for the extractor, but gives it to the region's constructor.
         var arguments = (region as ActorRefWithCell)?.Underlying.Props.Arguments ?? [];
         _extractor = arguments.OfType<IMessageExtractor>().FirstOrDefault();
-        _ignoresHint = _extractor is not null && IgnoresHint(_extractor);
+        _ignoresHint = _extractor is not null && IgnoresHint(_extractor, ShardIdOf(_extractor), depth: 0);
     }
 
     /// <summary>Wraps a reminder for the region.</summary>
@@ -44,28 +47,40 @@ internal sealed class EntityRoute
     public ShardingEnvelope Wrap(Reminder reminder, string outcome)
     {
         var envelope = new ShardingEnvelope(reminder.Recipient.EntityId!, reminder);
-        if (FindProblem(envelope) is not { } problem) return envelope;
+        if (FindProblem(envelope, reminder) is not { } problem) return envelope;
 
         throw new ReminderRefusedException(
             $"No sure route for {ReminderText.Of(reminder.Stored)}: the extractor of its shard region "
             + $"{MessageText.Line(problem.Fact)}. {outcome} {problem.Remedy}.");
     }
 
+    private static MethodInfo ShardIdOf(IMessageExtractor extractor) =>
+        new Func<string, object?, string>(extractor.ShardId).Method;
+
     // No trial can show this: an extractor may hash the id for all messages but the application's own.
-    private static bool IgnoresHint(IMessageExtractor extractor)
+    // The hint may be passed on to a base class or to an extractor in a field, if those ignore it.
+    private static bool IgnoresHint(IMessageExtractor extractor, MethodInfo method, int depth)
     {
-        var method = new Func<string, object?, string>(extractor.ShardId).Method;
         if (method == HashedShardId) return true;
-        if (method.GetMethodBody() is null) return false;
+        if (method.GetMethodBody() is null || depth == CallDepthMax) return false;
 
         var steps = MethodBodies.StepsOf(method).ConvertAll(step => step.Used);
+        var inner = steps.OfType<FieldInfo>()
+            .Where(field => field.IsStatic || field.DeclaringType!.IsInstanceOfType(extractor))
+            .Select(field => field.GetValue(extractor)).OfType<IMessageExtractor>().ToList();
         return steps.Index()
             .Where(step => step.Item is ParameterInfo { Position: 1 })
-            .All(hint => extractor is HashCodeMessageExtractor
-                && HashedShardId.Equals(steps.ElementAtOrDefault(hint.Index + 1)));
+            .All(hint => steps.ElementAtOrDefault(hint.Index + 1) is MethodInfo next && IsIgnoredBy(next));
+
+        bool IsIgnoredBy(MethodInfo called) =>
+            called.Name == HashedShardId.Name && called.GetParameters().Length == 2
+            && inner.TrueForAll(one => IgnoresHint(one, ShardIdOf(one), depth + 1))
+            && (method.DeclaringType!.IsSubclassOf(called.DeclaringType!)
+                ? IgnoresHint(extractor, called, depth + 1)
+                : inner.Exists(called.DeclaringType!.IsInstanceOfType));
     }
 
-    private Problem? FindProblem(ShardingEnvelope envelope)
+    private Problem? FindProblem(ShardingEnvelope envelope, Reminder reminder)
     {
         if (_extractor is null)
             return new("is not among the region's arguments", "Use a version of Akka that RaftAkka supports");
@@ -75,7 +90,8 @@ internal sealed class EntityRoute
         {
             var shard = _extractor.ShardId(envelope.EntityId, envelope);
             if (string.IsNullOrEmpty(shard)) return problem;
-            if (!_ignoresHint && DoubtAbout(shard, envelope) is { } doubt) return new(doubt, ShardRemedy);
+            if (!_ignoresHint && (DoubtAbout(shard, envelope) ?? Contradiction(shard, reminder)) is { } doubt)
+                return new(doubt, ShardRemedy);
 
             problem = new Problem("gives no message for a Reminder", MessageRemedy);
             return _extractor.EntityMessage(envelope.Message) is null ? problem : null;
@@ -99,6 +115,23 @@ internal sealed class EntityRoute
         return started is null || started == fallback || started == shard
             ? null
             : $"gives a ShardingEnvelope the shard \"{shard}\", but StartEntity the shard \"{started}\"";
+    }
+
+    // The reminder's message is often one that the application also sends to the entity itself.
+    private string? Contradiction(string shard, Reminder reminder)
+    {
+        var id = reminder.Recipient.EntityId!;
+        try
+        {
+            return _extractor!.EntityId(reminder.Message) == id
+                && TryShardOf(id, reminder.Message) is { } own && own != shard
+                ? $"gives a ShardingEnvelope the shard \"{shard}\", but the reminder's message \"{own}\""
+                : null;
+        }
+        catch (Exception)
+        {
+            return null;   // An extractor may throw for a message that it does not know.
+        }
     }
 
     private bool TellsFromUnknown(ShardingEnvelope envelope, string fallback)

@@ -21,6 +21,8 @@ public sealed class ReminderRouteTests(ShardingSystem shared) : IClassFixture<Sh
         ["hash of functions"] = new(HashCodeMessageExtractor.Create(4, IdOf, message => message)),
         ["hash that overrides the obsolete method"] = new(new HashingWithObsoleteMethod()),
         ["hash of a part of the id"] = new(new HashingFirstLetter()),
+        ["decorated hash"] = new(new Decorator(new Decorator(new Hashing()))),
+        ["hash that calls its base class"] = new(new HashingFirstLetterOfCapitals()),
         ["shard from the id"] = new(new ById()),
         ["hint with envelopes"] = new(new ByHint(message => OfEnvelope(message) ?? OfOwn(message))),
         ["hint with envelopes and a default"] =
@@ -40,6 +42,9 @@ public sealed class ReminderRouteTests(ShardingSystem shared) : IClassFixture<Sh
             new(HashCodeMessageExtractor.Create(4, IdOf, message => (Letter)message)),
         ["hash that drops unknown messages"] = new(new HashingOnlyLetters()),
         ["hash that prefers the tenant"] = new(new HashingTenant()),
+        ["decorated hash that prefers the tenant"] = new(new Decorator(new HashingTenant())),
+        ["envelopes by id, but own messages by tenant"] =
+            new(new ByHint(message => OfEnvelope(message) ?? TenantOf(message))),
         ["hint returns null"] = new(new ByHint(OfOwn)),
         ["hint returns an empty shard"] = new(new ByHint(message => OfOwn(message) ?? "")),
         ["hint throws"] = new(new ByHint(message => OfOwn(message) ?? throw new NotSupportedException())),
@@ -200,10 +205,28 @@ public sealed class ReminderRouteTests(ShardingSystem shared) : IClassFixture<Sh
         public override string? ShardId(object message) => TenantOf(message);
     }
 
-    private sealed class HashingFirstLetter : Hashing
+    private class HashingFirstLetter : Hashing
     {
         public override string ShardId(string entityId, object? messageHint = null) =>
             base.ShardId(entityId[..1], messageHint);
+    }
+
+    private sealed class HashingFirstLetterOfCapitals : HashingFirstLetter
+    {
+        public override string ShardId(string entityId, object? messageHint = null) =>
+            base.ShardId(entityId.ToUpperInvariant(), messageHint);
+    }
+
+    private sealed class Decorator(IMessageExtractor inner) : IMessageExtractor
+    {
+        public string? EntityId(object message) => inner.EntityId(message);
+
+        public object? EntityMessage(object message) => inner.EntityMessage(message);
+
+        public string? ShardId(object message) => inner.ShardId(message);
+
+        public string ShardId(string entityId, object? messageHint = null) =>
+            inner.ShardId(entityId, messageHint);
     }
 
     private sealed class HashingOnlyLetters : Hashing
