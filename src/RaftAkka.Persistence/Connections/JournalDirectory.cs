@@ -65,7 +65,7 @@ internal sealed class JournalDirectory
     public JournalDirectory Below(string name) => new(Path.Combine(FullPath, name));
 
     /// <summary>Whether a start here would look empty to a user who means the other journal.</summary>
-    public bool IsEmptierThan(JournalDirectory other) => _contents < other._contents;
+    public bool IsEmptierThan(JournalDirectory other) => !MayHaveEvents && _contents < other._contents;
 
     /// <summary>The journals above this directory, in its folders, and in the clusters among them.</summary>
     public IEnumerable<JournalDirectory> JournalsAround()

@@ -100,11 +100,22 @@ internal static class DataVerbs
             using var snapshots = ReadOnlyDisk.Unlocked(
                 Path.Combine(result.GetRequiredValue(data), SnapshotFileNames.Directory));
             var end = OffsetMarker.Find(snapshots);
+            console.Warn(WarningsOfJournalsAbove(Path.GetFullPath(result.GetRequiredValue(data))));
             console.Error.WriteLine(
                 $"ok, {result.GetRequiredValue(data)} contains the data of server {server} of cluster {name}, "
                 + $"up to index {restored.Last.Index}" + (end is null ? "" : $"; last offset {end.Offset}"));
             return ExitCode.Done;
         });
         return verb;
+    }
+
+    // No refusal, because the journals of one application may be inside each other.
+    private static IEnumerable<string> WarningsOfJournalsAbove(string directory)
+    {
+        var own = new DirectoryInfo(Path.TrimEndingDirectorySeparator(directory));
+        for (var above = own.Parent; above is not null; above = above.Parent)
+            if (File.Exists(Path.Combine(above.FullName, SnapshotFileNames.Directory, OffsetMarker.Name)))
+                yield return $"{above.FullName} has another journal, and a server that starts there does not "
+                    + $"use the backup. To use it, set data-directory to {own.FullName}.";
     }
 }

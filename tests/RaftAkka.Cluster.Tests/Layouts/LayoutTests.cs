@@ -73,6 +73,33 @@ public sealed class LayoutTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_restore_inside_a_journal_names_that_journal()
+    {
+        await LeaveAsync("WithRaftPersistence", "data");
+
+        var (status, _, error) = await Site.Raftakka.RunAsync(
+            "restore", _site["backup"], "--cluster", "new", "--id", "n1", "--data", _site["data/a/b"]);
+
+        Assert.Equal(0, status);
+        Assert.Contains($"{_site["data"]} has another journal", error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("data", "data/audit")]
+    [InlineData("data/audit", "data")]
+    public async Task A_journal_of_0_2_0_opens_near_one_that_was_upgraded_before(string old, string upgraded)
+    {
+        await LeaveAsync("0.2.0", "old");
+        await LeaveAsync("WithRaftPersistence", "upgraded");
+        foreach (var place in (string[])["data", "data/audit"])
+            _site.Move(place == upgraded ? "upgraded" : "old", place);
+
+        var events = await _site.RecoverAsync(akka => akka.WithRaftPersistence(_site[old]));
+
+        Assert.Equal([Site.Deposit], events);
+    }
+
+    [Fact]
     public async Task The_store_of_the_leases_is_no_journal()
     {
         await LeaveAsync("WithRaftCluster", "data/journal");

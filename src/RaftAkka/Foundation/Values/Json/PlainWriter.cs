@@ -47,9 +47,16 @@ internal sealed class PlainWriter(Utf8JsonWriter json, ValueRole role, Dictionar
     {
         var usual = JsonSerializer.SerializeToElement(value, contract);
         if (usual.ValueKind != JsonValueKind.String) usual.WriteTo(json);
-        else json.WriteStringValue(names.ForJson(value, NameOf));
+        else json.WriteStringValue(TextOf(value, names, NameOf));
 
         string NameOf(object one) => JsonSerializer.SerializeToElement(one, contract).GetString()!;
+    }
+
+    // Programs in any language read replies, and those do not skip the number behind the names.
+    private string TextOf(object value, EnumText names, Func<object, string> usual)
+    {
+        var text = names.ForJson(value, usual);
+        return role == ValueRole.Reply ? text.TrimEnd() : text;
     }
 
     private void WriteComposite(object value, Shape declared, JsonSerializerOptions options)
@@ -147,7 +154,7 @@ internal sealed class PlainWriter(Utf8JsonWriter json, ValueRole role, Dictionar
         }
 
         string NameOf(TKey key) => scalar is { IsPlainText: true } ? scalar.Format(key)
-            : scalar?.EnumText?.ForJson(key, Converted) ?? Converted(key);
+            : scalar?.EnumText is { } names ? TextOf(key, names, Converted) : Converted(key);
 
         // System.Text.Json only converts any other key within a dictionary.
         string Converted(object key) => JsonSerializer.SerializeToNode(

@@ -14,6 +14,7 @@ namespace RaftAkka.Typed.Shapes;
 /// <remarks>
 /// Single names cannot express zero, or a bit without a name. Such flags keep their usual names, and their
 /// number follows in binary, with a space for 0 and a tab for 1. Earlier releases skip this white space.
+/// <c>None</c> needs no number, because .NET reserves that name for zero.
 /// </remarks>
 internal sealed class EnumText
 {
@@ -86,7 +87,8 @@ internal sealed class EnumText
 
         var text = NameOf(bits);
         var isNumber = !_fields.ContainsKey(bits) && text is ['-' or (>= '0' and <= '9'), ..];
-        return isNumber ? text : text + $"{bits:B}".Replace('0', Zero).Replace('1', One);
+        var isNone = bits == 0 && _fields.GetValueOrDefault(bits) is [{ Name: "None" }, ..];
+        return isNumber || isNone ? text : text + $"{bits:B}".Replace('0', Zero).Replace('1', One);
 
         // .NET does not say which of several names it chooses.
         string NameOf(ulong number) => _fields.GetValueOrDefault(number) is [var first, _, ..]
