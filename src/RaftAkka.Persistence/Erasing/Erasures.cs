@@ -80,6 +80,13 @@ internal sealed class Erasures(
         // Without events, another journal may count.
         if (id.Highest > 0) EraseMarks.Put(state, name, ++counters.LastOffset);
 
+        // A worker may still hold events that were deleted after it had read them.
+        if (counters.HasStrictRules && id.Record.DeletedTo > 0)
+        {
+            var missing = projections.ToArray().Where(pair => pair.Value.Deleted > 0);
+            _traces.EndClaims(missing.Select(pair => pair.Key), name);
+        }
+
         _unfinished.Add(id.Record.Number);
         StoreProgress(id.Record, snapshotsFrom: 0, remindersFrom: []);
         return true;

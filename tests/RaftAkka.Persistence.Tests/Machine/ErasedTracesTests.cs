@@ -63,14 +63,23 @@ public sealed class ErasedTracesTests : IDisposable
     }
 
     [Fact]
-    public async Task A_late_failure_of_an_event_that_was_deleted_before_the_erase_is_dropped()
+    public async Task A_worker_stores_nothing_of_an_event_that_was_deleted_before_the_erase()
     {
         _journal.Apply(new DeleteEvents(Name(Zoe), 1));
         await EraseAsync();
 
+        Assert.IsType<NotOwner>(Store(offset: 1, new AddToTotal(Name(Zoe), 1)));
+    }
+
+    [Fact]
+    public async Task The_late_failure_of_a_deleted_event_is_dropped()
+    {
+        _journal.Apply(new AdoptRules());
+        _journal.Apply(new DeleteEvents(Name(Zoe), 1));
+
         Assert.IsType<Done>(Store(offset: 0, Failure));
 
-        AssertNoTrace();
+        Assert.Empty((await Client.GetStatusAsync("p")).Failures);
     }
 
     [Fact]
