@@ -23,9 +23,9 @@ internal sealed class EventAttempts(ProjectionPlan plan)
         if (failed.Offset != _offset) CountFor(failed.Offset);
 
         Failures++;
-        var cause = ProjectionText.Of(error);
         if (failure is HandlerMissing)
         {
+            var cause = ProjectionText.Of(error);
             Warn(error, $"has no handler for {failed}, and tries again: {cause}.");
             return ProjectionText.ForStatus($"It has no handler for {failed}: {cause}.");
         }
@@ -40,7 +40,7 @@ internal sealed class EventAttempts(ProjectionPlan plan)
 
         var cure = ProjectionText.HowToSkip(plan.Name, failed);
         Warn(error, $"retries {details.TrimEnd('.')}. {cure}");
-        return ProjectionText.ForStatus($"It retries {failed}: {cause}. {cure}");
+        return ProjectionText.ForRetry(failed, error);
     }
 
     /// <summary>Forgets the failures of an event that is passed, because a reset may bring it back.</summary>

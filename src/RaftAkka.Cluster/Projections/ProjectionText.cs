@@ -27,8 +27,7 @@ internal static class ProjectionText
     }
 
     /// <summary>The type and the beginning of the message, without a final period.</summary>
-    public static string Of(Exception error) =>
-        Line($"{error.GetType().Name}: {MessageOf(error)}", ErrorBytesMax).TrimEnd('.');
+    public static string Of(Exception error) => Shorten(error).TrimEnd('.');
 
     public static string MessageOf(Exception error) => MessageText.Line(error.Message ?? "");
 
@@ -38,6 +37,14 @@ internal static class ProjectionText
     /// <summary>A sentence for the status on all nodes. Store it with the offset before its event.</summary>
     public static RecordFailure ForStatus(string sentence) => new(Encoding.UTF8.GetBytes(sentence));
 
+    /// <summary>The status of a retry. Programs read it, so it has the form that 0.3.0 stores.</summary>
+    public static RecordFailure ForRetry(PendingEvent failed, Exception error) =>
+        new(Encoding.UTF8.GetBytes($"{failed}: {Shorten(error)}"));
+
+    /// <summary>Makes a sentence of a worker's status.</summary>
+    public static string AsSentence(string status) =>
+        status.StartsWith("event ", StringComparison.Ordinal) ? $"It retries {status.TrimEnd('.')}." : status;
+
     /// <summary>The exception, or a stand-in if a logger would print a message of it unescaped.</summary>
     public static Exception ForLog(Exception error)
     {
@@ -45,6 +52,9 @@ internal static class ProjectionText
             if (MessageOf(next) != next.Message) return new EscapedException(error);
         return error;
     }
+
+    private static string Shorten(Exception error) =>
+        Line($"{error.GetType().Name}: {MessageOf(error)}", ErrorBytesMax);
 
     [SuppressMessage("Design", "CA1064", Justification = "It is only logged, and never thrown.")]
     private sealed class EscapedException(Exception original) : Exception(

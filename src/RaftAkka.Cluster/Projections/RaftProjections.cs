@@ -177,7 +177,8 @@ public sealed class RaftProjections : ProjectionClient, IExtension
     private string Describe(ProjectionStatus status) =>
         $"The projection '{status.Name}' is {(status.IsPaused ? "paused " : "")}at offset {status.Offset} of "
         + $"{status.LastOffset}, with a lag of {status.Lag.TotalSeconds:0} s."
-        + string.Concat(MessageText.Lines(status.Failures).Select(failure => $" {failure}"))
+        + string.Concat(
+            MessageText.Lines(status.Failures).Select(failure => $" {ProjectionText.AsSentence(failure)}"))
         + (status.Offset < status.LastOffset && _started.GetValueOrDefault(status.Name) is { } own
             && (own.Failure?.Message ?? own.Plan.WorkerError) is { } error
                 ? $" The last error on this node: {MessageText.Line(error)}"

@@ -11,8 +11,8 @@ namespace RaftAkka.Persistence.Queries;
 /// <param name="Skipped">The number of events that it has skipped since its last reset.</param>
 /// <param name="Deleted">The number of events that were deleted or erased before it had passed them.</param>
 /// <param name="Failures">
-/// A sentence for each worker that is stuck at an event: one that it retries, with the last error, or one
-/// whose handler runs long.
+/// For each worker that retries an event, that event and its last error. For one that is otherwise stuck at
+/// an event, as in a handler that runs long, a sentence.
 /// </param>
 public sealed record ProjectionStatus(
     string Name, string? Tag, int Workers, bool IsPaused, long Offset, long LastOffset, TimeSpan Lag,

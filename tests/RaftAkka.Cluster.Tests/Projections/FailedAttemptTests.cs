@@ -89,7 +89,8 @@ public sealed class FailedAttemptTests(SerializingSystem system) : IClassFixture
         Assert.True(await story.TryPauseAsync());
         await story.Client.ResumeAsync("p");
         await story.PassAsync(2);
-        Assert.Contains("'raftakka-journal projections skip p 1'", await story.FailureAsync());
+        Assert.Equal("event 1 of \"a\" at offset 1: IOException: no database", await story.FailureAsync());
+        Assert.Contains("'raftakka-journal projections skip p 1'", story.Log[^1].Text);
         await story.Client.SkipAsync("p", 1);
         await story.PassAsync(1.1);
 
@@ -113,14 +114,14 @@ public sealed class FailedAttemptTests(SerializingSystem system) : IClassFixture
     });
 
     [Theory, InlineData("x"), InlineData("€"), InlineData("\u0001"), InlineData("😀")]
-    public void A_long_id_and_a_long_error_leave_the_offset_and_the_cure(string letter) => Tell(async story =>
+    public void A_long_id_and_a_long_error_leave_offset_and_cause(string letter) => Tell(async story =>
     {
         var many = string.Concat(Enumerable.Repeat(letter, 1000));
         await story.WriteAsync(many, "first");
 
         await story.StartAsync((_, _) => throw new IOException($"no database {many}{many}{many}"));
 
-        Assert.Matches("at offset 1: IOException: no database .* skip p 1'", await story.FailureAsync());
+        Assert.Matches("at offset 1: IOException: no database .*…$", await story.FailureAsync());
     });
 
     private static Task FailIf(bool fails) =>

@@ -38,7 +38,7 @@ public sealed class ProjectedReminderTests(SerializingSystem system) : IClassFix
 
         await StartAsync(story, Remind);
 
-        Assert.Matches("retries event 3 of \"a\".*Unknown recipient", await story.FailureAsync());
+        Assert.Matches("^event 3 of \"a\".*Unknown recipient", await story.FailureAsync());
         Assert.Equal((2, 2), (await story.CountAsync(), await CountRemindersAsync(story)));
         Assert.Equal(3, story.Steps.Count(step => step.EndsWith("gets r", StringComparison.Ordinal)));
     });
