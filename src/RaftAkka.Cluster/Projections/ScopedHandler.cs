@@ -58,7 +58,7 @@ internal sealed class ScopedHandler(ProjectionPlan plan, int worker)
             return;
 
         _context?.Close();
-        plan.Handlers.Abandon(worker, disposed);
+        plan.Handlers.Abandon(worker, _canceledAt?.Offset, disposed);
         var isStopping = stop.IsCancellationRequested;
         plan.Log.Warning(
             "Worker {0} of the projection {1} {2} its handler{3}, which has not ended or is not disposed {4} "
@@ -80,7 +80,7 @@ internal sealed class ScopedHandler(ProjectionPlan plan, int worker)
             await plan.DelayAsync(TimeSpan.Zero, CancellationToken.None).ConfigureAwait(false);
             if (_handler is null && batch.TryBeginCreating())
             {
-                plan.Handlers.RequireFewAbandoned(worker);
+                plan.Handlers.RequireFewAbandoned(worker, batch.Offset + 1);
                 (_handler, _scope) = plan.NewHandler();
             }
 

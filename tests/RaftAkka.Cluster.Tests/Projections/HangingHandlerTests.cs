@@ -109,6 +109,20 @@ public sealed class HangingHandlerTests(SerializingSystem system) : IClassFixtur
     });
 
     [Fact]
+    public void A_skip_frees_a_worker_whose_retries_have_all_ignored_their_token() => Tell(async story =>
+    {
+        await story.WriteAsync("a", "hangs", "second");
+        await story.StartAsync(IgnoreTheToken, new() { HandlerTimeout = Second });
+        await story.PassAsync(90);
+        Assert.Matches("no handler for event 1 .* 8 canceled handlers", await story.FailureAsync());
+
+        await story.Client.SkipAsync("p", 1);
+        await story.PassAsync(2);
+
+        Assert.Equal((8, 1), (_hanging.Count, await story.CountAsync()));
+    });
+
+    [Fact]
     public void A_callback_of_the_token_that_throws_is_named() => Tell(async story =>
     {
         await story.WriteAsync("a", "hangs");
@@ -171,19 +185,19 @@ public sealed class HangingHandlerTests(SerializingSystem system) : IClassFixtur
     [Fact]
     public void A_worker_abandons_only_some_handlers_and_then_waits_visibly() => Tell(async story =>
     {
-        await story.WriteAsync("a", [.. Enumerable.Repeat("hangs", 10)]);
+        await story.WriteAsync("a", [.. Enumerable.Repeat("hangs", 34)]);
         await story.StartAsync(
             IgnoreTheToken,
             new() { HandlerTimeout = Second, OnFailure = ProjectionFailure.Skip, Attempts = 1 });
-        await story.PassAsync(40);
+        await story.PassAsync(120);
 
         Assert.Equal(RunningHandlers.AbandonedMax, _hanging.Count);
-        Assert.Matches("no handler for event 9 .* 8 canceled handlers", await story.FailureAsync());
+        Assert.Matches("no handler for event 33 .* 32 canceled handlers", await story.FailureAsync());
 
         _released.SetResult();
         await story.PassAsync(11);
-        Assert.Equal((2, 8), (await story.CountAsync(), (await story.StatusAsync()).Skipped));
-        Assert.Equal(8, story.Steps.Count(step => step.Contains("disposed") && step[0] <= '8'));
+        Assert.Equal((2, 32), (await story.CountAsync(), (await story.StatusAsync()).Skipped));
+        Assert.All(Enumerable.Range(1, 32), number => Assert.Contains($"{number} is disposed", story.Steps));
     });
 
     [Fact]
