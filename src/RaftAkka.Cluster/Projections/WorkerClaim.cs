@@ -1,6 +1,5 @@
 using RaftAkka.Persistence.Formats;
 using RaftAkka.Persistence.Projections;
-using RaftAkka.Persistence.Queries;
 
 namespace RaftAkka.Cluster.Projections;
 
@@ -16,12 +15,13 @@ internal sealed class WorkerClaim(ProjectionPlan plan, int worker)
 
     private TimeSpan _takeover = TakeoverMin;
     private bool _wasGranted;
+    private bool _hasStrayHandler;
 
     /// <summary>The random number of the last claim; 0 before the first.</summary>
     public long Token { get; private set; }
 
-    /// <summary>Whether the token no longer tells a pause the truth about abandoned handlers.</summary>
-    public bool IsOutdated => ClaimTokens.MustConfirmPause(Token) != plan.Handlers.HasAbandoned(worker);
+    /// <summary>Whether the claim no longer tells a pause the truth about abandoned handlers.</summary>
+    public bool IsOutdated => _hasStrayHandler != plan.Handlers.HasAbandoned(worker);
 
     /// <summary>
     /// Waits until the worker may claim, and confirms a pause meanwhile. A new worker claims at once. A
@@ -45,9 +45,7 @@ internal sealed class WorkerClaim(ProjectionPlan plan, int worker)
             {
                 if (!progress.Record.IsPaused) return true;
 
-                // The caller of the pause waits for this confirmation.
-                if (owner.Token != 0 && !plan.Handlers.HasAbandoned(worker))
-                    await SendAsync(stop).ConfigureAwait(false);
+                await AnswerPauseAsync(owner, stop).ConfigureAwait(false);
             }
 
             var isIdle = progress.Record.IsPaused || progress.Offset == progress.LastOffset;
@@ -68,8 +66,11 @@ internal sealed class WorkerClaim(ProjectionPlan plan, int worker)
     /// <returns>Null if the projection is paused, or no longer has this worker.</returns>
     public async Task<SlicesClaimed?> ClaimAsync(CancellationToken stop)
     {
-        Token = ClaimTokens.Draw(plan.Random, mustConfirmPause: plan.Handlers.HasAbandoned(worker));
-        var claimed = await SendAsync(stop).ConfigureAwait(false) as SlicesClaimed;
+        Token = plan.Random.NextInt64(1, long.MaxValue);
+        _hasStrayHandler = plan.Handlers.HasAbandoned(worker);
+        if (_hasStrayHandler) await plan.Client.Journal.AdoptRulesAsync(stop).ConfigureAwait(false);
+
+        var claimed = await SendAsync(_hasStrayHandler, stop).ConfigureAwait(false) as SlicesClaimed;
         _wasGranted = claimed is not null;
         return claimed;
     }
@@ -110,8 +111,20 @@ internal sealed class WorkerClaim(ProjectionPlan plan, int worker)
         return true;
     }
 
-    private Task<JournalReply> SendAsync(CancellationToken stop) =>
-        plan.Client.Journal.ExecuteAsync(new ClaimSlices(plan.Key, worker, Token, plan.Tag), stop);
+    // The caller of the pause waits for the confirmation. Servers that follow the old rules would take the
+    // report of a stray handler for one.
+    private async Task AnswerPauseAsync(SliceOwner owner, CancellationToken stop)
+    {
+        var hasStrayHandler = plan.Handlers.HasAbandoned(worker);
+        var sends = hasStrayHandler
+            ? !owner.HasStrayHandler && await plan.Client.Journal.AdoptRulesAsync(stop).ConfigureAwait(false)
+            : owner.MayRun;
+        if (sends) await SendAsync(hasStrayHandler, stop).ConfigureAwait(false);
+    }
+
+    private Task<JournalReply> SendAsync(bool hasStrayHandler, CancellationToken stop) =>
+        plan.Client.Journal.ExecuteAsync(
+            new ClaimSlices(plan.Key, worker, Token, plan.Tag) { HasStrayHandler = hasStrayHandler }, stop);
 
     // An owner with a slow handler keeps its offset, and stores the handler's time again and again.
     private sealed record SignOfLife(long Offset, bool IsIdle, string Status);

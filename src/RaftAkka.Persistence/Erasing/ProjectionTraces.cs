@@ -46,7 +46,7 @@ internal sealed class ProjectionTraces(IStateWriter state, Counters counters, Pr
                 owner.Failure.IsEmpty
                     || EventReads.Exists(record.LowestOffset(record.SlicesOf(worker)) + 1, state)
                     ? owner
-                    : new SliceOwner(owner.Token))];
+                    : owner with { Failure = default })];
             if (!owners.SequenceEqual(record.Owners)) table.Put(name, record with { Owners = owners });
         }
     }

@@ -62,13 +62,19 @@ internal sealed class ProjectionCommands(
     {
         if (claim.Worker >= record.Owners.Length || !claim.Tag.Span.SequenceEqual(record.Tag))
             return new NotOwner();
+
+        var owner = new SliceOwner(claim.Token)
+        {
+            HasStrayHandler = claim.HasStrayHandler && counters.HasStrictRules,
+        };
         if (record.IsPaused)
         {
-            table.Put(claim.Name.Span, record.WithOwner(claim.Worker, default));
+            if (!owner.HasStrayHandler) owner = default;
+            table.Put(claim.Name.Span, record.WithOwner(claim.Worker, owner));
             return new NotOwner();
         }
 
-        var claimed = record.WithOwner(claim.Worker, new SliceOwner(claim.Token));
+        var claimed = record.WithOwner(claim.Worker, owner);
         table.PutAndWake(claim.Name.Span, claimed with { HasLoss = false });
         return new SlicesClaimed(record.LowestOffset(record.SlicesOf(claim.Worker)), record.HasLoss);
     }
@@ -90,7 +96,8 @@ internal sealed class ProjectionCommands(
         if (failure is not null && counters.HasStrictRules && !EventReads.Exists(store.Offset + 1, state))
             failure = null;
 
-        table.Put(store.Name.Span, record.WithOwner(store.Worker, new SliceOwner(store.Token, failure)) with
+        var owner = record.Owners[store.Worker] with { Failure = failure };
+        table.Put(store.Name.Span, record.WithOwner(store.Worker, owner) with
         {
             Offsets = offsets,
             Skipped = record.Skipped + store.Effects.Count(effect => effect is RecordSkip),
@@ -117,9 +124,9 @@ internal sealed class ProjectionCommands(
         effects.Apply(name, [new RecordSkip(id.ToArray(), skipped.SequenceNr, details)], now);
         long[] offsets = [.. record.Offsets];
         offsets[slice.First] = skip.Offset;
-        table.PutAndWake(
-            name, record.WithoutClaimOf(
-                slice.First) with { Offsets = offsets, Skipped = record.Skipped + 1 });
+        var ended = record.WithOwnerOf(
+            slice.First, owner => owner.EndClaim(record.IsPaused) with { HasStrayHandler = owner.MayRun });
+        table.PutAndWake(name, ended with { Offsets = offsets, Skipped = record.Skipped + 1 });
         return Done.Instance;
     }
 
@@ -128,7 +135,7 @@ internal sealed class ProjectionCommands(
     {
         if (record.IsPaused == isPaused) return Done.Instance;
 
-        SliceOwner[] owners = [.. record.Owners.Select(old => new SliceOwner(isPaused ? old.Token : 0))];
+        SliceOwner[] owners = [.. record.Owners.Select(old => old.EndClaim(isPaused))];
         table.PutAndWake(name, record with { IsPaused = isPaused, Owners = owners });
         return Done.Instance;
     }
@@ -145,8 +152,7 @@ internal sealed class ProjectionCommands(
         long[] offsets = [.. Enumerable.Repeat(offset, Slices.Count)];
 
         // A pause still waits for the workers that have not confirmed it.
-        SliceOwner[] owners =
-            [.. record.Owners.Select(old => new SliceOwner(record.IsPaused ? old.Token : 0))];
+        SliceOwner[] owners = [.. record.Owners.Select(old => old.EndClaim(record.IsPaused))];
         table.PutAndWake(name, new(record.Tag, owners, offsets) { IsPaused = record.IsPaused });
         if (reset is RemoveProjection) table.Remove(name);
         return Done.Instance;

@@ -8,11 +8,26 @@ namespace RaftAkka.Persistence.Projections;
 /// The random number of the last claim; 0 if nobody owns them. In a pause, it stays until the worker stops.
 /// </param>
 /// <param name="Failure">Why the owner retries an event, in UTF-8; empty if it does not.</param>
-internal readonly record struct SliceOwner(long Token, ReadOnlyMemory<byte> Failure = default);
+internal readonly record struct SliceOwner(long Token, ReadOnlyMemory<byte> Failure = default)
+{
+    /// <summary>
+    /// Whether a handler may run although the worker has no events left: the worker has abandoned it, or its
+    /// event was skipped. Only the worker's next claim clears that. Never true below feature level 2.
+    /// </summary>
+    public bool HasStrayHandler { get; init; }
+
+    /// <summary>Whether the worker has yet to confirm a pause.</summary>
+    public bool MayRun => Token != 0 || HasStrayHandler;
+
+    /// <summary>Ends the claim. A pause keeps the token until the worker confirms it.</summary>
+    public SliceOwner EndClaim(bool isPaused) =>
+        this with { Token = isPaused ? Token : 0, Failure = default };
+}
 
 /// <summary>
 /// What the journal stores about a projection. A change makes a new record, and leaves the arrays alone.
-/// Its bytes have one offset for each range of slices with the same offset.
+/// Its bytes have one offset for each range of slices with the same offset. Then the workers with a stray
+/// handler follow, each as the offset of an empty range, which 0.3.0 ignores.
 /// </summary>
 /// <param name="Tag">The tag of its events; empty for all events.</param>
 /// <param name="Owners">One for each worker.</param>
@@ -60,7 +75,19 @@ internal sealed record ProjectionRecord(byte[] Tag, SliceOwner[] Owners, long[] 
         };
         foreach (ref var owner in record.Owners.AsSpan())
             owner = new(fields.Number(), fields.Bytes(JournalLimits.FailureBytesMax).ToArray());
-        while (fields.HasMore) record.Offsets.AsSpan((int)fields.Number(Slices.Count)).Fill(fields.Number());
+        while (fields.HasMore)
+        {
+            var slice = (int)fields.Number(Slices.Count);
+            if (slice < Slices.Count)
+            {
+                record.Offsets.AsSpan(slice).Fill(fields.Number());
+                continue;
+            }
+
+            var worker = fields.Number(record.Owners.Length - 1);
+            record.Owners[worker] = record.Owners[worker] with { HasStrayHandler = true };
+        }
+
         return record;
     }
 
@@ -72,6 +99,8 @@ internal sealed record ProjectionRecord(byte[] Tag, SliceOwner[] Owners, long[] 
         for (var slice = 0; slice < Slices.Count; slice++)
             if (slice == 0 || Offsets[slice] != Offsets[slice - 1])
                 fields.Number(slice).Number(Offsets[slice]);
+        for (var worker = 0; worker < Owners.Length; worker++)
+            if (Owners[worker].HasStrayHandler) fields.Number(Slices.Count).Number(worker);
         return fields;
     }
 
@@ -86,10 +115,13 @@ internal sealed record ProjectionRecord(byte[] Tag, SliceOwner[] Owners, long[] 
     public ProjectionRecord WithoutOwners() => this with { Owners = new SliceOwner[Owners.Length] };
 
     /// <summary>Ends the claim of the worker with a slice. A pause still waits for that worker.</summary>
-    public ProjectionRecord WithoutClaimOf(int slice) => this with
+    public ProjectionRecord WithoutClaimOf(int slice) =>
+        WithOwnerOf(slice, owner => owner.EndClaim(IsPaused));
+
+    public ProjectionRecord WithOwnerOf(int slice, Func<SliceOwner, SliceOwner> change) => this with
     {
-        Owners = [.. Owners.Select((owner, worker) =>
-            SlicesOf(worker).Contains(slice) ? new SliceOwner(IsPaused ? owner.Token : 0) : owner)],
+        Owners =
+            [.. Owners.Select((owner, worker) => SlicesOf(worker).Contains(slice) ? change(owner) : owner)],
     };
 
     public ProjectionRecord WithOwner(long worker, SliceOwner owner) =>

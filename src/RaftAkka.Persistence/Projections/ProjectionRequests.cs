@@ -17,7 +17,14 @@ internal sealed record RegisterProjection(ReadOnlyMemory<byte> Name, ReadOnlyMem
 /// last claim, and so confirms that the worker has stopped.
 /// </summary>
 internal sealed record ClaimSlices(
-    ReadOnlyMemory<byte> Name, long Worker, long Token, ReadOnlyMemory<byte> Tag) : ProjectionCommand(Name);
+    ReadOnlyMemory<byte> Name, long Worker, long Token, ReadOnlyMemory<byte> Tag) : ProjectionCommand(Name)
+{
+    /// <summary>
+    /// Sets <see cref="SliceOwner.HasStrayHandler"/>, and so does not confirm a pause. A state below feature
+    /// level 2 ignores it.
+    /// </summary>
+    public bool HasStrayHandler { get; init; }
+}
 
 /// <summary>Stores the offset of a worker with its effects, if the token owns its slices.</summary>
 internal sealed record StoreOffset(

@@ -102,13 +102,13 @@ public class ProjectionClient
 
         var wait = 2;
         for (var worker = 0; worker < paused.Record.Owners.Length; worker++)
-            while (paused.Record.Owners[worker].Token != 0
+            while (paused.Record.Owners[worker].MayRun
                 && !HasStopped(await ReadAsync(key, cancellationToken, worker).ConfigureAwait(false), worker))
                 await WaitAsync(
                     $"worker {worker} has not confirmed that",
                     "Unless its process has ended, its handler may still run.").ConfigureAwait(false);
 
-        // The journal does not know of a handler whose claim has just ended, or whose event was skipped.
+        // The journal does not know of a handler whose claim has just ended, or whose event was deleted.
         while (RunsHandlerOf(name)
             && await ReadAsync(key, cancellationToken).ConfigureAwait(false) is { Record.IsPaused: true })
             await WaitAsync("a handler in this process has not ended", "It can store nothing.")
@@ -119,8 +119,8 @@ public class ProjectionClient
         {
             if (now is not { Record.IsPaused: true }) return true;
 
-            var token = now.Record.Owners.ElementAtOrDefault(worker).Token;
-            return token == 0 || (now.Offset >= paused.LastOffset && !ClaimTokens.MustConfirmPause(token));
+            var owner = now.Record.Owners.ElementAtOrDefault(worker);
+            return !owner.HasStrayHandler && (owner.Token == 0 || now.Offset >= paused.LastOffset);
         }
 
         Task WaitAsync(string missing, string meaning)

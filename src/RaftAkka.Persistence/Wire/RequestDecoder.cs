@@ -111,7 +111,10 @@ internal static class RequestDecoder
         FrameKind.RegisterProjection =>
             new RegisterProjection(frame.Name, Tag: frame.Data, Workers: frame.N2),
         FrameKind.ClaimSlices =>
-            new ClaimSlices(frame.Name, Worker: frame.N3, Token: frame.N5, Tag: frame.Data),
+            new ClaimSlices(frame.Name, Worker: frame.N3, Token: frame.N5, Tag: frame.Data)
+            {
+                HasStrayHandler = frame.N2 > 0,
+            },
         FrameKind.StoreOffset => new StoreOffset(
             frame.Name, Worker: frame.N3, Token: frame.N5, Offset: frame.N2, EffectCodec.Decode(frame.Data)),
         FrameKind.PauseProjection when frame.N2 > 0 => new PauseProjection(frame.Name),

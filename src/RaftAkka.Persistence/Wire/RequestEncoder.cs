@@ -151,6 +151,7 @@ internal static class RequestEncoder
             OfAll(FrameKind.RegisterProjection, add.Name) with { N2 = add.Workers, Data = add.Tag },
         ClaimSlices claim => OfAll(FrameKind.ClaimSlices, claim.Name) with
         {
+            N2 = claim.HasStrayHandler ? 1 : 0,
             N3 = claim.Worker,
             N5 = claim.Token,
             Data = claim.Tag,

@@ -1,6 +1,7 @@
 using Akka.Persistence.Query;
 using RaftAkka.Cluster.Projections;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Projections;
 
 namespace RaftAkka.Cluster.Tests.Projections;
@@ -106,6 +107,40 @@ public sealed class HangingHandlerTests(SerializingSystem system) : IClassFixtur
         await story.PassAsync(2);
 
         Assert.Equal(1, await story.CountAsync());
+    });
+
+    [Theory, InlineData("skip"), InlineData("reset"), InlineData("erase"), InlineData("delete")]
+    public void A_pause_still_fails_when_the_event_of_a_deaf_handler_is_gone(string cause) =>
+        Tell(async story =>
+        {
+            await story.WriteAsync("a", "hangs");
+            await story.StartAsync(IgnoreTheToken);
+            Assert.False(await story.TryPauseAsync());
+
+            await (cause switch
+            {
+                "skip" => story.Client.SkipAsync("p", 1),
+                "reset" => story.Client.ResetAsync("p", long.MaxValue),
+                "erase" => story.Client.Journal.EraseAsync("a"u8.ToArray(), default),
+                _ => story.ExecuteAsync(new DeleteEvents("a"u8.ToArray(), 1)),
+            });
+
+            Assert.False(await story.TryPauseAsync());
+            _released.SetResult();
+            Assert.True(await story.TryPauseAsync());
+        });
+
+    [Fact]
+    public void A_pause_right_after_a_skip_waits_for_the_handler() => Tell(async story =>
+    {
+        await story.WriteAsync("a", "hangs");
+        await story.StartAsync(IgnoreTheToken);
+
+        await story.Client.SkipAsync("p", 1);
+
+        await Assert.ThrowsAsync<TimeoutException>(() => story.Client.PauseAsync("p", TimeSpan.Zero));
+        _released.SetResult();
+        Assert.True(await story.TryPauseAsync());
     });
 
     [Fact]

@@ -154,6 +154,21 @@ public sealed class FeatureLevelTwoTests : IDisposable
         Assert.Equal(before, _journal.Dump());
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task Only_the_new_rules_keep_a_stray_handler(bool hasNewRules)
+    {
+        Claim(workers: 2);
+        if (hasNewRules) await _journal.Client.AdoptRulesAsync(default);
+
+        _journal.Apply(new ClaimSlices(P, Worker: 1, Token: 2, default) { HasStrayHandler = true });
+        _journal.Apply(new StoreOffset(P, Worker: 1, Token: 2, Offset: 0, []));
+        await Client.ResetAsync("p");
+        _journal.Reopen();
+
+        var owners = (await Client.ReadAsync(P, default))!.Record.Owners;
+        Assert.Equal([false, hasNewRules], owners.Select(owner => owner.MayRun));
+    }
+
     public void Dispose() => _journal.Dispose();
 
     private static ReminderEdit UnlessExists(DateTimeOffset due) =>
