@@ -29,6 +29,13 @@ internal sealed class ProjectionTable(IStateWriter state, Counters counters, Pol
 
     public void Put(ReadOnlySpan<byte> name, ProjectionRecord record)
     {
+        // Only an import brings such marks here. A server of 0.3.0 drops them at this point, too.
+        if (!counters.HasStrictRules && Array.Exists(record.Owners, owner => owner.HasStrayHandler))
+        {
+            var owners = record.Owners.Select(owner => owner with { HasStrayHandler = false });
+            record = record with { Owners = [.. owners] };
+        }
+
         using var fields = new Packer();
         _records[name] = record;
         state.Put(Keys.Projection(name), record.WriteTo(fields).Written);

@@ -135,6 +135,18 @@ public sealed class ProjectionStateTests : IDisposable
             new(Name("t"), [default], [.. Enumerable.Repeat(offset, Slices.Count)]);
     }
 
+    [Fact]
+    public async Task Below_level_2_an_imported_stray_handler_is_dropped_as_older_servers_drop_it()
+    {
+        _journal.Apply(new ImportEvents(After: 0, LastOffset: 0));
+        _journal.Apply(Import(new([], [new(1) { HasStrayHandler = true }], new long[Slices.Count])));
+        _journal.Apply(new EndImport(0));
+
+        _journal.Apply(new PauseProjection(P));
+
+        Assert.False((await Client.ReadAsync(P, default))!.Record.Owners[0].HasStrayHandler);
+    }
+
     [Theory, InlineData(false), InlineData(true)]
     public async Task A_delete_or_an_erase_ahead_of_a_projection_is_counted(bool erases)
     {
