@@ -72,8 +72,10 @@ internal sealed class EntityRoute
             .Where(step => step.Item is ParameterInfo { Position: 1 })
             .All(hint => steps.ElementAtOrDefault(hint.Index + 1) is MethodInfo next && IsIgnoredBy(next));
 
+        // An extractor that a property or a method returns cannot be inspected.
         bool IsIgnoredBy(MethodInfo called) =>
-            called.Name == HashedShardId.Name && called.GetParameters().Length == 2
+            !steps.OfType<MethodInfo>().Any(step => step.ReturnType.IsAssignableTo(typeof(IMessageExtractor)))
+            && called.Name == HashedShardId.Name && called.GetParameters().Length == 2
             && inner.TrueForAll(one => IgnoresHint(one, ShardIdOf(one), depth + 1))
             && (method.DeclaringType!.IsSubclassOf(called.DeclaringType!)
                 ? IgnoresHint(extractor, called, depth + 1)
