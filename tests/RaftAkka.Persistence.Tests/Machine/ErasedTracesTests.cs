@@ -121,6 +121,19 @@ public sealed class ErasedTracesTests : IDisposable
     }
 
     [Fact]
+    public async Task Beside_an_older_server_an_erase_that_would_leave_a_total_is_refused()
+    {
+        _journal.LevelOfMembers = 1;
+        Store(offset: 2, new AddToTotal(Name(Zoe), 5));
+        var before = _journal.Dump();
+
+        await Assert.ThrowsAsync<RaftAkka.Client.CommandNotAppliedException>(EraseAsync);
+
+        Assert.Equal(before, _journal.Dump());
+        Assert.NotNull(await _journal.Client.EraseAsync(Name("other"), default));
+    }
+
+    [Fact]
     public async Task A_replaced_reminder_goes_with_the_id_that_has_scheduled_the_first()
     {
         var reminder = Due("mail", Zoe, DateTimeOffset.UnixEpoch);
