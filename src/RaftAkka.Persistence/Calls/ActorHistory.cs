@@ -26,6 +26,9 @@ internal sealed class ActorHistory(string id)
     private long _offset;
     private long _highest;
     private long _snapshot;
+
+    // The offset of the last event that it has read, unless it has written one since.
+    private long? _lastEventOffset;
     private long _recoveredSnapshot;
     private SnapshotLoad _load;
     private bool _doubtsSnapshot;
@@ -152,7 +155,10 @@ internal sealed class ActorHistory(string id)
     public void OnRead(JournalClient journal, Page page)
     {
         lock (_changing)
+        {
             if (_journal is null) (_journal, _offset, _highest) = (journal, page.LastOffset, page.Head);
+            if (page.Reached == _highest && page.LastPosition() is { } offset) _lastEventOffset = offset;
+        }
     }
 
     /// <exception cref="WriterConflictException">The actor knows of events that are lost.</exception>
@@ -164,6 +170,7 @@ internal sealed class ActorHistory(string id)
             if (_doubtsSnapshot && command is DeleteEvents or RemoveSnapshots)
                 await CheckSnapshotAsync().ConfigureAwait(false);
             var reply = await send(command with { KnownOffset = offset }).ConfigureAwait(false);
+            if (reply is HistoryLost lost) await RequireSameEventsAsync(offset, lost).ConfigureAwait(false);
             lock (_changing)
             {
                 if (reply is Done) OnStored(command);
@@ -175,6 +182,19 @@ internal sealed class ActorHistory(string id)
         }
 
         return await send(command).ConfigureAwait(false);
+    }
+
+    // An actor that began in the lost time may know an id that was erased and begun anew. The events that
+    // survived can then have the same numbers as its own.
+    private async Task RequireSameEventsAsync(long offset, HistoryLost lost)
+    {
+        if (Highest is not (> 0 and var highest) || highest > lost.Survived) return;
+
+        var gaps = await _journal!.GapsAsync(CancellationToken.None, _name).ConfigureAwait(false);
+        if (gaps.ThatTook(offset, Source.All) is null) return;
+        if (_lastEventOffset is { } last && gaps.ThatTook(last, Source.All) is null) return;
+
+        throw WriterConflictException.AfterDoubtfulLoss(_id, lost.Survived);
     }
 
     private void Accept(HistoryChanged changed)
@@ -202,6 +222,7 @@ internal sealed class ActorHistory(string id)
         if (command is StoreSnapshot snapshot) _snapshot = snapshot.SequenceNr;
         if (command is not WriteEvents write) return;
 
+        _lastEventOffset = null;
         for (var events = new Unpacker(write.Events.Span); events.HasMore;)
             _highest = EventFields.Read(ref events).SequenceNr;
     }

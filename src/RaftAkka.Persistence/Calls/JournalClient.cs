@@ -146,8 +146,7 @@ internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFa
 
     private async Task<JournalReply> SendAsync(JournalCommand command, CancellationToken token)
     {
-        // A restore may have brought the old rules back, and the erase after it must leave no trace.
-        if (command is EraseId || (!_hasStrictRules && NeedsStrictRules(command)))
+        if (!_hasStrictRules && NeedsStrictRules(command))
             await AdoptRulesAsync(token).ConfigureAwait(false);
 
         var bytes = command.Encode();
@@ -156,7 +155,11 @@ internal sealed class JournalClient(IRaftClient raft, Func<Exception?>? serverFa
         try
         {
             var sent = Writes.RunAsync(() => raft.ExecuteAsync(bytes, null, token));
-            return ReplyCodec.Decode(command, await sent.ConfigureAwait(false));
+            var reply = ReplyCodec.Decode(command, await sent.ConfigureAwait(false));
+
+            // A restore may have brought the old rules back. It ends all claims, and outdates all actors.
+            if (reply is HistoryLost or SlicesClaimed) _hasStrictRules = false;
+            return reply;
         }
         catch (RaftClientException e) when (serverFailure?.Invoke() is { } cause)
         {

@@ -32,6 +32,12 @@ public sealed class WriterConflictException : Exception
         + $"{survived}. This actor knows them up to {known}, so the journal has stored and deleted nothing "
         + "for it. Restart the actor: it then recovers the journal's events.");
 
+    internal static WriterConflictException AfterDoubtfulLoss(string id, long survived) => new(
+        id, survived,
+        $"The journal was restored or recovered to a time before this actor of \"{id}\" started, and cannot "
+        + "show that it has the events that the actor knows. It has stored and deleted nothing for it. "
+        + "Restart the actor: it then recovers the journal's events.");
+
     internal static WriterConflictException AfterErase(string id, long known) => new(
         id, 0,
         $"The id \"{id}\" was erased. This actor knows its events up to {known}, so the journal has stored "

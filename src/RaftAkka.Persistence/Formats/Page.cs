@@ -57,5 +57,13 @@ internal sealed record Page(
         }
     }
 
+    /// <summary>The position of the last item; null if there is none.</summary>
+    public long? LastPosition()
+    {
+        long? last = null;
+        for (var fields = new Unpacker(Items.Span); fields.HasMore; fields.Bytes()) last = fields.Number();
+        return last;
+    }
+
     public IEnumerable<(long Position, ReadOnlyMemory<byte> Bytes)> ReadItems() => ReadItems(Items);
 }

@@ -1,7 +1,9 @@
 using Akka.Persistence;
 using RaftAkka.Persistence.Calls;
+using RaftAkka.Persistence.Erasing;
 using RaftAkka.Persistence.Events;
 using RaftAkka.Persistence.Formats;
+using RaftAkka.Persistence.Projections;
 using RaftAkka.Persistence.Queries;
 using RaftAkka.Persistence.Snapshots;
 using RaftAkka.Testing;
@@ -178,6 +180,45 @@ public sealed class LossTests : IDisposable
             Writes("a", after: 2, count: 1);
             await _journal.Client.ReadAsync(Source.Id, Name("a"), first.Reached, 3, default);
         }
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task An_actor_that_began_after_the_backup_continues_unless_its_id_was_another(bool isErased)
+    {
+        Writes("a", after: 0, count: 1);
+        var backup = _journal.Backup();
+        if (isErased) _journal.Apply(new EraseId(Name("a")));
+        Writes(isErased ? "a" : "b", after: 0, count: 1);
+        var (actor, write) = (new Recovering(), (Task)Task.CompletedTask);
+
+        ActorHistory.Receive(
+            new ReplayMessages(1, 1, 1, "a", actor), actor, () =>
+                (write = RecoverAndWriteAsync()) is not null);
+
+        if (isErased) await Assert.ThrowsAsync<WriterConflictException>(() => write);
+        else await write;
+
+        async Task RecoverAndWriteAsync()
+        {
+            await _journal.Client.ReadAsync(Source.Id, Name("a"), 0, long.MaxValue, default);
+            _journal.Restore(backup, Today);
+            Assert.IsType<Done>(await _journal.Client.ExecuteAsync(WriteOf("a", 1, (2, 1, [])), default));
+        }
+    }
+
+    [Fact]
+    public async Task A_worker_adopts_the_rules_again_that_a_restore_has_taken_back()
+    {
+        _journal.Apply(new RegisterProjection(Name("p"), default, Workers: 1));
+        var backup = _journal.Backup();
+        await _journal.Client.AdoptRulesAsync(default);
+        _journal.Restore(backup, Today);
+
+        await _journal.Client.ExecuteAsync(new ClaimSlices(Name("p"), 0, 1, default), default);
+        await _journal.Client.ExecuteAsync(
+            new StoreOffset(Name("p"), 0, 1, 0, [new EmitEvent(Name("a"), new byte[] { 1, 0, 0 })]), default);
+
+        Assert.Equal(2, ((Protocol.IJournalEnd)_journal.Server.Machine).FeatureLevelOfState);
     }
 
     [Fact]
