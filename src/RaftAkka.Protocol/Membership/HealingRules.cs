@@ -59,6 +59,36 @@ internal static class HealingRules
                 $"{members.Removed.Length} servers were removed, so only an operator may replace more");
     }
 
+    /// <summary>Whether an applicant's new log has a disk id that its predecessor did not have.</summary>
+    public static bool IsNewDisk(DiskId disk, Member? seat) =>
+        disk != DiskId.Unknown && disk != DiskId.RolledBack && disk != seat?.Disk;
+
+    /// <summary>The change that adds an applicant under an unused id, and removes its predecessor.</summary>
+    /// <param name="members">The committed configuration.</param>
+    /// <param name="seat">The member at the applicant's address; null if there is none.</param>
+    /// <param name="applicant">The applicant's name, address and new disk.</param>
+    /// <param name="isSpare">Whether it becomes a replica if it replaces no member.</param>
+    public static MemberChange[] Admission(
+        Configuration members, Member? seat, Member applicant, bool isSpare)
+    {
+        var isReplica = seat is null ? isSpare : seat.Role == MemberRole.Replica;
+        var added = new MemberChange.Add(applicant with
+        {
+            Id = Generations.Next(applicant.Id, members.Members.Select(one => one.Id).Concat(members.Removed)),
+            Role = isReplica ? MemberRole.Replica : MemberRole.Learner,
+            Priority = seat?.Priority ?? 0,
+        });
+        return seat is null ? [added] : [new MemberChange.Remove(seat.Id), added];
+    }
+
+    /// <summary>Whether a spare may take a silent member's place. A dead repair counts as a voter.</summary>
+    public static bool NeedsSpare(Member silent) =>
+        silent.IsVoter || (silent.Role == MemberRole.Learner && IsRepaired(silent));
+
+    /// <summary>One joint change, so that the cluster never has fewer voters.</summary>
+    public static MemberChange[] TakeOver(ServerId silent, ServerId spare) =>
+        [new MemberChange.Remove(silent), new MemberChange.SetRole(spare, MemberRole.Voter)];
+
     /// <summary>Whether a member has taken the place of an earlier generation.</summary>
     public static bool IsRepaired(Member member) => member.Id != member.Id.WithoutGeneration();
 

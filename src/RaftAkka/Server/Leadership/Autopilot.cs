@@ -47,21 +47,14 @@ internal sealed class Autopilot(
             return $"the member {namesake.Id} at {namesake.Address} has its name";
         if (Obstacle(seat) is { } obstacle) return obstacle;
         if (ask.Request is not { } request || !server.Rules.IsCurrent(request.MembersIndex, members.Index)
-            || request.Disk == DiskId.Unknown || request.Disk == DiskId.RolledBack
-            || request.Disk == seat?.Disk)
+            || !HealingRules.IsNewDisk(request.Disk, seat))
             return "";
 
-        var isReplica = seat is null ? request.IsSpare : seat.Role == MemberRole.Replica;
-        var added = new MemberChange.Add(new Member(
-            Generations.Next(
-                name, members.Current.Members.Select(one => one.Id).Concat(members.Current.Removed)),
-            ask.Address, isReplica ? MemberRole.Replica : MemberRole.Learner, seat?.Priority ?? 0,
-            request.Disk));
-        if (seat is null) return changes.TryChange([added]);
-
-        var refusal = changes.TryChange([new MemberChange.Remove(seat.Id), added]);
-        if (refusal.Length == 0)
-            server.Events.Replaces(seat.Id, added.Id, "the server there has lost its log");
+        var admission = HealingRules.Admission(
+            members.Current, seat, new Member(name, ask.Address, Disk: request.Disk), request.IsSpare);
+        var refusal = changes.TryChange(admission);
+        if (seat is not null && refusal.Length == 0)
+            server.Events.Replaces(seat.Id, admission[^1].Id, "the server there has lost its log");
         return refusal;
     }
 
@@ -92,18 +85,16 @@ internal sealed class Autopilot(
         return null;
     }
 
-    // One joint change, so that the cluster never has fewer voters. A dead repair counts as a voter.
     private void TakeOver(ServerId spare)
     {
         var silent = members.Current.Members.FirstOrDefault(member =>
-            (member.IsVoter || (member.Role == MemberRole.Learner && HealingRules.IsRepaired(member)))
+            HealingRules.NeedsSpare(member)
             && HealthOf(member.Id).Silence >= server.Settings.SpareAfter
             && server.Now - _awakeSince >= server.Settings.SpareAfter && Obstacle(member) is null);
         if (silent is null) return;
 
         var silence = HealthOf(silent.Id).Silence;
-        if (changes.TryChange(
-            [new MemberChange.Remove(silent.Id), new MemberChange.SetRole(spare, MemberRole.Voter)]) is "")
+        if (changes.TryChange(HealingRules.TakeOver(silent.Id, spare)) is "")
             server.Events.Replaces(silent.Id, spare, $"it has been silent for {silence.TotalSeconds:0} s");
     }
 

@@ -2,6 +2,7 @@ using RaftAkka.Peers;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Protocol.Rules;
 using RaftAkka.Server.State;
 
 namespace RaftAkka.Server.Membership;
@@ -27,16 +28,14 @@ internal sealed class Bootstrap(ServerContext server, Members members)
     /// <summary>Whether a candidate's list of members matches this server's.</summary>
     public bool AgreesOnMembers(ServerId requester, Configuration? list)
     {
-        // A server without a list is no founder, except in the released use of raft.join.
-        if (!IsAwaited) return list is null || !members.Current.IsEmpty || server.Settings.Joins;
+        if (IsAwaited) _wait.Hear(requester, server.Now);
+        if (IsAwaited && list is not null)
+        {
+            var difference = BootstrapLists.Difference(members.Current, list);
+            if (_wait.Compare(requester, difference)) server.Events.BootstrapListsDiffer(requester, difference!);
+        }
 
-        _wait.Hear(requester, server.Now);
-        // The candidate's release does not send the list yet, or its log already has the members.
-        if (list is null) return true;
-
-        var difference = BootstrapLists.Difference(members.Current, list);
-        if (_wait.Compare(requester, difference)) server.Events.BootstrapListsDiffer(requester, difference!);
-        return difference is null;
+        return FoundingRule.Agrees(members.Current, members.AwaitsBootstrap, server.Settings.Joins, list);
     }
 
     public void OnAnswer(PreVoteReply reply)

@@ -2,6 +2,7 @@ using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Protocol.Rules;
 using RaftAkka.Server.State;
 
 namespace RaftAkka.Server.Membership;
@@ -59,10 +60,8 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
         if (survey.Unanswered.ToArray() is { Length: > 0 } missing)
             return Answer(InitOutcome.Waiting, $"no answer from {string.Join(", ", missing)}");
 
-        var founders = others.Where(address => !survey.AnswerOf(address)!.IsSpare)
-            .Select(address => new Member(survey.AnswerOf(address)!.Header.Sender, address))
-            .Concat(server.Settings.IsSpare ? [] : [new Member(server.Id, server.Settings.OwnAddress!)])
-            .ToArray();
+        var own = server.Settings.IsSpare ? null : new Member(server.Id, server.Settings.OwnAddress!);
+        var founders = FoundingRule.Founders(own, others, address => survey.AnswerOf(address)!);
         if (founders.Length == 0) return Answer(InitOutcome.Refused, "all servers are spares");
         if (founders.GroupBy(founder => founder.Id).FirstOrDefault(same => same.Count() > 1) is { } twice)
             return Answer(
@@ -78,8 +77,8 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
 
     public void OnAnswer(JoinAnswer answer)
     {
-        if (answer.Standing == Standing.Founds && Discovers && IsPossible && !IsTold
-            && answer.Members.Find(server.Id)?.Address == server.Settings.OwnAddress)
+        if (Discovers && IsPossible && !IsTold
+            && FoundingRule.Invites(answer, server.Id, server.Settings.OwnAddress))
             Take(answer.Members);
     }
 

@@ -2,6 +2,7 @@ using Akka.Actor;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Protocol.Rules;
 using RaftAkka.Server.State;
 
 namespace RaftAkka.Server.Membership;
@@ -79,7 +80,7 @@ internal sealed class Survey(ServerContext server, Members members, TrustedPeers
             return false;
 
         _answers[address] = (answer, server.Now);
-        HasSeenCluster |= answer.Standing is Standing.KnowsCluster or Standing.Leads;
+        HasSeenCluster |= FoundingRule.ShowsCluster(answer);
         if (answer.MembersIndex > (_latest?.MembersIndex ?? members.KnownIndex)) _latest = answer;
         return true;
     }
