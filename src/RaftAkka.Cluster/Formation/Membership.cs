@@ -9,12 +9,14 @@ namespace RaftAkka.Cluster.Formation;
 /// step may fail at any point, because the next one starts from what the store and Akka then say.
 /// </summary>
 internal sealed class Membership(
-    IAkkaNode node, Roster roster, LeaseKeeper keeper, TimeSpan timeToLive, ILoggingAdapter log)
+    IAkkaNode node, Roster roster, LeaseKeeper keeper, TimeSpan timeToLive, TimeProvider time,
+    ILoggingAdapter log)
 {
     private readonly HashSet<string> _seen = [];
     private HashSet<string> _seeds = [];
     private KeptLease? _lease;
     private bool _hasFounded;
+    private long? _waitsSince;
 
     // The lease during which the roster has shown this node as a member. The store keeps the node's keys
     // for longer than the node holds it, so until then no other Akka cluster can form.
@@ -50,6 +52,7 @@ internal sealed class Membership(
         {
             _confirmed = lease;
             await RemoveOthersAsync(known, view).ConfigureAwait(false);
+            if (view.AwaitsAnswer) await roster.AnswerAsync().ConfigureAwait(false);
         }
     }
 
@@ -83,11 +86,20 @@ internal sealed class Membership(
             await roster.EnterBesideAsync(member).ConfigureAwait(false);
         else if (active.Count > 0 && known.Count > 0)
             End("This node has joined an Akka cluster that has no live member, and another one exists.");
-        else if (active.Count > 0 && !active.SetEquals(_seeds))
+        else if (SeedsIn(view) is { Count: > 0 } seeds && !seeds.SetEquals(_seeds))
         {
-            log.Info("Joining the Akka cluster of {0}.", string.Join(", ", active));
-            node.Join(_seeds = active);
+            log.Info("Joining the Akka cluster of {0}.", string.Join(", ", seeds));
+            node.Join(_seeds = seeds);
         }
+    }
+
+    // A member of 0.3.0 does not answer. It uses this store if its key outlasts a lease that nobody renews.
+    private HashSet<string> SeedsIn(RosterView view)
+    {
+        _waitsSince ??= time.GetTimestamp();
+        var trustsOlder = time.GetElapsedTime(_waitsSince.Value) > 2 * timeToLive;
+        return [.. view.ActiveMembers.Where(
+            member => view.Answering.Contains(member) || (trustsOlder && view.Older.Contains(member)))];
     }
 
     private void Found(KeptLease lease)

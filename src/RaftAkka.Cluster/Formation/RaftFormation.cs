@@ -37,7 +37,8 @@ public sealed class RaftFormation : IExtension
         // No lease has such a key, because names that begin with # are hashed.
         var prefix = $"{leases.Store.Prefix}#cluster/{system.Name}/";
         var roster = new Roster(leases.Store.Client, prefix, node.Name);
-        _membership = new Membership(node, roster, leases.Store.Keeper, leases.HeartbeatTimeout, _log);
+        _membership = new Membership(
+            node, roster, leases.Store.Keeper, leases.HeartbeatTimeout, leases.Store.Time, _log);
         MembershipGate.Of(system).CloseWhile(() => _membership.Obstacle);
         Departure = new Departure(_cluster.SelfAddress, leases.Store, leases.HeartbeatTimeout);
         Departure.AddToShutdown(_cluster, () => IsMember);

@@ -11,6 +11,18 @@ internal sealed record RosterView(
     IReadOnlySet<string> Nodes, IReadOnlySet<string> Members, IReadOnlySet<string> Evicted)
 {
     public IEnumerable<string> ActiveMembers => Members.Where(member => !Evicted.Contains(member));
+
+    /// <summary>
+    /// The members that have written their key since this node registered. Only these surely use this store:
+    /// a restored or copied one also has the keys of the original's members.
+    /// </summary>
+    public required IReadOnlySet<string> Answering { get; init; }
+
+    /// <summary>The members of 0.3.0, which never write their key again.</summary>
+    public required IReadOnlySet<string> Older { get; init; }
+
+    /// <summary>Whether a node that wants to join has registered since this member wrote its key.</summary>
+    public bool AwaitsAnswer { get; init; }
 }
 
 /// <summary>
@@ -23,22 +35,33 @@ internal sealed record RosterView(
 /// </remarks>
 internal sealed class Roster(IKeyValueClient store, string prefix, string self)
 {
+    // The value of every key. Nodes of 0.3.0 write none, and ignore it.
+    private const string Format = "2";
+
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
 
     private readonly string _nodes = $"{prefix}nodes/";
     private readonly string _members = $"{prefix}members/";
     private readonly string _evicted = $"{prefix}evicted/";
-    private Dictionary<string, LeaseId> _leases = [];
+    private Dictionary<string, KeyValueEntry> _entries = [];
 
     public async Task<RosterView> ReadAsync()
     {
-        _leases = await store.ListAsync(prefix, timeout: Timeout)
-            .ToDictionaryAsync(entry => entry.KeyText, entry => entry.Lease).ConfigureAwait(false);
-        return new RosterView(Below(_nodes), Below(_members), Below(_evicted));
+        _entries = await store.ListAsync(prefix, timeout: Timeout)
+            .ToDictionaryAsync(entry => entry.KeyText).ConfigureAwait(false);
+        var (nodes, members) = (Below(_nodes), Below(_members));
+        return new RosterView(nodes, members, Below(_evicted))
+        {
+            Answering =
+                members.Where(other => RevisionOf(_members + other) > RevisionOf(_nodes + self)).ToHashSet(),
+            Older = members.Where(other => _entries[_members + other].Value.IsEmpty).ToHashSet(),
+            AwaitsAnswer =
+                nodes.Except(members).Any(other => RevisionOf(_nodes + other) > RevisionOf(_members + self)),
+        };
 
         HashSet<string> Below(string folder) =>
         [
-            .. _leases.Keys.Where(key => key.StartsWith(folder, StringComparison.Ordinal))
+            .. _entries.Keys.Where(key => key.StartsWith(folder, StringComparison.Ordinal))
                 .Select(key => key[folder.Length..]),
         ];
     }
@@ -52,11 +75,16 @@ internal sealed class Roster(IKeyValueClient store, string prefix, string self)
     /// <summary>Makes this node a member beside another one.</summary>
     public Task EnterBesideAsync(string member) => PutIfAsync(IsActive(member), _members, [self], LeaseOf);
 
+    /// <summary>Shows the nodes that want to join that this member is alive, and uses their store.</summary>
+    public Task AnswerAsync() => PutIfAsync(IsActive(self), _members, [self], LeaseOf);
+
     /// <summary>Evicts nodes of the last read. Of two sides that evict each other, one succeeds.</summary>
     public Task EvictAsync(IEnumerable<string> nodes) =>
         PutIfAsync(IsActive(self), _evicted, nodes.Take(KeyValueLimits.OperationsMax / 2), LeaseOf);
 
-    private LeaseId LeaseOf(string node) => _leases[_nodes + node];
+    private LeaseId LeaseOf(string node) => _entries[_nodes + node].Lease;
+
+    private long RevisionOf(string key) => _entries.GetValueOrDefault(key)?.ModRevision ?? long.MaxValue;
 
     private Condition[] IsActive(string member) =>
     [
@@ -67,7 +95,7 @@ internal sealed class Roster(IKeyValueClient store, string prefix, string self)
     private Task<TransactionResult> PutIfAsync(
         Condition[] conditions, string folder, IEnumerable<string> nodes, Func<string, LeaseId> leaseOf)
     {
-        Operation[] puts = [.. nodes.Select(node => Operation.Put(folder + node, "", leaseOf(node)))];
+        Operation[] puts = [.. nodes.Select(node => Operation.Put(folder + node, Format, leaseOf(node)))];
         return store.TransactAsync(new Transaction { If = conditions, Then = puts }, Timeout);
     }
 }

@@ -96,7 +96,7 @@ internal sealed class ModelNode : IAkkaNode, IRaftClient
         var store = new KeyValueClient(this);
         Membership = new Membership(
             this, new Roster(store, "c/", name), new LeaseKeeper(store, world.Clock),
-            FormationWorld.TimeToLive, NoLogger.Instance);
+            FormationWorld.TimeToLive, world.Clock, NoLogger.Instance);
     }
 
     public string Name { get; }
@@ -110,6 +110,9 @@ internal sealed class ModelNode : IAkkaNode, IRaftClient
     public bool IsCutOff { get; set; }
 
     public IReadOnlyDictionary<string, MemberStatus> Members => _members.ToDictionary();
+
+    /// <summary>The nodes that it has dialed last.</summary>
+    public IReadOnlyList<string> Seeds => _seeds;
 
     public bool IsDowned => _members.GetValueOrDefault(Name) == MemberStatus.Down;
 
