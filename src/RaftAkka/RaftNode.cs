@@ -9,6 +9,7 @@ using RaftAkka.Protocol;
 using RaftAkka.Protocol.Engines;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Server;
+using RaftAkka.Server.Healing;
 using RaftAkka.Server.Messages;
 using RaftAkka.Server.State;
 using RaftAkka.Sessions;

@@ -9,6 +9,7 @@ using RaftAkka.Protocol;
 using RaftAkka.Protocol.Engines;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Server.Healing;
 using RaftAkka.Server.State;
 using RaftAkka.Sessions;
 using RaftAkka.Settings;

@@ -24,8 +24,8 @@ public sealed partial class FolderTests
             .                :
             """,
         ["RaftAkka"] = """
-            .                   : Server Sessions Server.State Server.Messages Machine Snapshots Peers Log Settings Dispatch
-                                  Memory Telemetry Hosts Operations
+            .                   : Server Sessions Server.Healing Server.State Server.Messages Machine Snapshots Peers
+                                  Log Settings Dispatch Memory Telemetry Hosts Operations
             Sessions            : Client Server.Messages Machine Snapshots Peers Log UserCode Settings Dispatch Telemetry
                                   Hosts Wire
             Actors              : Typed Client
@@ -35,15 +35,17 @@ public sealed partial class FolderTests
             Client              : Client.Connections Inbound Hosts Tls Operations Snapshots Log Settings Dispatch Telemetry Wire
                                   Platform
             Tcp                 : Hosts Tls Inbound Access Dispatch Telemetry Wire Settings Platform
-            Server              : Server.Roles Server.StateMachine Server.Membership Server.State Server.Messages Machine
-                                  Snapshots Peers Log Digests Settings Dispatch Telemetry
+            Server              : Server.Roles Server.Healing Server.StateMachine Server.Membership Server.State
+                                  Server.Messages Machine Snapshots Peers Log Digests Settings Dispatch Telemetry
             Operations          : Snapshots Log
             Client.Connections  : UserCode Settings Dispatch Telemetry Wire
             Inbound             : Hosts Access Settings Wire Telemetry
-            Server.Roles        : Server.Leadership Server.StateMachine Server.Reads Server.Membership Server.State
-                                  Server.Messages Machine Snapshots Peers Log Dispatch Wire
-            Server.Leadership   : Server.StateMachine Server.Reads Server.Membership Server.State Server.Messages Machine
-                                  Digests Snapshots Log Dispatch Wire Telemetry
+            Server.Roles        : Server.Healing Server.Leadership Server.StateMachine Server.Reads Server.Membership
+                                  Server.State Server.Messages Machine Snapshots Peers Log Dispatch Wire
+            Server.Healing      : Server.Leadership Server.StateMachine Server.Reads Server.Membership Server.State
+                                  Digests Snapshots Peers Settings Log Telemetry
+            Server.Leadership   : Server.StateMachine Server.Reads Server.Membership Server.State Server.Messages
+                                  Machine Snapshots Log Dispatch Wire
             Server.StateMachine : Server.Reads Server.Membership Server.State Machine Digests Snapshots Log Settings
                                   Telemetry
             Server.Reads        : Server.Membership Server.State Machine Settings Dispatch

@@ -8,6 +8,7 @@ using RaftAkka.Peers;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Server.Healing;
 using RaftAkka.Server.Membership;
 using RaftAkka.Server.Messages;
 using RaftAkka.Server.Roles;
@@ -45,7 +46,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
         _admission = new PeerAdmission(_context.Server, _context.Members, _context.Identity, trusted);
         _reading = new ServerReading(_context, () => _role!);
         _purges = new Purges(_context.Server, _context.Applier, _context.Snapshots);
-        _joins = new JoinAnswers(_context);
+        _joins = new JoinAnswers(_context.Server, _context.Members, _context.Applicant);
         _role = new Recovering(_context);
         Become(_role.Receive);
     }
@@ -106,7 +107,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
         if (message is not (AskToJoin or JoinAnswer)) return false;
         if (!_admission.IsOfThisCluster(message.Header, Sender.Path.Address)) return true;
 
-        if (message is AskToJoin ask) _joins.Answer(ask, Sender, _role);
+        if (message is AskToJoin ask) _joins.Answer(ask, Sender, _role.Autopilot);
         else _context.Applicant.OnAnswer((JoinAnswer)message, Sender);
         return true;
     }

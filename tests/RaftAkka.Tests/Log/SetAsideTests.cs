@@ -1,6 +1,7 @@
 using RaftAkka.Log;
 using RaftAkka.Operations;
 using RaftAkka.Peers;
+using RaftAkka.Server.Healing;
 using RaftAkka.Server.State;
 using RaftAkka.Settings;
 using RaftAkka.Snapshots;

@@ -2,8 +2,7 @@ namespace RaftAkka.Server.Leadership;
 
 /// <summary>What a leader regularly does for the state machines of its cluster, beside replication.</summary>
 internal sealed record MachineUpkeep(
-    SessionExpiry Sessions, MemoryLimit Memory, FeatureGate Features, DiskGate Disks,
-    ReplicaComparisons Comparisons, VerifyRequests Verifications)
+    SessionExpiry Sessions, MemoryLimit Memory, FeatureGate Features, DiskGate Disks)
 {
     /// <summary>Call with each heartbeat.</summary>
     public void Beat()
@@ -12,7 +11,5 @@ internal sealed record MachineUpkeep(
         Features.Beat();
         Memory.Beat();
         Disks.Beat();
-        Comparisons.Beat();
-        Verifications.Beat();
     }
 }

@@ -18,8 +18,6 @@ internal sealed class MembershipChanges(
 {
     private (IActorRef From, long Id)? _request;   // The request that is in progress.
 
-    public Autopilot Autopilot => field ??= new Autopilot(server, members, followers, this);
-
     public void OnRequest(ChangeMembership change, IActorRef from)
     {
         switch (Decide(ForPresentIds(change.Changes)))

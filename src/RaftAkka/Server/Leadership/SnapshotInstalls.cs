@@ -19,7 +19,7 @@ internal sealed class SnapshotInstalls(ServerContext server, SnapshotKeeper snap
         if (server.MachineHealth.Divergence is not null)
         {
             // A wrong state must not spread. The follower waits for the next leader.
-            follower.StartInstalling(snapshot ?? LostState.StandIn(server.State.Log.Base), server.Now);
+            follower.StartInstalling(snapshot ?? StoredSnapshot.StandIn(server.State.Log.Base), server.Now);
             return;
         }
 

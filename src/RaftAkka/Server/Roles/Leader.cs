@@ -7,6 +7,7 @@ using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Protocol.Rules;
+using RaftAkka.Server.Healing;
 using RaftAkka.Server.Leadership;
 using RaftAkka.Server.Messages;
 using RaftAkka.Server.Reads;
@@ -29,7 +30,7 @@ internal sealed class Leader : Role
     private readonly MembershipChanges _changes;
     private readonly LeadershipTransfer _transfer;
     private readonly TransferPolicy _transferPolicy;
-    private readonly RollbackDetection _rollbacks;
+    private readonly LeaderHealing _healing;
     private readonly LagMonitor _lagging;
 
     // The role is complete before the server enters it, so that it can handle queued commands at once.
@@ -49,15 +50,16 @@ internal sealed class Leader : Role
         _changes = new MembershipChanges(server, members, _replicator, _followers);
         _transfer = new LeadershipTransfer(server, members, _followers, lease);
         _transferPolicy = new TransferPolicy(server, members, _followers, context.Disk, context.Applier, _transfer);
-        _rollbacks = new RollbackDetection(server, members, rounds, _reads, _installs, _replicator, _changes);
+        var rollbacks = new RollbackDetection(server, members, rounds, _reads, _installs, _replicator, _changes);
         _lagging = new LagMonitor(server, _followers);
         var comparisons = new ReplicaComparisons(server, members, _followers, context.Replica, _installs);
         RepairStream Stream(PeerProgress to) => new(server, context.Applier, context.Snapshots, _proposals, to);
         var repairs = new AutomaticRepairs(server, members, _followers, context.Replica, Stream);
         var verifications = new VerifyRequests(server, _followers, context.Replica, comparisons, repairs, Stream);
         _upkeep = new MachineUpkeep(
-            sessions, memoryLimit, new FeatureGate(server, _followers, context.Applier), diskGate,
-            comparisons, verifications);
+            sessions, memoryLimit, new FeatureGate(server, _followers, context.Applier), diskGate);
+        _healing = new LeaderHealing(
+            new Autopilot(server, members, _followers, _changes), rollbacks, comparisons, verifications);
     }
 
     public override ServerRole Name => ServerRole.Leader;
@@ -77,7 +79,7 @@ internal sealed class Leader : Role
 
     public override IReadOnlyList<MemberProgress> Progress => _followers.ProgressAt(Server.Now);
 
-    public override Autopilot Autopilot => _changes.Autopilot;
+    public override Autopilot Autopilot => _healing.Autopilot;
 
     // A client's upload that fills this server's link makes it lose the followers' packets, too.
     private TimeSpan AnswerTimeout => Server.Settings.ElectionTimeoutMax + Server.Pace.Allowance
@@ -98,7 +100,7 @@ internal sealed class Leader : Role
     {
         _proposals.RefuseAll();
         _changes.Abandon();
-        _upkeep.Verifications.Stop();
+        _healing.Verifications.Stop();
         foreach (var follower in _followers.All) _installs.End(follower);
         _transfer.End();
         _reads.RefuseAll();
@@ -126,9 +128,9 @@ internal sealed class Leader : Role
             case SnapshotMeasured measured when _followers.TryFind(measured.To, out var to):
                 _installs.OnMeasured(to, measured.Snapshot);
                 break;
-            case DigestReply reply: _upkeep.Comparisons.OnReply(reply); break;
-            case VerifyReplicas request: _upkeep.Verifications.OnRequest(request, Sender); break;
-            case BackupSnapshotFailed(var problem): _upkeep.Verifications.OnSnapshotFailed(problem); break;
+            case DigestReply reply: _healing.Comparisons.OnReply(reply); break;
+            case VerifyReplicas request: _healing.Verifications.OnRequest(request, Sender); break;
+            case BackupSnapshotFailed(var problem): _healing.Verifications.OnSnapshotFailed(problem); break;
             default: Context.Frame.ReceiveInEveryRole(message); break;
         }
     }
@@ -159,7 +161,7 @@ internal sealed class Leader : Role
     public override void OnSnapshotNotSent(SnapshotNotSent failed)
     {
         if (failed.To is { } to && _followers.TryFind(to, out var follower)) _installs.OnNotSent(follower, failed);
-        _upkeep.Verifications.Stream?.OnSnapshotUnusable();
+        _healing.Verifications.Stream?.OnSnapshotUnusable();
     }
 
     private void OnPropose(Propose propose)
@@ -218,7 +220,7 @@ internal sealed class Leader : Role
 
         if (RollbackDoubt.Lacks(rejected, follower.Match))
         {
-            _rollbacks.OnRejectedMatch(follower, rejected);
+            _healing.Rollbacks.OnRejectedMatch(follower, rejected);
             return;
         }
 
@@ -235,7 +237,7 @@ internal sealed class Leader : Role
             return;
         }
 
-        _upkeep.Verifications.Stream?.OnStored(stored);
+        _healing.Verifications.Stream?.OnStored(stored);
         if (TryHear(stored, out var follower) && _installs.OnStored(follower, stored)) _replicator.Replicate(follower);
     }
 
@@ -306,6 +308,7 @@ internal sealed class Leader : Role
 
         _reads.RenewRound();
         _upkeep.Beat();
+        _healing.CompareStates();
         _lagging.Beat();
         _replicator.SendDueHeartbeats();
         Context.Frame.StartTimer(Server.Settings.HeartbeatInterval, timer);

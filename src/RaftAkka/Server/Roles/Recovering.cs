@@ -5,9 +5,9 @@ using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Server.Healing;
 using RaftAkka.Server.Messages;
 using RaftAkka.Server.State;
-using RaftAkka.Server.StateMachine;
 using RaftAkka.Snapshots;
 
 namespace RaftAkka.Server.Roles;

@@ -3,7 +3,7 @@ using RaftAkka.Log;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Messages.Peers;
-using RaftAkka.Server.Leadership;
+using RaftAkka.Server.Healing;
 using RaftAkka.Server.Membership;
 using RaftAkka.Server.State;
 using RaftAkka.Server.StateMachine;

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using RaftAkka.Server.Healing;
 using RaftAkka.Server.Membership;
 using RaftAkka.Server.Reads;
 using RaftAkka.Server.State;

@@ -72,7 +72,7 @@ internal sealed class SnapshotKeeper(
         return room;
     }
 
-    /// <summary>Starts without a state: see <see cref="LostState"/>.</summary>
+    /// <summary>Starts without a state: see <c>LostState</c>.</summary>
     public void RecoverLost()
     {
         server.State.ResumeFrom(server.State.Log.Base.Index);

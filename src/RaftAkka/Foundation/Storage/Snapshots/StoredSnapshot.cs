@@ -35,6 +35,10 @@ internal sealed record StoredSnapshot(SnapshotHead Head, long Bytes, uint Checks
     /// <summary>The size of the file and its checkpoint.</summary>
     public long TotalBytes => Bytes + (Head.CheckpointBytes ?? 0);
 
+    /// <summary>A snapshot without a file.</summary>
+    public static StoredSnapshot StandIn(EntryId last, ReadOnlyMemory<byte> members = default) =>
+        new(new SnapshotHead(last, members), SnapshotFileHeader.FixedBytes, Checksum: 0);
+
     public override string ToString() => IsCheckpoint
         ? $"checkpoint of {Last} ({TotalBytes} bytes)"
         : $"snapshot of {Last} ({Bytes} bytes, checksum {Checksum:x8})";

@@ -1,10 +1,11 @@
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Server.Leadership;
 using RaftAkka.Server.Membership;
 using RaftAkka.Server.State;
 
-namespace RaftAkka.Server.Leadership;
+namespace RaftAkka.Server.Healing;
 
 /// <summary>
 /// The changes of members that a leader makes without an operator, under the <see cref="HealingRules"/>: it

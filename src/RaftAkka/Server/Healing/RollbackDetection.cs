@@ -1,11 +1,12 @@
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Server.Leadership;
 using RaftAkka.Server.Membership;
 using RaftAkka.Server.Reads;
 using RaftAkka.Server.State;
 
-namespace RaftAkka.Server.Leadership;
+namespace RaftAkka.Server.Healing;
 
 /// <summary>
 /// Detects a follower whose disk was reset to an earlier state, for example from a backup of its directory or

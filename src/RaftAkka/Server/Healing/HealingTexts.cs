@@ -1,6 +1,6 @@
 using RaftAkka.Protocol.Membership;
 
-namespace RaftAkka.Server.State;
+namespace RaftAkka.Server.Healing;
 
 /// <summary>The steps of joining and rejoining, as sentences for the operator.</summary>
 internal static class HealingTexts

@@ -5,7 +5,7 @@ using RaftAkka.Server.Membership;
 using RaftAkka.Settings;
 using RaftAkka.Snapshots;
 
-namespace RaftAkka.Server.StateMachine;
+namespace RaftAkka.Server.Healing;
 
 /// <summary>
 /// The start of a server whose log begins after its newest valid snapshot. Log and vote are intact, so it
@@ -34,12 +34,8 @@ internal static class LostState
 
         // The list in the settings may be outdated, and a majority of it no majority of the cluster. Without
         // members the server never campaigns. It still grants votes, which depend only on its log.
-        return StandIn(log.Base, Kept(log) ?? ConfigurationCodec.Encode(Configuration.Empty));
+        return StoredSnapshot.StandIn(log.Base, Kept(log) ?? ConfigurationCodec.Encode(Configuration.Empty));
     }
-
-    /// <summary>A snapshot without a file.</summary>
-    public static StoredSnapshot StandIn(EntryId last, ReadOnlyMemory<byte> members = default) =>
-        new(new SnapshotHead(last, members), SnapshotFileHeader.FixedBytes, Checksum: 0);
 
     // After an older snapshot, the members may have changed in entries that are gone.
     private static ReadOnlyMemory<byte>? Kept(LogOpened log) =>

@@ -1,10 +1,11 @@
 using Akka.Actor;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Clients;
+using RaftAkka.Server.Leadership;
 using RaftAkka.Server.State;
 using RaftAkka.Server.StateMachine;
 
-namespace RaftAkka.Server.Leadership;
+namespace RaftAkka.Server.Healing;
 
 /// <summary>
 /// An operator's requests to compare and to repair. A repair compares, replaces the follower's state with the

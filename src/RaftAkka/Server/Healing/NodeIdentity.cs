@@ -4,7 +4,7 @@ using RaftAkka.Protocol.Membership;
 using RaftAkka.Server.State;
 using RaftAkka.Settings;
 
-namespace RaftAkka;
+namespace RaftAkka.Server.Healing;
 
 /// <summary>
 /// The id under which a node runs its server, and how the next server starts. The settings have the first id;

@@ -4,9 +4,10 @@ using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Server.Membership;
 using RaftAkka.Server.State;
 
-namespace RaftAkka.Server.Membership;
+namespace RaftAkka.Server.Healing;
 
 /// <summary>
 /// Gets a server a place in the cluster: a new one, or one whose log is damaged, rolled back or lost. It asks

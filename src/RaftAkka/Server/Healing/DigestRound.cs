@@ -1,8 +1,9 @@
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Server.Leadership;
 using RaftAkka.Server.State;
 
-namespace RaftAkka.Server.Leadership;
+namespace RaftAkka.Server.Healing;
 
 /// <summary>Collects the digests of one comparison: for each server a hash, or why there is none.</summary>
 internal sealed class DigestRound(

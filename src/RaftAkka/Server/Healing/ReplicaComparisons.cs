@@ -1,11 +1,12 @@
 using RaftAkka.Digests;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Server.Leadership;
 using RaftAkka.Server.Membership;
 using RaftAkka.Server.State;
 using RaftAkka.Server.StateMachine;
 
-namespace RaftAkka.Server.Leadership;
+namespace RaftAkka.Server.Healing;
 
 /// <summary>
 /// The leader compares the states of all servers, one round at a time. It names its commit index, which no

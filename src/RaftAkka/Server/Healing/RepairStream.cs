@@ -2,11 +2,12 @@ using Akka.Actor;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Entries;
 using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Server.Leadership;
 using RaftAkka.Server.State;
 using RaftAkka.Server.StateMachine;
 using RaftAkka.Snapshots;
 
-namespace RaftAkka.Server.Leadership;
+namespace RaftAkka.Server.Healing;
 
 /// <summary>
 /// Sends an outvoted follower a snapshot that is newer than its state. The follower's log is intact, so its

@@ -1,10 +1,11 @@
 using RaftAkka.Protocol;
+using RaftAkka.Server.Leadership;
 using RaftAkka.Server.Membership;
 using RaftAkka.Server.State;
 using RaftAkka.Server.StateMachine;
 using RaftAkka.Telemetry;
 
-namespace RaftAkka.Server.Leadership;
+namespace RaftAkka.Server.Healing;
 
 /// <summary>
 /// Sends a snapshot to the followers that ask for one, to one at a time. They ask in every acceptance, so a

@@ -2,29 +2,31 @@ using Akka.Actor;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Peers;
-using RaftAkka.Server.Roles;
+using RaftAkka.Server.Membership;
+using RaftAkka.Server.State;
 using RaftAkka.Telemetry;
 
-namespace RaftAkka.Server;
+namespace RaftAkka.Server.Healing;
 
 /// <summary>
 /// Answers <see cref="AskToJoin"/>, the one message that a server accepts from strangers. With TLS, the
 /// transport has checked that the sender has the role <c>peer</c> and a certificate for its host.
 /// </summary>
-internal sealed class JoinAnswers(RoleContext context)
+internal sealed class JoinAnswers(ServerContext server, Members members, Applicant applicant)
 {
     // All servers of the largest cluster may ask at once.
     private readonly RateLimit _limit =
-        new(4 * Configuration.MembersMax, TimeSpan.FromSeconds(1), () => context.Server.Now);
+        new(4 * Configuration.MembersMax, TimeSpan.FromSeconds(1), () => server.Now);
 
-    public void Answer(AskToJoin ask, IActorRef from, Role role)
+    /// <summary>Only a leader has an <paramref name="autopilot"/>.</summary>
+    public void Answer(AskToJoin ask, IActorRef from, Autopilot? autopilot)
     {
-        var (server, members, founding) = (context.Server, context.Members, context.Applicant.Founding);
-        if (!context.Applicant.HasBegun || !server.Parts.Peers.IsAt(ask.Address, from)
+        var founding = applicant.Founding;
+        if (!applicant.HasBegun || !server.Parts.Peers.IsAt(ask.Address, from)
             || !_limit.TryTake(null, out _))
             return;
 
-        var leads = role.Autopilot?.IsSettled == true;
+        var leads = autopilot?.IsSettled == true;
         var standing = leads ? Standing.Leads
             : founding.IsTold ? Standing.Founds
             : founding.IsPossible ? Standing.Unfounded
@@ -37,7 +39,7 @@ internal sealed class JoinAnswers(RoleContext context)
             WasRemoved = members.Current.Removed.Contains(ask.Header.Sender),
             IsSpare = server.Settings.IsSpare,
         };
-        if (leads) answer = answer with { Obstacle = role.Autopilot!.Admit(ask, seat) };
+        if (leads) answer = answer with { Obstacle = autopilot!.Admit(ask, seat) };
         server.Parts.Peers.Answer(from, answer, server.Self);
     }
 }

@@ -4,10 +4,11 @@ using RaftAkka.Log;
 using RaftAkka.Protocol;
 using RaftAkka.Server.Membership;
 using RaftAkka.Server.State;
+using RaftAkka.Server.StateMachine;
 using RaftAkka.Snapshots;
 using RaftAkka.Telemetry;
 
-namespace RaftAkka.Server.StateMachine;
+namespace RaftAkka.Server.Healing;
 
 /// <summary>
 /// Reports what the <see cref="Scrubber"/> finds, and mends proven damage from the live state: a new snapshot
