@@ -86,6 +86,20 @@ public sealed class ArchitectureTests
         Assert.All(classes, type => Assert.InRange(type.GetFields(own).Length, 0, fieldsMax));
     }
 
+    [Fact]
+    public void No_role_keeps_another_role()
+    {
+        const BindingFlags all = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
+        var role = Assembly.Load("RaftAkka").GetType("RaftAkka.Server.Roles.Role", throwOnError: true)!;
+        var fields = role.Assembly.GetTypes().Where(role.IsAssignableFrom)
+            .SelectMany(type => type.GetFields(all)).ToList();
+
+        Assert.NotEmpty(fields);
+        Assert.DoesNotContain(fields, field => HoldsRole(field.FieldType));
+
+        bool HoldsRole(Type type) => role.IsAssignableFrom(type) || type.GenericTypeArguments.Any(HoldsRole);
+    }
+
     private static IEnumerable<string> Reached(string project) =>
         Allowed[project].Projects.SelectMany(next => Reached(next).Prepend(next));
 

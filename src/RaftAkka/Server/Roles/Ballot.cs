@@ -18,6 +18,9 @@ internal sealed class Ballot(Configuration members, bool isBootstrap)
 
     public bool IsBootstrap => isBootstrap;
 
+    /// <summary>When the requests for votes left; null while the own vote is being written.</summary>
+    public TimeSpan? AskedAt { get; set; }
+
     /// <summary>Whether the votes are sufficient: see <see cref="DoubtRule"/>. A new cluster needs all.</summary>
     public bool HasQuorum => isBootstrap
         ? members.HasBootstrapQuorum(_granted.ContainsKey)

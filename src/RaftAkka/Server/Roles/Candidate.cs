@@ -14,7 +14,6 @@ internal sealed class Candidate : Role
     private readonly Ballot _ballot;
     private readonly WriteTicket _ownVote;   // Must be durable before it counts, and before other servers are asked.
     private readonly bool _isTransfer;
-    private TimeSpan? _askedAt;   // When the requests left; null while the own vote is being written.
 
     /// <param name="context">The parts of the server.</param>
     /// <param name="isTransfer">
@@ -41,7 +40,7 @@ internal sealed class Candidate : Role
     {
         switch (message)
         {
-            case VoteReply reply: OnVoteReply(reply); break;
+            case VoteReply reply: CountVote(_ballot, reply); break;
             case AppendEntries append: FollowAndHandle(append); break;   // Another candidate won this term.
             case CampaignTimer timer when timer.Role == this: OnTimer(timer); break;
             default: Context.Frame.ReceiveInEveryRole(message); break;
@@ -50,13 +49,13 @@ internal sealed class Candidate : Role
 
     public override void OnLogWritten()
     {
-        if (_askedAt is not null || !State.Ledger.IsDurable(_ownVote)) return;
+        if (_ballot.AskedAt is not null || !State.Ledger.IsDurable(_ownVote)) return;
 
         // Only now do the voters hear of the election, so its timeout starts here.
-        _askedAt = Server.Now;
+        _ballot.AskedAt = Server.Now;
         AwaitVotes(Context.Elections.Timeouts.Draw() + Context.Elections.DrawBackoff());
         _ballot.Grant(Server.Id, State.Disk, Context.Doubt.Term);
-        if (_ballot.HasQuorum) BecomeLeader();
+        if (_ballot.HasQuorum) BecomeLeader(_ballot);
     }
 
     // A long timeout is for slow voters. One lost message must not cost all of it, so the candidate asks again meanwhile.
@@ -64,18 +63,6 @@ internal sealed class Candidate : Role
     {
         var step = timeout > 2 * Server.Settings.ElectionTimeoutMax ? Server.Settings.ElectionTimeoutMax : timeout;
         Context.Frame.StartTimer(step, new CampaignTimer(this) { HasAsked = true, Rest = timeout - step });
-    }
-
-    private void OnVoteReply(VoteReply reply)
-    {
-        Invariant.Holds(reply.Header.Term <= State.Term, "a newer term steps us down before any handler runs");
-
-        if (reply.Header.Term < State.Term) return;   // A vote from an earlier election.
-        _ballot.WasRefused |= !reply.Supports;
-        if (!reply.Supports || !Identity.IsTrusted(reply.Header)) return;
-
-        _ballot.Grant(reply.Header.Sender, reply.Header.Disk, reply.Doubt);
-        if (_ballot.HasQuorum) BecomeLeader();
     }
 
     private void OnTimer(CampaignTimer timer)
@@ -86,16 +73,10 @@ internal sealed class Candidate : Role
             Context.Elections.AskForVotes(_ballot.Missing, _ownVote, _isTransfer);
             AwaitVotes(timer.Rest);
         }
-        else if (timer.HasAsked) BecomePreCandidate(election: this);   // The election has timed out.
-        else if (_askedAt is not null) return;
+        else if (timer.HasAsked) BecomePreCandidate(election: _ballot);   // The election has timed out.
+        else if (_ballot.AskedAt is not null) return;
         else if (Disk.State == DiskState.Full || Disk.Hangs) BecomeFollower(leader: null);
         else Context.Frame.StartTimer(Server.Settings.ElectionTimeoutMax, timer);
-    }
-
-    private void BecomeLeader()
-    {
-        Server.Pace.OnElected(Server.Now - _askedAt ?? TimeSpan.Zero);
-        Context.Frame.Enter(new Leader(Context, _ballot));
     }
 
     private sealed record CampaignTimer(Role Role) : RoleTimer(Role)

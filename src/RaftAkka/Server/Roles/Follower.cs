@@ -28,7 +28,7 @@ internal sealed class Follower : Role
     }
 
     /// <inheritdoc cref="PreCandidate.Election"/>
-    public Candidate? Election { get; init; }
+    public Ballot? Election { get; init; }
 
     public override ServerRole Name => ServerRole.Follower;
 
@@ -69,7 +69,9 @@ internal sealed class Follower : Role
             case ChunkReceived received: OnChunkReceived(received); break;
             case RequestVote request: OnRequestVote(request); break;
             case RequestPreVote request: OnRequestPreVote(request); break;
-            case VoteReply when Election is not null && _watch.Leader is null: Election.Receive(message); break;
+            case VoteReply vote when Election is not null && _watch.Leader is null:
+                CountVote(Election, vote);
+                break;
             case TimeoutNow now: OnTimeoutNow(now); break;
             case ElectionTimer timer when timer.Role == this: OnElectionTimer(timer); break;
             case PeerConnectionLost lost: OnConnectionLost(lost); break;

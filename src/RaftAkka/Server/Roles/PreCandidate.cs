@@ -28,7 +28,7 @@ internal sealed class PreCandidate : Role
     /// The server's own election of this term, which has timed out; null if there is none. Its votes still count,
     /// so voters with slow disks or links cost no further term.
     /// </summary>
-    public Candidate? Election { get; init; }
+    public Ballot? Election { get; init; }
 
     public override ServerRole Name => ServerRole.PreCandidate;
 
@@ -48,7 +48,7 @@ internal sealed class PreCandidate : Role
         switch (message)
         {
             case PreVoteReply reply: OnPreVoteReply(reply); break;
-            case VoteReply when Election is not null: Election.Receive(message); break;
+            case VoteReply vote when Election is not null: CountVote(Election, vote); break;
             case RequestPreVote request: AnswerAndBreakTie(request); break;
             // Another server has won this term, or the leader is alive.
             case AppendEntries append: FollowAndHandle(append); break;

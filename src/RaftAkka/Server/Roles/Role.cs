@@ -125,8 +125,8 @@ internal abstract class Role(RoleContext context)
     /// <param name="isDisconnected">
     /// Whether the connection to the leader is broken, which shortens the time to the next attempt.
     /// </param>
-    /// <param name="election">The server's own election of this term, which has timed out; null if there is none.</param>
-    protected void BecomePreCandidate(bool isDisconnected = false, Candidate? election = null) =>
+    /// <param name="election">The votes of the server's timed-out election in this term, if any.</param>
+    protected void BecomePreCandidate(bool isDisconnected = false, Ballot? election = null) =>
         context.Frame.Enter(new PreCandidate(context, isDisconnected) { Election = election });
 
     /// <param name="isTransfer">Whether the leader requested the election and no longer relies on its lease.</param>
@@ -137,6 +137,25 @@ internal abstract class Role(RoleContext context)
                 + "vote lease ends");
         State.EnterTerm(State.Term.Next, vote: Server.Id);
         context.Frame.Enter(new Candidate(context, isTransfer));
+    }
+
+    /// <summary>Adds a vote to the server's own election of this term, and leads if that is won.</summary>
+    protected void CountVote(Ballot ballot, VoteReply reply)
+    {
+        Invariant.Holds(reply.Header.Term <= State.Term, "a newer term steps us down before any handler runs");
+
+        if (reply.Header.Term < State.Term) return;   // A vote from an earlier election.
+        ballot.WasRefused |= !reply.Supports;
+        if (!reply.Supports || !Identity.IsTrusted(reply.Header)) return;
+
+        ballot.Grant(reply.Header.Sender, reply.Header.Disk, reply.Doubt);
+        if (ballot.HasQuorum) BecomeLeader(ballot);
+    }
+
+    protected void BecomeLeader(Ballot won)
+    {
+        Server.Pace.OnElected(Server.Now - won.AskedAt ?? TimeSpan.Zero);
+        context.Frame.Enter(new Leader(context, won));
     }
 
     /// <summary>Follows the sender of an append of this term, and handles the append as its follower.</summary>
