@@ -147,7 +147,7 @@ public sealed class RaftNodeTests() : Akka.TestKit.Xunit2.TestKit(ReferenceConfi
 
     private sealed record HealsAnyFailure : ServerRules
     {
-        public override bool IsDamage(Exception cause) => true;
+        public override FoundDamage DamageOf(Exception cause) => new(DamageKind.InvalidBytes, cause.Message);
     }
 
     /// <summary>A log that answers everything at once, until it breaks.</summary>

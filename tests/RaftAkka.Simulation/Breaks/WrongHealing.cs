@@ -1,3 +1,4 @@
+using RaftAkka.Log;
 using RaftAkka.Server.State;
 
 namespace RaftAkka.Simulation.Breaks;
@@ -27,9 +28,10 @@ internal sealed record WrongHealing : ServerRules
     /// <summary>The ids that the guards see as removed, if not the real ones.</summary>
     public ServerId[]? Removed { get; init; }
 
-    public override bool IsDamage(Exception cause) => HealsAnyFailure || base.IsDamage(cause);
+    public override FoundDamage? DamageOf(Exception cause) =>
+        base.DamageOf(cause) ?? (HealsAnyFailure ? new(DamageKind.InvalidBytes, cause.Message) : null);
 
-    public override bool IsProven(string damage, string? foundBefore)
+    public override bool IsProven(FoundDamage damage, FoundDamage? foundBefore)
     {
         Suspects();
         return TrustsOneRead || base.IsProven(damage, foundBefore);

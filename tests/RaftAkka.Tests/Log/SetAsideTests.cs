@@ -55,6 +55,22 @@ public sealed class SetAsideTests : IDisposable
         Assert.Equal(heals, identity.NextStart(TimeSpan.Zero).Damage is not null);
     }
 
+    [Theory]
+    [InlineData("1.seg", 600, 7u, true)]
+    [InlineData("2.seg", 600, 7u, false)]
+    [InlineData("1.seg", 640, 7u, false)]
+    [InlineData("1.seg", 600, 8u, false)]
+    public void File_offset_and_checksum_prove_damage_whatever_the_text(
+        string file, long offset, uint checksum, bool isProven)
+    {
+        var identity = ServerWithPeer();
+
+        identity.TryHeal(Errors.Damaged("1.seg", 600, "in these words", "", checksum: 7));
+        identity.TryHeal(Errors.Damaged(file, offset, isProven ? "in others" : "in these words", "", checksum));
+
+        Assert.Equal(isProven, identity.Damage.IsProven);
+    }
+
     [Fact]
     public void Two_bad_reads_with_a_good_one_between_them_prove_no_damage()
     {

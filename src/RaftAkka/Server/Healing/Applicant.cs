@@ -52,11 +52,11 @@ internal sealed class Applicant
         get
         {
             var step = Step()?.Text ?? (_oldData is { } place ? HealingTexts.CatchesUp(place) : null);
-            return Damage is { } damage ? $"{HealingTexts.IsDamaged(damage)} {step}" : step;
+            return Damage is { } damage ? $"{HealingTexts.IsDamaged(damage.Facts)} {step}" : step;
         }
     }
 
-    private string? Damage => _server.Parts.Start.Damage;
+    private FoundDamage? Damage => _server.Parts.Start.Damage;
 
     private bool Searches => HasBegun && _server.Parts.Start.Discover is not null
         && (_wasRefused || _members.KnownIndex == LogIndex.Zero);

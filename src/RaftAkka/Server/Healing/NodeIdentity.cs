@@ -1,3 +1,4 @@
+using RaftAkka.Log;
 using RaftAkka.Peers;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
@@ -18,8 +19,8 @@ internal sealed class NodeIdentity(
 
     private readonly Queue<TimeSpan> _repairs = [];
     private bool _isIdKnown;
-    private string? _damage;
-    private string? _suspicion;
+    private FoundDamage? _damage;
+    private FoundDamage? _suspicion;
     private DiskId? _newDisk;
     private RaftNodeSettings? _settings;
 
@@ -29,7 +30,7 @@ internal sealed class NodeIdentity(
     public RaftNodeSettings Settings => _settings ?? configured;
 
     /// <summary>The damage that was found last, in one sentence, and whether it was found twice.</summary>
-    public (string? Facts, bool IsProven) Damage => (_suspicion, _damage is not null);
+    public (string? Facts, bool IsProven) Damage => (_suspicion?.Facts, _damage is not null);
 
     private IReadOnlyList<string> Remembered => book?.Read() ?? [];
 
@@ -57,16 +58,14 @@ internal sealed class NodeIdentity(
     /// <returns>Whether to start the server again. Otherwise the node has to stop.</returns>
     public bool TryHeal(Exception cause)
     {
-        if (!rules.IsDamage(cause) || !configured.Heals || discover is null) return false;
+        if (rules.DamageOf(cause) is not { } found || !configured.Heals || discover is null) return false;
 
         var known =
             Remembered.Concat(configured.Servers).Concat(configured.Members.Select(one => one.Address));
         if (!rules.HasPeer(known.Select(Addresses.Canonical), configured.OwnAddress)) return false;
 
-        // The first line has the facts after the server's name, and the others say that the node stops.
-        var facts = cause.Message.Split('\n')[0];
-        facts = facts[(facts.IndexOf(": ", StringComparison.Ordinal) + 2)..];
-        (_damage, _suspicion) = (rules.IsProven(facts, _suspicion) ? facts : null, facts);
+        _damage = rules.IsProven(found, _suspicion) ? found : null;
+        _suspicion = found;
         return true;
     }
 

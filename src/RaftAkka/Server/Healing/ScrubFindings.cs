@@ -109,7 +109,10 @@ internal sealed class ScrubFindings(
             finding.Since = server.Now;
         return server.Now - finding.Since < DropTimeout
             ? false
-            : throw new UnusableLogException($"raft {server.Id}: {FactsOf(cause)}.") { IsDamage = true };
+            : throw new UnusableLogException($"raft {server.Id}: {FactsOf(cause)}.")
+            {
+                Damage = new FoundDamage(DamageKind.NotMended, $"{FactsOf(cause)}."),
+            };
     }
 
     // Then the log is all that an older snapshot has to continue with.

@@ -45,11 +45,11 @@ internal record ServerRules
 
     public Func<HardState, EntryId, ServerId, Term, EntryId, bool> Vote { get; init; } = VoteRule.Grants;
 
-    /// <summary>Whether a failure shows damage to the log, the only reason to give that up.</summary>
-    public virtual bool IsDamage(Exception cause) => cause is UnusableLogException { IsDamage: true };
+    /// <summary>The damage to the log that a failure shows, the only reason to give the log up.</summary>
+    public virtual FoundDamage? DamageOf(Exception cause) => (cause as UnusableLogException)?.Damage;
 
     /// <summary>A read may go wrong once. Only what the next one finds again is on the disk.</summary>
-    public virtual bool IsProven(string damage, string? foundBefore) => damage == foundBefore;
+    public virtual bool IsProven(FoundDamage damage, FoundDamage? foundBefore) => damage.Repeats(foundBefore);
 
     /// <summary>A disk that damages each new log must not keep the leader busy with snapshots.</summary>
     public virtual bool MustRest(int repairsInLastHour) => repairsInLastHour >= 20;

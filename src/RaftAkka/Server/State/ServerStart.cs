@@ -1,4 +1,5 @@
 using Akka.Actor;
+using RaftAkka.Log;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 
@@ -29,7 +30,7 @@ internal sealed record ServerStart
     /// <summary>
     /// The damage that the last server has found in the log, which stays closed; null if none.
     /// </summary>
-    public string? Damage { get; init; }
+    public FoundDamage? Damage { get; init; }
 
     /// <summary>
     /// The id of a new log, before which the old data is set aside; null to open the present one.

@@ -13,28 +13,52 @@ internal sealed class LogErrors(LogIdentity identity, string location)
         $"Restore the file, or remove {(identity == LogIdentity.Unknown ? "this server" : identity.Server)} from the cluster and "
         + "add it again under a new server id.";
 
-    public UnusableLogException Damaged(string file, long at, string found, string evidence) => Damage(
-        $"{Node}: log segment {file} in {location} is damaged at byte {at}: {found}.\n{evidence}\n"
+    public UnusableLogException Damaged(
+        string file, long at, string found, string evidence, uint checksum = 0) => Damage(
+        new(DamageKind.InvalidBytes, $"log segment {file} in {location} is damaged at byte {at}: {found}.")
+        {
+            File = file,
+            Offset = at,
+            Checksum = checksum,
+        },
+        $"{evidence}\n"
         + "The node stops rather than forget entries or votes that it may have acknowledged.\n" + Advice);
 
     public UnusableLogException Missing(string file, string evidence) => Damage(
-        $"{Node}: log segment {file} is missing from {location}: {evidence}.\n"
-        + "The node does not start without entries or votes that it may have acknowledged.\n" + Advice);
+        new(DamageKind.MissingSegment, $"log segment {file} is missing from {location}: {evidence}.")
+        {
+            File = file,
+        },
+        "The node does not start without entries or votes that it may have acknowledged.\n" + Advice);
 
     public UnusableLogException EndIsLost(string file, int end, EntryPosition stop) => Damage(
-        $"{Node}: the log in {location} is damaged: its valid records end at byte {end} of {file}.\n"
-        + $"At an orderly stop they reached byte {stop.Offset} of {SegmentHeader.NameOf(stop.Segment)}, so this "
+        new(DamageKind.LostEnd,
+            $"the log in {location} is damaged: its valid records end at byte {end} of {file}.")
+        {
+            File = file,
+            Offset = end,
+        },
+        $"At an orderly stop they reached byte {stop.Offset} of {SegmentHeader.NameOf(stop.Segment)}, so this "
         + "is not an interrupted last write.\n"
         + "The node does not start without entries or votes that it may have acknowledged.\n"
         + $"{Advice} Only if no other server has the data: delete {ControlFile.Name} to start with what is left.");
 
     public UnusableLogException OnlyControlFile() => Damage(
-        $"{Node}: all log segments are missing from {location}: {ControlFile.Name} says that there was a log.\n"
-        + "The node does not start without entries or votes that it may have acknowledged.\n" + Advice);
+        new(DamageKind.MissingLog,
+            $"all log segments are missing from {location}: {ControlFile.Name} says that there was a log.")
+        {
+            File = ControlFile.Name,
+        },
+        "The node does not start without entries or votes that it may have acknowledged.\n" + Advice);
 
     public UnusableLogException WrongLength(string file, long length, long expected) => Damage(
-        $"{Node}: log segment {file} in {location} is {length} bytes long; it was created with {expected}.\n"
-        + "RaftAkka never changes a segment's length, so the file was truncated or copied incompletely.\n"
+        new(DamageKind.WrongLength,
+            $"log segment {file} in {location} is {length} bytes long; it was created with {expected}.")
+        {
+            File = file,
+            Offset = length,
+        },
+        "RaftAkka never changes a segment's length, so the file was truncated or copied incompletely.\n"
         + "The node does not start without entries or votes that it may have acknowledged.\n" + Advice);
 
     public UnusableLogException UnknownVersion(string file, uint version) => new(
@@ -78,8 +102,9 @@ internal sealed class LogErrors(LogIdentity identity, string location)
         + "newer version. Move the file away, or give the node its own directory.", isForeign: true);
 
     public UnusableLogException SetAsideUnfinished() => Damage(
-        $"{Node}: a repair was interrupted after it had moved a part of the data in {location} aside.\n"
-        + "The node does not start with the rest. Start it with raft.healing.enabled = on to complete the repair.");
+        new(DamageKind.PartlySetAside,
+            $"a repair was interrupted after it had moved a part of the data in {location} aside."),
+        "The node does not start with the rest. Start it with raft.healing.enabled = on to complete the repair.");
 
     public UnusableLogException RestoreUnfinished() => new(
         $"{Node}: a restore from a backup into {location} is incomplete.\n"
@@ -116,8 +141,8 @@ internal sealed class LogErrors(LogIdentity identity, string location)
         + "the server from the cluster and add it again under a new server id.";
 
     public UnusableLogException SnapshotsWithoutLog() => Damage(
-        $"{Node}: {LogIsGone(location)}\n"
-        + "The node does not start, and has changed nothing: it has forgotten entries and votes that it may have "
+        new(DamageKind.MissingLog, LogIsGone(location)),
+        "The node does not start, and has changed nothing: it has forgotten entries and votes that it may have "
         + "acknowledged.");
 
     public string OutOfSpace(DiskException cause) =>
@@ -125,7 +150,8 @@ internal sealed class LogErrors(LogIdentity identity, string location)
         + $"{cause.Message}. Writes wait and are not acknowledged; the node continues automatically when it can write again. "
         + cause.Advice.TrimEnd('.');
 
-    private static UnusableLogException Damage(string message) => new(message) { IsDamage = true };
+    private UnusableLogException Damage(FoundDamage damage, string consequences) =>
+        new($"{Node}: {damage.Facts}\n{consequences}") { Damage = damage };
 
     // A running node that loses write access has a broken disk. Only before the start is missing access a
     // configuration mistake.

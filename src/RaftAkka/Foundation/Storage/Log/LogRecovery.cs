@@ -144,7 +144,7 @@ internal sealed class LogRecovery(
         var scanner = new SegmentScanner(segment, next.PreviousEnd);
         var scan = Scan(segment, scanner, next.PreviousEnd);
         if (scan.End != next.PreviousEnd || scan.IsSealed)
-            throw errors.Damaged(segment.Name, scan.End, Describe(scanner, scan.End),
+            throw InvalidRecord(segment, scanner, scan.End,
                 $"The next segment, {next.Name}, says that the records continue to byte {next.PreviousEnd}, "
                 + "so this is not an interrupted last write.");
         if (_contents.Last != next.PreviousLast)
@@ -174,7 +174,7 @@ internal sealed class LogRecovery(
                 $"{segment.Name} ends with a seal, which says that it was created");
         var behind = scanner.FindNonZero(scan.End)?.Offset;
         if (behind is not null && scanner.FindMark(behind.Value) is { } lastMark)
-            throw errors.Damaged(segment.Name, scan.End, Describe(scanner, scan.End),
+            throw InvalidRecord(segment, scanner, scan.End,
                 $"A sync mark at byte {lastMark} says that everything before it was on the disk, "
                 + "so this is not an interrupted last write.");
         if (_contents.DeletedThrough > _contents.Base.Index)
@@ -282,7 +282,7 @@ internal sealed class LogRecovery(
         if (scanner.UnknownVersionAt(offset) is { } version)
             throw errors.UnknownRecordVersion(segment.Name, offset, version);
         if (offset == SegmentHeader.Bytes)
-            throw errors.Damaged(segment.Name, offset, Describe(scanner, offset),
+            throw InvalidRecord(segment, scanner, offset,
                 "The term and vote here were durable before the segment was used.");
         return new ScanResult(offset, lastMark, lastMarkEnd, IsSealed: false);
     }
@@ -307,6 +307,16 @@ internal sealed class LogRecovery(
     private UnusableLogException Invalid(Segment segment, int offset, string objection) =>
         errors.Damaged(segment.Name, offset, objection,
             "The record's checksum is correct, so it was written like this, here or in another log.");
+
+    private UnusableLogException InvalidRecord(
+        Segment segment, SegmentScanner scanner, int offset, string evidence)
+    {
+        var start = scanner.Peek(offset, 8);
+        var length = start.Length < 8 ? 0 : BinaryPrimitives.ReadUInt32LittleEndian(start);
+        var isLength = length is >= RecordCodec.HeaderBytes and <= RecordCodec.RecordBytesMax;
+        var checksum = Crc32C.Compute(isLength ? scanner.Peek(offset, (int)length) : start);
+        return errors.Damaged(segment.Name, offset, Describe(scanner, offset), evidence, checksum);
+    }
 
     private static string Describe(SegmentScanner scanner, int offset)
     {

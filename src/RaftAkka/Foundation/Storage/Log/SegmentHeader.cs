@@ -92,13 +92,15 @@ internal sealed record SegmentHeader(
         if (bytes.Length < Bytes)
             throw errors.Damaged(file, bytes.Length, $"it is only {bytes.Length} bytes long", Evidence);
         if (!bytes.StartsWith(Magic))
-            throw errors.Damaged(file, 0, "it does not start like a log segment", Evidence);
+            throw errors.Damaged(
+                file, 0, "it does not start like a log segment", Evidence, Crc32C.Compute(bytes));
 
         var stated = BinaryPrimitives.ReadUInt32LittleEndian(bytes[12..]);
         var actual = Checksum(bytes[..Bytes]);
         if (stated != actual)
             throw errors.Damaged(
-                file, 0, $"its header has checksum {actual:x8}, expected {stated:x8}", Evidence);
+                file, 0, $"its header has checksum {actual:x8}, expected {stated:x8}", Evidence,
+                Crc32C.Compute(bytes));
 
         var version = BinaryPrimitives.ReadUInt32LittleEndian(bytes[8..]);
         if (version is not (Version or VersionWithoutKey)) throw errors.UnknownVersion(file, version);

@@ -13,8 +13,11 @@ internal sealed class UnusableLogException(string message, bool isForeign = fals
     /// <summary>Whether the files are valid but belong to another server, which is a configuration mistake.</summary>
     public bool IsForeign { get; } = isForeign;
 
+    /// <summary>What the server's own log has lost; null if the problem is another one.</summary>
+    public FoundDamage? Damage { get; init; }
+
     /// <summary>Whether the server's own log has provably lost data, so that it has to rejoin its cluster.</summary>
-    public bool IsDamage { get; init; }
+    public bool IsDamage => Damage is not null;
 
     /// <summary>The server to which a foreign log belongs; otherwise null.</summary>
     public LogIdentity? Owner { get; init; }
