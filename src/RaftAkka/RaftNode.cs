@@ -8,11 +8,9 @@ using RaftAkka.Peers;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Engines;
 using RaftAkka.Protocol.Membership;
-using RaftAkka.Server;
 using RaftAkka.Server.Healing;
 using RaftAkka.Server.Messages;
 using RaftAkka.Server.State;
-using RaftAkka.Sessions;
 using RaftAkka.Settings;
 using RaftAkka.Snapshots;
 using RaftAkka.Telemetry;
@@ -33,31 +31,28 @@ public sealed class RaftNode : UntypedActor
 {
     internal const string SessionsName = "sessions";
 
-    private readonly ServerProducer _server = new();
-    private NodeIdentity _identity;
+    private readonly NodeLifecycle _life = new();
+    private readonly NodeActors _actors;
+    private Healer _healer;
     private RaftNodeParts _parts;
-    private PauseNode? _pause;
-    private SnapshotStore _snapshots;
-    private Lazy<MachineFeatures>? _features;
-    private GroupMemory? _memory;
-    private IActorRef _machine = ActorRefs.Nobody;
-    private IActorRef _sessions = ActorRefs.Nobody;
-    private IActorRef _links = ActorRefs.Nobody;
     private IReadOnlyList<MemberAddress> _members;
     private RaftLeaderChanged? _leader;
-    private IStateMachine? _usedMachine;
-    private (Exception Cause, TimeSpan At)? _stateDamage;   // The last restart over a damaged state.
-    private TimeSpan _restartDelay;
-    private bool _isReady;
-    private bool _hasFailed;
-    private bool _isRestarting;
-    private long _restarts;
-    private int _running;
+    private TaskCompletionSource? _whenPaused;
 
-    internal RaftNode(RaftNodeSettings settings, RaftNodeParts parts) =>
-        (_identity, _parts, _snapshots, _members) = (parts.IdentityOf(settings), parts, parts.Snapshots(), settings.Members);
+    internal RaftNode(RaftNodeSettings settings, RaftNodeParts parts)
+    {
+        _parts = parts;
+        _healer = new Healer(parts.IdentityOf(settings), Context.GetLogger());
+        _actors = new NodeActors(Context, parts.Snapshots());
+        _members = settings.Members;
+    }
 
-    private RaftNodeSettings Settings => _identity.Settings;
+    private NodeIdentity Identity => _healer.Identity;
+
+    private RaftNodeSettings Settings => Identity.Settings;
+
+    private NodeCondition Condition =>
+        new(Now, _life.IsRunning, _life.HasBeenReady, _actors.HasStateOnDisk, _actors.Snapshots);
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
@@ -102,11 +97,10 @@ public sealed class RaftNode : UntypedActor
     /// <inheritdoc/>
     protected override void PostStop()
     {
-        _memory?.Release();
+        _actors.Close();
         Context.System.EventStream.Unsubscribe(Self);
         ObservedCertificates.Remove(this);
         Publish(Group.View with { Leader = null });
-        _snapshots.Dispose();   // All actors that used it have stopped.
         if (!Group.IsPaused) LogStopped();
         Group.IsPaused = false;   // It cannot be resumed any more.
     }
@@ -114,23 +108,10 @@ public sealed class RaftNode : UntypedActor
     /// <inheritdoc/>
     protected override SupervisorStrategy SupervisorStrategy() => new NodeSupervision(cause =>
     {
-        if (StateErrors.LacksFiles(cause) && _features is { IsValueCreated: true, Value.Disk: not null })
+        if (_healer.OnFailure(cause, Condition) is { } restart)
         {
-            BeginRestart(cause);
+            if (_life.IsRunning) Restart(restart);
             return Directive.Resume;   // The actor stops with the others, and Akka logs no error.
-        }
-
-        // The next store throws the same exception if no other server can replace the state.
-        if (Settings.Heals && cause != _stateDamage?.Cause && StateErrors.IsDamage(cause))
-        {
-            if (!_isRestarting) OnStateDamaged(cause);
-            return Directive.Resume;
-        }
-
-        if (_identity.TryHeal(cause))
-        {
-            OnDamage();
-            return Directive.Resume;
         }
 
         Fail(cause is StorageException storage ? StateErrors.Fatal(Settings.Server, storage) : cause);
@@ -140,23 +121,36 @@ public sealed class RaftNode : UntypedActor
     /// <inheritdoc/>
     protected override void OnReceive(object message)
     {
+        try
+        {
+            Handle(message);
+        }
+        catch (InvariantBrokenException broken)
+        {
+            FailAndStop(broken);   // The node's own supervisor would restart it.
+        }
+    }
+
+    private void Handle(object message)
+    {
         switch (message)
         {
             case ViewChanged view: OnViewChanged(view); break;
-            case PrepareToStop when _isRestarting: Sender.Tell(ReadyToStop.Instance); break;
-            case PrepareToStop: _server.Actor.Forward(message); break;
+            case PrepareToStop when _life.IsRunning: _actors.Server.Forward(message); break;
+            case PrepareToStop: Sender.Tell(ReadyToStop.Instance); break;
             case ServerReady: OnReady(); break;
-            case RestartAs restart: OnRestartAs(restart); break;
+            case RestartAs restart when _life.IsRunning: Restart(_healer.OnRestartAs(restart, Condition)); break;
+            case RestartDue due when _life.IsStartDue(due.Restarts): StartActors(); break;
+            case RestartAs or RestartDue: break;   // Another restart, a pause or a failure has come first.
             case DisassociatedEvent broken:
-                foreach (var lost in TransportEvents.Lost(broken, _members, Context.System)) _server.Actor.Tell(lost);
+                foreach (var lost in TransportEvents.Lost(broken, _members, Context.System)) _actors.Server.Tell(lost);
                 break;
             case AssociationErrorEvent failed: OnAssociationError(failed); break;
             case TransportStopped: OnTransportStopped(); break;
+            case PauseNode or ResumeNode when _life.State == NodeState.Failed: break;   // The node ends instead.
             case PauseNode pause: OnPause(pause); break;
             case ResumeNode resume: OnResume(resume); break;
-            case RestartDue due when _pause is null && _isRestarting && due.Restart == _restarts: StartActors(); break;
-            case RestartDue: break;
-            case Terminated or ServerProducer.Paused when _isRestarting && !_hasFailed: OnStoppedForRestart(); break;
+            case Terminated or ServerProducer.Paused when _life.IsStopping: OnActorStopped(); break;
             case Terminated: Context.Stop(Self); break;
             default: Unhandled(message); break;
         }
@@ -170,177 +164,88 @@ public sealed class RaftNode : UntypedActor
             Settings.Cluster, Settings.Group,
             Settings.OwnAddress ?? "no address", Settings.DataDirectory);
         Publish(ClusterView.Empty with { Members = _members });
-        (Group.Node, Group.IsPaused, _isReady) = (Self, false, false);
+        Group.Node = Self;
+        Group.IsPaused = false;
         StartActors();
     }
 
     private void StartActors()
     {
-        var (group, memory) = (Group, _memory = new GroupMemory(Settings, _parts.Memory) { Capacity = _parts.Capacity });
-        var stateMachine = _features = new Lazy<MachineFeatures>(() => memory.ClaimWith(new(group.Machine = _parts.Machine())));
-        _snapshots.State = new StateStorage(() => stateMachine.Value.Disk is { } disk ? _parts.Engine(disk) : null);
-        var log = Start(_parts.Log, "log");
-        var snapshots = Start(SnapshotWriter.Props(_snapshots), "snapshots");
-        _machine = Start(
-            MachineActor.Props(() => stateMachine.Value, new MachineSnapshots(_snapshots, snapshots, Settings.Server), _parts.Executor)
-                .WithDispatcher(CallerRunsDispatcher.MachineName),
-            "machine");
-        _machine.Tell(new LeaderKnown(false));
-        var peers = _parts.Peers(Context.System);
-        var streams = Start(
-            SnapshotStreams.Props(
-                Settings.Server, _snapshots, peers, new SendingPace(Settings.ElectionTimeoutMax, _parts.SnapshotChunkBytes),
-                start => BackupSender.Props(Settings.Server, _snapshots, start, _parts.SnapshotChunkBytes)),
-            "streams");
-        var incarnation = (_parts.Incarnation + (_restarts << 40)) % (1L << 59);
-        var parts = new ServerParts(log, _machine, snapshots, streams, Self, peers, _parts.Random, _parts.Rules)
+        var group = Group;
+        var incarnation = (_parts.Incarnation + (_life.Restarts << 40)) % (1L << 59);
+        var start = Identity.NextStart(Now) with
         {
-            Start = _identity.NextStart(Now) with
-            {
-                Incarnation = incarnation,
-                NewFounding = _parts.Founding ?? new(incarnation),
-                HasEndpoint = () => group.EndpointUrl.Length > 0,
-            },
-            Features = stateMachine,
-            Meter = _parts.Meter,
-            Memory = memory,
+            Incarnation = incarnation,
+            NewFounding = _parts.Founding ?? new(incarnation),
+            HasEndpoint = () => group.EndpointUrl.Length > 0,
         };
-        _server.Run(
-            RaftServer.Props(Settings, parts),
-            start: props => Start(props.WithDispatcher(CallerRunsDispatcher.Name), MemberAddresses.ServerName));
-        var validation = new CommandValidation(() => stateMachine.Value.Validator, () => stateMachine.Value.Levels);
-        _sessions = Start(
-            _parts.Sessions(Settings, _server.Actor, streams, validation).WithDispatcher(CallerRunsDispatcher.Name), SessionsName);
-        if (_parts.Links is { } links) _links = Start(links(Settings), "links");
-        if (_parts.Scrubs && Settings.ScrubInterval > TimeSpan.Zero)
-            Start(Scrubber.Props(_snapshots, log, _server.Actor, Settings), "scrub");
-        (_isRestarting, _running) = (false, Context.GetChildren().Count());
-    }
-
-    // RocksDB cannot go on after a failed flush, and a command may be half applied. So the node's actors
-    // start again, from the newest checkpoint and the log, as they would in a new process.
-    private void BeginRestart(Exception cause)
-    {
-        if (_isRestarting) return;
-
-        Context.GetLogger().Warning(LogId.FileNotOpened, "{0}", StateErrors.Reopening(Settings.Server, cause));
-        Restart(SnapshotWriter.ResourcesRetryInterval, isMachineUsed: false);
-    }
-
-    private void OnDamage()
-    {
-        var (facts, isProven) = _identity.Damage;
-        if (isProven)
-            Context.GetLogger().Error(
-                LogId.LogDamaged, "raft {0}: {1} The server asks the cluster for a new identity, and leaves its "
-                + "data as it is until then. Check the disk.", Settings.Server, facts);
-        else Context.GetLogger().Warning(LogId.LogDamaged, "raft {0}: {1} Reading it again.", Settings.Server, facts);
-        Restart(isProven ? TimeSpan.Zero : Settings.HeartbeatInterval, isMachineUsed: _isReady);
-    }
-
-    private void OnStateDamaged(Exception cause)
-    {
-        Context.GetLogger().Warning(LogId.StateLost, "{0}", StateErrors.Damaged(Settings.Server, cause));
-
-        // Damage to an unknown file proves nothing about the checkpoints, unless it comes again within an hour.
-        var isRepeated = Now - _stateDamage?.At < TimeSpan.FromHours(1);
-        var isVague = cause is StorageException { DamagedFile: "" } && !isRepeated;
-        (_snapshots.Damage, _stateDamage) = (isVague ? null : cause, (cause, Now));
-        Restart(SnapshotWriter.ResourcesRetryInterval, isMachineUsed: true);
-    }
-
-    private void Restart(TimeSpan delay, bool isMachineUsed)
-    {
-        if (_isRestarting) return;
-
-        if (isMachineUsed && _features is { IsValueCreated: true, Value.Disk: null }) _usedMachine = _features.Value.Machine;
-        _restartDelay = delay;
-        StopActors();
-    }
-
-    private void OnRestartAs(RestartAs restart)
-    {
-        if (_isRestarting) return;
-
-        if (restart.NewDisk is not null)
-        {
-            Context.GetLogger().Warning(
-                LogId.Rejoining, "raft {0}: the cluster has admitted this server as {1}. It sets its data aside, and "
-                + "gets the cluster's.", Settings.Server, restart.Id);
-            (_snapshots.Damage, _stateDamage) = (null, null);   // A damaged state goes aside with the log.
-        }
-
-        _identity.Change(restart, Now);
-        Restart(TimeSpan.Zero, restart.IsMachineUsed);
+        _life.OnStarted(_actors.Start(Settings, _parts, start, group));
     }
 
     private void OnReady()
     {
-        if (_usedMachine is not null && !_isRestarting && ReferenceEquals(_usedMachine, _features!.Value.Machine))
+        if (_life.IsRunning && _actors.ReusesMachine())
         {
-            Fail(new InvalidOperationException(
+            FailAndStop(new InvalidOperationException(
                 "a repair needs an empty state machine, but the application's function has returned the used one "
                 + "again. Restart the application, and let that function create a new machine each time."));
-            Context.Stop(Self);
             return;
         }
 
-        _identity.OnReady();
-        if (!_isReady) Announce(new RaftNodeReady(_identity.Configured.Server));
-        (_isReady, _usedMachine) = (true, _isRestarting ? _usedMachine : null);
+        Identity.OnReady();
+        if (!_life.HasBeenReady) Announce(new RaftNodeReady(Identity.Configured.Server));
+        _life.OnReady();
+    }
+
+    private void Restart(PlannedRestart restart)
+    {
+        _life.Restart(restart.Delay);
+        _actors.Stop(restart.IsMachineUsed);
+    }
+
+    private void OnActorStopped()
+    {
+        OnViewChanged(new ViewChanged(Group.View with { Leader = null }));
+        _life.OnActorStopped();
+        if (_life.IsStopping) return;
+
+        _actors.Close();
+        _actors.Reopen(_parts.Snapshots(), _actors.Snapshots.Damage);
+        var due = new RestartDue(_life.Restarts);
+        if (_life.State == NodeState.Paused) OnPaused();
+        else if (_life.RestartDelay == TimeSpan.Zero) _actors.Drain(due);
+        else Context.System.Scheduler.TellAfter(_life.RestartDelay, Self, due);
     }
 
     private void OnPause(PauseNode pause)
     {
-        _pause = pause;
-        if (!_isRestarting) StopActors();
-        else if (_running == 0) OnPaused();
+        _whenPaused = pause.Done;
+        if (_life.IsRunning) _actors.Stop(isMachineUsed: false);
+        _life.Pause();
+        if (_life.State == NodeState.Paused) OnPaused();
     }
 
     private void OnPaused()
     {
-        (Group.IsPaused, _features) = (true, null);
+        Group.IsPaused = true;
+        _actors.DropMachine();
         LogStopped();
-        _pause!.Done.TrySetResult();
+        _whenPaused!.TrySetResult();
     }
 
     private void OnResume(ResumeNode resume)
     {
-        _snapshots.Dispose();
-        (_identity, _parts, _pause, _leader) = (resume.Parts.IdentityOf(resume.Settings), resume.Parts, null, null);
-        (_snapshots, _members, _restarts) = (_parts.Snapshots(), Settings.Members, _restarts + 1);
-        _stateDamage = null;
+        _life.Resume();
+        _parts = resume.Parts;
+        _healer = new Healer(_parts.IdentityOf(resume.Settings), Context.GetLogger());
+        _members = Settings.Members;
+        _leader = null;
+        _actors.Snapshots.Dispose();
+        _actors.Reopen(_parts.Snapshots(), damage: null);
         Begin();
     }
 
     private void LogStopped() => Context.GetLogger().Info(LogId.Stopped, "raft {0}: stopped", Settings.Server);
-
-    private void StopActors()
-    {
-        _isRestarting = true;
-        _server.Run(null);
-
-        // In a fixed order, so that a simulation repeats.
-        var others = Context.GetChildren().Except([_server.Actor]).OrderBy(child => child.Path.Name, StringComparer.Ordinal);
-        foreach (var child in others) Context.Stop(child);
-    }
-
-    private void OnStoppedForRestart()
-    {
-        OnViewChanged(new ViewChanged(Group.View with { Leader = null }));
-        if (--_running > 0) return;
-
-        _memory?.Release();
-        _snapshots.Dispose();
-        var damage = _snapshots.Damage;
-        (_snapshots, _restarts) = (_parts.Snapshots(), _restarts + 1);
-        _snapshots.Damage = damage;
-        if (_pause is not null) OnPaused();
-        else if (_restartDelay == TimeSpan.Zero) _server.Drain(new RestartDue(_restarts));
-        else Context.System.Scheduler.TellAfter(_restartDelay, Self, new RestartDue(_restarts));
-    }
-
-    private static IActorRef Start(Props props, string name) => Context.Watch(Context.ActorOf(props, name));
 
     private void OnViewChanged(ViewChanged changed)
     {
@@ -349,11 +254,11 @@ public sealed class RaftNode : UntypedActor
         if (changed.View.MembersIndex > LogIndex.Zero) _parts.Addresses?.Write(_members);
         if (_members.Count > 0) RaftHost.Of(Context.System).Certificates.OnMembers(Settings, _members.Count);
         var leader = new RaftLeaderChanged(
-            _identity.Configured.Server, changed.View.Term, changed.View.Leader is { } id ? _identity.NameOf(id) : null);
+            Identity.Configured.Server, changed.View.Term, changed.View.Leader is { } id ? Identity.NameOf(id) : null);
         if (leader != _leader) Announce(_leader = leader);
-        _machine.Tell(new LeaderKnown(changed.View.Leader is not null));
-        _sessions.Tell(changed);
-        _links.Tell(changed);
+        _actors.Machine.Tell(new LeaderKnown(changed.View.Leader is not null));
+        _actors.Sessions.Tell(changed);
+        _actors.Links.Tell(changed);
     }
 
     private void Publish(ClusterView view)
@@ -366,26 +271,28 @@ public sealed class RaftNode : UntypedActor
     {
         foreach (var lost in TransportEvents.Unreachable(failed, _members, Context.System))
         {
-            _server.Actor.Tell(lost);
-            _links.Tell(lost);
+            _actors.Server.Tell(lost);
+            _actors.Links.Tell(lost);
         }
     }
 
-    private void OnTransportStopped()
+    private void OnTransportStopped() => FailAndStop(new InvalidOperationException(
+        "Akka.Remote has stopped, so no server or client can reach this one. The data is unchanged. "
+        + "Look for the cause in the lines before this one, and restart the process."));
+
+    private void FailAndStop(Exception cause)
     {
-        Fail(new InvalidOperationException(
-            "Akka.Remote has stopped, so no server or client can reach this one. The data is unchanged. "
-            + "Look for the cause in the lines before this one, and restart the process."));
+        Fail(cause);
         Context.Stop(Self);
     }
 
     private void Fail(Exception cause)
     {
-        if (_hasFailed) return;
+        if (_life.State == NodeState.Failed) return;
 
-        _hasFailed = true;
+        _life.Fail();
         Context.GetLogger().Error(LogId.Failed, cause, "raft {0}: the node stops: {1}", Settings.Server, cause.Message);
-        Announce(new RaftNodeFailed(_identity.Configured.Server, cause));
+        Announce(new RaftNodeFailed(Identity.Configured.Server, cause));
     }
 
     private void Announce(object news)
@@ -394,5 +301,5 @@ public sealed class RaftNode : UntypedActor
         Context.System.EventStream.Publish(news);
     }
 
-    private sealed record RestartDue(long Restart) : INoSerializationVerificationNeeded;
+    private sealed record RestartDue(long Restarts) : INoSerializationVerificationNeeded;
 }
