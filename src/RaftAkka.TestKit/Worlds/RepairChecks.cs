@@ -33,6 +33,9 @@ internal sealed class RepairChecks(World world, SimulatedServer server)
 
     public bool HasOldData { get; set; }
 
+    /// <summary>The id that the machine's directory has reserved for its next log.</summary>
+    public DiskId? ReservedDisk { get; set; }
+
     public IOldData OldDataFor(Host host) => new OldData(server, host);
 
     public void OnDamaged() => (IsVerified, _isDamagedSinceOpen) = (false, true);
@@ -82,6 +85,16 @@ internal sealed class RepairChecks(World world, SimulatedServer server)
     private sealed class OldData(SimulatedServer server, Host host) : IOldData
     {
         public string? Find() => server.Repairs.HasOldData ? $"old data of {server.Name}" : null;
+
+        public DiskId? FindReserved() => server.Repairs.ReservedDisk;
+
+        public void Reserve(DiskId disk) => server.Repairs.ReservedDisk = disk;
+
+        public void EndReservation()
+        {
+            server.Disk.Mount(host).SyncDirectory();   // A crash can come first.
+            server.Repairs.ReservedDisk = null;
+        }
 
         public void Take(IReadOnlyList<string> logFiles, string label)
         {

@@ -215,6 +215,8 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
                 _role.OnCompacted();
                 return true;
             case Applicant.Tick: _context.Applicant.OnTick(); return true;
+            case DiskReserved reserved: _context.Applicant.OnReserved(reserved); return true;
+            case DiskNotReserved failed: _context.Applicant.Reservation.OnNotReserved(failed); return true;
             case LogHasSpace: disk.OnSpace(); return true;
             case SnapshotWritten written:
                 snapshots.OnWritten(written, _role.LogNeededAfter, _role.CheckpointNeeds);

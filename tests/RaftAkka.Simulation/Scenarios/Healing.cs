@@ -104,6 +104,7 @@ public sealed class Healing
             cluster.Story.RunUntil(
                 () => world.Protocol.Members.IsVoter(server.Id) && server.Id.Value != server.Name,
                 "it votes");
+            Assert.Equal($"{server.Name}.gen2", server.Id.Value);
             cluster.Story.EndsWell();
         }
     }

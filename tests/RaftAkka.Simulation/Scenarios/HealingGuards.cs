@@ -193,6 +193,7 @@ public sealed class HealingGuards
         cluster.Damages(server);
         cluster.Story.RunUntil(() => cluster.HeldCount > 0, "it asks");
         server.Kill("and asks again");
+        server.Repairs.ReservedDisk = null;   // Otherwise the late request would name the admitted disk.
         cluster.Holds = (_, _) => false;
         server.Start();
         cluster.AwaitsRepairOf(server);

@@ -167,6 +167,35 @@ public sealed class SetAsideTests : IDisposable
     }
 
     [Fact]
+    public void A_reserved_id_outlasts_the_process_until_it_is_replaced_or_used()
+    {
+        Create("data/00000001.seg", "data/snapshots/last-offset");
+
+        Assert.Equal(new DiskId(10), Prepare(10));
+        Assert.Equal(new DiskId(10), Prepare(11));
+        Assert.Equal(new DiskId(12), Prepare(12, keepsEarlier: false));
+        Assert.Equal(new DiskId(12), Prepare(13));
+        Assert.Null(OldData.Find());
+
+        OldData.EndReservation();
+        Assert.Equal(["data/00000001.seg", "data/snapshots/last-offset"], Files());
+    }
+
+    [Theory]
+    [InlineData("data/set-aside")]
+    [InlineData("data/snapshots/set-aside")]
+    [InlineData("data/state/set-aside")]
+    public void No_id_is_reserved_while_a_file_is_in_the_way_of_the_old_data(string file)
+    {
+        Create("data/00000001.seg", file);
+
+        var refusal = Assert.Throws<DiskException>(() => Prepare(10));
+
+        Assert.Contains("set-aside", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(["data/00000001.seg", file], Files());
+    }
+
+    [Fact]
     public void An_interrupted_move_counts_as_damage_and_goes_on_in_the_same_place()
     {
         const string Place = "data/set-aside/000000000000000a";
@@ -216,6 +245,13 @@ public sealed class SetAsideTests : IDisposable
 
         bool Heals() => RaftNodeParts.OfProduction(settings, () => null!).IdentityOf(settings)
             .TryHeal(Failures["flipped bit"]);
+    }
+
+    private DiskId Prepare(long proposal, bool keepsEarlier = true)
+    {
+        using var disk = FileDisk.At(Data);
+        var request = new ReserveDisk(new DiskId(proposal), keepsEarlier);
+        return SetAside.Prepare(disk, new LogSettings { OldData = OldData }, request);
     }
 
     private void Run(DiskId newDisk)

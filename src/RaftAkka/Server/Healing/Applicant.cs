@@ -11,8 +11,8 @@ namespace RaftAkka.Server.Healing;
 
 /// <summary>
 /// Gets a server a place in the cluster: a new one, or one whose log is damaged, rolled back or lost. It asks
-/// the leader to put a new id with a new disk at its address, and changes nothing on its disk until that is
-/// committed. So it needs no memory: after a crash or a change of leader it simply asks again.
+/// the leader to put a new id with a new disk at its address, and changes none of its data until that is
+/// committed. After a crash or a change of leader it asks again, with the same <see cref="DiskReservation"/>.
 /// </summary>
 internal sealed class Applicant
 {
@@ -33,12 +33,12 @@ internal sealed class Applicant
         (_server, _members, _identity, _tellAfter) = (server, members, identity, tellAfter);
         _survey = new Survey(server, members, trusted);
         Founding = new Founding(server, members, _survey);
-        Bootstrap = new Bootstrap(server, members);
+        Reservation = new DiskReservation(server);
     }
 
     public Founding Founding { get; }
 
-    public Bootstrap Bootstrap { get; }
+    public DiskReservation Reservation { get; }
 
     /// <summary>Whether the server knows what its directory holds.</summary>
     public bool HasBegun => _begunAt is not null;
@@ -62,10 +62,6 @@ internal sealed class Applicant
         && (_wasRefused || _members.KnownIndex == LogIndex.Zero);
 
     private bool Discovers => _server.Settings.Servers.Count > 0;
-
-    // New with each start of the server. Neither a special value, nor the id of a log that this start has
-    // created.
-    private DiskId NewDisk => new((_server.Parts.Start.Incarnation ^ 4) | 2);
 
     private OwnData Data =>
         Damage is not null ? OwnData.Damaged
@@ -112,15 +108,19 @@ internal sealed class Applicant
         if (Searches && !awaitsFounders)
         {
             _survey.AskIfDue();
-            if (_survey.Leader is var (address, answer) && Decide(answer) == JoinDecision.Asks && !Rests)
-                _survey.Ask(address, new JoinRequest(
-                    answer.MembersIndex, NewDisk, _server.Settings.IsSpare, _server.Settings.HasDerivedId));
+            AskForPlace();
             LogStep();
         }
 
         LastStep = Step()?.Step ?? (_oldData is null ? HealingStep.None : HealingStep.CatchingUp);
         if (Searches || _oldData is not null)
             _timer = _tellAfter(_server.Settings.ElectionTimeoutMin, Tick.Instance);
+    }
+
+    public void OnReserved(DiskReserved reserved)
+    {
+        Reservation.OnReserved(reserved);
+        if (Searches) AskForPlace();
     }
 
     public void Stop() => _timer?.Cancel();
@@ -135,9 +135,9 @@ internal sealed class Applicant
         _survey.Learn(answer, isMember: Decide(answer) == JoinDecision.IsMember);
         if (answer.Standing != Standing.Leads) return;
 
-        if (SeatIn(answer) is { } seat && seat.Disk == NewDisk)
+        if (SeatIn(answer) is { } seat && Reservation.TryClaim(seat))
         {
-            _server.Parts.Observer.Tell(new RestartAs(seat.Id, NewDisk)
+            _server.Parts.Observer.Tell(new RestartAs(seat.Id, seat.Disk)
             {
                 IsMachineUsed = _server.State.CommitIndex > LogIndex.Zero,
             });
@@ -148,6 +148,17 @@ internal sealed class Applicant
         if (decision == JoinDecision.HasNoPlace
             || (decision == JoinDecision.IsMember && !_identity.IsRefused))
             _wasRefused = false;
+    }
+
+    private void AskForPlace()
+    {
+        if (_survey.Leader is not var (address, answer) || Decide(answer) != JoinDecision.Asks || Rests)
+            return;
+
+        if (Reservation.Disk is { } disk)
+            _survey.Ask(address, new JoinRequest(
+                answer.MembersIndex, disk, _server.Settings.IsSpare, _server.Settings.HasDerivedId));
+        else Reservation.ReserveIfDue();
     }
 
     private bool Rests => _server.Now < _server.Parts.Start.RejoinsAfter;
@@ -174,6 +185,8 @@ internal sealed class Applicant
         if (_survey.Leader is var (_, answer))
             return Decide(answer) switch
             {
+                JoinDecision.Asks when Reservation.Problem is { } problem =>
+                    (HealingStep.Blocked, HealingTexts.CannotStartLog(problem)),
                 JoinDecision.Asks => (
                     HealingStep.AwaitingAdmission,
                     Rests ? HealingTexts.Rests : HealingTexts.Asks(answer.Obstacle)),

@@ -16,7 +16,8 @@ namespace RaftAkka.Server.Healing;
 /// <b>A damaged log.</b> The server has forgotten votes and entries, so it needs a new identity.
 /// 1. The log fails with a <c>FoundDamage</c>, and <see cref="OnFailure"/> restarts the actors to read again.
 /// 2. If the damage repeats, <see cref="NodeIdentity"/> starts the next server with its log closed.
-/// 3. That server's <see cref="Applicant"/> finds the leader, and asks it under the <c>JoinRule</c>.
+/// 3. That server's <see cref="Applicant"/> finds the leader. If the <c>JoinRule</c> says so, it makes a
+/// <see cref="DiskReservation"/>, and asks for a new identity.
 /// 4. There <see cref="JoinAnswers"/> passes the request to the <see cref="Autopilot"/>, which replaces the
 /// member by a learner of the next generation, under the <c>HealingRules</c>.
 /// 5. The applicant sees that committed, and <see cref="OnRestartAs"/> restarts the actors under the new id.

@@ -35,6 +35,10 @@ internal static class HealingTexts
         ? "It has asked the leader for a new identity."
         : $"The leader cannot give it a new identity yet: {obstacle}. Its data is unchanged.";
 
+    public static string CannotStartLog(string problem) =>
+        $"It asks for no new identity while it cannot start a new log beside its old data: {problem} "
+        + "Its data is unchanged, and it keeps trying.";
+
     public static string Unanswered(IEnumerable<string> addresses) =>
         $"No answer from {string.Join(", ", addresses)}.";
 

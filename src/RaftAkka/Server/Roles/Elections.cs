@@ -14,6 +14,8 @@ namespace RaftAkka.Server.Roles;
 internal sealed class Elections(
     ServerContext server, Members members, Bootstrap bootstrap, VoteLease lease, DiskMonitor disk, SnapshotKeeper snapshots)
 {
+    public Bootstrap Bootstrap => bootstrap;
+
     public LogDoubt Doubt { get; } = new(server, members);
 
     public ElectionTimeouts Timeouts { get; } =

@@ -40,6 +40,7 @@ internal sealed class Recovering(RoleContext context) : Role(context)
         {
             NewDisk = start.NewDisk ?? new DiskId(Server.Parts.Start.Incarnation),
             SetsAside = start.NewDisk is not null,
+            OldDataLabel = new DiskId(start.Incarnation),
             AcceptsId = start.AcceptsId,
         });
     }

@@ -42,7 +42,7 @@ internal sealed class RoleContext
         var applier = new Applier(server, Reads);
         Snapshots = new SnapshotKeeper(server, Members, Log, applier, new OwnReplica(server, applier));
         Scrub = new ScrubFindings(server, Members, Applier, Snapshots);
-        Elections = new Elections(server, Members, Bootstrap, VoteLease, Disk, Snapshots);
+        Elections = new Elections(server, Members, new Bootstrap(server, Members), VoteLease, Disk, Snapshots);
     }
 
     public ServerContext Server { get; }
@@ -55,7 +55,7 @@ internal sealed class RoleContext
 
     public Applicant Applicant { get; }
 
-    public Bootstrap Bootstrap => Applicant.Bootstrap;
+    public Bootstrap Bootstrap => Elections.Bootstrap;
 
     public LogWriter Log { get; }
 

@@ -57,6 +57,7 @@ internal sealed partial class DurableLog : UntypedActor
         switch (message)
         {
             case OpenLog open: OnOpenLog(open); break;
+            case ReserveDisk reserve: OnReserveDisk(reserve); break;
             default: Unhandled(message); break;
         }
     }
@@ -114,6 +115,7 @@ internal sealed partial class DurableLog : UntypedActor
             case SelfTick tick when tick == _deletion: OnDeleteObsolete(log); break;
             case ReadLog read: OnReadLog(log, read); break;
             case DeleteOldData: OnDeleteOldData(log); break;
+            case ReserveDisk reserve: OnReserveDisk(reserve); break;
             default: Unhandled(message); break;
         }
     }
@@ -131,6 +133,7 @@ internal sealed partial class DurableLog : UntypedActor
             case PurgeLog purge: log.Server.Tell(new LogPurging(purge, null, "its log has no space")); break;
             case ReadLog read: OnReadLog(log, read); break;
             case DeleteOldData: OnDeleteOldData(log); break;
+            case ReserveDisk reserve: OnReserveDisk(reserve); break;
             // The retry writes the mark and deletes old segments.
             case MarkIfIdle: break;
             case SelfTick tick: tick.Clear(); break;
@@ -163,6 +166,19 @@ internal sealed partial class DurableLog : UntypedActor
         }
     }
 
+    private void OnReserveDisk(ReserveDisk reserve)
+    {
+        try
+        {
+            using var ofClosedLog = _disk is null ? _openDisk() : null;
+            Sender.Tell(new DiskReserved(SetAside.Prepare(_disk ?? ofClosedLog!, _settings, reserve)));
+        }
+        catch (DiskException e)
+        {
+            Sender.Tell(new DiskNotReserved($"{e.Message}. {e.Advice}"));
+        }
+    }
+
     private void OnDeleteOldData(OpenedLog log) => _settings.OldData?.Delete(failure => _log.Warning(
         LogId.FileNotDeleted, "raft {0}: the data that was set aside cannot be deleted: {1} Nothing needs it any more.",
         log.Name, failure.Message));
@@ -175,10 +191,13 @@ internal sealed partial class DurableLog : UntypedActor
         {
             _disk = _openDisk();
             errors = new LogErrors(open.Identity, _disk.Location);
-            if (open.SetsAside) SetAside.Run(_disk, _settings.OldData!, open.NewDisk);
+            if (open.SetsAside) SetAside.Run(_disk, _settings.OldData!, open.OldDataLabel);
             open = open with { SetsAside = false };
             if (!SegmentedLog.IsIn(_disk) && _hasSnapshots()) throw errors.SnapshotsWithoutLog();
             _segmented = SegmentedLog.Open(_disk, open.Identity, _settings, open.NewDisk);
+
+            // Before the log makes any promise: a second log with this id would have forgotten that.
+            if (_settings.OldData?.FindReserved() == _segmented.Disk) _settings.OldData.EndReservation();
             LogProblem(open.Identity.Server);
             var identity = open.Identity;
             var metrics = new ServerMetrics(identity.Cluster.Value, identity.Group.Value, identity.Server.Value);

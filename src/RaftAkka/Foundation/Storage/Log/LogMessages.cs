@@ -35,12 +35,30 @@ internal sealed record OpenLog(LogIdentity Identity)
     /// <summary>Whether all present data is set aside first.</summary>
     public bool SetsAside { get; init; }
 
+    /// <summary>Names the place of that data. New with each start, so that no earlier data is replaced.</summary>
+    public DiskId OldDataLabel { get; init; }
+
     /// <summary>The other ids whose log is no error, but answered with <see cref="LogHasOtherId"/>.</summary>
     public Predicate<ServerId>? AcceptsId { get; init; }
 }
 
 /// <summary>The log stays closed, because the server has to run under the id in it.</summary>
 internal sealed record LogHasOtherId(ServerId Id);
+
+/// <summary>
+/// The server wants to ask for a new identity, and needs the id of its next log. The present one may be
+/// closed. Answered with <see cref="DiskReserved"/> or <see cref="DiskNotReserved"/>.
+/// </summary>
+/// <param name="Proposal">An id that no log has ever had.</param>
+/// <param name="KeepsEarlier">Whether the id that an earlier start has reserved is preferred.</param>
+internal sealed record ReserveDisk(DiskId Proposal, bool KeepsEarlier);
+
+/// <summary>The directory is ready for a new log, and remembers its id until that log is open.</summary>
+internal sealed record DiskReserved(DiskId Disk);
+
+/// <summary>The directory cannot take a new log at the moment.</summary>
+/// <param name="Problem">The facts and what to do, in complete sentences.</param>
+internal sealed record DiskNotReserved(string Problem);
 
 /// <summary>The server no longer needs the data that was set aside. Not answered.</summary>
 internal sealed class DeleteOldData

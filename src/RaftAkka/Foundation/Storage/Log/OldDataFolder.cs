@@ -1,11 +1,15 @@
 // It moves whole directories, which IDisk lacks. The simulator has an IOldData of its own.
 #pragma warning disable RS0030
 
+using System.Globalization;
+using RaftAkka.Protocol.Membership;
+
 namespace RaftAkka.Log;
 
 /// <summary>
 /// Old data in <c>set-aside/LABEL</c> below the data directory, laid out like a data directory. Files are
-/// only renamed. A subdirectory on another volume gets a <c>set-aside</c> of its own.
+/// only renamed. A subdirectory on another volume gets a <c>set-aside</c> of its own. An empty file
+/// <c>set-aside/reserved-ID</c> notes the disk id of the next log.
 /// </summary>
 /// <param name="directory">The data directory.</param>
 /// <param name="subdirectories">Its subdirectories with snapshots and states.</param>
@@ -14,6 +18,12 @@ internal sealed class OldDataFolder(
     string directory, IReadOnlyList<string> subdirectories, Func<string, string, bool> isForeign) : IOldData
 {
     public const string Name = "set-aside";
+
+    private const string ReservedPrefix = "reserved-";
+
+    private string Root => Path.Combine(directory, Name);
+
+    private string[] Reservations => Directory.Exists(Root) ? Directory.GetFiles(Root, ReservedPrefix + "*") : [];
 
     private IEnumerable<string> Labels => subdirectories.Prepend("")
         .Select(below => Path.GetFullPath(Path.Combine(directory, below, Name)))
@@ -24,6 +34,31 @@ internal sealed class OldDataFolder(
         Guarded(() => string.Join(" and ", Labels.Order(StringComparer.Ordinal))) is { Length: > 0 } places
             ? places
             : null;
+
+    public DiskId? FindReserved() => Guarded(() => Reservations is [var only] ? DiskIn(only) : null);
+
+    public void Reserve(DiskId disk) => Guarded(() =>
+    {
+        foreach (var below in subdirectories.Select(name => Path.Combine(directory, name)).Where(Directory.Exists))
+        {
+            var place = Path.Combine(below, Name);
+            DirectoryHandle.Create(place);
+            DeleteIfEmpty(place);
+        }
+
+        DirectoryHandle.Create(Root);
+        foreach (var other in Reservations.Where(file => DiskIn(file) != disk)) File.Delete(other);
+        File.WriteAllBytes(Path.Combine(Root, ReservedPrefix + disk), []);
+        Sync(Root);
+        return true;
+    });
+
+    public void EndReservation() => Guarded(() =>
+    {
+        foreach (var file in Reservations) File.Delete(file);
+        Sync(Root);
+        return true;
+    });
 
     public void Take(IReadOnlyList<string> logFiles, string label) => Guarded(() =>
     {
@@ -106,11 +141,22 @@ internal sealed class OldDataFolder(
             else File.Move(source, target, overwrite: true);
         }
 
-        foreach (var changed in (string[])[place, from])
-        {
-            using var handle = DirectoryHandle.Open(changed);
-            handle.Sync();
-        }
+        Sync(place);
+        Sync(from);
+    }
+
+    private static void Sync(string changed)
+    {
+        using var handle = DirectoryHandle.Open(changed);
+        handle.Sync();
+    }
+
+    private static DiskId? DiskIn(string reservation)
+    {
+        var digits = Path.GetFileName(reservation)[ReservedPrefix.Length..];
+        var isId = long.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var id);
+        var disk = new DiskId(id);
+        return isId && disk != DiskId.Unknown && disk != DiskId.RolledBack ? disk : null;
     }
 
     private T Guarded<T>(Func<T> operation)

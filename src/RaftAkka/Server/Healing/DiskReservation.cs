@@ -1,0 +1,60 @@
+using RaftAkka.Log;
+using RaftAkka.Protocol.Membership;
+using RaftAkka.Server.State;
+
+namespace RaftAkka.Server.Healing;
+
+/// <summary>
+/// The disk id with which an <see cref="Applicant"/> asks. Each admission uses up a generation, so the server
+/// gets the id only from a directory that can take a new log. The directory keeps the id until that log is
+/// open. After a crash in between, the server therefore recognizes its admission, and needs no other.
+/// </summary>
+internal sealed class DiskReservation(ServerContext server)
+{
+    private TimeSpan _nextAttempt;
+    private bool _keepsEarlier = true;
+
+    /// <summary>The id of the next log; null until it is reserved.</summary>
+    public DiskId? Disk { get; private set; }
+
+    /// <summary>Why the last attempt has failed; null if it has not.</summary>
+    public string? Problem { get; private set; }
+
+    // New with each start of the server. Neither a special value, nor the id of a log that this start has
+    // created.
+    private DiskId Proposal => new((server.Parts.Start.Incarnation ^ 4) | 2);
+
+    public void ReserveIfDue()
+    {
+        if (server.Now < _nextAttempt) return;
+
+        _nextAttempt = TimeSpan.MaxValue;   // Until the log has answered.
+        server.Parts.Log.Tell(new ReserveDisk(Proposal, _keepsEarlier), server.Self);
+    }
+
+    public void OnReserved(DiskReserved reserved)
+    {
+        Disk = reserved.Disk;
+        Problem = null;
+    }
+
+    public void OnNotReserved(DiskNotReserved failed)
+    {
+        Problem = failed.Problem;
+        _nextAttempt = server.Now + server.Settings.ElectionTimeoutMax;
+    }
+
+    /// <summary>Whether the server may start an empty log as this member.</summary>
+    /// <param name="seat">The committed member at the server's address.</param>
+    public bool TryClaim(Member seat)
+    {
+        if (seat.Disk != Disk) return false;
+        if (Disk == Proposal || !seat.IsVoter) return true;
+
+        // The directory may be a copy from before the admission, whose original has voted with this id since.
+        Disk = null;
+        _keepsEarlier = false;
+        _nextAttempt = TimeSpan.Zero;
+        return false;
+    }
+}
