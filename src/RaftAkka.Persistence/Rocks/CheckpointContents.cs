@@ -43,7 +43,7 @@ internal sealed record CheckpointContents(IReadOnlyList<CheckpointFile> Files, l
         foreach (var (name, length) in files)
         {
             var file = new FileInfo(Path.Combine(directory, name));
-            if (!file.Exists) throw new DamageException($"the file {name} is missing");
+            if (!file.Exists) throw new FileNotFoundException($"the file {name} is missing");
             if (file.Length != length)
                 throw new DamageException($"the file {name} has {file.Length} bytes instead of {length}")
                 {

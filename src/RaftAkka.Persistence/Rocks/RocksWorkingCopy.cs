@@ -5,7 +5,7 @@ using RaftAkka.Snapshots;
 namespace RaftAkka.Persistence.Rocks;
 
 /// <summary>A database in a <see cref="WorkFolder"/>, which is deleted when the database closes.</summary>
-internal sealed class RocksWorkingCopy : IWorkingCopy, IPurgeable
+internal sealed class RocksWorkingCopy : IWorkingCopy, IPurgeable, IBoundToPath
 {
     // Only a read tells the size of a deleted value. After so many deletes without a checkpoint, one in
     // SampleEvery is read. That is a prime, so it does not keep meeting the same key of each record.
@@ -37,6 +37,8 @@ internal sealed class RocksWorkingCopy : IWorkingCopy, IPurgeable
     public required Func<LogIndex, RocksWorkingCopy> Open { get; init; }
 
     public bool WantsCheckpoint => _reclaimer.WantsCheckpoint;
+
+    public bool IsAway => _folder.IsAway;
 
     public byte[]? Find(ReadOnlySpan<byte> key)
     {

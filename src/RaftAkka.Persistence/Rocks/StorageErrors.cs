@@ -25,6 +25,7 @@ internal static partial class StorageErrors
             IsDiskFull = text.Contains("No space left on device", StringComparison.Ordinal)
                 || text.Contains("quota exceeded", StringComparison.OrdinalIgnoreCase),
             IsDamage = Damage().IsMatch(text) && !OtherCause().IsMatch(text),
+            IsMissing = text.Contains("No such file or directory", StringComparison.Ordinal),
             DamagedFile = FileIn($"{text} {path}"),
         };
     }
@@ -38,12 +39,14 @@ internal static partial class StorageErrors
         }
         catch (Exception failure) when (IsOfFile(failure) && failure is not StorageException)
         {
+            var isMissing = failure is FileNotFoundException or DirectoryNotFoundException
+                or DiskException { Failure: DiskFailure.NotFound };
             throw new StorageException($"{operation} {path}: {failure.Message.TrimEnd('.')}", failure)
             {
                 IsDiskFull = failure is DiskException { Failure: DiskFailure.NoSpace }
                     || NoSpace.Contains(failure.HResult),
-                IsDamage = failure is FileNotFoundException or DirectoryNotFoundException
-                    or DiskException { Failure: DiskFailure.NotFound } or CheckpointContents.DamageException,
+                IsDamage = isMissing || failure is CheckpointContents.DamageException,
+                IsMissing = isMissing,
                 DamagedFile = FileIn($"{(failure as CheckpointContents.DamageException)?.Changed} {path}"),
             };
         }

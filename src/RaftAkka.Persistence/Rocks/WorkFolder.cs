@@ -23,6 +23,9 @@ internal sealed class WorkFolder : IDisposable
     /// <summary>The table that an import writes.</summary>
     public string NextTable => Path.Combine(_locked.Location, "next.sst");
 
+    /// <summary>Whether the directory is no longer at its path, but was not deleted.</summary>
+    public bool IsAway => !_locked.IsAtItsPath && _locked.HasDirectory("db");
+
     /// <summary>An unused path for such a directory.</summary>
     public static string NewPath(string root) => Path.Combine(root, $"{Prefix}{Guid.NewGuid():N}");
 

@@ -79,6 +79,9 @@ public sealed class StorageException(string message, Exception? inner = null) : 
     /// </summary>
     public bool IsDamage { get; init; }
 
+    /// <summary>Whether the damage is only that a file or directory is missing, which may return.</summary>
+    internal bool IsMissing { get; init; }
+
     /// <summary>A part of the damaged file's <see cref="CheckpointFile.Path"/>; empty if unknown.</summary>
     internal string DamagedFile { get; init; } = "";
 }

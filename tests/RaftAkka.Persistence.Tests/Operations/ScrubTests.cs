@@ -53,6 +53,39 @@ public sealed class ScrubTests : DamagedFiles
         await IsSoundAsync(1);
     }
 
+    [TheoryOn(Systems.Unix)]
+    [InlineData("")]
+    [InlineData("state")]
+    public async Task A_directory_that_is_away_for_a_while_costs_no_snapshot(string name)
+    {
+        await BeginAsync(servers: 1);
+        var (directory, elsewhere) = (PathOf(1, name), PathOf(2));
+
+        Directory.Move(directory, elsewhere);
+        await StatusAsync(
+            1, "it is reported", status => status.Problems.Any(problem => problem.Contains("Put it back")));
+        Directory.Move(elsewhere, directory);
+
+        await IsSoundAsync(1);
+        Assert.Empty(Directory.GetFiles(PathOf(1, "snapshots"), "*.damaged"));
+        await RestartAsync(1);
+        await IsSoundAsync(1);
+    }
+
+    [FactOn(Systems.Unix)]
+    public async Task A_checkpoint_whose_file_stays_missing_is_replaced()
+    {
+        await BeginAsync(servers: 1);
+        var contents = Path.Combine(Newest(1, "state", "checkpoint-*"), "CONTENTS");
+
+        File.Delete(contents);
+
+        await Within.Eventually("it is back", () => File.Exists(contents));
+        await IsSoundAsync(1);
+        await RestartAsync(1);
+        await IsSoundAsync(1);
+    }
+
     [Theory]
     [InlineData(true, ".sst")]   // The live state shares the table, and no other server has a copy.
     [InlineData(false, ".seg")]

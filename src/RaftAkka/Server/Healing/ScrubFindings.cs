@@ -20,6 +20,17 @@ internal sealed class ScrubFindings(
     // The time in which the machine must get past a damaged segment.
     private static readonly TimeSpan DropTimeout = TimeSpan.FromMinutes(1);
 
+    // What follows a finding, for the operator.
+    private const string Replaces = "The server replaces the file. Check the disk.";
+    private const string WaitsForFile = "The server changes nothing yet, because the file may return. It "
+        + "replaces a file that stays missing.";
+    private const string WaitsForDirectory = "The directory of the server's state is no longer at its path, "
+        + "so the server changes nothing. Put it back, or mount its volume: the next checkpoint needs it.";
+    private const string WaitsForOthers = "Keep the server running. It is repaired when a leader, the other "
+        + "voters and 0.3.0 or later on all members allow it. Check the disk.";
+    private const string OnlyReports = "The server continues and leaves the file as it is, but may stop when "
+        + "it needs it. Check the disk, and replace the server, or back up its state if it is the only one.";
+
     // By the file's name.
     private readonly SortedDictionary<string, Finding> _findings = new(StringComparer.Ordinal);
     private TimeSpan _nextSnapshot;
@@ -30,6 +41,11 @@ internal sealed class ScrubFindings(
         _findings.Values.Where(found => found.IsMended?.Invoke() != true).Select(found => found.Problem);
 
     private bool HasOtherVoter => members.OtherVoters.Any();
+
+    // Otherwise an older snapshot and the log after it may be all that a start has.
+    private bool HasSoundSnapshot => snapshots.Newest is { } newest
+        && !(_findings.TryGetValue(SnapshotFileNames.Of(newest.Last), out var found)
+            && found.IsMended?.Invoke() != true);
 
     /// <summary>Handles a message of the scrubber.</summary>
     /// <param name="report">The message.</param>
@@ -62,21 +78,36 @@ internal sealed class ScrubFindings(
         var (newest, isNewest) = (snapshots.Newest, found.Last == snapshots.Newest?.Last);
         if (isNewest ? snapshots.IsTaking : found.IsGone) return;   // It is being replaced, or was deleted.
 
-        // A state with a damaged file still serves. It is given up only if others can replace it now.
-        var isReplaceable = HasOtherVoter && server.View.Current.Leader is not null && failuresTolerated != 0
-            && server.View.SharedLevels.Release > ReleaseLevel.V020;
-        var mends = server.Settings.Heals && (found.IsGone || StateErrors.IsDamage(found.Cause))
-            && (!found.IsShared || isReplaceable);
-        var finding = Note(
-            SnapshotFileNames.Of(found.Last), found.Cause, mends,
-            isPostponed: server.Settings.Heals && found.IsShared && HasOtherVoter);
-        if (!mends) return;
+        var next = NextStep(found, isNewest, failuresTolerated);
+        var finding = Note(SnapshotFileNames.Of(found.Last), found.Cause, next ?? Replaces);
+        if (next is not null) return;
 
         // A new checkpoint would link to the same file, so the node starts again without it.
         if (found.IsShared) ExceptionDispatchInfo.Throw(found.Cause);
-        if (!found.IsGone) server.Parts.Snapshots.Tell(new SetSnapshotAside(found.Last));
+
+        // A snapshot that only lacks a file keeps its name until it is replaced, unless the next needs that.
+        var keepsName = found.Absence == Absence.Lasting && isNewest
+            && (snapshots.Obstacle is not null || applier.AppliedIndex > found.Last.Index);
+        if (!found.IsGone && !keepsName) server.Parts.Snapshots.Tell(new SetSnapshotAside(found.Last));
         finding.IsMended = () => !isNewest || !ReferenceEquals(newest, snapshots.Newest);
         if (isNewest && snapshots.Obstacle is null) snapshots.Take();
+    }
+
+    /// <returns>What the server does instead of replacing the snapshot; null if it replaces it.</returns>
+    private string? NextStep(SnapshotUnverified found, bool isNewest, int? failuresTolerated)
+    {
+        if (found.Absence == Absence.StateIsAway) return WaitsForDirectory;
+        if (!server.Settings.Heals || !(found.IsGone || StateErrors.IsDamage(found.Cause)))
+            return OnlyReports;
+        if (found.Absence == Absence.New) return WaitsForFile;
+        if (found.Absence == Absence.Lasting && !isNewest && !HasSoundSnapshot) return WaitsForFile;
+        if (!found.IsShared) return null;
+        if (!HasOtherVoter) return OnlyReports;
+
+        // A state with a damaged file still serves. It is given up only if others can replace it now.
+        var isReplaceable = server.View.Current.Leader is not null && failuresTolerated != 0
+            && server.View.SharedLevels.Release > ReleaseLevel.V020;
+        return isReplaceable ? null : WaitsForOthers;
     }
 
     private bool OnSegment(SegmentFound found)
@@ -89,9 +120,10 @@ internal sealed class ScrubFindings(
             return false;
         }
 
-        var finding = Note(name, cause, drops);
+        var mayReturn = server.Settings.Heals && cause is DiskException { Failure: DiskFailure.NotFound };
+        var finding = Note(name, cause, drops ? Replaces : mayReturn ? WaitsForFile : OnlyReports);
         if (!drops) return false;
-        if (last <= snapshots.Newest?.Last.Index && !IsSuspect(snapshots.Newest.Last))
+        if (last <= snapshots.Newest?.Last.Index && HasSoundSnapshot)
         {
             snapshots.CompactTo(last);
             return true;
@@ -115,25 +147,16 @@ internal sealed class ScrubFindings(
             };
     }
 
-    // Then the log is all that an older snapshot has to continue with.
-    private bool IsSuspect(EntryId snapshot) =>
-        _findings.TryGetValue(SnapshotFileNames.Of(snapshot), out var found)
-        && found.IsMended?.Invoke() != true;
-
-    private Finding Note(string name, Exception cause, bool mends, bool isPostponed = false)
+    private Finding Note(string name, Exception cause, string next)
     {
-        if (!_findings.TryGetValue(name, out var finding) || finding.IsMended?.Invoke() == true)
+        var isNew = !_findings.TryGetValue(name, out var finding) || finding.IsMended?.Invoke() == true;
+        if (isNew) server.Metrics.ScrubFound();
+        if (isNew || finding!.Next != next)
         {
-            var next = mends ? "The server replaces the file. Check the disk."
-                : isPostponed ? "Keep the server running. It is repaired when a leader, the other voters and "
-                    + "0.3.0 or later on all members allow it. Check the disk."
-                : "The server continues and leaves the file as it is, but may stop when it needs it. Check "
-                    + "the disk, and replace the server, or back up its state if it is the only one.";
-            finding =
-                _findings[name] = new Finding($"The scrub could not verify {name}: {FactsOf(cause)}. {next}");
+            finding = new Finding($"The scrub could not verify {name}: {FactsOf(cause)}. {next}", next);
             finding.Since = server.Now;
+            _findings[name] = finding;
             server.Events.Warn(LogId.ScrubFinding, finding.Problem);
-            server.Metrics.ScrubFound();
         }
 
         finding.Pass = _passes;
@@ -145,7 +168,7 @@ internal sealed class ScrubFindings(
         cause.Message.Split('\n')[0].Replace($"raft {server.Id}: ", "", StringComparison.Ordinal)
             .TrimEnd('.');
 
-    private sealed record Finding(string Problem)
+    private sealed record Finding(string Problem, string Next)
     {
         /// <summary>The last pass that has seen it.</summary>
         public long Pass { get; set; }

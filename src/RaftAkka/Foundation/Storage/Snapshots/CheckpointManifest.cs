@@ -39,7 +39,8 @@ internal sealed record CheckpointManifest(IReadOnlyList<CheckpointFile> Files) :
                 Advice = Advice,
             };
 
-        if (damage is StorageException { DamagedFile: var damaged }
+        // A file that the engine has missed is back, or was not this checkpoint's.
+        if (damage is StorageException { IsMissing: false, DamagedFile: var damaged }
             && Files.Any(file => file.Path.Contains(damaged, StringComparison.Ordinal)))
             throw new DamagedSnapshotException($"The checkpoint of {snapshot} is damaged: {damage.Message}.");
     }

@@ -18,6 +18,7 @@ internal sealed class Scrubber(
 
     private readonly Queue<(IEnumerator<int> Steps, Action<Exception> Failed)> _files = [];
     private readonly HashSet<long> _dropping = [];
+    private readonly MissingFiles _missing = new();
     private ICancelable? _due;
     private Action? _then;   // What follows the queued files; null between passes.
     private long _credit;
@@ -68,12 +69,19 @@ internal sealed class Scrubber(
         yield break;
     }
 
-    private void Report(EntryId snapshot, Exception cause, bool isGone = false) =>
+    private void Report(EntryId snapshot, Exception cause, bool isGone = false)
+    {
+        var absence = store.State.Copy is IBoundToPath { IsAway: true } ? Absence.StateIsAway
+            : isGone || cause is StorageException { IsMissing: true }
+                ? _missing.Note(SnapshotFileNames.Of(snapshot))
+            : Absence.None;
         server.Tell(new SnapshotUnverified(snapshot, cause, isGone)
         {
-            IsShared = cause is StorageException { IsDamage: true } damage
+            Absence = absence,
+            IsShared = absence == Absence.None && cause is StorageException { IsDamage: true } damage
                 && store.State.Engine is IScrubbable engine && engine.IsInUse(damage.DamagedFile),
         });
+    }
 
     private void OnSegments(SegmentScrub segments)
     {
@@ -86,6 +94,7 @@ internal sealed class Scrubber(
         _then = () =>
         {
             server.Tell(new ScrubEnded(_bytes));
+            _missing.EndPass();
             _then = null;
         };
         OnStep();
@@ -93,8 +102,10 @@ internal sealed class Scrubber(
 
     private void OnSegmentFailed(long number, Exception cause)
     {
-        var drops = settings.Heals && cause
-            is UnusableLogException { IsDamage: true } or DiskException { Failure: DiskFailure.NotFound };
+        var isLost = cause is DiskException { Failure: DiskFailure.NotFound }
+            ? _missing.Note(SegmentHeader.NameOf(number)) == Absence.Lasting
+            : cause is UnusableLogException { IsDamage: true };
+        var drops = settings.Heals && isLost;
         if (!drops || _dropping.Add(number)) log.Tell(new FindSegment(number, cause, drops));
     }
 
@@ -170,6 +181,9 @@ internal sealed record SegmentUnverified(SegmentFound Found) : IScrubReport;
 /// <summary>The scrub could not verify a snapshot, perhaps only because that is gone.</summary>
 internal sealed record SnapshotUnverified(EntryId Last, Exception Cause, bool IsGone) : IScrubReport
 {
+    /// <summary>Whether the cause is a missing file, and since when.</summary>
+    public Absence Absence { get; init; }
+
     /// <summary>Whether the damaged file is also part of the live state.</summary>
     public bool IsShared { get; init; }
 }

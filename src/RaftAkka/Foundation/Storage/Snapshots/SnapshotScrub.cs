@@ -15,6 +15,16 @@ internal interface IScrubbable
     bool IsInUse(string file);
 }
 
+/// <summary>A working copy that finds its files and its checkpoints by their paths.</summary>
+internal interface IBoundToPath
+{
+    /// <summary>
+    /// Whether its directory still exists, but not at its path: it was moved, unmounted or covered by a
+    /// mount. Any thread may ask.
+    /// </summary>
+    bool IsAway { get; }
+}
+
 /// <summary>
 /// Verifies a snapshot and its checkpoint in small steps. It keeps neither from being deleted, because a pass
 /// over a large state takes days.
