@@ -81,6 +81,25 @@ public sealed class DurableLogRefusalTests() : Akka.TestKit.Xunit2.TestKit(Durab
     }
 
     [Fact]
+    public void Only_an_entry_that_no_snapshot_can_replace_fails_the_log()
+    {
+        var log = Watch(OpenLog());
+        log.Tell(Write(LogRig.Entry(1, 1, 100), LogRig.Entry(2, 1, 3000)), TestActor);
+        ExpectMsg<LogWritten>();
+        _disk.Damage(SegmentHeader.NameOf(1), 2000);
+        var read = new ReadLog(new LogIndex(1), new LogIndex(2), 60_000, "token");
+
+        log.Tell(read with { Replaceable = new LogIndex(2) }, TestActor);
+        Assert.Equal(new LogIndex(2), ExpectMsg<SegmentFound>().Last);
+
+        EventFilter.Exception<UnusableLogException>(contains: "entry 2 is invalid").ExpectOne(() =>
+        {
+            log.Tell(read with { Replaceable = new LogIndex(1) }, TestActor);
+            FishForMessage(message => message is Terminated);
+        });
+    }
+
+    [Fact]
     public void A_start_waits_for_a_free_file_descriptor()
     {
         SegmentedLog.Open(_disk, LogRig.Ann, Settings).Dispose();

@@ -11,8 +11,8 @@ using RaftAkka.Telemetry;
 namespace RaftAkka.Server.Healing;
 
 /// <summary>
-/// Reports what the <see cref="Scrubber"/> finds, and mends proven damage from the live state: a new snapshot
-/// replaces a damaged one, and makes a damaged segment obsolete.
+/// Reports what the <see cref="Scrubber"/> or a read of the log finds, and mends proven damage from the live
+/// state: a new snapshot replaces a damaged one, and makes a damaged segment obsolete.
 /// </summary>
 internal sealed class ScrubFindings(
     ServerContext server, Members members, Applier applier, SnapshotKeeper snapshots)
@@ -47,7 +47,7 @@ internal sealed class ScrubFindings(
         && !(_findings.TryGetValue(SnapshotFileNames.Of(newest.Last), out var found)
             && found.IsMended?.Invoke() != true);
 
-    /// <summary>Handles a message of the scrubber.</summary>
+    /// <summary>Handles a message of the scrubber or the log.</summary>
     /// <param name="report">The message.</param>
     /// <param name="scrubber">Its sender.</param>
     /// <param name="failuresTolerated">Of the cluster, if this server leads; otherwise null.</param>
@@ -57,7 +57,7 @@ internal sealed class ScrubFindings(
         if (report is ScrubDue) scrubber.Tell(new BeginScrub(snapshots.Newest?.Last));
         if (report is ScrubEnded ended) OnEnded(ended.Bytes);
         if (report is SnapshotUnverified snapshot) OnSnapshot(snapshot, failuresTolerated);
-        return report is SegmentUnverified(var segment) && OnSegment(segment);
+        return report is SegmentFound segment && OnSegment(segment);
     }
 
     private void OnEnded(long bytes)
@@ -121,22 +121,27 @@ internal sealed class ScrubFindings(
         }
 
         var mayReturn = server.Settings.Heals && cause is DiskException { Failure: DiskFailure.NotFound };
-        var finding = Note(name, cause, drops ? Replaces : mayReturn ? WaitsForFile : OnlyReports);
+        var finding = Note(
+            name, cause, drops ? Replaces : mayReturn ? WaitsForFile : OnlyReports, found.Request.IsFromRead);
         if (!drops) return false;
-        if (last <= snapshots.Newest?.Last.Index && HasSoundSnapshot)
-        {
-            snapshots.CompactTo(last);
-            return true;
-        }
 
-        if (last <= applier.AppliedIndex && server.Now >= _nextSnapshot)
+        // The segment's later entries may wait for a follower that needs the snapshot first.
+        var applied = LogIndex.Min(last, applier.AppliedIndex);
+        var before = server.State.Log.Base;
+        if (snapshots.Newest?.Last.Index is { } newest && applied <= newest && HasSoundSnapshot)
+        {
+            snapshots.CompactTo(LogIndex.Min(last, newest));
+            if (last <= newest || server.State.Log.Base != before) return true;
+        }
+        else if (server.Now >= _nextSnapshot)
         {
             _nextSnapshot = server.Now + SnapshotPolicy.RetryAfter;
             snapshots.TakeIfNew();
         }
 
         // A new identity needs a leader and other voters, and a state that is being repaired will do instead.
-        if (last <= applier.AppliedIndex || snapshots.Replica.Need != RepairNeed.None || snapshots.IsRestoring
+        if (applied >= LogIndex.Min(last, server.State.CommitIndex)
+            || snapshots.Replica.Need != RepairNeed.None || snapshots.IsRestoring
             || !HasOtherVoter || server.View.Current.Leader is null)
             finding.Since = server.Now;
         return server.Now - finding.Since < DropTimeout
@@ -147,13 +152,14 @@ internal sealed class ScrubFindings(
             };
     }
 
-    private Finding Note(string name, Exception cause, string next)
+    private Finding Note(string name, Exception cause, string next, bool isFromRead = false)
     {
         var isNew = !_findings.TryGetValue(name, out var finding) || finding.IsMended?.Invoke() == true;
         if (isNew) server.Metrics.ScrubFound();
         if (isNew || finding!.Next != next)
         {
-            finding = new Finding($"The scrub could not verify {name}: {FactsOf(cause)}. {next}", next);
+            var finder = isFromRead ? "A read for a follower" : "The scrub";
+            finding = new Finding($"{finder} could not verify {name}: {FactsOf(cause)}. {next}", next);
             finding.Since = server.Now;
             _findings[name] = finding;
             server.Events.Warn(LogId.ScrubFinding, finding.Problem);

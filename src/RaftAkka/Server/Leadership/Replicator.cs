@@ -55,7 +55,10 @@ internal sealed class Replicator(
             // costing memory.
             follower.Window.IsReading = true;
             server.Parts.Log.Tell(new ReadLog(
-                follower.Next, known.Last.Index, settings.AppendBytesMax, new ReplicationRead(server.State.Term, follower.Peer)));
+                follower.Next, known.Last.Index, settings.AppendBytesMax, new ReplicationRead(server.State.Term, follower.Peer))
+            {
+                Replaceable = installs.Replaceable,
+            });
         }
     }
 

@@ -53,6 +53,8 @@ internal sealed partial class DurableLog
 
     private void OnFindSegment(OpenedLog log, FindSegment find, bool hasSpace)
     {
+        if (!find.IsRepeated && log.Dropping.Contains(find.Number)) return;
+
         var (segmented, contents) = (log.SegmentedLog, log.SegmentedLog.Contents);
         if (find.Drops && hasSpace)
         {
@@ -62,7 +64,18 @@ internal sealed partial class DurableLog
 
         var last = contents.Segments.Where(segment => segment.Number <= find.Number)
             .Select(segment => segment.Last).LastOrDefault(contents.Base.Index);
-        Sender.Tell(new SegmentFound(find, segmented.HasSegmentsBefore(find.Number + 1) ? last : null));
+        var exists = segmented.HasSegmentsBefore(find.Number + 1);
+        log.Server.Tell(new SegmentFound(find, exists ? last : null));
+        if (!exists || !find.Drops)
+        {
+            log.Dropping.Remove(find.Number);
+            return;
+        }
+
+        // Each report lets the server take its next step, until the segment is gone.
+        log.Dropping.Add(find.Number);
+        Context.System.Scheduler.TellAfter(
+            _settings.NoSpaceRetryInterval, Self, find with { IsRepeated = true });
     }
 
     private void CheckOrder(OpenedLog log, WriteTicket ticket)

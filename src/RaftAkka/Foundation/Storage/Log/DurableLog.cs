@@ -248,7 +248,11 @@ internal sealed partial class DurableLog : UntypedActor
     }
 
     /// <summary>An open log, and the server that gets the acknowledgements.</summary>
-    private sealed record OpenedLog(ServerId Name, IActorRef Server, SegmentedLog SegmentedLog, LogErrors Errors, ServerMetrics Metrics);
+    private sealed record OpenedLog(ServerId Name, IActorRef Server, SegmentedLog SegmentedLog, LogErrors Errors, ServerMetrics Metrics)
+    {
+        /// <summary>The numbers of the damaged segments that the server is dropping.</summary>
+        public HashSet<long> Dropping { get; } = [];
+    }
 
     private sealed class RetryFlush
     {

@@ -151,7 +151,17 @@ internal sealed record LogWritten(WriteTicket Through);
 /// The log stops reading when the records reach this many bytes, but returns at least one existing entry.
 /// </param>
 /// <param name="Token">Returned with the answer.</param>
-internal sealed record ReadLog(LogIndex From, LogIndex To, int BytesMax, object Token);
+internal sealed record ReadLog(LogIndex From, LogIndex To, int BytesMax, object Token)
+{
+    /// <summary>
+    /// The last entry that a snapshot of the live state can replace. If an entry up to this one is damaged
+    /// or unreadable, the log does not fail: it has the server drop the segment, and answers after that.
+    /// </summary>
+    public LogIndex Replaceable { get; init; }
+
+    /// <summary>How often the log has tried this read in vain.</summary>
+    public int Failures { get; init; }
+}
 
 /// <summary>
 /// The entries from <paramref name="From"/> on; empty if the log ends before this index or starts after it.

@@ -41,8 +41,8 @@ internal sealed record SegmentScrub(IDisk Disk, LogIdentity Identity, long Oldes
 internal sealed record ListSegments;
 
 /// <summary>
-/// The scrub could not verify a segment, and asks the log whether it has deleted that meanwhile. Answered
-/// with <see cref="SegmentFound"/>.
+/// The scrub or a read has failed in a segment, which the log may have deleted meanwhile. The log tells the
+/// server with <see cref="SegmentFound"/>, and repeats that each second while the segment is being dropped.
 /// </summary>
 /// <param name="Number">The segment.</param>
 /// <param name="Cause">The error.</param>
@@ -50,9 +50,19 @@ internal sealed record ListSegments;
 /// Whether it is going to be dropped, so that the log must continue in another one.
 /// </param>
 internal sealed record FindSegment(long Number, Exception Cause, bool Drops)
-    : INoSerializationVerificationNeeded;
+    : INoSerializationVerificationNeeded
+{
+    /// <summary>Whether the log has sent this to itself.</summary>
+    public bool IsRepeated { get; init; }
+
+    /// <summary>Whether a read has failed, and not the scrub.</summary>
+    public bool IsFromRead { get; init; }
+}
+
+/// <summary>A message to the server about the health of its files, from the scrubber or the log.</summary>
+internal interface IScrubReport : INoSerializationVerificationNeeded;
 
 /// <summary>
 /// The log needs the segment until its base is at <paramref name="Last"/>; null if it is deleted.
 /// </summary>
-internal sealed record SegmentFound(FindSegment Request, LogIndex? Last) : INoSerializationVerificationNeeded;
+internal sealed record SegmentFound(FindSegment Request, LogIndex? Last) : IScrubReport;

@@ -17,7 +17,6 @@ internal sealed class Scrubber(
     private const int StepsPerSecond = 4;
 
     private readonly Queue<(IEnumerator<int> Steps, Action<Exception> Failed)> _files = [];
-    private readonly HashSet<long> _dropping = [];
     private readonly MissingFiles _missing = new();
     private ICancelable? _due;
     private Action? _then;   // What follows the queued files; null between passes.
@@ -46,7 +45,6 @@ internal sealed class Scrubber(
             case BeginScrub begin when _then is null: OnBegin(begin.Newest); break;
             case ScrubDue or BeginScrub: break;
             case SegmentScrub segments: OnSegments(segments); break;
-            case SegmentFound found: OnSegmentFound(found); break;
             case Step: OnStep(); break;
             default: Unhandled(message); break;
         }
@@ -105,17 +103,7 @@ internal sealed class Scrubber(
         var isLost = cause is DiskException { Failure: DiskFailure.NotFound }
             ? _missing.Note(SegmentHeader.NameOf(number)) == Absence.Lasting
             : cause is UnusableLogException { IsDamage: true };
-        var drops = settings.Heals && isLost;
-        if (!drops || _dropping.Add(number)) log.Tell(new FindSegment(number, cause, drops));
-    }
-
-    // Each answer lets the server take its next step, until the segment is gone.
-    private void OnSegmentFound(SegmentFound found)
-    {
-        server.Tell(new SegmentUnverified(found));
-        if (found.Last is null) _dropping.Remove(found.Request.Number);
-        else if (found.Request.Drops)
-            Context.System.Scheduler.TellAfter(TimeSpan.FromSeconds(1), log, found.Request, Self);
+        log.Tell(new FindSegment(number, cause, Drops: settings.Heals && isLost));
     }
 
     // Unused credit expires, so a pause is never followed by a burst.
@@ -161,9 +149,6 @@ internal sealed class Scrubber(
     private sealed record Step;
 }
 
-/// <summary>A message from the scrubber to the server.</summary>
-internal interface IScrubReport : INoSerializationVerificationNeeded;
-
 /// <summary>
 /// The scrubber asks to begin a pass. A server that has recovered sends <see cref="BeginScrub"/>.
 /// </summary>
@@ -174,9 +159,6 @@ internal sealed record BeginScrub(EntryId? Newest);
 
 /// <summary>A pass is complete, and has read so many bytes.</summary>
 internal sealed record ScrubEnded(long Bytes) : IScrubReport;
-
-/// <summary>The scrub could not verify a segment. Repeated each second while that is being dropped.</summary>
-internal sealed record SegmentUnverified(SegmentFound Found) : IScrubReport;
 
 /// <summary>The scrub could not verify a snapshot, perhaps only because that is gone.</summary>
 internal sealed record SnapshotUnverified(EntryId Last, Exception Cause, bool IsGone) : IScrubReport
