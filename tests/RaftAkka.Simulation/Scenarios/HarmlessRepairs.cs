@@ -1,4 +1,6 @@
 using RaftAkka.Log;
+using RaftAkka.Protocol.Messages.Clients;
+using RaftAkka.Simulation.Workloads;
 using RaftAkka.TestKit.Worlds;
 
 namespace RaftAkka.Simulation.Scenarios;
@@ -70,6 +72,28 @@ public sealed class HarmlessRepairs
         story.RunUntil(() => !story.User("ann").IsWaiting, "ann hears of the put");
         story.Puts("ann", "a");
         Assert.Equal(leader.Name, leader.Id.Value);
+    }
+
+    [Fact]
+    public void A_machine_with_a_new_address_votes_only_after_the_removal_of_the_dead_voter()
+    {
+        var cluster = new HealingStory(discovers: true);
+        HealingWorkload.Found(cluster.World, cluster.World[1]);
+        var (world, dead) = (cluster.World, cluster.InUse().Story.Followers[0]);
+        var command = $"'raftakka member remove {dead.Id}'";
+        dead.Kill("for good");
+        cluster.Story.RunFor(2 * Story.Second);
+
+        var successor = world.AddServer();
+        successor.Start();
+
+        cluster.Waits(successor, command);
+        cluster.Story.RunFor(5 * Story.Second);
+        Assert.Contains(command, cluster.ProblemsOf(world.Leader!), StringComparison.Ordinal);
+        cluster.Asks<MembersChanged>(
+            world.Leader!,
+            new ChangeMembership(world.Cluster, world.Group, 1, [new MemberChange.Remove(dead.Id)]));
+        cluster.Story.RunUntil(() => world.Protocol.Members.IsVoter(successor.Id), "it votes");
     }
 
     // No snapshot yet, and the first entries have left the cache.

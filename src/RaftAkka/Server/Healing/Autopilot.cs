@@ -4,6 +4,7 @@ using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Server.Leadership;
 using RaftAkka.Server.Membership;
 using RaftAkka.Server.State;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Server.Healing;
 
@@ -14,6 +15,9 @@ namespace RaftAkka.Server.Healing;
 internal sealed class Autopilot(
     ServerContext server, Members members, Followers followers, MembershipChanges changes)
 {
+    private static readonly TimeSpan AdviseRemovalAfter = TimeSpan.FromSeconds(10);
+
+    private ServerId[] _silentVoters = [];
     private TimeSpan _lastBeat = server.Now;
     private TimeSpan _awakeSince = server.Now;
 
@@ -30,6 +34,9 @@ internal sealed class Autopilot(
 
     /// <summary>The same as of the last heartbeat; null before the first. Any thread may read it.</summary>
     public int? LastFailuresTolerated { get; private set; }
+
+    /// <summary>The voters that stay silent, and that no spare is going to replace.</summary>
+    public IEnumerable<string> Problems => _silentVoters.Select(ServerProblems.SilentVoterStillCounts);
 
     private TimeSpan AnswerTimeout => server.Settings.ElectionTimeoutMax + server.Pace.Allowance;
 
@@ -51,6 +58,8 @@ internal sealed class Autopilot(
             || !HealingRules.IsNewDisk(request.Disk, seat))
             return "";
 
+        if (seat is null && !request.IsSpare && GrowthObstacle() is { } silent) return silent;
+
         var admission = HealingRules.Admission(
             members.Current, seat, new Member(name, ask.Address, Disk: request.Disk), request.IsSpare);
         var refusal = changes.TryChange(admission);
@@ -68,12 +77,45 @@ internal sealed class Autopilot(
         (_lastBeat, LastFailuresTolerated) = (now, FailuresTolerated);
         if (now - _commits.At >= server.Settings.ElectionTimeoutMax)
             _commits = (now, server.State.CommitIndex, _commits.Now);
+        ReportSilentVoters();
         if (!IsSettled || members.Index == LogIndex.Zero) return;
 
         if (members.Current.Founding == FoundingId.None && server.Parts.Start.NewFounding != FoundingId.None
             && members.Current.Members.All(member => HealthOf(member.Id).Release >= ReleaseLevel.Current))
             changes.Append(members.Current.WithFounding(server.Parts.Start.NewFounding));
         else if (server.Settings.Heals && FindSpare() is { } spare) TakeOver(spare);
+    }
+
+    // A machine that replaces a voter under a new address looks like an additional server.
+    private string? GrowthObstacle()
+    {
+        if (!HealingRules.NextVoterRaisesMajority(members.Current)) return null;
+
+        // A new leader has no report from a dead voter, although its silence is still short.
+        foreach (var follower in followers.All)
+            if (members.Current.IsVoter(follower.Peer)
+                && (follower.Report is null || !HealthOf(follower.Peer).Answers))
+                return ServerProblems.SilentVoterBlocksGrowth(follower.Peer);
+        return null;
+    }
+
+    private void ReportSilentVoters()
+    {
+        var before = _silentVoters;
+        _silentVoters = [];
+        if (server.Now - _awakeSince < AdviseRemovalAfter) return;
+
+        foreach (var follower in followers.All)
+        {
+            if (server.Now - follower.LastHeard < AdviseRemovalAfter
+                || !members.Current.IsVoter(follower.Peer)
+                || (server.Settings.Heals && FindSpare() is not null))
+                continue;
+
+            _silentVoters = [.. _silentVoters, follower.Peer];
+            if (!before.Contains(follower.Peer))
+                server.Events.Warn(LogId.VoterSilent, ServerProblems.SilentVoterStillCounts(follower.Peer));
+        }
     }
 
     private ServerId? FindSpare()

@@ -75,7 +75,7 @@ internal sealed class Leader : Role
 
     public override CheckpointNeeds CheckpointNeeds => _followers.CheckpointNeedsAt(Server.Now, AnswerTimeout);
 
-    public override IEnumerable<string> FollowerProblems => _lagging.Problems;
+    public override IEnumerable<string> FollowerProblems => _lagging.Problems.Concat(Autopilot.Problems);
 
     public override IReadOnlyList<MemberProgress> Progress => _followers.ProgressAt(Server.Now);
 

@@ -17,6 +17,14 @@ internal static class ServerProblems
     public static string FollowerIsSilent(ServerId follower, TimeSpan silence) =>
         $"{follower} has not answered the leader for {silence.TotalSeconds:0} s. Check that it runs, and its network.";
 
+    public static string SilentVoterStillCounts(ServerId voter) =>
+        $"{voter} is silent, but still counts as a voter. If its machine is gone for good, or was replaced "
+        + $"under another address, run 'raftakka member remove {voter}'.";
+
+    public static string SilentVoterBlocksGrowth(ServerId voter) =>
+        $"the voter {voter} does not answer, and one more voter would only make the majority larger. Start "
+        + $"{voter}, or if its machine is gone for good, run 'raftakka member remove {voter}'";
+
     public static string FollowerIsStuck(ServerId follower, long lacks, TimeSpan time) =>
         $"{follower} is stuck: it answers, but has stored nothing for {time.TotalSeconds:0} s or more, and lacks "
         + $"{lacks} entries. Check its disk, and whether large packets reach it (MTU).";

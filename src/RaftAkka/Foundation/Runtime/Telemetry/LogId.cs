@@ -24,6 +24,7 @@ internal enum LogId
     TermImpossible = 207, // The term on disk is forged or damaged.
     FollowerLags = 210, // A follower answers, but is stuck, or has been catching up for 5 s.
     FollowerCaughtUp = 211, // That follower has caught up.
+    VoterSilent = 212, // A voter has been silent for 10 s. The line has the command that removes it.
 
     AwaitingBootstrap = 300, // A new cluster waits for servers.
     BootstrapRefused = 301, // Another server has different members, or a different backup.
