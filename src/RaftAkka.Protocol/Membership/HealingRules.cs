@@ -72,9 +72,10 @@ internal static class HealingRules
         Configuration members, Member? seat, Member applicant, bool isSpare)
     {
         var isReplica = seat is null ? isSpare : seat.Role == MemberRole.Replica;
+        var used = members.Members.Select(one => one.Id).Concat(members.Removed);
         var added = new MemberChange.Add(applicant with
         {
-            Id = Generations.Next(applicant.Id, members.Members.Select(one => one.Id).Concat(members.Removed)),
+            Id = Generations.Next(applicant.Id, used),
             Role = isReplica ? MemberRole.Replica : MemberRole.Learner,
             Priority = seat?.Priority ?? 0,
         });
