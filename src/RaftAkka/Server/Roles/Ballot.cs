@@ -16,6 +16,12 @@ internal sealed class Ballot(Configuration members, bool isBootstrap)
     /// <summary>Whether the candidate has everything that a voter with a doubt may have lost.</summary>
     public Func<Term, bool> Covers { get; init; } = doubt => doubt == Term.Zero;
 
+    /// <summary>
+    /// The candidate's members now. A first leader writes them to the log, so they must still be the list
+    /// that its voters have agreed to. Another <c>init</c> may have replaced that.
+    /// </summary>
+    public Func<Configuration> PresentMembers { get; init; } = () => members;
+
     public bool IsBootstrap => isBootstrap;
 
     /// <summary>When the requests for votes left; null while the own vote is being written.</summary>
@@ -23,7 +29,7 @@ internal sealed class Ballot(Configuration members, bool isBootstrap)
 
     /// <summary>Whether the votes are sufficient: see <see cref="DoubtRule"/>. A new cluster needs all.</summary>
     public bool HasQuorum => isBootstrap
-        ? members.HasBootstrapQuorum(_granted.ContainsKey)
+        ? members.HasBootstrapQuorum(_granted.ContainsKey) && PresentMembers().IsSameAs(members)
         : DoubtRule.Elects(members, _granted.ContainsKey, voter => _granted.GetValueOrDefault(voter).IsSure);
 
     /// <summary>Whether a voter has refused. It runs, and may have a better log.</summary>

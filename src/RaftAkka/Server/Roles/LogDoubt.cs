@@ -49,6 +49,7 @@ internal sealed class LogDoubt(ServerContext server, Members members)
         return _ballot = new Ballot(members.Current, members.AwaitsBootstrap)
         {
             Covers = doubt => DoubtRule.Covers(doubt, last, _led),
+            PresentMembers = () => members.Current,
         };
     }
 
