@@ -201,13 +201,14 @@ public sealed partial class FolderTests
             Sessions   :
             """,
         ["RaftAkka.Simulation"] = """
-            .         : Cli
-            Judging   :
-            Scenarios : Breaks Workloads
-            Tests     : Cli Breaks Workloads
-            Cli       : Breaks Workloads
-            Breaks    : Workloads
-            Workloads :
+            .          : Cli
+            Exhaustive :
+            Judging    :
+            Scenarios  : Breaks Workloads
+            Tests      : Cli Breaks Workloads
+            Cli        : Breaks Workloads
+            Breaks     : Workloads
+            Workloads  :
             """,
         ["RaftAkka.Processes"] = """
             .       : Support

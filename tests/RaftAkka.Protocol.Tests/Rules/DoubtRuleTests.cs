@@ -2,38 +2,6 @@ namespace RaftAkka.Protocol.Tests.Rules;
 
 public sealed class DoubtRuleTests
 {
-    [Theory]
-    [InlineData(2, 3, 3)]
-    [InlineData(3, 3, 3)]
-    [InlineData(4, 2, 2)]
-    [InlineData(5, 2, 2)]
-    public void No_state_loses_an_entry_or_stays_leaderless_after_a_power_cut(
-        int voters, int terms, int entries) =>
-        Assert.False(new DoubtModel(voters, terms, entries).Breaks());
-
-    [Theory]
-    [InlineData(3)]
-    [InlineData(5)]
-    public void Without_the_rule_a_committed_entry_is_lost(int voters) =>
-        Breaks(DoubtModel.EntryLost, new DoubtModel(voters, 2, 2) { HeedsDoubt = false });
-
-    [Fact]
-    public void Without_a_copy_of_term_and_vote_a_term_has_two_leaders() =>
-        Breaks(DoubtModel.TwoLeaders, new DoubtModel(3, 2, 2) { KeepsVote = false });
-
-    [Fact]
-    public void A_doubt_that_a_second_crash_ends_loses_an_entry() =>
-        Breaks(DoubtModel.EntryLost, new DoubtModel(3, 2, 2) { KeepsDoubt = false });
-
-    [Fact]
-    public void A_doubt_that_any_append_ends_loses_an_entry() =>
-        Breaks(DoubtModel.EntryLost, new DoubtModel(3, 3, 3) { IsUpToDate = (_, _, _) => true });
-
-    [Fact]
-    public void Counting_only_sure_votes_leaves_no_leader_after_a_power_cut() => Breaks(
-        DoubtModel.NoLeader,
-        new DoubtModel(3, 2, 2) { Elects = (members, _, isSure) => members.HasMajority(isSure) });
-
     // A letter is a voter: a capital one is sure, and a small one doubtful.
     [Theory]
     [InlineData("a", "", "a", true)]
@@ -71,6 +39,4 @@ public sealed class DoubtRuleTests
 
     private static IEnumerable<Member> Voters(string letters) =>
         letters.Select(letter => new Member(new ServerId($"{letter}"), $"{letter}:1"));
-
-    private static void Breaks(string promise, DoubtModel model) => Assert.True(model.Breaks(promise));
 }

@@ -1,21 +1,24 @@
-namespace RaftAkka.Protocol.Tests.Rules;
+using RaftAkka.Protocol.Rules;
+using Step = RaftAkka.Simulation.Exhaustive.Step<RaftAkka.Simulation.Exhaustive.DoubtModel.Cluster>;
+
+namespace RaftAkka.Simulation.Exhaustive;
 
 /// <summary>
-/// Visits every state of a small cluster in which servers campaign, replicate, crash, and lose the ends of
-/// their logs any number of times. The decisions are the real rules. An election is one step, but appends may
-/// be late, and a leader counts an acknowledgement also after the follower has lost the entry.
+/// Votes with a doubt among fixed voters, which campaign, replicate, crash, and lose the ends of their logs
+/// any number of times. An election is one step, but appends may be late, a leader syncs at any time, and it
+/// counts an acknowledgement also after the follower has lost the entry. There are no failed elections,
+/// pre-votes, snapshots or earlier releases. <see cref="JointDoubtModel"/> changes the voters.
 /// </summary>
 /// <param name="voters">The number of voters. A minority of them may lose acknowledged entries.</param>
 /// <param name="termsMax">The last term.</param>
 /// <param name="entriesMax">The length of the longest log.</param>
-internal sealed class DoubtModel(int voters, int termsMax, int entriesMax)
+internal sealed class DoubtModel(int voters, int termsMax, int entriesMax) : IModel<DoubtModel.Cluster>
 {
     public const string EntryLost = "a leader lacks a committed entry";
     public const string TwoLeaders = "a term has two leaders";
     public const string NoLeader = "all servers together elect no leader after a power cut";
 
-    private readonly ServerId[] _ids = [.. Enumerable.Range(0, voters).Select(id => new ServerId($"{id}"))];
-    private readonly HashSet<string> _broken = [];
+    private readonly ServerId[] _ids = [.. Enumerable.Range(0, voters).Select(Row.Name)];
 
     /// <summary>Whether elections heed doubts.</summary>
     public bool HeedsDoubt { get; init; } = true;
@@ -33,70 +36,64 @@ internal sealed class DoubtModel(int voters, int termsMax, int entriesMax)
     public Func<Configuration, Func<ServerId, bool>, Func<ServerId, bool>, bool> Elects { get; init; } =
         DoubtRule.Elects;
 
+    public IEnumerable<Cluster> Starts =>
+        [new(new Row<Server>([.. _ids.Select(_ => new Server(Log: ""))]), Committed: "", LedTerms: 0)];
+
     private Configuration Members =>
-        field ??= Configuration.Of(_ids.Select(id => new Member(id, $"host-{id}:1")));
+        field ??= Configuration.Of(Enumerable.Range(0, voters).Select(Row.Member));
 
-    /// <summary>Whether some state breaks a promise, or any promise if none is named.</summary>
-    public bool Breaks(string? promise = null)
+    public Cluster Canonical(Cluster state)
     {
-        var first = new Cluster([.. _ids.Select(_ => new Server(Log: ""))], Committed: "", LedTerms: 0);
-        HashSet<Cluster> seen = [first];
-        Queue<Cluster> open = new([first]);
-        while (open.TryDequeue(out var cluster))
+        Server[] sorted = [.. state.Servers.All];
+        Array.Sort(sorted, Server.Compare);
+        return state with { Servers = new Row<Server>(sorted) };
+    }
+
+    public IEnumerable<Step> Steps(Cluster state)
+    {
+        var steps = new List<Step>();
+        if (!ElectsAfterPowerCut(state)) steps.Add(new Step(state, $"a power cut tears all logs", NoLeader));
+
+        var hasElections = !Has(state.LedTerms, termsMax);
+        for (var one = 0; one < voters; one++)
         {
-            CheckPowerCut(cluster);
-            var hasElections = !Has(cluster.LedTerms, termsMax);
-            for (var one = 0; one < voters; one++)
-            {
-                if (one > 0 && cluster.Servers[one] == cluster.Servers[one - 1]) continue;
+            if (Array.IndexOf(state.Servers.All, state.Servers[one]) < one) continue;
 
-                // After the last election, only a commit of an earlier leader can still go wrong.
-                var steps = cluster.Servers[one].Term < termsMax ? Work(cluster, one) : [];
-                if (hasElections) steps = steps.Concat(Elections(cluster, one)).Concat(Crashes(cluster, one));
-                foreach (var next in steps)
-                {
-                    Array.Sort(next.Servers, Server.Compare);   // Servers differ only in their states.
-                    if (seen.Add(next)) open.Enqueue(next);
-                }
-            }
-
-            if (promise is null ? _broken.Count > 0 : _broken.Contains(promise)) return true;
+            // After the last election, only a commit of an earlier leader can still go wrong.
+            if (state.Servers[one].Term < termsMax) steps.AddRange(Work(state, one));
+            if (hasElections) steps.AddRange(Elections(state, one).Concat(Crashes(state, one)));
         }
 
-        return false;
+        return steps;
     }
 
-    private void CheckPowerCut(Cluster cluster)
+    private bool ElectsAfterPowerCut(Cluster cluster)
     {
-        var term = cluster.Servers.Max(server => server.Term);
-        Server[] torn = [.. cluster.Servers.Select(one => one with { Term = term, Doubt = term, Led = 0 })];
-        if (!Enumerable.Range(0, voters).Any(one => Wins(torn, one, Granting(torn, one))))
-            _broken.Add(NoLeader);
+        var term = cluster.Servers.All.Max(server => server.Term);
+        var torn = cluster.Servers.All
+            .Select(one => one with { Term = term, Doubt = term, Led = 0 }).ToArray();
+        return Enumerable.Range(0, voters).Any(one => Wins(torn, one, Granting(torn, one)));
     }
 
-    private IEnumerable<Cluster> Elections(Cluster cluster, int one)
+    private IEnumerable<Step> Elections(Cluster cluster, int one)
     {
-        var (candidate, granting) = (cluster.Servers[one], Granting(cluster.Servers, one));
+        var (candidate, granting) = (cluster.Servers[one], Granting(cluster.Servers.All, one));
         var term = candidate.Term + 1;
         if (term > termsMax || candidate.Log.Length == entriesMax) yield break;
 
+        var broken = Has(cluster.LedTerms, term) ? TwoLeaders
+            : Lacks(candidate, cluster.Committed) ? EntryLost
+            : null;
         for (var votes = granting; votes > 0; votes = (votes - 1) & granting)
         {
-            if (!Has(votes, one) || !Wins(cluster.Servers, one, votes)) continue;
+            if (!Has(votes, one) || !Wins(cluster.Servers.All, one, votes)) continue;
 
-            var isSecond = Has(cluster.LedTerms, term);
-            if (isSecond || Lacks(candidate, cluster.Committed))
-            {
-                _broken.Add(isSecond ? TwoLeaders : EntryLost);
-                continue;
-            }
-
-            var next = cluster.With(one, candidate) with { LedTerms = cluster.LedTerms | (1 << term) };
+            var next = cluster with { LedTerms = cluster.LedTerms | (1 << term) };
             for (var voter = 0; voter < voters; voter++)
                 if (Has(votes, voter))
-                    next.Servers[voter] = next.Servers[voter].In(term) with { HasVoted = true };
-            next.Servers[one] = next.Servers[one] with { Log = candidate.Log + term, Led = term, Doubt = 0 };
-            yield return next;
+                    next = next.With(voter, next.Servers[voter].In(term) with { HasVoted = true });
+            var leader = next.Servers[one] with { Log = candidate.Log + term, Led = term, Doubt = 0 };
+            yield return new Step(next.With(one, leader), $"{_ids[one]} wins term {term}", broken);
         }
     }
 
@@ -120,19 +117,20 @@ internal sealed class DoubtModel(int voters, int termsMax, int entriesMax)
         var (last, led) = (Last(servers[one].Log), new Term(servers[one].Led));
         return 2 * int.PopCount(votes) > voters && Elects(Members, Votes, IsSure);
 
-        bool Votes(ServerId id) => Has(votes, id.Value[0] - '0');
+        bool Votes(ServerId id) => Has(votes, Row.Slot(id));
 
         bool IsSure(ServerId id) => Votes(id)
-            && (!HeedsDoubt || DoubtRule.Covers(new Term(servers[id.Value[0] - '0'].Doubt), last, led));
+            && (!HeedsDoubt || DoubtRule.Covers(new Term(servers[Row.Slot(id)].Doubt), last, led));
     }
 
     // A leader appends an entry, or a part of its log becomes durable on a server, which may be the leader.
-    private IEnumerable<Cluster> Work(Cluster cluster, int one)
+    private IEnumerable<Step> Work(Cluster cluster, int one)
     {
         var leader = cluster.Servers[one];
         if (!leader.Leads) yield break;
         if (leader.Log.Length < entriesMax)
-            yield return cluster.With(one, leader with { Log = leader.Log + leader.Term });
+            yield return new Step(
+                cluster.With(one, leader with { Log = leader.Log + leader.Term }), $"{_ids[one]} appends");
 
         for (var other = 0; other < voters; other++)
         {
@@ -150,22 +148,24 @@ internal sealed class DoubtModel(int voters, int termsMax, int entriesMax)
                     Doubt = isUpToDate ? 0 : follower.Doubt,
                 });
                 var committed = leader.Log[..CommitOf(next, leader)];
-                if (next.Servers.Any(later => later.Led > leader.Term && Lacks(later, committed)))
-                    _broken.Add(EntryLost);
+                var isLost = next.Servers.All.Any(
+                    later => later.Led > leader.Term && Lacks(later, committed));
                 if (committed.Length > next.Committed.Length) next = next with { Committed = committed };
-                yield return next;
+                yield return new Step(
+                    next, $"{_ids[other]} stores the log of {_ids[one]} up to {length}",
+                    isLost ? EntryLost : null);
             }
         }
     }
 
     private int CommitOf(Cluster cluster, Server leader)
     {
-        var index = cluster.Servers.Select(server => server.MatchedIn(leader.Term))
+        var index = cluster.Servers.All.Select(server => server.MatchedIn(leader.Term))
             .Order().ElementAt((voters - 1) / 2);
         return Last(leader.Log[..index]).Term.Value == leader.Term ? index : 0;
     }
 
-    private IEnumerable<Cluster> Crashes(Cluster cluster, int one)
+    private IEnumerable<Step> Crashes(Cluster cluster, int one)
     {
         // Without a trace, a leader loses only entries that it has not synced.
         var server = cluster.Servers[one];
@@ -173,19 +173,21 @@ internal sealed class DoubtModel(int voters, int termsMax, int entriesMax)
         var before = server.Log.TrimEnd((char)('0' + server.Term)).Length;
         var synced = server.Leads ? Math.Max(server.MatchedIn(server.Term), before) : server.Log.Length;
         for (var length = synced; length <= server.Log.Length; length++)
-            yield return cluster.With(one, started with { Log = server.Log[..length] });
+            yield return new Step(
+                cluster.With(one, started with { Log = server.Log[..length] }), $"{_ids[one]} restarts");
 
-        if (!server.IsDamaged && cluster.Servers.Count(other => other.IsDamaged) == (voters - 1) / 2)
+        if (!server.IsDamaged && cluster.Servers.All.Count(other => other.IsDamaged) == (voters - 1) / 2)
             yield break;
 
         for (var length = 0; length <= server.Log.Length; length++)
         {
             var cut = started with { Log = server.Log[..length], IsDamaged = true, Doubt = server.Term };
-            yield return cluster.With(one, cut);
+            yield return new Step(cluster.With(one, cut), $"{_ids[one]} cuts its log to {length} entries");
 
             var earlier = (int)Last(cut.Log).Term.Value;
             var forgetful = cut with { Term = earlier, Doubt = earlier, HasVoted = false };
-            if (!KeepsVote && earlier < cut.Term) yield return cluster.With(one, forgetful);
+            if (!KeepsVote && earlier < cut.Term)
+                yield return new Step(cluster.With(one, forgetful), $"{_ids[one]} also loses its vote");
         }
     }
 
@@ -198,7 +200,7 @@ internal sealed class DoubtModel(int voters, int termsMax, int entriesMax)
         log == "" ? EntryId.Zero : new EntryId(new Term(log[^1] - '0'), new LogIndex(log.Length));
 
     // A log has one digit for each entry: its term. Matched is the server's last acknowledgement.
-    private readonly record struct Server(
+    internal readonly record struct Server(
         string Log, int Term = 0, bool HasVoted = false, (int Term, int Index) Matched = default, int Led = 0,
         int Doubt = 0, bool IsDamaged = false)
     {
@@ -214,24 +216,17 @@ internal sealed class DoubtModel(int voters, int termsMax, int entriesMax)
                 ? order
                 : one.Rest.CompareTo(other.Rest);
 
+        public override string ToString() =>
+            $"{(Leads ? "leads" : "in")} {Term} [{Log}]{(Doubt == 0 ? "" : $" doubt {Doubt}")}";
+
         private (int, bool, (int, int), int, int, bool) Rest =>
             (Term, HasVoted, Matched, Led, Doubt, IsDamaged);
     }
 
-    private sealed record Cluster(Server[] Servers, string Committed, int LedTerms)
+    internal sealed record Cluster(Row<Server> Servers, string Committed, int LedTerms)
     {
-        public Cluster With(int index, Server server)
-        {
-            Server[] servers = [.. Servers];
-            servers[index] = server;
-            return this with { Servers = servers };
-        }
+        public Cluster With(int index, Server server) => this with { Servers = Servers.With(index, server) };
 
-        public bool Equals(Cluster? other) =>
-            (Committed, LedTerms) == (other?.Committed, other?.LedTerms)
-            && Servers.SequenceEqual(other!.Servers);
-
-        public override int GetHashCode() =>
-            Servers.Aggregate(HashCode.Combine(Committed, LedTerms), HashCode.Combine);
+        public override string ToString() => $"{Servers} | committed [{Committed}]";
     }
 }

@@ -1,0 +1,84 @@
+using Xunit.Abstractions;
+
+namespace RaftAkka.Simulation.Exhaustive;
+
+/// <summary>
+/// The promises hold in every state of each model. <c>docs/rules.md</c> lists these bounds.
+/// EXHAUSTIVE=1 adds the larger ones.
+/// </summary>
+public sealed class SearchTests(ITestOutputHelper output)
+{
+    [Theory]
+    [InlineData(2, 3, 3)]
+    [InlineData(3, 3, 3)]
+    [InlineData(4, 2, 2)]
+    [InlineData(5, 2, 2)]
+    public void Doubtful_votes_lose_no_entry_and_elect_a_leader_after_a_power_cut(
+        int voters, int terms, int entries) => Holds(new DoubtModel(voters, terms, entries));
+
+    [Theory]
+    [InlineData(2, 1, 2)]
+    [InlineData(3, 0, 1)]
+    public void Doubtful_votes_lose_no_entry_while_the_voters_change(int terms, int commands, int faults) =>
+        Holds(new JointDoubtModel("abc", "abd", new Bounds(terms, commands, faults)));
+
+    [Theory]
+    [InlineData(2, 1, 2)]
+    [InlineData(3, 0, 1)]
+    public void New_identities_lose_no_entry_and_evict_no_member(int terms, int commands, int faults) =>
+        Holds(new IdentityModel(voters: 3, new Bounds(terms, commands, faults)));
+
+    [Theory]
+    [InlineData(1, 3, 0)]
+    [InlineData(2, 2, 1)]
+    public void Spares_lose_no_entry_and_keep_the_number_of_voters(int spares, int terms, int commands) =>
+        Holds(new SpareModel(voters: 3, spares, new Bounds(terms, commands, Faults: 0)));
+
+    [Fact]
+    public void Lists_of_members_found_one_cluster() =>
+        Holds(new MembersListModel(servers: 3, terms: 3, losses: 1));
+
+    [Theory]
+    [InlineData(3, 0)]
+    [InlineData(2, 1)]
+    public void Init_founds_one_cluster(int voters, int spares) =>
+        Holds(new InitModel(voters, spares, terms: 2, losses: 1));
+
+    [Fact]
+    public void Init_founds_only_with_agreement_whatever_discovery_finds() =>
+        Holds(new InitModel(voters: 2, spares: 0, terms: 2, losses: 1) { FindsAll = false });
+
+    [SkippableFact]
+    public void Doubtful_votes_are_safe_within_larger_bounds() =>
+        HoldsInLongRun(new JointDoubtModel("abc", "abd", new Bounds(Terms: 3, Commands: 1, Faults: 1)));
+
+    [SkippableFact]
+    public void Repairs_are_safe_within_larger_bounds()
+    {
+        HoldsInLongRun(new IdentityModel(voters: 3, new Bounds(Terms: 3, Commands: 1, Faults: 1)));
+        HoldsInLongRun(new IdentityModel(voters: 3, new Bounds(Terms: 3, Commands: 0, Faults: 2)));
+        HoldsInLongRun(new SpareModel(voters: 3, spares: 1, new Bounds(Terms: 3, Commands: 1, Faults: 0)));
+    }
+
+    [SkippableFact]
+    public void Founding_is_safe_within_larger_bounds()
+    {
+        HoldsInLongRun(new MembersListModel(servers: 4, terms: 1, losses: 0));
+        HoldsInLongRun(new InitModel(voters: 3, spares: 1, terms: 2, losses: 0));
+        HoldsInLongRun(new InitModel(voters: 3, spares: 0, terms: 1, losses: 0) { FindsAll = false });
+    }
+
+    private void HoldsInLongRun<TState>(IModel<TState> model) where TState : class
+    {
+        Skip.If(Environment.GetEnvironmentVariable("EXHAUSTIVE") is null, "a long run; set EXHAUSTIVE");
+        Holds(model);
+    }
+
+    private void Holds<TState>(IModel<TState> model) where TState : class
+    {
+        var result = StateSearch.Run(model);
+
+        output.WriteLine($"{result}");
+        Assert.True(result.Broken is null, $"{result}");
+    }
+}
