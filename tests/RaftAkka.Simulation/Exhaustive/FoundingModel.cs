@@ -100,7 +100,8 @@ internal abstract class FoundingModel(int terms, int losses) : IModel<FoundingSt
         {
             var candidate = server with
             {
-                Term = server.Term.Next, Vote = server.Id,
+                Term = server.Term.Next,
+                Vote = server.Id,
                 Election = new Election(server.List, server.Id.Value, IsAgreed: true),
             };
             yield return new Step(state.With(candidate), $"{server.Id} campaigns in term {candidate.Term}");

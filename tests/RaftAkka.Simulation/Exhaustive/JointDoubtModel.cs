@@ -27,7 +27,10 @@ internal sealed class JointDoubtModel(string before, string after, Bounds bounds
     {
         var started = new ModelServer(server.Id, server.Disk, server.Log)
         {
-            Term = server.Term, Vote = server.Vote, Doubt = server.Term, HasLost = server.HasLost,
+            Term = server.Term,
+            Vote = server.Vote,
+            Doubt = server.Term,
+            HasLost = server.HasLost,
         };
         yield return new Step(cluster.AfterFault(started), $"{server.Id} restarts with a doubt");
         if (!server.HasLost && cluster.Servers.All.Any(other => other.HasLost)) yield break;

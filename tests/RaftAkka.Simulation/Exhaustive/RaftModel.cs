@@ -123,7 +123,10 @@ internal abstract class RaftModel(IEnumerable<Member> founders, int servers, Bou
     {
         var leader = candidate with
         {
-            Vote = candidate.Id, Led = candidate.Term, Doubt = Term.Zero, LeaderLog = null,
+            Vote = candidate.Id,
+            Led = candidate.Term,
+            Doubt = Term.Zero,
+            LeaderLog = null,
             Log = candidate.Log.Append(candidate.Term),
         };
         var next = cluster with { Elected = leader.Log };
