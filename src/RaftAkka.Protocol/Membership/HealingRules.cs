@@ -90,13 +90,6 @@ internal static class HealingRules
     public static MemberChange[] TakeOver(ServerId silent, ServerId spare) =>
         [new MemberChange.Remove(silent), new MemberChange.SetRole(spare, MemberRole.Voter)];
 
-    /// <summary>
-    /// Whether one more voter makes the majority larger. Beside a dead voter, the cluster then needs one more
-    /// server to run, and tolerates no more failures than before.
-    /// </summary>
-    public static bool NextVoterRaisesMajority(Configuration members) =>
-        members.Members.Count(member => member.IsVoter) % 2 == 1;
-
     /// <summary>Whether a member has taken the place of an earlier generation.</summary>
     public static bool IsRepaired(Member member) => member.Id != member.Id.WithoutGeneration();
 

@@ -75,7 +75,7 @@ public sealed class HarmlessRepairs
     }
 
     [Fact]
-    public void A_machine_with_a_new_address_votes_only_after_the_removal_of_the_dead_voter()
+    public void A_voter_whose_machine_has_a_new_address_is_named_until_its_removal()
     {
         var cluster = new HealingStory(discovers: true);
         HealingWorkload.Found(cluster.World, cluster.World[1]);
@@ -87,13 +87,14 @@ public sealed class HarmlessRepairs
         var successor = world.AddServer();
         successor.Start();
 
-        cluster.Waits(successor, command);
-        cluster.Story.RunFor(5 * Story.Second);
+        cluster.Story.RunUntil(() => world.Protocol.Members.IsVoter(successor.Id), "it votes");
+        cluster.Story.RunFor(12 * Story.Second);
         Assert.Contains(command, cluster.ProblemsOf(world.Leader!), StringComparison.Ordinal);
         cluster.Asks<MembersChanged>(
             world.Leader!,
             new ChangeMembership(world.Cluster, world.Group, 1, [new MemberChange.Remove(dead.Id)]));
-        cluster.Story.RunUntil(() => world.Protocol.Members.IsVoter(successor.Id), "it votes");
+        cluster.Story.RunFor(Story.Second);
+        Assert.DoesNotContain(command, cluster.ProblemsOf(world.Leader!), StringComparison.Ordinal);
     }
 
     // No snapshot yet, and the first entries have left the cache.

@@ -58,8 +58,6 @@ internal sealed class Autopilot(
             || !HealingRules.IsNewDisk(request.Disk, seat))
             return "";
 
-        if (seat is null && !request.IsSpare && GrowthObstacle() is { } silent) return silent;
-
         var admission = HealingRules.Admission(
             members.Current, seat, new Member(name, ask.Address, Disk: request.Disk), request.IsSpare);
         var refusal = changes.TryChange(admission);
@@ -84,19 +82,6 @@ internal sealed class Autopilot(
             && members.Current.Members.All(member => HealthOf(member.Id).Release >= ReleaseLevel.Current))
             changes.Append(members.Current.WithFounding(server.Parts.Start.NewFounding));
         else if (server.Settings.Heals && FindSpare() is { } spare) TakeOver(spare);
-    }
-
-    // A machine that replaces a voter under a new address looks like an additional server.
-    private string? GrowthObstacle()
-    {
-        if (!HealingRules.NextVoterRaisesMajority(members.Current)) return null;
-
-        // A new leader has no report from a dead voter, although its silence is still short.
-        foreach (var follower in followers.All)
-            if (members.Current.IsVoter(follower.Peer)
-                && (follower.Report is null || !HealthOf(follower.Peer).Answers))
-                return ServerProblems.SilentVoterBlocksGrowth(follower.Peer);
-        return null;
     }
 
     private void ReportSilentVoters()

@@ -21,10 +21,6 @@ internal static class ServerProblems
         $"{voter} is silent, but still counts as a voter. If its machine is gone for good, or was replaced "
         + $"under another address, run 'raftakka member remove {voter}'.";
 
-    public static string SilentVoterBlocksGrowth(ServerId voter) =>
-        $"the voter {voter} does not answer, and one more voter would only make the majority larger. Start "
-        + $"{voter}, or if its machine is gone for good, run 'raftakka member remove {voter}'";
-
     public static string FollowerIsStuck(ServerId follower, long lacks, TimeSpan time) =>
         $"{follower} is stuck: it answers, but has stored nothing for {time.TotalSeconds:0} s or more, and lacks "
         + $"{lacks} entries. Check its disk, and whether large packets reach it (MTU).";
