@@ -139,8 +139,11 @@ internal sealed class ScrubFindings(
             snapshots.TakeIfNew();
         }
 
+        // Without a snapshot, the follower that needs the entry would wait for ever behind this leader.
+        var starvesFollower = found.Request.IsFromRead && snapshots.Problem is not null;
+
         // A new identity needs a leader and other voters, and a state that is being repaired will do instead.
-        if (applied >= LogIndex.Min(last, server.State.CommitIndex)
+        if ((applied >= LogIndex.Min(last, server.State.CommitIndex) && !starvesFollower)
             || snapshots.Replica.Need != RepairNeed.None || snapshots.IsRestoring
             || !HasOtherVoter || server.View.Current.Leader is null)
             finding.Since = server.Now;
