@@ -83,8 +83,8 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
     {
         if (message is IClusterRequest request && !IsForThisGroup(request)) return true;
         if (message is not IPeerMessage peer) return base.AroundReceive(receive, message);
+        _context.Applicant.Founding.OnMessage(peer.Header, Sender);
         if (TryHandleJoining(peer)) return true;
-        if (peer is RequestPreVote) _context.Applicant.Founding.OnCandidate(peer.Header);
         if (!_role.HearsPeers) return base.AroundReceive(receive, message);
         if (!_admission.Admits(peer, Sender) || TryHandleInAnyTerm(peer)) return true;
         if (!BringsNewerTerm(peer)) return base.AroundReceive(receive, message);

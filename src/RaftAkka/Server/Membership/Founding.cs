@@ -1,3 +1,4 @@
+using Akka.Actor;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
@@ -15,6 +16,9 @@ namespace RaftAkka.Server.Membership;
 internal sealed class Founding(ServerContext server, Members members, Survey survey)
 {
     private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(30);
+
+    // A leader sends heartbeats to a member that has lost its disk, and other survivors ask for its vote.
+    private readonly TimeSpan _listensUntil = server.Now + (2 * server.Settings.ElectionTimeoutMax);
 
     private TimeSpan _toldUntil;
     private TimeSpan _keptUntil;
@@ -39,14 +43,24 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
         if (members.Index == LogIndex.Zero) members.Assume(Configuration.Empty);
     }
 
-    /// <summary>Survivors of a cluster ask for votes here, even if discovery does not list them.</summary>
-    public void OnCandidate(MessageHeader header) => _isForbidden |= header.Founding != FoundingId.None
-        && (header.Cluster, header.Group) == (server.Settings.Cluster, server.Settings.Group);
+    /// <summary>
+    /// Call with every peer's message. A cluster writes to its members, even if their settings do not list it.
+    /// </summary>
+    public void OnMessage(MessageHeader header, IActorRef from)
+    {
+        if (members.Index > LogIndex.Zero || header.Founding == FoundingId.None) return;
+        if (header.Cluster != server.Settings.Cluster || header.Group != server.Settings.Group) return;
+
+        _isForbidden = true;
+        survey.OnHeardOfCluster(from.Path.Address);
+    }
 
     public InitAnswer OnInit()
     {
         if (members.Index > LogIndex.Zero)
             return Answer(InitOutcome.Exists, $"its members are {members.Current}");
+        if (survey.Unlisted is { } sender)
+            return Answer(InitOutcome.Refused, $"it has heard from {sender}, a server of an existing cluster");
         if (survey.LatestMembers is var (known, _))
             return Answer(InitOutcome.Exists, $"its members are {known}");
         if (!IsPossible)
@@ -59,6 +73,8 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
             return Answer(InitOutcome.Waiting, "it has no addresses yet");
         if (survey.Unanswered.ToArray() is { Length: > 0 } missing)
             return Answer(InitOutcome.Waiting, $"no answer from {string.Join(", ", missing)}");
+        if (server.Now < _listensUntil)
+            return Answer(InitOutcome.Waiting, "it has just started, and listens for an existing cluster");
 
         var own = server.Settings.IsSpare ? null : new Member(server.Id, server.Settings.OwnAddress!);
         var founders = FoundingRule.Founders(own, others, address => survey.AnswerOf(address)!);

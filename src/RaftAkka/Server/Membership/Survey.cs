@@ -16,6 +16,7 @@ internal sealed class Survey(ServerContext server, Members members, TrustedPeers
     private const int RoundsOfAnswer = 5;
 
     private readonly Dictionary<string, (JoinAnswer Answer, TimeSpan At)> _answers = [];
+    private readonly UnlistedSender _unlisted = new();
     private Task<IReadOnlyList<string>>? _discovery;
     // The one with the newest members, which may name servers that discovery lacks.
     private JoinAnswer? _latest;
@@ -35,14 +36,26 @@ internal sealed class Survey(ServerContext server, Members members, TrustedPeers
         .Select(address => ((string, JoinAnswer)?)(address, _answers[address].Answer))
         .MaxBy(leader => leader!.Value.Item2.Header.Term);
 
+    /// <summary>The server that is asked because it has written to this one; null if there is none.</summary>
+    public string? Unlisted => _unlisted.Asked;
+
     public IEnumerable<string> Unanswered => (Discovered ?? []).Where(address => AnswerOf(address) is null);
 
     private TimeSpan Round => 2 * server.Settings.ElectionTimeoutMax;
 
-    private IEnumerable<string> Addresses => (Discovered ?? [])
+    private IEnumerable<string> Listed => (Discovered ?? [])
         .Concat(
-            members.Current.Servers.Concat(_latest?.Members.Servers ?? []).Select(member => member.Address))
+            members.Current.Servers.Concat(_latest?.Members.Servers ?? []).Select(member => member.Address));
+
+    private IEnumerable<string> Addresses => Listed.Concat(_unlisted.Asked is { } sender ? [sender] : [])
         .Where(address => address != server.Settings.OwnAddress).Distinct();
+
+    /// <summary>Call with the sender of each message that has a founding id.</summary>
+    public void OnHeardOfCluster(Address from)
+    {
+        // A stranger must not get a server to set its data aside.
+        if (server.Parts.Start.Damage is null && members.Index == LogIndex.Zero) _unlisted.OnHeard(from);
+    }
 
     /// <summary>The recent answer from an address; null if there is none.</summary>
     public JoinAnswer? AnswerOf(string address) =>
@@ -54,6 +67,9 @@ internal sealed class Survey(ServerContext server, Members members, TrustedPeers
     public void AskIfDue()
     {
         if (server.Now < _nextRound) return;
+
+        // The listed servers have had a round to answer.
+        if (_latest is null && Discovered is not null) _unlisted.AskUnlessAmong(Listed);
 
         _discovery ??= server.Parts.Start.Discover!();
         if (_discovery.IsCompleted)
@@ -78,6 +94,9 @@ internal sealed class Survey(ServerContext server, Members members, TrustedPeers
     {
         if (Addresses.FirstOrDefault(asked => server.Parts.Peers.IsAt(asked, from)) is not { } address)
             return false;
+
+        // A cluster only writes to its members.
+        if (answer.Seat is null && !Listed.Contains(address)) return false;
 
         _answers[address] = (answer, server.Now);
         HasSeenCluster |= FoundingRule.ShowsCluster(answer);

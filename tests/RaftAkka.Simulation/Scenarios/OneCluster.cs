@@ -1,0 +1,53 @@
+using RaftAkka.Protocol.Messages.Clients;
+using RaftAkka.Simulation.Workloads;
+
+namespace RaftAkka.Simulation.Scenarios;
+
+/// <summary>A cluster stays one when it has outgrown its settings, and when its servers move.</summary>
+public sealed class OneCluster
+{
+    [Fact]
+    public void The_first_server_of_a_grown_cluster_rejoins_after_the_loss_of_its_disk()
+    {
+        var cluster = GrownFromOneServer();
+
+        HealingStory.Wipes(cluster.World[1]);
+
+        cluster.AwaitsRepairOf(cluster.World[1]);
+        cluster.Story.EndsWell();
+    }
+
+    [Fact]
+    public void Init_at_the_empty_first_server_of_a_grown_cluster_founds_nothing()
+    {
+        var cluster = GrownFromOneServer(replacesEmpty: false);
+        var (first, init) = (cluster.World[1], new InitCluster(cluster.World.Cluster, cluster.World.Group));
+        cluster.Story.Isolate(first);
+        HealingStory.Wipes(first);
+        cluster.Story.RunFor(Story.Second / 4);
+        Assert.Equal(InitOutcome.Waiting, cluster.Asks<InitAnswer>(first, init).Outcome);
+
+        cluster.World.Network.MendAll();
+
+        cluster.Waits(first, "the cluster has a voter at its address");
+        Assert.DoesNotContain("init", cluster.ProblemsOf(first), StringComparison.Ordinal);
+        Assert.Equal(InitOutcome.Refused, cluster.Asks<InitAnswer>(first, init).Outcome);
+    }
+
+    // Discovery lists only the first server, which follows.
+    private static HealingStory GrownFromOneServer(bool replacesEmpty = true)
+    {
+        var cluster = new HealingStory(
+            servers: 1, settings: node => node with { ReplacesEmpty = replacesEmpty }, discovers: true);
+        var (world, story) = (cluster.World, cluster.Story);
+        HealingWorkload.Found(world, world[1]);
+        cluster.InUse();
+        world.AddServer().Start();
+        world.AddServer().Start();
+        story.RunUntil(() => cluster.Members == "(s1 s2 s3)", "all vote");
+        world[1].Kill("so that another server leads");
+        story.Puts("ann", "a");
+        world[1].Start();
+        return cluster.InUse();
+    }
+}
