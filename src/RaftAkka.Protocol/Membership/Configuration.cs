@@ -196,6 +196,14 @@ public sealed class Configuration
         return next.WithFounding(Founding);
     }
 
+    /// <summary>Returns a copy in which the servers have other addresses.</summary>
+    internal Configuration WithAddresses(Func<Member, string> addressOf)
+    {
+        return new Configuration([.. Members.Select(Moved)], [.. Outgoing.Select(Moved)], Removed, Founding);
+
+        Member Moved(Member member) => member with { Address = addressOf(member) };
+    }
+
     internal Configuration WithFounding(FoundingId founding) => new(Members, Outgoing, Removed, founding);
 
     /// <summary>Whether another configuration is equal.</summary>

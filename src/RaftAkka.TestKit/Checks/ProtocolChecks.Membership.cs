@@ -225,6 +225,12 @@ internal sealed partial class ProtocolChecks
         return ballots;
     }
 
+    /// <summary>The members in a server's settings.</summary>
+    public Func<ServerId, IReadOnlyList<MemberAddress>> MembersInSettings { get; init; } = _ => [];
+
+    /// <summary>Whether all servers take the addresses from their settings.</summary>
+    public bool PrefersMembersAddresses { get; init; }
+
     /// <summary>A server reports the members in its log, also after truncations and recoveries.</summary>
     private void CheckView(ServerId server)
     {
@@ -236,9 +242,23 @@ internal sealed partial class ProtocolChecks
 
         var told = view.Members.OrderBy(member => member.Server).ToArray();
         _violations.Require(
-            Says(configuration, told) || HeardElsewhere(view.MembersIndex, entry).Any(other => Says(other, told)),
+            Says(configuration, told) || IsDisplacedView(server, configuration, told)
+                || HeardElsewhere(view.MembersIndex, entry).Any(other => Says(other, told)),
             "a server goes by the latest configuration in its log",
             $"{server} tells that the members are {string.Join(' ', view.Members)}; its log says {configuration} in {entry}");
+    }
+
+    // A server whose settings give it another address than its log may be a copy. It tells the
+    // addresses in its settings, and those of members that were added or moved since its start.
+    private bool IsDisplacedView(ServerId server, Configuration configuration, MemberAddress[] told)
+    {
+        var listed = MembersInSettings(server);
+        bool IsListed(ServerId id, string? address) =>
+            listed.Any(member => member.Server == id.WithoutGeneration() && member.Address == address);
+
+        return (PrefersMembersAddresses || !IsListed(server, configuration.Find(server)?.Address))
+            && told.All(member => configuration.Find(member.Server) is { } logged
+                && (IsListed(member.Server, member.Address) || logged.Address == member.Address));
     }
 
     // A refused server passes on the view of the server that refused it. That view comes from the other server's log, or

@@ -128,13 +128,17 @@ internal sealed class World
     public RaftNodeSettings SettingsOf(ServerId id)
     {
         var server = this[id];
-        var own = new MemberAddress(new ServerId(server.Name), AddressAt(server.Name));
+        var own = new MemberAddress(new ServerId(server.Name), server.Addresses[^1]);
+
+        // A server listens at the address in its settings, so an operator who moves it changes at least that one.
+        var listed = (server.Named ?? server.Joins ?? Members)
+            .Select(member => member.Server == own.Server ? member with { Address = own.Address } : member);
         return Settings.Node with
         {
             Cluster = Cluster,
             Group = Group,
             Server = own.Server,
-            Members = Settings.Discovers ? [own] : server.Named ?? server.Joins ?? Members,
+            Members = Settings.Discovers ? [own] : [.. listed],
             Servers = Settings.Discovers ? Discovered : [],
             HasDerivedId = Settings.Discovers,
             Joins = server.Joins is not null && !Settings.Node.Heals,
@@ -222,6 +226,8 @@ internal sealed class World
         Violations, Configuration.Of(Members.Select(member => new Member(member.Server, member.Address))))
     {
         Committed = new DiskAudit(Violations, id => (this[id].Disk, this[id].IsDamaged)).OnCommitted,
+        MembersInSettings = id => SettingsOf(id).Members,
+        PrefersMembersAddresses = Settings.Node.PrefersMembersAddresses,
         UnsyncedBytesMax = Settings.Node.UnsyncedBytesMax,
         UncommittedBytesMax = Settings.Node.UncommittedBytesMax,
     };

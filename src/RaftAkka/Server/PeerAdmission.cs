@@ -45,6 +45,9 @@ internal sealed class PeerAdmission(ServerContext server, Members members, DiskI
         }
 
         if (!IsFromItsDisk(message)) return false;
+
+        // A notice answers any address, also that of a copy.
+        if (message is not RemovalNotice) members.OnHeard(header.Sender, from);
         if ((server.Rules.Problem(message, Receiver) ?? ProblemOfMembers(message)) is not { } problem) return true;
 
         server.Events.IgnoresInvalid(message, address, problem);

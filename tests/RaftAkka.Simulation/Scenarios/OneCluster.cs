@@ -1,5 +1,6 @@
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Simulation.Workloads;
+using RaftAkka.TestKit.Worlds;
 
 namespace RaftAkka.Simulation.Scenarios;
 
@@ -32,6 +33,35 @@ public sealed class OneCluster
         cluster.Waits(first, "the cluster has a voter at its address");
         Assert.DoesNotContain("init", cluster.ProblemsOf(first), StringComparison.Ordinal);
         Assert.Equal(InitOutcome.Refused, cluster.Asks<InitAnswer>(first, init).Outcome);
+    }
+
+    [Fact]
+    public void A_repair_works_after_all_servers_have_got_each_others_addresses()
+    {
+        var cluster = new HealingStory(settings: node => node with { PrefersMembersAddresses = true });
+        var world = cluster.InUse().World;
+        MemberAddress[] swapped =
+        [
+            new(world[1].Id, World.AddressAt("s2")),
+            new(world[2].Id, World.AddressAt("s3")),
+            new(world[3].Id, World.AddressAt("s1")),
+        ];
+        Story.Kills(world.Servers, "to move");
+        foreach (var member in swapped)
+        {
+            world[member.Server].Addresses = [member.Address];
+            world[member.Server].Named = swapped;
+        }
+
+        world.StartServers();
+        var damaged = cluster.InUse().Story.Followers[0];
+        cluster.Damages(damaged);
+
+        cluster.AwaitsRepairOf(damaged);
+        Assert.Equal(
+            swapped.Select(member => member.Address),
+            world.Protocol.Members.Members.Select(member => member.Address));
+        cluster.Story.EndsWell();
     }
 
     // Discovery lists only the first server, which follows.

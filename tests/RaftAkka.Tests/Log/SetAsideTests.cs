@@ -243,6 +243,10 @@ public sealed class SetAsideTests : IDisposable
 
         Assert.True(Heals());
 
+        // A copy at another address does not ask the servers of the original.
+        settings = settings with { Members = [new(Owner.Server, "copy:1")] };
+        Assert.False(Heals());
+
         bool Heals() => RaftNodeParts.OfProduction(settings, () => null!).IdentityOf(settings)
             .TryHeal(Failures["flipped bit"]);
     }

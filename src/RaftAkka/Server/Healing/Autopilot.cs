@@ -60,7 +60,9 @@ internal sealed class Autopilot(
 
         var admission = HealingRules.Admission(
             members.Current, seat, new Member(name, ask.Address, Disk: request.Disk), request.IsSpare);
-        var refusal = changes.TryChange(admission);
+
+        // The applicant takes the addresses from the log, which may still give its own to another member.
+        var refusal = changes.TryChange([.. members.Moves, .. admission]);
         if (seat is not null && refusal.Length == 0)
             server.Events.Replaces(seat.Id, admission[^1].Id, "the server there has lost its log");
         return refusal;

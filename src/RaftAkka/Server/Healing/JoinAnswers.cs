@@ -31,9 +31,18 @@ internal sealed class JoinAnswers(ServerContext server, Members members, Applica
             : founding.IsTold ? Standing.Founds
             : founding.IsPossible ? Standing.Unfounded
             : Standing.KnowsCluster;
+        if (members.ForOthers is not { } told)
+        {
+            var withoutMembers = new JoinAnswer(server.Header, standing, LogIndex.Zero, Configuration.Empty)
+            {
+                Obstacle = $"{server.Id} may be a copy; its status says what to do",
+            };
+            server.Parts.Peers.Answer(from, withoutMembers, server.Self);
+            return;
+        }
+
         var seat = members.Index > LogIndex.Zero ? members.FindAt(ask.Address) : null;
-        var answer = new JoinAnswer(
-            server.Header, standing, members.Index, members.Current.WithRemovedAtMost(0))
+        var answer = new JoinAnswer(server.Header, standing, members.Index, told.WithRemovedAtMost(0))
         {
             Seat = seat?.Id,
             WasRemoved = members.Current.Removed.Contains(ask.Header.Sender),

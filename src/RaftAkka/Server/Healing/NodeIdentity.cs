@@ -32,7 +32,9 @@ internal sealed class NodeIdentity(
     /// <summary>The damage that was found last, in one sentence, and whether it was found twice.</summary>
     public (string? Facts, bool IsProven) Damage => (_suspicion?.Facts, _damage is not null);
 
-    private IReadOnlyList<string> Remembered => book?.Read() ?? [];
+    // Addresses without this server's came with a copy of a directory, and are those of the original.
+    private IReadOnlyList<string> Remembered =>
+        book?.Read() is { } addresses && addresses.Contains(configured.OwnAddress) ? addresses : [];
 
     /// <summary>Call for each start of the server.</summary>
     public ServerStart NextStart(TimeSpan now)

@@ -168,6 +168,8 @@ internal sealed class DiskIdentity(ServerContext server, Members members)
     // would find no server.
     private void TakeView(ClusterView? view)
     {
+        if (members.IsDisplaced) return;
+
         if (view is { Members.Count: > 0 } && view.MembersIndex >= server.View.Current.MembersIndex)
             server.View.PublishMembers(view.Members, view.MembersIndex);
     }

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using RaftAkka.Log;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Entries;
@@ -17,6 +18,7 @@ internal sealed class Members
     private readonly ServerContext _server;
     private readonly TrustedPeers _trusted;
     private readonly ConfigurationHistory _history;
+    private readonly AddressChoice _addresses;
     private LogIndex? _logged;   // The last configuration that has a log line.
 
     /// <param name="server">The server.</param>
@@ -24,6 +26,7 @@ internal sealed class Members
     public Members(ServerContext server, TrustedPeers trusted)
     {
         (_server, _trusted) = (server, trusted);
+        _addresses = new AddressChoice(server);
         _history = new ConfigurationHistory(LogIndex.Zero, Bootstrap(server.Settings));
     }
 
@@ -64,32 +67,34 @@ internal sealed class Members
     public CampaignRight CampaignRight =>
         _server.Rules.CampaignRight(_history, _server.Id, _server.State.CommitIndex);
 
-    /// <summary>
-    /// A member whose address differs between settings and log; null if there is none, or if the settings
-    /// take precedence.
-    /// </summary>
-    public string? AddressProblem
-    {
-        get
-        {
-            if (_server.Settings.PrefersMembersAddresses || Index == LogIndex.Zero) return null;
+    /// <inheritdoc cref="AddressChoice.Problem"/>
+    public string? AddressProblem => Index == LogIndex.Zero ? null : _addresses.Problem(Current);
 
-            var moved = _server.Settings.Members
-                .Select(member => (Settings: member, Log: Current.Find(member.Server)))
-                .Where(both => both.Log is not null && both.Log.Address != both.Settings.Address)
-                .Select(both => $"{both.Settings.Server} is at {both.Settings.Address} in its settings, and at "
-                    + $"{both.Log!.Address} in the cluster's log").ToArray();
-            return moved.Length == 0
-                ? null
-                : $"{string.Join("; ", moved)}. This server uses the log's address. If a server has moved, run "
-                    + "'raftakka member update ID HOST:PORT'. If all servers have moved together, set "
-                    + "raft.member-addresses = file. If the settings are outdated, correct them";
-        }
-    }
+    /// <summary>Whether the server may be a copy, as <see cref="AddressChoice"/> explains.</summary>
+    public bool IsDisplaced => _addresses.IsDisplaced;
+
+    /// <summary>The members at the addresses that others may be told; null if one of them has none.</summary>
+    public Configuration? ForOthers => _addresses.Readdress(Current);
+
+    /// <summary>
+    /// The changes that bring the log's addresses up to date. A member that writes from its address in the log
+    /// has not moved, whatever the settings say.
+    /// </summary>
+    public IEnumerable<MemberChange> Moves =>
+        from member in Current.Members
+        let address = _addresses.AddressOf(member)
+        where address is not null && address != member.Address && !_trusted.HeardAt(member.Id, member.Address)
+        select new MemberChange.SetAddress(member.Id, address);
 
     /// <summary>The member at an address; null if there is none.</summary>
     public Member? FindAt(string address) =>
-        Current.Members.FirstOrDefault(member => AddressOf(member) == Addresses.Canonical(address));
+        Current.Members.FirstOrDefault(member => _addresses.AddressOf(member) == Addresses.Canonical(address));
+
+    /// <summary>Call with each message that a member has sent to this server's address.</summary>
+    public void OnHeard(ServerId sender, IActorRef from)
+    {
+        if (_addresses.TryConfirm(sender, from)) Publish(Current, Index);
+    }
 
     /// <summary>Sets the founders of a cluster that has no log yet, in place of those in the settings.</summary>
     public void Assume(Configuration founders)
@@ -101,6 +106,7 @@ internal sealed class Members
     {
         foreach (var (index, bytes) in opened.Configurations) _history.OnAppended(index, Decode(index, bytes.Span));
         if (snapshot is not null) TakeFrom(snapshot);
+        _addresses.OnRecovered(Current);
         PublishFounding(isDurable: true);
         OnChanged();
     }
@@ -131,7 +137,8 @@ internal sealed class Members
     /// <summary>Call when a snapshot has replaced the log up to its last entry.</summary>
     public void ResumeFrom(StoredSnapshot snapshot)
     {
-        TakeFrom(snapshot);
+        if (TakeFrom(snapshot)) OnChanged();
+        else _trusted.Follow(_history);   // The earlier configurations are gone.
         OnCommitted();
     }
 
@@ -173,20 +180,21 @@ internal sealed class Members
         : Configuration.Of(settings.Members.Select(member => new Member(member.Server, member.Address, Priority: member.Priority)));
 
     // A snapshot from a cluster without membership changes contains no members. They are in the settings.
-    private void TakeFrom(StoredSnapshot snapshot)
+    // Returns whether the current configuration has changed.
+    private bool TakeFrom(StoredSnapshot snapshot)
     {
         var last = snapshot.Last.Index;
         var (index, configuration) = snapshot.Head.Configuration.IsEmpty
             ? _history.At(LogIndex.Zero)
             : (last, Decode(last, snapshot.Head.Configuration.Span));
-        if (_history.Restart(last, index, configuration)) OnChanged();
-        else _trusted.Follow(_history);   // The earlier configurations are gone.
+        return _history.Restart(last, index, configuration);
     }
 
     private void OnChanged()
     {
         Others = [.. Current.Servers.Select(server => server.Id).Where(id => id != _server.Id)];
         _trusted.Follow(_history);
+        _addresses.OnChanged(Current);
         Publish(Current, Index);
     }
 
@@ -199,15 +207,17 @@ internal sealed class Members
     /// <summary>Tells clients the members. As long as there are none, they get those in the settings.</summary>
     public void Publish(Configuration configuration, LogIndex index)
     {
-        MemberAddress[] members = [.. configuration.Servers.Select(
-            server => new MemberAddress(server.Id, AddressOf(server)) { Role = server.Role })];
-        if (configuration.IsEmpty || members.SequenceEqual(_server.View.Current.Members.OrderBy(member => member.Server))) return;
+        MemberAddress[] members =
+        [
+            .. from server in configuration.Servers
+               let address = _addresses.AddressOf(server)
+               where address is not null
+               select new MemberAddress(server.Id, address) { Role = server.Role },
+        ];
+        var isSame = members.SequenceEqual(_server.View.Current.Members.OrderBy(member => member.Server));
+        if (members.Length == 0 || isSame) return;
 
-        _server.View.PublishMembers(members, index);
+        // A part of the members is no configuration of the log.
+        _server.View.PublishMembers(members, members.Length == configuration.Servers.Length ? index : LogIndex.Zero);
     }
-
-    private string AddressOf(Member server) => _server.Settings.PrefersMembersAddresses
-        ? _server.Settings.Members.FirstOrDefault(member => Generations.AreOfOneServer(member.Server, server.Id))?.Address
-            ?? server.Address
-        : server.Address;
 }

@@ -44,8 +44,8 @@ internal sealed class Survey(ServerContext server, Members members, TrustedPeers
     private TimeSpan Round => 2 * server.Settings.ElectionTimeoutMax;
 
     private IEnumerable<string> Listed => (Discovered ?? [])
-        .Concat(
-            members.Current.Servers.Concat(_latest?.Members.Servers ?? []).Select(member => member.Address));
+        .Concat(members.ForOthers?.Servers.Select(member => member.Address) ?? [])
+        .Concat(_latest?.Members.Servers.Select(member => member.Address) ?? []);
 
     private IEnumerable<string> Addresses => Listed.Concat(_unlisted.Asked is { } sender ? [sender] : [])
         .Where(address => address != server.Settings.OwnAddress).Distinct();

@@ -95,6 +95,10 @@ internal sealed class TrustedPeers(RaftNodeSettings settings, IPeers peers)
         return false;
     }
 
+    /// <summary>Whether a server's latest message came from an address.</summary>
+    public bool HeardAt(ServerId server, string address) =>
+        _heard.TryGetValue(server, out var sender) && peers.IsAt(address, sender);
+
     /// <summary>Whether a message from a formerly trusted server comes from one of its addresses.</summary>
     public bool Knew(ServerId server, IActorRef sender) =>
         _former.TryGetValue(server, out var addresses) && addresses.Any(address => peers.IsAt(address, sender));
