@@ -132,6 +132,8 @@ internal sealed class PeerAdmission(ServerContext server, Members members, DiskI
         var header = message.Header;
         if (!members.IsCommitted || !members.Current.Removed.Contains(header.Sender) || IsLeader(header)) return false;
 
+        if (message is AppendEntries append) identity.Split.OnRemovedLeader(append);
+
         // The server's current address is not known, so the answer goes to the sender's. As this could be
         // anyone, the number of answers is limited.
         if (message is not RemovalNotice && _notices.TryTake(null, out _))

@@ -117,7 +117,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
     {
         switch (message)
         {
-            case RemovalNotice or DiskRefused when HasOtherLiveLeader(message.Header.Sender):
+            case RemovalNotice or DiskRefused when HasOtherLiveLeader(message.Header.Sender) && !EndsOldMajority(message):
                 Server.Events.IgnoresInvalid(
                     message, Sender.Path.Address, $"{Server.View.Current.Leader} leads, and still counts this server as a member");
                 return true;
@@ -141,6 +141,10 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
     // One faulty member must not shut out a server that works. A removed server soon has no live leader any more, and
     // gets the notice again when it asks for votes.
     private bool HasOtherLiveLeader(ServerId sender) => _role.RefusesElections && Server.View.Current.Leader != sender;
+
+    // The live leader may be that of an old majority, which a recovery has removed as a whole.
+    private bool EndsOldMajority(IPeerMessage message) =>
+        message is RemovalNotice notice && SplitWatch.LeavesOutMajority(notice, _context.Members.Current);
 
     private bool BringsNewerTerm(IPeerMessage message)
     {

@@ -86,6 +86,7 @@ internal static class ServerReports
                 if (member.Disk == DiskId.RolledBack) yield return ServerProblems.MemberIsRolledBack(member.Id);
         }
 
+        if (context.Identity.Split.Problem is { } split) yield return split;
         if (context.Identity.CopyProblem is { } copy) yield return copy;
         if (context.Bootstrap.Problem is { } bootstrap) yield return bootstrap;
         if (members.AddressProblem is { } addresses) yield return addresses;

@@ -28,6 +28,8 @@ internal sealed class DiskIdentity(ServerContext server, Members members)
 
     public bool IsRefused => Refusal is not null;
 
+    public SplitWatch Split { get; } = new(server);
+
     /// <summary>Which voters refuse this server, too few to count, for the operator; null if there are none.</summary>
     public string? Doubt => !IsRefused && _refusedBy.Keys.Where(RefusedRecently).Order().ToArray() is { Length: > 0 } few
         ? ServerProblems.IsRefusedByFew(few)
@@ -95,9 +97,18 @@ internal sealed class DiskIdentity(ServerContext server, Members members)
                 TakeView(refused.View);
                 return true;
             case RemovalNotice removed:
-                Refusal = ServerProblems.IsRemoved(removed.Header.Sender);
                 _removal = (removed.Header.Sender, server.Now);
-                server.Events.Removed(removed.Header.Sender);
+                if (SplitWatch.LeavesOutMajority(removed, members.Current))
+                {
+                    Refusal = ServerProblems.IsRemovedWithMajority(removed.Header.Sender);
+                    server.Events.SeesSecondCluster(Refusal);
+                }
+                else
+                {
+                    Refusal = ServerProblems.IsRemoved(removed.Header.Sender);
+                    server.Events.Removed(removed.Header.Sender);
+                }
+
                 TakeView(removed.View);
                 return true;
             default:

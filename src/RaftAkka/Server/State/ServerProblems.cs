@@ -83,6 +83,16 @@ internal static class ServerProblems
     public static string IsRemoved(ServerId by) =>
         $"It was removed from the cluster, according to {by}. Stop it. Its data can be deleted.";
 
+    public static string IsRemovedWithMajority(ServerId by) =>
+        $"It was removed from the cluster, according to {by}, together with most voters that it knows, as after "
+        + "'raftakka recover'. It takes no more writes. Keep its data: it may hold acknowledged writes that the "
+        + $"cluster of {by} lacks. Stop the servers of the side that you do not want, and restart the others.";
+
+    public static string SecondClusterHasRun(ServerId leader) =>
+        $"The removed server {leader} has led a second cluster beside this one, as an old majority can after "
+        + "'raftakka recover'. It was told to stop. Its servers may hold acknowledged writes that this cluster "
+        + "lacks: stop them, and keep their data. This report ends after a day, or with a restart.";
+
     public static string IsRefusedByFew(IEnumerable<ServerId> voters) =>
         $"Refused by {string.Join(", ", voters)}, which means that it was removed, or that its disk was lost or replaced. It "
         + "continues, because a majority of the voters has not confirmed this. Run 'raftakka member list', and check their logs.";

@@ -34,6 +34,7 @@ internal enum LogId
     Removed = 305, // The server was removed from the cluster.
     RemovalWithdrawn = 306, // The notice of a removal was wrong.
     AddressesDiffer = 307, // The settings and the cluster disagree about an address.
+    SecondCluster = 308, // A recovered cluster and its old majority have met.
     AwaitingCluster = 310, // The server waits to join or rejoin a cluster, and says what for.
     Rejoining = 311, // The cluster has admitted the server under a new identity. Its old data is set aside.
     Rejoined = 312, // The server is a full member, and deletes the data that it had set aside.

@@ -10,8 +10,8 @@ namespace RaftAkka.Operations;
 /// Recovers a cluster that has permanently lost its majority: turns the data of one surviving server into a
 /// cluster with this server as its only voter. All entries in its log then count as committed, including
 /// unacknowledged ones. Acknowledged entries that only other servers have are lost, and this server cannot
-/// detect them. The other servers become removed members: if they return, the cluster tells them so, and
-/// copies of their data cannot form a second cluster.
+/// detect them. The other servers become removed members. If a majority of them returns, it is a second
+/// cluster until it reaches this server, which tells it to stop.
 /// </summary>
 internal static class LostQuorum
 {

@@ -1,0 +1,51 @@
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Membership;
+using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Server.State;
+
+namespace RaftAkka.Server.Membership;
+
+/// <summary>
+/// Notices that the old majority has returned after <c>raftakka recover</c>, and runs beside the recovered
+/// cluster. The old side gives way, because the operator has declared it lost. Both sides report the split.
+/// </summary>
+internal sealed class SplitWatch(ServerContext server)
+{
+    // The other side stops at once, so its last message must be remembered until an operator looks.
+    private static readonly TimeSpan ReportedFor = TimeSpan.FromHours(24);
+
+    private (ServerId Leader, TimeSpan At)? _secondLeader;
+
+    /// <summary>The split as the recovered side has seen it, for the operator; null if none.</summary>
+    public string? Problem => _secondLeader is var (leader, at) && server.Now - at < ReportedFor
+        ? ServerProblems.SecondClusterHasRun(leader)
+        : null;
+
+    /// <summary>Whether the sender of a notice has gone on without a majority of these voters.</summary>
+    public static bool LeavesOutMajority(RemovalNotice notice, Configuration members) =>
+        notice.View is { Members.Count: > 0 } view
+        && members.HasMajority(voter => view.Members.All(member => member.Server != voter));
+
+    /// <summary>Call with each append of a removed server.</summary>
+    public void OnRemovedLeader(AppendEntries append)
+    {
+        var header = append.Header;
+        if (header.Founding == FoundingId.None || header.Founding != server.View.Founding) return;
+        if (!HasOtherHistory(append)) return;
+
+        _secondLeader = (header.Sender, server.Now);
+        server.Events.SeesSecondCluster(Problem!);
+    }
+
+    // Otherwise the message may be a late one from before the removal.
+    private bool HasOtherHistory(AppendEntries append)
+    {
+        var (term, commit, log) = (append.Header.Term, append.LeaderCommit, server.State.Log);
+        if (term > server.State.Term) return true;
+        if (server.View.LeaderOf(term) is { } leader && leader != append.Header.Sender) return true;
+        if (commit > log.Last.Index) return server.View.Current.Leader == server.Id;
+
+        // No leader commits an entry of a later term than its own.
+        return log.Terms.TermAt(LogIndex.Max(commit, log.Base.Index)) > term;
+    }
+}
