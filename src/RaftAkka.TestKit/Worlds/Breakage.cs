@@ -38,4 +38,9 @@ internal class Breakage
 
     /// <summary>May change, or (by null) swallow, a message that arrives from another host.</summary>
     public virtual object? Arriving(World world, Host to, object message, IActorRef receiver, IActorRef sender) => message;
+
+    /// <summary>Called when a server closes its connections with an address.</summary>
+    public virtual void OnReconnect(SimulatedServer server, string address)
+    {
+    }
 }

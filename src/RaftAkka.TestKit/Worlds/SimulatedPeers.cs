@@ -32,6 +32,8 @@ internal sealed class SimulatedPeers(World world, SimulatedServer server, Host h
                 message, sender);
     }
 
+    public void Reconnect(string address) => world.Break.OnReconnect(server, address);
+
     /// <summary>Whether the checks observe the messages; false for a second process of a server.</summary>
     public bool IsWatched { get; init; } = true;
 

@@ -46,6 +46,9 @@ internal sealed class HealingStory : Breakage
     /// <summary>Changes the messages that arrive.</summary>
     public Func<object, object> Changes { get; set; } = message => message;
 
+    /// <summary>Gets the addresses with which a server closes its connections.</summary>
+    public Action<SimulatedServer, string> Reconnects { get; set; } = (_, _) => { };
+
     public int HeldCount => _held.Count;
 
     /// <summary>A cluster with a leader and some entries.</summary>
@@ -132,6 +135,8 @@ internal sealed class HealingStory : Breakage
         _held.ForEach(deliver => deliver());
         _held.Clear();
     }
+
+    public override void OnReconnect(SimulatedServer server, string address) => Reconnects(server, address);
 
     public override object? Arriving(
         World world, Host to, object message, IActorRef receiver, IActorRef sender)

@@ -64,6 +64,24 @@ public sealed class OneCluster
         cluster.Story.EndsWell();
     }
 
+    [Fact]
+    public void Init_succeeds_although_the_connection_between_two_servers_delivers_nothing()
+    {
+        var cluster = new HealingStory(discovers: true);
+        var world = cluster.World;
+        world.Network.CutBothWays("s1", "s2");
+        cluster.Reconnects = (server, address) =>
+        {
+            Assert.NotEqual("s3", server.Name);
+            Assert.NotEqual(world.Discovered[2], address);
+            world.Network.MendAll();
+        };
+
+        HealingWorkload.Found(world, world[1]);
+
+        cluster.Story.RunUntil(() => world.Leader is not null, "a server leads", within: 20 * Story.Second);
+    }
+
     // Discovery lists only the first server, which follows.
     private static HealingStory GrownFromOneServer(bool replacesEmpty = true)
     {

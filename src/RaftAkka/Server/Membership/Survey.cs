@@ -17,6 +17,7 @@ internal sealed class Survey(ServerContext server, Members members, TrustedPeers
 
     private readonly Dictionary<string, (JoinAnswer Answer, TimeSpan At)> _answers = [];
     private readonly UnlistedSender _unlisted = new();
+    private readonly SilentAddresses _silent = new(server);
     private Task<IReadOnlyList<string>>? _discovery;
     // The one with the newest members, which may name servers that discovery lacks.
     private JoinAnswer? _latest;
@@ -83,6 +84,7 @@ internal sealed class Survey(ServerContext server, Members members, TrustedPeers
 
         _nextRound = server.Now + Round;
         foreach (var gone in _answers.Keys.Except(Addresses).ToArray()) _answers.Remove(gone);
+        if (!HasSeenCluster && server.Settings.Servers.Count > 0) _silent.OnRound(Unanswered);
         foreach (var address in Addresses) Ask(address, request: null);
     }
 

@@ -15,6 +15,11 @@ internal interface IPeers
     {
     }
 
+    /// <summary>Closes the connections with an address, unless something else shows that they work.</summary>
+    void Reconnect(string address)
+    {
+    }
+
     /// <summary>Whether messages from or to a server wait behind bytes that keep moving.</summary>
     bool IsBusy(ServerId peer) => false;
 

@@ -27,6 +27,15 @@ internal sealed class RemotePeers(ActorSystem system, GroupName group) : IPeers
     public void TellAt(string address, IPeerMessage message, IActorRef sender) =>
         ServerAt(MemberAddresses.ToAkka(address, system.Name)).Tell(message, sender);
 
+    public void Reconnect(string address)
+    {
+        // The groups of an actor system share its connections.
+        var place = MemberAddresses.ToAkka(address, system.Name);
+        var hasAnswered = RaftHost.Of(system).PeerAnswers.TryGetValue(address, out var answeredAt)
+            && system.Scheduler.MonotonicClock - answeredAt < PeerLinks.DisconnectAfter;
+        if (!hasAnswered && !_busy.Contains(place)) PeerLinks.Disconnect(system, place);
+    }
+
     public bool IsBusy(ServerId peer) => _servers.TryGetValue(peer, out var place) && _busy.Contains(place.Address);
 
     public TimeSpan RoundTripTo(ServerId peer) =>
