@@ -176,6 +176,7 @@ public sealed class RaftNode : UntypedActor
         var start = Identity.NextStart(Now) with
         {
             Incarnation = incarnation,
+            FoundingOfData = _parts.ReadFounding?.Invoke() ?? FoundingId.None,
             NewFounding = _parts.Founding ?? new(incarnation),
             HasEndpoint = () => group.EndpointUrl.Length > 0,
         };
@@ -252,6 +253,7 @@ public sealed class RaftNode : UntypedActor
         _members = changed.View.Members;
         Publish(changed.View);
         if (changed.View.MembersIndex > LogIndex.Zero) _parts.Addresses?.Write(_members);
+        _parts.FoundingNote?.Write(changed.View.Founding.GetValueOrDefault());
         if (_members.Count > 0) RaftHost.Of(Context.System).Certificates.OnMembers(Settings, _members.Count);
         var leader = new RaftLeaderChanged(
             Identity.Configured.Server, changed.View.Term, changed.View.Leader is { } id ? Identity.NameOf(id) : null);

@@ -60,6 +60,12 @@ internal sealed record RaftNodeParts
     /// <summary>Remembers where the members are; null if there is no place for that.</summary>
     public AddressBook? Addresses { get; init; }
 
+    /// <summary>Remembers whose data the directory holds; null if there is no place for that.</summary>
+    public FoundingNote? FoundingNote { get; init; }
+
+    /// <inheritdoc cref="ServerStart.FoundingOfData"/>
+    public Func<FoundingId>? ReadFounding { get; init; }
+
     /// <summary>The source of the server's random numbers.</summary>
     public required Random Random { get; init; }
 
@@ -122,6 +128,8 @@ internal sealed record RaftNodeParts
             ? new ServerList(settings.Servers).DiscoverAsync(Dns.GetHostAddressesAsync)
             : Task.FromResult(settings.Seeds),
         Addresses = new AddressBook(settings.DataDirectory, settings.Seeds),
+        FoundingNote = new FoundingNote(settings.DataDirectory),
+        ReadFounding = new FoundingNote(settings.DataDirectory).Read,
         Incarnation = Incarnations.Draw(),
         Random = settings.RandomSeed is { } seed ? new Random(seed) : new Random(),
     };

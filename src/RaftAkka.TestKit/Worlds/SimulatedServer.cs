@@ -58,6 +58,9 @@ internal sealed class SimulatedServer
     /// <summary>The members that an operator has written into its settings since; null if there are none.</summary>
     public IReadOnlyList<MemberAddress>? Named { get; set; }
 
+    /// <summary>The founding id that is noted beside its log.</summary>
+    public FoundingId NotedFounding { get; set; }
+
     /// <summary>Whether the server was shut down after its removal from the cluster.</summary>
     public bool IsGone { get; private set; }
 
@@ -303,6 +306,7 @@ internal sealed class SimulatedServer
             },
             Discover = settings.Heals ? () => Task.FromResult(_world.Discovered) : null,
             Founding = _world.Founding,
+            ReadFounding = () => NotedFounding,
             Sessions = ClientSessions.Props,
             Incarnation = _dice.Below(int.MaxValue) * ((1L << 20) + 1),
             Random = new Random(_dice.Below(int.MaxValue)),

@@ -82,6 +82,22 @@ public sealed class OneCluster
         cluster.Story.RunUntil(() => world.Leader is not null, "a server leads", within: 20 * Story.Second);
     }
 
+    [Fact]
+    public void Damaged_data_of_another_cluster_is_not_replaced()
+    {
+        var cluster = new HealingStory().InUse();
+        var server = cluster.Story.Followers[0];
+        server.NotedFounding = new FoundingId(7);
+
+        cluster.Damages(server);
+        cluster.Waits(server, "Its data is of the cluster with the founding id 0000000000000007");
+
+        server.NotedFounding = cluster.World.Protocol.Members.Founding;
+        server.Kill("for its own volume");
+        server.Start();
+        cluster.AwaitsRepairOf(server);
+    }
+
     // Discovery lists only the first server, which follows.
     private static HealingStory GrownFromOneServer(bool replacesEmpty = true)
     {

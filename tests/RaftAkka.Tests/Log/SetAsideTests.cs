@@ -251,6 +251,20 @@ public sealed class SetAsideTests : IDisposable
             .TryHeal(Failures["flipped bit"]);
     }
 
+    [Fact]
+    public void The_next_process_reads_the_founding_id_beside_a_log()
+    {
+        Create("data/00000001.seg");
+        var note = new FoundingNote(Data);
+
+        note.Write(new FoundingId(7));
+        note.Flush();
+        Assert.Equal(new FoundingId(7), new FoundingNote(Data).Read());
+
+        Create("data/peers/founding");
+        Assert.Equal(FoundingId.None, new FoundingNote(Data).Read());
+    }
+
     private DiskId Prepare(long proposal, bool keepsEarlier = true)
     {
         using var disk = FileDisk.At(Data);

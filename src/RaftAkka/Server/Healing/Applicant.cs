@@ -127,7 +127,7 @@ internal sealed class Applicant
 
     public void OnAnswer(JoinAnswer answer, IActorRef from)
     {
-        if (!Searches || !_survey.TryAdd(answer, from)) return;
+        if (!Searches || !_survey.TryAdd(answer, from) || IsOfOtherCluster(answer)) return;
 
         Founding.OnAnswer(answer);
 
@@ -166,8 +166,14 @@ internal sealed class Applicant
     private static Member? SeatIn(JoinAnswer answer) =>
         answer.Seat is { } id ? answer.Members.Find(id) : null;
 
+    // A repair ends with the deletion of the old data, which another cluster cannot replace.
+    private bool IsOfOtherCluster(JoinAnswer answer) => (Damage is not null || _oldData is not null)
+        && answer.Header.Founding.Contradicts(_server.Parts.Start.FoundingOfData);
+
     private JoinDecision Decide(JoinAnswer answer)
     {
+        if (IsOfOtherCluster(answer)) return JoinDecision.HasNoPlace;
+
         var settings = _server.Settings;
         var own = new JoinFacts(_server.Id, _server.State.Disk, Data)
         {
@@ -185,6 +191,9 @@ internal sealed class Applicant
         if (_survey.Leader is var (_, answer))
             return Decide(answer) switch
             {
+                _ when IsOfOtherCluster(answer) => (
+                    HealingStep.Blocked,
+                    HealingTexts.HasForeignData(_server.Parts.Start.FoundingOfData, answer.Header.Founding)),
                 JoinDecision.Asks when Reservation.Problem is { } problem =>
                     (HealingStep.Blocked, HealingTexts.CannotStartLog(problem)),
                 JoinDecision.Asks => (

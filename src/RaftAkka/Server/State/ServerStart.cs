@@ -14,6 +14,9 @@ internal sealed record ServerStart
     /// <summary>The founding id that this server gives a cluster without one, if it leads.</summary>
     public FoundingId NewFounding { get; init; }
 
+    /// <summary>The founding id that the data directory had last; none if it is unknown.</summary>
+    public FoundingId FoundingOfData { get; init; }
+
     /// <summary>Whether an endpoint in this process reads the server's state. It may start later.</summary>
     public Func<bool>? HasEndpoint { get; init; }
 
