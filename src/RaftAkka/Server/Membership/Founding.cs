@@ -23,11 +23,13 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
     private TimeSpan _toldUntil;
     private TimeSpan _keptUntil;
     private bool _isForbidden;
+    private bool _hasHeardOfCluster;
 
     /// <summary>Whether this server belongs to no cluster, and has seen none.</summary>
     public bool IsPossible =>
         members.Index == LogIndex.Zero && server.Parts.Start.Damage is null && !survey.HasSeenCluster
-        && server.Id == server.Id.WithoutGeneration() && !server.Settings.Joins && !_isForbidden;
+        && server.Id == server.Id.WithoutGeneration() && !server.Settings.Joins && !_isForbidden
+        && !_hasHeardOfCluster;
 
     /// <summary>Whether an operator has just told this server to found the cluster.</summary>
     public bool IsTold => server.Now < _toldUntil && IsPossible;
@@ -51,7 +53,7 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
         if (members.Index > LogIndex.Zero || header.Founding == FoundingId.None) return;
         if (header.Cluster != server.Settings.Cluster || header.Group != server.Settings.Group) return;
 
-        _isForbidden = true;
+        _hasHeardOfCluster = true;
         survey.OnHeardOfCluster(from.Path.Address);
     }
 
@@ -63,6 +65,10 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
             return Answer(InitOutcome.Refused, $"it has heard from {sender}, a server of an existing cluster");
         if (survey.LatestMembers is var (known, _))
             return Answer(InitOutcome.Exists, $"its members are {known}");
+
+        // A heartbeat may come before the answers that say whose it is.
+        if (_hasHeardOfCluster && (survey.Discovered is null || survey.Unanswered.Any()) && Discovers)
+            return Answer(InitOutcome.Waiting, "it has heard from an existing cluster, and asks the others");
         if (!IsPossible)
             return Answer(
                 InitOutcome.Refused, "it has, or has seen, data of an earlier cluster, or has raft.join "

@@ -69,8 +69,9 @@ internal sealed class Survey(ServerContext server, Members members, TrustedPeers
     {
         if (server.Now < _nextRound) return;
 
-        // The listed servers have had a round to answer.
-        if (_latest is null && Discovered is not null) _unlisted.AskUnlessAmong(Listed);
+        // A server whose settings list others belongs with those. Another environment's cluster may write
+        // to it only because a dead member once had its address.
+        if (_latest is null && Discovered is []) _unlisted.AskUnlessAmong(Listed);
 
         _discovery ??= server.Parts.Start.Discover!();
         if (_discovery.IsCompleted)
