@@ -98,7 +98,9 @@ internal sealed class DiskIdentity(ServerContext server, Members members)
                 return true;
             case RemovalNotice removed:
                 _removal = (removed.Header.Sender, server.Now);
-                if (SplitWatch.LeavesOutMajority(removed, members.Current))
+
+                // The list in the settings of an empty server may be older than any removal.
+                if (members.Index > LogIndex.Zero && SplitWatch.LeavesOutMajority(removed, members.Current))
                 {
                     Refusal = ServerProblems.IsRemovedWithMajority(removed.Header.Sender);
                     server.Events.SeesSecondCluster(Refusal);

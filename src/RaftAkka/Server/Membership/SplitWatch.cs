@@ -46,6 +46,6 @@ internal sealed class SplitWatch(ServerContext server)
         if (commit > log.Last.Index) return server.View.Current.Leader == server.Id;
 
         // No leader commits an entry of a later term than its own.
-        return log.Terms.TermAt(LogIndex.Max(commit, log.Base.Index)) > term;
+        return commit >= log.Base.Index && log.Terms.TermAt(commit) > term;
     }
 }
