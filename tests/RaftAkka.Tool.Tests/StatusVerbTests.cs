@@ -72,6 +72,26 @@ public sealed class StatusVerbTests
     }
 
     [Fact]
+    public void Servers_without_a_log_prove_no_lost_quorum()
+    {
+        var report = new ClusterReport(null, 0, false, [Follower]) { AreMembersKnown = false };
+
+        Assert.StartsWith("UNKNOWN: 1 of 1 servers answer, but none", Status(report).Out, StringComparison.Ordinal);
+        Assert.False((bool)StatusJson.Of(report)["quorumKnown"]!);
+    }
+
+    [Fact]
+    public void A_server_that_answers_but_is_no_member_is_named()
+    {
+        var report = new ClusterReport("n1", 3, true, [Leader]) { Outsiders = [Follower] };
+
+        Assert.EndsWith(
+            "n2: It answers at 127.0.0.1:4052, but is not among these members. Its leader is n1, in term 3.\n",
+            Status(report).Out, StringComparison.Ordinal);
+        Assert.Equal("n2", (string?)StatusJson.Of(report)["nonMembers"]![0]!["id"]);
+    }
+
+    [Fact]
     public void Replicas_do_not_count_for_the_majority()
     {
         var (replica, down) = (Follower with { IsVoter = false }, Gone with { IsRefused = true });
@@ -126,7 +146,7 @@ public sealed class StatusVerbTests
             + "\"snapshotIndex\":0,\"firstIndex\":1,\"reachable\":true,"
             + "\"lag\":0,\"disk\":\"healthy\",\"version\":\"0.1.0\",\"problems\":[],"
             + "\"leader\":\"n1\",\"refused\":false,\"error\":null,"
-            + "\"healing\":null,\"snapshotPercent\":null,\"spare\":false}]}\n",
+            + "\"healing\":null,\"snapshotPercent\":null,\"spare\":false}],\"nonMembers\":[]}\n",
             called.Out);
     }
 

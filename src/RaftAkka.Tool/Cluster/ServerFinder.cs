@@ -22,9 +22,11 @@ internal sealed class ServerFinder(Func<StatusCall, Task<ClusterStatus>> ask)
         if (!first.Servers.Any(server => server.IsReachable || server.HasAccepted)) return first;
 
         // For a moment after a server has ended, the others still claim to hear it. So that needs time.
-        return await UntilAsync(timeout, status => status.Servers.All(server => server
+        return await ask(new StatusCall(timeout) { AsksAllSeeds = true, Until = IsComplete });
+
+        static bool IsComplete(ClusterStatus status) => !status.AwaitsSeeds && status.Servers.All(server => server
             is { IsReachable: true }
-            or { DialFailure: not null } and not { DialFailure: DialFailure.Refused, Note: not null }));
+            or { DialFailure: not null } and not { DialFailure: DialFailure.Refused, Note: not null });
     }
 
     /// <summary>Waits until a server answers, or until it is certain that there is no such server.</summary>
@@ -62,7 +64,8 @@ internal sealed class ServerFinder(Func<StatusCall, Task<ClusterStatus>> ask)
 
     // A minority may not have heard of a new member.
     private static bool KnowsMembers(ClusterStatus status) =>
-        status.Leader is not null || ClusterReport.Of(status).MajorityAnswers;
+        status.Leader is not null || (ClusterReport.Of(status).MajorityAnswers
+            && (status.AreMembersKnown || status.Servers.All(one => one.IsReachable)));
 
     private static ToolException NoAnswer(string from, TimeSpan timeout, IEnumerable<MemberStatus> servers) =>
         ToolException.Unknown($"No answer from {from} within {Units.Duration(timeout)}. Nothing was done."

@@ -20,6 +20,12 @@ internal sealed record ClusterReport(
 
     public string? FoundingId { get; init; }
 
+    /// <inheritdoc cref="ClusterStatus.AreMembersKnown"/>
+    public bool AreMembersKnown { get; init; } = true;
+
+    /// <inheritdoc cref="ClusterStatus.Outsiders"/>
+    public IReadOnlyList<ServerReport> Outsiders { get; init; } = [];
+
     public int Reachable => Servers.Count(server => server.State is not null);
 
     public int Majority => (Servers.Count(server => server.IsVoter) / 2) + 1;
@@ -27,7 +33,7 @@ internal sealed record ClusterReport(
     public bool MajorityAnswers => Servers.Count(server => server is { IsVoter: true, State: not null }) >= Majority;
 
     /// <summary>Whether there may be a quorum that cannot be seen from here.</summary>
-    public bool IsUnknown => !Quorum && (Reachable == 0
+    public bool IsUnknown => !Quorum && (Reachable == 0 || !AreMembersKnown
         || Servers.Any(server => server.State is null && server.Id == Leader)
         || Servers.Count(server => server is { IsVoter: true, State: null, IsRefused: false }) >= Majority);
 
@@ -46,6 +52,9 @@ internal sealed record ClusterReport(
     {
         FailuresTolerated = status.FailuresTolerated,
         FoundingId = status.FoundingId,
+        AreMembersKnown = status.AreMembersKnown,
+        Outsiders = [.. status.Outsiders.Select(
+            other => new ServerReport(other.Server.Value, MessageText.Line(other.Address), State(other)))],
     };
 
     /// <summary>A step's name, such as <c>catching-up</c>; null for none.</summary>

@@ -20,7 +20,8 @@ internal static class StatusTable
             if (Healing(server, report) is { } step) output.WriteLine(step);
         foreach (var server in report.Servers.Where(server => server.Problem is not null))
             output.WriteLine($"{server.Id ?? server.Address}: {server.Problem}");
-        foreach (var server in report.Servers)
+        foreach (var server in report.Outsiders) output.WriteLine(Outsider(server));
+        foreach (var server in report.Servers.Concat(report.Outsiders))
             foreach (var problem in server.Problems) output.WriteLine($"{server.Id}: {problem}");
     }
 
@@ -36,6 +37,9 @@ internal static class StatusTable
                 + "which cannot be reached from here"
             : "";
         if (report.Quorum) return $"leader {report.Leader}, term {report.Term}, {answering}{leader}";
+        if (!report.AreMembersKnown)
+            return $"UNKNOWN: {answering}, but none of them has the members in a log. The cluster may be new, or may "
+                + "serve where this machine cannot see it.";
         if (report.IsUnknown)
             return $"UNKNOWN: {answering}{leader}. The others may be down, or may serve where this machine cannot see it.";
 
@@ -58,6 +62,10 @@ internal static class StatusTable
             server.SnapshotPercent is { } percent ? $", {percent} % of the snapshot"
             : state.Leader is not null && report.LagOf(server) is > 0 and var lag ? $", {lag} entries behind"
             : "");
+
+    private static string Outsider(ServerReport server) =>
+        $"{server.Id}: It answers{(server.Address.Length > 0 ? $" at {server.Address}" : "")}, but is not among these "
+        + "members." + (server.State is { Leader: { } leader } state ? $" Its leader is {leader}, in term {state.Term}." : "");
 
     private static void AddRow(Table table, ServerReport server, long? lag)
     {

@@ -26,6 +26,15 @@ public sealed record ClusterStatus(
     /// <summary>Whether a majority follows a leader, counting silent servers that the others hear.</summary>
     internal bool IsServing { get => field || HasQuorum; init; }
 
+    /// <summary>Whether an answer has members from a log. Otherwise the cluster may be another set of servers.</summary>
+    internal bool AreMembersKnown { get; init; } = true;
+
+    /// <summary>Whether a seed that is not among <see cref="Servers"/> may still answer.</summary>
+    internal bool AwaitsSeeds { get; init; }
+
+    /// <summary>The servers that have answered, but are no members.</summary>
+    internal IReadOnlyList<ServerStatus> Outsiders { get; init; } = [];
+
     /// <summary>
     /// How many more voters may fail before the healthy ones are no majority, as the leader sees it. Null if
     /// no leader with a majority has told it.

@@ -18,6 +18,9 @@ internal sealed class StatusCall(TimeSpan timeout) : AdminCall<ClusterStatus>(ti
     /// </summary>
     public Func<ClusterStatus, bool>? Until { get; init; }
 
+    /// <summary>Whether to ask every seed, even if the known members name a leader.</summary>
+    public bool AsksAllSeeds { get; init; }
+
     public override void Refuse(string reason) => Fail(new QueryFailedException(reason));
 }
 
@@ -32,16 +35,25 @@ internal sealed class StatusCollector(
     // Akka drops a request if its connection fails, or if its address turns out to be an alias.
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(250);
 
-    // A leader that has heard a follower within this time vouches for it.
-    private const long HeardMilliseconds = 1000;
+    // Servers of all releases name it in their advice.
+    private const string InitCommand = "'raftakka init'";
 
     // Each address with its failure before the call, which says nothing about the server now.
     private readonly Dictionary<string, DialFailure?> _asked = new(StringComparer.Ordinal);
-    private readonly SortedDictionary<ServerId, ServerStatus> _statuses = [];
+    private readonly HashSet<string> _answered = new(StringComparer.OrdinalIgnoreCase);
+    private readonly StatusAnswers _answers = new(members);
     private readonly SortedDictionary<ServerId, string> _refusals = [];
-    private IReadOnlyList<MemberAddress> _members = members;
-    private Term _membersTerm;
-    private LogIndex _membersIndex;
+
+    private IReadOnlyList<MemberAddress> Members => _answers.Members;
+
+    // The seeds that were asked, have not answered, and are no known name of a member, which answers only once.
+    private IEnumerable<string> SilentSeeds => _answers.All.Count + _refusals.Count >= _asked.Count
+        ? []
+        : settings.Seeds.Where(seed =>
+            _asked.ContainsKey(seed) && !IsAccountedFor(seed) && !IsAccountedFor(Host.Aliases.Resolve(seed)));
+
+    private bool AwaitsSeeds => (call.AsksAllSeeds || _answers.Serving is null)
+        && SilentSeeds.Any(seed => FailureAt(seed) is null);
 
     public static Props Props(
         StatusCall call, RaftClientSettings settings, IServers servers,
@@ -67,7 +79,8 @@ internal sealed class StatusCollector(
         RetryAfter(RetryInterval, OnRetry);
 
         // Known members go first, because dialing an alias interrupts the connection to its server.
-        foreach (var address in _members.Count > 0 ? _members.Select(member => member.Address) : settings.Seeds) Ask(address);
+        foreach (var member in Members) Ask(member.Address);
+        if (Members.Count == 0 || call.AsksAllSeeds) AskSeeds();
     }
 
     protected override void OnDeadline() => End();
@@ -87,17 +100,31 @@ internal sealed class StatusCollector(
 
     private void OnStatus(ServerStatus status)
     {
-        _statuses[status.Server] = status;
-        LearnMembers(status);
+        _answers.Add(status);
+        _answered.Add(status.Address);
+        NoteSender();
         foreach (var member in status.View.Members) Ask(member.Address);
 
+        // The client may have its members from this very server.
+        if (!_answers.AreMembersKnown) AskSeeds();
         EndIfComplete();
     }
 
     private void OnRefused(ClientRefused refused)
     {
         _refusals[refused.Server] = refused.Reason;
+        NoteSender();
         EndIfComplete();
+    }
+
+    private void NoteSender()
+    {
+        if (Sender.Path.Address is { Host: { } host, Port: { } port }) _answered.Add($"{host}:{port}");
+    }
+
+    private void AskSeeds()
+    {
+        foreach (var seed in settings.Seeds) Ask(seed);
     }
 
     private void Ask(string address)
@@ -107,11 +134,11 @@ internal sealed class StatusCollector(
 
     private void OnRetry()
     {
-        if (_statuses.Values.All(status => status.View.Leader is null))
+        if (_answers.All.All(status => status.View.Leader is null))
             foreach (var seed in settings.Seeds) _asked.TryAdd(seed, Host.Dials.At(seed));
 
         // After a long wait, the first answers would be outdated.
-        var answered = _members.Where(member => call.Until is null && HasAnswered(member)).Select(member => member.Address);
+        var answered = Members.Where(member => call.Until is null && HasAnswered(member)).Select(member => member.Address);
         foreach (var address in _asked.Keys.Except(answered, StringComparer.Ordinal)) Send(address);
         RetryAfter(RetryInterval, OnRetry);
         EndIfComplete();
@@ -119,37 +146,23 @@ internal sealed class StatusCollector(
 
     private void Send(string address) => Send(address, new AskStatus(settings.Cluster, settings.Group));
 
-    private bool HasAnswered(MemberAddress member) => StatusOf(member) is not null || _refusals.ContainsKey(member.Server);
+    private bool HasAnswered(MemberAddress member) =>
+        _answers.StatusOf(member) is not null || _refusals.ContainsKey(member.Server);
 
-    // A server that heals may not know its new id yet, or may have lost the old one with its log.
-    private ServerStatus? StatusOf(MemberAddress member) => _statuses.GetValueOrDefault(member.Server)
-        ?? _statuses.Values.FirstOrDefault(status => _members.All(other => other.Server != status.Server)
-            && (Generations.AreOfOneServer(status.Server, member.Server)
-                || (status.Address == member.Address && status.Healing != HealingStep.None)));
+    private bool IsAccountedFor(string address) => _answered.Contains(address)
+        || Members.Any(member => string.Equals(member.Address, address, StringComparison.OrdinalIgnoreCase));
 
-    // A server that lags may know the latest term, and name members that were removed or have moved since.
-    private void LearnMembers(ServerStatus status)
-    {
-        var view = status.View;
-        if (view.Members.Count == 0 || view.Term < _membersTerm) return;
-        if (view.MembersIndex < _membersIndex && view.Leader != status.Server) return;
-
-        (_members, _membersTerm, _membersIndex) = (view.Members, view.Term, view.MembersIndex);
-    }
-
-    // Members count, not addresses: a seed may be another name of a member, which answers only once.
     private void EndIfComplete()
     {
-        var haveAllAnswered = _members.Count > 0
-            ? _members.All(HasAnswered)
-            : _statuses.Count + _refusals.Count >= _asked.Count;
-        if (call.Until is { } until && _statuses.Count > 0 ? until(Combine()) : haveAllAnswered) End();
+        var haveAllAnswered = Members.All(HasAnswered) && !AwaitsSeeds
+            && (_answers.AreMembersKnown || !SilentSeeds.Any());
+        if (call.Until is { } until && _answers.All.Count > 0 ? until(Combine()) : haveAllAnswered) End();
     }
 
     private void End()
     {
         // For example the name of another cluster. The servers answer, so this is not an outage.
-        if (_members.Count == 0 && _statuses.Count == 0 && _refusals.Count > 0)
+        if (Members.Count == 0 && _answers.All.Count == 0 && _refusals.Count > 0)
             call.Refuse(string.Join(" ", _refusals.Values.Distinct()));
         else
             call.Complete(Combine());
@@ -157,48 +170,31 @@ internal sealed class StatusCollector(
 
     private ClusterStatus Combine()
     {
-        var leader = _statuses.Values.Where(status => status.Role == ServerRole.Leader).MaxBy(status => status.View.Term);
-        var term = _statuses.Values.Select(status => status.View.Term).Append(Term.Zero).Max();
-        var ofUnreachable = _statuses.Values.FirstOrDefault(status =>
-            status.View.Term == term && status.View.Leader is { } named && !_statuses.ContainsKey(named));
-        var witness = ofUnreachable ?? leader;
-        var serving = HasMajority(witness, _ => true) ? witness : null;
-        List<MemberStatus> reports = _members.Count > 0
-            ? [.. _members.OrderBy(member => member.Server).Select(member => Report(member, serving))]
-            : [.. settings.Seeds.Select(seed => Silent(null, seed))];
-        return new ClusterStatus(leader?.Server, term, HasMajority(leader, _statuses.ContainsKey), reports)
+        var serving = _answers.Serving;
+        var reports = Members.OrderBy(member => member.Server).Select(member => Report(member, serving)).ToList();
+        if (Members.Count == 0) reports.AddRange(settings.Seeds.Select(seed => Silent(null, seed)));
+        else if (!_answers.AreMembersKnown) reports.AddRange(SilentSeeds.Select(seed => Silent(null, seed)));
+
+        return new ClusterStatus(_answers.Leader?.Server, _answers.Term, _answers.HasQuorum, reports)
         {
-            UnreachableLeader = ofUnreachable?.View.Leader,
+            UnreachableLeader = _answers.UnreachableLeader,
             IsServing = serving is not null,
+            AreMembersKnown = _answers.AreMembersKnown,
+            AwaitsSeeds = AwaitsSeeds,
+            Outsiders = [.. _answers.Outsiders.Select(WithoutAdviceToFound)],
         };
     }
 
-    // Whether a majority follows the leader that a server names.
-    private bool HasMajority(ServerStatus? witness, Func<ServerId, bool> counts)
-    {
-        var voters = witness?.View.Members.Where(member => member.Role == MemberRole.Voter).ToArray() ?? [];
-        return voters.Count(member => counts(member.Server) && Follows(member.Server, witness!)) > voters.Length / 2;
-    }
-
-    private bool Follows(ServerId server, ServerStatus witness) => _statuses.TryGetValue(server, out var status)
-        ? status.View.Leader == witness.View.Leader && status.View.Term == witness.View.Term
-        : server == witness.View.Leader
-            || witness.Progress.Any(progress => progress.Server == server && IsHeard(progress));
-
-    // A new leader counts silence from its election, also for a server that has never answered it.
-    private static bool IsHeard(MemberProgress progress) =>
-        progress.SilentFor < HeardMilliseconds && (progress.Match > LogIndex.Zero || progress.SnapshotPercent > 0);
-
     private MemberStatus Report(MemberAddress member, ServerStatus? serving)
     {
-        var status = StatusOf(member);
+        var status = _answers.StatusOf(member);
         var report = status is not null
-            ? new MemberStatus(member.Server, member.Address, status, null)
+            ? new MemberStatus(member.Server, member.Address, WithoutAdviceToFound(status), null)
             : Silent(member.Server, member.Address);
 
         // It hears nobody yet, whatever the network does.
         if (status is { Role: ServerRole.Recovering } or { Healing: not HealingStep.None }) serving = null;
-        var note = serving is null ? null : (report.IsReachable, Follows(member.Server, serving)) switch
+        var note = serving is null ? null : (report.IsReachable, _answers.Follows(member.Server, serving)) switch
         {
             (true, false) => $"It runs, but does not hear the leader {serving.View.Leader}. If this lasts, check the "
                 + "network between them.",
@@ -208,9 +204,26 @@ internal sealed class StatusCollector(
         return report with { IsVoter = member.Role == MemberRole.Voter, Note = note };
     }
 
+    // An empty server that reaches no other one cannot know that the cluster exists.
+    private ServerStatus WithoutAdviceToFound(ServerStatus status)
+    {
+        if (status.Healing != HealingStep.Searching || !_answers.AreMembersKnown) return status;
+
+        const string advice = "It has no data, and has not found the cluster that other servers know. Check the "
+            + "network between them, and its raft.servers.";
+        return status with
+        {
+            Problems = [.. status.Problems.Select(
+                problem => problem.Contains(InitCommand, StringComparison.Ordinal) ? advice : problem)],
+        };
+    }
+
+    private DialFailure? FailureAt(string address) =>
+        ReferenceEquals(Host.Dials.At(address), _asked.GetValueOrDefault(address)) ? null : Host.Dials.At(address);
+
     private MemberStatus Silent(ServerId? server, string address)
     {
-        var failure = ReferenceEquals(Host.Dials.At(address), _asked.GetValueOrDefault(address)) ? null : Host.Dials.At(address);
+        var failure = FailureAt(address);
         var timeout = $"The server did not answer within {Units.Duration(call.Timeout)}.";
         var problem = server is { } id && _refusals.TryGetValue(id, out var refusal) ? refusal
             : failure is not null ? $"Cannot connect: {failure.Reason}."

@@ -1,0 +1,114 @@
+using Akka.Actor;
+using RaftAkka.Client;
+
+namespace RaftAkka.Tests.Client;
+
+/// <summary>No answer of one server hides the others.</summary>
+public sealed class StatusMembersTests : ClientTest
+{
+    private StatusCall _call = new(TimeSpan.FromSeconds(2));
+    private IActorRef _collector = ActorRefs.Nobody;
+
+    [Fact]
+    public void An_empty_server_that_answers_first_does_not_end_the_call()
+    {
+        Ask(known: []);
+        Answer(Empty(N1));
+        Assert.False(_call.Outcome.IsCompleted);
+
+        Answer(Sound(N2, leader: N2), Sound(N3, leader: N2));
+
+        Assert.Equal((N2.Id, true, 3), (Status.Leader, Status.HasQuorum, Status.Servers.Count));
+        Assert.DoesNotContain("init", Assert.Single(Status.Servers[0].Problems), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_seeds_are_asked_although_the_client_has_its_members_from_an_empty_server()
+    {
+        Ask(known: Empty(N1).View.Members);
+
+        Answer(Empty(N1));
+
+        N2.Sessions.ExpectMsg<AskStatus>();
+        Assert.False(_call.Outcome.IsCompleted);
+    }
+
+    [Fact]
+    public void Without_a_log_the_members_are_unknown_and_the_silent_seeds_are_listed()
+    {
+        Ask(known: []);
+        Answer(Empty(N1));
+        Pass(Seconds(2));
+
+        Assert.False(Status.AreMembersKnown);
+        Assert.Equal([N1.Address, N2.Address, N3.Address], Status.Servers.Select(server => server.Address));
+    }
+
+    [Fact]
+    public void A_server_that_follows_a_leader_before_it_has_the_members_is_no_majority()
+    {
+        var joining = Empty(N1);
+        Ask(known: []);
+        Answer(joining with { View = joining.View with { Term = new Term(5), Leader = N2.Id } });
+        Pass(Seconds(2));
+
+        Assert.False(Status.IsServing);
+    }
+
+    [Fact]
+    public void A_former_member_with_a_later_term_does_not_hide_the_leader()
+    {
+        Ask(known: []);
+        var (former, leader) = (Sound(N1, leader: null), Sound(N2, leader: N2));
+        var view = leader.View with { Members = [.. leader.View.Members.Skip(1)], MembersIndex = new(9) };
+
+        Answer(former with { View = former.View with { Term = new Term(8) } });
+        Answer(leader with { View = view }, Sound(N3, leader: N2) with { View = view });
+
+        Assert.Equal([N2.Id, N3.Id], Status.Servers.Select(server => server.Server));
+        Assert.Equal(N1.Id, Assert.Single(Status.Outsiders).Server);
+    }
+
+    [Fact]
+    public void A_lone_leader_does_not_hide_the_other_seeds()
+    {
+        _call = new StatusCall(Seconds(2)) { AsksAllSeeds = true };
+        var lone = Empty(N1).View with { Term = new Term(2), Leader = N1.Id };
+        Ask(known: lone.Members);
+
+        Answer(Sound(N1, leader: N1) with { View = lone });
+        Answer(Sound(N2, leader: N2), Sound(N3, leader: N2));
+
+        Assert.Equal((N2.Id, 3), (Status.Leader, Status.Servers.Count));
+    }
+
+    private ClusterStatus Status =>
+        _call.Outcome.IsCompletedSuccessfully ? _call.Outcome.Result : throw new InvalidOperationException("open");
+
+    private static ServerStatus Empty(PlayedServer server) => new(
+        server.Id, ServerRole.Follower, new ClusterView(Term.Zero, null, [new(server.Id, server.Address)]),
+        default, default, default)
+    {
+        Healing = HealingStep.Searching,
+        Address = server.Address,
+        Problems = [RaftAkka.Server.State.HealingTexts.WaitsForInit],
+    };
+
+    private ServerStatus Sound(PlayedServer server, PlayedServer? leader) => new(
+        server.Id, server == leader ? ServerRole.Leader : ServerRole.Follower,
+        View(term: 5, leader) with { MembersIndex = new(1) }, new(9), new(9), new(9))
+    {
+        Address = server.Address,
+    };
+
+    private void Ask(IReadOnlyList<MemberAddress> known)
+    {
+        var settings = Settings with { Seeds = [N1.Address, N2.Address, N3.Address] };
+        _collector = Start(StatusCollector.Props(_call, settings, this, known), "collector");
+    }
+
+    private void Answer(params ServerStatus[] statuses)
+    {
+        foreach (var status in statuses) _collector.Tell(status, TestActor);
+    }
+}
