@@ -44,6 +44,7 @@ public sealed class StatusVerbTests
             n1      127.0.0.1:4051  leader       3     n1      9     9       9        0    healthy  0.1.0
             n2      127.0.0.1:4052  follower     3     n1      7     6       6        2    -        -
             n10     127.0.0.1:4053  unreachable  -     -       -     -       -        -    -        -
+            failures tolerated: unknown
             n10: It did not answer within 2 s.
 
             """, called.Out);
@@ -89,6 +90,18 @@ public sealed class StatusVerbTests
             "n2: It answers at 127.0.0.1:4052, but is not among these members. Its leader is n1, in term 3.\n",
             Status(report).Out, StringComparison.Ordinal);
         Assert.Equal("n2", (string?)StatusJson.Of(report)["nonMembers"]![0]!["id"]);
+    }
+
+    [Fact]
+    public void A_leader_without_any_usable_state_does_not_serve()
+    {
+        static ServerReport Lost(ServerReport one) => one with { State = one.State! with { IsStateUnusable = true } };
+
+        var called = Status(new ClusterReport("n1", 3, true, [Lost(Leader), Lost(Follower)]));
+
+        Assert.StartsWith("NO STATE: 2 of 2 servers answer", called.Out, StringComparison.Ordinal);
+        Assert.Equal(3, called.Status);
+        Assert.Equal(0, Status(new ClusterReport("n1", 3, true, [Leader, Lost(Follower)])).Status);
     }
 
     [Fact]

@@ -102,11 +102,4 @@ internal static class HealingRules
     /// <param name="server">The server.</param>
     public static bool IsFullMember(Configuration? committed, ServerId server) =>
         committed is { IsJoint: false } && committed.Find(server) is { Role: not MemberRole.Learner };
-
-    /// <summary>
-    /// How many more of the sound voters may fail before the cluster has no healthy majority.
-    /// </summary>
-    public static int FailuresTolerated(Configuration members, Func<ServerId, MemberHealth> health) =>
-        Math.Max(0, members.VoterSets.Min(
-            set => set.Voters.Count(voter => health(voter).IsSound) - set.Majority));
 }

@@ -95,13 +95,13 @@ internal sealed class KeyCommands(IClusterCommands cluster, Results results)
     }
 
     /// <summary>
-    /// Shows the status. Without a quorum, the exit status is 3, so that scripts can wait for a cluster.
+    /// Shows the status. Without a quorum or a state, the exit status is 3, so that scripts can wait for a cluster.
     /// </summary>
     public async Task<int> StatusAsync(CancellationToken stop)
     {
         var report = await cluster.StatusAsync(stop);
         results.Status(report);
-        return report.Quorum ? ExitCode.Done : ExitCode.Unknown;
+        return report is { Quorum: true, IsStateLost: false } ? ExitCode.Done : ExitCode.Unknown;
     }
 
     public async Task<int> SnapshotAsync(string server, CancellationToken stop)

@@ -32,6 +32,10 @@ internal sealed record ClusterReport(
 
     public bool MajorityAnswers => Servers.Count(server => server is { IsVoter: true, State: not null }) >= Majority;
 
+    /// <summary>Whether no voter that could lead has a usable state, so that not even a quorum serves.</summary>
+    public bool IsStateLost => Reachable > 0 && AreMembersKnown && Servers.Where(server => server.IsVoter)
+        .All(voter => voter.State?.IsStateUnusable ?? (voter.IsRefused && Quorum));
+
     /// <summary>Whether there may be a quorum that cannot be seen from here.</summary>
     public bool IsUnknown => !Quorum && (Reachable == 0 || !AreMembersKnown
         || Servers.Any(server => server.State is null && server.Id == Leader)
@@ -75,6 +79,7 @@ internal sealed record ClusterReport(
         Disk = Disk(status.Disk),
         Healing = NameOf(status.Healing),
         IsSpare = status.IsSpare,
+        IsStateUnusable = status.Replica == ReplicaState.Outvoted,
         Version = status.Version is { Length: > 0 } version ? MessageText.Line(version) : null,
         Problems = [.. status.Problems.Select(MessageText.Line)],
     };
@@ -131,6 +136,9 @@ internal sealed record ServerState(
     public string? Healing { get; init; }
 
     public bool IsSpare { get; init; }
+
+    /// <summary>Whether its state is lost or outvoted.</summary>
+    public bool IsStateUnusable { get; init; }
 
     /// <summary>The version of RaftAkka that it runs; null if its release does not report it.</summary>
     public string? Version { get; init; }

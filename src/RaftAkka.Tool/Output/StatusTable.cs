@@ -16,6 +16,7 @@ internal static class StatusTable
         table.Write(output, colours);
 
         if (Strength(report) is { } strength) output.WriteLine(strength);
+        else if (report.Quorum) output.WriteLine("failures tolerated: unknown");
         foreach (var server in report.Servers)
             if (Healing(server, report) is { } step) output.WriteLine(step);
         foreach (var server in report.Servers.Where(server => server.Problem is not null))
@@ -30,6 +31,9 @@ internal static class StatusTable
     {
         var answering = $"{report.Reachable} of {report.Servers.Count} servers answer";
         if (report.Reachable == 0) return "UNKNOWN: no server answers here. That does not prove that the cluster is down.";
+
+        if (report.IsStateLost)
+            return $"NO STATE: {answering}, but no running voter has a usable state. Nothing can be read or written.";
 
         var followers = report.Servers.Where(server => server.State?.Leader == report.Leader).Select(server => server.Id).ToArray();
         var leader = report.Servers.Any(server => server.Id == report.Leader && server.State is null)

@@ -1,4 +1,5 @@
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
 
 namespace RaftAkka.Client;
@@ -36,12 +37,16 @@ public sealed record ClusterStatus(
     internal IReadOnlyList<ServerStatus> Outsiders { get; init; } = [];
 
     /// <summary>
-    /// How many more voters may fail before the healthy ones are no majority, as the leader sees it. Null if
-    /// no leader with a majority has told it.
+    /// How many servers may stop, whichever they are, so that a write still succeeds. Null if no leader with a
+    /// majority has told it, or if a write may fail even now.
     /// </summary>
     public int? FailuresTolerated => IsServing && UnreachableLeader is null && Leader is { } leader
-        ? Find(leader)?.Status?.FailuresTolerated
-        : null;
+        && Find(leader)?.Status?.FailuresTolerated is { } failures
+            ? ToleranceRule.WithBrokenLinks(failures, BrokenLinks)
+            : null;
+
+    /// <summary>The pairs of voters that follow the leader, but may not hear each other.</summary>
+    internal IReadOnlyList<(ServerId One, ServerId Other)> BrokenLinks { get; init; } = [];
 
     /// <summary>The cluster's founding id; null if no server has told it, or if the servers disagree.</summary>
     public string? FoundingId =>

@@ -82,6 +82,20 @@ internal sealed class StatusAnswers(IReadOnlyList<MemberAddress> known)
         : server == witness.View.Leader
             || witness.Progress.Any(progress => progress.Server == server && IsHeard(progress));
 
+    /// <summary>The pairs of voters that follow the leader, but of which neither says that it hears the other.</summary>
+    public IEnumerable<(ServerId One, ServerId Other)> BrokenLinks()
+    {
+        if (Serving is not { } witness) return [];
+
+        var followers = Members.Where(member => member.Role == MemberRole.Voter).Select(voter => voter.Server)
+            .Where(voter => voter != witness.View.Leader && Follows(voter, witness)).ToArray();
+        return followers.SelectMany((one, at) => followers.Skip(at + 1)
+            .Where(other => !Hears(one, other) && !Hears(other, one)).Select(other => (one, other)));
+    }
+
+    private bool Hears(ServerId one, ServerId other) =>
+        _statuses.TryGetValue(one, out var status) && !status.Unheard.Contains(other);
+
     // A server that lags or was removed may know the latest term, and name members that have changed since.
     private ServerStatus? BestLog()
     {

@@ -181,6 +181,7 @@ internal sealed class StatusCollector(
             IsServing = serving is not null,
             AreMembersKnown = _answers.AreMembersKnown,
             AwaitsSeeds = AwaitsSeeds,
+            BrokenLinks = [.. _answers.BrokenLinks()],
             Outsiders = [.. _answers.Outsiders.Select(WithoutAdviceToFound)],
         };
     }
@@ -199,9 +200,20 @@ internal sealed class StatusCollector(
             (true, false) => $"It runs, but does not hear the leader {serving.View.Leader}. If this lasts, check the "
                 + "network between them.",
             (false, true) => $"{serving.Server} hears it, so it runs. Check the network between here and it.",
+            (true, true) => NoteOnLinks(member.Server),
             _ => null,
         };
         return report with { IsVoter = member.Role == MemberRole.Voter, Note = note };
+    }
+
+    private string? NoteOnLinks(ServerId server)
+    {
+        var unheard = _answers.BrokenLinks().Where(link => link.One == server || link.Other == server)
+            .Select(link => link.One == server ? link.Other : link.One).ToArray();
+        return unheard.Length == 0
+            ? null
+            : $"It gets no answer from {string.Join(", ", unheard)}, which an election may need. If this lasts, "
+                + "check the network between them.";
     }
 
     // An empty server that reaches no other one cannot know that the cluster exists.

@@ -232,7 +232,8 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
                 if (_purges.OnLog(purging)) _role.OnCompacted();
                 return true;
             case IScrubReport report:
-                if (_role.HearsPeers && _context.Scrub.Receive(report, Sender, _role.Autopilot?.FailuresTolerated))
+                var failures = _role.Tolerance is { } tolerance ? tolerance.Failures ?? 0 : (int?)null;
+                if (_role.HearsPeers && _context.Scrub.Receive(report, Sender, failures))
                     _role.OnCompacted();
                 return true;
             case SnapshotNotWritten failed: snapshots.OnNotWritten(failed); return true;

@@ -35,7 +35,7 @@ internal sealed class ServerReading(RoleContext context, Func<Role> role) : IObs
                 ? journal.LastOffset
                 : null,
             DataDirectory = server.Settings.DataDirectory,
-            FailuresTolerated = current.Autopilot?.LastFailuresTolerated,
+            FailuresTolerated = current.Tolerance?.LastFailures,
             Rejoins = current.Name == ServerRole.Recovering ? null : Generations.Split(server.Id).Generation - 1,
             Healing = TaggedValues.OneOf(TelemetryNames.HealingStep, ServerReports.Healing(context)),
             Roles = TaggedValues.OneOf(TelemetryNames.Role, current.Name),

@@ -27,7 +27,10 @@ internal static class ServerReports
             CommitDuration = server.Times.CommitDuration,
             Progress = role.Progress,
             Healing = Healing(context),
-            FailuresTolerated = state.HasCommittedInTerm ? role.Autopilot?.FailuresTolerated : null,
+            FailuresTolerated = state.HasCommittedInTerm ? role.Tolerance?.Failures : null,
+            Unheard = [.. server.View.Current.Members
+                .Where(member => member.Server != server.Id && server.Parts.Peers.IsSilent(member.Address))
+                .Select(member => member.Server)],
             IsSpare = server.Settings.IsSpare && context.Members.Current.Find(server.Id)?.Role == MemberRole.Replica,
             Address = server.Settings.OwnAddress ?? "",
             Problems = [.. Problems(context, role)],
@@ -53,7 +56,7 @@ internal static class ServerReports
     public static string[] ForHealth(RoleContext context, Role role, bool isOwn)
     {
         var seats = context.Members.Current.Members.Count(member => member.Role != MemberRole.Replica);
-        string[] strength = !isOwn && role.Autopilot?.LastFailuresTolerated is { } left && left < (seats - 1) / 2
+        string[] strength = !isOwn && role.Tolerance?.LastFailures is { } left && left < (seats - 1) / 2
             ? [ServerProblems.FailuresLeft(left)]
             : [];
         return [.. Problems(context, role, ofFollowers: !isOwn), .. strength];

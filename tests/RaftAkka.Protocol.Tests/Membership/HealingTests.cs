@@ -74,15 +74,4 @@ public sealed class HealingTests
         Assert.Equal(
             isRefused ? [HealingGuard.IdsAreLeft] : [], obstacles.Select(obstacle => obstacle.Guard));
     }
-
-    [Theory]
-    [InlineData("a b c", "", 1)]
-    [InlineData("a b c", "a", 0)]
-    [InlineData("a b c", "a b", 0)]
-    [InlineData("a b c d", "", 1)]
-    [InlineData("a b c d e", "e", 1)]
-    public void The_failures_that_a_cluster_can_take_count_sound_voters(
-        string voters, string silent, int failures) =>
-        Assert.Equal(failures, HealingRules.FailuresTolerated(
-            Logs.Members(voters), id => silent.Split(' ').Contains(id.Value) ? Silent : Sound));
 }

@@ -82,6 +82,19 @@ public sealed class StatusMembersTests : ClientTest
         Assert.Equal((N2.Id, 3), (Status.Leader, Status.Servers.Count));
     }
 
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 1)]   // The other one has just restarted, and has already got an answer.
+    public void Followers_that_do_not_hear_each_other_could_elect_no_leader(bool isMutual, int failures)
+    {
+        Ask(known: []);
+
+        Answer(Sound(N1, leader: N1) with { FailuresTolerated = 1 }, Sound(N2, leader: N1) with { Unheard = [N3.Id] });
+        Answer(Sound(N3, leader: N1) with { Unheard = isMutual ? [N2.Id] : [] });
+
+        Assert.Equal((failures, isMutual), (Status.FailuresTolerated, Status.Servers[1].Note is not null));
+    }
+
     private ClusterStatus Status =>
         _call.Outcome.IsCompletedSuccessfully ? _call.Outcome.Result : throw new InvalidOperationException("open");
 
@@ -91,7 +104,7 @@ public sealed class StatusMembersTests : ClientTest
     {
         Healing = HealingStep.Searching,
         Address = server.Address,
-        Problems = [RaftAkka.Server.State.HealingTexts.WaitsForInit],
+        Problems = [RaftAkka.Server.Healing.HealingTexts.WaitsForInit],
     };
 
     private ServerStatus Sound(PlayedServer server, PlayedServer? leader) => new(

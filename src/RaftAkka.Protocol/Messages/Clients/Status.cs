@@ -86,8 +86,8 @@ public sealed record ServerStatus(
     public HealingStep Healing { get; init; }
 
     /// <summary>
-    /// How many more voters may fail before the healthy ones are no majority. Null if the server does not lead,
-    /// or if an older release does not send it.
+    /// How many servers may stop, whichever they are, if the followers hear each other. Null if the server does
+    /// not lead, if a write may fail even now, or if an older release does not send it.
     /// </summary>
     public int? FailuresTolerated { get; init; }
 
@@ -99,6 +99,9 @@ public sealed record ServerStatus(
 
     /// <summary>The address in the server's settings; empty if an older release does not send it.</summary>
     internal string Address { get; init; } = "";
+
+    /// <summary>The members that have long left the server's probes unanswered.</summary>
+    internal IReadOnlyList<ServerId> Unheard { get; init; } = [];
 
     /// <summary>The URL at which the server speaks another protocol; empty if there is none.</summary>
     internal string EndpointUrl { get; init; } = "";

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using RaftAkka.Protocol.Entries;
+using RaftAkka.Protocol.Membership;
 
 namespace RaftAkka.Protocol.Messages.Peers;
 
@@ -79,6 +80,9 @@ public sealed record AppendAccepted(
 
     /// <summary>Whether the follower's settings let it take over from a silent voter.</summary>
     internal bool IsSpare { get; init; }
+
+    /// <summary>What the follower could do for the cluster if other servers failed.</summary>
+    internal Fitness Fitness { get; init; }
 
     /// <summary>Whether clients wait for the follower's state, so that it needs each commit index at once.</summary>
     internal bool WantsCommits { get; init; }

@@ -29,12 +29,6 @@ internal sealed class Autopilot(
     public bool IsSettled =>
         server.State.HasCommittedInTerm && members is { IsCommitted: true, Current.IsJoint: false };
 
-    /// <inheritdoc cref="HealingRules.FailuresTolerated"/>
-    public int FailuresTolerated => HealingRules.FailuresTolerated(members.Current, HealthOf);
-
-    /// <summary>The same as of the last heartbeat; null before the first. Any thread may read it.</summary>
-    public int? LastFailuresTolerated { get; private set; }
-
     /// <summary>The voters that stay silent, and that no spare is going to replace.</summary>
     public IEnumerable<string> Problems => _silentVoters.Select(ServerProblems.SilentVoterStillCounts);
 
@@ -74,7 +68,7 @@ internal sealed class Autopilot(
         // While this process stood still, it could not hear anyone.
         var now = server.Now;
         if (now - _lastBeat >= AnswerTimeout) _awakeSince = now;
-        (_lastBeat, LastFailuresTolerated) = (now, FailuresTolerated);
+        _lastBeat = now;
         if (now - _commits.At >= server.Settings.ElectionTimeoutMax)
             _commits = (now, server.State.CommitIndex, _commits.Now);
         ReportSilentVoters();

@@ -47,16 +47,22 @@ internal sealed class LagMonitor(ServerContext server, Followers followers)
         _lastBeat = server.Now;
     }
 
+    public bool IsLagging(PeerProgress follower) => _lags.GetValueOrDefault(follower.Peer).IsLagging;
+
+    /// <summary>Whether a follower lags, and makes no progress.</summary>
+    public bool IsStuck(PeerProgress follower) =>
+        _lags.GetValueOrDefault(follower.Peer) is { IsLagging: true } lag
+        && (follower.Install?.IsStuck(server.Now, ReportAfter) ?? server.Now - lag.Advanced >= ReportAfter)
+        && !server.Parts.Peers.IsBusy(follower.Peer);
+
     private string? ProblemOf(PeerProgress follower)
     {
         var silence = server.Now - follower.LastHeard;
         if (silence >= ReportAfter) return ServerProblems.FollowerIsSilent(follower.Peer, silence);
-        if (_lags.GetValueOrDefault(follower.Peer) is not { IsLagging: true } lag) return null;
+        if (!IsLagging(follower)) return null;
 
         var lacks = server.State.Log.Last.Index.Value - follower.Match.Value;
-        var isStuck =
-            follower.Install?.IsStuck(server.Now, ReportAfter) ?? server.Now - lag.Advanced >= ReportAfter;
-        return isStuck && !server.Parts.Peers.IsBusy(follower.Peer)
+        return IsStuck(follower)
             ? ServerProblems.FollowerIsStuck(follower.Peer, lacks, ReportAfter)
             : ServerProblems.FollowerIsBehind(follower.Peer, lacks, follower.Install?.Percent);
     }

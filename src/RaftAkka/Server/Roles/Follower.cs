@@ -147,6 +147,7 @@ internal sealed class Follower : Role
             Release = Server.Rules.Release,
             FeatureLevel = Server.Parts.FeatureLevel,
             IsSpare = Server.Settings.IsSpare,
+            Fitness = Context.Fitness,
             WantsCommits = Context.Reads.WantsCommits,
         };
 

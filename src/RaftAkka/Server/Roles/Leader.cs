@@ -31,7 +31,6 @@ internal sealed class Leader : Role
     private readonly LeadershipTransfer _transfer;
     private readonly TransferPolicy _transferPolicy;
     private readonly LeaderHealing _healing;
-    private readonly LagMonitor _lagging;
 
     // The role is complete before the server enters it, so that it can handle queued commands at once.
     public Leader(RoleContext context, Ballot ballot) : base(context)
@@ -51,7 +50,7 @@ internal sealed class Leader : Role
         _transfer = new LeadershipTransfer(server, members, _followers, lease);
         _transferPolicy = new TransferPolicy(server, members, _followers, context.Disk, context.Applier, _transfer);
         var rollbacks = new RollbackDetection(server, members, rounds, _reads, _installs, _replicator, _changes);
-        _lagging = new LagMonitor(server, _followers);
+        Tolerance = new FailureTolerance(server, members, _followers, () => context.Fitness);
         var comparisons = new ReplicaComparisons(server, members, _followers, context.Replica, _installs);
         RepairStream Stream(PeerProgress to) => new(server, context.Applier, context.Snapshots, _proposals, to);
         var repairs = new AutomaticRepairs(server, members, _followers, context.Replica, Stream);
@@ -75,11 +74,13 @@ internal sealed class Leader : Role
 
     public override CheckpointNeeds CheckpointNeeds => _followers.CheckpointNeedsAt(Server.Now, AnswerTimeout);
 
-    public override IEnumerable<string> FollowerProblems => _lagging.Problems.Concat(Autopilot.Problems);
+    public override IEnumerable<string> FollowerProblems => Tolerance.Lags.Problems.Concat(Autopilot.Problems);
 
     public override IReadOnlyList<MemberProgress> Progress => _followers.ProgressAt(Server.Now);
 
     public override Autopilot Autopilot => _healing.Autopilot;
+
+    public override FailureTolerance Tolerance { get; }
 
     // A client's upload that fills this server's link makes it lose the followers' packets, too.
     private TimeSpan AnswerTimeout => Server.Settings.ElectionTimeoutMax + Server.Pace.Allowance
@@ -309,7 +310,7 @@ internal sealed class Leader : Role
         _reads.RenewRound();
         _upkeep.Beat();
         _healing.CompareStates();
-        _lagging.Beat();
+        Tolerance.Beat();
         _replicator.SendDueHeartbeats();
         Context.Frame.StartTimer(Server.Settings.HeartbeatInterval, timer);
     }

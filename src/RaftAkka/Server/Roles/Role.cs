@@ -4,6 +4,7 @@ using RaftAkka.Protocol;
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Server.Healing;
+using RaftAkka.Server.Leadership;
 using RaftAkka.Server.Membership;
 using RaftAkka.Server.State;
 using RaftAkka.Server.StateMachine;
@@ -40,6 +41,9 @@ internal abstract class Role(RoleContext context)
 
     /// <summary>What changes the members without an operator; null unless the server leads.</summary>
     public virtual Autopilot? Autopilot => null;
+
+    /// <summary>How many failures the cluster can take; null unless the server leads.</summary>
+    public virtual FailureTolerance? Tolerance => null;
 
     /// <summary>The snapshots that are being sent to followers.</summary>
     public virtual IReadOnlyCollection<EntryId> SnapshotsInUse => [];

@@ -1,4 +1,6 @@
 using Akka.Actor;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Membership;
 using RaftAkka.Server.Healing;
 using RaftAkka.Server.Membership;
 using RaftAkka.Server.Reads;
@@ -76,4 +78,9 @@ internal sealed class RoleContext
     public LogDoubt Doubt => Elections.Doubt;
 
     public Elections Elections { get; }
+
+    public Fitness Fitness =>
+        Disk.IsImpaired ? Fitness.StoresNothing
+        : Doubt.Term != Term.Zero || Server.MachineHealth.IsImpaired ? Fitness.StoresOnly
+        : Fitness.Full;
 }

@@ -23,7 +23,7 @@ internal static class RepairProblems
 
     public static string IsLost(ServerId server, EntryId @base) =>
         $"The state of {server} is damaged or missing: no valid snapshot reaches entry {@base}, after which "
-        + $"its log starts. {Meanwhile} It repairs itself. Check its disk.";
+        + $"its log starts. {Meanwhile} It repairs itself if another server has the state. Check its disk.";
 
     public static string HasDiverged(ServerId server, LogIndex index, string difference) =>
         $"The state of {server} has diverged: at index {index} it {difference}, and was outvoted. "

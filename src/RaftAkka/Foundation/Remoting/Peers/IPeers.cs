@@ -23,6 +23,9 @@ internal interface IPeers
     /// <summary>Whether messages from or to a server wait behind bytes that keep moving.</summary>
     bool IsBusy(ServerId peer) => false;
 
+    /// <summary>Whether the regular probes of a member's address have long gone unanswered.</summary>
+    bool IsSilent(string address) => false;
+
     /// <summary>Whether any connection of this server is busy, also a client's. All of them share its link.</summary>
     bool IsCongested => false;
 

@@ -16,6 +16,7 @@ internal sealed class RemotePeers(ActorSystem system, GroupName group) : IPeers
     // The server updates this dictionary while the snapshot senders read it.
     private readonly ConcurrentDictionary<ServerId, Place> _servers = [];
     private readonly BusyLinks _busy = RaftHost.Of(system).BusyLinks;
+    private readonly TimeSpan _startedAt = system.Scheduler.MonotonicClock;
 
     public bool IsCongested => _busy.IsCongested;
 
@@ -37,6 +38,12 @@ internal sealed class RemotePeers(ActorSystem system, GroupName group) : IPeers
     }
 
     public bool IsBusy(ServerId peer) => _servers.TryGetValue(peer, out var place) && _busy.Contains(place.Address);
+
+    public bool IsSilent(string address)
+    {
+        var before = system.Scheduler.MonotonicClock - PeerLinks.LostAfter;
+        return _startedAt <= before && RaftHost.Of(system).PeerAnswers.GetValueOrDefault(address) <= before;
+    }
 
     public TimeSpan RoundTripTo(ServerId peer) =>
         _servers.TryGetValue(peer, out var place) ? _busy.RoundTripTo(place.Address) : TimeSpan.Zero;

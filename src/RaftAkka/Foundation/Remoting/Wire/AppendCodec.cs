@@ -1,5 +1,6 @@
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Entries;
+using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Peers;
 using static RaftAkka.Wire.ProtoWriter;
 
@@ -29,6 +30,7 @@ internal static class AppendCodec
     private const int Lease = 4;
     private const int Applied = 5;
     private const int Replica = 6;
+    private const int OwnFitness = 7;
     private const int Room = 8;
     private const int RoomWithSpare = 9;
     private const int WantsCommits = 15;
@@ -121,7 +123,8 @@ internal static class AppendCodec
             + NumberFieldBytes((long)message.Release) + NumberFieldBytes(message.IsSpare ? 1 : 0)
             + NumberFieldBytes(message.Room.Bytes) + NumberFieldBytes(message.Room.WithSpare)
             + NumberFieldBytes((long)message.Need) + NumberFieldBytes(message.WantsCommits ? 1 : 0)
-            + NumberFieldBytes(message.Capacity) + NumberFieldBytes((long)message.Replica));
+            + NumberFieldBytes(message.Capacity) + NumberFieldBytes((long)message.Replica)
+            + NumberFieldBytes((long)message.Fitness));
 
         var writer = new ProtoWriter(bytes);
         writer.StartBytes(Header, headerBytes);
@@ -131,6 +134,7 @@ internal static class AppendCodec
         writer.NumberField(Lease, message.LeaseMilliseconds);
         writer.NumberField(Applied, message.Applied.Value);
         writer.NumberField(Replica, (long)message.Replica);
+        writer.NumberField(OwnFitness, (long)message.Fitness);
         writer.NumberField(Room, message.Room.Bytes);
         writer.NumberField(RoomWithSpare, message.Room.WithSpare);
         writer.NumberField(Need, (long)message.Need);
@@ -150,6 +154,7 @@ internal static class AppendCodec
         long matched = 0, round = 0, capacity = 0, lease = 0, applied = 0, replica = 0, room = 0, spare = 0;
         ulong level = 0, release = 0, isSpare = 0, need = 0, wantsCommits = 0;
 
+        ulong fitness = 0;
         var reader = new ProtoReader(manifest, bytes);
         while (reader.Next(out var tag))
         {
@@ -161,6 +166,7 @@ internal static class AppendCodec
                 case Lease << 3 | ProtoReader.Varint: lease = (long)reader.ReadVarint(); break;
                 case Applied << 3 | ProtoReader.Varint: applied = (long)reader.ReadVarint(); break;
                 case Replica << 3 | ProtoReader.Varint: replica = (long)reader.ReadVarint(); break;
+                case OwnFitness << 3 | ProtoReader.Varint: fitness = reader.ReadVarint(); break;
                 case Room << 3 | ProtoReader.Varint: room = (long)reader.ReadVarint(); break;
                 case RoomWithSpare << 3 | ProtoReader.Varint: spare = (long)reader.ReadVarint(); break;
                 case Need << 3 | ProtoReader.Varint: need = reader.ReadVarint(); break;
@@ -184,6 +190,7 @@ internal static class AppendCodec
             Replica = ReplicaMessages.State(replica),
             Need = Fields.Known((RepairNeed)byte.CreateSaturating(need), RepairNeed.None),
             IsSpare = isSpare != 0,
+            Fitness = Fields.Known((Fitness)byte.CreateSaturating(fitness), Fitness.StoresNothing),
             WantsCommits = wantsCommits != 0,
             Room = new(Fields.Number(manifest, "the room", room), Fields.Number(manifest, "the room", spare)),
         };

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Clients;
 
 namespace RaftAkka.Wire;
@@ -131,6 +132,7 @@ internal static class ClientReplies
         Healing = (uint)message.Healing,
         IsSpare = message.IsSpare,
         Address = message.Address,
+        Unheard = { message.Unheard.Select(server => server.Value) },
     };
 
     public static ServerStatus FromProto(string manifest, Proto.ServerStatus proto) => new(
@@ -160,5 +162,7 @@ internal static class ClientReplies
             : null,
         IsSpare = proto.IsSpare,
         Address = Fields.Text(manifest, "the address", proto.Address),
+        Unheard = [.. Fields.Texts(manifest, "a server", "servers", proto.Unheard, 2 * Configuration.MembersMax)
+            .Select(server => Fields.Server(manifest, "an unheard server", server))],
     };
 }

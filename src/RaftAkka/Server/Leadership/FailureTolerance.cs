@@ -1,0 +1,46 @@
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Membership;
+using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Server.Membership;
+using RaftAkka.Server.State;
+
+namespace RaftAkka.Server.Leadership;
+
+/// <summary>Applies the <see cref="ToleranceRule"/> to what a leader knows of its followers.</summary>
+internal sealed class FailureTolerance(
+    ServerContext server, Members members, Followers followers, Func<Fitness> own)
+{
+    public LagMonitor Lags { get; } = new(server, followers);
+
+    /// <summary>How many servers may stop; null if a write may fail even now.</summary>
+    public int? Failures => ToleranceRule.FailuresTolerated(
+        members.Current, members.Committed ?? members.Current, server.Id, FitnessOf);
+
+    /// <summary>
+    /// The same as of the last heartbeat, with 0 for null; null before the first. Any thread may read it.
+    /// </summary>
+    public int? LastFailures { get; private set; }
+
+    /// <summary>Call with each heartbeat.</summary>
+    public void Beat()
+    {
+        Lags.Beat();
+        LastFailures = Failures ?? 0;
+    }
+
+    private Fitness FitnessOf(ServerId id)
+    {
+        if (id == server.Id) return own();
+        if (!followers.TryFind(id, out var follower) || follower.Report is not { } report)
+            return Fitness.StoresNothing;
+
+        var isSilent = server.Now - follower.LastHeard >= server.Settings.ElectionTimeoutMax + server.Pace.Allowance;
+        if (isSilent || report.Fitness == Fitness.StoresNothing || report.Room == DiskRoom.Full
+            || follower.Doubt is not null || members.Current.Find(id)?.Disk == DiskId.RolledBack
+            || Lags.IsStuck(follower))
+            return Fitness.StoresNothing;
+
+        var isBehind = follower.Mode != PeerMode.Pipelining || Lags.IsLagging(follower);
+        return isBehind || follower.Replica == ReplicaState.Outvoted ? Fitness.StoresOnly : report.Fitness;
+    }
+}
