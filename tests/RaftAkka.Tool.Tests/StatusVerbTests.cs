@@ -159,7 +159,7 @@ public sealed class StatusVerbTests
             + "\"snapshotIndex\":0,\"firstIndex\":1,\"reachable\":true,"
             + "\"lag\":0,\"disk\":\"healthy\",\"version\":\"0.1.0\",\"problems\":[],"
             + "\"leader\":\"n1\",\"refused\":false,\"error\":null,"
-            + "\"healing\":null,\"snapshotPercent\":null,\"spare\":false}],\"nonMembers\":[]}\n",
+            + "\"healing\":null,\"snapshotPercent\":null,\"spare\":false,\"contradicted\":false}],\"nonMembers\":[]}\n",
             called.Out);
     }
 

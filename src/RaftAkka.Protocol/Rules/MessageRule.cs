@@ -44,6 +44,20 @@ public static class MessageRule
         };
     }
 
+    /// <summary>Whether a message shows a leader whose log differs from the entries that are committed here.</summary>
+    internal static bool ContradictsCommitted(IPeerMessage message, in ReceiverState receiver)
+    {
+        if (message.Header.Term < receiver.CurrentTerm || message is not (AppendEntries or InstallSnapshot))
+            return false;
+
+        // A second leader of a term has its own entries under the same ids.
+        if (OfLeader(message, receiver) is not null)
+            return receiver.Log.TermAt(receiver.Committed) == message.Header.Term;
+        return message is AppendEntries append
+            ? Contradiction(append, receiver)?.Index > LogIndex.Zero
+            : !IsInOrder(((InstallSnapshot)message).Last, receiver);
+    }
+
     private static string? OfTerm(Term term, in ReceiverState receiver)
     {
         if (Headroom.IsPossibleAfter(receiver.CurrentTerm, term)) return null;
@@ -97,9 +111,12 @@ public static class MessageRule
         return null;
     }
 
-    // The log no longer knows the terms before its base.
-    private static EntryId? Differs(LogTerms log, EntryId id) =>
-        log.TermAt(id.Index) is { } term && term != id.Term ? new EntryId(term, id.Index) : null;
+    // The log no longer knows the terms before its base, but none of them is later than that of the base.
+    private static EntryId? Differs(LogTerms log, EntryId id)
+    {
+        if (log.TermAt(id.Index) is { } term) return term != id.Term ? new EntryId(term, id.Index) : null;
+        return id.Index < log.Base.Index && id.Term > log.Base.Term ? log.Base : null;
+    }
 
     private static string? OfAccepted(AppendAccepted accepted, in ReceiverState receiver) =>
         IsToLeader(accepted, receiver) && accepted.Matched > receiver.Log.Last.Index
@@ -127,14 +144,18 @@ public static class MessageRule
             return $"the chunk of {install.Chunk.Length} bytes at {install.Offset} does not fit a file of {install.Bytes} bytes";
         if (install.Header.Term < receiver.CurrentTerm) return null;   // The role will reject its old term.
 
-        // Terms never decrease in a log, and the leader has the entries that are committed here.
-        var committed = receiver.Log.TermAt(receiver.Committed) ?? Term.Zero;
-        return install.Last.Index > receiver.Committed ? OfOrder(install.Last.Term >= committed)
-            : receiver.Log.TermAt(install.Last.Index) is { } term ? OfOrder(install.Last.Term == term)
-            : OfOrder(install.Last.Term <= committed);
+        return IsInOrder(install.Last, receiver)
+            ? null
+            : $"its snapshot of entry {install.Last} contradicts the entries that are committed here";
+    }
 
-        string? OfOrder(bool holds) =>
-            holds ? null : $"its snapshot of entry {install.Last} contradicts the entries that are committed here";
+    // Terms never decrease in a log, and the leader has the entries that are committed here.
+    private static bool IsInOrder(EntryId snapshot, in ReceiverState receiver)
+    {
+        var committed = receiver.Log.TermAt(receiver.Committed) ?? Term.Zero;
+        return snapshot.Index > receiver.Committed ? snapshot.Term >= committed
+            : receiver.Log.TermAt(snapshot.Index) is { } term ? snapshot.Term == term
+            : snapshot.Term <= committed;
     }
 
     private static string? OfLast(EntryId last, Term term) =>

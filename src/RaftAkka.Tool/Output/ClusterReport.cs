@@ -79,6 +79,7 @@ internal sealed record ClusterReport(
         Disk = Disk(status.Disk),
         Healing = NameOf(status.Healing),
         IsSpare = status.IsSpare,
+        IsContradicted = status.IsContradicted,
         IsStateUnusable = status.Replica == ReplicaState.Outvoted,
         Version = status.Version is { Length: > 0 } version ? MessageText.Line(version) : null,
         Problems = [.. status.Problems.Select(MessageText.Line)],
@@ -136,6 +137,9 @@ internal sealed record ServerState(
     public string? Healing { get; init; }
 
     public bool IsSpare { get; init; }
+
+    /// <inheritdoc cref="ServerStatus.IsContradicted"/>
+    public bool IsContradicted { get; init; }
 
     /// <summary>Whether its state is lost or outvoted.</summary>
     public bool IsStateUnusable { get; init; }

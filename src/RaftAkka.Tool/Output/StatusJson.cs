@@ -39,5 +39,6 @@ internal static class StatusJson
         ["healing"] = server.State?.Healing,
         ["snapshotPercent"] = server.SnapshotPercent,
         ["spare"] = server.State?.IsSpare,
+        ["contradicted"] = server.State?.IsContradicted,
     };
 }

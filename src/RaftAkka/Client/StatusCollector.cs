@@ -193,8 +193,9 @@ internal sealed class StatusCollector(
             ? new MemberStatus(member.Server, member.Address, WithoutAdviceToFound(status), null)
             : Silent(member.Server, member.Address);
 
-        // It hears nobody yet, whatever the network does.
-        if (status is { Role: ServerRole.Recovering } or { Healing: not HealingStep.None }) serving = null;
+        // It follows nobody, whatever the network does.
+        if (status is { Role: ServerRole.Recovering } or { Healing: not HealingStep.None } or { IsContradicted: true })
+            serving = null;
         var note = serving is null ? null : (report.IsReachable, _answers.Follows(member.Server, serving)) switch
         {
             (true, false) => $"It runs, but does not hear the leader {serving.View.Leader}. If this lasts, check the "

@@ -50,6 +50,12 @@ internal sealed class PeerAdmission(ServerContext server, Members members, DiskI
         if (message is not RemovalNotice) members.OnHeard(header.Sender, from);
         if ((server.Rules.Problem(message, Receiver) ?? ProblemOfMembers(message)) is not { } problem) return true;
 
+        if (MessageRule.ContradictsCommitted(message, Receiver))
+        {
+            identity.Contradiction.OnContradicted(header);
+            problem += " (keep this server's disk, and see 'raftakka status')";
+        }
+
         server.Events.IgnoresInvalid(message, address, problem);
         return false;
     }

@@ -27,6 +27,7 @@ internal static class ServerReports
             CommitDuration = server.Times.CommitDuration,
             Progress = role.Progress,
             Healing = Healing(context),
+            IsContradicted = context.Identity.Contradiction.Problem is not null,
             FailuresTolerated = state.HasCommittedInTerm ? role.Tolerance?.Failures : null,
             Unheard = [.. server.View.Current.Members
                 .Where(member => member.Server != server.Id && server.Parts.Peers.IsSilent(member.Address))
@@ -73,7 +74,13 @@ internal static class ServerReports
         if (context.Snapshots.SpaceProblem is { } space) yield return space;
         if (context.Server.Capacity.Problem is { } store) yield return store;
         if (context.Replica.Difference is { } difference) yield return difference;
-        if (context.Applicant.Problem is { } step)
+
+        // The other problems of a refused server may advise to delete its data.
+        if (context.Identity.Contradiction.Problem is { } contradiction)
+        {
+            yield return contradiction;
+        }
+        else if (context.Applicant.Problem is { } step)
         {
             yield return step;
         }

@@ -95,6 +95,16 @@ public sealed class StatusMembersTests : ClientTest
         Assert.Equal((failures, isMutual), (Status.FailuresTolerated, Status.Servers[1].Note is not null));
     }
 
+    [Fact]
+    public void A_contradicted_server_is_not_blamed_on_the_network()
+    {
+        Ask(known: []);
+
+        Answer(Sound(N1, leader: N1), Sound(N2, leader: N1), Sound(N3, leader: null) with { IsContradicted = true });
+
+        Assert.Null(Status.Servers[2].Note);
+    }
+
     private ClusterStatus Status =>
         _call.Outcome.IsCompletedSuccessfully ? _call.Outcome.Result : throw new InvalidOperationException("open");
 

@@ -103,6 +103,9 @@ public sealed record ServerStatus(
     /// <summary>The members that have long left the server's probes unanswered.</summary>
     internal IReadOnlyList<ServerId> Unheard { get; init; } = [];
 
+    /// <summary>Whether the server holds committed writes that a leader contradicts.</summary>
+    internal bool IsContradicted { get; init; }
+
     /// <summary>The URL at which the server speaks another protocol; empty if there is none.</summary>
     internal string EndpointUrl { get; init; } = "";
 

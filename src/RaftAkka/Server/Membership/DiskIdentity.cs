@@ -18,6 +18,8 @@ internal sealed class DiskIdentity(ServerContext server, Members members)
     // The voters that refuse this server, each with the time of its last message.
     private readonly Dictionary<ServerId, TimeSpan> _refusedBy = [];
 
+    public ContradictedLog Contradiction { get; } = new(server);
+
     private (ServerId By, TimeSpan At)? _removal;
 
     // Only the latest one, because a stranger can forge any number of them.

@@ -15,7 +15,8 @@ internal static class ServerProblems
         $"Its disk is {slowness}. Writes that need this server wait for it. Check the disk, and what else writes to it.";
 
     public static string FollowerIsSilent(ServerId follower, TimeSpan silence) =>
-        $"{follower} has not answered the leader for {silence.TotalSeconds:0} s. Check that it runs, and its network.";
+        $"{follower} has not answered the leader for {silence.TotalSeconds:0} s. Check that it runs, and what it "
+        + "reports itself.";
 
     public static string SilentVoterStillCounts(ServerId voter) =>
         $"{voter} is silent, but still counts as a voter. If its machine is gone for good, or was replaced "
@@ -58,6 +59,12 @@ internal static class ServerProblems
     public static string IsRolledBack(ServerId by) =>
         $"According to {by}, this server's disk has lost acknowledged entries or votes: the disk was reset to an earlier "
         + "state, or two processes run on copies of it. Its votes and acknowledgements do not count. " + ByHand;
+
+    public static string IsContradicted(ServerId leader, Term term, LogIndex committed) =>
+        $"It holds committed writes that the leader {leader} of term {term} contradicts, so it ignores that leader. Keep its "
+        + $"disk: it may have the only copy of writes up to entry {committed}. Stop it, and copy its data directory before it "
+        + "starts again, because a start lets the leader overwrite them. Check whether the other servers' disks were reset to "
+        + "an earlier state.";
 
     public static string LogInDoubt(Term term) =>
         $"Its log is doubtful: a start found signs of an interrupted write or of damage, so acknowledged entries up to term {term} "

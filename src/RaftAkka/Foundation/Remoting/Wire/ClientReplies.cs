@@ -131,6 +131,7 @@ internal static class ClientReplies
         Progress = { message.Progress.Select(MemberMessages.ToProto) },
         Healing = (uint)message.Healing,
         IsSpare = message.IsSpare,
+        IsContradicted = message.IsContradicted,
         Address = message.Address,
         Unheard = { message.Unheard.Select(server => server.Value) },
     };
@@ -161,6 +162,7 @@ internal static class ClientReplies
             ? Fields.Count(manifest, "the number of tolerated failures", proto.FailuresTolerated)
             : null,
         IsSpare = proto.IsSpare,
+        IsContradicted = proto.IsContradicted,
         Address = Fields.Text(manifest, "the address", proto.Address),
         Unheard = [.. Fields.Texts(manifest, "a server", "servers", proto.Unheard, 2 * Configuration.MembersMax)
             .Select(server => Fields.Server(manifest, "an unheard server", server))],

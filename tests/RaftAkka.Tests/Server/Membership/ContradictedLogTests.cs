@@ -1,0 +1,53 @@
+using RaftAkka.Server.Messages;
+using RaftAkka.Tests.Server.Cast;
+using static RaftAkka.Testing.Logs;
+
+namespace RaftAkka.Tests.Server.Membership;
+
+/// <summary>Sam has committed three entries of term 4. Bea leads after her disk has lost the last two.</summary>
+public sealed class ContradictedLogTests : ServerStory
+{
+    public ContradictedLogTests() => FollowsAnn(term: 4, log: [4, 4, 4], commit: 3);
+
+    [Fact]
+    public void Status_and_health_name_the_leader_and_say_to_keep_the_disk()
+    {
+        Bea.Appends(term: 5, previous: Id(1, 4), Entries(2, [5]));
+
+        var problem = Assert.Single(Status().Problems);
+        Assert.StartsWith("It holds committed writes that the leader bea", problem, StringComparison.Ordinal);
+        Assert.Contains("Keep its disk", problem, StringComparison.Ordinal);
+        Assert.True(Status().IsContradicted);
+        Clem.Says(AskProblems.Own);
+        Assert.Equal([problem], Clem.Hears<string[]>());
+    }
+
+    [Fact]
+    public void A_second_leader_of_the_term_of_the_committed_entries_contradicts_them()
+    {
+        Bea.Beats(term: 4, previous: Id(1, 4));
+
+        Assert.True(Status().IsContradicted);
+    }
+
+    [Fact]
+    public void A_removal_does_not_bring_the_advice_to_delete_the_data()
+    {
+        Bea.Beats(term: 5, previous: Id(2, 5));
+
+        Ann.Says(new RemovalNotice(Ann.Header(5)));
+        Bea.Says(new RemovalNotice(Bea.Header(5)));
+
+        Assert.Contains("Keep its disk", Assert.Single(Status().Problems), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_problem_ends_when_a_leader_with_the_entries_commits_more()
+    {
+        Bea.Beats(term: 5, previous: Id(2, 5));
+
+        Ann.Appends(term: 6, previous: Id(3, 4), Entries(4, [6]), commit: 4);
+
+        Assert.Empty(Status().Problems);
+    }
+}
