@@ -43,6 +43,31 @@ public sealed class RecoverVerbTests : IDisposable
     }
 
     [Fact]
+    public void A_doubt_ends_only_after_a_confirmation_and_the_members_stay()
+    {
+        var data = DoubtfulData();
+
+        var asked = _call.With("recover", "--data", data, "--end-doubt");
+        Assert.Equal((2, 3), (asked.Status, DataDirectory.Inspect(data).Doubt?.Value));
+        Assert.Contains("entries after that one, of terms up to 3.", asked.Error, StringComparison.Ordinal);
+        Assert.Contains("are then LOST", asked.Error, StringComparison.Ordinal);
+
+        Assert.Equal(0, _call.With("recover", "--data", data, "--end-doubt", "--yes").Status);
+        var after = DataDirectory.Inspect(data);
+        Assert.Equal((0, "1@3", 3), (after.Doubt?.Value, $"{after.Last}", after.Members?.Members.Length));
+    }
+
+    [Fact]
+    public void There_is_no_doubt_to_end_in_a_sound_log_or_another_directory()
+    {
+        var other = _call.With("recover", "--data", _folder, "--end-doubt", "--yes");
+        var sound = _call.With("recover", "--data", Data(), "--end-doubt", "--yes");
+
+        Assert.Equal((2, 2), (other.Status, sound.Status));
+        Assert.Contains("The log of n1 is not doubtful.", sound.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Another_directory_is_wrong_usage()
     {
         var called = _call.With("recover", "--data", _folder, "--yes");
@@ -66,6 +91,17 @@ public sealed class RecoverVerbTests : IDisposable
         Assert.Equal(3, DataDirectory.Inspect(data).Members?.Members.Length);
         Assert.Contains("data from before a repair", _call.With("inspect", data).Out, StringComparison.Ordinal);
         Assert.Equal(0, _call.With("recover", "--data", Path.Combine(data, "set-aside", Label), "--yes").Status);
+    }
+
+    // The remains of a torn write follow the last record.
+    private string DoubtfulData()
+    {
+        var data = Data();
+        var segment = Path.Combine(data, "00000001.seg");
+        var bytes = File.ReadAllBytes(segment);
+        bytes[Array.FindLastIndex(bytes, one => one != 0) + 64] = 1;
+        File.WriteAllBytes(segment, bytes);
+        return data;
     }
 
     private string Data()

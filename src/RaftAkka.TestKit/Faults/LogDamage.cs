@@ -1,5 +1,6 @@
 using RaftAkka.Log;
 using RaftAkka.Server.Messages;
+using RaftAkka.Server.State;
 using RaftAkka.TestKit.Worlds;
 
 namespace RaftAkka.TestKit.Faults;
@@ -39,14 +40,15 @@ internal static class LogDamage
 
     private static void FollowAdvice(World world, string[] problems)
     {
-        if (!problems.Any(problem => problem.Contains(ControlFile.Name, StringComparison.Ordinal))) return;
+        if (!problems.Any(one => one.Contains(ServerProblems.EndDoubtCommand, StringComparison.Ordinal)))
+            return;
         if (world.Settings.Node.Heals && world.Protocol.Members.HasMajority(
             voter => world[voter] is { IsDamaged: false, IsDoubtful: false, IsGone: false })) return;
 
         foreach (var server in world.Servers.Where(server => server.IsDoubtful && !server.IsDamaged))
         {
             server.Kill("to end its doubt");
-            server.Disk.Change(ControlFile.Name, null);
+            server.Disk.Change(ControlFile.Name, null);   // Without it, the log has no doubt either.
             server.Start();
         }
     }

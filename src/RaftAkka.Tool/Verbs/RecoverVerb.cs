@@ -5,7 +5,7 @@ using RaftAkka.Tool.Output;
 
 namespace RaftAkka.Tool.Verbs;
 
-/// <summary>The verb <c>recover</c>: creates a cluster of one server after the loss of a majority.</summary>
+/// <summary>The verb <c>recover</c>: makes a survivor a cluster of its own, or ends a doubt.</summary>
 internal static class RecoverVerb
 {
     public static Verb Make(ToolConsole console)
@@ -23,6 +23,11 @@ internal static class RecoverVerb
             Arity = ArgumentArity.ExactlyOne,
             CustomParser = Parse.Addresses,
         };
+        var endDoubt = new Option<bool>("--end-doubt")
+        {
+            Description = "For an election that waits: keep all members, and only let this server's doubtful log "
+                + "count again.",
+        };
         var yes = new Option<bool>("--yes") { Description = "Do not ask for confirmation." };
         var verb = new Verb(
             "recover",
@@ -35,13 +40,19 @@ internal static class RecoverVerb
                 + "come back, wait for it instead. Exit status 0: done; 1: the data is damaged, or a disk error; 2: "
                 + "wrong usage, or not confirmed, and nothing was changed.",
             "raftakka recover --data /var/lib/raft/n3",
-            "raftakka recover --data /var/lib/raft/n3 --address 192.0.2.13:4051 --yes")
+            "raftakka recover --data /var/lib/raft/n3 --address 192.0.2.13:4051 --yes",
+            "raftakka recover --data /var/lib/raft/n2 --end-doubt")
         {
-            data, address, yes,
+            data, address, endDoubt, yes,
         };
         verb.SetAction(result =>
         {
             var directory = result.GetRequiredValue(data);
+            if (result.GetValue(endDoubt))
+                return result.GetValue(address) is { Length: > 0 }
+                    ? throw ToolException.Usage("--end-doubt changes no address: leave out --address.")
+                    : EndDoubt(console, directory, isConfirmed: result.GetValue(yes));
+
             var report = DataDirectory.Inspect(directory);
             var plan = LostQuorum.Plan(report, result.GetValue(address)?.SingleOrDefault());
             console.Error.WriteLine(Announcement(directory, plan));
@@ -56,6 +67,24 @@ internal static class RecoverVerb
             return ExitCode.Done;
         });
         return verb;
+    }
+
+    private static int EndDoubt(ToolConsole console, string directory, bool isConfirmed)
+    {
+        var plan = DoubtfulLog.Plan(DataDirectory.Inspect(directory));
+        var server = plan.Identity.Server;
+        console.Error.WriteLine($"""
+            {directory} contains the data of server {server} of cluster {plan.Identity.Cluster}, last entry {plan.Last}.
+            Its log is doubtful: it may have lost acknowledged entries after that one, of terms up to {plan.Doubt}.
+            Its vote will count as if it had lost none. The members stay the same.
+            Acknowledged writes that only absent voters still have are then LOST. It cannot tell whether there are any.
+            If the absent voters may still come back, start them instead.
+            """);
+        if (!isConfirmed) Confirm(console);
+
+        DoubtfulLog.Run(directory, plan);
+        console.Error.WriteLine($"ok, the log of {server} is no longer doubtful: start it");
+        return ExitCode.Done;
     }
 
     private static string Announcement(string directory, LostQuorumPlan plan)

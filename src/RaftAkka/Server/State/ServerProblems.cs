@@ -1,4 +1,3 @@
-using RaftAkka.Log;
 using RaftAkka.Protocol;
 
 namespace RaftAkka.Server.State;
@@ -8,6 +7,8 @@ internal static class ServerProblems
 {
     public const string Removed =
         "It was removed from the cluster. Stop it. Its data can be deleted.";
+
+    public const string EndDoubtCommand = "raftakka recover --end-doubt";
 
     private const string ByHand = "Unless it heals by itself, remove it, and add it under a new server id with an empty directory.";
 
@@ -73,7 +74,7 @@ internal static class ServerProblems
     public static string ElectionWaits(IEnumerable<ServerId> doubtful, IEnumerable<ServerId> missing) =>
         $"The election waits for the votes of {string.Join(", ", missing)}, which may have acknowledged writes that the "
         + $"doubtful logs of {string.Join(", ", doubtful)} have lost. Start or reconnect these voters. If they are gone for good, "
-        + $"or their logs are damaged, stop each doubtful server, delete {ControlFile.Name} in its data directory, and start it: "
+        + $"or their logs are damaged, stop each doubtful server, run '{EndDoubtCommand} --data DIR', and start it: "
         + "this gives up any such writes.";
 
     public static string MemberIsRolledBack(ServerId member) =>

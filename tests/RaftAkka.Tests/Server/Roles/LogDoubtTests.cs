@@ -93,7 +93,7 @@ public sealed class LogDoubtTests : ServerStory
         var problem = Assert.Single(Status().Problems);
         Assert.StartsWith("The election waits for the votes of bea, ", problem, StringComparison.Ordinal);
         Assert.Contains("doubtful logs of ann ", problem, StringComparison.Ordinal);
-        Assert.Contains($"delete {ControlFile.Name}", problem, StringComparison.Ordinal);
+        Assert.Contains("run 'raftakka recover --end-doubt --data DIR'", problem, StringComparison.Ordinal);
 
         Bea.Beats(term: 5, previous: Id(1, 4));
         Assert.Empty(Status().Problems);

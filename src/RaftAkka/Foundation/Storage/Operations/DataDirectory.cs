@@ -68,6 +68,7 @@ internal static class DataDirectory
             SnapshotBeyondLog = beyondLog,
             Members = MembersIn(journal, store, beyondLog),
             Disk = journal.Disk,
+            Doubt = journal.Damages.Count == 0 ? journal.Doubt : null,
             Snapshots = store.Snapshots,
             JournalEnd = snapshots is null ? null : OffsetMarker.Find(snapshots),
             Leftovers = [.. journal.Leftovers, .. store.Leftovers],

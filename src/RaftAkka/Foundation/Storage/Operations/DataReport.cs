@@ -63,6 +63,9 @@ internal sealed record DataReport(string Directory, DataVerdict Verdict)
     /// <summary>The id of the disk on which the log was created.</summary>
     public DiskId Disk { get; init; }
 
+    /// <summary>The log's doubt after a start; 0 if it has none, null if the log cannot be opened.</summary>
+    public Term? Doubt { get; init; }
+
     /// <summary>The snapshots, the oldest first.</summary>
     public IReadOnlyList<SnapshotReport> Snapshots { get; init; } = [];
 

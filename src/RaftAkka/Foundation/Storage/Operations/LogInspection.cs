@@ -20,6 +20,9 @@ internal sealed class LogInspection(IDisk disk)
     /// <summary>The id of the disk on which the log was created.</summary>
     public DiskId Disk { get; private set; }
 
+    /// <inheritdoc cref="DataReport.Doubt"/>
+    public Term? Doubt { get; private set; }
+
     public LogContents Contents { get; private set; } = new(EntryId.Zero, EntryId.Zero);
 
     public IReadOnlyList<SegmentReport> Segments => _segments;
@@ -55,6 +58,7 @@ internal sealed class LogInspection(IDisk disk)
         {
             var found = recovery.Run();
             found.Last.Dispose();
+            Doubt = found.Doubt;
             if (found.BytesCut > 0)
                 _leftovers.Add($"{found.Last.Name}: {found.BytesCut} bytes after byte {found.End}, which a start removes. They "
                     + "are an unacknowledged write that a crash interrupted, or an acknowledged write whose end the disk "

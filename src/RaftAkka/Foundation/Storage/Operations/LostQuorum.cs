@@ -112,7 +112,8 @@ internal static class LostQuorum
     // The recovery needs one new term, and the server's first election another one.
     private static Term TermAfterElection(Term term) => term.Next.Next;
 
-    private static string Problem(DataReport report) => report.Verdict switch
+    /// <summary>Why a directory is unusable.</summary>
+    public static string Problem(DataReport report) => report.Verdict switch
     {
         DataVerdict.NotData => $"{report.Directory} is not the data directory of a Raft server.",
         DataVerdict.InUse => string.Join(' ', report.Damages) + " Stop the node first.",
