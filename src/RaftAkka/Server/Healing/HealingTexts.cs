@@ -15,8 +15,8 @@ internal static class HealingTexts
 
     public const string NeedsReplaceEmpty =
         "Its data directory is empty, but the cluster has a voter at its address. If the volume "
-        + "is not mounted, mount it. If the data is lost, set raft.healing.replace-empty = on, and restart "
-        + "the server.";
+        + "is not mounted, stop the server, mount it, and start the server again. If the data is lost, set "
+        + "raft.healing.replace-empty = on, and restart the server.";
 
     public const string NeedsHealing =
         "The cluster no longer counts on its data, and raft.healing.enabled is off. Turn it on, or "

@@ -178,8 +178,9 @@ internal sealed class ServerEvents(
         LogId.StateDiverged, "{0}: the state of {1} has diverged: at index {2} it {3}. See 'raftakka status'.",
         Prefix, peer.Server, index, peer.Remark);
 
-    public void ReplacesWrongState(LogIndex snapshot) => log.Info(
-        LogId.StateRepaired, "{0}: replacing its diverged state with the leader's at index {1}", Prefix, snapshot);
+    public void ReplacesState(bool isLost, LogIndex snapshot) => log.Info(
+        LogId.StateRepaired, "{0}: replacing its {1} state with the leader's at index {2}",
+        Prefix, isLost ? "lost" : "diverged", snapshot);
 
     public void HasNoDigest(string problem) => log.Warning(
         LogId.StateNotCompared, "{0}: its state is not compared with that of the others: {1}", Prefix, problem);

@@ -79,7 +79,7 @@ internal sealed class OwnReplica(ServerContext server, Applier applier)
         {
             server.Parts.Snapshots.Tell(new MarkOutvoted(null));
             server.MachineHealth.Divergence = null;
-            server.Events.ReplacesWrongState(snapshot);
+            server.Events.ReplacesState(isLost: Need == RepairNeed.Lost, snapshot);
             server.Metrics.StateRepaired();
             _repair.IsRestoring = server.Settings.Heals;
         }
