@@ -99,8 +99,22 @@ public sealed class PeerLinksTests : StillTestKit
         Answer(Bea);
         Answer(Bea);
         Assert.Equal(
-            "raft ann: bea (10.0.0.2:7000) answers again after 35 s.",
+            "raft ann: bea (10.0.0.2:7000) answers again after 30 s.",
             warnings.ExpectMsg<Warning>().Message.ToString());
+        Assert.False(warnings.HasMessages);
+    }
+
+    [Fact]
+    public void A_server_that_misses_one_question_is_not_logged()
+    {
+        var warnings = CreateTestProbe();
+        Sys.EventStream.Subscribe(warnings.Ref, typeof(Warning));
+        var links = StartLinks(ActorRefs.Nobody, Bea);
+        links.Tell(new ActorIdentity(null, NodeOf(Bea)));
+
+        Pass(2 * PeerLinks.Interval);   // It restarts just when the second question comes.
+        links.Tell(new ActorIdentity(null, NodeOf(Bea)));
+
         Assert.False(warnings.HasMessages);
     }
 

@@ -44,6 +44,7 @@ internal sealed class PeerLinks(
     private readonly Dictionary<ServerId, Link> _links = [];
     private IReadOnlyList<MemberAddress> _members = settings.Members;
     private ICancelable? _timer;
+    private TimeSpan _lastTick = Now;
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
@@ -97,7 +98,7 @@ internal sealed class PeerLinks(
         {
             if (member.Server == settings.Server) continue;
 
-            LinkOf(member.Server);
+            LinkOf(member.Server).SilentSince ??= Now;
             var address = MemberAddresses.ToAkka(member.Address, Context.System.Name);
             resolve(Context.System, MemberAddresses.NodeAt(address, settings.Group)).Tell(new Identify(null), Self);
         }
@@ -116,7 +117,8 @@ internal sealed class PeerLinks(
             _log.Warning(
                 LogId.PeerBack,
                 "raft {0}: {1} ({2}) answers again after {3:0} s.",
-                settings.Server, member.Server, member.Address, (Now - link.LastAnswer).TotalSeconds);
+                settings.Server, member.Server, member.Address, (Now - link.SilentSince)?.TotalSeconds);
+        link.SilentSince = null;
         (link.LastAnswer, link.IsLost, link.Reason) = (Now, false, null);
         _answers[member.Address] = Now;
     }
@@ -131,6 +133,11 @@ internal sealed class PeerLinks(
 
     private void ReportLostPeers()
     {
+        // While this process stood still, it asked nobody, and could not hear anyone.
+        if (Now - _lastTick >= LostAfter)
+            foreach (var quiet in _links.Values.Where(link => !link.IsLost)) quiet.SilentSince = null;
+        _lastTick = Now;
+
         foreach (var member in _members)
         {
             if (member.Server == settings.Server) continue;
@@ -146,14 +153,14 @@ internal sealed class PeerLinks(
                 disconnect(Context.System, MemberAddresses.ToAkka(member.Address, Context.System.Name));
             }
 
-            if (link.IsLost || Now - link.LastAnswer < LostAfter) continue;
+            if (link.IsLost || link.SilentSince is not { } since || Now - since < LostAfter) continue;
 
             link.IsLost = true;
             _log.Warning(
                 LogId.PeerLost,
                 "raft {0}: {1} ({2}) has not answered for {3:0} s: {4}. Retrying every {5:0} s; the next log "
                 + "line follows when it answers.",
-                settings.Server, member.Server, member.Address, (Now - link.LastAnswer).TotalSeconds,
+                settings.Server, member.Server, member.Address, (Now - since).TotalSeconds,
                 link.Reason ?? "no attempt to connect has failed, so check whether it hangs or packets are lost",
                 Interval.TotalSeconds);
         }
@@ -180,6 +187,9 @@ internal sealed class PeerLinks(
     private sealed class Link
     {
         public TimeSpan LastAnswer { get; set; }
+
+        /// <summary>The time of the first question since the last answer; null if there was none.</summary>
+        public TimeSpan? SilentSince { get; set; }
 
         public TimeSpan LastDisconnect { get; set; }
 
