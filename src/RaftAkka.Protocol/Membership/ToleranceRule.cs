@@ -3,10 +3,10 @@ namespace RaftAkka.Protocol.Membership;
 /// <summary>What a server can do for its cluster now. The numbers are part of the wire format.</summary>
 internal enum Fitness : byte
 {
-    /// <summary>It stores entries, its vote counts, and it can lead. Earlier releases always claim this.</summary>
+    /// <summary>It stores entries, votes, and can lead. Earlier releases always claim this.</summary>
     Full = 0,
 
-    /// <summary>It stores entries, but its log is doubtful or behind, or its state machine does not work.</summary>
+    /// <summary>It stores entries, but its log is doubtful or behind, or its machine fails.</summary>
     StoresOnly = 1,
 
     /// <summary>It is silent, its disk takes no entries, or its acknowledgements do not count.</summary>
@@ -34,7 +34,7 @@ internal static class ToleranceRule
             set => set.Voters.Count(voter => fitness(voter) == Fitness.Full) - set.Majority));
     }
 
-    /// <summary>Lowers the leader's number by the broken links between followers, which it cannot see.</summary>
+    /// <summary>Lowers the leader's number by the broken links between followers.</summary>
     /// <param name="failures">The leader's number.</param>
     /// <param name="links">The pairs of voters that may not hear each other.</param>
     public static int WithBrokenLinks(int failures, IEnumerable<(ServerId One, ServerId Other)> links)

@@ -77,12 +77,13 @@ internal sealed class StatusAnswers(IReadOnlyList<MemberAddress> known)
                 || (status.Address == member.Address && status.Healing != HealingStep.None)));
 
     /// <summary>Whether a server follows the leader that a witness names.</summary>
-    public bool Follows(ServerId server, ServerStatus witness) => _statuses.TryGetValue(server, out var status)
-        ? status.View.Leader == witness.View.Leader && status.View.Term == witness.View.Term
-        : server == witness.View.Leader
-            || witness.Progress.Any(progress => progress.Server == server && IsHeard(progress));
+    public bool Follows(ServerId server, ServerStatus witness) =>
+        _statuses.TryGetValue(server, out var status)
+            ? status.View.Leader == witness.View.Leader && status.View.Term == witness.View.Term
+            : server == witness.View.Leader
+                || witness.Progress.Any(progress => progress.Server == server && IsHeard(progress));
 
-    /// <summary>The pairs of voters that follow the leader, but of which neither says that it hears the other.</summary>
+    /// <summary>The pairs of following voters of which neither says that it hears the other.</summary>
     public IEnumerable<(ServerId One, ServerId Other)> BrokenLinks()
     {
         if (Serving is not { } witness) return [];
@@ -101,7 +102,7 @@ internal sealed class StatusAnswers(IReadOnlyList<MemberAddress> known)
     {
         if (Serving is { Role: ServerRole.Leader } leader) return leader;
 
-        return Witnesses.FirstOrDefault(status => status.Role == ServerRole.Leader && status.View.Term == Term)
+        return Witnesses.FirstOrDefault(one => one.Role == ServerRole.Leader && one.View.Term == Term)
             ?? All.Where(HasMembersFromLog).MaxBy(status => (status.View.MembersIndex, status.View.Term));
     }
 
@@ -113,7 +114,7 @@ internal sealed class StatusAnswers(IReadOnlyList<MemberAddress> known)
     private bool HasMajority(ServerStatus witness, Func<ServerId, bool> counts)
     {
         var voters = witness.View.Members.Where(member => member.Role == MemberRole.Voter).ToArray();
-        return voters.Count(voter => counts(voter.Server) && Follows(voter.Server, witness)) > voters.Length / 2;
+        return voters.Count(one => counts(one.Server) && Follows(one.Server, witness)) > voters.Length / 2;
     }
 
     // A new leader counts silence from its election, also for a server that has never answered it.

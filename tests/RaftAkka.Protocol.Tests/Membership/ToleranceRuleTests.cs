@@ -32,14 +32,15 @@ public sealed class ToleranceRuleTests
 
         foreach (var fitness in AllFitnesses())
         {
-            if (ToleranceRule.FailuresTolerated(members, committed, Leader, fitness) is not { } seen) continue;
+            if (ToleranceRule.FailuresTolerated(members, committed, Leader, fitness) is not { } seen)
+                continue;
 
             foreach (var broken in Subsets(Links))
             {
                 var promised = ToleranceRule.WithBrokenLinks(seen, broken);
                 promises.Add(promised);
                 foreach (var stopped in Subsets(Servers).Where(stopped => stopped.Length <= promised))
-                    Assert.True(Writes(members, fitness, broken, stopped), $"{string.Join(' ', stopped)} stop");
+                    Assert.True(Writes(members, fitness, broken, stopped), string.Join(' ', stopped));
             }
         }
 
@@ -49,10 +50,12 @@ public sealed class ToleranceRuleTests
     // Without the leader, any running voter may have the best log of those that it reaches. So some majority
     // must consist of servers that can each win its votes.
     private static bool Writes(
-        Configuration members, Func<ServerId, Fitness> fitness, (ServerId, ServerId)[] broken, ServerId[] stopped)
+        Configuration members, Func<ServerId, Fitness> fitness, (ServerId, ServerId)[] broken,
+        ServerId[] stopped)
     {
         bool Stores(ServerId server) => !stopped.Contains(server) && fitness(server) != Fitness.StoresNothing;
-        bool Hears(ServerId one, ServerId other) => !broken.Contains((one, other)) && !broken.Contains((other, one));
+        bool Hears(ServerId one, ServerId other) =>
+            !broken.Contains((one, other)) && !broken.Contains((other, one));
         bool IsFit(ServerId server) => Stores(server) && fitness(server) == Fitness.Full;
 
         if (IsFit(Leader)) return members.HasMajority(Stores);

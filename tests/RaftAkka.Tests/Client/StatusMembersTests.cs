@@ -89,7 +89,8 @@ public sealed class StatusMembersTests : ClientTest
     {
         Ask(known: []);
 
-        Answer(Sound(N1, leader: N1) with { FailuresTolerated = 1 }, Sound(N2, leader: N1) with { Unheard = [N3.Id] });
+        Answer(Sound(N1, leader: N1) with { FailuresTolerated = 1 });
+        Answer(Sound(N2, leader: N1) with { Unheard = [N3.Id] });
         Answer(Sound(N3, leader: N1) with { Unheard = isMutual ? [N2.Id] : [] });
 
         Assert.Equal((failures, isMutual), (Status.FailuresTolerated, Status.Servers[1].Note is not null));
@@ -100,13 +101,15 @@ public sealed class StatusMembersTests : ClientTest
     {
         Ask(known: []);
 
-        Answer(Sound(N1, leader: N1), Sound(N2, leader: N1), Sound(N3, leader: null) with { IsContradicted = true });
+        Answer(Sound(N1, leader: N1), Sound(N2, leader: N1));
+        Answer(Sound(N3, leader: null) with { IsContradicted = true });
 
         Assert.Null(Status.Servers[2].Note);
     }
 
-    private ClusterStatus Status =>
-        _call.Outcome.IsCompletedSuccessfully ? _call.Outcome.Result : throw new InvalidOperationException("open");
+    private ClusterStatus Status => _call.Outcome.IsCompletedSuccessfully
+        ? _call.Outcome.Result
+        : throw new InvalidOperationException("The status is not complete.");
 
     private static ServerStatus Empty(PlayedServer server) => new(
         server.Id, ServerRole.Follower, new ClusterView(Term.Zero, null, [new(server.Id, server.Address)]),

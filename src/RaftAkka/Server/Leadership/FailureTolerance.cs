@@ -34,7 +34,8 @@ internal sealed class FailureTolerance(
         if (!followers.TryFind(id, out var follower) || follower.Report is not { } report)
             return Fitness.StoresNothing;
 
-        var isSilent = server.Now - follower.LastHeard >= server.Settings.ElectionTimeoutMax + server.Pace.Allowance;
+        var isSilent =
+            server.Now - follower.LastHeard >= server.Settings.ElectionTimeoutMax + server.Pace.Allowance;
         if (isSilent || report.Fitness == Fitness.StoresNothing || report.Room == DiskRoom.Full
             || follower.Doubt is not null || members.Current.Find(id)?.Disk == DiskId.RolledBack
             || Lags.IsStuck(follower))

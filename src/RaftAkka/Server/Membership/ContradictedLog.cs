@@ -12,7 +12,7 @@ internal sealed class ContradictedLog(ServerContext server)
 {
     private (LogIndex Committed, string Problem)? _found;
 
-    /// <summary>The problem, for the operator. It ends when a leader commits more, and so has the entries.</summary>
+    /// <summary>The problem, until a leader commits more, which shows that it has the entries.</summary>
     public string? Problem =>
         _found is var (committed, problem) && committed == server.State.CommitIndex ? problem : null;
 

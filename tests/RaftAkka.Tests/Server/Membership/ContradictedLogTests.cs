@@ -4,7 +4,7 @@ using static RaftAkka.Testing.Logs;
 
 namespace RaftAkka.Tests.Server.Membership;
 
-/// <summary>Sam has committed three entries of term 4. Bea leads after her disk has lost the last two.</summary>
+/// <summary>Sam has committed three entries of term 4. Bea leads without the last two.</summary>
 public sealed class ContradictedLogTests : ServerStory
 {
     public ContradictedLogTests() => FollowsAnn(term: 4, log: [4, 4, 4], commit: 3);

@@ -19,8 +19,8 @@ internal static class DoubtfulLog
             throw new OperationRefusedException(LostQuorum.Problem(report) + " Nothing was changed.");
         if (doubt == Term.Zero)
             throw new OperationRefusedException(
-                $"The log of {identity.Server} is not doubtful. 'raftakka status' names the doubtful servers. "
-                + "Nothing was changed.");
+                $"The log of {identity.Server} is not doubtful. 'raftakka status' names the doubtful "
+                + "servers. Nothing was changed.");
 
         return new DoubtfulLogPlan(identity, report.LogLast, doubt);
     }
