@@ -83,7 +83,7 @@ internal sealed class StatusAnswers(IReadOnlyList<MemberAddress> known)
             : server == witness.View.Leader
                 || witness.Progress.Any(progress => progress.Server == server && IsHeard(progress));
 
-    /// <summary>The pairs of following voters of which neither says that it hears the other.</summary>
+    /// <summary>The pairs of following voters of which one has answered, and neither hears the other.</summary>
     public IEnumerable<(ServerId One, ServerId Other)> BrokenLinks()
     {
         if (Serving is not { } witness) return [];
@@ -91,6 +91,7 @@ internal sealed class StatusAnswers(IReadOnlyList<MemberAddress> known)
         var followers = Members.Where(member => member.Role == MemberRole.Voter).Select(voter => voter.Server)
             .Where(voter => voter != witness.View.Leader && Follows(voter, witness)).ToArray();
         return followers.SelectMany((one, at) => followers.Skip(at + 1)
+            .Where(other => _statuses.ContainsKey(one) || _statuses.ContainsKey(other))
             .Where(other => !Hears(one, other) && !Hears(other, one)).Select(other => (one, other)));
     }
 

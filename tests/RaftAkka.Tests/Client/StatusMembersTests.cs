@@ -107,6 +107,19 @@ public sealed class StatusMembersTests : ClientTest
         Assert.Null(Status.Servers[2].Note);
     }
 
+    [Fact]
+    public void Followers_that_only_this_client_cannot_reach_have_no_broken_link()
+    {
+        Ask(known: []);
+
+        Answer(Sound(N1, leader: N1) with { FailuresTolerated = 1, Progress = [Heard(N2), Heard(N3)] });
+        Pass(Seconds(2));
+
+        Assert.Equal(1, Status.FailuresTolerated);
+
+        static MemberProgress Heard(PlayedServer one) => new() { Server = one.Id, Match = new(9) };
+    }
+
     private ClusterStatus Status => _call.Outcome.IsCompletedSuccessfully
         ? _call.Outcome.Result
         : throw new InvalidOperationException("The status is not complete.");
