@@ -9,7 +9,7 @@ namespace RaftAkka.Tool.Output;
 
 /// <summary>The state of a cluster, combined from the reports of its servers.</summary>
 /// <param name="Leader">The leader, even if only its followers answer; null if none is known.</param>
-/// <param name="Term">The highest term in the reports.</param>
+/// <param name="Term">The term of the leader that serves, or else the highest one in the reports.</param>
 /// <param name="Quorum">Whether a majority is known to follow a leader, so that the cluster serves clients.</param>
 /// <param name="Servers">All known servers, reachable or not.</param>
 internal sealed record ClusterReport(

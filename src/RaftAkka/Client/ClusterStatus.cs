@@ -10,7 +10,9 @@ namespace RaftAkka.Client;
 /// <param name="Leader">
 /// The reachable server that leads in the latest term; null if there is none.
 /// </param>
-/// <param name="Term">The latest term that any reachable server knows.</param>
+/// <param name="Term">
+/// The term of the leader that a majority follows, or else the latest term that any reachable server knows.
+/// </param>
 /// <param name="HasQuorum">
 /// Whether the leader and the reachable servers that follow it in its term are a majority of the members:
 /// then the cluster serves commands and queries. False does not prove an outage: it may serve out of this client's reach.

@@ -40,7 +40,8 @@ internal sealed class StatusAnswers(IReadOnlyList<MemberAddress> known)
             ? follower.View.Leader
             : null;
 
-    public Term Term => All.Select(status => status.View.Term).Append(Term.Zero).Max();
+    /// <summary>The term of the leader that serves, or else the latest one.</summary>
+    public Term Term => Serving?.View.Term ?? All.Select(status => status.View.Term).Append(Term.Zero).Max();
 
     /// <summary>Whether the leader and a majority that follows it have all answered.</summary>
     public bool HasQuorum => Leader is { } leader && HasMajority(leader, _statuses.ContainsKey);
@@ -102,6 +103,9 @@ internal sealed class StatusAnswers(IReadOnlyList<MemberAddress> known)
     private ServerStatus? BestLog()
     {
         if (Serving is { Role: ServerRole.Leader } leader) return leader;
+        if (Serving is { } witness)
+            return All.Where(status => HasMembersFromLog(status) && Follows(status.Server, witness))
+                .MaxBy(status => status.View.MembersIndex);
 
         return Witnesses.FirstOrDefault(one => one.Role == ServerRole.Leader && one.View.Term == Term)
             ?? All.Where(HasMembersFromLog).MaxBy(status => (status.View.MembersIndex, status.View.Term));

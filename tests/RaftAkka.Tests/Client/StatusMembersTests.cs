@@ -67,6 +67,7 @@ public sealed class StatusMembersTests : ClientTest
 
         Assert.Equal([N2.Id, N3.Id], Status.Servers.Select(server => server.Server));
         Assert.Equal(N1.Id, Assert.Single(Status.Outsiders).Server);
+        Assert.Equal(new Term(5), Status.Term);
     }
 
     [Fact]
@@ -118,6 +119,19 @@ public sealed class StatusMembersTests : ClientTest
         Assert.Equal(1, Status.FailuresTolerated);
 
         static MemberProgress Heard(PlayedServer one) => new() { Server = one.Id, Match = new(9) };
+    }
+
+    [Fact]
+    public void The_members_come_from_the_followers_of_a_leader_that_does_not_answer()
+    {
+        var stranger = Sound(N1, leader: null);
+        var alone = Empty(N1).View with { Term = new Term(8), MembersIndex = new(20) };
+        Ask(known: []);
+
+        Answer(Sound(N3, leader: N2), stranger with { View = alone });
+        Pass(Seconds(2));
+
+        Assert.Equal((N2.Id, 3), (Status.UnreachableLeader, Status.Servers.Count));
     }
 
     private ClusterStatus Status => _call.Outcome.IsCompletedSuccessfully
