@@ -35,6 +35,9 @@ internal sealed class StatusCollector(
     // Akka drops a request if its connection fails, or if its address turns out to be an alias.
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(250);
 
+    // How long other seeds get after a leader serves and its members have answered.
+    private static readonly TimeSpan OtherSeedsTimeout = TimeSpan.FromMilliseconds(500);
+
     // Servers of all releases name it in their advice.
     private const string InitCommand = "'raftakka init'";
 
@@ -43,6 +46,7 @@ internal sealed class StatusCollector(
     private readonly HashSet<string> _answered = new(StringComparer.OrdinalIgnoreCase);
     private readonly StatusAnswers _answers = new(members);
     private readonly SortedDictionary<ServerId, string> _refusals = [];
+    private TimeSpan? _otherSeedsDeadline;
 
     private IReadOnlyList<MemberAddress> Members => _answers.Members;
 
@@ -52,7 +56,8 @@ internal sealed class StatusCollector(
         : settings.Seeds.Where(seed =>
             _asked.ContainsKey(seed) && !IsAccountedFor(seed) && !IsAccountedFor(Host.Aliases.Resolve(seed)));
 
-    private bool AwaitsSeeds => (call.AsksAllSeeds || _answers.Serving is null)
+    private bool AwaitsSeeds =>
+        (_answers.Serving is null || (call.AsksAllSeeds && Now < (_otherSeedsDeadline ?? TimeSpan.MaxValue)))
         && SilentSeeds.Any(seed => FailureAt(seed) is null);
 
     public static Props Props(
@@ -154,6 +159,10 @@ internal sealed class StatusCollector(
 
     private void EndIfComplete()
     {
+        var isClusterSeen = _answers.Serving is not null
+            && Members.All(member => HasAnswered(member) || FailureAt(member.Address) is not null);
+        _otherSeedsDeadline = isClusterSeen ? _otherSeedsDeadline ?? Now + OtherSeedsTimeout : null;
+
         var haveAllAnswered = Members.All(HasAnswered) && !AwaitsSeeds
             && (_answers.AreMembersKnown || !SilentSeeds.Any());
         if (call.Until is { } until && _answers.All.Count > 0 ? until(Combine()) : haveAllAnswered) End();

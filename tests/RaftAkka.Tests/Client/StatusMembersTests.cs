@@ -134,6 +134,20 @@ public sealed class StatusMembersTests : ClientTest
         Assert.Equal((N2.Id, 3), (Status.UnreachableLeader, Status.Servers.Count));
     }
 
+    [Fact]
+    public void A_silent_seed_that_is_no_member_delays_the_status_only_briefly()
+    {
+        _call = new StatusCall(Seconds(60)) { AsksAllSeeds = true };
+        var lone = Empty(N1).View with { Term = new Term(2), Leader = N1.Id };
+        Ask(known: lone.Members);
+        Answer(Sound(N1, leader: N1) with { View = lone });
+        Assert.False(_call.Outcome.IsCompleted);
+
+        Pass(Seconds(1));
+
+        Assert.Equal(N1.Id, Status.Leader);
+    }
+
     private ClusterStatus Status => _call.Outcome.IsCompletedSuccessfully
         ? _call.Outcome.Result
         : throw new InvalidOperationException("The status is not complete.");
