@@ -42,8 +42,8 @@ internal static class StatusTable
             : "";
         if (report.Quorum) return $"leader {report.Leader}, term {report.Term}, {answering}{leader}";
         if (!report.AreMembersKnown)
-            return $"UNKNOWN: {answering}, but none of them has the members in a log. The cluster may be new, or may "
-                + "serve where this machine cannot see it.";
+            return $"UNKNOWN: {answering}, but none of them reports members from a log. The cluster may be new, or "
+                + "may serve where this machine cannot see it.";
         if (report.IsUnknown)
             return $"UNKNOWN: {answering}{leader}. The others may be down, or may serve where this machine cannot see it.";
 

@@ -61,7 +61,8 @@ internal sealed class StatusAnswers(IReadOnlyList<MemberAddress> known)
     /// </summary>
     public static bool HasMembersFromLog(ServerStatus status) => status.View.Members.Count > 0
         && (status.View.MembersIndex > LogIndex.Zero || status.Role == ServerRole.Leader
-            || (status.LastIndex > LogIndex.Zero && status.View.Members.Count > 1));
+            || (status.LastIndex > LogIndex.Zero && (status.View.Members.Count > 1
+                || status.Healing is HealingStep.None or HealingStep.RepairingState)));
 
     public void Add(ServerStatus status)
     {

@@ -148,6 +148,19 @@ public sealed class StatusMembersTests : ClientTest
         Assert.Equal(N1.Id, Status.Leader);
     }
 
+    [Theory]
+    [InlineData(HealingStep.None, true)]
+    [InlineData(HealingStep.AwaitingAdmission, false)]
+    public void A_lone_server_with_a_sound_log_knows_the_members(HealingStep step, bool areKnown)
+    {
+        Ask(known: []);
+
+        Answer(Empty(N1) with { Healing = step, LastIndex = new(9) });
+        Pass(Seconds(2));
+
+        Assert.Equal(areKnown, Status.AreMembersKnown);
+    }
+
     private ClusterStatus Status => _call.Outcome.IsCompletedSuccessfully
         ? _call.Outcome.Result
         : throw new InvalidOperationException("The status is not complete.");
