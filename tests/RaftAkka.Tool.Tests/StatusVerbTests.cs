@@ -97,8 +97,10 @@ public sealed class StatusVerbTests
     {
         static ServerReport Lost(ServerReport one) => one with { State = one.State! with { IsStateUnusable = true } };
 
-        var called = Status(new ClusterReport("n1", 3, true, [Lost(Leader), Lost(Follower)]));
+        var report = new ClusterReport("n1", 3, true, [Lost(Leader), Lost(Follower)]);
+        var called = Status(report);
 
+        Assert.True((bool)StatusJson.Of(report)["stateLost"]!);
         Assert.StartsWith("NO STATE: 2 of 2 servers answer", called.Out, StringComparison.Ordinal);
         Assert.Equal(3, called.Status);
         Assert.Equal(0, Status(new ClusterReport("n1", 3, true, [Leader, Lost(Follower)])).Status);
@@ -152,7 +154,7 @@ public sealed class StatusVerbTests
         var called = Status(new ClusterReport("n1", 3, true, [Leader]), "--json");
 
         Assert.Equal(
-            "{\"leader\":\"n1\",\"term\":3,\"quorum\":true,\"quorumKnown\":true,"
+            "{\"leader\":\"n1\",\"term\":3,\"quorum\":true,\"quorumKnown\":true,\"stateLost\":false,"
             + "\"failuresTolerated\":null,\"foundingId\":null,"
             + "\"servers\":[{\"id\":\"n1\",\"address\":\"127.0.0.1:4051\","
             + "\"role\":\"leader\",\"term\":3,\"lastIndex\":9,\"commitIndex\":9,\"appliedIndex\":9,"

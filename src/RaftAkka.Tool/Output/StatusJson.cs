@@ -11,6 +11,7 @@ internal static class StatusJson
         ["term"] = report.Term,
         ["quorum"] = report.Quorum,
         ["quorumKnown"] = !report.IsUnknown,
+        ["stateLost"] = report.IsStateLost,
         ["failuresTolerated"] = report.FailuresTolerated,
         ["foundingId"] = report.FoundingId,
         ["servers"] = report.Servers.ToJson(server => Of(server, report)),
