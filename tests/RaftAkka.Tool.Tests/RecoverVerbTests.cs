@@ -50,6 +50,7 @@ public sealed class RecoverVerbTests : IDisposable
         var asked = _call.With("recover", "--data", data, "--end-doubt");
         Assert.Equal((2, 3), (asked.Status, DataDirectory.Inspect(data).Doubt?.Value));
         Assert.Contains("entries after that one, of terms up to 3.", asked.Error, StringComparison.Ordinal);
+        Assert.Contains("a later term that replaced its last ones", asked.Error, StringComparison.Ordinal);
         Assert.Contains("are then LOST", asked.Error, StringComparison.Ordinal);
 
         Assert.Equal(0, _call.With("recover", "--data", data, "--end-doubt", "--yes").Status);

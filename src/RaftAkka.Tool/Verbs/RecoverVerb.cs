@@ -76,6 +76,7 @@ internal static class RecoverVerb
         console.Error.WriteLine($"""
             {directory} contains the data of server {server} of cluster {plan.Identity.Cluster}, last entry {plan.Last}.
             Its log is doubtful: it may have lost acknowledged entries after that one, of terms up to {plan.Doubt}.
+            It may also have lost entries of a later term that replaced its last ones.
             Its vote will count as if it had lost none. The members stay the same.
             Acknowledged writes that only absent voters still have are then LOST. It cannot tell whether there are any.
             If the absent voters may still come back, start them instead.
