@@ -85,7 +85,7 @@ internal sealed class StatusAnswers(IReadOnlyList<MemberAddress> known)
             : server == witness.View.Leader
                 || witness.Progress.Any(progress => progress.Server == server && IsHeard(progress));
 
-    /// <summary>The pairs of following voters of which one has answered, and neither hears the other.</summary>
+    /// <summary>Pairs of following voters: one has answered, and neither hears the other.</summary>
     public IEnumerable<(ServerId One, ServerId Other)> BrokenLinks()
     {
         if (Serving is not { } witness) return [];
