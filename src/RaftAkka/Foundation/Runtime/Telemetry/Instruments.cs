@@ -79,7 +79,7 @@ internal static class Instruments
             sample => sample.DataDirectory is { } directory ? DiskSpace.FreeBytesIn(directory) : null);
         Observe(
             "raft.failures.tolerated", "{failure}",
-            "On the leader, how many more voters may fail before the healthy ones are no majority.",
+            "On the leader, how many servers may stop, if the followers hear each other.",
             sample => sample.FailuresTolerated);
         Observe(
             "raft.healing.rejoins", "{repair}", "How often in its life the server has lost its log and rejoined.",
