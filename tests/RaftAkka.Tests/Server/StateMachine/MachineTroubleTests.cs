@@ -53,6 +53,7 @@ public sealed class MachineTroubleTests : ServerStory
 
         ForBeats(200, () => Ann.Accepts(5, 5, applied: 5));
         Bea.Accepts(5, 5, applied: 5);   // Her silence would be a problem of its own.
+        ForBeats(1, () => Ann.Accepts(5, 5, applied: 5));   // The leader revises its list of silent voters.
 
         Assert.DoesNotContain(Ann.HearsAll(), message => message is TimeoutNow);
         Assert.Empty(Status().Problems);
