@@ -1,7 +1,3 @@
-using RaftAkka.Protocol.Membership;
-using RaftAkka.Protocol.Rules;
-using RaftAkka.Testing;
-
 namespace RaftAkka.Protocol.Tests.Membership;
 
 /// <summary>If a cluster tolerates N failures, any N servers can stop and a write succeeds.</summary>
