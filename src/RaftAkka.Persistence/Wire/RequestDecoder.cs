@@ -100,7 +100,8 @@ internal static class RequestDecoder
         FrameKind.ReadClaimed => new ReadClaimed(frame.Name, PositionCodec.Decode(frame.Data.Span)),
         FrameKind.ListReminders =>
             new ListReminders(
-                frame.Name, CountMax: frame.N2, After: frame.Data) { IsOfImport = frame.N1 > 0 },
+                frame.Name, CountMax: frame.N2, After: frame.Data)
+            { IsOfImport = frame.N1 > 0 },
         FrameKind.PollReminders => new PollReminders(frame.Name, KnownFirst: frame.N1),
         FrameKind.FindOldestReminder => new FindOldestReminder(frame.Name, Before: frame.N1),
         _ => null,

@@ -82,7 +82,8 @@ internal static class RequestEncoder
         StoreSnapshot save => OfSave(save),
         RemoveSnapshots remove =>
             OfRange(
-                FrameKind.RemoveSnapshots, remove.Id, remove.Range) with { N5 = Known(remove.KnownOffset) },
+                FrameKind.RemoveSnapshots, remove.Id, remove.Range) with
+            { N5 = Known(remove.KnownOffset) },
         FindSnapshot find =>
             OfRange(FrameKind.FindSnapshot, find.Id, find.Range) with { N5 = (long)find.Extras },
         ReadChunk read => OfId(FrameKind.ReadChunk, read.Id) with
@@ -114,12 +115,12 @@ internal static class RequestEncoder
 
     private static RequestFrame OfRange(
         FrameKind kind, ReadOnlyMemory<byte> id, SnapshotRange range) => OfId(kind, id) with
-    {
-        N1 = range.From,
-        N2 = range.To,
-        N3 = range.EarliestTicks,
-        N4 = range.LatestTicks,
-    };
+        {
+            N1 = range.From,
+            N2 = range.To,
+            N3 = range.EarliestTicks,
+            N4 = range.LatestTicks,
+        };
 
     private static RequestFrame? OfReminders(JournalRequest request) => request switch
     {

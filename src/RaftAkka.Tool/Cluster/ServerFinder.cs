@@ -24,7 +24,8 @@ internal sealed class ServerFinder(Func<StatusCall, Task<ClusterStatus>> ask)
         // For a moment after a server has ended, the others still claim to hear it. So that needs time.
         return await ask(new StatusCall(timeout) { AsksAllSeeds = true, Until = IsComplete });
 
-        static bool IsComplete(ClusterStatus status) => !status.AwaitsSeeds && status.Servers.All(server => server
+        static bool IsComplete(ClusterStatus status) => !status.AwaitsSeeds
+            && status.Servers.All(server => server
             is { IsReachable: true }
             or { DialFailure: not null } and not { DialFailure: DialFailure.Refused, Note: not null });
     }

@@ -54,7 +54,8 @@ internal sealed class InitRequest(InitCall call, RaftClientSettings settings, IS
         {
             case ServerStatus { View.Leader: not null }: OnExists(); break;
             case ServerStatus { Role: ServerRole.Recovering, Healing: not HealingStep.None } damaged:
-                Report($"{damaged.Server} has a damaged log, and waits for its cluster; see 'raftakka status'");
+                Report(
+                    $"{damaged.Server} has a damaged log, and waits for its cluster; see 'raftakka status'");
                 break;
             case ServerStatus status when status.Role == ServerRole.Recovering:
                 Report($"{status.Server} is reading its log");

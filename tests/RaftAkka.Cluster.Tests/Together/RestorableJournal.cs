@@ -90,7 +90,8 @@ internal sealed class RestorableJournal(Func<JournalModel> model, PlantedFault f
         (PlantedFault.KeepsOldRules, AdoptRules) => new DeleteEvents(default, 0),
         (PlantedFault.KeepsOldRules, StoreSnapshotAhead save) =>
             new StoreSnapshot(
-                save.Id, save.SequenceNr, save.Ticks, save.LastBytes) { KnownOffset = save.KnownOffset },
+                save.Id, save.SequenceNr, save.Ticks, save.LastBytes)
+            { KnownOffset = save.KnownOffset },
         _ => command,
     };
 

@@ -66,7 +66,8 @@ public sealed class SetAsideTests : IDisposable
         var identity = ServerWithPeer();
 
         identity.TryHeal(Errors.Damaged("1.seg", 600, "in these words", "", checksum: 7));
-        identity.TryHeal(Errors.Damaged(file, offset, isProven ? "in others" : "in these words", "", checksum));
+        identity.TryHeal(
+            Errors.Damaged(file, offset, isProven ? "in others" : "in these words", "", checksum));
 
         Assert.Equal(isProven, identity.Damage.IsProven);
     }

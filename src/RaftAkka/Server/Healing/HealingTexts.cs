@@ -36,9 +36,9 @@ internal static class HealingTexts
         : $"The leader cannot give it a new identity yet: {obstacle}. Its data is unchanged.";
 
     public static string HasForeignData(FoundingId own, FoundingId found) =>
-        $"Its data is of the cluster with the founding id {own}, but it finds the cluster {found}, so it does "
-        + "not repair itself. Its data is unchanged. Check which volume is mounted. To join the cluster that "
-        + "it finds, start it with an empty directory.";
+        $"Its data is of the cluster with the founding id {own}, but it finds the cluster {found}, so it "
+        + "does not repair itself. Its data is unchanged. Check which volume is mounted. To join the cluster "
+        + "that it finds, start it with an empty directory.";
 
     public static string CannotStartLog(string problem) =>
         $"It asks for no new identity while it cannot start a new log beside its old data: {problem} "

@@ -46,7 +46,7 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
     }
 
     /// <summary>
-    /// Call with every peer's message. A cluster writes to its members, even if their settings do not list it.
+    /// Call with every peer's message. A cluster writes to its members, even if their settings lack it.
     /// </summary>
     public void OnMessage(MessageHeader header, IActorRef from)
     {
@@ -62,7 +62,8 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
         if (members.Index > LogIndex.Zero)
             return Answer(InitOutcome.Exists, $"its members are {members.Current}");
         if (survey.Unlisted is { } sender)
-            return Answer(InitOutcome.Refused, $"it has heard from {sender}, a server of an existing cluster");
+            return Answer(
+                InitOutcome.Refused, $"it has heard from {sender}, a server of an existing cluster");
         if (survey.LatestMembers is var (known, _))
             return Answer(InitOutcome.Exists, $"its members are {known}");
 

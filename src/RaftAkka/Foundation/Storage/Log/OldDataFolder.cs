@@ -23,7 +23,8 @@ internal sealed class OldDataFolder(
 
     private string Root => Path.Combine(directory, Name);
 
-    private string[] Reservations => Directory.Exists(Root) ? Directory.GetFiles(Root, ReservedPrefix + "*") : [];
+    private string[] Reservations =>
+        Directory.Exists(Root) ? Directory.GetFiles(Root, ReservedPrefix + "*") : [];
 
     private IEnumerable<string> Labels => subdirectories.Prepend("")
         .Select(below => Path.GetFullPath(Path.Combine(directory, below, Name)))
@@ -39,7 +40,8 @@ internal sealed class OldDataFolder(
 
     public void Reserve(DiskId disk) => Guarded(() =>
     {
-        foreach (var below in subdirectories.Select(name => Path.Combine(directory, name)).Where(Directory.Exists))
+        var folders = subdirectories.Select(name => Path.Combine(directory, name));
+        foreach (var below in folders.Where(Directory.Exists))
         {
             var place = Path.Combine(below, Name);
             DirectoryHandle.Create(place);
@@ -154,7 +156,8 @@ internal sealed class OldDataFolder(
     private static DiskId? DiskIn(string reservation)
     {
         var digits = Path.GetFileName(reservation)[ReservedPrefix.Length..];
-        var isId = long.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var id);
+        var isId =
+            long.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var id);
         var disk = new DiskId(id);
         return isId && disk != DiskId.Unknown && disk != DiskId.RolledBack ? disk : null;
     }

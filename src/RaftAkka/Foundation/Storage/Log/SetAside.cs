@@ -12,7 +12,9 @@ internal interface IOldData
     /// <exception cref="DiskException">The disk failed.</exception>
     DiskId? FindReserved();
 
-    /// <summary>Creates the place for old data, and durably notes the id there instead of any other.</summary>
+    /// <summary>
+    /// Creates the place for old data, and durably notes the id there instead of any other.
+    /// </summary>
     /// <exception cref="DiskException">The disk failed.</exception>
     void Reserve(DiskId disk);
 
@@ -44,7 +46,9 @@ internal static class SetAside
     /// Proves that the directory has room for a new log and a place for the old data, and reserves the new
     /// log's id. No data changes.
     /// </summary>
-    /// <returns>The id that an earlier start has reserved, if it is usable; otherwise the proposed one.</returns>
+    /// <returns>
+    /// The id that an earlier start has reserved, if it is usable; otherwise the proposed one.
+    /// </returns>
     public static DiskId Prepare(IDisk disk, LogSettings settings, ReserveDisk request)
     {
         // A recovery deletes a file of this name, if a crash leaves it behind.

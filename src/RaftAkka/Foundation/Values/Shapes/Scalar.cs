@@ -137,5 +137,6 @@ internal sealed record Scalar(
         where T : notnull =>
         Create<T>(
             value => Convert.ToBase64String(read(value).Span), text => create(Convert.FromBase64String(text)),
-            (a, b) => read(a).Span.SequenceEqual(read(b).Span)) with { IsBase64 = true };
+            (a, b) => read(a).Span.SequenceEqual(read(b).Span)) with
+        { IsBase64 = true };
 }
