@@ -1,6 +1,7 @@
 // Only real nodes have this file, and nothing depends on its durability.
 #pragma warning disable RS0030
 
+using RaftAkka.Platform;
 using RaftAkka.Protocol.Membership;
 
 namespace RaftAkka.Peers;
@@ -13,6 +14,7 @@ namespace RaftAkka.Peers;
 /// <param name="configured">The addresses in the settings.</param>
 internal sealed class AddressBook(string directory, IReadOnlyCollection<string> configured)
 {
+    private readonly FilePath _folder = new(Path.GetFullPath(Path.Combine(directory, "peers")));
     private readonly string _file = Path.Combine(directory, "peers", "addresses");
     private readonly Lock _writing = new();
     private volatile string[] _latest = [];
@@ -40,7 +42,7 @@ internal sealed class AddressBook(string directory, IReadOnlyCollection<string> 
             if (!Directory.Exists(directory) || !(File.Exists(_file) || _latest.Except(configured).Any()))
                 return [];
 
-            Directory.CreateDirectory(Path.GetDirectoryName(_file)!);
+            FileSystems.Current.CreateDirectory(_folder, isOwnerOnly: true);
             File.WriteAllLines(_file, _latest);
             return [];
         }

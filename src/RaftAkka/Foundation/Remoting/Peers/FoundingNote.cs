@@ -1,6 +1,7 @@
 // Only real nodes have this file.
 #pragma warning disable RS0030
 
+using RaftAkka.Platform;
 using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 
@@ -13,6 +14,7 @@ namespace RaftAkka.Peers;
 /// <param name="directory">The data directory.</param>
 internal sealed class FoundingNote(string directory)
 {
+    private readonly FilePath _folder = new(Path.GetFullPath(Path.Combine(directory, "peers")));
     private readonly string _file = Path.Combine(directory, "peers", "founding");
     private readonly Lock _writing = new();
     private long _latest;
@@ -51,7 +53,7 @@ internal sealed class FoundingNote(string directory)
                 var founding = new FoundingId(Interlocked.Read(ref _latest));
                 if (!Directory.Exists(directory) || Read() == founding) return;
 
-                Directory.CreateDirectory(Path.GetDirectoryName(_file)!);
+                FileSystems.Current.CreateDirectory(_folder, isOwnerOnly: true);
                 File.WriteAllLines(_file, [founding.ToRemoved().Value]);
             }
         }
