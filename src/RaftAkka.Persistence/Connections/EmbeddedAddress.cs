@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using RaftAkka.Client;
 using RaftAkka.Hosting.Systems;
+using RaftAkka.Protocol.Membership;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Persistence.Connections;
@@ -12,7 +13,7 @@ namespace RaftAkka.Persistence.Connections;
 /// </summary>
 internal static class EmbeddedAddress
 {
-    public const string Placeholder = "embedded.invalid:1";
+    public const string Placeholder = Addresses.Placeholder;
 
     /// <summary>Call with each event of a server that has an address.</summary>
     public static void OnNodeEvent(HostedGroup server, object message)

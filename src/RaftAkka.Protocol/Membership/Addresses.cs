@@ -15,6 +15,9 @@ public static class Addresses
     /// <summary>The maximum length of an address: a DNS name, a colon and a port.</summary>
     public const int LengthMax = 253 + 6;
 
+    /// <summary>Stands in for the address of an embedded server, which has no port.</summary>
+    internal const string Placeholder = "embedded.invalid:1";
+
     /// <summary>
     /// Whether a text has the form <c>host:port</c>, with a host name, an IPv4 address or an IPv6 address in
     /// brackets.

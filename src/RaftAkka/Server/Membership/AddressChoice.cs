@@ -24,7 +24,11 @@ internal sealed class AddressChoice(ServerContext server)
     /// <summary>Call with the members in the log at the start.</summary>
     public void OnRecovered(Configuration members)
     {
-        if (members.Find(server.Id) is { } own && !IsHere(own)) _original = members;
+        // An embedded server reaches nobody, and nobody reaches it, so it is neither a copy nor an original.
+        if (server.Settings.OwnAddress == Addresses.Placeholder) return;
+
+        if (members.Find(server.Id) is { Address: not Addresses.Placeholder } own && !IsHere(own))
+            _original = members;
     }
 
     /// <summary>Call when the members in the log have changed.</summary>
