@@ -102,7 +102,8 @@ internal sealed class DiskIdentity(ServerContext server, Members members)
                 _removal = (removed.Header.Sender, server.Now);
 
                 // The list in the settings of an empty server may be older than any removal.
-                if (members.Index > LogIndex.Zero && SplitWatch.LeavesOutMajority(removed, members.Current))
+                var hasData = server.State.Log.Last.Index > LogIndex.Zero;
+                if (hasData && SplitWatch.LeavesOutMajority(removed, members.Current))
                 {
                     Refusal = ServerProblems.IsRemovedWithMajority(removed.Header.Sender);
                     server.Events.SeesSecondCluster(Refusal);
