@@ -55,7 +55,7 @@ public sealed partial class FolderTests
             Machine             : Memory Digests Snapshots Log UserCode Dispatch Wire Telemetry
             Digests             : Snapshots UserCode
             Snapshots           : Peers Log UserCode Settings Dispatch Telemetry Wire
-            Peers               : Hosts Settings Dispatch Telemetry Wire
+            Peers               : Hosts Settings Dispatch Telemetry Wire Platform
             Hosts               : Tls Access Memory Settings Telemetry Wire
             Tls                 : Access Settings Telemetry Hocon Platform
             Access              : Hocon
