@@ -21,7 +21,8 @@ internal static class WorkerPlacement
         }
 
         // Akka's ShardedDaemonProcess works alike, but cannot change its number of workers. The journal
-        // fences workers and knows their number, so shards need neither a lease nor remembered entities.
+        // knows that number, so shards remember nothing. It also fences workers, but not a handler's other
+        // effects, so they get the application's lease.
         var sharding = ClusterSharding.Get(system);
         var usual = ClusterShardingSettings.Create(system);
         var role = plan.Options.Role ?? usual.Role;
@@ -31,7 +32,7 @@ internal static class WorkerPlacement
         var settings = new ClusterShardingSettings(
             role, rememberEntities: false, "", "", passivateIdleEntityAfter: TimeSpan.Zero,
             StateStoreMode.DData,
-            usual.TuningParameters, usual.CoordinatorSingletonSettings, leaseSettings: null);
+            usual.TuningParameters, usual.CoordinatorSingletonSettings, usual.LeaseSettings);
         var region = await sharding.StartAsync(
             $"raft-projection-{plan.Name}",
             id => TaskActor.Of(token =>

@@ -1,0 +1,84 @@
+using Akka.Actor;
+using Akka.Actor.Internal;
+using Akka.Cluster;
+using Akka.Cluster.SBR;
+using Akka.Cluster.Sharding;
+using Akka.Cluster.Tools.Singleton;
+using Akka.Event;
+
+namespace RaftAkka.Cluster.Formation;
+
+/// <summary>
+/// Akka's Split Brain Resolver, with a margin for each singleton and region: a short one if a lease keeps its
+/// copies apart, and otherwise <c>down-removal-margin</c>. Applications name this type in their HOCON.
+/// </summary>
+/// <remarks>
+/// Akka has one margin for all. But singleton managers and shard coordinators ask for it in their
+/// constructors, and their props have their settings. If no settings are found there, the margin is long.
+/// </remarks>
+internal sealed class TakeoverMargin(ActorSystem system, Akka.Cluster.Cluster cluster)
+    : SplitBrainResolverProvider(system, cluster), IDowningProvider
+{
+    public const string ProviderKey = "akka.cluster.downing-provider-class";
+
+    private const string MarginKey = "akka.cluster.down-removal-margin";
+    private const string StableAfterKey = "akka.cluster.split-brain-resolver.stable-after";
+
+    private static readonly TimeSpan WithLease = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan DefaultMargin =
+        RaftFormation.DefaultConfiguration().GetTimeSpan(MarginKey);
+
+    private readonly TimeSpan _stableAfter = system.Settings.Config.GetTimeSpan(StableAfterKey);
+
+    TimeSpan IDowningProvider.DownRemovalMargin
+    {
+        get
+        {
+            // ClusterSingletonManagerSettings.Create asks before the lease is decided. A manager whose
+            // settings have zero asks again.
+            if (InternalCurrentActorCellKeeper.Current?.Props is not { } asker || !IsOfAkka(asker))
+                return TimeSpan.Zero;
+
+            return HasLeases(asker) && WithLease < WithoutLease ? WithLease : WithoutLease;
+        }
+    }
+
+    // The store downs a node that is cut off up to stable-after before that node's own resolver does. Akka's
+    // margin, another stable-after, counts from there.
+    private TimeSpan WithoutLease =>
+        DownRemovalMargin == DefaultMargin && DefaultMargin < 2 * _stableAfter
+            ? 2 * _stableAfter
+            : DownRemovalMargin;
+
+    /// <summary>Warns if another downing provider makes leased singletons and shards wait, too.</summary>
+    public static void WarnIfReplaced(Akka.Cluster.Cluster cluster, ILoggingAdapter log)
+    {
+        var provider = cluster.DowningProvider;
+        if (provider is TakeoverMargin || provider.DownRemovalMargin != DefaultMargin) return;
+
+        log.Warning(
+            "{0} is {1}, so even singletons and shards with a lease wait {2} s for a downed node, instead "
+            + "of {3} s. Remove that setting; RaftAkka's provider runs the same Split Brain Resolver. With "
+            + "ClusterOptions.SplitBrainResolver, call WithClustering before WithRaftCluster or "
+            + "WithRaftFormation.",
+            ProviderKey, provider.GetType().FullName, DefaultMargin.TotalSeconds, WithLease.TotalSeconds);
+    }
+
+    private static bool IsOfAkka(Props actor) =>
+        actor.Type.Assembly == typeof(ClusterSingletonManager).Assembly
+        || actor.Type.Assembly == typeof(ClusterSharding).Assembly;
+
+    // A new coordinator moves the shards of a removed node at once. So its singleton manager, whose props
+    // contain the coordinator's, may only hurry if the shards have leases, too.
+    private static bool HasLeases(Props actor) =>
+        LeasesIn(actor).ToList() is [_, ..] leases && leases.All(hasLease => hasLease);
+
+    private static IEnumerable<bool> LeasesIn(Props actor) =>
+        actor.Arguments.SelectMany(argument => argument switch
+        {
+            ClusterSingletonManagerSettings singleton => [singleton.LeaseSettings is not null],
+            ClusterShardingSettings region => [region.LeaseSettings is not null],
+            Props child => LeasesIn(child),
+            _ => [],
+        });
+}

@@ -1,0 +1,140 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Akka.Actor.Internal;
+using Akka.Cluster;
+using Akka.Cluster.Hosting;
+using Akka.Cluster.Hosting.SBR;
+using Akka.Cluster.Sharding;
+using Akka.Cluster.Tools.Singleton;
+using Akka.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using RaftAkka.Cluster.Formation;
+using RaftAkka.Cluster.Projections;
+using RaftAkka.Coordination;
+using RaftAkka.Testing;
+using RaftAkka.Testing.Disks;
+
+namespace RaftAkka.Cluster.Tests.Guarantees;
+
+/// <summary>What moves away from a downed node has a lease, or waits as long as Akka would.</summary>
+public sealed class TakeoverTests : IDisposable
+{
+    private const string Provider = "akka.cluster.downing-provider-class";
+
+    private static readonly IMessageExtractor OneShard =
+        HashCodeMessageExtractor.Create(1, message => message as string);
+
+    private readonly TempFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task Only_what_has_a_lease_gets_the_short_margin()
+    {
+        await using var node = await HostedNode.StartAsync(akka => akka
+            .WithRaftCluster(_folder.Path)
+            .AddHocon($"{Provider} = \"{typeof(Spy).AssemblyQualifiedName}\"", HoconAddMode.Prepend)
+            .WithSingleton<Echo>("single", Echo.Props, new ClusterSingletonOptions { BufferSize = 5 })
+            .WithShardRegion<ShardOptions>("usual", _ => Echo.Props, OneShard, new ShardOptions())
+            .WithShardedDaemonProcess<ClusterDaemonOptions>("d", 1, (_, _, _) => _ => Echo.Props)
+            .WithProjection("p", (_, _) => Task.CompletedTask));
+        var system = node.System;
+        var given = ClusterSingletonManagerSettings.Create(system);
+        var singleton = new ClusterSingletonManagerSettings(
+            "singleton", role: null, given.RemovalMargin, given.HandOverRetryInterval,
+            considerAppVersion: false);
+        system.ActorOf(ClusterSingletonManager.Props(Echo.Props, singleton), "bare");
+        var usual = ClusterShardingSettings.Create(system);
+        var bare = new ClusterShardingSettings(
+            role: null, rememberEntities: false, "", "", TimeSpan.Zero, StateStoreMode.DData,
+            usual.TuningParameters, usual.CoordinatorSingletonSettings);
+        await ClusterSharding.Get(system).StartAsync("bare", Echo.Props, bare, OneShard);
+        await ClusterSharding.Get(system)
+            .StartAsync("half", Echo.Props, usual.WithCoordinatorSingletonSettings(singleton), OneShard);
+
+        string[] expected =
+        [
+            "bare 40",
+            "bareCoordinator 40", "bareCoordinator/singleton/coordinator 40",
+            "halfCoordinator 40", "halfCoordinator/singleton/coordinator 1",
+            "raft-projection-pCoordinator 1", "raft-projection-pCoordinator/singleton/coordinator 1",
+            "sharded-daemon-process-dCoordinator 1",
+            "sharded-daemon-process-dCoordinator/singleton/coordinator 1",
+            "single 1",
+            "usualCoordinator 1", "usualCoordinator/singleton/coordinator 1",
+        ];
+        var answers = ((Spy)Akka.Cluster.Cluster.Get(system).DowningProvider).Answers;
+        await Within.Eventually("all have asked", () => answers.Count >= expected.Length);
+        Assert.Equal(expected, answers.Order(StringComparer.Ordinal));
+        foreach (var region in (string[])["usual", "sharded-daemon-process-d", "raft-projection-p"])
+            await Within.Eventually($"{region} has its lease", () =>
+            {
+                node.Actor<ShardOptions>().Tell("a", ActorRefs.NoSender);
+                return RaftLeases.Get(system).TokenOf($"shop-shard-{region}-0") is not null;
+            });
+    }
+
+    [Theory]
+    [InlineData("akka.cluster.split-brain-resolver.stable-after = 45 s", "bare 90")]
+    [InlineData("akka.cluster.down-removal-margin = 7 s", "bare 7")]
+    public async Task The_long_margin_follows_the_applications_settings(string hocon, string expected)
+    {
+        await using var node = await HostedNode.StartAsync(akka => akka
+            .WithRaftCluster(_folder.Path)
+            .AddHocon($"{Provider} = \"{typeof(Spy).AssemblyQualifiedName}\"", HoconAddMode.Prepend)
+            .AddHocon($"{hocon}, akka.cluster.singleton.use-lease = \"\"", HoconAddMode.Prepend)
+            .WithSingleton<Echo>("bare", Echo.Props));
+
+        var answers = ((Spy)Akka.Cluster.Cluster.Get(node.System).DowningProvider).Answers;
+        await Within.Eventually("it has asked", () => !answers.IsEmpty);
+        Assert.Equal([expected], answers);
+    }
+
+    [Fact]
+    public async Task With_another_downing_provider_all_wait_and_the_log_has_the_cure()
+    {
+        await using var node = await HostedNode.StartAsync(akka => akka
+            .WithRaftCluster(_folder.Path)
+            .WithClustering(new() { SplitBrainResolver = SplitBrainResolverOption.Default }));
+
+        var provider = Akka.Cluster.Cluster.Get(node.System).DowningProvider;
+        Assert.Equal(TimeSpan.FromSeconds(40), provider.DownRemovalMargin);
+        Assert.Contains("call WithClustering before", await node.ReadLogAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_earlier_option_of_Akkas_resolver_keeps_its_strategy_and_hides_no_default()
+    {
+        var config = new AkkaConfigurationBuilder(new ServiceCollection(), "shop")
+            .WithClustering(new() { SplitBrainResolver = new KeepOldestOption() })
+            .WithRaftFormation().Configuration.Value;
+
+        Assert.Equal("keep-oldest", config.GetString("akka.cluster.split-brain-resolver.active-strategy"));
+        Assert.Equal(RaftFormation.DefaultConfiguration().GetString(Provider), config.GetString(Provider));
+        Assert.Equal(
+            RaftLease.ConfigPath, config.GetString("akka.cluster.sharded-daemon-process.sharding.use-lease"));
+    }
+
+    /// <summary>Notes the margin that the default provider gives to each of Akka's actors.</summary>
+    private sealed class Spy(ActorSystem system, Akka.Cluster.Cluster cluster) : IDowningProvider
+    {
+        private readonly IDowningProvider _inner = (IDowningProvider)Activator.CreateInstance(
+            Type.GetType(RaftFormation.DefaultConfiguration().GetString(Provider))!, system, cluster)!;
+
+        public ConcurrentQueue<string> Answers { get; } = new();
+
+        public Props DowningActorProps => _inner.DowningActorProps;
+
+        public TimeSpan DownRemovalMargin
+        {
+            get
+            {
+                var margin = _inner.DownRemovalMargin;
+                if (InternalCurrentActorCellKeeper.Current?.Self.Path.Elements is [var top, ..] path)
+                    Answers.Enqueue(
+                        $"{string.Join('/', path.Skip(top == "user" ? 1 : 2))} {margin.TotalSeconds}");
+                return margin;
+            }
+        }
+    }
+}
