@@ -45,7 +45,7 @@ internal sealed class ProjectionMonitor(ActorSystem system, ProjectionPlan plan)
 
                     // Only a node that can run the projection gets workers.
                     start ??= await WorkerPlacement.StartAsync(system, plan, stop).ConfigureAwait(false);
-                    for (var worker = 0; worker < status.Workers; worker++) start(worker);
+                    for (var worker = 0; worker < status.Workers; worker++) start?.Invoke(worker);
                     Observe(status);
                 }
                 catch (Exception e) when (!stop.IsCancellationRequested)

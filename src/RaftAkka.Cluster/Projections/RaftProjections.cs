@@ -77,6 +77,9 @@ public sealed class RaftProjections : ProjectionClient, IExtension
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(timeout ?? TimeSpan.FromSeconds(30));
         ProjectionStatus? status = null;
+
+        // The caller may be a step of the host's start, whose end the workers would wait for.
+        ApplicationRegions.StopWaiting(_system);
         try
         {
             status = await RunnableStatusAsync(name, limit.Token).ConfigureAwait(false);

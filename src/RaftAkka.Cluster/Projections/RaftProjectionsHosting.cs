@@ -44,6 +44,7 @@ public static class RaftProjectionsHosting
         ArgumentNullException.ThrowIfNull(builder);
         var options = new ProjectionOptions();
         configure?.Invoke(options);
+        ApplicationRegions.StartFirst(builder);
         return builder.WithStart((system, _) => start(system, options)).WithHealthCheck(
             $"raft-projection-{name}",
             (system, _, stop) =>

@@ -8,8 +8,8 @@ namespace RaftAkka.Cluster.Projections;
 /// <summary>Decides where the workers of a projection run.</summary>
 internal static class WorkerPlacement
 {
-    /// <returns>Starts the worker with a number, unless it runs.</returns>
-    public static async Task<Action<int>> StartAsync(
+    /// <returns>Starts the worker with a number, unless it runs. Null if it is too early.</returns>
+    public static async Task<Action<int>?> StartAsync(
         ActorSystem system, ProjectionPlan plan, CancellationToken stop)
     {
         if (!system.Settings.HasCluster)
@@ -19,6 +19,8 @@ internal static class WorkerPlacement
                 ? same
                 : Task.Run(() => new ProjectionWorker(plan, worker).RunAsync(stop), stop);
         }
+
+        if (ApplicationRegions.AreStarting(system)) return null;
 
         // Akka's ShardedDaemonProcess works alike, but cannot change its number of workers. The journal
         // knows that number, so shards remember nothing. It also fences workers, but not a handler's other
@@ -42,10 +44,13 @@ internal static class WorkerPlacement
 
         // If all nodes stop, a message finds no home, and its region waits for it until the phase times out.
         var shutdown = CoordinatedShutdown.Get(system);
+        var others = new ApplicationRegions(sharding, role, plan.Log);
         return worker =>
         {
-            if (shutdown.ShutdownReason is null)
-                region.Tell(worker.ToString(CultureInfo.InvariantCulture), ActorRefs.NoSender);
+            if (shutdown.ShutdownReason is not null) return;
+
+            region.Tell(worker.ToString(CultureInfo.InvariantCulture), ActorRefs.NoSender);
+            if (worker == 0) others.ReportLateOnes();
         };
     }
 
