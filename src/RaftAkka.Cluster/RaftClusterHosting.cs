@@ -77,6 +77,9 @@ public static class RaftClusterHosting
         var decided = plan.IsListed ? $"address = \"{plan.Address}\"" : "data-directory = \"\"";
         if (!plan.IsEmbedded)
             builder.AddHocon($"{ClusterPlan.Section}.{decided}", HoconAddMode.Prepend);
+        if (plan.DataDirectory is { } directory)
+            builder.AddHocon(
+                DurableStore.SettingsFor(builder.Configuration.Value, directory), HoconAddMode.Prepend);
         var (bound, reached) = plan.RemotingHosts();
         var published = bound == reached ? "" : $", public-hostname = \"{reached}\"";
         return builder

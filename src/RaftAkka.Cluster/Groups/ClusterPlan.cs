@@ -85,6 +85,9 @@ internal sealed class ClusterPlan
     /// </summary>
     public bool MayFound => _mayBegin && IsListed && _servers.DnsNames.Count == 0;
 
+    /// <summary>The directory of this node's servers; null for a client.</summary>
+    public string? DataDirectory => IsEmbedded || IsListed ? _directory : null;
+
     /// <summary>Refuses a directory in which this node's servers would miss the user's journal.</summary>
     /// <param name="application">The whole configuration, with the sections of other journals.</param>
     /// <exception cref="RaftConfigurationException">The message has the cure.</exception>
