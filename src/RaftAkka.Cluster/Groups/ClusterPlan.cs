@@ -26,6 +26,7 @@ internal sealed class ClusterPlan
     private readonly string? _directory;
     private readonly string? _listen;
     private readonly bool _mayBegin;
+    private readonly AddressSearch _search;
 
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
     public ClusterPlan(Config application, string systemName, AddressSearch? search = null)
@@ -57,7 +58,8 @@ internal sealed class ClusterPlan
         SettingRules.Require(Owner, mistakes);
 
         _servers = new ServerList(entries);
-        if (!IsEmbedded && _directory is not null) (Address, IsListed) = Locate(entries, id, search ?? new());
+        _search = search ?? new();
+        if (!IsEmbedded && _directory is not null) (Address, IsListed) = Locate(entries, id, _search);
 
         // Only a node that is alone can take the id from its disk: the others would not know of it.
         var takesDefault = IsEmbedded && new ClusterDirectory(_directory!).HasDefaultClusterId;
@@ -125,6 +127,15 @@ internal sealed class ClusterPlan
             : Addresses.HostOf(Address);
         return (_listen is null ? host : Addresses.HostOf(_listen), host);
     }
+
+    /// <summary>
+    /// Whether Akka.Remote has to resolve names to IPv6, because it only tries one family. This node's own
+    /// records decide; without any, those of the first server that has some.
+    /// </summary>
+    public bool HasOnlyIPv6() => ((string?[])[Address, .. _servers.Seeds]).OfType<string>()
+        .Select(address => _search.RecordsAsync(address).Result.ToList())
+        .FirstOrDefault(records => records.Count > 0)
+        ?.TrueForAll(ip => ip.AddressFamily == AddressFamily.InterNetworkV6) ?? false;
 
     // Connecting a UDP socket chooses the route, and sends nothing.
     private static string HostTowards(string server)

@@ -61,6 +61,26 @@ public sealed class ClusterPlanTests : IDisposable
         Assert.True(plan.IsListed);
     }
 
+    [Theory]
+    [InlineData(Three, "2001:db8::1", true)]
+    [InlineData(Three, "2001:db8::1 192.0.2.1", false)]
+    [InlineData("servers = \"missing:4051,shop-1:4051\"", "2001:db8::1", true)]
+    [InlineData("data-directory = data", "2001:db8::1", false)]
+    public void Names_without_an_IPv4_record_need_IPv6(string section, string records, bool expected)
+    {
+        var search = new AddressSearch
+        {
+            HostName = () => "shop-1",
+            Interfaces = () => [IPAddress.Parse("2001:db8::1")],
+            Lookup = host => Task.FromResult<IPAddress[]>(
+                host == "shop-1" ? [.. records.Split(' ').Select(IPAddress.Parse)] : []),
+        };
+
+        var plan = new ClusterPlan($"akka.raft-cluster {{ {section} }}", "shop", search);
+
+        Assert.Equal(expected, plan.HasOnlyIPv6());
+    }
+
     [Fact]
     public void A_file_can_have_the_list_and_the_directory()
     {
