@@ -4,8 +4,6 @@ using Akka.Discovery;
 using Akka.Event;
 using RaftAkka.Coordination;
 using RaftAkka.Coordination.Store;
-using RaftAkka.KeyValue;
-using RaftAkka.KeyValue.Data;
 using RaftAkka.Settings;
 
 namespace RaftAkka.Cluster.Formation;
@@ -21,6 +19,7 @@ public sealed class RaftServiceDiscovery : ServiceDiscovery
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     private readonly LeaseStore _store;
+    private readonly Announcements _announcements;
 
     /// <summary>Starts the announcement. Akka.Discovery calls it.</summary>
     /// <exception cref="RaftConfigurationException">There are mistakes; the message lists them.</exception>
@@ -41,18 +40,21 @@ public sealed class RaftServiceDiscovery : ServiceDiscovery
 
         var leases = RaftLeases.Get(system);
         _store = leases.Store;
-        if (announces) _ = AnnounceAsync($"{FolderOf(service)}{host}:{port}", leases.HeartbeatTimeout);
+        _announcements = new Announcements(_store, leases.HeartbeatTimeout);
+        if (announces) _ = AnnounceAsync(service, $"{host}:{port}", leases.HeartbeatTimeout);
     }
 
-    /// <summary>Finds the announced addresses of a service. Port name and protocol are ignored.</summary>
+    /// <summary>
+    /// Finds the announced addresses of a service, also by its name in Cluster Bootstrap: <c>my-shop</c> for
+    /// <c>My_Shop</c>. Port name and protocol are ignored. The first call waits up to 2 s for the nodes.
+    /// </summary>
+    /// <exception cref="TimeoutException">It is not known yet whether a node uses this store.</exception>
     /// <exception cref="Client.RaftClientException">The store has not answered in time.</exception>
     public override async Task<Resolved> Lookup(Lookup lookup, TimeSpan resolveTimeout)
     {
         ArgumentNullException.ThrowIfNull(lookup);
-        var folder = FolderOf(lookup.ServiceName);
-        var targets = await _store.Client.ListAsync(folder, timeout: resolveTimeout)
-            .Select(entry => TargetOf(entry.KeyText[folder.Length..])).ToListAsync().ConfigureAwait(false);
-        return new Resolved(lookup.ServiceName, targets);
+        var found = await _announcements.FindAsync(lookup.ServiceName, resolveTimeout).ConfigureAwait(false);
+        return new Resolved(lookup.ServiceName, [.. found.Select(TargetOf)]);
     }
 
     private static ResolvedTarget TargetOf(string address)
@@ -62,9 +64,7 @@ public sealed class RaftServiceDiscovery : ServiceDiscovery
         return new ResolvedTarget(host, port, IPAddress.TryParse(host, out var ip) ? ip : null);
     }
 
-    private string FolderOf(string service) => $"{_store.Prefix}#discovery/{Uri.EscapeDataString(service)}/";
-
-    private async Task AnnounceAsync(string key, TimeSpan timeToLive)
+    private async Task AnnounceAsync(string service, string address, TimeSpan timeToLive)
     {
         for (var hasWarned = false; !_store.IsDisposed; await Task.Delay(RetryDelay).ConfigureAwait(false))
         {
@@ -72,18 +72,13 @@ public sealed class RaftServiceDiscovery : ServiceDiscovery
             {
                 var lease = await _store.Keeper.GrantAsync(timeToLive).ConfigureAwait(false);
                 await using (lease.ConfigureAwait(false))
-                {
-                    await _store.Client.TransactAsync(new() { Then = [Operation.Put(key, "", lease.Id)] })
-                        .ConfigureAwait(false);
-                    hasWarned = false;
-                    await Task.Delay(Timeout.Infinite, lease.Lost)
-                        .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                }
+                    await _announcements.KeepAsync(service, address, lease).ConfigureAwait(false);
+                hasWarned = false;
             }
             catch (Exception e)
             {
                 if (!hasWarned && !_store.IsDisposed)
-                    _store.Log.Warning("Could not announce {0}, and keeps trying: {1}", key, e.Message);
+                    _store.Log.Warning("Could not announce {0}, and keeps trying: {1}", address, e.Message);
                 hasWarned = true;
             }
         }

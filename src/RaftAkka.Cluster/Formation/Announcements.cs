@@ -1,0 +1,104 @@
+using RaftAkka.Client;
+using RaftAkka.Coordination.Store;
+using RaftAkka.KeyValue;
+using RaftAkka.KeyValue.Data;
+
+namespace RaftAkka.Cluster.Formation;
+
+/// <summary>
+/// The keys of the discovery in the store, as one actor system writes and reads them. A restored or copied
+/// store also has the keys of the original's nodes. So a reader first writes a question, and trusts only the
+/// keys that their nodes have written since.
+/// </summary>
+internal sealed class Announcements(LeaseStore store, TimeSpan timeToLive)
+{
+    // The value of an announcement. Nodes of 0.3.0 write none, and never answer.
+    private const string Format = "2";
+
+    private static readonly TimeSpan AnswerInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan ReadInterval = TimeSpan.FromMilliseconds(100);
+
+    private readonly string _folder = $"{store.Prefix}#discovery/";
+    private readonly string _questionKey = $"{store.Prefix}#discovery-question";
+    private volatile Question? _question;
+
+    /// <summary>Announces an address, and answers questions, until the lease is lost.</summary>
+    public async Task KeepAsync(string service, string address, KeptLease lease)
+    {
+        var key = $"{_folder}{Uri.EscapeDataString(service)}/{address}";
+        var put = new Transaction { Then = [Operation.Put(key, Format, lease.Id)] };
+        var written = await store.Client.TransactAsync(put).ConfigureAwait(false);
+        while (!lease.Lost.IsCancellationRequested && !store.IsDisposed)
+        {
+            try
+            {
+                var question = await store.Client.GetAsync(_questionKey).ConfigureAwait(false);
+                if (question?.ModRevision > written.Revision)
+                    written = await store.Client.TransactAsync(put).ConfigureAwait(false);
+            }
+            catch (RaftClientException)
+            {
+                // The key stays for as long as the lease does.
+            }
+
+            await Task.Delay(AnswerInterval).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>The addresses of a service's nodes that use this store.</summary>
+    /// <exception cref="TimeoutException">It is not known yet whether a node does.</exception>
+    public async Task<IEnumerable<string>> FindAsync(string service, TimeSpan timeout)
+    {
+        var started = store.Time.GetTimestamp();
+        var question = _question ??= await AskAsync(timeout).ConfigureAwait(false);
+        while (true)
+        {
+            // A node of 0.3.0 uses this store if its key outlasts a lease that nobody renews.
+            var waited = store.Time.GetElapsedTime(question.Time);
+            var all = await ReadAsync(service, timeout).ConfigureAwait(false);
+            var silent = all.Where(one => one.Revision < question.Revision)
+                .Where(one => !one.IsOlder || waited < 2 * timeToLive).ToList();
+
+            // Without a live node, a list could make Cluster Bootstrap begin a second cluster.
+            if (silent.All(one => !one.IsOlder && waited > 4 * AnswerInterval))
+                return all.Except(silent).Select(one => one.Address);
+            if (store.Time.GetElapsedTime(started) + ReadInterval >= timeout)
+                throw new TimeoutException(
+                    $"The lookup of '{service}' has no result yet: it is unknown whether "
+                    + $"{string.Join(", ", silent.Select(one => one.Address))} still use this store. Try "
+                    + $"again. For nodes of 0.3.0, that takes {2 * timeToLive.TotalSeconds} s.");
+
+            await Task.Delay(ReadInterval).ConfigureAwait(false);
+        }
+    }
+
+    // The name under which Cluster Bootstrap looks for an actor system.
+    private static string BootstrapNameOf(string service) =>
+        string.Concat(service.Select(letter => letter is '_' or ' ' ? '-' : char.ToLowerInvariant(letter)));
+
+    private async Task<Question> AskAsync(TimeSpan timeout)
+    {
+        var put = new Transaction { Then = [Operation.Put(_questionKey, "")] };
+        var result = await store.Client.TransactAsync(put, timeout).ConfigureAwait(false);
+        return new Question(result.Revision, store.Time.GetTimestamp());
+    }
+
+    private async Task<List<Announcement>> ReadAsync(string service, TimeSpan timeout)
+    {
+        var all = await store.Client.ListAsync(_folder, timeout: timeout)
+            .Select(Parse).ToListAsync().ConfigureAwait(false);
+        return all.FindAll(one => one.Service == service) is [_, ..] exact
+            ? exact
+            : all.FindAll(one => BootstrapNameOf(one.Service) == service);
+    }
+
+    private Announcement Parse(KeyValueEntry entry)
+    {
+        var parts = entry.KeyText[_folder.Length..].Split('/', 2);
+        return new(Uri.UnescapeDataString(parts[0]), parts[^1], entry.ModRevision, entry.Value.IsEmpty);
+    }
+
+    private sealed record Question(long Revision, long Time);
+
+    private sealed record Announcement(string Service, string Address, long Revision, bool IsOlder);
+}
