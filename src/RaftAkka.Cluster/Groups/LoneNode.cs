@@ -1,0 +1,68 @@
+using Akka.Actor;
+using Akka.DependencyInjection;
+using Akka.Event;
+using Microsoft.Extensions.Hosting;
+using RaftAkka.Client;
+using RaftAkka.Coordination.Store;
+using RaftAkka.KeyValue;
+
+namespace RaftAkka.Cluster.Groups;
+
+/// <summary>What differs for a node without a list of servers, which is meant for development.</summary>
+internal static class LoneNode
+{
+    // No other node can take over, so a lease may outlast a breakpoint. The odd second tells these leases
+    // from an application's own.
+    private static readonly TimeSpan TimeToLive = new(hours: 3, minutes: 0, seconds: 1);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+
+    /// <summary>Call it before the leases start.</summary>
+    public static void Prepare(ActorSystem system, ILoggingAdapter log)
+    {
+        LeaseDuration.Of(system).Minimum = TimeToLive;
+        var environment = EnvironmentOf(system);
+        if (!environment.Equals(Environments.Development, StringComparison.OrdinalIgnoreCase))
+            log.Warning(
+                "This node has no list of servers, and its environment is {0}. Each copy that starts like "
+                + "this is a cluster of its own, with its own journal. Give WithRaftCluster or {1}.servers "
+                + "the list, even if it has only this node. For development, set DOTNET_ENVIRONMENT={2}.",
+                environment, ClusterPlan.Section, Environments.Development);
+    }
+
+    /// <summary>
+    /// Revokes the leases that a killed lone node has left in a store that now has servers with ports. Their
+    /// holder is dead, or uses the original of a copied directory.
+    /// </summary>
+    public static async Task RevokeLeftLeasesAsync(LeaseStore store)
+    {
+        while (!store.IsDisposed)
+        {
+            try
+            {
+                await foreach (var lease in store.Client.ListLeasesAsync().ConfigureAwait(false))
+                    if (lease.TimeToLive == TimeToLive)
+                        await store.Client.RevokeLeaseAsync(lease.Id).ConfigureAwait(false);
+                return;
+            }
+            catch (NotPermittedException)
+            {
+                return;
+            }
+            catch (Exception e)
+            {
+                store.Log.Debug("The store has not listed its leases yet: {0}", e.Message);
+            }
+
+            await Task.Delay(RetryDelay).ConfigureAwait(false);
+        }
+    }
+
+    private static string EnvironmentOf(ActorSystem system)
+    {
+        var host = system.Settings.Setup.Get<DependencyResolverSetup>().HasValue
+            ? DependencyResolver.For(system).Resolver.GetService<IHostEnvironment>()
+            : null;
+        return host?.EnvironmentName ?? Environment.GetEnvironmentVariable("DOTNET_ENVIRONMENT")
+            ?? Environment.GetEnvironmentVariable("ASPNETCORE_ENVIRONMENT") ?? Environments.Production;
+    }
+}
