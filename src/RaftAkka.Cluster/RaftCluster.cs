@@ -47,6 +47,7 @@ public sealed class RaftCluster : IExtension
                 + "empty, they found their groups without 'raftakka init'."
             : plan.IsListed ? $"This node hosts Raft servers at {plan.Address}."
             : "This node is a Raft client: it is not in the list of servers, or has no data directory.");
+        if (plan.IsEmbedded) LoneNode.Prepare(system, log);
 
         _journal = JournalConnection.Of(system, RaftPersistence.JournalPluginId);
         _journal.IsOnlyNode = plan.IsEmbedded;
@@ -59,6 +60,7 @@ public sealed class RaftCluster : IExtension
         var leases = StartLeases(system);
         if (plan.MayFound)
             _ = new GroupFounding(_store.Client, journal, log).RunAsync(leases.Store, plan.ClusterId);
+        if (plan.IsListed) _ = LoneNode.RevokeLeftLeasesAsync(leases.Store);
         IsServer = plan.IsEmbedded || plan.IsListed;
         _departure = RaftFormation.Get(system).Departure;
         RaftReminders.Get(system);

@@ -32,7 +32,7 @@ public sealed class RaftLease : Lease
     /// <exception cref="ConfigurationException">A setting of the lease is invalid.</exception>
     /// <exception cref="RaftAkka.Settings.RaftConfigurationException">A setting of the Raft client is missing or invalid.</exception>
     public RaftLease(LeaseSettings settings, ExtendedActorSystem system)
-        : this(RaftLeases.Get(system).Resolver.Extend(settings), RaftLeases.Get(system).Store) =>
+        : this(RaftLeases.Get(system).Resolver.Extend(LeaseDuration.Of(system).Extend(settings)), RaftLeases.Get(system).Store) =>
         _gate = MembershipGate.Of(system);
 
     internal RaftLease(LeaseSettings settings, LeaseStore store)

@@ -37,7 +37,7 @@ public sealed class RaftLeases : IExtension
             throw new ConfigurationException(
                 $"Invalid {RaftLease.ConfigPath}.key-prefix '{prefix}': expected 1 to {LeaseStore.PrefixBytesMax} bytes.");
 
-        (_system, _timeouts) = (system, TimeoutSettings.Create(section));
+        (_system, _timeouts) = (system, LeaseDuration.Of(system).Extend(TimeoutSettings.Create(section)));
         var log = Logging.GetLogger(system, typeof(RaftLease));
         var setup = system.Settings.Setup.Get<LeaseClientSetup>();
         var own = given is null && !setup.HasValue ? OwnClient.Beside(system, system.Settings.Config, "The Raft lease") : null;
