@@ -39,18 +39,20 @@ public sealed class RaftCluster : IExtension
         var plan = new ClusterPlan(system.Settings.Config, system.Name);
         plan.CheckDirectory(system.Settings.Config);
         var store = GroupPlan.Read(
-            plan.Store.WithFallback($"akka.loglevel = {system.Settings.LogLevel}"), ClusterPlan.Section);
+            plan.Store.WithFallback($"akka.loglevel = {system.Settings.LogLevel}"), ClusterPlan.Section)
+            .FoundedByApplication(plan.MayFound);
         var log = Logging.GetLogger(system, typeof(RaftCluster));
         log.Info(
             plan.IsEmbedded ? "This node is alone, with embedded Raft servers."
             : plan.MayFound ? $"This node hosts Raft servers at {plan.Address}. If all servers are up and "
-                + "empty, they found their groups without 'raftakka init'."
+                + "empty, they found their groups by themselves."
             : plan.IsListed ? $"This node hosts Raft servers at {plan.Address}."
             : "This node is a Raft client: it is not in the list of servers, or has no data directory.");
         if (plan.IsEmbedded) LoneNode.Prepare(system, log);
 
         _journal = JournalConnection.Of(system, RaftPersistence.JournalPluginId);
         _journal.IsOnlyNode = plan.IsEmbedded;
+        _journal.IsFoundedByApplication = plan.MayFound;
         _journal.Overrides = plan.JournalOverridesAt(RaftPersistence.JournalPluginId, system.Settings.Config);
         system.Settings.InjectTopLevelFallback(plan.JournalAt(RaftPersistence.JournalPluginId));
         var journal = RaftPersistence.Get(system).GetClient();

@@ -24,6 +24,15 @@ internal sealed record GroupPlan(ServerPlan? Server, ClientPlan Client, bool IsE
             .GetObject().Items.Keys,
     ];
 
+    /// <summary>Tells the server whether it needs an operator to found its cluster.</summary>
+    public GroupPlan FoundedByApplication(bool isSo)
+    {
+        if (Server is null) return this;
+
+        var settings = Server.Settings with { IsFoundedByApplication = isSo };
+        return this with { Server = Server with { Settings = settings } };
+    }
+
     /// <summary>Whether a section says where the journal is.</summary>
     public static bool IsSet(Config? section) =>
         ((string[])["data-directory", "config-file", "members", "servers", "client.seeds"])

@@ -43,6 +43,9 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
     /// <summary>Whether no other node can join the application's Akka cluster.</summary>
     public bool IsOnlyNode { get; set; }
 
+    /// <summary>Whether the application founds the journal's cluster. Set it before the start.</summary>
+    public bool IsFoundedByApplication { get; set; }
+
     /// <summary>Settings that take precedence over the application's. Set them before the start.</summary>
     public Config Overrides { get; set; } = Config.Empty;
 
@@ -151,7 +154,7 @@ internal sealed class JournalConnection(ExtendedActorSystem application, string 
 
     private Started StartHost()
     {
-        var plan = GroupPlan.Read(Settings, plugin);
+        var plan = GroupPlan.Read(Settings, plugin).FoundedByApplication(IsFoundedByApplication);
         if (plan.Server?.Settings.DataDirectory is { } directory)
             SettingWarnings.Log(application, NearbyJournals.Check(
                 GroupPlan.Owner(plugin), directory, GroupPlan.DirectoriesIn(Settings)));

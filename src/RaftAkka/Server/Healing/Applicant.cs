@@ -210,8 +210,9 @@ internal sealed class Applicant
         if (Damage is null && (!Discovers || _wasRefused)) return null;
 
         var step = !Founding.IsPossible ? HealingTexts.WaitsForLeader
-            : _members.Current.IsEmpty ? HealingTexts.WaitsForInit
-            : HealingTexts.Founds(_members.Current);
+            : !_members.Current.IsEmpty ? HealingTexts.Founds(_members.Current)
+            : _server.Settings.IsFoundedByApplication ? HealingTexts.WaitsForAllServers
+            : HealingTexts.WaitsForInit;
         return (Damage is null ? HealingStep.Searching : HealingStep.AwaitingAdmission,
             _survey.Unanswered.Any() ? $"{step} {HealingTexts.Unanswered(_survey.Unanswered)}" : step);
     }

@@ -9,6 +9,10 @@ internal static class HealingTexts
         "It belongs to no cluster, and has found none. If this is a new cluster, start all of its "
         + "servers, and run 'raftakka init'.";
 
+    public const string WaitsForAllServers =
+        "It belongs to no cluster, and has found none. If this is a new cluster, start all of its "
+        + "servers: the application then founds it.";
+
     public const string WaitsForLeader =
         "It waits for a leader of 0.3.0 or later, which needs a majority of sound voters. "
         + "Its data is unchanged.";

@@ -48,6 +48,9 @@ public sealed record RaftNodeSettings
     /// <summary>Whether <see cref="AddressSearch"/> has found this server among <see cref="Servers"/>.</summary>
     internal bool IsResolved { get; init; }
 
+    /// <summary>Whether the server's application founds the cluster in an operator's place.</summary>
+    internal bool IsFoundedByApplication { get; init; }
+
     /// <summary>The seeds of a client in this server's process.</summary>
     internal IReadOnlyList<string> Seeds =>
         [.. Members.Select(member => member.Address).Union(new ServerList(Servers).Seeds)];
