@@ -80,6 +80,7 @@ public static class RaftClusterHosting
         if (plan.DataDirectory is { } directory)
             builder.AddHocon(
                 DurableStore.SettingsFor(builder.Configuration.Value, directory), HoconAddMode.Prepend);
+        if (plan.IsEmbedded) builder.AddHocon(LoneNode.BreakerSettings, HoconAddMode.Append);
         if (plan.HasOnlyIPv6())
             builder.AddHocon("akka.remote.dot-netty.tcp.dns-use-ipv6 = true", HoconAddMode.Append);
         var (bound, reached) = plan.RemotingHosts();

@@ -5,18 +5,32 @@ using Microsoft.Extensions.Hosting;
 using RaftAkka.Client;
 using RaftAkka.Coordination.Store;
 using RaftAkka.KeyValue;
+using RaftAkka.Persistence;
 
 namespace RaftAkka.Cluster.Groups;
 
 /// <summary>What differs for a node without a list of servers, which is meant for development.</summary>
 internal static class LoneNode
 {
+    /// <summary>Keeps Akka's breaker from ending a call before the journal's client does.</summary>
+    public const string BreakerSettings =
+        $"{RaftPersistence.JournalPluginId}.circuit-breaker.call-timeout = 65 minutes";
+
+    // A write or a recovery that is under way at a breakpoint would time out, and stop its actor.
+    private const string DevelopmentSettings = $$"""
+        {{RaftPersistence.JournalPluginId}} {
+          client.timeout = 60 minutes
+          session-timeout = 60 minutes
+          recovery-event-timeout = 60 minutes
+        }
+        """;
+
     // No other node can take over, so a lease may outlast a breakpoint. The odd second tells these leases
     // from an application's own.
     private static readonly TimeSpan TimeToLive = new(hours: 3, minutes: 0, seconds: 1);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
-    /// <summary>Call it before the leases start.</summary>
+    /// <summary>Call it before the journal and the leases start.</summary>
     public static void Prepare(ActorSystem system, ILoggingAdapter log)
     {
         LeaseDuration.Of(system).Minimum = TimeToLive;
@@ -27,6 +41,10 @@ internal static class LoneNode
                 + "this is a cluster of its own, with its own journal. Give WithRaftCluster or {1}.servers "
                 + "the list, even if it has only this node. For development, set DOTNET_ENVIRONMENT={2}.",
                 environment, ClusterPlan.Section, Environments.Development);
+
+        // These defaults would hide the values of a file.
+        else if (string.IsNullOrEmpty(system.Settings.Config.GetString($"{ClusterPlan.Section}.config-file")))
+            system.Settings.InjectTopLevelFallback(DevelopmentSettings);
     }
 
     /// <summary>

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Cluster.Hosting;
 using RaftAkka.Cluster.Formation;
 using RaftAkka.KeyValue;
+using RaftAkka.Persistence;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 using RaftAkka.Tool.Up;
@@ -29,6 +30,11 @@ public sealed class DevelopmentTests : IDisposable
             var leases = await store.ListLeasesPageAsync();
             Assert.True(leases.Count >= 2);
             Assert.All(leases, lease => Assert.True(lease.TimeToLive > TimeSpan.FromHours(1)));
+
+            var journal = alone.System.Settings.Config.GetConfig(RaftPersistence.JournalPluginId);
+            Assert.All(
+                (string[])["client.timeout", "circuit-breaker.call-timeout", "recovery-event-timeout"],
+                key => Assert.True(journal.GetTimeSpan(key) >= TimeSpan.FromHours(1)));
 
             // What a killed process leaves.
             var left = await store.WithLeasePrefix("akka/leases/").GrantLeaseAsync(leases[0].TimeToLive);
