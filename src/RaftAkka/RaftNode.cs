@@ -254,7 +254,7 @@ public sealed class RaftNode : UntypedActor
         Publish(changed.View);
         if (changed.View.MembersIndex > LogIndex.Zero) _parts.Addresses?.Write(_members);
         _parts.FoundingNote?.Write(changed.View.Founding.GetValueOrDefault());
-        if (_members.Count > 0) RaftHost.Of(Context.System).Certificates.OnMembers(Settings, _members.Count);
+        if (_members.Count > 0) RaftHost.Of(Context.System).Certificates.OnMembers(Settings, changed.View.Roster.Count());
         var leader = new RaftLeaderChanged(
             Identity.Configured.Server, changed.View.Term, changed.View.Leader is { } id ? Identity.NameOf(id) : null);
         if (leader != _leader) Announce(_leader = leader);

@@ -59,7 +59,7 @@ internal sealed class ClientUrls(Backend backend)
         foreach (var name in gone) _reported.TryRemove(name, out _);
 
         // Only the leader's members are certainly the latest.
-        var members = backend.Member.View.Members.Select(member => NameOf(member.Server)).ToList();
+        var members = backend.Member.View.Roster.Select(member => NameOf(member.Server)).ToList();
         if (backend.Member.IsLeader)
             gone.AddRange(backend.Records.Current.Records.Keys.Except(members)
                 .Where(name => name.StartsWith(Prefix, StringComparison.Ordinal)));

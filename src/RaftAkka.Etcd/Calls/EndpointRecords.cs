@@ -127,8 +127,8 @@ internal sealed class EndpointRecords(RaftClient client, LocalGroup server)
     private async Task RequireThisReleaseAsync(CancellationToken stop)
     {
         var servers = (await client.StatusAsync(StatusTimeout, stop)).Servers;
-        foreach (var member in servers.SelectMany(one => one.Status?.View.Members ?? [])
-                     .Concat(server.View.Members))
+        foreach (var member in servers.SelectMany(one => one.Status?.View.Roster ?? [])
+                     .Concat(server.View.Roster))
         {
             var status = servers.FirstOrDefault(one => one.Status?.Server == member.Server)?.Status;
             if (status is null || status.Release < ReleaseLevel.Current)

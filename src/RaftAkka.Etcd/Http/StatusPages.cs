@@ -81,7 +81,7 @@ internal sealed class StatusPages(Backend backend)
     private async Task AnswerChecksAsync(string[] checks, HttpContext context)
     {
         var (query, member, report, isGood) = (context.Request.Query, backend.Member, "", true);
-        var voters = member.View.Members.Where(one => one.Role == MemberRole.Voter);
+        var voters = member.View.Roster.Where(one => one.Role == MemberRole.Voter);
         foreach (var check in checks.Where(check => !query["exclude"].Contains(check)))
         {
             var obstacle = check != NonLearner

@@ -62,7 +62,7 @@ internal sealed class ClusterService(Backend backend, string peerScheme)
             RaftTerm = (ulong)status.View.Term.Value,
             RaftAppliedIndex = (ulong)status.AppliedIndex.Value,
             IsLearner =
-                status.View.Members.Any(one => one.Server == status.Server && one.Role != MemberRole.Voter),
+                status.View.Roster.Any(one => one.Server == status.Server && one.Role != MemberRole.Voter),
             Errors = { alarms, status.Problems },
         };
         if (response.Leader == 0) response.Errors.Insert(0, EtcdErrors.NoLeader.Status.Detail);
@@ -136,7 +136,7 @@ internal sealed class ClusterService(Backend backend, string peerScheme)
         call.Require(Roles.Admin);
         if (!Local.IsLeader) throw EtcdErrors.Of(StatusCode.FailedPrecondition, "etcdserver: not leader");
 
-        var target = Local.View.Members.FirstOrDefault(one => Local.IdOf(one.Server) == request.TargetID);
+        var target = Local.View.Roster.FirstOrDefault(one => Local.IdOf(one.Server) == request.TargetID);
         if (target is not { Role: MemberRole.Voter })
             throw EtcdErrors.Of(StatusCode.FailedPrecondition, "etcdserver: bad leader transferee");
         try

@@ -38,9 +38,12 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
             lacksAnswer |= !hasAnswered;
         }
 
+        problems.AddRange(leader.View.Withheld.Select(
+            member => $"{member.Server}: {leader.Server} withholds its address; see its status."));
+
         // A new member may have got the log before it was purged.
-        problems.AddRange((await FindLeaderAsync(token).ConfigureAwait(false)).View.Members
-            .ExceptBy(leader.View.Members.Select(member => member.Server), member => member.Server)
+        problems.AddRange((await FindLeaderAsync(token).ConfigureAwait(false)).View.Roster
+            .ExceptBy(leader.View.Roster.Select(member => member.Server), member => member.Server)
             .Select(member => $"{member.Server}: it has joined during the purge."));
         if (problems.Count == 0) return;
 

@@ -76,7 +76,7 @@ internal sealed class GroupNode
             case RaftNodeFailed:
                 Client.Dispose();   // No other server will answer.
                 break;
-            case RaftNodeReady when server.View.Members is { Count: > 1 } members:
+            case RaftNodeReady when server.View.Roster.ToArray() is { Length: > 1 } members:
                 _refusal = new InvalidOperationException(
                     $"The data in {server.Settings.DataDirectory} belongs to a cluster of the servers "
                     + $"{string.Join(", ", members.Select(member => member.Server))}. Set id and members, "

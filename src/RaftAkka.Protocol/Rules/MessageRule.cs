@@ -183,7 +183,7 @@ public static class MessageRule
         ?? (reply.Index.Value > Headroom.IndexMax ? $"no log is committed up to entry {reply.Index}" : null);
 
     private static string? OfRemoval(RemovalNotice notice, in ReceiverState receiver) =>
-        notice.View?.Members.Select(member => member.Server).Contains(receiver.Self) == true
+        notice.View?.Roster.Select(member => member.Server).Contains(receiver.Self) == true
             ? $"its members include {receiver.Self}"
             : null;
 

@@ -27,7 +27,7 @@ internal sealed class BenchRunner(ToolConsole console)
 
         if (arguments.Settings.Operation == BenchOperation.Watch) await target.StartWatchersAsync(arguments.Settings.Keys);
 
-        using var cpu = CpuMeter.OfNodesAt(status.Servers.Select(Named));
+        using var cpu = CpuMeter.OfNodesAt(status.Servers.Where(server => server.Address != "").Select(Named));
         var result = console.ErrorIsTerminal
             ? await ProgressDisplay.RunAsync(console, show => MeasureAsync(new ProgressLine(show)))
             : await MeasureAsync(NoProgress.Instance);

@@ -127,7 +127,7 @@ internal sealed class ClusterHistory(ClusterId name, ServerId? observer)
         var latest = views.OrderByDescending(server => server.Server == status.Leader)
             .ThenByDescending(server => server.View.MembersIndex).FirstOrDefault();
         var roles = new Dictionary<ServerId, MemberRole>();
-        foreach (var member in latest?.View.Members ?? []) roles[member.Server] = member.Role;
+        foreach (var member in latest?.View.Roster ?? []) roles[member.Server] = member.Role;
         return roles;
     }
 

@@ -25,6 +25,9 @@ internal sealed class StatusAnswers(IReadOnlyList<MemberAddress> known)
     /// <summary>The members in the best log; without one, every server that anyone has named.</summary>
     public IReadOnlyList<MemberAddress> Members => _named ?? known;
 
+    /// <summary>The further members in the best log, whose addresses its server withholds.</summary>
+    public IReadOnlyList<RosterEntry> Withheld => BestLog()?.View.Withheld ?? [];
+
     /// <summary>A server that speaks for the leader of a majority; null if no such leader is seen.</summary>
     public ServerStatus? Serving => Witnesses.FirstOrDefault(witness => HasMajority(witness, _ => true));
 
@@ -47,7 +50,8 @@ internal sealed class StatusAnswers(IReadOnlyList<MemberAddress> known)
     public bool HasQuorum => Leader is { } leader && HasMajority(leader, _statuses.ContainsKey);
 
     /// <summary>The servers that have answered, but are not among the members.</summary>
-    public IEnumerable<ServerStatus> Outsiders => All.Except(Members.Select(StatusOf).OfType<ServerStatus>());
+    public IEnumerable<ServerStatus> Outsiders => All.Except(Members.Select(StatusOf).OfType<ServerStatus>())
+        .ExceptBy(Withheld.Select(member => member.Server), status => status.Server);
 
     // Leaders, and the followers of leaders that do not answer; the latest term first.
     private IEnumerable<ServerStatus> Witnesses => All
@@ -61,7 +65,7 @@ internal sealed class StatusAnswers(IReadOnlyList<MemberAddress> known)
     /// </summary>
     public static bool HasMembersFromLog(ServerStatus status) => status.View.Members.Count > 0
         && (status.View.MembersIndex > LogIndex.Zero || status.Role == ServerRole.Leader
-            || (status.LastIndex > LogIndex.Zero && (status.View.Members.Count > 1
+            || (status.LastIndex > LogIndex.Zero && (status.View.Roster.Count() > 1
                 || status.Healing is HealingStep.None or HealingStep.RepairingState)));
 
     public void Add(ServerStatus status)
@@ -119,7 +123,7 @@ internal sealed class StatusAnswers(IReadOnlyList<MemberAddress> known)
 
     private bool HasMajority(ServerStatus witness, Func<ServerId, bool> counts)
     {
-        var voters = witness.View.Members.Where(member => member.Role == MemberRole.Voter).ToArray();
+        var voters = witness.View.Roster.Where(member => member.Role == MemberRole.Voter).ToArray();
         return voters.Count(one => counts(one.Server) && Follows(one.Server, witness)) > voters.Length / 2;
     }
 

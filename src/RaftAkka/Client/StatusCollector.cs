@@ -111,7 +111,7 @@ internal sealed class StatusCollector(
         foreach (var member in status.View.Members) Ask(member.Address);
 
         // The client may have its members from this very server.
-        if (!_answers.AreMembersKnown) AskSeeds();
+        if (!_answers.AreMembersKnown || status.View.Withheld.Count > 0) AskSeeds();
         EndIfComplete();
     }
 
@@ -180,7 +180,8 @@ internal sealed class StatusCollector(
     private ClusterStatus Combine()
     {
         var serving = _answers.Serving;
-        var reports = Members.OrderBy(member => member.Server).Select(member => Report(member, serving)).ToList();
+        var reports = Members.Select(member => Report(member, serving)).Concat(_answers.Withheld.Select(ReportWithheld))
+            .OrderBy(report => report.Server).ToList();
         if (Members.Count == 0) reports.AddRange(settings.Seeds.Select(seed => Silent(null, seed)));
         else if (!_answers.AreMembersKnown) reports.AddRange(SilentSeeds.Select(seed => Silent(null, seed)));
 
@@ -214,6 +215,17 @@ internal sealed class StatusCollector(
             _ => null,
         };
         return report with { IsVoter = member.Role == MemberRole.Voter, Note = note };
+    }
+
+    // It may have answered as a seed.
+    private MemberStatus ReportWithheld(RosterEntry member)
+    {
+        const string problem = "Its address is unknown here: the server that names it may run on a copy, and withholds it.";
+        var status = _answers.All.FirstOrDefault(one => one.Server == member.Server);
+        return new MemberStatus(member.Server, status?.Address ?? "", status, status is null ? problem : null)
+        {
+            IsVoter = member.Role == MemberRole.Voter,
+        };
     }
 
     private string? NoteOnLinks(ServerId server)

@@ -120,7 +120,7 @@ internal sealed class ClientSession : UntypedActor
     }
 
     // A client at the address for clients cannot reach the members' own addresses, and keeps to its seeds.
-    private ClusterView Visible(ClusterView view) => _isExternal ? view with { Members = [] } : view;
+    private ClusterView Visible(ClusterView view) => _isExternal ? view with { Members = [], Withheld = [] } : view;
 
     private void OnKeepAlive(KeepAlive alive)
     {

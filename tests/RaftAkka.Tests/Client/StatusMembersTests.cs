@@ -161,6 +161,20 @@ public sealed class StatusMembersTests : ClientTest
         Assert.Equal(areKnown, Status.AreMembersKnown);
     }
 
+    [Fact]
+    public void Members_whose_addresses_are_withheld_are_listed_and_counted()
+    {
+        RosterEntry[] others = [new(N2.Id, MemberRole.Voter), new(N3.Id, MemberRole.Voter)];
+        var view = Empty(N1).View with { Term = new Term(5), Leader = N1.Id, Withheld = others };
+        Ask(known: []);
+
+        Answer(Sound(N1, leader: N1) with { View = view });
+        Pass(Seconds(2));
+
+        Assert.False(Status.HasQuorum);
+        Assert.Equal([N1.Id, N2.Id, N3.Id], Status.Servers.Select(server => server.Server));
+    }
+
     private ClusterStatus Status => _call.Outcome.IsCompletedSuccessfully
         ? _call.Outcome.Result
         : throw new InvalidOperationException("The status is not complete.");

@@ -152,7 +152,7 @@ internal sealed class DiskIdentity(ServerContext server, Members members)
 
         if (view is not { Members.Count: > 0 }) return members.Current.HasMajority(RefusedRecently);
 
-        var present = view.Members.Select(member => member.Server).ToHashSet();
+        var present = view.Roster.Select(member => member.Server).ToHashSet();
         return !members.Current.IsEmpty && !MostObject(members.Current.Members.Where(member => member.IsVoter))
             && !MostObject(members.Current.Outgoing);
 
@@ -187,6 +187,6 @@ internal sealed class DiskIdentity(ServerContext server, Members members)
         if (members.IsDisplaced) return;
 
         if (view is { Members.Count: > 0 } && view.MembersIndex >= server.View.Current.MembersIndex)
-            server.View.PublishMembers(view.Members, view.MembersIndex);
+            server.View.PublishMembers(view.Members, view.Withheld, view.MembersIndex);
     }
 }

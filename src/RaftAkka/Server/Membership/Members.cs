@@ -214,10 +214,17 @@ internal sealed class Members
                where address is not null
                select new MemberAddress(server.Id, address) { Role = server.Role },
         ];
-        var isSame = members.SequenceEqual(_server.View.Current.Members.OrderBy(member => member.Server));
+        RosterEntry[] withheld =
+        [
+            .. from server in configuration.Servers
+               where _addresses.AddressOf(server) is null
+               select new RosterEntry(server.Id, server.Role),
+        ];
+        var view = _server.View.Current;
+        var isSame = members.SequenceEqual(view.Members.OrderBy(member => member.Server)) && withheld.SequenceEqual(view.Withheld);
         if (members.Length == 0 || isSame) return;
 
-        // A part of the members is no configuration of the log.
-        _server.View.PublishMembers(members, members.Length == configuration.Servers.Length ? index : LogIndex.Zero);
+        // Clients keep the list with the highest index, and a part of the addresses must not displace a whole one.
+        _server.View.PublishMembers(members, withheld, withheld.Length == 0 ? index : LogIndex.Zero);
     }
 }

@@ -24,7 +24,7 @@ internal sealed class SplitWatch(ServerContext server)
     /// <summary>Whether the sender of a notice has gone on without a majority of these voters.</summary>
     public static bool LeavesOutMajority(RemovalNotice notice, Configuration members) =>
         notice.View is { Members.Count: > 0 } view
-        && members.HasMajority(voter => view.Members.All(member => member.Server != voter));
+        && members.HasMajority(voter => view.Roster.All(member => member.Server != voter));
 
     /// <summary>Call with each append of a removed server.</summary>
     public void OnRemovedLeader(AppendEntries append)

@@ -45,10 +45,11 @@ internal sealed class PublishedView(
     }
 
     /// <param name="members">The members and their addresses.</param>
+    /// <param name="withheld">The other members.</param>
     /// <param name="index">The index of their entry; 0 if they come from the settings.</param>
-    public void PublishMembers(IReadOnlyList<MemberAddress> members, LogIndex index)
+    public void PublishMembers(IReadOnlyList<MemberAddress> members, IReadOnlyList<RosterEntry> withheld, LogIndex index)
     {
-        Current = Current with { Members = members, MembersIndex = index };
+        Current = Current with { Members = members, Withheld = withheld, MembersIndex = index };
         Notify();
     }
 

@@ -29,6 +29,14 @@ public sealed class CopyTests : ServerStory
     }
 
     [Fact]
+    public void A_copy_still_names_the_members_whose_addresses_it_withholds()
+    {
+        StartsWith(OriginalAnn, OriginalSam, OriginalTim);
+
+        Assert.Equal([Ann.Id, Sam, Tim.Id], Status().View.Roster.Select(member => member.Server));
+    }
+
+    [Fact]
     public void A_recovered_copy_leads_at_its_own_address()
     {
         StartsWith(OriginalSam);

@@ -17,17 +17,20 @@ internal static class Views
             {
                 Server = member.Server.Value,
                 Address = member.Address,
-                Role = member.Role == MemberRole.Voter ? 0 : (int)member.Role,
+                Role = ToProto(member.Role),
             });
+        foreach (var member in view.Withheld)
+            proto.Withheld.Add(new Proto.MemberAddress { Server = member.Server.Value, Role = ToProto(member.Role) });
         return proto;
     }
 
     public static ClusterView FromProto(string manifest, Proto.ClusterView? proto)
     {
         proto = Fields.Present(manifest, "the view", proto);
-        if (proto.Members.Count > WireLimits.MembersMax)
+        var count = proto.Members.Count + proto.Withheld.Count;
+        if (count > WireLimits.MembersMax)
             throw new WireFormatException(
-                manifest, $"its view has {proto.Members.Count} members; the maximum is {WireLimits.MembersMax}");
+                manifest, $"its view has {count} members; the maximum is {WireLimits.MembersMax}");
 
         var members = new MemberAddress[proto.Members.Count];
         for (var i = 0; i < members.Length; i++)
@@ -35,11 +38,7 @@ internal static class Views
                 Fields.Server(manifest, "a member", proto.Members[i].Server),
                 Fields.Address(manifest, "a member's address", proto.Members[i].Address))
             {
-                Role = proto.Members[i].Role == 0
-                    ? MemberRole.Voter
-                    : proto.Members[i].Role is > 0 and <= byte.MaxValue
-                        ? Fields.Known((MemberRole)proto.Members[i].Role, MemberRole.Unknown)
-                        : MemberRole.Unknown,
+                Role = RoleOf(proto.Members[i]),
             };
 
         return new ClusterView(
@@ -49,6 +48,17 @@ internal static class Views
         {
             MembersIndex = Fields.Index(manifest, "the members' index", proto.MembersIndex),
             Founding = proto.HasFounding ? new(Fields.Number(manifest, "the founding id", proto.Founding)) : null,
+            Withheld = proto.Withheld.Count == 0 ? [] : [.. proto.Withheld.Select(
+                member => new RosterEntry(Fields.Server(manifest, "a member", member.Server), RoleOf(member)))],
         };
     }
+
+    private static int ToProto(MemberRole role) => role == MemberRole.Voter ? 0 : (int)role;
+
+    private static MemberRole RoleOf(Proto.MemberAddress member) => member.Role switch
+    {
+        0 => MemberRole.Voter,
+        > 0 and <= byte.MaxValue => Fields.Known((MemberRole)member.Role, MemberRole.Unknown),
+        _ => MemberRole.Unknown,
+    };
 }
