@@ -121,7 +121,10 @@ internal static class WireMessages
         if (type == typeof(ConnectClient)) return new ConnectClient(new(Name(random)), new(Name(random)), Name(random));
         if (type == typeof(AskToJoin))
             return new AskToJoin(
-                Header, Address(random), random.Next(3) == 0 ? null : (JoinRequest)Value(typeof(JoinRequest), random));
+                Header, Address(random), random.Next(3) == 0 ? null : (JoinRequest)Value(typeof(JoinRequest), random))
+            {
+                IsPrompted = random.Next(2) == 0,
+            };
         return Value(type, random);
     }
 

@@ -9,7 +9,11 @@ namespace RaftAkka.Protocol.Messages.Peers;
 /// <param name="Header">The sender's present id and disk; term 0 and no disk if its log is damaged.</param>
 /// <param name="Address">The sender's address.</param>
 /// <param name="Request">What the leader is to do; null if the sender only asks.</param>
-internal sealed record AskToJoin(MessageHeader Header, string Address, JoinRequest? Request) : IPeerMessage;
+internal sealed record AskToJoin(MessageHeader Header, string Address, JoinRequest? Request) : IPeerMessage
+{
+    /// <summary>Whether the sender asks only because the receiver has written to it.</summary>
+    public bool IsPrompted { get; init; }
+}
 
 /// <summary>
 /// Asks the leader to add the sender, in place of the member at its address if there is one.

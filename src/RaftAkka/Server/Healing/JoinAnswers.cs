@@ -26,6 +26,9 @@ internal sealed class JoinAnswers(ServerContext server, Members members, Applica
             || !_limit.TryTake(null, out _))
             return;
 
+        // A member without its log sends nothing else. But an empty one may ask a copy that wrote to it.
+        if (!ask.IsPrompted) members.OnHeard(ask.Header.Sender, from);
+
         var leads = autopilot?.IsSettled == true;
         var standing = leads ? Standing.Leads
             : founding.IsTold ? Standing.Founds

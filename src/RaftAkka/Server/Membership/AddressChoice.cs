@@ -41,8 +41,9 @@ internal sealed class AddressChoice(ServerContext server)
     /// <returns>Whether it has ended just now.</returns>
     public bool TryConfirm(ServerId sender, IActorRef from)
     {
-        if (_original?.Find(sender) is not { } member || !server.Parts.Peers.IsAt(member.Address, from))
-            return false;
+        // A server that has lost its log has also lost its generation.
+        var member = _original?.Servers.FirstOrDefault(one => Generations.AreOfOneServer(one.Id, sender));
+        if (member is null || !server.Parts.Peers.IsAt(member.Address, from)) return false;
 
         _original = null;
         return true;

@@ -89,8 +89,14 @@ internal sealed class Survey(ServerContext server, Members members, TrustedPeers
         foreach (var address in Addresses) Ask(address, request: null);
     }
 
-    public void Ask(string address, JoinRequest? request) => server.Parts.Peers.TellAt(
-        address, new AskToJoin(server.Header, server.Settings.OwnAddress!, request), server.Self);
+    public void Ask(string address, JoinRequest? request)
+    {
+        var ask = new AskToJoin(server.Header, server.Settings.OwnAddress!, request)
+        {
+            IsPrompted = !Listed.Contains(address),
+        };
+        server.Parts.Peers.TellAt(address, ask, server.Self);
+    }
 
     /// <returns>Whether the answer comes from a server that was asked.</returns>
     public bool TryAdd(JoinAnswer answer, IActorRef from)

@@ -83,6 +83,19 @@ public sealed class CopyTests : ServerStory
         Assert.Equal([OriginalAnn.Address, OriginalSam.Address, OriginalTim.Address], AddressesForClients);
     }
 
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 3)]
+    public void Only_a_member_that_asks_unprompted_confirms_the_addresses(bool isPrompted, int told)
+    {
+        Tim.Address = OriginalTim.Address;
+        StartsWith(OriginalAnn, OriginalSam, OriginalTim);
+
+        Tim.Says(new AskToJoin(Tim.Header(0), Tim.Address, Request: null) { IsPrompted = isPrompted });
+
+        Assert.Equal(told, Tim.Hears<JoinAnswer>().Members.Servers.Length);
+    }
+
     private static bool IsOriginal(Member member) =>
         member.Address.Contains("original", StringComparison.Ordinal);
 

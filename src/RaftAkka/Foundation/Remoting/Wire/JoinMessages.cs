@@ -12,6 +12,7 @@ internal static class JoinMessages
     {
         Header = Headers.ToProto(message.Header),
         Address = message.Address,
+        IsPrompted = message.IsPrompted,
         Request = message.Request is not { } request ? null : new Proto.JoinRequest
         {
             MembersIndex = request.MembersIndex.Value,
@@ -25,7 +26,10 @@ internal static class JoinMessages
         Headers.FromProto(manifest, proto.Header), Fields.Address(manifest, "the address", proto.Address),
         proto.Request is not { } request ? null : new JoinRequest(
             Fields.Index(manifest, "the members' index", request.MembersIndex),
-            Fields.Disk(manifest, request.Disk), request.IsSpare, request.HasDerivedId));
+            Fields.Disk(manifest, request.Disk), request.IsSpare, request.HasDerivedId))
+    {
+        IsPrompted = proto.IsPrompted,
+    };
 
     public static IMessage ToProto(JoinAnswer message) => new Proto.JoinAnswer
     {
