@@ -20,7 +20,10 @@ internal sealed class PeerAdmission(ServerContext server, Members members, DiskI
     private readonly RateLimit _notices = new(20, TimeSpan.FromSeconds(1), () => server.Now);
     private TimeSpan _nextAsk = TimeSpan.MinValue;   // Until then, answers to the last request count.
 
-    public bool Admits(IPeerMessage message, IActorRef from)
+    /// <param name="message">The message.</param>
+    /// <param name="from">Its sender.</param>
+    /// <param name="hasOtherLeader">Whether this server leads, or hears another leader than the sender.</param>
+    public bool Admits(IPeerMessage message, IActorRef from, bool hasOtherLeader)
     {
         var (header, address) = (message.Header, from.Path.Address);
         if (identity.IsRefused && message is not AskConfiguration
@@ -37,7 +40,7 @@ internal sealed class PeerAdmission(ServerContext server, Members members, DiskI
             return false;
         }
 
-        if (IsFromRemoved(message, from)) return false;
+        if (IsFromRemoved(message, from) || IsFromOtherSide(message, from, hasOtherLeader)) return false;
         if (!trusted.Knows(header.Sender, from) && !IsLeaderThatLeft(header, from))
         {
             OnUnknown(header, address);
@@ -139,12 +142,38 @@ internal sealed class PeerAdmission(ServerContext server, Members members, DiskI
         if (!members.IsCommitted || !members.Current.Removed.Contains(header.Sender) || IsLeader(header)) return false;
 
         if (message is AppendEntries append) identity.Split.OnRemovedLeader(append);
+        SendNotice(message, from);
+        return true;
+    }
 
-        // The server's current address is not known, so the answer goes to the sender's. As this could be
-        // anyone, the number of answers is limited.
+    /// <summary>
+    /// Whether a message may come from a server that has joined the old majority without the knowledge of the
+    /// recovered side. Such a leader must not replace the log, even if it is a successor at a trusted address.
+    /// If it is the rightful one, this side soon has no leader, and then accepts it.
+    /// </summary>
+    private bool IsFromOtherSide(IPeerMessage message, IActorRef from, bool hasOtherLeader)
+    {
+        var (header, own) = (message.Header, members.Current);
+        if (own.IsEmpty || own.Find(header.Sender) is not null || own.Removed.Contains(header.Sender)) return false;
+        if (header.Founding == FoundingId.None || header.Founding != server.View.Founding) return false;
+
+        // No other server of this cluster can lead without the vote of its only voter.
+        var isOnlyVoter = identity.IsVoter && !members.OtherVoters.Any();
+        if (!hasOtherLeader && !isOnlyVoter) return false;
+
+        var leads = message is AppendEntries or InstallSnapshot;
+        if (leads) identity.Split.OnUnknownLeader(header.Sender, own);
+        if (identity.Split.StopsUnknown) SendNotice(message, from);
+        else if (leads) OnUnknown(header, from.Path.Address);
+        return leads || identity.Split.StopsUnknown;
+    }
+
+    // The server's current address is not known, so the answer goes to the sender's. As this could be
+    // anyone, the number of answers is limited.
+    private void SendNotice(IPeerMessage message, IActorRef from)
+    {
         if (message is not RemovalNotice && _notices.TryTake(null, out _))
             server.Parts.Peers.Answer(from, new RemovalNotice(server.Header) { View = server.View.Current }, server.Self);
-        return true;
     }
 
     /// <summary>

@@ -86,7 +86,8 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
         _context.Applicant.Founding.OnMessage(peer.Header, Sender);
         if (TryHandleJoining(peer)) return true;
         if (!_role.HearsPeers) return base.AroundReceive(receive, message);
-        if (!_admission.Admits(peer, Sender) || TryHandleInAnyTerm(peer)) return true;
+        if (!_admission.Admits(peer, Sender, HasOtherLiveLeader(peer.Header.Sender))) return true;
+        if (TryHandleInAnyTerm(peer)) return true;
         if (!BringsNewerTerm(peer)) return base.AroundReceive(receive, message);
 
         State.EnterTerm(peer.Header.Term, vote: null);
@@ -140,7 +141,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
 
     // One faulty member must not shut out a server that works. A removed server soon has no live leader any more, and
     // gets the notice again when it asks for votes.
-    private bool HasOtherLiveLeader(ServerId sender) => _role.RefusesElections && Server.View.Current.Leader != sender;
+    private bool HasOtherLiveLeader(ServerId sender) => Server.View.Current.Leader != sender && _role.RefusesElections;
 
     // The live leader may be that of an old majority, which a recovery has removed as a whole.
     private bool EndsOldMajority(IPeerMessage message) =>

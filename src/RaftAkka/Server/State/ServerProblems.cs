@@ -97,9 +97,14 @@ internal static class ServerProblems
         + $"cluster of {by} lacks. Stop the servers of the side that you do not want, and restart the others.";
 
     public static string SecondClusterHasRun(ServerId leader) =>
-        $"The removed server {leader} has led a second cluster beside this one, as an old majority can after "
+        $"The server {leader} has led a second cluster beside this one, as an old majority can after "
         + "'raftakka recover'. It was told to stop. Its servers may hold acknowledged writes that this cluster "
         + "lacks: stop them, and keep their data. This report ends after a day, or with a restart.";
+
+    public static string SecondClusterRuns(ServerId leader) =>
+        $"The server {leader} leads a second cluster with this founding id, and counts this server as its member. Both "
+        + "take writes. Check whether this server's disk was reset to an earlier state. Stop the side that you do not "
+        + "want, and keep its data. This report ends after a day, or with a restart.";
 
     public static string IsRefusedByFew(IEnumerable<ServerId> voters) =>
         $"Refused by {string.Join(", ", voters)}, which means that it was removed, or that its disk was lost or replaced. It "

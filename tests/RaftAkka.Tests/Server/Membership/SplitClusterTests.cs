@@ -32,6 +32,17 @@ public sealed class SplitClusterTests : ServerStory
         Assert.Equal(ServerRole.Leader, Status().Role);
     }
 
+    [Fact]
+    public void A_notice_that_withholds_addresses_leaves_out_no_member()
+    {
+        LeadsInHarmony(term: 5);
+        var notice = NoticeFromBea(Bea);
+
+        Bea.Says(notice with { View = notice.View! with { Withheld = [new(Ann.Id, MemberRole.Voter)] } });
+
+        Assert.Equal(ServerRole.Leader, Status().Role);
+    }
+
     [Theory]
     [InlineData(9, 1)]   // It leads a later term.
     [InlineData(7, 1)]   // It leads the same term.
@@ -58,6 +69,62 @@ public sealed class SplitClusterTests : ServerStory
         Assert.Empty(Status().Problems);
     }
 
+    [Theory]
+    [InlineData("cid")]        // It has joined the old side while this server was down.
+    [InlineData("ann.gen2")]   // It was repaired meanwhile, and has an address from the settings.
+    public void The_recovered_server_stops_an_old_leader_whose_id_it_never_knew(string id)
+    {
+        LeadsAfterRecovery();
+        var peer = id == "cid" ? Cid : Ann;
+
+        ForBeats(80, () => peer.Says(HeartbeatFrom(id)));
+
+        var notice = Assert.IsType<RemovalNotice>(peer.HearsAll().Last());
+        Assert.Equal(Sam, Assert.Single(notice.View!.Members).Server);
+        Assert.Equal((ServerRole.Leader, 7), Role());
+        Assert.Contains($"{id} has led a second", Assert.Single(Status().Problems), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Its_unknown_followers_are_stopped_before_they_elect_another_leader()
+    {
+        LeadsAfterRecovery();
+        ForBeats(80, () => Cid.Says(HeartbeatFrom("cid")));
+
+        Tim.Says(new RequestPreVote(Tim.Header(9) with { Founding = Founding }, new Term(10), Id(1, 5)));
+
+        Tim.Hears<RemovalNotice>();
+    }
+
+    [Fact]
+    public void Single_heartbeats_of_an_unknown_leader_are_no_split()
+    {
+        LeadsAfterRecovery();
+
+        Every(Seconds(2), 5, () => Cid.Says(HeartbeatFrom("cid")));
+
+        Assert.Empty(Cid.HearsAll());
+        Assert.Empty(Status().Problems);
+    }
+
+    // Its disk was reset to the time before the cluster grew.
+    [Fact]
+    public void A_lone_server_that_was_not_recovered_reports_the_split_and_stops_no_other_server()
+    {
+        LeadsAloneWithout([]);
+
+        ForBeats(80, () => Cid.Says(HeartbeatFrom("cid")));
+
+        Assert.Empty(Cid.HearsAll());
+        Assert.Contains("cid leads a second", Assert.Single(Status().Problems), StringComparison.Ordinal);
+    }
+
+    private AppendEntries HeartbeatFrom(string id)
+    {
+        var heartbeat = HeartbeatFromAnn(term: 9, commit: 1);
+        return heartbeat with { Header = heartbeat.Header with { Sender = new ServerId(id) } };
+    }
+
     private RemovalNotice NoticeFromBea(params Peer[] members) => new(Bea.Header(7))
     {
         View = new ClusterView(new Term(7), Bea.Id,
@@ -67,13 +134,14 @@ public sealed class SplitClusterTests : ServerStory
     private AppendEntries HeartbeatFromAnn(int term, int commit) => new(
         Ann.Header(term) with { Founding = Founding }, Id(1, 5), LogSlice.Empty, At(commit), ReadRound.None);
 
-    // Entry 2 is the recovery, and entry 3 the first of term 7.
-    private void LeadsAfterRecovery()
+    private void LeadsAfterRecovery() => LeadsAloneWithout([Ann.Id, Bea.Id]);
+
+    // Entry 2 has the members, and entry 3 is the first of term 7.
+    private void LeadsAloneWithout(ServerId[] removed)
     {
         Starts();
         Disk.Hears<OpenLog>();
-        var members = Configuration.Of([new Member(Sam, "sam:4053")], [Ann.Id, Bea.Id])
-            .WithFounding(Founding);
+        var members = Configuration.Of([new Member(Sam, "sam:4053")], removed).WithFounding(Founding);
         var entry = LogEntry.Create(Id(2, 6), EntryKind.Configuration, ConfigurationCodec.Encode(members));
         var log = LogSlice.Of([LogEntry.Create(Id(1, 5), EntryKind.NoOp, []), entry]);
         Disk.Says(Disk.Opened(6, vote: null, log, int.MaxValue) with
@@ -83,5 +151,6 @@ public sealed class SplitClusterTests : ServerStory
         OpensSnapshots(newest: null);
         Disk.CatchesUp();
         Disk.CatchesUp();
+        MachineApplies();
     }
 }
