@@ -3,6 +3,7 @@ using Akka.Event;
 using Akka.Remote;
 using RaftAkka.Dispatch;
 using RaftAkka.Hosts;
+using RaftAkka.Log;
 using RaftAkka.Machine;
 using RaftAkka.Peers;
 using RaftAkka.Protocol;
@@ -141,7 +142,10 @@ public sealed class RaftNode : UntypedActor
             case ServerReady: OnReady(); break;
             case RestartAs restart when _life.IsRunning: Restart(_healer.OnRestartAs(restart, Condition)); break;
             case RestartDue due when _life.IsStartDue(due.Restarts): StartActors(); break;
-            case RestartAs or RestartDue: break;   // Another restart, a pause or a failure has come first.
+            case GiveUpLog log when _life.IsRunning: OnGiveUp(log); break;
+            case GiveUpState state when _life.IsRunning: Restart(_healer.OnGiveUp(state, Condition)); break;
+            // Another restart, a pause or a failure has come first.
+            case RestartAs or RestartDue or GiveUpLog or GiveUpState: break;
             case DisassociatedEvent broken:
                 foreach (var lost in TransportEvents.Lost(broken, _members, Context.System)) _actors.Server.Tell(lost);
                 break;
@@ -196,6 +200,12 @@ public sealed class RaftNode : UntypedActor
         Identity.OnReady();
         if (!_life.HasBeenReady) Announce(new RaftNodeReady(Identity.Configured.Server));
         _life.OnReady();
+    }
+
+    private void OnGiveUp(GiveUpLog log)
+    {
+        if (_healer.OnGiveUp(log, Condition) is { } restart) Restart(restart);
+        else FailAndStop(new UnusableLogException($"raft {Settings.Server}: {log.Damage.Facts}") { Damage = log.Damage });
     }
 
     private void Restart(PlannedRestart restart)

@@ -38,7 +38,7 @@ namespace RaftAkka.Server.Healing;
 /// </para>
 /// <para>
 /// <b>Damage that the scrub finds.</b> <see cref="ScrubFindings"/> replaces the file by a new snapshot of the
-/// running state. Only if that is impossible does it become one of the failures above.
+/// running state. If that is impossible, it sends <see cref="GiveUpLog"/> or <see cref="GiveUpState"/>.
 /// </para>
 /// <para><b>A silent voter.</b> The <see cref="Autopilot"/> lets a spare take over.</para>
 /// </remarks>
@@ -74,6 +74,16 @@ internal sealed class Healer(NodeIdentity identity, ILoggingAdapter log)
         }
 
         return identity.TryHeal(cause) ? OnLogDamaged(node) : null;
+    }
+
+    /// <returns>The restart that the node needs; null if it has to stop.</returns>
+    public PlannedRestart? OnGiveUp(GiveUpLog request, NodeCondition node) =>
+        identity.TryHeal(request.Damage) ? OnLogDamaged(node) : null;
+
+    public PlannedRestart OnGiveUp(GiveUpState request, NodeCondition node)
+    {
+        OnStateDamaged(request.Damage, node);
+        return AfterPause with { IsMachineUsed = true };
     }
 
     /// <summary>Call when the running server asks for a start under another id.</summary>

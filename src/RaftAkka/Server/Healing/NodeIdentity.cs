@@ -58,9 +58,12 @@ internal sealed class NodeIdentity(
 
     /// <summary>Takes note of a failure that other servers can repair.</summary>
     /// <returns>Whether to start the server again. Otherwise the node has to stop.</returns>
-    public bool TryHeal(Exception cause)
+    public bool TryHeal(Exception cause) => rules.DamageOf(cause) is { } found && TryHeal(found);
+
+    /// <inheritdoc cref="TryHeal(Exception)"/>
+    public bool TryHeal(FoundDamage found)
     {
-        if (rules.DamageOf(cause) is not { } found || !configured.Heals || discover is null) return false;
+        if (!configured.Heals || discover is null) return false;
 
         var known =
             Remembered.Concat(configured.Servers).Concat(configured.Members.Select(one => one.Address));

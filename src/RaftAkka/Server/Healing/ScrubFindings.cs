@@ -1,4 +1,3 @@
-using System.Runtime.ExceptionServices;
 using Akka.Actor;
 using RaftAkka.Log;
 using RaftAkka.Protocol;
@@ -79,11 +78,15 @@ internal sealed class ScrubFindings(
         if (isNewest ? snapshots.IsTaking : found.IsGone) return;   // It is being replaced, or was deleted.
 
         var next = NextStep(found, isNewest, failuresTolerated);
-        var finding = Note(SnapshotFileNames.Of(found.Last), found.Cause, next ?? Replaces);
+        var finding = Note(SnapshotFileNames.Of(found.Last), found.Failure, next ?? Replaces);
         if (next is not null) return;
 
         // A new checkpoint would link to the same file, so the node starts again without it.
-        if (found.IsShared) ExceptionDispatchInfo.Throw(found.Cause);
+        if (found.OfLiveState is { } damage)
+        {
+            server.Parts.Observer.Tell(new GiveUpState(damage));
+            return;
+        }
 
         // A snapshot that only lacks a file keeps its name until it is replaced, unless the next needs that.
         var keepsName = found.Absence == Absence.Lasting && isNewest
@@ -97,11 +100,11 @@ internal sealed class ScrubFindings(
     private string? NextStep(SnapshotUnverified found, bool isNewest, int? failuresTolerated)
     {
         if (found.Absence == Absence.StateIsAway) return WaitsForDirectory;
-        if (!server.Settings.Heals || !(found.IsGone || StateErrors.IsDamage(found.Cause)))
+        if (!server.Settings.Heals || !(found.IsGone || found.Failure.Kind == ReadFailureKind.Damaged))
             return OnlyReports;
         if (found.Absence == Absence.New) return WaitsForFile;
         if (found.Absence == Absence.Lasting && !isNewest && !HasSoundSnapshot) return WaitsForFile;
-        if (!found.IsShared) return null;
+        if (found.OfLiveState is null) return null;
         if (!HasOtherVoter) return OnlyReports;
 
         // A state with a damaged file still serves. It is given up only if others can replace it now.
@@ -112,7 +115,7 @@ internal sealed class ScrubFindings(
 
     private bool OnSegment(SegmentFound found)
     {
-        var ((number, cause, drops), name) = (found.Request, SegmentHeader.NameOf(found.Request.Number));
+        var ((number, failure, drops), name) = (found.Request, SegmentHeader.NameOf(found.Request.Number));
         if (found.Last is not { } last)
         {
             if (_findings.Remove(name))
@@ -120,9 +123,10 @@ internal sealed class ScrubFindings(
             return false;
         }
 
-        var mayReturn = server.Settings.Heals && cause is DiskException { Failure: DiskFailure.NotFound };
+        var mayReturn = server.Settings.Heals && failure.Kind == ReadFailureKind.Missing;
         var finding = Note(
-            name, cause, drops ? Replaces : mayReturn ? WaitsForFile : OnlyReports, found.Request.IsFromRead);
+            name, failure, drops ? Replaces : mayReturn ? WaitsForFile : OnlyReports,
+            found.Request.IsFromRead);
         if (!drops) return false;
 
         // The segment's later entries may wait for a follower that needs the snapshot first.
@@ -147,22 +151,19 @@ internal sealed class ScrubFindings(
             || snapshots.Replica.Need != RepairNeed.None || snapshots.IsRestoring
             || !HasOtherVoter || server.View.Current.Leader is null)
             finding.Since = server.Now;
-        return server.Now - finding.Since < DropTimeout
-            ? false
-            : throw new UnusableLogException($"raft {server.Id}: {FactsOf(cause)}.")
-            {
-                Damage = new FoundDamage(DamageKind.NotMended, $"{FactsOf(cause)}."),
-            };
+        if (server.Now - finding.Since >= DropTimeout)
+            server.Parts.Observer.Tell(new GiveUpLog(new(DamageKind.NotMended, $"{failure.Facts}.")));
+        return false;
     }
 
-    private Finding Note(string name, Exception cause, string next, bool isFromRead = false)
+    private Finding Note(string name, ReadFailure failure, string next, bool isFromRead = false)
     {
         var isNew = !_findings.TryGetValue(name, out var finding) || finding.IsMended?.Invoke() == true;
         if (isNew) server.Metrics.ScrubFound();
         if (isNew || finding!.Next != next)
         {
             var finder = isFromRead ? "A read for a follower" : "The scrub";
-            finding = new Finding($"{finder} could not verify {name}: {FactsOf(cause)}. {next}", next);
+            finding = new Finding($"{finder} could not verify {name}: {failure.Facts}. {next}", next);
             finding.Since = server.Now;
             _findings[name] = finding;
             server.Events.Warn(LogId.ScrubFinding, finding.Problem);
@@ -171,11 +172,6 @@ internal sealed class ScrubFindings(
         finding.Pass = _passes;
         return finding;
     }
-
-    // The other lines say that the node stops.
-    private string FactsOf(Exception cause) =>
-        cause.Message.Split('\n')[0].Replace($"raft {server.Id}: ", "", StringComparison.Ordinal)
-            .TrimEnd('.');
 
     private sealed record Finding(string Problem, string Next)
     {

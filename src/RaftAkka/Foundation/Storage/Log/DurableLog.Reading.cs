@@ -39,7 +39,7 @@ internal sealed partial class DurableLog
     {
         var segment = log.SegmentedLog.Contents.Locate(entry).Segment;
         if (cause is UnusableLogException || read.Failures >= ReadFailuresMax)
-            Self.Tell(new FindSegment(segment, cause, Drops: true) { IsFromRead = true });
+            Self.Tell(new FindSegment(segment, ReadFailure.Of(cause), Drops: true) { IsFromRead = true });
         else if (read.Failures == 0)
             _log.Warning(
                 LogId.FileNotOpened, "raft {0}: entry {1} cannot be read at the moment: {2}. The server "

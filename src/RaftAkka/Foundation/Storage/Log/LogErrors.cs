@@ -62,21 +62,24 @@ internal sealed class LogErrors(LogIdentity identity, string location)
         + "The node does not start without entries or votes that it may have acknowledged.\n" + Advice);
 
     public UnusableLogException UnknownVersion(string file, uint version) => new(
-        $"{Node}: log segment {file} in {location} has format version {version}; "
-        + $"this program supports versions up to {SegmentHeader.Version}.\n"
-        + "The node does not start, and has changed nothing. Start the program version that wrote the log, "
+        Node,
+        $"log segment {file} in {location} has format version {version}; "
+        + $"this program supports versions up to {SegmentHeader.Version}.",
+        "The node does not start, and has changed nothing. Start the program version that wrote the log, "
         + "or a newer one.");
 
     public UnusableLogException UnknownKind(string file, long at, RecordHeader header) => new(
-        $"{Node}: log segment {file} in {location} contains a record of unknown kind {header.Kind} at byte {at} "
-        + $"(entry {header.Id}); its checksum is correct, so another program version wrote it.\n"
-        + "The node does not start: without the record its state would differ from the other servers'. "
+        Node,
+        $"log segment {file} in {location} contains a record of unknown kind {header.Kind} at byte {at} "
+        + $"(entry {header.Id}); its checksum is correct, so another program version wrote it.",
+        "The node does not start: without the record its state would differ from the other servers'. "
         + "Start the program version that wrote the log, or a newer one.");
 
     public UnusableLogException UnknownRecordVersion(string file, long at, byte version) => new(
-        $"{Node}: log segment {file} in {location} contains a record of version {version} at byte {at}; its checksum "
-        + "is correct, so a newer program version wrote it.\n"
-        + "The node does not start, and has changed nothing: the record may have been acknowledged. "
+        Node,
+        $"log segment {file} in {location} contains a record of version {version} at byte {at}; its checksum "
+        + "is correct, so a newer program version wrote it.",
+        "The node does not start, and has changed nothing: the record may have been acknowledged. "
         + "Start the program version that wrote the log, or a newer one.");
 
     public UnusableLogException FileExists(string file) => new(
@@ -86,14 +89,16 @@ internal sealed class LogErrors(LogIdentity identity, string location)
         + "Check where the file comes from, move it away, and start the node again.");
 
     public UnusableLogException NotAFile(string file, DiskException obstacle) => new(
-        $"{Node}: log segment {file} is missing from {location}: {obstacle.Message}.\n"
-        + "The node does not start without entries or votes that it may have acknowledged.\n"
+        Node,
+        $"log segment {file} is missing from {location}: {obstacle.Message}.",
+        "The node does not start without entries or votes that it may have acknowledged.\n"
         + $"{obstacle.Advice} {ManualAdvice}");
 
     public UnusableLogException ForeignLog(string file, LogIdentity found) => new(
-        $"{Node}: {location} contains the log of {Name(found)} (segment {file}), but this node is "
-        + $"{Name(identity)}.\n"
-        + "The node does not start, and has changed nothing. Correct its server id, group, cluster or data "
+        Node,
+        $"{location} contains the log of {Name(found)} (segment {file}), but this node is "
+        + $"{Name(identity)}.",
+        "The node does not start, and has changed nothing. Correct its server id, group, cluster or data "
         + "directory.", isForeign: true) { Owner = found };
 
     public UnusableLogException ForeignFile(string file) => new(
@@ -151,7 +156,7 @@ internal sealed class LogErrors(LogIdentity identity, string location)
         + cause.Advice.TrimEnd('.');
 
     private UnusableLogException Damage(FoundDamage damage, string consequences) =>
-        new($"{Node}: {damage.Facts}\n{consequences}") { Damage = damage };
+        new(Node, damage.Facts, consequences) { Damage = damage };
 
     // A running node that loses write access has a broken disk. Only before the start is missing access a
     // configuration mistake.

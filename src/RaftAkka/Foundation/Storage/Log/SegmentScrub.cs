@@ -45,11 +45,11 @@ internal sealed record ListSegments;
 /// server with <see cref="SegmentFound"/>, and repeats that each second while the segment is being dropped.
 /// </summary>
 /// <param name="Number">The segment.</param>
-/// <param name="Cause">The error.</param>
+/// <param name="Failure">What the read has found.</param>
 /// <param name="Drops">
 /// Whether it is going to be dropped, so that the log must continue in another one.
 /// </param>
-internal sealed record FindSegment(long Number, Exception Cause, bool Drops)
+internal sealed record FindSegment(long Number, ReadFailure Failure, bool Drops)
     : INoSerializationVerificationNeeded
 {
     /// <summary>Whether the log has sent this to itself.</summary>

@@ -10,6 +10,13 @@ namespace RaftAkka.Log;
 /// </param>
 internal sealed class UnusableLogException(string message, bool isForeign = false) : Exception(message)
 {
+    /// <summary>An error whose <see cref="Facts"/> a server that continues can report alone.</summary>
+    public UnusableLogException(string node, string facts, string consequences, bool isForeign = false)
+        : this($"{node}: {facts}\n{consequences}", isForeign) => Facts = facts;
+
+    /// <summary>What was found.</summary>
+    public string Facts { get => field ?? Damage?.Facts ?? Message; }
+
     /// <summary>Whether the files are valid but belong to another server, which is a configuration mistake.</summary>
     public bool IsForeign { get; } = isForeign;
 

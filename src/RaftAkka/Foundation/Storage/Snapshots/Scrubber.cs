@@ -73,11 +73,12 @@ internal sealed class Scrubber(
             : isGone || cause is StorageException { IsMissing: true }
                 ? _missing.Note(SnapshotFileNames.Of(snapshot))
             : Absence.None;
-        server.Tell(new SnapshotUnverified(snapshot, cause, isGone)
+        var isShared = absence == Absence.None && cause is StorageException { IsDamage: true } damage
+            && store.State.Engine is IScrubbable engine && engine.IsInUse(damage.DamagedFile);
+        server.Tell(new SnapshotUnverified(snapshot, StateErrors.FailureOf(cause), isGone)
         {
             Absence = absence,
-            IsShared = absence == Absence.None && cause is StorageException { IsDamage: true } damage
-                && store.State.Engine is IScrubbable engine && engine.IsInUse(damage.DamagedFile),
+            OfLiveState = isShared ? (StorageException)cause : null,
         });
     }
 
@@ -100,10 +101,11 @@ internal sealed class Scrubber(
 
     private void OnSegmentFailed(long number, Exception cause)
     {
-        var isLost = cause is DiskException { Failure: DiskFailure.NotFound }
+        var failure = ReadFailure.Of(cause);
+        var isLost = failure.Kind == ReadFailureKind.Missing
             ? _missing.Note(SegmentHeader.NameOf(number)) == Absence.Lasting
-            : cause is UnusableLogException { IsDamage: true };
-        log.Tell(new FindSegment(number, cause, Drops: settings.Heals && isLost));
+            : failure.Kind == ReadFailureKind.Damaged;
+        log.Tell(new FindSegment(number, failure, Drops: settings.Heals && isLost));
     }
 
     // Unused credit expires, so a pause is never followed by a burst.
@@ -161,11 +163,11 @@ internal sealed record BeginScrub(EntryId? Newest);
 internal sealed record ScrubEnded(long Bytes) : IScrubReport;
 
 /// <summary>The scrub could not verify a snapshot, perhaps only because that is gone.</summary>
-internal sealed record SnapshotUnverified(EntryId Last, Exception Cause, bool IsGone) : IScrubReport
+internal sealed record SnapshotUnverified(EntryId Last, ReadFailure Failure, bool IsGone) : IScrubReport
 {
     /// <summary>Whether the cause is a missing file, and since when.</summary>
     public Absence Absence { get; init; }
 
-    /// <summary>Whether the damaged file is also part of the live state.</summary>
-    public bool IsShared { get; init; }
+    /// <summary>The engine's error if the damage is also in the live state; otherwise null.</summary>
+    public StorageException? OfLiveState { get; init; }
 }

@@ -34,13 +34,15 @@ internal static class StateErrors
     /// <summary>
     /// Whether an error proves that a snapshot or the engine's files are damaged or missing.
     /// </summary>
-    public static bool IsDamage(Exception? cause) =>
-        cause is DamagedSnapshotException or StorageException { IsDamage: true }
-        || (cause is not (null or DiskException) && IsDamage(cause.InnerException));
+    public static bool IsDamage(Exception? cause) => DamageIn(cause) is not null;
+
+    /// <summary>What an error proves about a snapshot or the engine's files.</summary>
+    public static ReadFailure FailureOf(Exception cause) =>
+        DamageIn(cause) is { } facts ? new(ReadFailureKind.Damaged, facts) : ReadFailure.Of(cause);
 
     /// <summary>The warning for such an error.</summary>
     public static string Damaged(ServerId server, Exception cause) =>
-        $"raft {server}: its state is damaged: {cause.Message.Split('\n')[0].TrimEnd('.')}. Its log "
+        $"raft {server}: its state is damaged: {FailureOf(cause).Facts}. Its log "
         + "is intact, so it starts again without the damaged files if another server can replace them. Check "
         + "the disk.";
 
@@ -52,4 +54,12 @@ internal static class StateErrors
 
     public static InvalidDataException NoEngine() =>
         new("it was written by a state machine on disk, and this server runs one in memory");
+
+    private static string? DamageIn(Exception? cause) => cause switch
+    {
+        DamagedSnapshotException snapshot => snapshot.Facts,
+        StorageException { IsDamage: true } => cause.Message.TrimEnd('.'),
+        null or DiskException => null,
+        _ => DamageIn(cause.InnerException),
+    };
 }
