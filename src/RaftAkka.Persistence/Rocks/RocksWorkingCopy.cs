@@ -38,7 +38,7 @@ internal sealed class RocksWorkingCopy : IWorkingCopy, IPurgeable, IBoundToPath
 
     public bool WantsCheckpoint => _reclaimer.WantsCheckpoint;
 
-    public bool IsAway => _folder.IsAway;
+    public Whereabouts Whereabouts => _folder.Whereabouts;
 
     public byte[]? Find(ReadOnlySpan<byte> key)
     {

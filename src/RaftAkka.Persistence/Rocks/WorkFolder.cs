@@ -1,4 +1,5 @@
 using RaftAkka.Log;
+using RaftAkka.Snapshots;
 
 namespace RaftAkka.Persistence.Rocks;
 
@@ -23,8 +24,10 @@ internal sealed class WorkFolder : IDisposable
     /// <summary>The table that an import writes.</summary>
     public string NextTable => Path.Combine(_locked.Location, "next.sst");
 
-    /// <summary>Whether the directory is no longer at its path, but was not deleted.</summary>
-    public bool IsAway => !_locked.IsAtItsPath && _locked.HasDirectory("db");
+    public Whereabouts Whereabouts =>
+        _locked.IsAtItsPath ? Whereabouts.AtItsPath
+        : _locked.HasDirectory("db") ? Whereabouts.Away
+        : Whereabouts.Deleted;
 
     /// <summary>An unused path for such a directory.</summary>
     public static string NewPath(string root) => Path.Combine(root, $"{Prefix}{Guid.NewGuid():N}");

@@ -233,8 +233,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
                 if (_purges.OnLog(purging)) _role.OnCompacted();
                 return true;
             case IScrubReport report:
-                var failures = _role.Tolerance is { } tolerance ? tolerance.Failures ?? 0 : (int?)null;
-                if (_role.HearsPeers && _context.Scrub.Receive(report, Sender, failures))
+                if (_role.HearsPeers && _context.Scrub.Receive(report, Sender, _role.Tolerance))
                     _role.OnCompacted();
                 return true;
             case SnapshotNotWritten failed: snapshots.OnNotWritten(failed); return true;

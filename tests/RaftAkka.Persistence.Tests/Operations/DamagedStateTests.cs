@@ -1,3 +1,4 @@
+using RaftAkka.Protocol;
 using RaftAkka.Testing;
 
 namespace RaftAkka.Persistence.Tests.Operations;
@@ -15,6 +16,28 @@ public sealed class DamagedStateTests : DamagedFiles
 
         await Within.Eventually("the table is gone", () => !File.Exists(table));
         await IsSoundAsync(2);
+    }
+
+    [TheoryOn(Systems.Unix)]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_running_server_gets_its_deleted_state_again(bool leads)
+    {
+        await BeginAsync(servers: 2);
+        var first = await StatusAsync(1, "it knows the leader", status => status.View.Leader is not null);
+        var server = first!.Role == ServerRole.Leader == leads ? 1 : 2;
+        var state = PathOf(server, "state");
+
+        // In place, the deletion would race with that of an old checkpoint.
+        Directory.Move(state, PathOf(3));
+        Directory.Delete(PathOf(3), recursive: true);
+
+        await Within.Eventually(
+            "it has a state again",
+            () => Directory.Exists(state) && Directory.GetDirectories(state).Length > 0);
+        await IsSoundAsync(server);
+        await RestartAsync(server);
+        await IsSoundAsync(server);
     }
 
     [Theory]

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using RaftAkka.Log;
 using RaftAkka.Protocol;
+using RaftAkka.Server.Leadership;
 using RaftAkka.Server.Membership;
 using RaftAkka.Server.State;
 using RaftAkka.Server.StateMachine;
@@ -49,13 +50,13 @@ internal sealed class ScrubFindings(
     /// <summary>Handles a message of the scrubber or the log.</summary>
     /// <param name="report">The message.</param>
     /// <param name="scrubber">Its sender.</param>
-    /// <param name="failuresTolerated">Of the cluster, if this server leads; otherwise null.</param>
+    /// <param name="tolerance">Of the cluster, if this server leads; otherwise null.</param>
     /// <returns>Whether the log was compacted.</returns>
-    public bool Receive(IScrubReport report, IActorRef scrubber, int? failuresTolerated)
+    public bool Receive(IScrubReport report, IActorRef scrubber, FailureTolerance? tolerance)
     {
         if (report is ScrubDue) scrubber.Tell(new BeginScrub(snapshots.Newest?.Last));
         if (report is ScrubEnded ended) OnEnded(ended.Bytes);
-        if (report is SnapshotUnverified snapshot) OnSnapshot(snapshot, failuresTolerated);
+        if (report is SnapshotUnverified snapshot) OnSnapshot(snapshot, tolerance);
         return report is SegmentFound segment && OnSegment(segment);
     }
 
@@ -72,12 +73,12 @@ internal sealed class ScrubFindings(
             LogId.ScrubPassed, $"the scrub has completed pass {_passes}, and read {bytes} bytes in it");
     }
 
-    private void OnSnapshot(SnapshotUnverified found, int? failuresTolerated)
+    private void OnSnapshot(SnapshotUnverified found, FailureTolerance? tolerance)
     {
         var (newest, isNewest) = (snapshots.Newest, found.Last == snapshots.Newest?.Last);
         if (isNewest ? snapshots.IsTaking : found.IsGone) return;   // It is being replaced, or was deleted.
 
-        var next = NextStep(found, isNewest, failuresTolerated);
+        var next = NextStep(found, isNewest, tolerance);
         var finding = Note(SnapshotFileNames.Of(found.Last), found.Failure, next ?? Replaces);
         if (next is not null) return;
 
@@ -97,7 +98,7 @@ internal sealed class ScrubFindings(
     }
 
     /// <returns>What the server does instead of replacing the snapshot; null if it replaces it.</returns>
-    private string? NextStep(SnapshotUnverified found, bool isNewest, int? failuresTolerated)
+    private string? NextStep(SnapshotUnverified found, bool isNewest, FailureTolerance? tolerance)
     {
         if (found.Absence == Absence.StateIsAway) return WaitsForDirectory;
         if (!server.Settings.Heals || !(found.IsGone || found.Failure.Kind == ReadFailureKind.Damaged))
@@ -108,7 +109,10 @@ internal sealed class ScrubFindings(
         if (!HasOtherVoter) return OnlyReports;
 
         // A state with a damaged file still serves. It is given up only if others can replace it now.
-        var isReplaceable = server.View.Current.Leader is not null && failuresTolerated != 0
+        // A leader of two tolerates no failure, but a deleted state would stop it with the next flush.
+        var mayStepDown = tolerance is null || tolerance.Failures > 0
+            || (found.Absence == Absence.StateIsDeleted && tolerance is { Failures: 0, HasSuccessor: true });
+        var isReplaceable = server.View.Current.Leader is not null && mayStepDown
             && server.View.SharedLevels.Release > ReleaseLevel.V020;
         return isReplaceable ? null : WaitsForOthers;
     }

@@ -21,6 +21,9 @@ internal sealed class FailureTolerance(
     /// </summary>
     public int? LastFailures { get; private set; }
 
+    /// <summary>Whether another voter could lead, and send this server its state.</summary>
+    public bool HasSuccessor => members.OtherVoters.Any(voter => FitnessOf(voter) == Fitness.Full);
+
     /// <summary>Call with each heartbeat.</summary>
     public void Beat()
     {

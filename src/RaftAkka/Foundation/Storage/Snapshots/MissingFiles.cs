@@ -16,6 +16,9 @@ internal enum Absence
     /// The directory of the live state is not at its path. No checkpoint can be read or written meanwhile.
     /// </summary>
     StateIsAway,
+
+    /// <summary>The file is lost, and so is the directory of the live state.</summary>
+    StateIsDeleted,
 }
 
 /// <summary>The files that the scrub has missed in this pass and in the previous one.</summary>

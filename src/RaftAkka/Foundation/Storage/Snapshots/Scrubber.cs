@@ -69,16 +69,20 @@ internal sealed class Scrubber(
 
     private void Report(EntryId snapshot, Exception cause, bool isGone = false)
     {
-        var absence = store.State.Copy is IBoundToPath { IsAway: true } ? Absence.StateIsAway
+        var state = (store.State.Copy as IBoundToPath)?.Whereabouts;
+        var absence = state == Whereabouts.Away ? Absence.StateIsAway
             : isGone || cause is StorageException { IsMissing: true }
                 ? _missing.Note(SnapshotFileNames.Of(snapshot))
             : Absence.None;
+        if (absence == Absence.Lasting && state == Whereabouts.Deleted && cause is StorageException)
+            absence = Absence.StateIsDeleted;
+
         var isShared = absence == Absence.None && cause is StorageException { IsDamage: true } damage
             && store.State.Engine is IScrubbable engine && engine.IsInUse(damage.DamagedFile);
         server.Tell(new SnapshotUnverified(snapshot, StateErrors.FailureOf(cause), isGone)
         {
             Absence = absence,
-            OfLiveState = isShared ? (StorageException)cause : null,
+            OfLiveState = isShared || absence == Absence.StateIsDeleted ? (StorageException)cause : null,
         });
     }
 

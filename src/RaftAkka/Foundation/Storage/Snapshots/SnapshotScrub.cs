@@ -18,11 +18,20 @@ internal interface IScrubbable
 /// <summary>A working copy that finds its files and its checkpoints by their paths.</summary>
 internal interface IBoundToPath
 {
-    /// <summary>
-    /// Whether its directory still exists, but not at its path: it was moved, unmounted or covered by a
-    /// mount. Any thread may ask.
-    /// </summary>
-    bool IsAway { get; }
+    /// <summary>Where its directory is. Any thread may ask.</summary>
+    Whereabouts Whereabouts { get; }
+}
+
+/// <summary>Where the directory of a working copy is.</summary>
+internal enum Whereabouts
+{
+    AtItsPath,
+
+    /// <summary>It still exists, but was moved, unmounted or covered by a mount.</summary>
+    Away,
+
+    /// <summary>The working copy has only its open files, and can write no checkpoint.</summary>
+    Deleted,
 }
 
 /// <summary>
