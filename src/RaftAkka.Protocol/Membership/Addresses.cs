@@ -67,6 +67,15 @@ public static class Addresses
         return int.Parse(address.AsSpan(address.LastIndexOf(':') + 1), NumberStyles.None, CultureInfo.InvariantCulture);
     }
 
+    /// <summary>Whether only this machine can connect to an address.</summary>
+    internal static bool IsLoopback(string address)
+    {
+        var host = HostOf(address);
+        return IPAddress.TryParse(host, out var literal)
+            ? IPAddress.IsLoopback(literal)
+            : host.Equals("localhost", StringComparison.OrdinalIgnoreCase);
+    }
+
     private static string CanonicalHost(string host)
     {
         if (!IsBracketed(host))

@@ -3,13 +3,14 @@ using System.Runtime.InteropServices;
 using Akka.Event;
 using OpenTelemetry.Metrics;
 using RaftAkka.Etcd;
-using RaftAkka.Hosts;
 using RaftAkka.Hosting.Systems;
+using RaftAkka.Hosts;
 using RaftAkka.Inbound;
 using RaftAkka.KeyValue;
 using RaftAkka.Peers;
 using RaftAkka.Platform;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Membership;
 using RaftAkka.Settings;
 using RaftAkka.Telemetry;
 using RaftAkka.Tool.Cli;
@@ -162,7 +163,7 @@ internal sealed class NodeRunner(ToolConsole console, CancellationToken stop)
     private void WarnIfOpen(NodeFile file, LogFormat format)
     {
         string?[] addresses = [file.Settings.Listen ?? OwnAddress.Of(file.Settings), file.Settings.ListenClients];
-        var open = string.Join(" and ", addresses.Where(address => address is not null && !OwnAddress.IsLoopback(address)));
+        var open = string.Join(" and ", addresses.Where(address => address is not null && !Addresses.IsLoopback(address)));
         if (file.UsesTls || open.Length == 0) return;
 
         Log(format, LogLevel.WarningLevel,

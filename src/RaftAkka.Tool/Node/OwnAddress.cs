@@ -17,15 +17,6 @@ internal static class OwnAddress
     public static string Of(RaftNodeSettings settings) =>
         settings.Members.First(member => member.Server == settings.Server).Address;
 
-    /// <summary>Whether only this machine can connect to an address.</summary>
-    public static bool IsLoopback(string address)
-    {
-        var host = Addresses.HostOf(address);
-        return IPAddress.TryParse(host, out var literal)
-            ? IPAddress.IsLoopback(literal)
-            : host.Equals("localhost", StringComparison.OrdinalIgnoreCase);
-    }
-
     public static string WithPort(RaftNodeSettings settings, int port)
     {
         var own = Of(settings);

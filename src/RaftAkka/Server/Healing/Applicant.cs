@@ -203,8 +203,13 @@ internal sealed class Applicant
                 JoinDecision.NeedsReplaceEmpty => (HealingStep.Blocked, HealingTexts.NeedsReplaceEmpty),
                 JoinDecision.HasNoPlace when Damage is not null || Discovers =>
                     (HealingStep.Blocked, HealingTexts.HasNoPlace),
+                JoinDecision.HasNoPlace when Founding.YieldsTo is { } other =>
+                    (HealingStep.Blocked, HealingTexts.FoundsNoTwin(other)),
                 _ => null,
             };
+
+        if (Founding.YieldsTo is { } sender)
+            return (HealingStep.Searching, HealingTexts.FoundsNoTwin(sender));
 
         // The bootstrap and the refusals have their own problems.
         if (Damage is null && (!Discovers || _wasRefused)) return null;

@@ -48,6 +48,10 @@ internal static class HealingTexts
         $"It asks for no new identity while it cannot start a new log beside its old data: {problem} "
         + "Its data is unchanged, and it keeps trying.";
 
+    public static string FoundsNoTwin(string sender) =>
+        $"Its data directory is empty, but {sender} has written to it for an existing cluster, so it founds "
+        + "none. If you want a new cluster here, stop the servers of the other one, and restart this one.";
+
     public static string Unanswered(IEnumerable<string> addresses) =>
         $"No answer from {string.Join(", ", addresses)}.";
 

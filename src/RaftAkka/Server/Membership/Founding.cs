@@ -23,18 +23,31 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
     private TimeSpan _toldUntil;
     private TimeSpan _keptUntil;
     private bool _isForbidden;
-    private bool _hasHeardOfCluster;
+    private string? _heardFrom;   // The latest sender that has written on behalf of a cluster.
 
     /// <summary>Whether this server belongs to no cluster, and has seen none.</summary>
     public bool IsPossible =>
         members.Index == LogIndex.Zero && server.Parts.Start.Damage is null && !survey.HasSeenCluster
         && server.Id == server.Id.WithoutGeneration() && !server.Settings.Joins && !_isForbidden
-        && !_hasHeardOfCluster;
+        && _heardFrom is null;
 
     /// <summary>Whether an operator has just told this server to found the cluster.</summary>
     public bool IsTold => server.Now < _toldUntil && IsPossible;
 
+    /// <summary>Whether this server must not elect itself, although it needs no other vote.</summary>
+    public bool HoldsBack => IsLoneFounder && (server.Now < _listensUntil || _heardFrom is not null);
+
+    /// <summary>The server for whose cluster a lone founder founds none; null if there is none.</summary>
+    public string? YieldsTo => IsLoneFounder ? _heardFrom : null;
+
     private bool Discovers => server.Settings.Servers.Count > 0;
+
+    // It may be the first server of a cluster that has grown since. One that no other machine can reach
+    // starts without a delay.
+    private bool IsLoneFounder => server.State.Log.Last.Index == LogIndex.Zero && !Discovers
+        && server.Parts.Start is { Discover: not null, Damage: null }
+        && server.Settings is { Joins: false, Members: [{ Address: not Addresses.Placeholder and var own }] }
+        && !Addresses.IsLoopback(own);
 
     /// <summary>
     /// Call if old data shows that a cluster exists, although a crash has left the server empty.
@@ -53,7 +66,7 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
         if (members.Index > LogIndex.Zero || header.Founding == FoundingId.None) return;
         if (header.Cluster != server.Settings.Cluster || header.Group != server.Settings.Group) return;
 
-        _hasHeardOfCluster = true;
+        _heardFrom = ServerEvents.Printable(from.Path.Address);
         survey.OnHeardOfCluster(from.Path.Address);
     }
 
@@ -68,8 +81,12 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
             return Answer(InitOutcome.Exists, $"its members are {known}");
 
         // A heartbeat may come before the answers that say whose it is.
-        if (_hasHeardOfCluster && (survey.Discovered is null || survey.Unanswered.Any()) && Discovers)
+        if (_heardFrom is not null && (survey.Discovered is null || survey.Unanswered.Any()) && Discovers)
             return Answer(InitOutcome.Waiting, "it has heard from an existing cluster, and asks the others");
+        if (_heardFrom is not null)
+            return Answer(
+                InitOutcome.Refused, $"it has heard from {_heardFrom}, a server of an existing cluster. If "
+                + "you do not want that cluster, stop its servers, and restart this one");
         if (!IsPossible)
             return Answer(
                 InitOutcome.Refused, "it has, or has seen, data of an earlier cluster, or has raft.join "

@@ -97,7 +97,8 @@ internal sealed class Recovering(RoleContext context) : Role(context)
         if (!State.HasNextTerm) Server.Events.TermIsImpossible(State.Term);
 
         // A single server needs no votes from others.
-        if (Identity.IsVoter && Members.Others.Length == 0 && State.HasNextTerm) BecomeCandidate();
+        var isAlone = Identity.IsVoter && Members.Others.Length == 0;
+        if (isAlone && State.HasNextTerm && !Context.Applicant.Founding.HoldsBack) BecomeCandidate();
         else BecomeFollower(leader: null);
         Server.Parts.Observer.Tell(new ServerReady(State.Log.Last.Index));
     }
