@@ -44,4 +44,16 @@ internal static class FoundingRule
     /// <summary>Whether an answer forbids its receiver to found a cluster.</summary>
     public static bool ShowsCluster(JoinAnswer answer) =>
         answer.Standing is Standing.KnowsCluster or Standing.Leads;
+
+    /// <summary>Whether a message of any kind forbids its receiver to found a cluster.</summary>
+    public static bool TellsOfCluster(MessageHeader header) => header.Founding != FoundingId.None;
+
+    /// <summary>The answer of a server that does not lead. One that knows a cluster founds none.</summary>
+    /// <param name="hasData">Whether it has, or has had, data of a cluster, or is meant to join one.</param>
+    /// <param name="hasHeard">Whether an answer or a message has told it of a cluster.</param>
+    /// <param name="isTold">Whether an operator has just run <c>init</c> on it.</param>
+    public static Standing StandingOf(bool hasData, bool hasHeard, bool isTold) =>
+        hasData || hasHeard ? Standing.KnowsCluster
+        : isTold ? Standing.Founds
+        : Standing.Unfounded;
 }

@@ -29,6 +29,9 @@ internal sealed record Founder(ServerId Id, Configuration List)
     /// <summary>Whether it has made its list for an operator's <c>init</c>.</summary>
     public bool IsTold { get; init; }
 
+    /// <summary>Whether a message of a cluster has reached it since its start.</summary>
+    public bool WasReached { get; init; }
+
     /// <summary>Its running election; null if it is no candidate.</summary>
     public Election? Election { get; init; }
 
@@ -50,9 +53,9 @@ internal sealed record Election(Configuration List, string Votes, bool IsAgreed)
 /// </summary>
 /// <remarks>
 /// A request for a vote and its answer are one step, but the win is a later one. The model ends with the
-/// first entry: a server that has it never campaigns. A server remembers no cluster that it has only heard
-/// of, which allows more than the product does. There are no pre-votes, backups, <c>raft.join</c> or earlier
-/// releases.
+/// first entry: a server that has it never campaigns. A server remembers no answer that has shown a
+/// cluster, which allows more than the product does. There are no pre-votes, backups, <c>raft.join</c> or
+/// earlier releases.
 /// </remarks>
 internal abstract class FoundingModel(int terms, int losses) : IModel<FoundingState>
 {

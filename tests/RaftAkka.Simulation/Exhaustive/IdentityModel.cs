@@ -9,7 +9,8 @@ namespace RaftAkka.Simulation.Exhaustive;
 /// <remarks>
 /// A server asks any leader, also a deposed one, and gets its answer in the same step. Besides, a request
 /// from an earlier start, made for the first members, may arrive at any time. A leader may promote a learner
-/// that is far behind. No disk is rolled back, and an empty server founds no cluster: see
+/// that is far behind. A server may crash between its request and its new log. The only rollback is that of
+/// a repaired server to the damaged directory with its reservation. An empty server founds no cluster: see
 /// <see cref="FoundingModel"/>.
 /// </remarks>
 internal sealed class IdentityModel(int voters, Bounds bounds)
@@ -17,11 +18,14 @@ internal sealed class IdentityModel(int voters, Bounds bounds)
 {
     public const string Evicted = "a leader replaces a member that has its log";
     public const string SetAsideEarly = "a server gives up its files before its removal is committed";
+    public const string IdWasted = "a server that has crashed after its admission needs another identity";
 
     private static readonly DiskId DiskOfEarlierStart = new(100);
 
     /// <summary>Whether a server takes its new identity only from a settled leader.</summary>
     public bool AwaitsCommit { get; init; } = true;
+
+    public Func<DiskId, bool, Member, Claim> Claims { get; init; } = ReservationRule.Decide;
 
     protected override IEnumerable<Step> Faults(ModelState cluster, ModelServer server)
     {
@@ -33,6 +37,11 @@ internal sealed class IdentityModel(int voters, Bounds bounds)
         // The generation was in the directory, too.
         var empty = lost with { Id = Row.Name(server.Slot), Disk = new DiskId(server.Disk.Value + 2) };
         yield return new Step(cluster.AfterFault(empty), $"{server.Id} restarts with an empty directory");
+
+        if (server.Id == empty.Id) yield break;
+
+        var copy = lost with { Id = empty.Id, IsDamaged = true, CopiedReservation = server.Disk };
+        yield return new Step(cluster.AfterFault(copy), $"{server.Id} gets a copy from before its admission");
     }
 
     protected override IEnumerable<Step> Changes(ModelState cluster, ModelServer leader)
@@ -42,12 +51,12 @@ internal sealed class IdentityModel(int voters, Bounds bounds)
             var server = cluster.Servers[Row.Slot(seat.Id)];
             if (!server.HasLost || server.Slot == leader.Slot) continue;
 
-            if (seat.Disk == NewDisk(server) && (leader.IsSettled || !AwaitsCommit))
-                yield return RestartAs(cluster, server, seat);
+            if (leader.IsSettled || !AwaitsCommit)
+                foreach (var step in Recognize(cluster, server, seat)) yield return step;
             if (!leader.IsSettled) continue;
 
             if (Rules.Join(FactsOf(server), seat) == JoinDecision.Asks)
-                foreach (var step in Admit(cluster, leader, seat, NewDisk(server), "on request"))
+                foreach (var step in Admit(cluster, leader, seat, Reserved(server), "on request"))
                     yield return step;
             if (Rules.IsCurrent(new LogIndex(1), leader.Log.History.LatestIndex))
                 foreach (var step in Admit(cluster, leader, seat, DiskOfEarlierStart, "on a late request"))
@@ -70,6 +79,18 @@ internal sealed class IdentityModel(int voters, Bounds bounds)
             .Select(step => evicts ? step with { Broken = Evicted } : step);
     }
 
+    private IEnumerable<Step> Recognize(ModelState cluster, ModelServer server, Member seat)
+    {
+        var isCopy = server.CopiedReservation != DiskId.Unknown;
+        var afterCrash = Claims(Reserved(server), false, seat);
+        if (afterCrash == Claim.Granted || (!isCopy && Claims(Reserved(server), true, seat) == Claim.Granted))
+            yield return RestartAs(cluster, server, seat);
+        if (afterCrash == Claim.Spent)
+            yield return new Step(
+                cluster.With(server with { CopiedReservation = DiskId.Unknown }),
+                $"{server.Id} gives up the reservation of an earlier start", isCopy ? null : IdWasted);
+    }
+
     private static Step RestartAs(ModelState cluster, ModelServer server, Member seat) => new(
         cluster.With(new ModelServer(seat.Id, seat.Disk, server.Log.Prefix(0)) { HasLost = true }),
         $"{server.Id} sets its files aside, and restarts as {seat.Id}",
@@ -78,7 +99,8 @@ internal sealed class IdentityModel(int voters, Bounds bounds)
     private static bool Holds(ModelServer server, Member seat) =>
         !server.IsDamaged && server.Id == seat.Id && server.Disk == seat.Disk;
 
-    private static DiskId NewDisk(ModelServer server) => new(server.Disk.Value + 1);
+    private static DiskId Reserved(ModelServer server) =>
+        server.CopiedReservation == DiskId.Unknown ? new(server.Disk.Value + 1) : server.CopiedReservation;
 
     private static JoinFacts FactsOf(ModelServer server)
     {

@@ -10,10 +10,13 @@ namespace RaftAkka.Simulation.Exhaustive;
 /// </summary>
 /// <remarks>
 /// <c>init</c> sees the present answers of the others, not those of a few seconds ago. A spare joins a
-/// cluster only after all lists have lapsed.
+/// cluster only after all lists have lapsed. A cluster may write to each of its members that has no list,
+/// whether or not that one's discovery finds the cluster.
 /// </remarks>
 internal sealed class InitModel(int voters, int spares, int terms, int losses) : FoundingModel(terms, losses)
 {
+    public const string Ignored = "init lists a server that a message of a cluster has reached";
+
     /// <summary>Whether discovery finds all servers. If not, nothing can prevent a second cluster.</summary>
     public bool FindsAll { get; init; } = true;
 
@@ -21,6 +24,10 @@ internal sealed class InitModel(int voters, int spares, int terms, int losses) :
     public bool AwaitsAnswers { get; init; } = true;
 
     public Func<JoinAnswer, bool> ShowsCluster { get; init; } = FoundingRule.ShowsCluster;
+
+    public Func<MessageHeader, bool> TellsOfCluster { get; init; } = FoundingRule.TellsOfCluster;
+
+    public Func<bool, bool, bool, Standing> StandingOf { get; init; } = FoundingRule.StandingOf;
 
     public override IEnumerable<FoundingState> Starts =>
     [
@@ -41,11 +48,16 @@ internal sealed class InitModel(int voters, int spares, int terms, int losses) :
             if (Init(server, heard) is { } list)
                 yield return new Step(
                     state.With(server with { List = list, IsTold = true }),
-                    $"init on {server.Id} makes {list}");
+                    $"init on {server.Id} makes {list}",
+                    heard.Append(server).Any(one => one.WasReached) ? Ignored : null);
 
         foreach (var other in others)
         {
-            if (!server.IsTold && FoundingRule.Invites(AnswerOf(other), server.Id, AddressOf(server)))
+            if (other.HasEntry && server.List.IsEmpty && other.List.IsVoter(server.Id))
+                yield return new Step(
+                    state.With(server with { WasReached = true }), $"{other.Id} writes to {server.Id}");
+            if (AnswerOf(server).Standing == Standing.Unfounded
+                && FoundingRule.Invites(AnswerOf(other), server.Id, AddressOf(server)))
                 yield return new Step(
                     state.With(server with { List = other.List }),
                     $"{server.Id} takes the list of {other.Id}");
@@ -64,7 +76,8 @@ internal sealed class InitModel(int voters, int spares, int terms, int losses) :
     private Configuration? Init(Founder server, Founder[] heard)
     {
         var answers = heard.ToDictionary(AddressOf, AnswerOf);
-        if (answers.Values.Any(ShowsCluster)) return null;
+        if (AnswerOf(server).Standing == Standing.KnowsCluster || answers.Values.Any(ShowsCluster))
+            return null;
 
         var own = IsSpare(server) ? null : new Member(server.Id, AddressOf(server));
         var founders = FoundingRule.Founders(own, answers.Keys, address => answers[address]);
@@ -73,10 +86,9 @@ internal sealed class InitModel(int voters, int spares, int terms, int losses) :
 
     private JoinAnswer AnswerOf(Founder server)
     {
-        var standing = server.HasEntry ? Standing.KnowsCluster
-            : server.IsTold ? Standing.Founds
-            : Standing.Unfounded;
         var header = new MessageHeader(default, default, server.Id, server.Term);
+        var hasHeard = server.WasReached && TellsOfCluster(header with { Founding = new FoundingId(1) });
+        var standing = StandingOf(server.HasEntry, hasHeard, server.IsTold);
         return new JoinAnswer(header, standing, new LogIndex(server.HasEntry ? 1 : 0), server.List)
         {
             IsSpare = IsSpare(server),

@@ -39,6 +39,9 @@ internal sealed record ModelServer(ServerId Id, DiskId Disk, ModelLog Log)
     /// <summary>Whether the server cannot read its log, and so takes part in nothing.</summary>
     public bool IsDamaged { get; init; }
 
+    /// <summary>The disk id that a copied directory has reserved; unknown in any other directory.</summary>
+    public DiskId CopiedReservation { get; init; }
+
     /// <summary>Whether a server at this address has ever lost entries.</summary>
     public bool HasLost { get; init; }
 

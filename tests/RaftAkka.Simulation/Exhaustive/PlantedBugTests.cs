@@ -59,6 +59,23 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
         Finds(IdentityModel.SetAsideEarly, new IdentityModel(3, Small) { AwaitsCommit = false });
 
     [Fact]
+    public void A_copy_that_claims_the_seat_of_a_voter_loses_an_entry() => Finds(
+        RaftModel.EntryLost,
+        new IdentityModel(3, Small with { Faults = 2 })
+        {
+            Claims = (reserved, _, seat) => ReservationRule.Decide(reserved, isOfThisStart: true, seat),
+        });
+
+    [Fact]
+    public void A_reservation_that_a_crash_ends_wastes_an_identity() => Finds(
+        IdentityModel.IdWasted,
+        new IdentityModel(3, Small)
+        {
+            Claims = (reserved, isOfThisStart, seat) =>
+                ReservationRule.Decide(reserved, isOfThisStart, seat with { Role = MemberRole.Voter }),
+        });
+
+    [Fact]
     public void A_new_identity_without_a_healthy_majority_is_stuck() =>
         Finds(RepairModel.Stuck, new IdentityModel(3, Small) { Rules = new NeedsNoMajority() });
 
@@ -100,6 +117,20 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
     [Fact]
     public void An_init_that_ignores_the_data_of_a_spare_founds_a_twin() => Finds(
         FoundingModel.Twin, new InitModel(2, spares: 1, terms: 2, losses: 0) { ShowsCluster = _ => false });
+
+    [Fact]
+    public void A_server_that_overlooks_the_founding_id_in_a_message_accepts_init() => Finds(
+        InitModel.Ignored,
+        new InitModel(2, spares: 0, terms: 1, losses: 0) { FindsAll = false, TellsOfCluster = _ => false });
+
+    [Fact]
+    public void A_server_that_goes_only_by_its_data_accepts_init() => Finds(
+        InitModel.Ignored,
+        new InitModel(2, spares: 0, terms: 1, losses: 0)
+        {
+            FindsAll = false,
+            StandingOf = (hasData, _, isTold) => FoundingRule.StandingOf(hasData, hasHeard: false, isTold),
+        });
 
     [Fact]
     public void An_election_that_outlasts_its_list_founds_a_cluster_without_agreement() => Finds(

@@ -18,7 +18,7 @@ internal sealed record Bounds(int Terms, int Commands, int Faults);
 /// <remarks>
 /// An election is one step, with any set of willing voters; failed elections are left out. An append and its
 /// acknowledgement are one step, with any prefix of the leader's log, so appends may be lost, late or
-/// repeated. A leader goes on until it hears of a later term. Writes are durable at once. Followers know no
+/// repeated. A leader continues until it hears of a later term. Writes are durable at once. Followers know no
 /// commit index, so a removed server campaigns for as long as it ever could. There are no clocks, pre-votes,
 /// leases, snapshots or earlier releases.
 /// </remarks>

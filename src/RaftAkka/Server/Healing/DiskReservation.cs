@@ -48,10 +48,11 @@ internal sealed class DiskReservation(ServerContext server)
     /// <param name="seat">The committed member at the server's address.</param>
     public bool TryClaim(Member seat)
     {
-        if (seat.Disk != Disk) return false;
-        if (Disk == Proposal || !seat.IsVoter) return true;
+        if (Disk is not { } reserved) return false;
 
-        // The directory may be a copy from before the admission, whose original has voted with this id since.
+        var claim = ReservationRule.Decide(reserved, isOfThisStart: reserved == Proposal, seat);
+        if (claim != Claim.Spent) return claim == Claim.Granted;
+
         Disk = null;
         _keepsEarlier = false;
         _nextAttempt = TimeSpan.Zero;

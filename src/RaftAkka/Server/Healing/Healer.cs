@@ -25,7 +25,7 @@ namespace RaftAkka.Server.Healing;
 /// </para>
 /// <para>
 /// <b>A rolled-back or empty directory.</b> The leader's <see cref="RollbackDetection"/>, or the disk id in
-/// the configuration, makes the other servers refuse this one. The repair goes on at step 3.
+/// the configuration, makes the other servers refuse this one. The repair continues at step 3.
 /// </para>
 /// <para>
 /// <b>A damaged state.</b> Log and vote are sound, so the identity stays. <see cref="OnFailure"/> restarts

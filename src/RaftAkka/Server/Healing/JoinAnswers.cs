@@ -21,7 +21,6 @@ internal sealed class JoinAnswers(ServerContext server, Members members, Applica
     /// <summary>Only a leader has an <paramref name="autopilot"/>.</summary>
     public void Answer(AskToJoin ask, IActorRef from, Autopilot? autopilot)
     {
-        var founding = applicant.Founding;
         if (!applicant.HasBegun || !server.Parts.Peers.IsAt(ask.Address, from)
             || !_limit.TryTake(null, out _))
             return;
@@ -30,10 +29,7 @@ internal sealed class JoinAnswers(ServerContext server, Members members, Applica
         if (!ask.IsPrompted) members.OnHeard(ask.Header.Sender, from);
 
         var leads = autopilot?.IsSettled == true;
-        var standing = leads ? Standing.Leads
-            : founding.IsTold ? Standing.Founds
-            : founding.IsPossible ? Standing.Unfounded
-            : Standing.KnowsCluster;
+        var standing = leads ? Standing.Leads : applicant.Founding.Standing;
         if (members.ForOthers is not { } told)
         {
             var withoutMembers = new JoinAnswer(server.Header, standing, LogIndex.Zero, Configuration.Empty)

@@ -25,20 +25,21 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
     private bool _isForbidden;
     private string? _heardFrom;   // The latest sender that has written on behalf of a cluster.
 
-    /// <summary>Whether this server belongs to no cluster, and has seen none.</summary>
-    public bool IsPossible =>
-        members.Index == LogIndex.Zero && server.Parts.Start.Damage is null && !survey.HasSeenCluster
-        && server.Id == server.Id.WithoutGeneration() && !server.Settings.Joins && !_isForbidden
-        && _heardFrom is null;
+    /// <summary>What this server knows of a cluster, unless it leads one.</summary>
+    public Standing Standing => FoundingRule.StandingOf(
+        HasData, hasHeard: survey.HasSeenCluster || _heardFrom is not null, isTold: server.Now < _toldUntil);
 
-    /// <summary>Whether an operator has just told this server to found the cluster.</summary>
-    public bool IsTold => server.Now < _toldUntil && IsPossible;
+    /// <summary>Whether this server belongs to no cluster, and has seen none.</summary>
+    public bool IsPossible => Standing != Standing.KnowsCluster;
 
     /// <summary>Whether this server must not elect itself, although it needs no other vote.</summary>
     public bool HoldsBack => IsLoneFounder && (server.Now < _listensUntil || _heardFrom is not null);
 
     /// <summary>The server for whose cluster a lone founder founds none; null if there is none.</summary>
     public string? YieldsTo => IsLoneFounder ? _heardFrom : null;
+
+    private bool HasData => members.Index > LogIndex.Zero || server.Parts.Start.Damage is not null
+        || server.Id != server.Id.WithoutGeneration() || server.Settings.Joins || _isForbidden;
 
     private bool Discovers => server.Settings.Servers.Count > 0;
 
@@ -63,7 +64,7 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
     /// </summary>
     public void OnMessage(MessageHeader header, IActorRef from)
     {
-        if (members.Index > LogIndex.Zero || header.Founding == FoundingId.None) return;
+        if (members.Index > LogIndex.Zero || !FoundingRule.TellsOfCluster(header)) return;
         if (header.Cluster != server.Settings.Cluster || header.Group != server.Settings.Group) return;
 
         _heardFrom = ServerEvents.Printable(from.Path.Address);
@@ -117,7 +118,7 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
 
     public void OnAnswer(JoinAnswer answer)
     {
-        if (Discovers && IsPossible && !IsTold
+        if (Discovers && Standing == Standing.Unfounded
             && FoundingRule.Invites(answer, server.Id, server.Settings.OwnAddress))
             Take(answer.Members);
     }
