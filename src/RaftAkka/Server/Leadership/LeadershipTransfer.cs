@@ -41,7 +41,7 @@ internal sealed class LeadershipTransfer(ServerContext server, Members members, 
         var problem = target is not { } named
             ? "no other voter has answered recently"
             : followers.TryFind(named, out var follower) && follower.Replica == ReplicaState.Outvoted
-            ? $"the state of {named} has diverged; repair it first"
+            ? $"the state of {named} is lost or has diverged; repair it first"
             : TransferRule.Problem(members.Current, server.Id, named);
         if (problem is not null) Refuse(problem);
         else Begin(target!.Value, (from, request.Id));

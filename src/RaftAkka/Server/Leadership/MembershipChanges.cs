@@ -32,7 +32,8 @@ internal sealed class MembershipChanges(
                 when accepted.Next.Members.All(member => !member.IsVoter || IsOutvoted(member.Id)):
                 from.Tell(new MembersNotChanged(
                     change.Id, MembershipRefusal.NoVoterLeft,
-                    "only voters whose state has diverged would remain; repair them first", server.View.Current));
+                    "only voters whose state is lost or has diverged would remain; repair them first",
+                    server.View.Current));
                 break;
             case MembershipDecision.Accepted accepted:
                 Append(accepted.Next);

@@ -194,8 +194,8 @@ internal sealed class ServerEvents(
     public void StepsDownOverItsState(ServerId follower) =>
         log.Warning(
             LogId.SteppingDown,
-            "{0}: stepping down: this server's state has diverged, and {1} is waiting for a snapshot. Another leader can send one.",
-            Prefix, follower);
+            "{0}: stepping down: this server's state is lost or has diverged, and {1} is waiting for a snapshot. "
+            + "Another leader can send one.", Prefix, follower);
 
     /// <summary>Logged once per disk, because every message of the server would cause this line.</summary>
     public void RefusesDisk(MessageHeader header, DiskId known)
