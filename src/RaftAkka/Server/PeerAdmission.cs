@@ -147,26 +147,25 @@ internal sealed class PeerAdmission(ServerContext server, Members members, DiskI
     }
 
     /// <summary>
-    /// Whether a message may come from a server that has joined the old majority without the knowledge of the
-    /// recovered side. Such a leader must not replace the log, even if it is a successor at a trusted address.
-    /// If it is the rightful one, this side soon has no leader, and then accepts it.
+    /// Whether a message comes from a leader that is no member, and may lead a second cluster. It must not
+    /// replace the log, even if it is a successor at a trusted address. If it is the rightful one, this side
+    /// soon has no leader, and then accepts it.
     /// </summary>
     private bool IsFromOtherSide(IPeerMessage message, IActorRef from, bool hasOtherLeader)
     {
         var (header, own) = (message.Header, members.Current);
+        if (message is not (AppendEntries or InstallSnapshot)) return false;
         if (own.IsEmpty || own.Find(header.Sender) is not null || own.Removed.Contains(header.Sender)) return false;
         if (header.Founding == FoundingId.None || header.Founding != server.View.Founding) return false;
+        if (!hasOtherLeader && !IsOnlyVoter) return false;
 
-        // No other server of this cluster can lead without the vote of its only voter.
-        var isOnlyVoter = identity.IsVoter && !members.OtherVoters.Any();
-        if (!hasOtherLeader && !isOnlyVoter) return false;
-
-        var leads = message is AppendEntries or InstallSnapshot;
-        if (leads) identity.Split.OnUnknownLeader(header.Sender, own);
-        if (identity.Split.StopsUnknown) SendNotice(message, from);
-        else if (leads) OnUnknown(header, from.Path.Address);
-        return leads || identity.Split.StopsUnknown;
+        identity.Split.OnUnknownLeader(header.Sender);
+        OnUnknown(header, from.Path.Address);
+        return true;
     }
+
+    // No other server of this cluster can lead without the vote of its only voter.
+    private bool IsOnlyVoter => identity.IsVoter && !members.OtherVoters.Any();
 
     // The server's current address is not known, so the answer goes to the sender's. As this could be
     // anyone, the number of answers is limited.

@@ -8,27 +8,22 @@ namespace RaftAkka.Server.Membership;
 /// <summary>
 /// Notices that the old majority has returned after <c>raftakka recover</c>, and runs beside the recovered
 /// cluster. The old side gives way, because the operator has declared it lost. Both sides report the split.
+/// Only servers whose ids were removed are stopped. Nothing proves that any other leader is of the old side:
+/// this server may as well run on a volume from before its cluster grew. So that split is only reported.
 /// </summary>
 internal sealed class SplitWatch(ServerContext server)
 {
     // The other side stops at once, so its last message must be remembered until an operator looks.
     private static readonly TimeSpan ReportedFor = TimeSpan.FromHours(24);
 
-    // The time in which the other side may try to elect another leader.
-    private static readonly TimeSpan StoppingFor = TimeSpan.FromMinutes(1);
-
     // A leader without a majority steps down after one election timeout.
     private const int TimeoutsOfTwoLeaders = 5;
 
     private (string Problem, TimeSpan At)? _split;
     private (TimeSpan First, TimeSpan Last)? _unknownLeader;
-    private TimeSpan _stopsUntil;
 
     /// <summary>The split as the recovered side has seen it, for the operator; null if none.</summary>
     public string? Problem => _split is var (problem, at) && server.Now - at < ReportedFor ? problem : null;
-
-    /// <summary>Whether servers that are no members belong to the old side, and are told to stop.</summary>
-    public bool StopsUnknown => server.Now < _stopsUntil;
 
     /// <summary>Whether the sender of a notice has gone on without a majority of these voters.</summary>
     public static bool LeavesOutMajority(RemovalNotice notice, Configuration members) =>
@@ -47,23 +42,13 @@ internal sealed class SplitWatch(ServerContext server)
     /// Call with each append of a server that was never a member, while this side has a leader. One append
     /// proves nothing, because this side may be deposed. But then it would soon lose its leader.
     /// </summary>
-    public void OnUnknownLeader(ServerId leader, Configuration members)
+    public void OnUnknownLeader(ServerId leader)
     {
         // After a pause of this process, old messages arrive together.
         var (now, timeout) = (server.Now, server.Settings.ElectionTimeoutMax + server.Pace.Allowance);
         var first = _unknownLeader is var (since, last) && now - last < timeout ? since : now;
         _unknownLeader = (first, now);
-        if (now - first < TimeoutsOfTwoLeaders * timeout) return;
-
-        // A recovery removes servers. Without one, the other side has the better claim.
-        if (members.Removed.Length == 0)
-        {
-            Report(ServerProblems.SecondClusterRuns(leader));
-            return;
-        }
-
-        _stopsUntil = now + StoppingFor;
-        Report(ServerProblems.SecondClusterHasRun(leader));
+        if (now - first >= TimeoutsOfTwoLeaders * timeout) Report(ServerProblems.SecondClusterRuns(leader));
     }
 
     private void Report(string problem)

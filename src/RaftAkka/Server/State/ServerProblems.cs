@@ -103,8 +103,9 @@ internal static class ServerProblems
 
     public static string SecondClusterRuns(ServerId leader) =>
         $"The server {leader} leads a second cluster with this founding id, and counts this server as its member. Both "
-        + "take writes. Check whether this server's disk was reset to an earlier state. Stop the side that you do not "
-        + "want, and keep its data. This report ends after a day, or with a restart.";
+        + "take writes, and neither stops by itself. Check whether this server's disk was reset to an earlier state, "
+        + "or an old majority has returned after 'raftakka recover'. Stop the side that you do not want, and keep its "
+        + "data. This report ends after a day, or with a restart.";
 
     public static string IsRefusedByFew(IEnumerable<ServerId> voters) =>
         $"Refused by {string.Join(", ", voters)}, which means that it was removed, or that its disk was lost or replaced. It "

@@ -69,31 +69,31 @@ public sealed class SplitClusterTests : ServerStory
         Assert.Empty(Status().Problems);
     }
 
+    // The same log may be on a volume from before the cluster grew, and then that leader is the rightful one.
     [Theory]
     [InlineData("cid")]        // It has joined the old side while this server was down.
     [InlineData("ann.gen2")]   // It was repaired meanwhile, and has an address from the settings.
-    public void The_recovered_server_stops_an_old_leader_whose_id_it_never_knew(string id)
+    public void A_leader_whose_id_was_never_removed_is_reported_and_not_stopped(string id)
     {
         LeadsAfterRecovery();
         var peer = id == "cid" ? Cid : Ann;
 
         ForBeats(80, () => peer.Says(HeartbeatFrom(id)));
 
-        var notice = Assert.IsType<RemovalNotice>(peer.HearsAll().Last());
-        Assert.Equal(Sam, Assert.Single(notice.View!.Members).Server);
+        Assert.Empty(peer.HearsAll());
         Assert.Equal((ServerRole.Leader, 7), Role());
-        Assert.Contains($"{id} has led a second", Assert.Single(Status().Problems), StringComparison.Ordinal);
+        Assert.Contains($"{id} leads a second", Assert.Single(Status().Problems), StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Its_unknown_followers_are_stopped_before_they_elect_another_leader()
+    public void Its_unknown_followers_are_not_stopped_either()
     {
         LeadsAfterRecovery();
         ForBeats(80, () => Cid.Says(HeartbeatFrom("cid")));
 
         Tim.Says(new RequestPreVote(Tim.Header(9) with { Founding = Founding }, new Term(10), Id(1, 5)));
 
-        Tim.Hears<RemovalNotice>();
+        Assert.Empty(Tim.HearsAll());
     }
 
     [Fact]

@@ -11,7 +11,7 @@ namespace RaftAkka.Operations;
 /// cluster with this server as its only voter. All entries in its log then count as committed, including
 /// unacknowledged ones. Acknowledged entries that only other servers have are lost, and this server cannot
 /// detect them. The other servers become removed members. If a majority of them returns, it is a second
-/// cluster until it reaches this server, which tells it to stop.
+/// cluster until one of them reaches this server, which tells it to stop.
 /// </summary>
 internal static class LostQuorum
 {
