@@ -139,7 +139,10 @@ internal sealed class PeerAdmission(ServerContext server, Members members, DiskI
     private bool IsFromRemoved(IPeerMessage message, IActorRef from)
     {
         var header = message.Header;
-        if (!members.IsCommitted || !members.Current.Removed.Contains(header.Sender) || IsLeader(header)) return false;
+        if (!members.Current.Removed.Contains(header.Sender) || IsLeader(header)) return false;
+
+        // The only voter commits the removal by itself. An old majority must not replace its log before that.
+        if (!members.IsRemovalCommitted(header.Sender)) return IsOnlyVoter;
 
         if (message is AppendEntries append) identity.Split.OnRemovedLeader(append);
         SendNotice(message, from);

@@ -63,6 +63,13 @@ internal sealed class Members
     public Configuration? At(LogIndex index) =>
         _history.At(index) is var (at, configuration) && at > LogIndex.Zero ? configuration : null;
 
+    /// <summary>
+    /// Whether a server's removal is committed. A restart forgets the commit index, but a configuration is
+    /// only appended after the one before it is committed.
+    /// </summary>
+    public bool IsRemovalCommitted(ServerId id) =>
+        (IsCommitted ? Current : At(Index.Previous))?.Removed.Contains(id) == true;
+
     /// <summary>Whether the members allow this server to campaign.</summary>
     public CampaignRight CampaignRight =>
         _server.Rules.CampaignRight(_history, _server.Id, _server.State.CommitIndex);

@@ -17,6 +17,7 @@ namespace RaftAkka.Server.Membership;
 /// it knows for their configuration (<see cref="AskConfiguration"/>). The answer only determines whose
 /// messages this server accepts and where it sends its own; votes and majorities depend only on its own log.
 /// A later generation of a known server is accepted at that server's address, as all may have been repaired.
+/// That does not hold for a removed server, whose successor may lead the old majority after a recovery.
 /// </remarks>
 internal sealed class TrustedPeers(RaftNodeSettings settings, IPeers peers)
 {
@@ -105,7 +106,7 @@ internal sealed class TrustedPeers(RaftNodeSettings settings, IPeers peers)
 
     private bool TryAddSuccessor(ServerId server, IActorRef sender)
     {
-        var address = _addresses.Where(known => Generations.IsLater(server, known.Key))
+        var address = _addresses.Where(known => Generations.IsLater(server, known.Key) && !IsRemoved(known.Key))
             .SelectMany(known => known.Value).FirstOrDefault(known => peers.IsAt(known, sender));
         if (address is null || server == settings.Server) return false;
 
@@ -113,6 +114,9 @@ internal sealed class TrustedPeers(RaftNodeSettings settings, IPeers peers)
         Rebuild();
         return true;
     }
+
+    private bool IsRemoved(ServerId server) =>
+        _configurations is [var latest, ..] && latest.Removed.Contains(server);
 
     private void Rebuild()
     {

@@ -308,7 +308,7 @@ public abstract class ServerStory : StillTestKit
     private sealed class Post(IReadOnlyList<Peer> peers, Dictionary<ServerId, string> known) : IPeers
     {
         public void Tell(ServerId peer, IPeerMessage message, IActorRef sender) =>
-            peers.Single(candidate => candidate.Id == peer).Ref.Tell(message, sender);
+            peers.Single(candidate => Generations.AreOfOneServer(candidate.Id, peer)).Ref.Tell(message, sender);
 
         public bool IsCongested => peers.Any(candidate => candidate.IsBusy);
 
