@@ -26,8 +26,8 @@ internal sealed class WorkFolder : IDisposable
 
     public Whereabouts Whereabouts =>
         _locked.IsAtItsPath ? Whereabouts.AtItsPath
-        : _locked.HasDirectory("db") ? Whereabouts.Away
-        : Whereabouts.Deleted;
+        : _locked.Lacks("db") ? Whereabouts.Deleted
+        : Whereabouts.Away;
 
     /// <summary>An unused path for such a directory.</summary>
     public static string NewPath(string root) => Path.Combine(root, $"{Prefix}{Guid.NewGuid():N}");

@@ -25,7 +25,8 @@ internal sealed class ScrubFindings(
     private const string WaitsForFile = "The server changes nothing yet, because the file may return. It "
         + "replaces a file that stays missing.";
     private const string WaitsForDirectory = "The directory of the server's state is no longer at its path, "
-        + "so the server changes nothing. Put it back, or mount its volume: the next checkpoint needs it.";
+        + "or cannot be read, so the server changes nothing. Put it back, or mount its volume: the next "
+        + "checkpoint needs it.";
     private const string WaitsForOthers = "Keep the server running. It is repaired when a leader, the other "
         + "voters and 0.3.0 or later on all members allow it. Check the disk.";
     private const string OnlyReports = "The server continues and leaves the file as it is, but may stop when "

@@ -56,6 +56,9 @@ internal sealed class DirectoryHandle : IDisposable
     /// <summary>Whether the name is a directory or a link to one.</summary>
     public bool HasDirectory(string name) => _fileSystem.GetStatus(Child(name), out var status) is null && status.IsDirectory;
 
+    /// <summary>Whether the name certainly does not exist. A name that cannot be read may exist.</summary>
+    public bool Lacks(string name) => _fileSystem.GetStatus(Child(name), out _) is { Kind: SystemErrorKind.NotFound };
+
     /// <summary>Opens a regular file. With <see cref="OpenFlags.Create"/>, only its owner has access to it afterwards.</summary>
     public OpenFile OpenFile(string what, string name, OpenFlags flags)
     {

@@ -27,7 +27,7 @@ internal enum Whereabouts
 {
     AtItsPath,
 
-    /// <summary>It still exists, but was moved, unmounted or covered by a mount.</summary>
+    /// <summary>It was moved, unmounted or covered by a mount, or it cannot be read.</summary>
     Away,
 
     /// <summary>The working copy has only its open files, and can write no checkpoint.</summary>
