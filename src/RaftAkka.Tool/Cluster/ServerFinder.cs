@@ -14,7 +14,7 @@ internal sealed class ServerFinder(Func<StatusCall, Task<ClusterStatus>> ask)
     // How long a backup waits for a follower after the leader has answered.
     private static readonly TimeSpan FollowerTimeout = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Waits until each server has answered, or a connection to it has failed.</summary>
+    /// <summary>Waits until each asked server has answered, or a connection to it has failed.</summary>
     /// <param name="timeout">The time to reach a seed, and again for the answers of all members.</param>
     public async Task<ClusterStatus> AllAsync(TimeSpan timeout)
     {
@@ -26,7 +26,7 @@ internal sealed class ServerFinder(Func<StatusCall, Task<ClusterStatus>> ask)
 
         static bool IsComplete(ClusterStatus status) => !status.AwaitsSeeds
             && status.Servers.All(server => server
-            is { IsReachable: true }
+            is { IsReachable: true } or { IsAsked: false }
             or { DialFailure: not null } and not { DialFailure: DialFailure.Refused, Note: not null });
     }
 

@@ -55,7 +55,9 @@ internal static class ClusterChanges
         if (id != before.Id && Generations.IsLater(new(id), new(before.Id)))
             yield return ($"{before.Id} has rejoined as {id}", true);
         if (after.Member != before.Member) yield return ($"{id} is now a {Name(after.Member)}", false);
-        if (after.Address != before.Address) yield return ($"{id} moved to {after.Address}", false);
+        if (after.Address != before.Address && after.Address.Length > 0 && before.Address.Length > 0)
+            yield return ($"{id} moved to {after.Address}", false);
+        if (!after.IsAsked) yield break;
 
         if (after.SilentSeconds is not null)
         {

@@ -37,7 +37,7 @@ internal sealed class ClusterHistory(ClusterId name, ServerId? observer)
     /// <returns>The picture of this moment.</returns>
     public ClusterPicture Add(ClusterStatus status, DateTimeOffset now)
     {
-        foreach (var server in status.Servers) _since.TryAdd(server.Address, now);
+        foreach (var server in status.Servers.Where(server => server.IsAsked)) _since.TryAdd(server.Address, now);
         foreach (var server in status.Servers)
             if (server is { Server: { } member, Status: { } report }) _known[member] = (report, now);
         foreach (var gone in _since.Keys.Except(status.Servers.Select(server => server.Address)).ToList()) _since.Remove(gone);
@@ -84,7 +84,10 @@ internal sealed class ClusterHistory(ClusterId name, ServerId? observer)
         var picture = new ServerPicture(
             server.Server?.Value ?? server.Address, server.Address, roles.GetValueOrDefault(id, MemberRole.Voter));
         string[] ofSilent = [server.Problem ?? "", .. server.Problems];
-        if (!_known.TryGetValue(id, out var known))
+        var isKnown = _known.TryGetValue(id, out var known);
+        if (!server.IsAsked && !(isKnown && IsRecent(known.At, now)))
+            return picture with { IsAsked = false, SilentSeconds = 0, Problems = ofSilent };
+        if (!isKnown)
             return picture with { SilentSeconds = (long)(now - _since[server.Address]).TotalSeconds, Problems = ofSilent };
 
         var (status, at) = known;

@@ -38,6 +38,9 @@ internal sealed record ServerPicture(string Id, string Address, MemberRole Membe
     /// <summary>How long the server has not answered, in seconds; null if it answers.</summary>
     public long? SilentSeconds { get; init; }
 
+    /// <summary>False if its address is withheld. It then does not answer, but its silence stays at 0 s.</summary>
+    public bool IsAsked { get; init; } = true;
+
     public ServerRole? Role { get; init; }
 
     public long? Term { get; init; }

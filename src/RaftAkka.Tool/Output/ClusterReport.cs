@@ -48,6 +48,7 @@ internal sealed record ClusterReport(
             server.Problem is { } problem ? MessageText.Line(problem) : null)
         {
             IsVoter = server.IsVoter,
+            IsAsked = server.IsAsked,
             IsRefused = server.DialFailure == DialFailure.Refused,
             Note = server.Note,
             SnapshotPercent = status.Servers.SelectMany(other => other.Status?.Progress ?? [])
@@ -112,6 +113,9 @@ internal sealed record ClusterReport(
 internal sealed record ServerReport(string? Id, string Address, ServerState? State, string? Problem = null)
 {
     public bool IsVoter { get; init; } = true;
+
+    /// <inheritdoc cref="MemberStatus.IsAsked"/>
+    public bool IsAsked { get; init; } = true;
 
     /// <summary>Whether its host refuses connections, as it does if the server is down.</summary>
     public bool IsRefused { get; init; }

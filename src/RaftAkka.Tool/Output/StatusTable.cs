@@ -76,8 +76,9 @@ internal static class StatusTable
         var id = server.Id ?? "?";
         if (server.State is not { } state)
         {
+            var (address, role) = server.IsAsked ? (server.Address, "unreachable") : (Nothing, "not asked");
             table.Add(
-                Colours.Bad, id, server.Address, "unreachable", Nothing, Nothing, Nothing, Nothing, Nothing,
+                server.IsAsked ? Colours.Bad : null, id, address, role, Nothing, Nothing, Nothing, Nothing, Nothing,
                 Nothing, Nothing, Nothing);
             return;
         }

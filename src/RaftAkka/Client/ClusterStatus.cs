@@ -85,6 +85,9 @@ public sealed record MemberStatus(ServerId? Server, string Address, ServerStatus
 
     internal bool IsVoter { get; init; } = true;
 
+    /// <summary>False if its address is withheld, so that the lack of a report says nothing about it.</summary>
+    internal bool IsAsked { get; init; } = true;
+
     /// <summary>Why a connection to the server has failed during the call; null if none has.</summary>
     internal string? DialFailure { get; init; }
 
@@ -103,6 +106,7 @@ public sealed record MemberStatus(ServerId? Server, string Address, ServerStatus
         var name = Server is { } server ? $"{server} ({Address})" : Address;
         return Status is { } status
             ? $"{name} {status.Role}, log to {status.LastIndex}, committed {status.CommitIndex}, applied {status.AppliedIndex}"
-            : $"{name} unreachable: {Problem}";
+            : IsAsked ? $"{name} unreachable: {Problem}"
+            : $"{Server} not asked: {Problem}";
     }
 }

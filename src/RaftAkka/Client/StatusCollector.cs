@@ -225,6 +225,7 @@ internal sealed class StatusCollector(
         return new MemberStatus(member.Server, status?.Address ?? "", status, status is null ? problem : null)
         {
             IsVoter = member.Role == MemberRole.Voter,
+            IsAsked = status is not null,
         };
     }
 

@@ -173,6 +173,7 @@ public sealed class StatusMembersTests : ClientTest
 
         Assert.False(Status.HasQuorum);
         Assert.Equal([N1.Id, N2.Id, N3.Id], Status.Servers.Select(server => server.Server));
+        Assert.Equal([true, false, false], Status.Servers.Select(server => server.IsAsked));
     }
 
     private ClusterStatus Status => _call.Outcome.IsCompletedSuccessfully

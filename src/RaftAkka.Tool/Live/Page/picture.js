@@ -88,6 +88,7 @@ class ServerNode {
 
 // Entries that are on their way do not count as lag: those of the last second.
 const noteOf = (server, isLeader, usualLag) => {
+  if (!server.isAsked) return ['not asked', false];
   if (server.silentSeconds !== null) return [`no answer for ${server.silentSeconds} s`, true];
   if (server.snapshotPercent !== null) return [`snapshot ${server.snapshotPercent} %`, false];
   if (server.disk === 'full' || server.disk === 'slow') return [`disk ${server.disk}`, true];

@@ -62,7 +62,8 @@ export const setText = (element, text) => {
   if (element.textContent !== text) element.textContent = text;
 };
 
-const roleOf = ({ role, member, silentSeconds, healing, snapshotPercent, isSpare }) => {
+const roleOf = ({ role, member, silentSeconds, healing, snapshotPercent, isSpare, isAsked }) => {
+  if (!isAsked) return 'not asked';
   if (healing && silentSeconds === null) return `healing: ${healing}${snapshotPercent === null ? '' : `, ${snapshotPercent} %`}`;
   if (isSpare) member = 'spare';
   if (member !== 'voter') return silentSeconds === null ? member : `${member}, silent`;
