@@ -209,7 +209,7 @@ internal sealed class Applicant
             };
 
         if (Founding.YieldsTo is { } sender)
-            return (HealingStep.Searching, HealingTexts.FoundsNoTwin(sender));
+            return (HealingStep.Searching, HealingTexts.WillRejoin(sender));
 
         // The bootstrap and the refusals have their own problems.
         if (Damage is null && (!Discovers || _wasRefused)) return null;

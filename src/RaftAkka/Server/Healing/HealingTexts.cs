@@ -48,9 +48,15 @@ internal static class HealingTexts
         $"It asks for no new identity while it cannot start a new log beside its old data: {problem} "
         + "Its data is unchanged, and it keeps trying.";
 
+    public static string WillRejoin(string sender) =>
+        $"It will rejoin the existing cluster for which {sender} has written to it, and looks for the "
+        + "leader. It founds no new cluster, which would lack all the data, because its data directory is "
+        + "empty.";
+
     public static string FoundsNoTwin(string sender) =>
-        $"Its data directory is empty, but {sender} has written to it for an existing cluster, so it founds "
-        + "none. If you want a new cluster here, stop the servers of the other one, and restart this one.";
+        $"The existing cluster for which {sender} has written to it has no place for it. Compare its "
+        + "settings with 'raftakka member list'. It founds no new cluster, which would lack all the data, "
+        + "because its data directory is empty.";
 
     public static string Unanswered(IEnumerable<string> addresses) =>
         $"No answer from {string.Join(", ", addresses)}.";

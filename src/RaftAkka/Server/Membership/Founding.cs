@@ -86,8 +86,9 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
             return Answer(InitOutcome.Waiting, "it has heard from an existing cluster, and asks the others");
         if (_heardFrom is not null)
             return Answer(
-                InitOutcome.Refused, $"it has heard from {_heardFrom}, a server of an existing cluster. If "
-                + "you do not want that cluster, stop its servers, and restart this one");
+                InitOutcome.Refused, $"it has heard from {_heardFrom}, a server of an existing cluster. A "
+                + "new cluster would lack all its data. Only if you no longer need that data, stop that "
+                + "cluster's servers, and restart this one");
         if (!IsPossible)
             return Answer(
                 InitOutcome.Refused, "it has, or has seen, data of an earlier cluster, or has raft.join "
