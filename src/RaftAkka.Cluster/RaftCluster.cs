@@ -59,7 +59,7 @@ public sealed class RaftCluster : IExtension
 
         _store = new GroupNode(system, store, () => new KeyValueMachine());
         _journalHost = _journal.TakeOverStop();
-        var leases = StartLeases(system);
+        var leases = StartLeases(system, plan);
         if (plan.MayFound)
             _ = new GroupFounding(_store.Client, journal, log).RunAsync(leases.Store, plan.ClusterId);
         if (plan.IsListed) _ = LoneNode.RevokeLeftLeasesAsync(leases.Store);
@@ -128,12 +128,13 @@ public sealed class RaftCluster : IExtension
     }
 
     // The leases stop both groups, because they are released after all actors have stopped.
-    private RaftLeases StartLeases(ActorSystem system)
+    private RaftLeases StartLeases(ActorSystem system, ClusterPlan plan)
     {
+        var proof = plan.IsListed ? DirectoryProof.TryTake(plan.DataDirectory!, plan.Address!) : null;
         try
         {
             if (_store.IsEmbedded) RevokeLeasesAsync().GetAwaiter().GetResult();
-            return RaftLeases.Start(system, _store.Client, Stop);
+            return RaftLeases.Start(system, new(_store.Client, Stop, proof?.Place));
         }
         catch (Exception e)
         {
@@ -144,7 +145,11 @@ public sealed class RaftCluster : IExtension
             throw new InvalidOperationException($"The server of the leases has failed: {cause.Message}", e);
         }
 
-        void Stop() => StopAsync().Wait(StopTimeout);
+        void Stop()
+        {
+            proof?.Dispose();
+            StopAsync().Wait(StopTimeout);
+        }
     }
 
     private async Task StopAsync()

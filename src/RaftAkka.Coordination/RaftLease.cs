@@ -22,6 +22,7 @@ public sealed class RaftLease : Lease
     public const string ConfigPath = "akka.coordination.lease.raft";
 
     private readonly LeaseStore _store;
+    private readonly LeaseUser _user;
     private readonly LeaseKey _key;
     private readonly LeaseOperations _operations;
     private readonly MembershipGate _gate = new();
@@ -32,14 +33,17 @@ public sealed class RaftLease : Lease
     /// <exception cref="ConfigurationException">A setting of the lease is invalid.</exception>
     /// <exception cref="RaftAkka.Settings.RaftConfigurationException">A setting of the Raft client is missing or invalid.</exception>
     public RaftLease(LeaseSettings settings, ExtendedActorSystem system)
-        : this(RaftLeases.Get(system).Resolver.Extend(LeaseDuration.Of(system).Extend(settings)), RaftLeases.Get(system).Store) =>
+        : this(
+            RaftLeases.Get(system).Resolver.Extend(LeaseDuration.Of(system).Extend(settings)), RaftLeases.Get(system).Store,
+            RaftLeases.Get(system).UserOf(settings)) =>
         _gate = MembershipGate.Of(system);
 
-    internal RaftLease(LeaseSettings settings, LeaseStore store)
+    internal RaftLease(LeaseSettings settings, LeaseStore store, LeaseUser user = LeaseUser.Application)
         : base(settings)
     {
         Validate(settings, store.Prefix);
-        (_store, _key, _operations) = (store, new LeaseKey(settings, store), new LeaseOperations(settings, store.Time));
+        (_store, _key, _operations) = (store, new LeaseKey(settings, store, user), new LeaseOperations(settings, store.Time));
+        _user = user;
     }
 
     /// <summary>The fencing token, which is greater for each later holder; null unless this owner holds the lease now.</summary>
@@ -81,12 +85,21 @@ public sealed class RaftLease : Lease
     }
 
     /// <summary>Releases the lease if this owner has it. It never affects another owner. Safe to repeat.</summary>
-    /// <returns>True. A lease that is already lost is left to expire, without a wait for the servers.</returns>
+    /// <returns>
+    /// True. A lease that is already lost is left to expire. The release of a shard's lease continues in the background, and logs a failure.
+    /// </returns>
     /// <exception cref="LeaseException">The outcome is unknown. The lease is not renewed, so it expires.</exception>
     public override Task<bool> Release()
     {
         Interlocked.Increment(ref _releases);
-        return _operations.RunAsync("release", ReleaseAsync);
+        var released = _operations.RunAsync("release", ReleaseAsync);
+        if (_user != LeaseUser.Shard) return released;
+
+        // A shard that stops blocks a thread of the pool until this task ends, and the answer needs such a thread.
+        _ = released.ContinueWith(
+            failed => _store.Log.Warning("{0}", failed.Exception!.GetBaseException().Message), CancellationToken.None,
+            TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
+        return Task.FromResult(true);
     }
 
     private async Task<bool> ReleaseAsync(OperationDeadline deadline)
@@ -94,7 +107,7 @@ public sealed class RaftLease : Lease
         var isLost = _acquisition is { IsHeld: false };
         _acquisition?.Abandon();
 
-        // A shard that stops blocks a thread of Akka until this call ends. In a partition, that would delay the stop of the other shards.
+        // In a partition, a call would only delay its caller's stop.
         if (isLost) return true;
 
         _acquisition = null;

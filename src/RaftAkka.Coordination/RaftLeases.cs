@@ -28,7 +28,7 @@ public sealed class RaftLeases : IExtension
     private readonly TimeoutSettings _timeouts;
     private readonly Action? _stopClient;
 
-    private RaftLeases(ExtendedActorSystem system, (IRaftClient Client, Action Stop)? given)
+    private RaftLeases(ExtendedActorSystem system, GivenStore? given)
     {
         var section = (system.Settings.Config.GetConfig(RaftLease.ConfigPath) ?? Config.Empty)
             .WithFallback(system.Settings.Config.WithFallback(LeaseProvider.DefaultConfig()).GetConfig("akka.coordination.lease"));
@@ -42,7 +42,7 @@ public sealed class RaftLeases : IExtension
         var setup = system.Settings.Setup.Get<LeaseClientSetup>();
         var own = given is null && !setup.HasValue ? OwnClient.Beside(system, system.Settings.Config, "The Raft lease") : null;
         (Raft, _stopClient) = (given?.Client ?? own?.Client ?? setup.Value.Client, own is null ? given?.Stop : own.Stop);
-        Store = new LeaseStore(new KeyValueClient(Raft), prefix, TimeProvider.System, log);
+        Store = new LeaseStore(new KeyValueClient(Raft), prefix, TimeProvider.System, log, given?.Place);
 
         Resolver = new ResolverLease(system);
         if (Resolver.IsUsed)
@@ -75,8 +75,16 @@ public sealed class RaftLeases : IExtension
     }
 
     /// <summary>Starts the extension with a client that it stops after the last release, unless it already runs.</summary>
-    internal static RaftLeases Start(ActorSystem system, IRaftClient client, Action stop) =>
-        (RaftLeases)system.RegisterExtension(new Provider { Given = (client, stop) });
+    internal static RaftLeases Start(ActorSystem system, GivenStore given) =>
+        (RaftLeases)system.RegisterExtension(new Provider { Given = given });
+
+    internal LeaseUser UserOf(LeaseSettings settings) => settings.LeaseName switch
+    {
+        var name when name == Resolver.Name => LeaseUser.Resolver,
+        var name when name.StartsWith($"{_system.Name}-shard-", StringComparison.Ordinal) => LeaseUser.Shard,
+        var name when name.StartsWith($"{_system.Name}-singleton-", StringComparison.Ordinal) => LeaseUser.Singleton,
+        _ => LeaseUser.Application,
+    };
 
     /// <summary>The fencing token of a lease; null unless this actor system holds the lease now.</summary>
     public long? TokenOf(string leaseName) => Store.Find(leaseName)?.Token;
@@ -124,9 +132,15 @@ public sealed class RaftLeases : IExtension
         _stopClient?.Invoke();
     }
 
+    /// <summary>The store of a node that hosts or chooses it itself.</summary>
+    /// <param name="Client">Its client.</param>
+    /// <param name="Stop">Stops the client.</param>
+    /// <param name="Place">The node's <see cref="DirectoryProof.Place"/>; null if it has no proof.</param>
+    internal sealed record GivenStore(IRaftClient Client, Action Stop, string? Place);
+
     private sealed class Provider : ExtensionIdProvider<RaftLeases>
     {
-        public (IRaftClient, Action)? Given { get; init; }
+        public GivenStore? Given { get; init; }
 
         public override RaftLeases CreateExtension(ExtendedActorSystem system) => new(system, Given);
     }

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster;
+using Akka.Remote;
 
 namespace RaftAkka.Cluster.Formation;
 
@@ -59,10 +60,19 @@ internal sealed class AkkaNode(Akka.Cluster.Cluster cluster) : IAkkaNode
     // Akka downs an address, which a new node may have by now.
     public void Down(string node)
     {
-        if (Members.ContainsKey(node)) cluster.Down(AddressOf(node));
+        if (!Members.ContainsKey(node)) return;
+
+        cluster.Down(AddressOf(node));
+
+        // Akka removes a downed member once it is unreachable, which its failure detector needs seconds to
+        // find. A quarantined one is unreachable at once.
+        if (node != Name)
+            cluster.System.EventStream.Publish(new QuarantinedEvent(AddressOf(node), UidOf(node)));
     }
 
     private static string NameOf(UniqueAddress node) => $"{node.Address}#{node.Uid}";
 
     private static Address AddressOf(string node) => Address.Parse(node[..node.LastIndexOf('#')]);
+
+    private static int UidOf(string node) => int.Parse(node.AsSpan(node.LastIndexOf('#') + 1), provider: null);
 }

@@ -43,7 +43,7 @@ internal sealed class Membership(
         else if (!view.Nodes.Contains(node.Name) && known.Count > 0)
             End($"This node's membership has expired after {timeToLive.TotalSeconds} s without a renewal.");
         else if (!view.Nodes.Contains(node.Name))
-            await roster.RegisterAsync(lease.Id).ConfigureAwait(false);
+            await RegisterAsync(lease).ConfigureAwait(false);
         else if (!view.Members.Contains(node.Name))
             await EnterAsync(known, view).ConfigureAwait(false);
         else if (known.Count == 0)
@@ -75,6 +75,12 @@ internal sealed class Membership(
         }
 
         return _lease = await keeper.GrantAsync(timeToLive, timeToLive / 2).ConfigureAwait(false);
+    }
+
+    private async Task RegisterAsync(KeptLease lease)
+    {
+        if (await roster.RegisterAsync(lease.Id).ConfigureAwait(false) is > 0 and var ended)
+            log.Info("This node has ended {0} leases of a dead process that had its directory.", ended);
     }
 
     private async Task EnterAsync(IReadOnlyDictionary<string, MemberStatus> known, RosterView view)

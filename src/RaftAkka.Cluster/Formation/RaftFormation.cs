@@ -21,8 +21,7 @@ public sealed class RaftFormation : IExtension
     private static readonly TimeSpan WarningInterval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(30);
 
-    private static readonly Config Defaults = ConfigurationFactory.FromResource(
-        "RaftAkka.Cluster.Formation.reference.conf", typeof(RaftFormation).Assembly);
+    private static readonly Config Defaults = DefaultsOf("Formation");
 
     private readonly Akka.Cluster.Cluster _cluster;
     private readonly ILoggingAdapter _log;
@@ -37,13 +36,13 @@ public sealed class RaftFormation : IExtension
 
         // No lease has such a key, because names that begin with # are hashed.
         var prefix = $"{leases.Store.Prefix}#cluster/{system.Name}/";
-        var roster = new Roster(leases.Store.Client, prefix, node.Name);
+        var roster = new Roster(leases.Store.Client, prefix, node.Name, leases.Store.Succession);
         _membership = new Membership(
             node, roster, leases.Store.Keeper, leases.HeartbeatTimeout, leases.Store.Time, _log);
         MembershipGate.Of(system).CloseWhile(() => _membership.Obstacle);
         Departure = new Departure(_cluster.SelfAddress, leases.Store, leases.HeartbeatTimeout);
         Departure.AddToShutdown(_cluster, () => IsMember);
-        _ = RunAsync();
+        _ = RunAsync(new RosterChanges(leases.Store.Client, prefix));
     }
 
     /// <summary>
@@ -91,7 +90,10 @@ public sealed class RaftFormation : IExtension
             : throw new RaftConfigurationException($"The actor system '{system.Name}'", [mistake]);
     }
 
-    private async Task RunAsync()
+    private static Config DefaultsOf(string folder) => ConfigurationFactory.FromResource(
+        $"RaftAkka.Cluster.{folder}.reference.conf", typeof(RaftFormation).Assembly);
+
+    private async Task RunAsync(RosterChanges changes)
     {
         var quietSince = TimeProvider.System.GetTimestamp();
         while (!_cluster.IsTerminated)
@@ -113,8 +115,10 @@ public sealed class RaftFormation : IExtension
                 _log.Debug("A step of the formation has failed: {0}", e.Message);
             }
 
-            await Task.Delay(IsMember ? MemberInterval : JoiningInterval).ConfigureAwait(false);
+            await changes.WaitAsync(IsMember ? MemberInterval : JoiningInterval).ConfigureAwait(false);
         }
+
+        changes.Dispose();
 
         // The end of the actor system releases the lease. One that lives on must not block the next cluster.
         await Task.WhenAny(_cluster.System.WhenTerminated, Task.Delay(ShutdownTimeout)).ConfigureAwait(false);

@@ -1,3 +1,4 @@
+using RaftAkka.Coordination.Store;
 using RaftAkka.KeyValue;
 using RaftAkka.KeyValue.Data;
 
@@ -33,7 +34,7 @@ internal sealed record RosterView(
 /// All members belong to the same Akka cluster. A node becomes a member only if there is none, or beside a
 /// member that it sees in its own Akka cluster; and an actor system never moves to another Akka cluster.
 /// </remarks>
-internal sealed class Roster(IKeyValueClient store, string prefix, string self)
+internal sealed class Roster(IKeyValueClient store, string prefix, string self, Succession succession)
 {
     // The value of every key. Nodes of 0.3.0 write none, and ignore it.
     private const string Format = "2";
@@ -66,7 +67,15 @@ internal sealed class Roster(IKeyValueClient store, string prefix, string self)
         ];
     }
 
-    public Task RegisterAsync(LeaseId lease) => PutIfAsync([], _nodes, [self], _ => lease);
+    /// <summary>Adds this node, after it has removed its dead predecessors with all their leases.</summary>
+    /// <returns>The number of those leases.</returns>
+    public async Task<int> RegisterAsync(LeaseId lease)
+    {
+        var ended = await succession.EndPredecessorsAsync().ConfigureAwait(false);
+        Operation[] puts = [Operation.Put(_nodes + self, Format, lease), .. succession.Mark(lease)];
+        await store.TransactAsync(new Transaction { Then = puts }, Timeout).ConfigureAwait(false);
+        return ended;
+    }
 
     /// <summary>Makes this node a member if there is none.</summary>
     public Task FoundAsync() =>

@@ -8,8 +8,12 @@ namespace RaftAkka.Coordination.Store;
 /// The key of a lease, as one owner sees it. Each attempt creates the key with a new lease of the store. Revoking that lease undoes the
 /// attempt whatever its outcome was, and a late revocation cannot hit a later attempt. Calls must not overlap.
 /// </summary>
-internal sealed class LeaseKey(LeaseSettings settings, LeaseStore store)
+internal sealed class LeaseKey(LeaseSettings settings, LeaseStore store, LeaseUser user)
 {
+    // Akka starts a shard or a singleton on its next node without waiting for the previous one's release.
+    // After a refusal it asks again only after lease-retry-interval, and requests would wait that long.
+    private static readonly int[] HandOverDelaysMs = [10, 20, 40, 80, 160];
+
     private readonly string _key = store.KeyOf(settings.LeaseName);
 
     // The lease of the store with which this owner may have the key.
@@ -21,7 +25,7 @@ internal sealed class LeaseKey(LeaseSettings settings, LeaseStore store)
         await DeleteAsync(deadline).ConfigureAwait(false);
 
         // Owners that wait ask every few seconds, for each shard. This read saves them three writes.
-        if (await store.Client.GetAsync(_key, deadline.Remaining).ConfigureAwait(false) is not null) return null;
+        if (!await IsFreeAsync(deadline).ConfigureAwait(false)) return null;
 
         var kept = await store.Keeper.GrantAsync(settings.TimeoutSettings.HeartbeatTimeout, deadline.Remaining).ConfigureAwait(false);
         Acquisition? acquisition = null;
@@ -45,10 +49,26 @@ internal sealed class LeaseKey(LeaseSettings settings, LeaseStore store)
         _unrevoked = LeaseId.None;
     }
 
+    private async Task<bool> IsFreeAsync(OperationDeadline deadline)
+    {
+        var delays = user is LeaseUser.Shard or LeaseUser.Singleton ? HandOverDelaysMs : [];
+        for (var attempt = 0; ; attempt++)
+        {
+            if (await store.Client.GetAsync(_key, deadline.Remaining).ConfigureAwait(false) is null) return true;
+            if (attempt == delays.Length) return false;
+
+            var delay = TimeSpan.FromMilliseconds(delays[attempt]);
+            if (deadline.Remaining < settings.TimeoutSettings.OperationTimeout / 2 + delay) return false;
+
+            await Task.Delay(delay, store.Time).ConfigureAwait(false);
+        }
+    }
+
     private async Task<Acquisition?> TryPutAsync(KeptLease kept, OperationDeadline deadline)
     {
         _unrevoked = kept.Id;
-        var put = new Transaction { If = [Condition.Absent(_key)], Then = [Operation.Put(_key, settings.OwnerName, kept.Id)] };
+        var mark = user == LeaseUser.Resolver ? [] : store.Succession.Mark(kept.Id);
+        var put = new Transaction { If = [Condition.Absent(_key)], Then = [Operation.Put(_key, settings.OwnerName, kept.Id), .. mark] };
         var result = await store.Client.TransactAsync(put, deadline.Remaining).ConfigureAwait(false);
         if (!result.Succeeded)
         {

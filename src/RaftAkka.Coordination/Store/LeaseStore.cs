@@ -15,15 +15,18 @@ internal sealed class LeaseStore : IAsyncDisposable
 
     private readonly ConcurrentDictionary<string, Acquisition> _held = new(StringComparer.Ordinal);
 
-    public LeaseStore(IKeyValueClient client, string prefix, TimeProvider time, ILoggingAdapter log)
+    public LeaseStore(IKeyValueClient client, string prefix, TimeProvider time, ILoggingAdapter log, string? place = null)
     {
         (Client, Prefix, Time, Log) = (client.WithLeasePrefix(Encoding.UTF8.GetBytes(prefix)), prefix, time, log);
         Keeper = new LeaseKeeper(Client, time);
+        Succession = new Succession(Client, prefix, place);
     }
 
     public IKeyValueClient Client { get; }
 
     public LeaseKeeper Keeper { get; }
+
+    public Succession Succession { get; }
 
     public string Prefix { get; }
 

@@ -36,4 +36,29 @@ public sealed class AkkaNodeTests
             "it has joined", () => Task.FromResult(node.Members), seen => seen.Count > 0);
         Assert.Equal(new[] { founder.Name, node.Name }.Order(), members.Keys.Order());
     }
+
+    [Fact]
+    public async Task A_dead_member_is_removed_without_the_failure_detector()
+    {
+        const string patient = $$"""
+            {{Settings}}
+            akka.cluster { gossip-interval = 100 ms, leader-actions-interval = 100 ms }
+            akka.cluster.failure-detector.acceptable-heartbeat-pause = 3600 s
+            """;
+        using var first = ActorSystem.Create("shop", patient);
+        using var second = ActorSystem.Create("shop", patient);
+        var survivor = new AkkaNode(Akka.Cluster.Cluster.Get(first));
+        var dead = new AkkaNode(Akka.Cluster.Cluster.Get(second));
+        survivor.JoinSelf();
+        await Within.Eventually("one is up", () => survivor.Members.Count == 1);
+        dead.Join([survivor.Name]);
+        await Within.Eventually(
+            "both are up", () => survivor.Members.Values.Count(status => status == MemberStatus.Up) == 2);
+        await second.Terminate();
+
+        survivor.Down(dead.Name);
+
+        await Within.Eventually("it is removed", () => !survivor.Members.ContainsKey(dead.Name));
+        Assert.Equal([survivor.Name], survivor.Members.Keys);
+    }
 }

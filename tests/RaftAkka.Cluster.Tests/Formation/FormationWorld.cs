@@ -1,6 +1,9 @@
+using Akka.Configuration;
 using Akka.Event;
 using RaftAkka.Client;
 using RaftAkka.Cluster.Formation;
+using RaftAkka.Coordination;
+using RaftAkka.Coordination.Store;
 using RaftAkka.KeyValue;
 using RaftAkka.Protocol;
 using RaftAkka.Testing;
@@ -32,15 +35,16 @@ internal sealed class FormationWorld
 
     public IEnumerable<ModelNode> Writers => Nodes.Where(node => node.Membership.Obstacle is null);
 
-    public ModelNode Start()
+    /// <param name="place">What its directory proves; null for nothing.</param>
+    public ModelNode Start(string? place = null)
     {
-        Nodes.Add(new ModelNode(this, $"n{Nodes.Count + 1}"));
+        Nodes.Add(new ModelNode(this, $"n{Nodes.Count + 1}", place));
         return Nodes[^1];
     }
 
     public ModelNode[] Form(int count)
     {
-        var nodes = Enumerable.Range(0, count).Select(_ => Start()).ToArray();
+        var nodes = Enumerable.Range(0, count).Select(number => Start($"place{number}")).ToArray();
         Settle();
         return nodes;
     }
@@ -85,17 +89,18 @@ internal sealed class FormationWorld
 internal sealed class ModelNode : IAkkaNode, IRaftClient
 {
     private readonly FormationWorld _world;
+    private readonly LeaseStore _leases;
     private Dictionary<string, MemberStatus> _members = [];
     private List<string> _seeds = [];
     private (string Founder, Dictionary<string, MemberStatus> Members)? _welcome;
     private bool _isInStep;
 
-    public ModelNode(FormationWorld world, string name)
+    public ModelNode(FormationWorld world, string name, string? place)
     {
         (_world, Name) = (world, name);
-        var store = new KeyValueClient(this);
+        _leases = new LeaseStore(new KeyValueClient(this), "c/", world.Clock, NoLogger.Instance, place);
         Membership = new Membership(
-            this, new Roster(store, "c/", name), new LeaseKeeper(store, world.Clock),
+            this, new Roster(_leases.Client, "c/", name, _leases.Succession), _leases.Keeper,
             FormationWorld.TimeToLive, world.Clock, NoLogger.Instance);
     }
 
@@ -115,6 +120,12 @@ internal sealed class ModelNode : IAkkaNode, IRaftClient
     public IReadOnlyList<string> Seeds => _seeds;
 
     public bool IsDowned => _members.GetValueOrDefault(Name) == MemberStatus.Down;
+
+    public RaftLease Lease(string name, LeaseUser user = LeaseUser.Application)
+    {
+        var time = FormationWorld.TimeToLive;
+        return new RaftLease(new(name, Name, new(time / 3, time, time / 2), Config.Empty), _leases, user);
+    }
 
     public void JoinSelf()
     {

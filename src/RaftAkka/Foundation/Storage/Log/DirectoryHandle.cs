@@ -99,8 +99,11 @@ internal sealed class DirectoryHandle : IDisposable
     public bool TryLock(bool isExclusive) => _isLocked =
         Succeeded("lock", Location, _fileSystem.LockDirectory(_handle, Location, isExclusive, out _lockFile), SystemErrorKind.WouldBlock);
 
+    /// <summary>The status of the open directory; null if the system does not tell it.</summary>
+    public FileStatus? Status => _fileSystem.GetStatus(_handle, out var status) is null ? status : null;
+
     /// <summary>Whether users other than the owner have access.</summary>
-    public bool IsOpenToOthers => _fileSystem.GetStatus(_handle, out var status) is null && status.IsOpenToOthers;
+    public bool IsOpenToOthers => Status is { IsOpenToOthers: true };
 
     /// <summary>Whether the path still denotes this directory.</summary>
     public bool IsAtItsPath =>
