@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Cluster.SBR;
 using Akka.Configuration;
 using Akka.Event;
+using RaftAkka.Cluster.HandOver;
 using RaftAkka.Coordination;
 using RaftAkka.Hosting.Systems;
 using RaftAkka.Settings;
@@ -21,7 +22,7 @@ public sealed class RaftFormation : IExtension
     private static readonly TimeSpan WarningInterval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(30);
 
-    private static readonly Config Defaults = DefaultsOf("Formation");
+    private static readonly Config Defaults = DefaultsOf("Formation").WithFallback(DefaultsOf("HandOver"));
 
     private readonly Akka.Cluster.Cluster _cluster;
     private readonly ILoggingAdapter _log;
@@ -42,6 +43,7 @@ public sealed class RaftFormation : IExtension
         MembershipGate.Of(system).CloseWhile(() => _membership.Obstacle);
         Departure = new Departure(_cluster.SelfAddress, leases.Store, leases.HeartbeatTimeout);
         Departure.AddToShutdown(_cluster, () => IsMember);
+        DroppedRequests.ReturnToRegions(system);
         _ = RunAsync(new RosterChanges(leases.Store.Client, prefix));
     }
 

@@ -1,0 +1,46 @@
+using Akka.Actor;
+using Akka.Dispatch.MessageQueues;
+using Akka.Event;
+
+namespace RaftAkka.Cluster.HandOver;
+
+/// <summary>
+/// Makes a <see cref="PoisonPill"/> wait its turn in a persistent entity. Sharding stops entities with it by
+/// default, and Akka lets it overtake the stash: the reply of a running <c>Persist</c> and the commands
+/// behind it would be lost at each hand-over and passivation.
+/// </summary>
+/// <remarks>
+/// The entity gets an ordinary message in its place. While it recovers or persists, it stashes that message
+/// behind the commands, and later returns it to this queue. The entity's own handlers never see it.
+/// </remarks>
+internal sealed class EntityQueue(ActorRefWithCell entity) : UnboundedDequeMessageQueue, IMessageQueue
+{
+    // Akka calls this only on the entity's thread, between two messages.
+    bool IMessageQueue.TryDequeue(out Envelope envelope)
+    {
+        while (TryDequeue(out envelope))
+        {
+            if (envelope.Message is not (PoisonPill or StopInTurn)) return true;
+            if (entity.Underlying is ActorCell cell && IsStashed(cell, envelope.Sender)) continue;
+
+            envelope = new Envelope(PoisonPill.Instance, envelope.Sender);
+            return true;
+        }
+
+        return false;
+    }
+
+    private static bool IsStashed(ActorCell cell, IActorRef sender)
+    {
+        var isReceived = false;
+        cell.BecomeStacked(_ => isReceived = true);
+        cell.Invoke(new Envelope(StopInTurn.Instance, sender));
+        cell.UnbecomeStacked();
+        return !isReceived;
+    }
+
+    private sealed class StopInTurn : IDeadLetterSuppression
+    {
+        public static readonly StopInTurn Instance = new();
+    }
+}
