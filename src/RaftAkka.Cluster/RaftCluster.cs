@@ -24,6 +24,8 @@ public sealed class RaftCluster : IExtension
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan HealthTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan DetailsTimeout = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan LeaderMove = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(50);
 
     private static readonly Config Defaults = ConfigurationFactory
         .FromResource("RaftAkka.Cluster.Groups.reference.conf", typeof(RaftCluster).Assembly);
@@ -100,8 +102,7 @@ public sealed class RaftCluster : IExtension
         {
             var local =
                 new LocalServer(server.System.ActorSelection($"/user/{server.Settings.Group}/server"));
-            var problem = server.Failure?.Message
-                ?? await local.CatchUpAsync(HealthTimeout, stop).ConfigureAwait(false);
+            var problem = server.Failure?.Message ?? await CatchUpAsync(local, stop).ConfigureAwait(false);
             if (problem is null) continue;
 
             var details = await local.ProblemsAsync(DetailsTimeout, stop).ConfigureAwait(false);
@@ -110,6 +111,19 @@ public sealed class RaftCluster : IExtension
         }
 
         return null;
+    }
+
+    // All servers are without a leader for a moment when that moves, and a load balancer would drop them all.
+    private static async Task<string?> CatchUpAsync(LocalServer local, CancellationToken stop)
+    {
+        var started = TimeProvider.System.GetTimestamp();
+        while (true)
+        {
+            var problem = await local.CatchUpAsync(HealthTimeout, stop).ConfigureAwait(false);
+            if (problem is null || TimeProvider.System.GetElapsedTime(started) >= LeaderMove) return problem;
+
+            await Task.Delay(RetryDelay, stop).ConfigureAwait(false);
+        }
     }
 
     private static void RequireSettings(ActorSystem system)

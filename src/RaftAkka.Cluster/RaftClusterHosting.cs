@@ -3,7 +3,6 @@ using Akka.Cluster.Hosting;
 using Akka.Configuration;
 using Akka.Discovery;
 using Akka.Hosting;
-using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RaftAkka.Cluster.Formation;
 using RaftAkka.Cluster.Groups;
 using RaftAkka.Cluster.Reminders;
@@ -123,7 +122,7 @@ public static class RaftClusterHosting
             .AddHocon(ours, HoconAddMode.Append)
             .WithClustering()
             .WithStart((system, _) => RaftFormation.Get(system))
-            .WithHealthCheck("raft-cluster", (system, _, stop) => CheckHealthAsync(system, stop));
+            .WithLifetime();
     }
 
     /// <summary>
@@ -140,15 +139,5 @@ public static class RaftClusterHosting
             .AddHocon("akka.discovery.method = raft", HoconAddMode.Prepend)
             .AddHocon(defaults, HoconAddMode.Append)
             .WithStart((system, _) => Discovery.Get(system).LoadServiceDiscovery("raft"));
-    }
-
-    private static async Task<HealthCheckResult> CheckHealthAsync(ActorSystem system, CancellationToken stop)
-    {
-        var problem = RaftFormation.Get(system).Obstacle;
-        if (system.HasExtension<RaftCluster>())
-            problem ??= await RaftCluster.Get(system).FindProblemAsync(stop).ConfigureAwait(false);
-        return problem is null
-            ? HealthCheckResult.Healthy("This node is a member of the Akka cluster.")
-            : HealthCheckResult.Unhealthy(problem);
     }
 }

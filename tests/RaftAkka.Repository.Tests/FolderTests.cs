@@ -79,8 +79,10 @@ public sealed partial class FolderTests
             Data             :
             """,
         ["RaftAkka.Cluster"] = """
-            .           : Formation Groups Reminders
-            Formation   :
+            .           : Lifetime Formation Groups Reminders
+            Lifetime    : Formation
+            Formation   : HandOver
+            HandOver    :
             Groups      :
             Projections : Reminders
             Reminders   :

@@ -18,6 +18,7 @@ internal sealed class ClusterPlan
 {
     public const string Section = "akka.raft-cluster";
     public const string Owner = $"The section {Section} (here called raft)";
+    public const string StopDelay = "stop-delay";
     public const string JournalFolder = JournalDirectory.JournalFolder;
     public const string StoreGroup = JournalDirectory.StoreFolder;
 
@@ -205,7 +206,7 @@ internal sealed class ClusterPlan
         var set = HoconTree.EmptySection();
         var reader = new SettingReader(_section, "raft", []);
         foreach (var (key, value) in _section!.GetObject().Items.Where(item => reader.Has(item.Key)))
-            set.GetObject().Items[key] = value;
+            if (key != StopDelay) set.GetObject().Items[key] = value;
         return HoconTree.FromPaths(decided.Select(one => ($"{path}.{one.Key}", HoconTree.FromText(one.Text))))
             .ToConfig().WithFallback(HoconTree.FromPaths([(path, set)]).ToConfig());
     }

@@ -1,0 +1,98 @@
+using System.Runtime.InteropServices;
+using Akka.Actor;
+using Akka.Event;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
+using RaftAkka.Hosting.Systems;
+
+namespace RaftAkka.Cluster.Lifetime;
+
+/// <summary>
+/// Orders the stop of a node in a .NET host. After SIGTERM, the node is not ready, and serves for a delay in
+/// which load balancers notice that. Then the host stops its web server, which finishes its requests, and
+/// then the actor system. Akka's coordinated shutdown hands over the entities, and stops the servers last.
+/// </summary>
+internal sealed class HostStop
+{
+    /// <summary>Akka's own hook would run its whole shutdown before the host learns of the signal.</summary>
+    public const string Settings = "akka.coordinated-shutdown.run-by-clr-shutdown-hook = off";
+
+    private readonly ActorSystem _system;
+    private readonly IHostApplicationLifetime _host;
+    private readonly TimeSpan _hostTimeout;
+    private readonly TimeSpan _delay;
+    private readonly Readiness _readiness;
+    private readonly CoordinatedShutdown _shutdown;
+
+    private HostStop(ActorSystem system, IServiceProvider services, TimeSpan delay)
+    {
+        (_system, _delay) = (system, delay);
+        _host = services.GetRequiredService<IHostApplicationLifetime>();
+        _hostTimeout = ShutdownTimeoutOf(services);
+        (_readiness, _shutdown) = (Readiness.Of(system), CoordinatedShutdown.Get(system));
+    }
+
+    /// <summary>
+    /// Call it while the host starts. .NET calls the handlers of a signal in the reverse order of their
+    /// registration, so ours then comes before the host's.
+    /// </summary>
+    /// <param name="system">The node.</param>
+    /// <param name="delay">How long it serves after SIGTERM, if anything has seen it ready.</param>
+    public static void Order(ActorSystem system, TimeSpan delay)
+    {
+        var services = ApplicationSystem.ServicesOf(system);
+        if (services.GetService<IHostApplicationLifetime>() is not { } host) return;
+
+        var stop = new HostStop(system, services, delay);
+        var signal = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => stop.OnSignal());
+        system.WhenTerminated.ContinueWith(_ => signal.Dispose(), TaskScheduler.Default);
+        host.ApplicationStopping.Register(stop.OnHostStopping);
+    }
+
+    // HostOptions is in the host's own assembly, which Akka.Hosting and this package do not depend on.
+    private static TimeSpan ShutdownTimeoutOf(IServiceProvider services)
+    {
+        var type = Type.GetType("Microsoft.Extensions.Hosting.HostOptions, Microsoft.Extensions.Hosting");
+        var options = type is null ? null : services.GetService(typeof(IOptions<>).MakeGenericType(type));
+        return options is IOptions<object> { Value: var host }
+            && type?.GetProperty("ShutdownTimeout")?.GetValue(host) is TimeSpan timeout
+                ? timeout
+                : Timeout.InfiniteTimeSpan;
+    }
+
+    // Each signal has a thread of its own, so this wait blocks no pool, and a second signal ends it.
+    private void OnSignal()
+    {
+        if (!_readiness.BeginStop() || !_readiness.WasReady || _delay == TimeSpan.Zero) return;
+
+        Logging.GetLogger(_system, typeof(HostStop)).Info(
+            "This node has received SIGTERM. It is not ready from now on, and stops in {0} s.",
+            _delay.TotalSeconds);
+        _host.ApplicationStopping.WaitHandle.WaitOne(_delay);
+    }
+
+    private void OnHostStopping()
+    {
+        _readiness.BeginStop();
+        if (!_host.ApplicationStarted.IsCancellationRequested)
+            AppDomain.CurrentDomain.UnhandledException += OnStartCanceled;
+        _ = StopUnlessHostDoesAsync();
+    }
+
+    // A stop during the start makes the host throw from Main, and the process would abort.
+    private void OnStartCanceled(object sender, UnhandledExceptionEventArgs unhandled)
+    {
+        if (unhandled.ExceptionObject is not OperationCanceledException) return;
+
+        _shutdown.Run(CoordinatedShutdown.ClrExitReason.Instance).Wait(_shutdown.TotalTimeout);
+        Environment.Exit(0);
+    }
+
+    // A program that waits for its actor system in place of its host has relied on Akka's hook.
+    private async Task StopUnlessHostDoesAsync()
+    {
+        await Task.WhenAny(_system.WhenTerminated, Task.Delay(_hostTimeout)).ConfigureAwait(false);
+        await _shutdown.Run(CoordinatedShutdown.ClrExitReason.Instance).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,52 @@
+using Akka.Actor;
+using Akka.Hosting;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using RaftAkka.Cluster.Groups;
+using RaftAkka.Cluster.Lifetime;
+using RaftAkka.Hosting.Systems;
+using RaftAkka.Settings;
+
+namespace RaftAkka.Cluster;
+
+/// <summary>Adds a node's readiness and the order of its stop to a host.</summary>
+internal static class LifetimeHosting
+{
+    private static readonly TimeSpan StopDelayMax = TimeSpan.FromHours(1);
+
+    public static AkkaConfigurationBuilder WithLifetime(this AkkaConfigurationBuilder builder)
+    {
+        const string lastPhase = CoordinatedShutdown.PhaseActorSystemTerminate;
+        var phase = $"akka.coordinated-shutdown.phases.{lastPhase}";
+        return builder
+            .AddHocon(HostStop.Settings, HoconAddMode.Append)
+            .AddHocon(ConfigSections.Part(RaftCluster.DefaultConfiguration(), phase), HoconAddMode.Append)
+            .WithStart((system, _) => HostStop.Order(system, StopDelayOf(system)))
+            .WithHealthCheck("raft-cluster", (system, _, stop) => CheckHealthAsync(system, stop));
+    }
+
+    private static TimeSpan StopDelayOf(ActorSystem system)
+    {
+        var mistakes = new List<string>();
+        var byDefault = RaftCluster.DefaultConfiguration().GetConfig(ClusterPlan.Section);
+        var delay = new SettingReader(system.Settings.Config.GetValue(ClusterPlan.Section), "raft", mistakes)
+            .Duration(ClusterPlan.StopDelay, byDefault.GetTimeSpan(ClusterPlan.StopDelay));
+        if (delay < TimeSpan.Zero || delay > StopDelayMax)
+            mistakes.Add($"raft.{ClusterPlan.StopDelay} is {delay.TotalSeconds} s; expected 0 s to 1 h.");
+        SettingRules.Require(ClusterPlan.Owner, mistakes);
+
+        // No other copy could take the requests of a node that is alone.
+        return system.HasExtension<RaftCluster>() && RaftCluster.Get(system).IsEmbedded ? TimeSpan.Zero : delay;
+    }
+
+    private static async Task<HealthCheckResult> CheckHealthAsync(ActorSystem system, CancellationToken stop)
+    {
+        var problem = await Readiness.Of(system).FindProblemAsync(FindServerProblemAsync).ConfigureAwait(false);
+        return problem is null
+            ? HealthCheckResult.Healthy("This node is a member of the Akka cluster.")
+            : HealthCheckResult.Unhealthy(problem);
+
+        Task<string?> FindServerProblemAsync() => system.HasExtension<RaftCluster>()
+            ? RaftCluster.Get(system).FindProblemAsync(stop)
+            : Task.FromResult<string?>(null);
+    }
+}
