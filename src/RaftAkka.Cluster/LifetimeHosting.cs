@@ -35,12 +35,14 @@ internal static class LifetimeHosting
         SettingRules.Require(ClusterPlan.Owner, mistakes);
 
         // No other copy could take the requests of a node that is alone.
-        return system.HasExtension<RaftCluster>() && RaftCluster.Get(system).IsEmbedded ? TimeSpan.Zero : delay;
+        var isAlone = system.HasExtension<RaftCluster>() && RaftCluster.Get(system).IsEmbedded;
+        return isAlone ? TimeSpan.Zero : delay;
     }
 
     private static async Task<HealthCheckResult> CheckHealthAsync(ActorSystem system, CancellationToken stop)
     {
-        var problem = await Readiness.Of(system).FindProblemAsync(FindServerProblemAsync).ConfigureAwait(false);
+        var problem = await Readiness.Of(system).FindProblemAsync(FindServerProblemAsync)
+            .ConfigureAwait(false);
         return problem is null
             ? HealthCheckResult.Healthy("This node is a member of the Akka cluster.")
             : HealthCheckResult.Unhealthy(problem);

@@ -74,5 +74,6 @@ internal sealed class AkkaNode(Akka.Cluster.Cluster cluster) : IAkkaNode
 
     private static Address AddressOf(string node) => Address.Parse(node[..node.LastIndexOf('#')]);
 
-    private static int UidOf(string node) => int.Parse(node.AsSpan(node.LastIndexOf('#') + 1), provider: null);
+    private static int UidOf(string node) =>
+        int.Parse(node.AsSpan(node.LastIndexOf('#') + 1), provider: null);
 }

@@ -41,7 +41,8 @@ internal sealed class Departure(Address self, LeaseStore store, TimeSpan timeToL
         try
         {
             var lease = await store.Keeper.GrantAsync(timeToLive, CallTimeout).ConfigureAwait(false);
-            Operation[] puts = [Operation.Put(_folder + self, "", lease.Id), .. store.Succession.Mark(lease.Id)];
+            Operation[] puts =
+                [Operation.Put(_folder + self, "", lease.Id), .. store.Succession.Mark(lease.Id)];
             await store.Client.TransactAsync(new() { Then = puts }, CallTimeout).ConfigureAwait(false);
             _isAnnounced = true;
         }

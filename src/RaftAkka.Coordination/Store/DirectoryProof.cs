@@ -44,7 +44,7 @@ internal sealed class DirectoryProof : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or DiskException)
         {
-            // Without a proof, a predecessor's leases expire. The servers report a directory that is unusable.
+            // Without a proof, a predecessor's leases expire. The servers report an unusable directory.
         }
 
         directory?.Dispose();

@@ -57,7 +57,8 @@ public sealed class HandOverTests() : Akka.TestKit.Xunit2.TestKit(Settings(), "s
         var region = await StartRegionAsync(Sys, stuck);
         region.Tell("add");
         var asked = region.Ask<int>("add", Testing.Within.Deadline);
-        await Testing.Within.Eventually("the shard has started", () => RefusedLease.WasAsked("shop-shard-counters-0"));
+        await Testing.Within.Eventually(
+            "the shard has started", () => RefusedLease.WasAsked("shop-shard-counters-0"));
 
         using var next = ActorSystem.Create(Sys.Name, Settings());
         await StartRegionAsync(next, ClusterShardingSettings.Create(next));
