@@ -21,6 +21,12 @@ internal interface IAkkaNode
     void Join(IEnumerable<string> seeds);
 
     void Down(string node);
+
+    /// <summary>
+    /// Lets Akka remove a downed member without waiting for its failure detector. Never for one that may be
+    /// alive: it would not learn that it is down.
+    /// </summary>
+    void MarkDead(string node);
 }
 
 /// <inheritdoc/>
@@ -60,15 +66,12 @@ internal sealed class AkkaNode(Akka.Cluster.Cluster cluster) : IAkkaNode
     // Akka downs an address, which a new node may have by now.
     public void Down(string node)
     {
-        if (!Members.ContainsKey(node)) return;
-
-        cluster.Down(AddressOf(node));
-
-        // Akka removes a downed member once it is unreachable, which its failure detector needs seconds to
-        // find. A quarantined one is unreachable at once.
-        if (node != Name)
-            cluster.System.EventStream.Publish(new QuarantinedEvent(AddressOf(node), UidOf(node)));
+        if (Members.ContainsKey(node)) cluster.Down(AddressOf(node));
     }
+
+    // Akka.Cluster takes a quarantined member for unreachable, and exchanges no more gossip with it.
+    public void MarkDead(string node) =>
+        cluster.System.EventStream.Publish(new QuarantinedEvent(AddressOf(node), UidOf(node)));
 
     private static string NameOf(UniqueAddress node) => $"{node.Address}#{node.Uid}";
 

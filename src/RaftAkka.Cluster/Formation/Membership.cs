@@ -130,6 +130,8 @@ internal sealed class Membership(
             node.Down(other);
         }
 
+        foreach (var dead in view.Dead.Where(known.ContainsKey)) node.MarkDead(dead);
+
         // The resolver can leave two sides of a split alive, and both may reach the store.
         _seen.UnionWith(known.Keys);
         _seen.IntersectWith(view.Nodes.Except(view.Evicted));

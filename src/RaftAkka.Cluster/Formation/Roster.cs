@@ -22,6 +22,9 @@ internal sealed record RosterView(
     /// <summary>The members of 0.3.0, which never write their key again.</summary>
     public required IReadOnlySet<string> Older { get; init; }
 
+    /// <summary>The nodes whose successors have proved that their processes have ended.</summary>
+    public required IReadOnlySet<string> Dead { get; init; }
+
     /// <summary>Whether a node that wants to join has registered since this member wrote its key.</summary>
     public bool AwaitsAnswer { get; init; }
 }
@@ -44,6 +47,7 @@ internal sealed class Roster(IKeyValueClient store, string prefix, string self, 
     private readonly string _nodes = $"{prefix}nodes/";
     private readonly string _members = $"{prefix}members/";
     private readonly string _evicted = $"{prefix}evicted/";
+    private readonly string _dead = $"{prefix}dead/";
     private Dictionary<string, KeyValueEntry> _entries = [];
 
     public async Task<RosterView> ReadAsync()
@@ -58,13 +62,8 @@ internal sealed class Roster(IKeyValueClient store, string prefix, string self, 
             Older = members.Where(other => _entries[_members + other].Value.IsEmpty).ToHashSet(),
             AwaitsAnswer =
                 nodes.Except(members).Any(other => RevisionOf(_nodes + other) > RevisionOf(_members + self)),
+            Dead = Below(_dead),
         };
-
-        HashSet<string> Below(string folder) =>
-        [
-            .. _entries.Keys.Where(key => key.StartsWith(folder, StringComparison.Ordinal))
-                .Select(key => key[folder.Length..]),
-        ];
     }
 
     /// <summary>Adds this node, after it has removed its dead predecessors with all their leases.</summary>
@@ -72,9 +71,15 @@ internal sealed class Roster(IKeyValueClient store, string prefix, string self, 
     public async Task<int> RegisterAsync(LeaseId lease)
     {
         var ended = await succession.EndPredecessorsAsync().ConfigureAwait(false);
-        Operation[] puts = [Operation.Put(_nodes + self, Format, lease), .. succession.Mark(lease)];
+        var dead = Below(_nodes).Where(node => ended.Contains(LeaseOf(node)));
+        Operation[] puts =
+        [
+            Operation.Put(_nodes + self, Format, lease), .. succession.Mark(lease),
+            .. dead.Take(KeyValueLimits.OperationsMax / 2)
+                .Select(node => Operation.Put(_dead + node, Format, lease)),
+        ];
         await store.TransactAsync(new Transaction { Then = puts }, Timeout).ConfigureAwait(false);
-        return ended;
+        return ended.Count;
     }
 
     /// <summary>Makes this node a member if there is none.</summary>
@@ -90,6 +95,12 @@ internal sealed class Roster(IKeyValueClient store, string prefix, string self, 
     /// <summary>Evicts nodes of the last read. Of two sides that evict each other, one succeeds.</summary>
     public Task EvictAsync(IEnumerable<string> nodes) =>
         PutIfAsync(IsActive(self), _evicted, nodes.Take(KeyValueLimits.OperationsMax / 2), LeaseOf);
+
+    private HashSet<string> Below(string folder) =>
+    [
+        .. _entries.Keys.Where(key => key.StartsWith(folder, StringComparison.Ordinal))
+            .Select(key => key[folder.Length..]),
+    ];
 
     private LeaseId LeaseOf(string node) => _entries[_nodes + node].Lease;
 

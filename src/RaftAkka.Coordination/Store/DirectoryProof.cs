@@ -23,8 +23,8 @@ internal sealed class DirectoryProof : IDisposable
 
     /// <summary>
     /// A hash of the running kernel, the directory's device and inode, and the node's Raft address. A copy of
-    /// the files has another inode, a copy of the volume another device or kernel, and a clone of a running
-    /// machine another address. Nothing in it is stored in the directory.
+    /// the files has another inode, and a copy of the volume another device or kernel. Machines that start
+    /// from one memory image differ in the address, unless two servers have the same one.
     /// </summary>
     public string Place { get; }
 

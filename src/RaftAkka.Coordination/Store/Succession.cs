@@ -26,10 +26,10 @@ internal sealed class Succession(IKeyValueClient store, string prefix, string? p
         place is null ? [] : [Operation.Put($"{_folder}{_start}{lease.Value:x}", "", lease)];
 
     /// <summary>Revokes the leases that earlier nodes in this place have marked. Safe to repeat.</summary>
-    /// <returns>Their number.</returns>
-    public async Task<int> EndPredecessorsAsync()
+    /// <returns>Those leases.</returns>
+    public async Task<IReadOnlyList<LeaseId>> EndPredecessorsAsync()
     {
-        if (place is null) return 0;
+        if (place is null) return [];
 
         var leases = await store.ListAsync(_folder, timeout: Timeout)
             .Where(mark => !mark.KeyText.StartsWith(_folder + _start, StringComparison.Ordinal))
@@ -37,6 +37,6 @@ internal sealed class Succession(IKeyValueClient store, string prefix, string? p
         foreach (var batch in leases.Chunk(RevocationsMax))
             await Task.WhenAll(batch.Select(lease => store.RevokeLeaseAsync(lease, Timeout)))
                 .ConfigureAwait(false);
-        return leases.Count;
+        return leases;
     }
 }

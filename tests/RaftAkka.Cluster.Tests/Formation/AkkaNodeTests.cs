@@ -57,6 +57,7 @@ public sealed class AkkaNodeTests
         await second.Terminate();
 
         survivor.Down(dead.Name);
+        survivor.MarkDead(dead.Name);
 
         await Within.Eventually("it is removed", () => !survivor.Members.ContainsKey(dead.Name));
         Assert.Equal([survivor.Name], survivor.Members.Keys);

@@ -119,6 +119,8 @@ internal sealed class ModelNode : IAkkaNode, IRaftClient
     /// <summary>The nodes that it has dialed last.</summary>
     public IReadOnlyList<string> Seeds => _seeds;
 
+    public HashSet<string> MarkedDead { get; } = [];
+
     public bool IsDowned => _members.GetValueOrDefault(Name) == MemberStatus.Down;
 
     public RaftLease Lease(string name, LeaseUser user = LeaseUser.Application)
@@ -138,6 +140,8 @@ internal sealed class ModelNode : IAkkaNode, IRaftClient
     {
         if (_members.ContainsKey(node)) _members[node] = MemberStatus.Down;
     }
+
+    public void MarkDead(string node) => MarkedDead.Add(node);
 
     /// <summary>A seed admits this node. Its welcome can arrive at any later time.</summary>
     public void AskSeed()

@@ -4,7 +4,7 @@ using RaftAkka.Testing.Disks;
 
 namespace RaftAkka.Cluster.Tests.Formation;
 
-/// <summary>A restarted node and its predecessor. No time passes, so no lease expires.</summary>
+/// <summary>A restarted node and its predecessor.</summary>
 public sealed class SuccessionTests
 {
     private readonly FormationWorld _world = new();
@@ -20,6 +20,20 @@ public sealed class SuccessionTests
 
         Assert.Equal(MemberStatus.Down, nodes[1].Members[nodes[0].Name]);
         Assert.Equal((nodes[1].Founder, null), (next.Founder, next.Membership.Obstacle));
+        Assert.Equal([nodes[0].Name], nodes[1].MarkedDead);
+    }
+
+    [Fact]
+    public void A_node_whose_lease_has_only_expired_can_still_hear_that_it_is_down()
+    {
+        var nodes = _world.Form(3);
+        nodes[0].IsCutOff = true;
+
+        _world.Pass(12);
+        _world.Settle();
+
+        Assert.Equal(MemberStatus.Down, nodes[1].Members[nodes[0].Name]);
+        Assert.Empty(nodes[1].MarkedDead);
     }
 
     [Fact]
