@@ -96,9 +96,7 @@ public sealed class RaftLease : Lease
         if (_user != LeaseUser.Shard) return released;
 
         // A shard that stops blocks a thread of the pool until this task ends, and the answer needs such a thread.
-        _ = released.ContinueWith(
-            failed => _store.Log.Warning("{0}", failed.Exception!.GetBaseException().Message), CancellationToken.None,
-            TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
+        _store.FinishInBackground(released);
         return Task.FromResult(true);
     }
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
+using Akka.Coordination;
 using Akka.Event;
 using RaftAkka.KeyValue;
 
@@ -14,6 +15,7 @@ internal sealed class LeaseStore : IAsyncDisposable
     private const int NameBytesMax = 512;
 
     private readonly ConcurrentDictionary<string, Acquisition> _held = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<Task, bool> _releases = new();
 
     public LeaseStore(IKeyValueClient client, string prefix, TimeProvider time, ILoggingAdapter log, string? place = null)
     {
@@ -58,10 +60,30 @@ internal sealed class LeaseStore : IAsyncDisposable
         acquisition.Ended.Register(() => _held.TryRemove(KeyValuePair.Create(name, acquisition)));
     }
 
+    /// <summary>Logs the failure of a release that its caller does not wait for. The disposal waits for it.</summary>
+    public void FinishInBackground(Task release)
+    {
+        var finished = LogFailureAsync();
+        _releases[finished] = true;
+        finished.ContinueWith(_ => _releases.TryRemove(finished, out var _), TaskScheduler.Default);
+
+        async Task LogFailureAsync()
+        {
+            try
+            {
+                await release.ConfigureAwait(false);
+            }
+            catch (LeaseException failure)
+            {
+                Log.Warning("{0}", failure.Message);
+            }
+        }
+    }
+
     /// <summary>Reports all leases as lost, and releases them. A holder that is not an actor may still be working.</summary>
     public ValueTask DisposeAsync()
     {
         IsDisposed = true;
-        return Keeper.DisposeAsync();
+        return new ValueTask(Task.WhenAll([Keeper.DisposeAsync().AsTask(), .. _releases.Keys]));
     }
 }

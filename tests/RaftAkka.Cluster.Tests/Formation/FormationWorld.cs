@@ -123,6 +123,8 @@ internal sealed class ModelNode : IAkkaNode, IRaftClient
 
     public bool IsDowned => _members.GetValueOrDefault(Name) == MemberStatus.Down;
 
+    public Task StopLeasesAsync() => _leases.DisposeAsync().AsTask();
+
     public RaftLease Lease(string name, LeaseUser user = LeaseUser.Application)
     {
         var time = FormationWorld.TimeToLive;

@@ -22,6 +22,24 @@ public sealed class ShardLeaseTests
     }
 
     [Fact]
+    public async Task A_node_that_stops_finishes_the_releases_of_its_shards()
+    {
+        var node = _world.Start();
+        var shard = node.Lease("shard", LeaseUser.Shard);
+        Assert.True(await shard.Acquire());
+        node.IsCutOff = true;
+        await shard.Release();
+
+        var stopped = node.StopLeasesAsync();
+        Assert.False(stopped.IsCompleted);
+        node.IsCutOff = false;
+        _world.Clock.Advance(TimeSpan.FromMilliseconds(100));
+        await stopped;
+
+        Assert.True(await _world.Start().Lease("shard").Acquire());
+    }
+
+    [Fact]
     public async Task A_shard_gets_a_lease_that_is_released_a_moment_later()
     {
         var old = _world.Start().Lease("shard", LeaseUser.Shard);
