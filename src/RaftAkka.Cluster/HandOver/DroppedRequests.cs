@@ -6,7 +6,8 @@ namespace RaftAkka.Cluster.HandOver;
 /// <summary>
 /// Returns the requests of <c>Ask</c> to a region that has dropped them. When a region gives up a shard, it
 /// drops what it has buffered for it, so that no message arrives after a later one of the same sender. Each
-/// <c>Ask</c> is a sender of its own, and no entity has seen its message. Other messages stay dropped.
+/// <c>Ask</c> is a sender of its own, and no entity has seen its message. It can arrive after a later
+/// <c>Ask</c> of a caller that has not waited for it. Other messages stay dropped.
 /// </summary>
 /// <remarks>
 /// This is no actor, because the region must have the request again before it finishes its own stop.

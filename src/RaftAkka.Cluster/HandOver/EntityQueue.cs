@@ -11,23 +11,23 @@ namespace RaftAkka.Cluster.HandOver;
 /// </summary>
 /// <remarks>
 /// The entity gets an ordinary message in its place. While it recovers or persists, it stashes that message
-/// behind the commands, and later returns it to this queue. The entity's own handlers never see it.
+/// behind the commands, and later returns it to this queue. The entity's own handlers never see it. So it is
+/// like a stop message that the entity obeys at once: it waits neither for <c>PersistAsync</c> nor for a
+/// stash that the entity fills itself.
 /// </remarks>
 internal sealed class EntityQueue(ActorRefWithCell entity) : UnboundedDequeMessageQueue, IMessageQueue
 {
     // Akka calls this only on the entity's thread, between two messages.
     bool IMessageQueue.TryDequeue(out Envelope envelope)
     {
-        while (TryDequeue(out envelope))
-        {
-            if (envelope.Message is not (PoisonPill or StopInTurn)) return true;
-            if (entity.Underlying is ActorCell cell && IsStashed(cell, envelope.Sender)) continue;
+        if (!TryDequeue(out envelope)) return false;
+        if (envelope.Message is not (PoisonPill or StopInTurn)) return true;
 
-            envelope = new Envelope(PoisonPill.Instance, envelope.Sender);
-            return true;
-        }
+        // The mailbox then ends this run, and begins another one if there are further messages.
+        if (entity.Underlying is ActorCell cell && IsStashed(cell, envelope.Sender)) return false;
 
-        return false;
+        envelope = new Envelope(PoisonPill.Instance, envelope.Sender);
+        return true;
     }
 
     private static bool IsStashed(ActorCell cell, IActorRef sender)

@@ -19,15 +19,20 @@ public sealed class HandOverTests() : Akka.TestKit.Xunit2.TestKit(Settings(), "s
     private static readonly IMessageExtractor Extractor = HashCodeMessageExtractor.Create(1, _ => "entity");
 
     [Fact]
-    public async Task An_entity_answers_the_commands_that_it_has_stashed_before_it_is_handed_over()
+    public async Task An_entity_answers_the_commands_before_its_stop_and_no_later_one()
     {
         var region = await StartRegionAsync(Sys, ClusterShardingSettings.Create(Sys));
         region.Tell("add");
         await ExpectMsgAsync(1);
         var entity = await WatchAsync(LastSender);
 
+        // The commands and the pill are all in the mailbox before the first write begins.
+        using var gate = new ManualResetEventSlim();
+        entity.Tell(gate);
         for (var command = 0; command < Commands; command++) entity.Tell("add");
-        region.Tell(GracefulShutdown.Instance);
+        entity.Tell(PoisonPill.Instance);
+        entity.Tell("add");
+        gate.Set();
 
         for (var count = 2; count <= Commands + 1; count++) await ExpectMsgAsync(count);
         await ExpectTerminatedAsync(entity);
@@ -108,6 +113,7 @@ public sealed class HandOverTests() : Akka.TestKit.Xunit2.TestKit(Settings(), "s
                 Context.Parent.Tell(new Passivate(PoisonPill.Instance));
                 Persist(text, _ => Persist(text, _ => Persist(text, _ => Sender.Tell(_count += 3))));
             });
+            Command<ManualResetEventSlim>(gate => gate.Wait());
             CommandAny(other => Sender.Tell($"unexpected: {other}"));
         }
 
