@@ -19,8 +19,8 @@ internal sealed class HostStop
     public const string Settings = "akka.coordinated-shutdown.run-by-clr-shutdown-hook = off";
 
     private readonly ActorSystem _system;
-    private readonly IHostApplicationLifetime _host;
-    private readonly TimeSpan _hostTimeout;
+    private readonly IHostApplicationLifetime? _host;
+    private readonly TimeSpan _requestTime;
     private readonly TimeSpan _delay;
     private readonly Readiness _readiness;
     private readonly CoordinatedShutdown _shutdown;
@@ -28,8 +28,8 @@ internal sealed class HostStop
     private HostStop(ActorSystem system, IServiceProvider services, TimeSpan delay)
     {
         (_system, _delay) = (system, delay);
-        _host = services.GetRequiredService<IHostApplicationLifetime>();
-        _hostTimeout = ShutdownTimeoutOf(services);
+        _host = services.GetService<IHostApplicationLifetime>();
+        _requestTime = HalfOfShutdownTimeout(services);
         (_readiness, _shutdown) = (Readiness.Of(system), CoordinatedShutdown.Get(system));
     }
 
@@ -42,41 +42,56 @@ internal sealed class HostStop
     public static void Order(ActorSystem system, TimeSpan delay)
     {
         var services = ApplicationSystem.ServicesOf(system);
-        if (services.GetService<IHostApplicationLifetime>() is not { } host) return;
-
         var stop = new HostStop(system, services, delay);
         var signal = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => stop.OnSignal());
-        system.WhenTerminated.ContinueWith(_ => signal.Dispose(), TaskScheduler.Default);
-        host.ApplicationStopping.Register(stop.OnHostStopping);
+        AppDomain.CurrentDomain.ProcessExit += stop.OnProcessExit;
+        stop._host?.ApplicationStopping.Register(stop.OnHostStopping);
+        system.WhenTerminated.ContinueWith(
+            _ =>
+            {
+                signal.Dispose();
+                AppDomain.CurrentDomain.ProcessExit -= stop.OnProcessExit;
+            },
+            TaskScheduler.Default);
     }
 
     // HostOptions is in the host's own assembly, which Akka.Hosting and this package do not depend on.
-    private static TimeSpan ShutdownTimeoutOf(IServiceProvider services)
+    private static TimeSpan HalfOfShutdownTimeout(IServiceProvider services)
     {
         var type = Type.GetType("Microsoft.Extensions.Hosting.HostOptions, Microsoft.Extensions.Hosting");
         var options = type is null ? null : services.GetService(typeof(IOptions<>).MakeGenericType(type));
         return options is IOptions<object> { Value: var host }
-            && type?.GetProperty("ShutdownTimeout")?.GetValue(host) is TimeSpan timeout
-                ? timeout
+            && type?.GetProperty("ShutdownTimeout")?.GetValue(host) is TimeSpan { Ticks: >= 0 } timeout
+                ? timeout / 2
                 : Timeout.InfiniteTimeSpan;
     }
 
     // Each signal has a thread of its own, so this wait blocks no pool, and a second signal ends it.
     private void OnSignal()
     {
-        if (!_readiness.BeginStop() || !_readiness.WasReady || _delay == TimeSpan.Zero) return;
-
-        Logging.GetLogger(_system, typeof(HostStop)).Info(
-            "This node has received SIGTERM. It is not ready from now on, and stops in {0} s.",
-            _delay.TotalSeconds);
-        _host.ApplicationStopping.WaitHandle.WaitOne(_delay);
+        if (_host is null)
+            StopActorSystem();
+        else if (_readiness.BeginStop() && _readiness.WasReady && _delay > TimeSpan.Zero)
+        {
+            Logging.GetLogger(_system, typeof(HostStop)).Info(
+                "This node has received SIGTERM. It is not ready from now on, and stops in {0} s.",
+                _delay.TotalSeconds);
+            _host.ApplicationStopping.WaitHandle.WaitOne(_delay);
+        }
     }
+
+    private void OnProcessExit(object? sender, EventArgs exit) => StopActorSystem();
 
     private void OnHostStopping()
     {
         _readiness.BeginStop();
-        if (!_host.ApplicationStarted.IsCancellationRequested)
+        if (!_host!.ApplicationStarted.IsCancellationRequested)
+        {
             AppDomain.CurrentDomain.UnhandledException += OnStartCanceled;
+            _host.ApplicationStopped.Register(
+                () => AppDomain.CurrentDomain.UnhandledException -= OnStartCanceled);
+        }
+
         _ = StopUnlessHostDoesAsync();
     }
 
@@ -85,14 +100,18 @@ internal sealed class HostStop
     {
         if (unhandled.ExceptionObject is not OperationCanceledException) return;
 
-        _shutdown.Run(CoordinatedShutdown.ClrExitReason.Instance).Wait(_shutdown.TotalTimeout);
-        Environment.Exit(0);
+        StopActorSystem();
+        Environment.Exit(Environment.ExitCode);
     }
 
-    // A program that waits for its actor system in place of its host has relied on Akka's hook.
+    // An open stream can hold the web server for the host's whole time, and a program that waits for its
+    // actor system never stops its host. The hand-over must still come before a supervisor's SIGKILL.
     private async Task StopUnlessHostDoesAsync()
     {
-        await Task.WhenAny(_system.WhenTerminated, Task.Delay(_hostTimeout)).ConfigureAwait(false);
+        await Task.WhenAny(_system.WhenTerminated, Task.Delay(_requestTime)).ConfigureAwait(false);
         await _shutdown.Run(CoordinatedShutdown.ClrExitReason.Instance).ConfigureAwait(false);
     }
+
+    private void StopActorSystem() =>
+        Task.WaitAny([_shutdown.Run(CoordinatedShutdown.ClrExitReason.Instance)], _shutdown.TotalTimeout);
 }
