@@ -10,11 +10,12 @@ namespace RaftAkka.Cluster.Formation;
 
 /// <summary>
 /// Akka's Split Brain Resolver, with a margin for each singleton and region: a short one if a lease keeps its
-/// copies apart, and otherwise <c>down-removal-margin</c>. Applications name this type in their HOCON.
+/// copies apart, and otherwise a long one. An application's own <c>down-removal-margin</c> applies to all.
 /// </summary>
 /// <remarks>
 /// Akka has one margin for all. But singleton managers and shard coordinators ask for it in their
-/// constructors, and their props have their settings. If no settings are found there, the margin is long.
+/// constructors, and their props have their settings. If no settings are found there, the margin is long. A
+/// caller that is none of Akka's actors gets zero. Applications name this type in their HOCON.
 /// </remarks>
 internal sealed class TakeoverMargin(ActorSystem system, Akka.Cluster.Cluster cluster)
     : SplitBrainResolverProvider(system, cluster), IDowningProvider
@@ -24,7 +25,7 @@ internal sealed class TakeoverMargin(ActorSystem system, Akka.Cluster.Cluster cl
     private const string MarginKey = "akka.cluster.down-removal-margin";
     private const string StableAfterKey = "akka.cluster.split-brain-resolver.stable-after";
 
-    private static readonly TimeSpan WithLease = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan WithLease = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan DefaultMargin =
         RaftFormation.DefaultConfiguration().GetTimeSpan(MarginKey);
 
@@ -39,16 +40,15 @@ internal sealed class TakeoverMargin(ActorSystem system, Akka.Cluster.Cluster cl
             if (InternalCurrentActorCellKeeper.Current?.Props is not { } asker || !IsOfAkka(asker))
                 return TimeSpan.Zero;
 
-            return HasLeases(asker) && WithLease < WithoutLease ? WithLease : WithoutLease;
+            if (DownRemovalMargin != DefaultMargin) return DownRemovalMargin;
+
+            return HasLeases(asker) ? WithLease : WithoutLease;
         }
     }
 
     // The store downs a node that is cut off up to stable-after before that node's own resolver does. Akka's
     // margin, another stable-after, counts from there.
-    private TimeSpan WithoutLease =>
-        DownRemovalMargin == DefaultMargin && DefaultMargin < 2 * _stableAfter
-            ? 2 * _stableAfter
-            : DownRemovalMargin;
+    private TimeSpan WithoutLease => DefaultMargin < 2 * _stableAfter ? 2 * _stableAfter : DefaultMargin;
 
     /// <summary>Warns if another downing provider makes leased singletons and shards wait, too.</summary>
     public static void WarnIfReplaced(Akka.Cluster.Cluster cluster, ILoggingAdapter log)
@@ -57,11 +57,11 @@ internal sealed class TakeoverMargin(ActorSystem system, Akka.Cluster.Cluster cl
         if (provider is TakeoverMargin || provider.DownRemovalMargin != DefaultMargin) return;
 
         log.Warning(
-            "{0} is {1}, so even singletons and shards with a lease wait {2} s for a downed node, instead "
-            + "of {3} s. Remove that setting; RaftAkka's provider runs the same Split Brain Resolver. With "
-            + "ClusterOptions.SplitBrainResolver, call WithClustering before WithRaftCluster or "
-            + "WithRaftFormation.",
-            ProviderKey, provider.GetType().FullName, DefaultMargin.TotalSeconds, WithLease.TotalSeconds);
+            "{0} is {1}, so all singletons and shards wait {2} s for a downed node. Those with a lease need "
+            + "not wait, and the others need twice stable-after. Remove that setting; RaftAkka's provider "
+            + "runs the same Split Brain Resolver. With ClusterOptions.SplitBrainResolver, call "
+            + "WithClustering before WithRaftCluster or WithRaftFormation.",
+            ProviderKey, provider.GetType().FullName, DefaultMargin.TotalSeconds);
     }
 
     private static bool IsOfAkka(Props actor) =>

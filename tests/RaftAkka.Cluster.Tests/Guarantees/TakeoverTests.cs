@@ -56,12 +56,12 @@ public sealed class TakeoverTests : IDisposable
         [
             "bare 40",
             "bareCoordinator 40", "bareCoordinator/singleton/coordinator 40",
-            "halfCoordinator 40", "halfCoordinator/singleton/coordinator 1",
-            "raft-projection-pCoordinator 1", "raft-projection-pCoordinator/singleton/coordinator 1",
-            "sharded-daemon-process-dCoordinator 1",
-            "sharded-daemon-process-dCoordinator/singleton/coordinator 1",
-            "single 1",
-            "usualCoordinator 1", "usualCoordinator/singleton/coordinator 1",
+            "halfCoordinator 40", "halfCoordinator/singleton/coordinator 0.1",
+            "raft-projection-pCoordinator 0.1", "raft-projection-pCoordinator/singleton/coordinator 0.1",
+            "sharded-daemon-process-dCoordinator 0.1",
+            "sharded-daemon-process-dCoordinator/singleton/coordinator 0.1",
+            "single 0.1",
+            "usualCoordinator 0.1", "usualCoordinator/singleton/coordinator 0.1",
         ];
         var answers = ((Spy)Akka.Cluster.Cluster.Get(system).DowningProvider).Answers;
         await Within.Eventually("all have asked", () => answers.Count >= expected.Length);
@@ -75,14 +75,16 @@ public sealed class TakeoverTests : IDisposable
     }
 
     [Theory]
-    [InlineData("akka.cluster.split-brain-resolver.stable-after = 45 s", "bare 90")]
-    [InlineData("akka.cluster.down-removal-margin = 7 s", "bare 7")]
-    public async Task The_long_margin_follows_the_applications_settings(string hocon, string expected)
+    [InlineData("akka.cluster.split-brain-resolver.stable-after = 45 s", "", "bare 90")]
+    [InlineData("akka.cluster.down-removal-margin = 7 s", "", "bare 7")]
+    [InlineData("akka.cluster.down-removal-margin = 7 s", RaftLease.ConfigPath, "bare 7")]
+    public async Task The_margin_follows_the_applications_settings(
+        string hocon, string lease, string expected)
     {
         await using var node = await HostedNode.StartAsync(akka => akka
             .WithRaftCluster(_folder.Path)
             .AddHocon($"{Provider} = \"{typeof(Spy).AssemblyQualifiedName}\"", HoconAddMode.Prepend)
-            .AddHocon($"{hocon}, akka.cluster.singleton.use-lease = \"\"", HoconAddMode.Prepend)
+            .AddHocon($"{hocon}, akka.cluster.singleton.use-lease = \"{lease}\"", HoconAddMode.Prepend)
             .WithSingleton<Echo>("bare", Echo.Props));
 
         var answers = ((Spy)Akka.Cluster.Cluster.Get(node.System).DowningProvider).Answers;
