@@ -79,8 +79,16 @@ internal sealed class Announcements(LeaseStore store, TimeSpan timeToLive)
     private async Task<Question> AskAsync(TimeSpan timeout)
     {
         var put = new Transaction { Then = [Operation.Put(_questionKey, "")] };
-        var result = await store.Client.TransactAsync(put, timeout).ConfigureAwait(false);
-        return new Question(result.Revision, store.Time.GetTimestamp());
+        try
+        {
+            var result = await store.Client.TransactAsync(put, timeout).ConfigureAwait(false);
+            return new Question(result.Revision, store.Time.GetTimestamp());
+        }
+        catch (NotPermittedException)
+        {
+            // A node that may only read cannot ask, and takes all announcements for answers.
+            return new Question(Revision: 0, store.Time.GetTimestamp());
+        }
     }
 
     private async Task<List<Announcement>> ReadAsync(string service, TimeSpan timeout)
