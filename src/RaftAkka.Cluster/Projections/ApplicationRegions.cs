@@ -12,6 +12,9 @@ namespace RaftAkka.Cluster.Projections;
 /// </summary>
 internal sealed class ApplicationRegions
 {
+    // A step of the start may itself wait for what a projection writes.
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(20);
+
     private readonly ClusterSharding _sharding;
     private readonly string _role;
     private readonly ILoggingAdapter _log;
@@ -31,7 +34,8 @@ internal sealed class ApplicationRegions
 
     /// <summary>Whether the regions of projections still have to wait.</summary>
     public static bool AreStarting(ActorSystem system) =>
-        system.Settings.Setup.Get<HostStart>() is { HasValue: true, Value.HasEnded: false };
+        system.Settings.Setup.Get<HostStart>() is { HasValue: true, Value.HasEnded: false }
+        && system.Uptime < WaitMax;
 
     public static void StopWaiting(ActorSystem system) =>
         system.Settings.Setup.Get<HostStart>().OnSuccess(start => start.HasEnded = true);
