@@ -76,7 +76,7 @@ publish() {
   dotnet publish src/RaftAkka.Tool -c Release -o "$published" -p:RunAnalyzers=false -nodeReuse:false --nologo -v q \
     || return
   for compiled in "$published"/*.dll; do
-    for copy in {tests,docs/samples}/*/bin/Release/net10.0/"${compiled##*/}"; do
+    for copy in {tests,tests/wallets,docs/samples}/*/bin/Release/net10.0/"${compiled##*/}"; do
       [[ $copy != tests/RaftAkka.Repository.Tests/* ]] && cmp -s "$copy" "$built/${compiled##*/}" || continue
       cp "$compiled" "$copy.new" && mv "$copy.new" "$copy" || return
     done

@@ -1,0 +1,65 @@
+using Akka.Actor;
+using Akka.Cluster.Hosting;
+using Akka.Hosting;
+using Akka.Persistence.Query;
+using Akka.Persistence.Sql;
+using Akka.Persistence.Sql.Query;
+using Akka.Remote.Hosting;
+using RaftAkka.Cluster;
+using RaftAkka.Persistence;
+
+namespace Wallets;
+
+/// <summary>What forms the cluster and stores the events. Each keeps its default settings.</summary>
+internal interface IBackend
+{
+    /// <summary>The name of the health check for readiness.</summary>
+    string ReadinessCheck { get; }
+
+    void AddTo(AkkaConfigurationBuilder akka);
+
+    ICurrentEventsByPersistenceIdQuery QueriesOf(ActorSystem system);
+}
+
+internal sealed class RaftBackend(string data, string servers, string address) : IBackend
+{
+    public string ReadinessCheck => "raft-cluster";
+
+    public void AddTo(AkkaConfigurationBuilder akka) => akka.WithRaftCluster(data, servers, address);
+
+    public ICurrentEventsByPersistenceIdQuery QueriesOf(ActorSystem system) =>
+        system.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier);
+}
+
+/// <summary>Akka.Cluster with seed nodes, and Akka.Persistence.Sql on PostgreSQL.</summary>
+internal sealed class StockBackend(string connection, string seeds, string address) : IBackend
+{
+    public string ReadinessCheck => "akka.cluster.join";
+
+    public void AddTo(AkkaConfigurationBuilder akka)
+    {
+        var own = System.Net.IPEndPoint.Parse(address);
+        var database = $$"""{ connection-string = "{{connection}}", provider-name = "PostgreSQL.15" }""";
+        akka.WithRemoting($"{own.Address}", own.Port)
+            .WithClustering(new ClusterOptions
+            {
+                SeedNodes = [.. seeds.Split(',').Select(seed => $"akka.tcp://wallets@{seed}")],
+            })
+            .WithAkkaClusterReadinessCheck()
+            .AddHocon(
+                $$"""
+                akka.persistence {
+                  journal.plugin = akka.persistence.journal.sql
+                  journal.sql {{database}}
+                  snapshot-store.plugin = akka.persistence.snapshot-store.sql
+                  snapshot-store.sql {{database}}
+                  query.journal.sql {{database}}
+                }
+                """,
+                HoconAddMode.Prepend)
+            .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append);
+    }
+
+    public ICurrentEventsByPersistenceIdQuery QueriesOf(ActorSystem system) =>
+        system.ReadJournalFor<SqlReadJournal>(SqlReadJournal.Identifier);
+}

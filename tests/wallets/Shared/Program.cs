@@ -1,0 +1,65 @@
+using System.Diagnostics;
+using Akka.Actor;
+using Akka.Cluster.Hosting;
+using Akka.Hosting;
+using Akka.Streams;
+using Akka.Streams.Dsl;
+using Wallets;
+
+// An ordinary service: it keeps all defaults, and never retries. Do not work around a failed request here.
+// Settings: --urls, --Servers, --Address, either --Data or --Postgres, and optionally --Hocon.
+var builder = WebApplication.CreateBuilder(args);
+builder.Logging
+    .AddSimpleConsole(console => (console.SingleLine, console.TimestampFormat) = (true, "HH:mm:ss.fff "))
+    .AddFilter("Microsoft.AspNetCore", LogLevel.Warning);
+
+IBackend backend = builder.Configuration["Postgres"] is { } connection
+    ? new StockBackend(connection, Setting("Servers"), Setting("Address"))
+    : new RaftBackend(Setting("Data"), Setting("Servers"), Setting("Address"));
+
+builder.Services.AddHealthChecks();
+builder.Services.AddAkka("wallets", akka =>
+{
+    akka.ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory());
+    if (builder.Configuration["Hocon"] is { } hocon) akka.AddHocon(hocon, HoconAddMode.Prepend);
+    backend.AddTo(akka);
+    akka.WithShardRegion<Wallet>("wallets", Wallet.Create, Wallet.Extractor, new ShardOptions())
+        .WithSingleton<Job>("singleton", Job.Create("singleton"), createProxyToo: false)
+        .WithShardedDaemonProcess<Job>("workers", 3, (_, _, _) => number => Job.Create($"worker-{number}"));
+});
+
+var app = builder.Build();
+app.MapHealthChecks("/ready", new() { Predicate = check => check.Name == backend.ReadinessCheck });
+app.MapPost("/deposits", (Deposit deposit, IRequiredActor<Wallet> wallets) =>
+    AskAsync<Receipt>(wallets, deposit));
+app.MapGet("/wallets/{id}/process", (string id, IRequiredActor<Wallet> wallets) =>
+    AskAsync<int>(wallets, new Locate(id)));
+app.MapGet("/wallets/{id}/events", (string id, ActorSystem system) => backend.QueriesOf(system)
+    .CurrentEventsByPersistenceId(Wallet.PersistenceIdOf(id), 0, long.MaxValue)
+    .Select(stored => (Deposited)stored.Event)
+    .RunWith(Sink.Seq<Deposited>(), system.Materializer()));
+
+// The input closes when the campaign dies.
+new Thread(() =>
+{
+    Console.In.ReadToEnd();
+    Process.GetCurrentProcess().Kill();
+})
+{ IsBackground = true }.Start();
+
+app.Run();
+
+string Setting(string name) =>
+    builder.Configuration[name] ?? throw new InvalidOperationException($"--{name} is missing.");
+
+static async Task<IResult> AskAsync<T>(IRequiredActor<Wallet> wallets, IWalletCommand command)
+{
+    try
+    {
+        return Results.Ok(await wallets.ActorRef.Ask<T>(command, TimeSpan.FromSeconds(10)));
+    }
+    catch (AskTimeoutException)
+    {
+        return Results.StatusCode(StatusCodes.Status504GatewayTimeout);
+    }
+}
