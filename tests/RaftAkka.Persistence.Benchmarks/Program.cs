@@ -13,6 +13,8 @@ const string Usage = """
       projection [SECONDS]      1, 4 and 16 workers at the full write rate (default: 20 s each)
       sharding [SECONDS] [SEED] Akka.Cluster.Sharding under kills and partitions (default: 600 s)
       shop [SECONDS] [SEED]     the sample Shop under kills, pauses and partitions (default: 600 s)
+      deploys [stock] [STEP...] a web service behind a load balancer; the steps are a number of rolling
+                                deploys, scale, kill, kill-all, pause and partition (default: 20, and all)
       healing store|journal [ROUNDS] [MB] [SEED]
                                 damages three servers in turn, under load (default: 10 rounds, 100 MB)
       reminders [COUNT] [SECONDS]
@@ -47,6 +49,10 @@ switch (args)
 
         using (var campaign = new ShopCampaign(seed))
             return await campaign.RunAsync(TimeSpan.FromSeconds(seconds));
+    case ["deploys", .. var words] when DeployRun.Accepts(words):
+        return await DeployRun.RunAsync(words);
+    case [DeployRun.InsideVerb, .. var words]:
+        return await DeployRun.RunInsideAsync(words);
     case ["shop-node", var directory]:
         await CampaignNode.RunAsync(directory);
         return Environment.ExitCode;

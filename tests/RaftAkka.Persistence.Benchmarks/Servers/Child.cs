@@ -34,6 +34,8 @@ internal sealed class Child : IDisposable
         }
     }
 
+    public int Id => _process.Id;
+
     /// <summary>Null while it runs.</summary>
     public int? ExitCode => _process.HasExited ? _process.ExitCode : null;
 
@@ -46,6 +48,15 @@ internal sealed class Child : IDisposable
     public TimeSpan Cpu => _process.TotalProcessorTime;
 
     public void Tell(string line) => _process.StandardInput.WriteLine(line);
+
+    /// <summary>Sends a signal, such as TERM, unless the process has ended.</summary>
+    public void Signal(string name)
+    {
+        if (_process.HasExited) return;
+
+        using var kill = Process.Start("sh", ["-c", $"kill -{name} {Id}"]);
+        kill.WaitForExit();
+    }
 
     public Task WaitForExitAsync() => _process.WaitForExitAsync();
 

@@ -5,9 +5,10 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Persistence.Benchmarks.Servers;
 
 /// <summary>
-/// A new instance of Debian's PostgreSQL on loopback. It keeps the default of syncing commits.
+/// A new instance of Debian's PostgreSQL. It keeps the default of syncing commits.
 /// </summary>
-internal sealed class Postgres : IDisposable
+/// <param name="host">Its address: loopback, or one in a campaign's own network.</param>
+internal sealed class Postgres(string host = "127.0.0.1") : IDisposable
 {
     private const string Installed = "/usr/lib/postgresql";
 
@@ -20,7 +21,7 @@ internal sealed class Postgres : IDisposable
     private readonly int _port = FreePorts.Find(1)[0];
     private Child? _server;
 
-    public string ConnectionString => $"Host=127.0.0.1;Port={_port};Username=postgres;Max Auto Prepare=50";
+    public string ConnectionString => $"Host={host};Port={_port};Username=postgres;Max Auto Prepare=50";
 
     private string Log => Path.Combine(_directory, "log");
 
@@ -34,9 +35,10 @@ internal sealed class Postgres : IDisposable
         var data = Path.Combine(_directory, "data");
         if (Environment.IsPrivilegedProcess) await RunAsync(["chown", "postgres", _directory]);
         await RunAsync([.. AsUser, $"{programs}/initdb", "-A", "trust", "-U", "postgres", data]);
+        File.AppendAllLines(Path.Combine(data, "pg_hba.conf"), [$"host all all {host}/24 trust"]);
         _server = new Child(
             Log,
-            [.. AsUser, $"{programs}/postgres", "-D", data, "-h", "127.0.0.1", "-p", $"{_port}", "-k", "",
+            [.. AsUser, $"{programs}/postgres", "-D", data, "-h", host, "-p", $"{_port}", "-k", "",
                 "-N", "200"]);
         return (await Within.Eventually("PostgreSQL answers", DescribeAsync, text => text is not null))!;
     }

@@ -1,0 +1,169 @@
+using RaftAkka.Testing;
+
+namespace RaftAkka.Persistence.Benchmarks.Deploys;
+
+/// <summary>What operators and accidents do to the service. The faults hit its oldest copy.</summary>
+internal sealed class DeploySteps(ServiceCopies copies, ReadinessBalancer balancer, DepositLoad load)
+{
+    private static readonly TimeSpan RecoveryTimeout = TimeSpan.FromMinutes(3);
+
+    // Akka rebalances every 10 s.
+    private static readonly TimeSpan RebalanceTime = TimeSpan.FromSeconds(12);
+
+    private readonly WalletReader _reader = new(balancer);
+
+    private int Release => copies.Running[0].Release;
+
+    public DeployStep FirstStart() => new("first start", DeployStepKind.Planned, async () =>
+    {
+        var started = Enumerable.Range(0, DeploySetup.Servers).Select(copy => copies.Start(copy, 1)).ToList();
+        var began = started[0].Began;
+        await AwaitReadyAsync(began);
+        var ready = MachineClock.Now;
+        var answered = await _reader.ProbeAsync(DepositLoad.Wallets[..1], RecoveryTimeout);
+        await _reader.ReadEventsAsync();
+        load.Start();
+        return $"ready after {Seconds(ready - began)}, first answer after {Seconds(answered - began)}";
+    });
+
+    /// <summary>Replaces one copy after the other, the last first, as a StatefulSet does.</summary>
+    public DeployStep Deploy(int release) =>
+        new($"deploy release {release}", DeployStepKind.Planned, () => DeployAsync(release));
+
+    public DeployStep Scale() => new("3 to 5 to 3 copies", DeployStepKind.Planned, async () =>
+    {
+        var added = Enumerable.Range(DeploySetup.Servers, DeploySetup.CopiesMax - DeploySetup.Servers)
+            .Select(copy => copies.Start(copy, Release)).ToList();
+        await AwaitReadyAsync(added[0].Began);
+        await HoldAsync(RebalanceTime);
+        var moved = 0;
+        foreach (var process in added) moved += (await _reader.WalletsOfAsync(process)).Count;
+        foreach (var process in Enumerable.Reverse(added)) await copies.StopAsync(process.Copy);
+        return $"the two added copies had {moved} of {DepositLoad.Wallets.Length} wallets";
+    });
+
+    public DeployStep Kill() => new("kill -9 and restart", DeployStepKind.Fault, async () =>
+    {
+        var oldest = copies.Oldest;
+        var process = copies.Running.Single(process => process.Copy == oldest);
+        var wallets = await _reader.WalletsOfAsync(process);
+
+        // Without wallets of its own, there is nothing to measure.
+        for (var end = MachineClock.Now + RecoveryTimeout; wallets.Count == 0;)
+        {
+            if (MachineClock.Now > end) throw new TimeoutException($"Copy {oldest} gets no wallets.");
+            await HoldAsync(RebalanceTime);
+            wallets = await _reader.WalletsOfAsync(process);
+        }
+
+        return $"copy {oldest}: {await KillAndRestartAsync([oldest], wallets)}";
+    });
+
+    public DeployStep KillAll() => new("kill -9 of all and restart", DeployStepKind.Fault, () =>
+        KillAndRestartAsync([.. copies.Running.Select(process => process.Copy)], DepositLoad.Wallets));
+
+    public DeployStep Pause(TimeSpan length) =>
+        new($"pause of {Seconds(length)}", DeployStepKind.Fault, () => PauseAsync(length));
+
+    /// <param name="length">How long the copy reaches neither the others nor the load balancer.</param>
+    /// <param name="cut">Cuts a copy off, or connects it again.</param>
+    public DeployStep Partition(TimeSpan length, Action<int, bool> cut) =>
+        new($"partition of {Seconds(length)}", DeployStepKind.Fault, async () =>
+        {
+            var oldest = copies.Oldest;
+            cut(oldest, true);
+            await HoldAsync(length);
+            cut(oldest, false);
+            await RecoverAsync();
+            return $"copy {oldest}";
+        });
+
+    /// <summary>Waits until the copies are ready, the wallets take deposits, and the jobs work.</summary>
+    public async Task AwaitServiceAsync(TimeSpan jobsSince)
+    {
+        var began = MachineClock.Now;
+        await AwaitAsync("each wallet takes a deposit", () => load.HasServedAll(began));
+        await AwaitAsync("the singleton and each worker work", () => !copies.Jobs.IdleSince(jobsSince).Any());
+        await AwaitReadyAsync(began);
+    }
+
+    private static string Seconds(TimeSpan time) => $"{time.TotalSeconds:0.#} s";
+
+    private async Task<string> DeployAsync(int release)
+    {
+        var times = new List<string>();
+        foreach (var copy in copies.Running.Select(process => process.Copy).Reverse())
+        {
+            var signalled = MachineClock.Now;
+            await copies.StopAsync(copy);
+            var began = copies.Start(copy, release).Began;
+            await AwaitReadyAsync(began);
+            times.Add(
+                $"copy {copy} stopped in {Seconds(began - signalled)}, "
+                + $"ready in {Seconds(MachineClock.Now - began)}");
+        }
+
+        return string.Join("; ", times);
+    }
+
+    private async Task<string> PauseAsync(TimeSpan length)
+    {
+        var oldest = copies.Oldest;
+        var began = MachineClock.Now;
+        await copies.PauseAsync(oldest, () => HoldAsync(length));
+        await RecoverAsync();
+        var late = copies.Jobs.LateWork().Where(work => work.Record.Time > began).ToList();
+        var lastLate = late.Select(work => work.AfterWaking).DefaultIfEmpty().Max();
+        return late.Count == 0
+            ? $"copy {oldest}: it did no work beside a successor"
+            : $"copy {oldest}: it worked {late.Count} times beside a successor, "
+                + $"within {lastLate.TotalMilliseconds:0} ms of waking up";
+    }
+
+    private async Task<string> KillAndRestartAsync(int[] victims, IReadOnlyCollection<string> wallets)
+    {
+        var release = Release;
+        await copies.KillAsync(victims);
+        var started = victims.Select(copy => copies.Start(copy, release)).ToList();
+        var began = started[0].Began;
+        var probing = _reader.ProbeAsync(wallets, RecoveryTimeout);
+        await AwaitReadyAsync(MachineClock.Now);
+        var ready = MachineClock.Now;
+        await AwaitAsync("the wallets answer", () => probing.IsCompleted);
+        var answered = await probing;
+        await RecoverAsync();
+        var listening = started.TrueForAll(process => process.Listening.IsCompleted)
+            ? Seconds(started.Max(process => process.Listening.Result) - began)
+            : "an unknown time";
+        return $"{wallets.Count} wallets answered {Seconds(answered - began)} after the new start; "
+            + $"listening after {listening}, ready after {Seconds(ready - began)}";
+    }
+
+    // A copy that was downed meanwhile needs a moment to notice it.
+    private async Task RecoverAsync()
+    {
+        await HoldAsync(2 * JobJudge.WakingGrace);
+        await AwaitServiceAsync(jobsSince: MachineClock.Now);
+    }
+
+    private Task AwaitReadyAsync(TimeSpan since) => AwaitAsync(
+        "all copies are ready",
+        () => copies.Running.All(process =>
+            balancer.IsReady(process.Copy, since > process.Began ? since : process.Began)));
+
+    private Task HoldAsync(TimeSpan length)
+    {
+        var end = MachineClock.Now + length;
+        return AwaitAsync("the time is over", () => MachineClock.Now >= end);
+    }
+
+    private async Task AwaitAsync(string what, Func<bool> holds) => await Within.Eventually(
+        what,
+        async () =>
+        {
+            await copies.RestartEndedAsync();
+            return holds();
+        },
+        seen => seen,
+        RecoveryTimeout);
+}

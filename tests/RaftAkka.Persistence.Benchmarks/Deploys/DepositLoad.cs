@@ -1,0 +1,99 @@
+using System.Collections.Concurrent;
+using System.Net.Http.Json;
+using System.Net.Sockets;
+
+namespace RaftAkka.Persistence.Benchmarks.Deploys;
+
+/// <summary>A request of the load, after its answer or failure.</summary>
+/// <param name="Wallet">The wallet's id.</param>
+/// <param name="Copy">The copy that the load balancer chose; null if none was ready.</param>
+/// <param name="Began">The time of the machine's clock.</param>
+/// <param name="Wait">The time until the answer or the failure.</param>
+/// <param name="Failure">The kind of failure; null after an acknowledgement.</param>
+internal sealed record DepositOutcome(
+    string Wallet, int? Copy, TimeSpan Began, TimeSpan Wait, string? Failure);
+
+/// <summary>Sends deposits to the wallets in turn, at a steady rate, without waiting for answers.</summary>
+internal sealed class DepositLoad(ReadinessBalancer balancer)
+{
+    public static readonly string[] Wallets = [.. Enumerable.Range(0, 30).Select(number => $"w{number}")];
+
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
+
+    private readonly ConcurrentQueue<Task<DepositOutcome>> _sent = new();
+    private readonly ConcurrentQueue<AcknowledgedDeposit> _acknowledged = new();
+    private Task _sending = Task.CompletedTask;
+    private volatile bool _isStopped;
+
+    public AcknowledgedDeposit[] Acknowledged => [.. _acknowledged];
+
+    public void Start() => _sending = Task.Run(SendAllAsync);
+
+    public Task StopAsync()
+    {
+        _isStopped = true;
+        return _sending;
+    }
+
+    /// <summary>Whether each wallet has acknowledged a request that was sent since that time.</summary>
+    public bool HasServedAll(TimeSpan since) => !Wallets.Except(
+        _sent.Where(request => request.IsCompleted).Select(request => request.Result)
+            .Where(outcome => outcome.Failure is null && outcome.Began >= since)
+            .Select(outcome => outcome.Wallet)).Any();
+
+    /// <summary>Waits for the requests that were sent since the last call.</summary>
+    public Task<DepositOutcome[]> TakeOutcomesAsync()
+    {
+        var requests = new List<Task<DepositOutcome>>();
+        while (_sent.TryDequeue(out var request)) requests.Add(request);
+        return Task.WhenAll(requests);
+    }
+
+    // After a delay it catches up, as independent users would.
+    private async Task SendAllAsync()
+    {
+        using var timer = new PeriodicTimer(Interval);
+        var began = MachineClock.Now;
+        var request = 0L;
+        while (await timer.WaitForNextTickAsync() && !_isStopped)
+        {
+            for (; began + (request * Interval) <= MachineClock.Now; request++)
+                _sent.Enqueue(SendAsync(Wallets[request % Wallets.Length], request));
+        }
+    }
+
+    private async Task<DepositOutcome> SendAsync(string wallet, long request)
+    {
+        var began = MachineClock.Now;
+        var copy = balancer.Choose();
+        var failure = copy is null ? "no copy was ready" : await PostAsync(copy.Value, wallet, request);
+        return new(wallet, copy, began, MachineClock.Now - began, failure);
+    }
+
+    // HttpClient repeats some requests on a closed connection, but none whose body it has begun to send.
+    private async Task<string?> PostAsync(int copy, string wallet, long request)
+    {
+        try
+        {
+            using var response = await balancer.Http.PostAsJsonAsync(
+                balancer.UrlOf(copy, "/deposits"), new { wallet, request, cents = 100, currency = "USD" });
+            if (!response.IsSuccessStatusCode) return $"HTTP {(int)response.StatusCode}";
+
+            var receipt = await response.Content.ReadFromJsonAsync<Receipt>();
+            _acknowledged.Enqueue(new(wallet, request, receipt!.Number));
+            return null;
+        }
+        catch (HttpRequestException e)
+        {
+            return e.GetBaseException() is SocketException socket
+                ? $"{socket.SocketErrorCode}"
+                : $"{e.HttpRequestError}";
+        }
+        catch (OperationCanceledException)
+        {
+            return "no answer";
+        }
+    }
+
+    private sealed record Receipt(int Number);
+}

@@ -1,0 +1,76 @@
+using System.Collections.Concurrent;
+
+namespace RaftAkka.Persistence.Benchmarks.Deploys;
+
+/// <summary>
+/// A load balancer that knows only what its polls of <c>/ready</c> say. It takes the ready copies in turn,
+/// opens a connection for each request, and never retries.
+/// </summary>
+internal sealed class ReadinessBalancer : IAsyncDisposable
+{
+    // Longer than the service's own timeout of 10 s.
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan PollTimeout = TimeSpan.FromSeconds(3);
+
+    private readonly DeploySetup _setup;
+    private readonly CancellationTokenSource _end = new();
+    private readonly Task _polls;
+
+    // For each ready copy, when its last poll began.
+    private readonly ConcurrentDictionary<int, TimeSpan> _ready = new();
+    private int _requests;
+
+    public ReadinessBalancer(DeploySetup setup)
+    {
+        _setup = setup;
+        Http.DefaultRequestHeaders.ConnectionClose = true;
+        _polls = Task.WhenAll(Enumerable.Range(0, setup.Hosts.Count).Select(PollAsync));
+    }
+
+    public HttpClient Http { get; } =
+        new(new SocketsHttpHandler { UseProxy = false }) { Timeout = RequestTimeout };
+
+    public bool IsReady(int copy, TimeSpan since) => _ready.TryGetValue(copy, out var at) && at >= since;
+
+    /// <summary>The copy for the next request; null if none is ready.</summary>
+    public int? Choose()
+    {
+        var ready = _ready.Keys.Order().ToList();
+        return ready.Count == 0 ? null : ready[Interlocked.Increment(ref _requests) % ready.Count];
+    }
+
+    public Uri UrlOf(int copy, string path) => new($"http://{_setup.Hosts[copy].Http}{path}");
+
+    public async ValueTask DisposeAsync()
+    {
+        await _end.CancelAsync();
+        await _polls;
+        _end.Dispose();
+        Http.Dispose();
+    }
+
+    private async Task PollAsync(int copy)
+    {
+        using var timer = new PeriodicTimer(_setup.PollInterval);
+        while (await timer.WaitForNextTickAsync() && !_end.IsCancellationRequested)
+        {
+            var began = MachineClock.Now;
+            if (await AnswersReadyAsync(copy)) _ready[copy] = began;
+            else _ready.TryRemove(copy, out _);
+        }
+    }
+
+    private async Task<bool> AnswersReadyAsync(int copy)
+    {
+        try
+        {
+            using var timeout = new CancellationTokenSource(PollTimeout);
+            using var response = await Http.GetAsync(UrlOf(copy, "/ready"), timeout.Token);
+            return response.IsSuccessStatusCode;
+        }
+        catch (Exception e) when (e is HttpRequestException or OperationCanceledException)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,75 @@
+using System.Collections.Concurrent;
+using System.Net.Http.Json;
+using RaftAkka.Testing;
+
+namespace RaftAkka.Persistence.Benchmarks.Deploys;
+
+/// <summary>An event of a wallet. It has a currency if release 2 has both written and read it.</summary>
+internal sealed record StoredDeposit(long Request, string? Currency);
+
+/// <summary>The campaign's own questions, which are repeated, and are no part of the load.</summary>
+internal sealed class WalletReader(ReadinessBalancer balancer)
+{
+    private static readonly TimeSpan ProbeInterval = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>The events of each wallet, from the journal and not from an entity's memory.</summary>
+    public async Task<Dictionary<string, StoredDeposit[]>> ReadEventsAsync()
+    {
+        var events = new Dictionary<string, StoredDeposit[]>();
+        foreach (var wallet in DepositLoad.Wallets)
+            events[wallet] = await ReadAsync<StoredDeposit[]>($"/wallets/{wallet}/events");
+        return events;
+    }
+
+    /// <summary>The wallets whose entities run in that process.</summary>
+    public async Task<List<string>> WalletsOfAsync(CopyProcess process)
+    {
+        var wallets = new List<string>();
+        foreach (var wallet in DepositLoad.Wallets)
+            if (await ReadAsync<int?>($"/wallets/{wallet}/process") == process.Child.Id) wallets.Add(wallet);
+        return wallets;
+    }
+
+    /// <summary>Asks the wallets again and again, and returns when the last of them first answered.</summary>
+    public async Task<TimeSpan> ProbeAsync(IReadOnlyCollection<string> wallets, TimeSpan limit)
+    {
+        var answers = new ConcurrentDictionary<string, TimeSpan>();
+        var end = MachineClock.Now + limit;
+        using var timer = new PeriodicTimer(ProbeInterval);
+        while (answers.Count < wallets.Count)
+        {
+            var silent = wallets.Except(answers.Keys).ToList();
+            if (MachineClock.Now > end)
+                throw new TimeoutException($"The wallets {string.Join(", ", silent)} do not answer.");
+
+            // A question to a dead copy is lost, so the next one does not wait for it.
+            silent.ForEach(wallet => _ = AskAsync(wallet));
+            await timer.WaitForNextTickAsync();
+        }
+
+        return answers.Values.Max();
+
+        async Task AskAsync(string wallet)
+        {
+            if (await TryReadAsync<int?>($"/wallets/{wallet}/process") is not null)
+                answers.TryAdd(wallet, MachineClock.Now);
+        }
+    }
+
+    private async Task<T> ReadAsync<T>(string path) => (await Within.Eventually(
+        $"{path} answers", () => TryReadAsync<T>(path), answer => answer is not null))!;
+
+    private async Task<T?> TryReadAsync<T>(string path)
+    {
+        if (balancer.Choose() is not { } copy) return default;
+
+        try
+        {
+            return await balancer.Http.GetFromJsonAsync<T>(balancer.UrlOf(copy, path));
+        }
+        catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException)
+        {
+            return default;
+        }
+    }
+}
