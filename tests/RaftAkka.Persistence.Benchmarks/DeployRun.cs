@@ -89,6 +89,7 @@ internal static class DeployRun
             steps.Partition(ShortFault, CampaignNetwork.Cut),
             steps.Partition(LongFault, CampaignNetwork.Cut),
         ],
-        _ => Enumerable.Range(0, DeploysIn(word)).Select(at => steps.Deploy(Releases[at % Releases.Length])),
+        _ => Enumerable.Range(0, DeploysIn(word)).Select(at => steps.Deploy(Releases[at % Releases.Length]))
+            .Append(steps.Rebalance()),
     };
 }

@@ -1,6 +1,9 @@
 namespace RaftAkka.Persistence.Benchmarks.Deploys;
 
-/// <summary>Runs steps on the service under one steady load, and judges each.</summary>
+/// <summary>
+/// Runs steps on the service under load, and judges each. The load stops for that, so that each request
+/// belongs to one step, and a fault takes no blame for the deploy before it.
+/// </summary>
 internal sealed class DeployCampaign : IAsyncDisposable
 {
     private readonly DeploySetup _setup;
@@ -32,6 +35,7 @@ internal sealed class DeployCampaign : IAsyncDisposable
             var violations = new List<string>();
             var measured = "it timed out";
             var isLast = index == steps.Length;
+            if (index > 0) _load.Start();   // The first start begins it when the service is up.
             try
             {
                 measured = await step.RunAsync();
@@ -43,8 +47,7 @@ internal sealed class DeployCampaign : IAsyncDisposable
                 isLast = true;
             }
 
-            if (isLast) await _load.StopAsync();
-            var requests = await _load.TakeOutcomesAsync();
+            var requests = await _load.StopAsync();
             await ListFailuresAsync(requests);
             violations.AddRange((await JudgeAsync()).Where(_reported.Add));
             yield return new(step, measured, requests, _copies.TakeExits(), [.. violations]);
@@ -54,8 +57,8 @@ internal sealed class DeployCampaign : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _load.StopAsync();
         _copies.Dispose();
+        await _load.StopAsync();
         await _balancer.DisposeAsync();
     }
 

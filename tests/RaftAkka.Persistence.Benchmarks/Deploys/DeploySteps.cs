@@ -30,6 +30,13 @@ internal sealed class DeploySteps(ServiceCopies copies, ReadinessBalancer balanc
     public DeployStep Deploy(int release) =>
         new($"deploy release {release}", DeployStepKind.Planned, () => DeployAsync(release));
 
+    /// <summary>Shards still move to the last copy of a deploy after it has become ready.</summary>
+    public DeployStep Rebalance() => new("rebalancing after the deploys", DeployStepKind.Planned, async () =>
+    {
+        await HoldAsync(RebalanceTime);
+        return $"only the load, for {Seconds(RebalanceTime)}";
+    });
+
     public DeployStep Scale() => new("3 to 5 to 3 copies", DeployStepKind.Planned, async () =>
     {
         var added = Enumerable.Range(DeploySetup.Servers, DeploySetup.CopiesMax - DeploySetup.Servers)

@@ -24,15 +24,24 @@ internal sealed class DepositLoad(ReadinessBalancer balancer)
     private readonly ConcurrentQueue<AcknowledgedDeposit> _acknowledged = new();
     private Task _sending = Task.CompletedTask;
     private volatile bool _isStopped;
+    private long _requests;
 
     public AcknowledgedDeposit[] Acknowledged => [.. _acknowledged];
 
-    public void Start() => _sending = Task.Run(SendAllAsync);
+    public void Start()
+    {
+        _isStopped = false;
+        _sending = Task.Run(SendAllAsync);
+    }
 
-    public Task StopAsync()
+    /// <summary>Stops sending, and waits for the requests since the start.</summary>
+    public async Task<DepositOutcome[]> StopAsync()
     {
         _isStopped = true;
-        return _sending;
+        await _sending;
+        var outcomes = await Task.WhenAll(_sent);
+        _sent.Clear();
+        return outcomes;
     }
 
     /// <summary>Whether each wallet has acknowledged a request that was sent since that time.</summary>
@@ -41,24 +50,18 @@ internal sealed class DepositLoad(ReadinessBalancer balancer)
             .Where(outcome => outcome.Failure is null && outcome.Began >= since)
             .Select(outcome => outcome.Wallet)).Any();
 
-    /// <summary>Waits for the requests that were sent since the last call.</summary>
-    public Task<DepositOutcome[]> TakeOutcomesAsync()
-    {
-        var requests = new List<Task<DepositOutcome>>();
-        while (_sent.TryDequeue(out var request)) requests.Add(request);
-        return Task.WhenAll(requests);
-    }
-
     // After a delay it catches up, as independent users would.
     private async Task SendAllAsync()
     {
         using var timer = new PeriodicTimer(Interval);
-        var began = MachineClock.Now;
-        var request = 0L;
+        var due = MachineClock.Now;
         while (await timer.WaitForNextTickAsync() && !_isStopped)
         {
-            for (; began + (request * Interval) <= MachineClock.Now; request++)
+            for (; due <= MachineClock.Now; due += Interval)
+            {
+                var request = _requests++;
                 _sent.Enqueue(SendAsync(Wallets[request % Wallets.Length], request));
+            }
         }
     }
 

@@ -18,7 +18,7 @@ internal enum DeployStepKind
 /// <summary>What happened in a step.</summary>
 /// <param name="Step">The step.</param>
 /// <param name="Measured">What the step itself has measured.</param>
-/// <param name="Requests">All requests since the step before.</param>
+/// <param name="Requests">The requests of its load.</param>
 /// <param name="Exits">The processes that have ended.</param>
 /// <param name="Violations">The failed checks that no earlier step has reported.</param>
 internal sealed record StepReport(
