@@ -1,5 +1,3 @@
-using RaftAkka.Testing;
-
 namespace RaftAkka.Persistence.Benchmarks.Deploys;
 
 /// <summary>What operators and accidents do to the service. The faults hit its oldest copy.</summary>
@@ -164,7 +162,7 @@ internal sealed class DeploySteps(ServiceCopies copies, ReadinessBalancer balanc
         return AwaitAsync("the time is over", () => MachineClock.Now >= end);
     }
 
-    private async Task AwaitAsync(string what, Func<bool> holds) => await Within.Eventually(
+    private async Task AwaitAsync(string what, Func<bool> holds) => await Testing.Within.Eventually(
         what,
         async () =>
         {

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Net.Http.Json;
-using RaftAkka.Testing;
 
 namespace RaftAkka.Persistence.Benchmarks.Deploys;
 
@@ -56,7 +55,7 @@ internal sealed class WalletReader(ReadinessBalancer balancer)
         }
     }
 
-    private async Task<T> ReadAsync<T>(string path) => (await Within.Eventually(
+    private async Task<T> ReadAsync<T>(string path) => (await Testing.Within.Eventually(
         $"{path} answers", () => TryReadAsync<T>(path), answer => answer is not null))!;
 
     private async Task<T?> TryReadAsync<T>(string path)
