@@ -53,7 +53,7 @@ internal static class DeployRun
         await foreach (var report in campaign.RunAsync(
             [.. StepsIn(words).SelectMany(word => StepsOf(word, campaign.Steps))]))
         {
-            Console.WriteLine($"{MachineClock.Show(MachineClock.Now)} {report}");
+            Console.WriteLine($"{DeployClock.Show(DeployClock.Now)} {report}");
             reports.Add(report);
         }
 

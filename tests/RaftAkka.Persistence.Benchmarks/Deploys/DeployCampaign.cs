@@ -31,7 +31,7 @@ internal sealed class DeployCampaign : IAsyncDisposable
     {
         foreach (var (index, step) in steps.Prepend(Steps.FirstStart()).Index())
         {
-            var began = MachineClock.Now;
+            var began = DeployClock.Now;
             var violations = new List<string>();
             var measured = "it timed out";
             var isLast = index == steps.Length;
@@ -39,7 +39,7 @@ internal sealed class DeployCampaign : IAsyncDisposable
             try
             {
                 measured = await step.RunAsync();
-                await Steps.AwaitServiceAsync(jobsSince: isLast ? MachineClock.Now : began);
+                await Steps.AwaitServiceAsync(jobsSince: isLast ? DeployClock.Now : began);
             }
             catch (TimeoutException e)
             {
@@ -83,6 +83,6 @@ internal sealed class DeployCampaign : IAsyncDisposable
     private Task ListFailuresAsync(DepositOutcome[] requests) => File.AppendAllLinesAsync(
         Path.Combine(_setup.Folder, "failures.log"),
         requests.Where(request => request.Failure is not null).Select(request =>
-            $"{MachineClock.Show(request.Began)} {request.Wallet} through copy {request.Copy}: "
+            $"{DeployClock.Show(request.Began)} {request.Wallet} through copy {request.Copy}: "
             + $"{request.Failure} after {request.Wait.TotalSeconds:0.0} s"));
 }

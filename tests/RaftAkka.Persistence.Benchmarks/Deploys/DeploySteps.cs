@@ -17,7 +17,7 @@ internal sealed class DeploySteps(ServiceCopies copies, ReadinessBalancer balanc
         var started = Enumerable.Range(0, DeploySetup.Servers).Select(copy => copies.Start(copy, 1)).ToList();
         var began = started[0].Began;
         await AwaitReadyAsync(began);
-        var ready = MachineClock.Now;
+        var ready = DeployClock.Now;
         var answered = await _reader.ProbeAsync(DepositLoad.Wallets[..1], RecoveryTimeout);
         await _reader.ReadEventsAsync();
         load.Start();
@@ -54,9 +54,9 @@ internal sealed class DeploySteps(ServiceCopies copies, ReadinessBalancer balanc
         var wallets = await _reader.WalletsOfAsync(process);
 
         // Without wallets of its own, there is nothing to measure.
-        for (var end = MachineClock.Now + RecoveryTimeout; wallets.Count == 0;)
+        for (var end = DeployClock.Now + RecoveryTimeout; wallets.Count == 0;)
         {
-            if (MachineClock.Now > end) throw new TimeoutException($"Copy {oldest} gets no wallets.");
+            if (DeployClock.Now > end) throw new TimeoutException($"Copy {oldest} gets no wallets.");
             await HoldAsync(RebalanceTime);
             wallets = await _reader.WalletsOfAsync(process);
         }
@@ -86,7 +86,7 @@ internal sealed class DeploySteps(ServiceCopies copies, ReadinessBalancer balanc
     /// <summary>Waits until the copies are ready, the wallets take deposits, and the jobs work.</summary>
     public async Task AwaitServiceAsync(TimeSpan jobsSince)
     {
-        var began = MachineClock.Now;
+        var began = DeployClock.Now;
         await AwaitAsync("each wallet takes a deposit", () => load.HasServedAll(began));
         await AwaitAsync("the singleton and each worker work", () => !copies.Jobs.IdleSince(jobsSince).Any());
         await AwaitReadyAsync(began);
@@ -99,13 +99,13 @@ internal sealed class DeploySteps(ServiceCopies copies, ReadinessBalancer balanc
         var times = new List<string>();
         foreach (var copy in copies.Running.Select(process => process.Copy).Reverse())
         {
-            var signalled = MachineClock.Now;
+            var signalled = DeployClock.Now;
             await copies.StopAsync(copy);
             var began = copies.Start(copy, release).Began;
             await AwaitReadyAsync(began);
             times.Add(
                 $"copy {copy} stopped in {Seconds(began - signalled)}, "
-                + $"ready in {Seconds(MachineClock.Now - began)}");
+                + $"ready in {Seconds(DeployClock.Now - began)}");
         }
 
         return string.Join("; ", times);
@@ -114,7 +114,7 @@ internal sealed class DeploySteps(ServiceCopies copies, ReadinessBalancer balanc
     private async Task<string> PauseAsync(TimeSpan length)
     {
         var oldest = copies.Oldest;
-        var began = MachineClock.Now;
+        var began = DeployClock.Now;
         await copies.PauseAsync(oldest, () => HoldAsync(length));
         await RecoverAsync();
         var late = copies.Jobs.LateWork().Where(work => work.Record.Time > began).ToList();
@@ -132,8 +132,8 @@ internal sealed class DeploySteps(ServiceCopies copies, ReadinessBalancer balanc
         var started = victims.Select(copy => copies.Start(copy, release)).ToList();
         var began = started[0].Began;
         var probing = _reader.ProbeAsync(wallets, RecoveryTimeout);
-        await AwaitReadyAsync(MachineClock.Now);
-        var ready = MachineClock.Now;
+        await AwaitReadyAsync(DeployClock.Now);
+        var ready = DeployClock.Now;
         await AwaitAsync("the wallets answer", () => probing.IsCompleted);
         var answered = await probing;
         await RecoverAsync();
@@ -148,7 +148,7 @@ internal sealed class DeploySteps(ServiceCopies copies, ReadinessBalancer balanc
     private async Task RecoverAsync()
     {
         await HoldAsync(2 * JobJudge.WakingGrace);
-        await AwaitServiceAsync(jobsSince: MachineClock.Now);
+        await AwaitServiceAsync(jobsSince: DeployClock.Now);
     }
 
     private Task AwaitReadyAsync(TimeSpan since) => AwaitAsync(
@@ -158,8 +158,8 @@ internal sealed class DeploySteps(ServiceCopies copies, ReadinessBalancer balanc
 
     private Task HoldAsync(TimeSpan length)
     {
-        var end = MachineClock.Now + length;
-        return AwaitAsync("the time is over", () => MachineClock.Now >= end);
+        var end = DeployClock.Now + length;
+        return AwaitAsync("the time is over", () => DeployClock.Now >= end);
     }
 
     private async Task AwaitAsync(string what, Func<bool> holds) => await Testing.Within.Eventually(

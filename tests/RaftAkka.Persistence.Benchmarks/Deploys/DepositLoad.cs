@@ -54,10 +54,10 @@ internal sealed class DepositLoad(ReadinessBalancer balancer)
     private async Task SendAllAsync()
     {
         using var timer = new PeriodicTimer(Interval);
-        var due = MachineClock.Now;
+        var due = DeployClock.Now;
         while (await timer.WaitForNextTickAsync() && !_isStopped)
         {
-            for (; due <= MachineClock.Now; due += Interval)
+            for (; due <= DeployClock.Now; due += Interval)
             {
                 var request = _requests++;
                 _sent.Enqueue(SendAsync(Wallets[request % Wallets.Length], request));
@@ -67,10 +67,10 @@ internal sealed class DepositLoad(ReadinessBalancer balancer)
 
     private async Task<DepositOutcome> SendAsync(string wallet, long request)
     {
-        var began = MachineClock.Now;
+        var began = DeployClock.Now;
         var copy = balancer.Choose();
         var failure = copy is null ? "no copy was ready" : await PostAsync(copy.Value, wallet, request);
-        return new(wallet, copy, began, MachineClock.Now - began, failure);
+        return new(wallet, copy, began, DeployClock.Now - began, failure);
     }
 
     // HttpClient repeats some requests on a closed connection, but none whose body it has begun to send.

@@ -49,7 +49,7 @@ internal sealed class JobJudge(IReadOnlyCollection<JobRecord> records, IReadOnly
             where later.Job == earlier.Item.Job && later.First <= earlier.Item.Last
             let end = later.Last < earlier.Item.Last ? later.Last : earlier.Item.Last
             select $"{later.Job} ran twice, on copies {earlier.Item.Copy} and {later.Copy}, "
-                + $"from {MachineClock.Show(later.First)} to {MachineClock.Show(end)}.";
+                + $"from {DeployClock.Show(later.First)} to {DeployClock.Show(end)}.";
     }
 
     /// <summary>The jobs without any work since that time. They would pass the other checks.</summary>

@@ -54,7 +54,7 @@ internal sealed class ReadinessBalancer : IAsyncDisposable
         using var timer = new PeriodicTimer(_setup.PollInterval);
         while (await timer.WaitForNextTickAsync() && !_end.IsCancellationRequested)
         {
-            var began = MachineClock.Now;
+            var began = DeployClock.Now;
             if (await AnswersReadyAsync(copy)) _ready[copy] = began;
             else _ready.TryRemove(copy, out _);
         }

@@ -33,12 +33,12 @@ internal sealed class ServiceCopies(DeploySetup setup) : IDisposable
     public CopyProcess Start(int copy, int release)
     {
         var listening = new TaskCompletionSource<TimeSpan>();
-        var began = MachineClock.Now;
+        var began = DeployClock.Now;
         Note(copy, $"starting release {release}");
         var child = new Child(LogOf(copy), setup.CommandOf(copy, release), line =>
         {
             if (line.Contains("Application started.", StringComparison.Ordinal))
-                listening.TrySetResult(MachineClock.Now);
+                listening.TrySetResult(DeployClock.Now);
             if (JobRecord.Parse(copy, line) is not { } record) return false;
 
             _work.Enqueue(record);
@@ -51,13 +51,13 @@ internal sealed class ServiceCopies(DeploySetup setup) : IDisposable
     public async Task StopAsync(int copy)
     {
         var child = _running[copy].Child;
-        var began = MachineClock.Now;
+        var began = DeployClock.Now;
         child.Signal("TERM");
         await child.WaitForExitAsync().WaitAsync(GracePeriod)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         child.Signal("KILL");
         await RemoveAsync(copy);
-        Note(copy, $"it had got SIGTERM at {MachineClock.Show(began)}");
+        Note(copy, $"it had got SIGTERM at {DeployClock.Show(began)}");
     }
 
     public async Task KillAsync(params int[] copies)
@@ -69,10 +69,10 @@ internal sealed class ServiceCopies(DeploySetup setup) : IDisposable
     public async Task PauseAsync(int copy, Func<Task> meanwhile)
     {
         var child = _running[copy].Child;
-        var from = MachineClock.Now;
+        var from = DeployClock.Now;
         child.Signal("STOP");
         await meanwhile();
-        _pauses.Add(new(copy, from, MachineClock.Now));
+        _pauses.Add(new(copy, from, DeployClock.Now));
         child.Signal("CONT");
     }
 
@@ -115,5 +115,5 @@ internal sealed class ServiceCopies(DeploySetup setup) : IDisposable
 
     // Only between two processes, because a running one has the file open.
     private void Note(int copy, string text) =>
-        File.AppendAllLines(LogOf(copy), [$"{MachineClock.Show(MachineClock.Now)} campaign: {text}"]);
+        File.AppendAllLines(LogOf(copy), [$"{DeployClock.Show(DeployClock.Now)} campaign: {text}"]);
 }

@@ -58,6 +58,6 @@ internal sealed record StepReport(
     }
 
     private static string Sent(DepositOutcome[] requests) => requests.Length == 1
-        ? $"sent at {MachineClock.Show(requests[0].Began)}"
-        : $"sent from {MachineClock.Show(requests[0].Began)} to {MachineClock.Show(requests[^1].Began)}";
+        ? $"sent at {DeployClock.Show(requests[0].Began)}"
+        : $"sent from {DeployClock.Show(requests[0].Began)} to {DeployClock.Show(requests[^1].Began)}";
 }

@@ -33,12 +33,12 @@ internal sealed class WalletReader(ReadinessBalancer balancer)
     public async Task<TimeSpan> ProbeAsync(IReadOnlyCollection<string> wallets, TimeSpan limit)
     {
         var answers = new ConcurrentDictionary<string, TimeSpan>();
-        var end = MachineClock.Now + limit;
+        var end = DeployClock.Now + limit;
         using var timer = new PeriodicTimer(ProbeInterval);
         while (answers.Count < wallets.Count)
         {
             var silent = wallets.Except(answers.Keys).ToList();
-            if (MachineClock.Now > end)
+            if (DeployClock.Now > end)
                 throw new TimeoutException($"The wallets {string.Join(", ", silent)} do not answer.");
 
             // A question to a dead copy is lost, so the next one does not wait for it.
@@ -51,7 +51,7 @@ internal sealed class WalletReader(ReadinessBalancer balancer)
         async Task AskAsync(string wallet)
         {
             if (await TryReadAsync<int?>($"/wallets/{wallet}/process") is not null)
-                answers.TryAdd(wallet, MachineClock.Now);
+                answers.TryAdd(wallet, DeployClock.Now);
         }
     }
 

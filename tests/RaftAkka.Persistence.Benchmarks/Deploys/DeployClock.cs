@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace RaftAkka.Persistence.Benchmarks.Deploys;
 
 /// <summary>The monotonic clock that all processes of this machine share.</summary>
-internal static class MachineClock
+internal static class DeployClock
 {
     private static readonly DateTime Origin = DateTime.Now - Now;
 
