@@ -89,7 +89,6 @@ internal sealed class FormationWorld
 internal sealed class ModelNode : IAkkaNode, IRaftClient
 {
     private readonly FormationWorld _world;
-    private readonly LeaseStore _leases;
     private Dictionary<string, MemberStatus> _members = [];
     private List<string> _seeds = [];
     private (string Founder, Dictionary<string, MemberStatus> Members)? _welcome;
@@ -98,15 +97,17 @@ internal sealed class ModelNode : IAkkaNode, IRaftClient
     public ModelNode(FormationWorld world, string name, string? place)
     {
         (_world, Name) = (world, name);
-        _leases = new LeaseStore(new KeyValueClient(this), "c/", world.Clock, NoLogger.Instance, place);
+        Leases = new LeaseStore(new KeyValueClient(this), "c/", world.Clock, NoLogger.Instance, place);
         Membership = new Membership(
-            this, new Roster(_leases.Client, "c/", name, _leases.Succession), _leases.Keeper,
+            this, new Roster(Leases.Client, "c/", name, Leases.Succession), Leases.Keeper,
             FormationWorld.TimeToLive, world.Clock, NoLogger.Instance);
     }
 
     public string Name { get; }
 
     public Membership Membership { get; }
+
+    public LeaseStore Leases { get; }
 
     /// <summary>The node that began this node's Akka cluster; null before it has joined.</summary>
     public string? Founder { get; private set; }
@@ -123,12 +124,10 @@ internal sealed class ModelNode : IAkkaNode, IRaftClient
 
     public bool IsDowned => _members.GetValueOrDefault(Name) == MemberStatus.Down;
 
-    public Task StopLeasesAsync() => _leases.DisposeAsync().AsTask();
-
     public RaftLease Lease(string name, LeaseUser user = LeaseUser.Application)
     {
         var time = FormationWorld.TimeToLive;
-        return new RaftLease(new(name, Name, new(time / 3, time, time / 2), Config.Empty), _leases, user);
+        return new RaftLease(new(name, Name, new(time / 3, time, time / 2), Config.Empty), Leases, user);
     }
 
     public void JoinSelf()

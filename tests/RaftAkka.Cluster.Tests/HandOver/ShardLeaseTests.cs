@@ -30,7 +30,7 @@ public sealed class ShardLeaseTests
         node.IsCutOff = true;
         await shard.Release();
 
-        var stopped = node.StopLeasesAsync();
+        var stopped = node.Leases.DisposeAsync().AsTask();
         Assert.False(stopped.IsCompleted);
         node.IsCutOff = false;
         _world.Clock.Advance(TimeSpan.FromMilliseconds(100));

@@ -1,0 +1,63 @@
+using System.Collections.Concurrent;
+using RaftAkka.Persistence.Benchmarks.Deploys;
+using RaftAkka.Persistence.Benchmarks.Servers;
+
+namespace RaftAkka.Processes;
+
+/// <summary>One copy of the service in <c>tests/wallets</c>, which is the only server of its list.</summary>
+public sealed class ApplicationSignalTests : IDisposable
+{
+    // No lease expires during a test.
+    private const string LongLeases = """
+        akka.coordination.lease.raft.heartbeat-timeout = 3600 s
+        akka.cluster.split-brain-resolver.stable-after = 3600 s
+        """;
+
+    private readonly TempFolder _folder = new();
+    private readonly ConcurrentQueue<string> _log = new();
+    private readonly DeploySetup _setup;
+
+    public ApplicationSignalTests() =>
+        _setup = new DeploySetup(_folder.Path, DeploySetup.OnLoopback()[..1]) { Hocon = LongLeases };
+
+    public void Dispose() => _folder.Dispose();
+
+    [FactOn(Systems.Linux)]
+    public async Task After_a_kill_the_next_process_takes_over_its_predecessors_leases()
+    {
+        using (var first = Start())
+        {
+            await AwaitLineAsync("Singleton manager started singleton actor");
+            first.Signal("KILL");
+            await first.WaitForExitAsync();
+        }
+
+        _log.Clear();
+        using var second = Start();
+
+        await AwaitLineAsync("Singleton manager started singleton actor");
+        Assert.Contains(_log, line => line.Contains("leases of a dead process", StringComparison.Ordinal));
+    }
+
+    [FactOn(Systems.Linux)]
+    public async Task Sigterm_during_the_start_ends_the_process_cleanly()
+    {
+        using var copy = Start();
+        await AwaitLineAsync("This node hosts Raft servers");
+
+        copy.Signal("TERM");
+
+        await copy.WaitForExitAsync().WaitAsync(Within.Deadline);
+        Assert.DoesNotContain(_log, line => line.Contains("Unhandled exception", StringComparison.Ordinal));
+        Assert.Equal(0, copy.ExitCode);
+    }
+
+    private Child Start() => new(_folder["copy.log"], _setup.CommandOf(copy: 0, release: 1), line =>
+    {
+        _log.Enqueue(line);
+        return false;
+    });
+
+    private Task AwaitLineAsync(string text) => Within.Eventually(
+        $"the log says '{text}'", () => _log.Any(line => line.Contains(text, StringComparison.Ordinal)));
+}
