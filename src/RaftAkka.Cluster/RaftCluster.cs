@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
@@ -22,10 +23,7 @@ namespace RaftAkka.Cluster;
 public sealed class RaftCluster : IExtension
 {
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan HealthTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan DetailsTimeout = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan LeaderMove = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(50);
 
     private static readonly Config Defaults = ConfigurationFactory
         .FromResource("RaftAkka.Cluster.Groups.reference.conf", typeof(RaftCluster).Assembly);
@@ -34,6 +32,7 @@ public sealed class RaftCluster : IExtension
     private readonly JournalConnection _journal;
     private readonly GroupNode _journalHost;
     private readonly Departure? _departure;
+    private readonly ConcurrentDictionary<HostedGroup, ServerReadiness> _readiness = new();
 
     internal RaftCluster(ExtendedActorSystem system)
     {
@@ -102,7 +101,9 @@ public sealed class RaftCluster : IExtension
         {
             var local =
                 new LocalServer(server.System.ActorSelection($"/user/{server.Settings.Group}/server"));
-            var problem = server.Failure?.Message ?? await CatchUpAsync(local, stop).ConfigureAwait(false);
+            var problem = server.Failure?.Message ?? (server.IsStopped ? "it is stopped" : null)
+                ?? await _readiness.GetOrAdd(server, _ => new(local.CatchUpAsync, TimeProvider.System))
+                    .FindProblemAsync(stop).ConfigureAwait(false);
             if (problem is null) continue;
 
             var details = await local.ProblemsAsync(DetailsTimeout, stop).ConfigureAwait(false);
@@ -111,19 +112,6 @@ public sealed class RaftCluster : IExtension
         }
 
         return null;
-    }
-
-    // All servers are without a leader for a moment when that moves, and a load balancer would drop them all.
-    private static async Task<string?> CatchUpAsync(LocalServer local, CancellationToken stop)
-    {
-        var started = TimeProvider.System.GetTimestamp();
-        while (true)
-        {
-            var problem = await local.CatchUpAsync(HealthTimeout, stop).ConfigureAwait(false);
-            if (problem is null || TimeProvider.System.GetElapsedTime(started) >= LeaderMove) return problem;
-
-            await Task.Delay(RetryDelay, stop).ConfigureAwait(false);
-        }
     }
 
     private static void RequireSettings(ActorSystem system)
