@@ -46,6 +46,47 @@ spec:
     matchLabels:
       app: raftakka
 ---
+# Lets a rollout stop a running pod only while all pods are ready. By itself, the controller of a Parallel set waits only for
+# pods with higher numbers, and ignores the disruption budget. These two objects need Kubernetes 1.30, and serve all namespaces.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: raftakka-rollouts
+spec:
+  paramKind: { apiVersion: apps/v1, kind: StatefulSet }
+  matchConstraints:
+    objectSelector:
+      matchLabels:
+        app: raftakka
+    resourceRules:
+      - { apiGroups: [""], apiVersions: [v1], resources: [pods], operations: [DELETE] }
+  matchConditions:
+    - name: by-the-controller
+      expression: >-
+        request.userInfo.username in
+        ['system:serviceaccount:kube-system:statefulset-controller', 'system:kube-controller-manager']
+    - name: pod-of-this-set
+      expression: oldObject.metadata.ownerReferences.exists(owner, owner.uid == params.metadata.uid)
+    - name: not-scaled-away
+      expression: int(oldObject.metadata.labels['apps.kubernetes.io/pod-index']) < params.spec.replicas
+    - name: pod-runs
+      expression: >-
+        oldObject.status.phase == 'Running' && oldObject.status.containerStatuses.exists(c, has(c.state.running))
+  validations:
+    - expression: params.status.observedGeneration == params.metadata.generation
+      message: The rollout waits until the controller has counted the ready pods.
+    - expression: params.status.?readyReplicas.orValue(0) == params.status.replicas
+      message: The rollout waits until all pods are ready. If a pod needs the change to become ready, delete that pod.
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: raftakka-rollouts
+spec:
+  policyName: raftakka-rollouts
+  paramRef: { name: raftakka, parameterNotFoundAction: Allow }
+  validationActions: [Deny]
+---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -53,7 +94,7 @@ metadata:
 spec:
   serviceName: raftakka
   replicas: 3
-  # No pod is ready before 'raftakka init', which needs all three. Updates are one by one all the same.
+  # No pod is ready before 'raftakka init', which needs all three.
   podManagementPolicy: Parallel
   selector:
     matchLabels:
