@@ -15,6 +15,12 @@ work=$RAFTAKKA_WORK
 # publish SOURCES NAME: prints the path of the executable.
 publish() { dotnet publish "$1/src/RaftAkka.Tool" -c Release -o "$work/$2" -v quiet >&2 && echo "$work/$2/raftakka"; }
 
+# Sets SHOP to the executable of the sample web application, unless it is set.
+publish_shop() {
+  [ -n "${SHOP:-}" ] || dotnet publish "$root/docs/samples/WebShop" -c Release -o "$work/shop" -v quiet
+  export SHOP=${SHOP:-$work/shop/WebShop}
+}
+
 # isolate ARGUMENT...: runs the script again in namespaces of its own. All its processes, mounts and interfaces end with it.
 isolate() {
   if [ -z "${RAFTAKKA_ISOLATED:-}" ]; then
@@ -42,9 +48,9 @@ http() { echo "http://10.0.0.$1:9101"; }
 ok() { echo "ok      $*"; }
 fail() { echo "FAILED  $*"; tail --lines 15 "$work"/*.log; exit 1; } >&2
 
-# eventually COMMAND...: repeats a command until it succeeds, for at most two minutes.
+# eventually COMMAND...: repeats a command until it succeeds, for at most two minutes, or the seconds in "patience".
 eventually() {
-  local end=$((SECONDS + 120))
+  local end=$((SECONDS + ${patience:-120}))
   until "$@" >"$work/last-command.log" 2>&1; do
     [ "$SECONDS" -lt "$end" ] || fail "$*"
     sleep 0.5

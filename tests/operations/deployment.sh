@@ -8,6 +8,7 @@ if [ -z "${RAFTAKKA_JOURNAL:-}" ]; then
   dotnet publish "$root/src/RaftAkka.Persistence.Server" -c Release -o "$work/journal" -v quiet
   export RAFTAKKA_JOURNAL=$work/journal/raftakka-journal
 fi
+publish_shop
 isolate "$@"
 files=$root/docs/deployment
 
@@ -142,3 +143,54 @@ contain 1 n1 journal-service $(words_after ExecStart= raftakka-journal.conf)
 journal last-offset
 stop 1
 ok "raftakka-journal.conf"
+
+# The application's files, with the sample.
+cp -r "$(dirname "$SHOP")" /opt/shop
+mv /opt/shop/WebShop /opt/shop/shop
+mkdir /etc/shop
+manifest=$files/kubernetes-application.yaml
+service=$(sed -n 's/^ *value: //p' "$manifest" | sed 's/$(POD_NAMESPACE)/prod/')
+variables=$(sed -n 's/^ *- { name: \(.*\), value: \(.*\) }/\1=\2/p' "$manifest" | tr -d '"')
+for n in 1 2 3 4; do echo "10.0.0.$n shop$n shop-$((n - 1)).$service"; done >>/etc/hosts
+sed -n '/^---/q; s#= /data#= /var/lib/raftakka#; /^    /p' "$manifest" >/etc/shop/node.conf
+
+# probe N KIND
+probe() {
+  curl --silent --noproxy '*' --fail-with-body "http://10.0.0.$1:8080$(sed -n "/$2Probe:/{n; s/.*path: \(.*\),.*/\1/p}" "$manifest")"
+}
+
+# copy N AUTO_INITIALIZE
+copy() {
+  contain "$1" "shop-$(($1 - 1))" "shop$1" "SERVICE=$service" $variables "RaftCluster__AutoInitialize=$2" \
+    env --chdir /opt/shop ./shop
+}
+
+for n in 1 2; do copy "$n" true; done
+for n in 1 2; do eventually probe "$n" startup; done
+probe 1 liveness >/dev/null || fail "a copy without a quorum is not live"
+if probe 1 readiness >/dev/null; then fail "a copy is ready before all three run"; fi
+for n in 3 4; do copy "$n" true; done
+for n in 1 2 3 4; do eventually probe "$n" readiness; done
+stop 4
+for n in 3 2 1; do
+  stop "$n"
+  [ "$n" != 2 ] || rm -r "$work/shop2"
+  copy "$n" false
+  eventually probe "$n" readiness
+done
+for n in 1 2 3; do crash "$n"; done
+for n in 1 2 3; do copy "$n" false; done
+for n in 1 2 3; do eventually probe "$n" readiness; done
+for n in 1 2 3; do stop "$n"; done
+ok "kubernetes-application.yaml: a first start, a fourth copy, a rollout, a lost volume, and a crash of all"
+
+systemd-analyze verify "$files/application.service"
+sed -n 's/^#   \(raft {\)/\1/p' "$files/application.service" >/etc/shop/node.conf
+variables=$(words_after Environment= application.service | sed 's#/var/lib/shop#/var/lib/raftakka#')
+for n in 1 2 3; do
+  contain "$n" "shop$n" "unit$n" $variables env --chdir "$(words_after WorkingDirectory= application.service)" \
+    $(words_after ExecStart= application.service)
+done
+for n in 1 2 3; do eventually probe "$n" readiness; done
+for n in 1 2 3; do stop "$n"; done
+ok "application.service"

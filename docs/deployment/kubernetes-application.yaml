@@ -1,0 +1,186 @@
+# Three copies of an ASP.NET Core application with WithRaftCluster. Replace the image, and "shop" with your application's name.
+# docs/kubernetes.md shows the code that reads these settings and answers these probes.
+
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: shop-settings
+data:
+  # One file for all pods. Each finds itself by its host name, and pods beyond the range are clients of these three.
+  node.conf: |
+    raft {
+      servers = "shop-{0..2}."${SERVICE}":4051"
+      data-directory = /data/raft
+      listen = "0.0.0.0:4051"
+      # A pod never starts without its volume, so an empty one is a lost one.
+      healing.replace-empty = on
+    }
+  # Set it to "false" after the first start, so that the loss of all volumes cannot look like a first start.
+  auto-initialize: "true"
+---
+# Gives each copy a name. The copies need each other's names before they are ready.
+# Akka.Remote takes a free port, so a network policy must allow all ports between them, unless you call WithRemoting.
+apiVersion: v1
+kind: Service
+metadata:
+  name: shop-nodes
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector:
+    app: shop
+  ports:
+    - { name: raft, port: 4051 }
+---
+# Sends your users' requests to the copies that are ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: shop
+spec:
+  selector:
+    app: shop
+  ports:
+    - { name: http, port: 80, targetPort: http }
+---
+# Three servers survive the loss of one.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: shop
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app: shop
+---
+# Lets a rollout stop a running pod only while all pods are ready. By itself, the controller of a Parallel set waits only for
+# pods with higher numbers, and ignores the disruption budget. These two objects need Kubernetes 1.30, and serve all namespaces.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: shop-rollouts
+spec:
+  paramKind: { apiVersion: apps/v1, kind: StatefulSet }
+  matchConstraints:
+    objectSelector:
+      matchLabels:
+        app: shop
+    resourceRules:
+      - { apiGroups: [""], apiVersions: [v1], resources: [pods], operations: [DELETE] }
+  matchConditions:
+    - name: by-the-controller
+      expression: >-
+        request.userInfo.username in
+        ['system:serviceaccount:kube-system:statefulset-controller', 'system:kube-controller-manager']
+    - name: pod-of-this-set
+      expression: oldObject.metadata.ownerReferences.exists(owner, owner.uid == params.metadata.uid)
+    - name: not-scaled-away
+      expression: int(oldObject.metadata.labels['apps.kubernetes.io/pod-index']) < params.spec.replicas
+    - name: pod-runs
+      expression: >-
+        oldObject.status.phase == 'Running' && oldObject.status.containerStatuses.exists(c, has(c.state.running))
+  validations:
+    - expression: params.status.observedGeneration == params.metadata.generation
+      message: The rollout waits until the controller has counted the ready pods.
+    - expression: params.status.?readyReplicas.orValue(0) == params.status.replicas
+      message: The rollout waits until all pods are ready. If a pod needs the change to become ready, delete that pod.
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: shop-rollouts
+spec:
+  policyName: shop-rollouts
+  paramRef: { name: shop, parameterNotFoundAction: Allow }
+  validationActions: [Deny]
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: shop
+spec:
+  serviceName: shop-nodes
+  replicas: 3
+  # At the first start, no pod is ready before all three run.
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels:
+      app: shop
+  template:
+    metadata:
+      labels:
+        app: shop
+    spec:
+      # A stop usually takes under 10 s. At most, .NET's host takes 30 s, and the Raft servers 40 s after it.
+      # No preStop hook is needed: a copy serves for 5 s after SIGTERM (akka.raft-cluster.stop-delay).
+      terminationGracePeriodSeconds: 90
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1654
+        fsGroup: 1654
+        fsGroupChangePolicy: OnRootMismatch   # Otherwise each mount opens the data to the group.
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels:
+                  app: shop
+      containers:
+        - name: shop
+          image: shop
+          env:
+            - { name: ASPNETCORE_HTTP_PORTS, value: "8080" }
+            - { name: RaftCluster__ConfigFile, value: /etc/shop/node.conf }
+            # The heap gets 50% of the limit, because RocksDB needs memory beside it.
+            - { name: DOTNET_GCHeapHardLimitPercent, value: "0x32" }
+            - name: RaftCluster__AutoInitialize
+              valueFrom:
+                configMapKeyRef: { name: shop-settings, key: auto-initialize }
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
+            - name: SERVICE
+              value: shop-nodes.$(POD_NAMESPACE).svc.cluster.local
+          ports:
+            - { name: raft, containerPort: 4051 }
+            - { name: http, containerPort: 8080 }
+          # Without a request for the processor, busy neighbours could starve a copy until its leases end.
+          resources:
+            requests: { cpu: 500m, memory: 2Gi }
+            limits: { memory: 2Gi }
+          # A start can wait a minute for DNS, and then opens the data.
+          startupProbe:
+            httpGet: { path: /live, port: http }
+            periodSeconds: 2
+            timeoutSeconds: 3
+            failureThreshold: 150
+          # Never the check raft-cluster: it fails in all pods without a quorum. A downed node ends its process by itself.
+          livenessProbe:
+            httpGet: { path: /live, port: http }
+            periodSeconds: 10
+            timeoutSeconds: 3
+            failureThreshold: 6
+          # It notices a stop within the 5 s.
+          readinessProbe:
+            httpGet: { path: /ready, port: http }
+            periodSeconds: 1
+            timeoutSeconds: 3
+            failureThreshold: 3
+          volumeMounts:
+            - { name: data, mountPath: /data }
+            - { name: config, mountPath: /etc/shop }
+      volumes:
+        - name: config
+          configMap:
+            name: shop-settings
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: ["ReadWriteOnce"]
+        resources:
+          requests:
+            storage: 10Gi
