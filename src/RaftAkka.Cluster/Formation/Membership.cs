@@ -13,6 +13,7 @@ internal sealed class Membership(
     ILoggingAdapter log)
 {
     private readonly HashSet<string> _seen = [];
+    private readonly HashSet<string> _markedDead = [];
     private HashSet<string> _seeds = [];
     private KeptLease? _lease;
     private bool _hasFounded;
@@ -130,7 +131,8 @@ internal sealed class Membership(
             node.Down(other);
         }
 
-        foreach (var dead in view.Dead.Where(known.ContainsKey)) node.MarkDead(dead);
+        _markedDead.IntersectWith(known.Keys);
+        foreach (var dead in view.Dead.Where(known.ContainsKey).Where(_markedDead.Add)) node.MarkDead(dead);
 
         // The resolver can leave two sides of a split alive, and both may reach the store.
         _seen.UnionWith(known.Keys);

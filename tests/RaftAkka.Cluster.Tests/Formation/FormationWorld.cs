@@ -120,7 +120,7 @@ internal sealed class ModelNode : IAkkaNode, IRaftClient
     /// <summary>The nodes that it has dialed last.</summary>
     public IReadOnlyList<string> Seeds => _seeds;
 
-    public HashSet<string> MarkedDead { get; } = [];
+    public List<string> MarkedDead { get; } = [];
 
     public bool IsDowned => _members.GetValueOrDefault(Name) == MemberStatus.Down;
 
