@@ -86,7 +86,7 @@ public sealed class RaftLease : Lease
 
     /// <summary>Releases the lease if this owner has it. It never affects another owner. Safe to repeat.</summary>
     /// <returns>
-    /// True. A lease that is already lost is left to expire. The release of a shard's lease continues in the background, and logs a failure.
+    /// True. A lease that is already lost is left to expire. A shard's release continues in the background, and logs a failure.
     /// </returns>
     /// <exception cref="LeaseException">The outcome is unknown. The lease is not renewed, so it expires.</exception>
     public override Task<bool> Release()

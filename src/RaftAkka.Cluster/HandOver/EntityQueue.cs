@@ -13,7 +13,8 @@ namespace RaftAkka.Cluster.HandOver;
 /// The entity gets an ordinary message in its place. While it recovers or persists, it stashes that message
 /// behind the commands, and later returns it to this queue. The entity's own handlers never see it. So it is
 /// like a stop message that the entity obeys at once: it waits neither for <c>PersistAsync</c> nor for a
-/// stash that the entity fills itself.
+/// stash that the entity fills itself, and does not reach the child of a <c>BackoffSupervisor</c>. Such
+/// entities need a <c>HandOffStopMessage</c> of their own.
 /// </remarks>
 internal sealed class EntityQueue(ActorRefWithCell entity) : UnboundedDequeMessageQueue, IMessageQueue
 {

@@ -13,6 +13,10 @@ namespace RaftAkka.Cluster.Lifetime;
 /// which load balancers notice that. Then the host stops its web server, which finishes its requests, and
 /// then the actor system. Akka's coordinated shutdown hands over the entities, and stops the servers last.
 /// </summary>
+/// <remarks>
+/// A host stops its services in the reverse order of their registration. <c>WebApplication</c> registers its
+/// web server last, and <c>ConfigureWebHostDefaults</c> at its call.
+/// </remarks>
 internal sealed class HostStop
 {
     /// <summary>Akka's own hook would run its whole shutdown before the host learns of the signal.</summary>
