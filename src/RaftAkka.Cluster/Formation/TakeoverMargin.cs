@@ -4,7 +4,9 @@ using Akka.Cluster;
 using Akka.Cluster.SBR;
 using Akka.Cluster.Sharding;
 using Akka.Cluster.Tools.Singleton;
+using Akka.Configuration;
 using Akka.Event;
+using RaftAkka.Hocon;
 
 namespace RaftAkka.Cluster.Formation;
 
@@ -25,11 +27,19 @@ internal sealed class TakeoverMargin(ActorSystem system, Akka.Cluster.Cluster cl
     private const string MarginKey = "akka.cluster.down-removal-margin";
     private const string StableAfterKey = "akka.cluster.split-brain-resolver.stable-after";
 
-    private static readonly TimeSpan WithLease = TimeSpan.FromMilliseconds(100);
+    // A shard stops its entities at once, and keeps its lease until they have ended. A singleton gets a
+    // message, and Akka releases its lease without waiting for it.
+    private static readonly TimeSpan OfShards = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan OfSingletons = TimeSpan.FromSeconds(1);
+
     private static readonly TimeSpan DefaultMargin =
         RaftFormation.DefaultConfiguration().GetTimeSpan(MarginKey);
 
     private readonly TimeSpan _stableAfter = system.Settings.Config.GetTimeSpan(StableAfterKey);
+
+    // An application's setting may equal our default, so this compares the objects.
+    private readonly bool _hasDefaultMargin =
+        ReferenceEquals(MarginIn(system.Settings.Config), MarginIn(RaftFormation.DefaultConfiguration()));
 
     TimeSpan IDowningProvider.DownRemovalMargin
     {
@@ -40,9 +50,14 @@ internal sealed class TakeoverMargin(ActorSystem system, Akka.Cluster.Cluster cl
             if (InternalCurrentActorCellKeeper.Current?.Props is not { } asker || !IsOfAkka(asker))
                 return TimeSpan.Zero;
 
-            if (DownRemovalMargin != DefaultMargin) return DownRemovalMargin;
+            if (!_hasDefaultMargin) return DownRemovalMargin;
 
-            return HasLeases(asker) ? WithLease : WithoutLease;
+            // A new coordinator moves the shards of a removed node at once. So its singleton manager, whose
+            // props contain the coordinator's, may only hurry if the shards have leases, too.
+            var settings = SettingsIn(asker).ToList();
+            if (settings.Count == 0 || !settings.TrueForAll(HasLease)) return WithoutLease;
+
+            return settings.Exists(one => one is ClusterShardingSettings) ? OfShards : OfSingletons;
         }
     }
 
@@ -68,17 +83,18 @@ internal sealed class TakeoverMargin(ActorSystem system, Akka.Cluster.Cluster cl
         actor.Type.Assembly == typeof(ClusterSingletonManager).Assembly
         || actor.Type.Assembly == typeof(ClusterSharding).Assembly;
 
-    // A new coordinator moves the shards of a removed node at once. So its singleton manager, whose props
-    // contain the coordinator's, may only hurry if the shards have leases, too.
-    private static bool HasLeases(Props actor) =>
-        LeasesIn(actor).ToList() is [_, ..] leases && leases.All(hasLease => hasLease);
+    private static object? MarginIn(Config config) =>
+        HoconTree.Find(config.Root, MarginKey)?.Values.FirstOrDefault();
 
-    private static IEnumerable<bool> LeasesIn(Props actor) =>
+    private static bool HasLease(object settings) => settings
+        is ClusterSingletonManagerSettings { LeaseSettings: not null }
+        or ClusterShardingSettings { LeaseSettings: not null };
+
+    private static IEnumerable<object> SettingsIn(Props actor) =>
         actor.Arguments.SelectMany(argument => argument switch
         {
-            ClusterSingletonManagerSettings singleton => [singleton.LeaseSettings is not null],
-            ClusterShardingSettings region => [region.LeaseSettings is not null],
-            Props child => LeasesIn(child),
+            ClusterSingletonManagerSettings or ClusterShardingSettings => [argument],
+            Props child => SettingsIn(child),
             _ => [],
         });
 }

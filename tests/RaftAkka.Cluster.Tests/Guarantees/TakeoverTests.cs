@@ -60,7 +60,7 @@ public sealed class TakeoverTests : IDisposable
             "raft-projection-pCoordinator 0.1", "raft-projection-pCoordinator/singleton/coordinator 0.1",
             "sharded-daemon-process-dCoordinator 0.1",
             "sharded-daemon-process-dCoordinator/singleton/coordinator 0.1",
-            "single 0.1",
+            "single 1",
             "usualCoordinator 0.1", "usualCoordinator/singleton/coordinator 0.1",
         ];
         var answers = ((Spy)Akka.Cluster.Cluster.Get(system).DowningProvider).Answers;
@@ -77,7 +77,7 @@ public sealed class TakeoverTests : IDisposable
     [Theory]
     [InlineData("akka.cluster.split-brain-resolver.stable-after = 45 s", "", "bare 90")]
     [InlineData("akka.cluster.down-removal-margin = 7 s", "", "bare 7")]
-    [InlineData("akka.cluster.down-removal-margin = 7 s", RaftLease.ConfigPath, "bare 7")]
+    [InlineData("akka.cluster.down-removal-margin = 40 s", RaftLease.ConfigPath, "bare 40")]
     public async Task The_margin_follows_the_applications_settings(
         string hocon, string lease, string expected)
     {
