@@ -23,12 +23,20 @@ public sealed class ServerReadinessTests
         for (var election = 0; election < 2; election++)
         {
             Assert.Null(await ProbeAsync(null, afterSeconds: 1));
-            Assert.Null(await ProbeAsync(NoLeader, afterSeconds: 10));
-            Assert.Null(await ProbeAsync(NoLeader, afterSeconds: 4));
+            Assert.Null(await ProbeAsync(NoLeader, afterSeconds: 1));
+            Assert.Null(await ProbeAsync(NoLeader, afterSeconds: 3));
         }
 
         Assert.Equal(NoLeader, await ProbeAsync(NoLeader, afterSeconds: 1));
         Assert.Null(await ProbeAsync(null, afterSeconds: 1));
+    }
+
+    [Fact]
+    public async Task A_rare_probe_sees_a_problem_at_once()
+    {
+        Assert.Null(await ProbeAsync(null, afterSeconds: 0));
+
+        Assert.Equal(NoLeader, await ProbeAsync(NoLeader, afterSeconds: 3600));
     }
 
     private Task<string?> ProbeAsync(string? problem, int afterSeconds)
