@@ -116,6 +116,8 @@ internal sealed class HostStop
         await _shutdown.Run(CoordinatedShutdown.ClrExitReason.Instance).ConfigureAwait(false);
     }
 
-    private void StopActorSystem() =>
-        Task.WaitAny([_shutdown.Run(CoordinatedShutdown.ClrExitReason.Instance)], _shutdown.TotalTimeout);
+    // With exit-clr, the shutdown's last phase is what ends the process, and never finishes.
+    private void StopActorSystem() => Task.WaitAny(
+        [_shutdown.Run(CoordinatedShutdown.ClrExitReason.Instance), _system.WhenTerminated],
+        _shutdown.TotalTimeout);
 }
