@@ -109,6 +109,11 @@ public sealed class DeployJudgingTests
     private static JobRecord[] Worked(string job, string instance, int copy, params int[] seconds) =>
         [.. seconds.Select(second => JobRecord.Parse(copy, $"work {job} {instance} {At(second).Ticks}")!)];
 
+    [Fact]
+    public void A_planned_step_fails_if_a_copy_does_not_end_cleanly() =>
+        Assert.False(
+            (Report(DeployStepKind.Planned, failure: null) with { Exits = [new(0, 137)] }).HasPassed);
+
     private static StepReport Report(DeployStepKind kind, string? failure, params string[] violations) => new(
         new DeployStep("step", kind, () => Task.FromResult("")),
         Measured: "",

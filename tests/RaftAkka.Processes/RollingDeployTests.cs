@@ -8,11 +8,8 @@ namespace RaftAkka.Processes;
 [CollectionDefinition(nameof(RollingDeployTests), DisableParallelization = true)]
 public sealed class RollingDeployTests(ITestOutputHelper output)
 {
-    // Only waits are shorter than the defaults. The load balancer still polls ten times within the delay.
-    private const string ShortWaits = """
-        akka.raft-cluster.stop-delay = 2s
-        akka.cluster.sharded-daemon-process.keep-alive-interval = 1s
-        """;
+    // Only this wait is shorter than its default.
+    private const string ShortWait = "akka.cluster.sharded-daemon-process.keep-alive-interval = 1s";
 
     [FactOn(Systems.Linux)]
     public async Task A_rolling_deploy_of_a_new_release_fails_no_request_and_runs_nothing_twice()
@@ -20,7 +17,7 @@ public sealed class RollingDeployTests(ITestOutputHelper output)
         using var folder = new TempFolder();
         await using var campaign = new DeployCampaign(new DeploySetup(folder.Path, DeploySetup.OnLoopback())
         {
-            Hocon = ShortWaits,
+            Hocon = ShortWait,
             PollInterval = TimeSpan.FromMilliseconds(200),
         });
 

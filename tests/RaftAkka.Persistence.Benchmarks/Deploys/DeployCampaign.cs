@@ -31,7 +31,6 @@ internal sealed class DeployCampaign : IAsyncDisposable
     {
         foreach (var (index, step) in steps.Prepend(Steps.FirstStart()).Index())
         {
-            var began = DeployClock.Now;
             var violations = new List<string>();
             var measured = "it timed out";
             var isLast = index == steps.Length;
@@ -39,7 +38,7 @@ internal sealed class DeployCampaign : IAsyncDisposable
             try
             {
                 measured = await step.RunAsync();
-                await Steps.AwaitServiceAsync(jobsSince: isLast ? DeployClock.Now : began);
+                await Steps.AwaitServiceAsync(jobsSince: DeployClock.Now);
             }
             catch (TimeoutException e)
             {

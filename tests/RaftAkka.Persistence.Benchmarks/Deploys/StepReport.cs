@@ -8,7 +8,7 @@ internal sealed record DeployStep(string Name, DeployStepKind Kind, Func<Task<st
 
 internal enum DeployStepKind
 {
-    /// <summary>An operator's doing, which must fail no request.</summary>
+    /// <summary>An operator's doing, which must fail no request, and end each process cleanly.</summary>
     Planned,
 
     /// <summary>An accident, which may fail requests, but must be safe.</summary>
@@ -28,8 +28,8 @@ internal sealed record StepReport(
 
     public DepositOutcome[] Failed => [.. Requests.Where(request => request.Failure is not null)];
 
-    public bool HasPassed =>
-        Violations.Length == 0 && (Step.Kind == DeployStepKind.Fault || Failed.Length == 0);
+    public bool HasPassed => Violations.Length == 0
+        && (Step.Kind == DeployStepKind.Fault || (Failed.Length == 0 && Exits.All(exit => exit.Status == 0)));
 
     public static string Count(IReadOnlyCollection<DepositOutcome> requests)
     {
