@@ -112,7 +112,7 @@ spec:
       labels:
         app: shop
     spec:
-      # A stop usually takes under 10 s. At most, .NET's host takes 30 s, and the Raft servers 40 s after it.
+      # A stop usually takes under 10 s. Raise this if you raise stop-delay or the host's ShutdownTimeout.
       # No preStop hook is needed: a copy serves for 5 s after SIGTERM (akka.raft-cluster.stop-delay).
       terminationGracePeriodSeconds: 90
       securityContext:
