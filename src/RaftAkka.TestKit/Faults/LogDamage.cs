@@ -48,7 +48,9 @@ internal static class LogDamage
         foreach (var server in world.Servers.Where(server => server.IsDoubtful && !server.IsDamaged))
         {
             server.Kill("to end its doubt");
-            server.Disk.Change(ControlFile.Name, null);   // Without it, the log has no doubt either.
+
+            // After a failure the election still waits, and the advice comes again.
+            new OfflineTool(world, server.Disk, server.SnapshotDisk).TryEndDoubt();
             server.Start();
         }
     }

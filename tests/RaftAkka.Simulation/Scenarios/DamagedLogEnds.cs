@@ -111,6 +111,26 @@ public sealed class DamagedLogEnds
         story.Puts("ann", "k");
     }
 
+    [Fact]
+    public void The_operator_ends_a_waiting_election_with_recover_and_keeps_the_control_file()
+    {
+        var story = Story.WithServers(3);
+        story.Puts("ann", "k");
+        var (gone, torn, sound) = (story.Leader, story.Followers[0], story.Followers[1]);
+        story.LosesAllPower("while one writes");
+        Tear(torn);
+        Story.Starts([torn, sound]);
+        story.RunFor(3 * Story.Second);
+        Assert.Null(story.World.Leader);
+        var control = torn.Disk.Files[ControlFile.Name];
+
+        gone.IsDamaged = true;
+        LogDamage.WatchElections(story.World);
+
+        story.Puts("ann", "k");
+        Assert.Same(control, torn.Disk.Files[ControlFile.Name]);
+    }
+
     private static (Story Story, SimulatedServer Leader, SimulatedServer Damaged) OnlyTheLeaderHasTheWrites(
         bool isOrderly, Breakage? bug = null)
     {
