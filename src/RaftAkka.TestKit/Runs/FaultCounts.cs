@@ -6,9 +6,10 @@ namespace RaftAkka.TestKit.Runs;
 /// <summary>What went wrong in a world, by kind.</summary>
 internal static class FaultCounts
 {
-    public static SortedDictionary<string, long> Of(World world, Nemesis nemesis)
+    public static SortedDictionary<string, long> Of(World world, Nemesis nemesis, WorkloadResult workload)
     {
         var counts = new SortedDictionary<string, long>(nemesis.Hits, StringComparer.Ordinal);
+        Add(counts, workload.Faults);
         if (nemesis.Operator is { } people)
         {
             Add(counts, people.Asked);

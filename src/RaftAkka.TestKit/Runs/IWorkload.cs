@@ -49,6 +49,9 @@ internal sealed record WorkloadResult(int Answered, int Unknown)
     /// <summary>Whether the judge used up its budget without an answer.</summary>
     public bool IsUndecided { get; init; }
 
+    /// <summary>How often the workload itself has caused each fault, or done something about one.</summary>
+    public IReadOnlyDictionary<string, long> Faults { get; init; } = new Dictionary<string, long>();
+
     /// <summary>The last commands of the log, for the report of a violation.</summary>
     public IReadOnlyList<string> LastCommands { get; init; } = [];
 }

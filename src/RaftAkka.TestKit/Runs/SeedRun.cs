@@ -86,7 +86,7 @@ internal sealed class SeedRun
 
         _workload.Drain();
         _servedAfter = _world.Loop.Now - healed;
-        if (!_world.Violations.Any) Agree();
+        if (!_world.Violations.Any && _world.Members.Count > 0) Agree();
     }
 
     private void WaitForDisks() => _world.RunUntil(
@@ -150,7 +150,7 @@ internal sealed class SeedRun
         Compactions = _world.Protocol.Compactions,
         Installations = _world.Protocol.Installations,
         MemberChanges = _world.Protocol.MemberChanges,
-        Faults = FaultCounts.Of(_world, _nemesis),
+        Faults = FaultCounts.Of(_world, _nemesis, _workload.Result()),
         Violations = [.. _world.Violations.Found],
         Fingerprint = _world.Events.Fingerprint,
         LastEvents = _world.Violations.Any ? [.. _world.Events.Recent()] : [],

@@ -33,6 +33,9 @@ internal class Breakage
     /// <summary>May change, or (by returning false) swallow, a message between actors of one server.</summary>
     public virtual bool Filter(SimulatedServer server, IActorRef receiver, ref Envelope envelope) => true;
 
+    /// <summary>May change a message to an actor of a server that a workload has brought.</summary>
+    public virtual object Told(object message) => message;
+
     /// <summary>Whether a server takes a sender for the member at an address, given whether it is there.</summary>
     public virtual bool IsAt(bool isThere) => isThere;
 

@@ -223,7 +223,10 @@ internal sealed class World
     }
 
     private ProtocolChecks NewProtocolChecks() => new(
-        Violations, Configuration.Of(Members.Select(member => new Member(member.Server, member.Address))))
+        Violations,
+        Members.Count == 0
+            ? Configuration.Empty
+            : Configuration.Of(Members.Select(member => new Member(member.Server, member.Address))))
     {
         Committed = new DiskAudit(Violations, id => (this[id].Disk, this[id].IsDamaged)).OnCommitted,
         MembersInSettings = id => SettingsOf(id).Members,

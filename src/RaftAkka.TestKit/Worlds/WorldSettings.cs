@@ -8,6 +8,7 @@ internal sealed record WorldSettings
 {
     public ulong Seed { get; init; } = 1;
 
+    /// <summary>The number of servers; 0 for a workload that brings its own, and checks them itself.</summary>
     public int Servers { get; init; } = 3;
 
     /// <summary>Whether the servers find each other without a list of members, and wait to be founded.</summary>
