@@ -207,10 +207,11 @@ public sealed partial class FolderTests
             Exhaustive :
             Judging    :
             Scenarios  : Breaks Workloads
-            Tests      : Cli Breaks Workloads
+            Tests      : Cli Breaks Workloads Operating
             Cli        : Breaks Workloads
-            Breaks     : Workloads
-            Workloads  :
+            Breaks     : Workloads Operating
+            Workloads  : Operating
+            Operating  :
             """,
         ["RaftAkka.Processes"] = """
             .       : Support

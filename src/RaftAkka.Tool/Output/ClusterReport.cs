@@ -1,6 +1,8 @@
 using System.Text.Json;
 using RaftAkka.Client;
+#pragma warning disable IDE0005 // The simulator also compiles this file, and has a global using.
 using RaftAkka.Protocol;
+#pragma warning restore IDE0005
 using RaftAkka.Protocol.Messages.Clients;
 using RaftAkka.Settings;
 using RaftAkka.Wire;

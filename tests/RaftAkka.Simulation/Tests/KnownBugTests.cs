@@ -1,5 +1,6 @@
 using RaftAkka.Simulation.Breaks;
 using RaftAkka.Simulation.Cli;
+using RaftAkka.Simulation.Operating;
 using RaftAkka.Simulation.Workloads;
 using RaftAkka.TestKit.Runs;
 using Xunit.Abstractions;
@@ -18,9 +19,14 @@ public sealed class KnownBugTests(ITestOutputHelper testOutput)
         ["client-keeps-term"] = 30,
         ["commit-old-term"] = 3,
         ["commit-with-one-majority"] = 7,
+        ["contradiction-untold"] = 5,
+        ["copy-names-original"] = 3,
         ["hung-leader-stays"] = 17,
+        ["init-ignores-heartbeats"] = 5,
         ["install-goes-backwards"] = 7,
         ["learner-counts"] = 7,
+        ["old-majority-continues"] = 4,
+        ["read-fells-leader"] = 8,
         ["read-without-quorum"] = 35,
         ["removed-server-campaigns"] = 7,
         ["revision-used-twice"] = 8,
@@ -28,6 +34,7 @@ public sealed class KnownBugTests(ITestOutputHelper testOutput)
         ["skip-prev-check"] = 65,
         ["slow-messages-lost"] = 5,
         ["stale-ticket"] = 19,
+        ["status-counts-all-voters"] = 5,
         ["stop-leaves-no-proof"] = 4,
         ["store-ignores-limit"] = 3,
         ["twin-counts"] = 13,
@@ -36,14 +43,22 @@ public sealed class KnownBugTests(ITestOutputHelper testOutput)
         ["wiped-disk-votes"] = 39,
     };
 
-    // A bug of the store has to break the promise that it is meant to test.
+    // A bug of the store, or one that the operator meets, has to break the promise that it is meant to test.
     private static readonly Dictionary<string, string> Promises = new()
     {
         ["compaction-eats-delete"] = ModeledStore.WatchGuarantees,
         ["compare-sees-own-writes"] = ModeledStore.MatchesModel,
+        ["contradiction-untold"] = OperatorPromises.ContradictionIsNamed,
+        ["copy-names-original"] = OperatorPromises.CopyIsApart,
+        ["empty-server-hides-others"] = OperatorPromises.NobodyIsHidden,
         ["fast-ticks"] = LeaseHolders.NeverEarly,
+        ["init-ignores-heartbeats"] = OperatorPromises.NoTwin,
         ["lease-expires-early"] = ModeledStore.MatchesModel,
+        ["old-majority-continues"] = OperatorPromises.SplitEnds,
+        ["read-fells-leader"] = OperatorPromises.RepairIsHarmless,
+        ["repairs-foreign-data"] = OperatorPromises.ForeignDataStays,
         ["revision-used-twice"] = ModeledStore.MatchesModel,
+        ["status-counts-all-voters"] = OperatorPromises.ToleranceIsTrue,
         ["store-ignores-limit"] = ModeledStore.MatchesModel,
         ["tokens-repeat"] = Disaster.TokensNeverRepeat,
         ["watch-skips-after-install"] = ModeledStore.WatchGuarantees,

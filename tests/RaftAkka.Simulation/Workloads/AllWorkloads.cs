@@ -1,4 +1,5 @@
 using RaftAkka.KeyValue;
+using RaftAkka.Simulation.Operating;
 using RaftAkka.TestKit;
 using RaftAkka.TestKit.Runs;
 using RaftAkka.TestKit.Users;
@@ -15,6 +16,7 @@ internal static class AllWorkloads
         ["counters"] = Simulator.WorkloadOf(() => new KeyValueMachine(), SharedCounter.SetUp),
         ["disk"] = Simulator.WorkloadOf(() => new DiskLedger { CatchesFailures = true }, DiskLedger.SetUp),
         ["healing"] = () => new HealingWorkload(),
+        ["operator"] = () => new OperatorWorkload(),
         [Default] = () => new RegisterWorkload(),
         ["slow"] = () => new SlowWorkload(),
         ["store"] = () => new UserWorkload(() => new KeyValueMachine(), ModeledStore.SetUp)
