@@ -242,11 +242,21 @@ internal sealed partial class ProtocolChecks
 
         var told = view.Members.OrderBy(member => member.Server).ToArray();
         _violations.Require(
-            Says(configuration, told) || IsDisplacedView(server, configuration, told)
+            (PrecedesJoining(server, configuration)
+                ? IsFromOutsideTheLog(server, view, told)
+                : Says(configuration, told) || IsDisplacedView(server, configuration, told))
                 || HeardElsewhere(view.MembersIndex, entry).Any(other => Says(other, told)),
             "a server goes by the latest configuration in its log",
             $"{server} tells that the members are {string.Join(' ', view.Members)}; its log says {configuration} in {entry}");
     }
+
+    private static bool PrecedesJoining(ServerId server, Configuration configuration) =>
+        configuration.Find(server) is null && !configuration.Removed.Contains(server);
+
+    // Members from before a server joined may be those of a copy's original, so it keeps what it has told:
+    // its settings, or members that include it.
+    private static bool IsFromOutsideTheLog(ServerId server, ClusterView view, MemberAddress[] told) =>
+        view.MembersIndex == LogIndex.Zero || told.Any(member => member.Server == server);
 
     // A server whose settings give it another address than its log may be a copy. It tells the
     // addresses in its settings, and those of members that were added or moved since its start.

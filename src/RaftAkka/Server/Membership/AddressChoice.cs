@@ -16,25 +16,24 @@ namespace RaftAkka.Server.Membership;
 /// </remarks>
 internal sealed class AddressChoice(ServerContext server)
 {
-    // The members in the log at the start; null unless the server is displaced.
+    // The first members in the log that included this server since its start; null unless it is displaced.
     private Configuration? _original;
+    private bool _wasInLog;
 
     public bool IsDisplaced => _original is not null;
 
-    /// <summary>Call with the members in the log at the start.</summary>
-    public void OnRecovered(Configuration members)
+    /// <summary>Call with the members in the log, at the start and when they have changed.</summary>
+    /// <param name="members">The members.</param>
+    /// <param name="isConfirmed">Whether the leader writes from its address among them.</param>
+    public void OnChanged(Configuration members, bool isConfirmed)
     {
         // An embedded server reaches nobody, and nobody reaches it, so it is neither a copy nor an original.
-        if (server.Settings.OwnAddress == Addresses.Placeholder) return;
+        if (server.Settings.OwnAddress == Addresses.Placeholder || members.Find(server.Id) is not { } own)
+            return;
 
-        if (members.Find(server.Id) is { Address: not Addresses.Placeholder } own && !IsHere(own))
-            _original = members;
-    }
-
-    /// <summary>Call when the members in the log have changed.</summary>
-    public void OnChanged(Configuration members)
-    {
-        if (members.Find(server.Id) is { } own && IsHere(own)) _original = null;
+        if (IsHere(own)) _original = null;
+        else if (!_wasInLog && !isConfirmed && own.Address != Addresses.Placeholder) _original = members;
+        _wasInLog = true;
     }
 
     /// <summary>Ends the displacement if a member has written from its address in the log.</summary>

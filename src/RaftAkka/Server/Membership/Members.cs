@@ -81,7 +81,7 @@ internal sealed class Members
     public bool IsDisplaced => _addresses.IsDisplaced;
 
     /// <summary>The members at the addresses that others may be told; null if one of them has none.</summary>
-    public Configuration? ForOthers => _addresses.Readdress(Current);
+    public Configuration? ForOthers => PrecedesJoining ? null : _addresses.Readdress(Current);
 
     /// <summary>
     /// The changes that bring the log's addresses up to date. A member that writes from its address in the log
@@ -93,6 +93,13 @@ internal sealed class Members
         where address is not null && address != member.Address && !_trusted.HeardAt(member.Id, member.Address)
         select new MemberChange.SetAddress(member.Id, address);
 
+    // A new server replays members from before it joined. In a recovered copy, those are the original's.
+    private bool PrecedesJoining =>
+        Index > LogIndex.Zero && Current.Find(_server.Id) is null && !Current.Removed.Contains(_server.Id);
+
+    private bool IsLeaderAtItsAddress => _server.View.Current.Leader is { } leader
+        && Current.Find(leader) is { } member && _trusted.HeardAt(leader, member.Address);
+
     /// <summary>The member at an address; null if there is none.</summary>
     public Member? FindAt(string address) =>
         Current.Members.FirstOrDefault(member => _addresses.AddressOf(member) == Addresses.Canonical(address));
@@ -100,7 +107,7 @@ internal sealed class Members
     /// <summary>Call with each message that a member has sent to this server's address.</summary>
     public void OnHeard(ServerId sender, IActorRef from)
     {
-        if (_addresses.TryConfirm(sender, from)) Publish(Current, Index);
+        if (_addresses.TryConfirm(sender, from)) PublishCurrent();
     }
 
     /// <summary>Sets the founders of a cluster that has no log yet, in place of those in the settings.</summary>
@@ -113,7 +120,6 @@ internal sealed class Members
     {
         foreach (var (index, bytes) in opened.Configurations) _history.OnAppended(index, Decode(index, bytes.Span));
         if (snapshot is not null) TakeFrom(snapshot);
-        _addresses.OnRecovered(Current);
         PublishFounding(isDurable: true);
         OnChanged();
     }
@@ -200,9 +206,14 @@ internal sealed class Members
     private void OnChanged()
     {
         Others = [.. Current.Servers.Select(server => server.Id).Where(id => id != _server.Id)];
+        if (Index > LogIndex.Zero) _addresses.OnChanged(Current, IsLeaderAtItsAddress);
         _trusted.Follow(_history);
-        _addresses.OnChanged(Current);
-        Publish(Current, Index);
+        PublishCurrent();
+    }
+
+    private void PublishCurrent()
+    {
+        if (!PrecedesJoining) Publish(Current, Index);
     }
 
     private void PublishFounding(bool isDurable)

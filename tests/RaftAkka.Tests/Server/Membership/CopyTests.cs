@@ -96,6 +96,40 @@ public sealed class CopyTests : ServerStory
         Assert.Equal(told, Tim.Hears<JoinAnswer>().Members.Servers.Length);
     }
 
+    [Fact]
+    public void A_server_that_joins_a_recovered_copy_passes_on_no_members_from_before_it_joined()
+    {
+        Settings = Settings with { Joins = true };
+        Follows(term: 5);
+        var (ann, sam) = (new Member(Ann.Id, Ann.Address), new Member(Sam, "sam:4053"));
+
+        AnnAppends(index: 1, Configuration.Of([OriginalAnn, OriginalTim]));
+
+        Assert.Equal(At(1), Indexes().Last);
+        Assert.Equal(["ann:4053", "bea:4053", "sam:4053"], AddressesForClients.Order());
+        Assert.Empty(AnswerToCid().Members.Servers);
+
+        AnnAppends(index: 2, Configuration.Of([ann, sam], [Tim.Id]));
+
+        Assert.Equal(["ann:4053", "sam:4053"], AddressesForClients);
+        Assert.Equal(2, AnswerToCid().Members.Servers.Length);
+    }
+
+    [Fact]
+    public void An_empty_server_that_gets_the_log_of_a_copy_passes_on_no_address_from_it()
+    {
+        Follows(term: 5);
+
+        AnnAppends(index: 1, Configuration.Of([OriginalAnn, OriginalSam, OriginalTim]));
+
+        Assert.Equal(["ann:4053", "sam:4053"], AddressesForClients);
+    }
+
+    private void AnnAppends(int index, Configuration members) => Ann.Appends(
+        term: 5, previous: index == 1 ? EntryId.Zero : Id(index - 1, 5),
+        LogSlice.Of(
+            LogEntry.Create(Id(index, 5), EntryKind.Configuration, ConfigurationCodec.Encode(members))));
+
     private static bool IsOriginal(Member member) =>
         member.Address.Contains("original", StringComparison.Ordinal);
 
