@@ -12,7 +12,13 @@ namespace RaftAkka.Protocol.Rules;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LogTerms
 {
+    /// <summary>The most terms in <see cref="Outline"/>.</summary>
+    internal const int OutlineMax = 16;
+
     private readonly List<EntryId> _runs;
+
+    // The outline up to the base. No file has it, so a start or an installation leaves only the base.
+    private EntryId[] _compacted;
 
     /// <summary>The terms of an empty log.</summary>
     public LogTerms() : this([], EntryId.Zero)
@@ -31,7 +37,7 @@ public sealed class LogTerms
     /// <param name="runs">The first entry of each term after the base, in order.</param>
     /// <param name="last">The last entry; the base if there are no entries after it.</param>
     public LogTerms(EntryId @base, IEnumerable<EntryId> runs, EntryId last) =>
-        (Base, _runs, Last) = (@base, [.. runs], last);
+        (Base, _runs, Last, _compacted) = (@base, [.. runs], last, [@base]);
 
     /// <summary>
     /// The last entry that a snapshot replaced. The log's entries start after it. <see cref="EntryId.Zero"/>
@@ -41,6 +47,12 @@ public sealed class LogTerms
 
     /// <summary>The last entry; <see cref="Base"/> if there are no entries after it.</summary>
     public EntryId Last { get; private set; }
+
+    /// <summary>
+    /// The earliest known entry of each of the latest terms, also before the base. Each entry from the first
+    /// of them on has the term of the last one at or before it.
+    /// </summary>
+    internal EntryId[] Outline() => OutlineThrough(Last.Index);
 
     /// <summary>The term of the entry or base at an index; null if there is none.</summary>
     public Term? TermAt(LogIndex index)
@@ -80,6 +92,7 @@ public sealed class LogTerms
     {
         if (@base.Index <= Base.Index) return;
 
+        _compacted = Holds(@base) ? OutlineThrough(@base.Index) : [@base];
         if (Last.Index <= @base.Index || !Holds(@base))
         {
             _runs.Clear();
@@ -114,6 +127,12 @@ public sealed class LogTerms
             if (_runs.Count == 0 || _runs[^1].Term != entry.Term) _runs.Add(entry.Id);
         Last = entries.Last.Id;
     }
+
+    private EntryId[] OutlineThrough(LogIndex last) =>
+    [
+        .. _compacted.Concat(_runs).Where(first => first.Index > LogIndex.Zero && first.Index <= last)
+            .DistinctBy(first => first.Term).TakeLast(OutlineMax),
+    ];
 
     private bool TryFindRun(LogIndex index, [NotNullWhen(true)] out int run)
     {

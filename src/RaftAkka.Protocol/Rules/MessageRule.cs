@@ -99,6 +99,9 @@ public static class MessageRule
     private static EntryId? Contradiction(AppendEntries append, in ReceiverState receiver)
     {
         var log = receiver.Log;
+        if (append.OutlinedTermAt(receiver.Committed) is { } term
+            && Differs(log, new EntryId(term, receiver.Committed)) is { } last)
+            return last;
         if (append.Previous.Index > receiver.Committed) return null;
         if (Differs(log, append.Previous) is { } before) return before;
 

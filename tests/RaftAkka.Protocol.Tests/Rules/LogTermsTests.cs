@@ -18,6 +18,36 @@ public sealed class LogTermsTests
     }
 
     [Fact]
+    public void The_outline_keeps_the_terms_of_compacted_entries()
+    {
+        var log = LogOf(1, 1, 2, 2, 3, 3);
+
+        log.CompactTo(Id(3, 2));
+        Assert.Equal([Id(1, 1), Id(3, 2), Id(5, 3)], log.Outline());
+
+        log.CompactTo(Id(6, 3));
+        Assert.Equal([Id(1, 1), Id(3, 2), Id(5, 3)], log.Outline());
+    }
+
+    [Fact]
+    public void The_outline_claims_nothing_before_a_snapshot_of_unknown_entries()
+    {
+        var log = LogOf(1, 1, 2);
+
+        log.CompactTo(Id(9, 4));
+
+        Assert.Equal([Id(9, 4)], log.Outline());
+    }
+
+    [Fact]
+    public void The_outline_has_only_the_latest_terms()
+    {
+        var outline = LogOf([.. Enumerable.Range(1, 40)]).Outline();
+
+        Assert.Equal((Id(25, 25), Id(40, 40)), (outline[0], outline[^1]));
+    }
+
+    [Fact]
     public void A_log_that_is_read_back_equals_the_written_one()
     {
         var log = new LogTerms([Id(1, 1), Id(4, 4)], last: Id(5, 4));

@@ -23,14 +23,11 @@ internal sealed class MajorityIncidents(ClusterSite site, SiteOperator admin)
         foreach (var (machine, volume) in majority.Zip(earlier)) machine.RestartOn(volume);
         var seeds = Array.ConvertAll(majority, machine => machine.Address);
         site.Acknowledged.AddRange(admin.Tool.Put(seeds, count: Dice.Between(1, 30), seconds: 10));
-        var apart = admin.Status.Read();
         Center.MendLinks();
         Center.Wait(2);
 
-        // A snapshot has no terms of earlier entries, so only a log that reaches back shows a contradiction.
         var status = admin.Status.Read();
-        var reach = majority.Max(machine => StatusChecks.AnswerOf(machine, status)!.FirstIndex.Previous);
-        foreach (var other in others.Where(one => StatusChecks.AnswerOf(one, apart)!.CommitIndex >= reach))
+        foreach (var other in others)
             Center.Require(
                 other.Holds(lost[^1]) && Advice.KeepDisk.IsIn(StatusChecks.ProblemsOf(other, status)),
                 OperatorPromises.ContradictionIsNamed,

@@ -40,6 +40,19 @@ public sealed class ReleaseLevelsTests
     }
 
     [Fact]
+    public void Only_this_release_sends_an_outline()
+    {
+        var append = WireMessages.Golden.OfType<AppendEntries>().Single();
+        EntryId[] outline = [new(new Term(1), new LogIndex(1)), new(new Term(6), new LogIndex(41))];
+
+        Assert.Equal(outline, Sent(append with { Outline = outline }).Outline);
+        Assert.Equal(
+            outline,
+            Read<AppendEntries>(Header + "3a04080110013a0408061029", Manifests.AppendEntries).Outline);
+        Assert.Empty(Read<AppendEntries>(Header + "60047064", Manifests.AppendEntries).Outline);
+    }
+
+    [Fact]
     public void This_release_sends_its_level()
     {
         var accepted = WireMessages.Golden.OfType<AppendAccepted>().Single();

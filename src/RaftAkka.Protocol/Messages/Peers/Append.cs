@@ -37,6 +37,21 @@ public sealed record AppendEntries(
 
     /// <summary>Likewise the lowest release level that a member is known to have.</summary>
     internal ReleaseLevel SharedRelease { get; init; } = ReleaseLevel.Current;
+
+    /// <summary>
+    /// The <see cref="Rules.LogTerms.Outline"/> of the leader's log, for a follower whose log it has not
+    /// matched yet; otherwise empty, as from releases before 0.4.0. Without it, neither a heartbeat nor a
+    /// snapshot may show that the leader lacks the follower's committed entries.
+    /// </summary>
+    internal IReadOnlyList<EntryId> Outline { get; init; } = [];
+
+    /// <summary>The term of the leader's entry at an index; null if the outline begins later.</summary>
+    internal Term? OutlinedTermAt(LogIndex index)
+    {
+        for (var i = Outline.Count - 1; i >= 0; i--)
+            if (Outline[i].Index <= index) return Outline[i].Term;
+        return null;
+    }
 }
 
 /// <summary>

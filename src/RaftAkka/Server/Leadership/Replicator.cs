@@ -135,6 +135,7 @@ internal sealed class Replicator(
             MemoryLimit = server.Capacity.Smallest ?? StateCapacity.Unknown,
             SharedLevel = server.View.SharedLevels.Feature,
             SharedRelease = server.View.SharedLevels.Release,
+            Outline = follower.Mode == PeerMode.Pipelining ? [] : known.Terms.Outline(),
         });
     }
 }

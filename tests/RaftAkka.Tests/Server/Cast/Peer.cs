@@ -34,6 +34,13 @@ internal sealed class Peer(ServerId id, TestProbe probe, Func<IActorRef> server)
     /// <summary>A heartbeat.</summary>
     public void Beats(int term, EntryId previous, int commit = 0) => Appends(term, previous, LogSlice.Empty, commit);
 
+    /// <summary>A heartbeat to a follower whose log it has not matched yet.</summary>
+    public void Probes(int term, EntryId previous, EntryId[] outline) =>
+        Says(new AppendEntries(Header(term), previous, LogSlice.Empty, LogIndex.Zero, ReadRound.None)
+        {
+            Outline = outline,
+        });
+
     public void Announces(int term, EntryId previous, int commit) =>
         Says(new AppendEntries(Header(term), previous, LogSlice.Empty, new LogIndex(commit), ReadRound.None)
         {

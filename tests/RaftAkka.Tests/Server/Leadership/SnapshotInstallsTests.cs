@@ -32,6 +32,7 @@ public sealed class SnapshotInstallsTests : ServerStory
 
         var beat = Ann.Hears<AppendEntries>();
         Assert.Equal((Id(8, 4), true), (beat.Previous, beat.Entries.IsEmpty));
+        Assert.Equal([new Term(4), new Term(5)], beat.Outline.Select(first => first.Term));
         Ann.Rejects(term: 5, rejected: Id(8, 4), conflict: Id(3, 0));
         Streams.HearsNothing();
         Ann.HearsNothing();

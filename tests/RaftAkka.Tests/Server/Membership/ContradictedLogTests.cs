@@ -1,4 +1,5 @@
 using RaftAkka.Server.Messages;
+using RaftAkka.Snapshots;
 using RaftAkka.Tests.Server.Cast;
 using static RaftAkka.Testing.Logs;
 
@@ -49,5 +50,30 @@ public sealed class ContradictedLogTests : ServerStory
         Ann.Appends(term: 6, previous: Id(3, 4), Entries(4, [6]), commit: 4);
 
         Assert.Empty(Status().Problems);
+    }
+
+    [Theory]
+    [InlineData(1, 4)]    // The leader is idle, and probes with an entry that both have.
+    [InlineData(20, 5)]   // Its snapshot has replaced the entries that differ.
+    public void The_outline_shows_a_contradiction_that_the_heartbeat_hides(int index, int term)
+    {
+        Bea.Probes(term: 5, previous: Id(index, term), outline: [Id(1, 4), Id(2, 5)]);
+        Bea.Sends(term: 5, Snapshot(20, 5));
+
+        Assert.True(Status().IsContradicted);
+        Bea.HearsNothing();
+        Streams.HearsNothing();
+    }
+
+    [Theory]
+    [InlineData(4)]    // Its term begins right after the committed entries.
+    [InlineData(20)]
+    public void A_leader_whose_outline_has_the_committed_entries_sends_its_snapshot(int termBegins)
+    {
+        Bea.Probes(term: 5, previous: Id(20, 5), outline: [Id(1, 4), Id(termBegins, 5)]);
+        Bea.Sends(term: 5, Snapshot(20, 5));
+
+        Assert.Empty(Status().Problems);
+        Streams.Hears<ReceiveChunk>();
     }
 }

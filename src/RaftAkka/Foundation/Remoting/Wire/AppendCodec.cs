@@ -19,6 +19,7 @@ internal static class AppendCodec
     private const int LeaderCommit = 4;
     private const int Round = 5;
     private const int IsAnnouncement = 6;
+    private const int Outline = 7;
     private const int Need = 10;
     private const int IsSpare = 11;
     private const int Release = 12;
@@ -49,7 +50,7 @@ internal static class AppendCodec
         + NumberFieldBytes(message.Previous.Term.Value) + NumberFieldBytes(message.Previous.Index.Value)
         + NumberFieldBytes(message.LeaderCommit.Value) + NumberFieldBytes(message.Round.Value)
         + NumberFieldBytes(message.MemoryLimit) + NumberFieldBytes(message.SharedLevel)
-        + NumberFieldBytes((long)message.SharedRelease)
+        + NumberFieldBytes((long)message.SharedRelease) + OutlineCodec.Bytes(message.Outline)
         + NumberFieldBytes(message.IsAnnouncement ? 1 : 0) + BytesFieldBytes(message.Entries.RecordBytes);
 
     public static void Write(ref ProtoWriter writer, AppendEntries message)
@@ -61,6 +62,7 @@ internal static class AppendCodec
         writer.NumberField(LeaderCommit, message.LeaderCommit.Value);
         writer.NumberField(Round, message.Round.Value);
         writer.NumberField(IsAnnouncement, message.IsAnnouncement ? 1 : 0);
+        OutlineCodec.Write(ref writer, Outline, message.Outline);
         writer.NumberField(Release, (long)message.SharedRelease);
         writer.NumberField(Level, message.SharedLevel);
         writer.NumberField(Capacity, message.MemoryLimit);
@@ -78,6 +80,7 @@ internal static class AppendCodec
         var isAnnouncement = false;
         var records = ReadOnlyMemory<byte>.Empty;
         ulong level = 0, release = 0;
+        EntryId[] outline = [];
 
         var reader = new ProtoReader(manifest, bytes);
         while (reader.Next(out var tag))
@@ -90,6 +93,9 @@ internal static class AppendCodec
                 case LeaderCommit << 3 | ProtoReader.Varint: leaderCommit = (long)reader.ReadVarint(); break;
                 case Round << 3 | ProtoReader.Varint: round = (long)reader.ReadVarint(); break;
                 case IsAnnouncement << 3 | ProtoReader.Varint: isAnnouncement = reader.ReadVarint() != 0; break;
+                case Outline << 3 | ProtoReader.Bytes:
+                    outline = OutlineCodec.Extend(outline, reader.ReadBytes());
+                    break;
                 case Entries << 3 | ProtoReader.Bytes: records = reader.ReadBytes(); break;
                 case Release << 3 | ProtoReader.Varint: release = reader.ReadVarint(); break;
                 case Level << 3 | ProtoReader.Varint: level = reader.ReadVarint(); break;
@@ -107,6 +113,7 @@ internal static class AppendCodec
             Fields.Index(manifest, "the commit index", leaderCommit), Fields.Round(manifest, round))
         {
             IsAnnouncement = isAnnouncement,
+            Outline = outline,
             SharedLevel = byte.CreateSaturating(level),
             SharedRelease = ReleaseLevels.OfMembers(release, capacity),
             MemoryLimit = Fields.Number(manifest, "the memory limit", capacity),
