@@ -51,7 +51,13 @@ internal sealed class PeerAdmission(ServerContext server, Members members, DiskI
 
         // A notice answers any address, also that of a copy.
         if (message is not RemovalNotice) members.OnHeard(header.Sender, from);
-        if ((server.Rules.Problem(message, Receiver) ?? ProblemOfMembers(message)) is not { } problem) return true;
+        var problem = server.Rules.Problem(message, Receiver)
+            ?? ProblemOfMembers(message) ?? ProblemOfSnapshot(message);
+        if (problem is null)
+        {
+            if (message is AppendEntries append) identity.Contradiction.OnPlausible(append);
+            return true;
+        }
 
         if (MessageRule.ContradictsCommitted(message, Receiver))
         {
@@ -177,6 +183,12 @@ internal sealed class PeerAdmission(ServerContext server, Members members, DiskI
         if (message is not RemovalNotice && _notices.TryTake(null, out _))
             server.Parts.Peers.Answer(from, new RemovalNotice(server.Header) { View = server.View.Current }, server.Self);
     }
+
+    private string? ProblemOfSnapshot(IPeerMessage message) =>
+        message is InstallSnapshot && identity.Contradiction.RefusesSnapshots
+            ? "its snapshot may lack writes that are committed here, and that a leader has contradicted "
+                + "(keep this server's disk, and see 'raftakka status')"
+            : null;
 
     /// <summary>
     /// Why the configurations among the entries are impossible after the one before them; null if they are

@@ -76,4 +76,22 @@ public sealed class ContradictedLogTests : ServerStory
         Assert.Empty(Status().Problems);
         Streams.Hears<ReceiveChunk>();
     }
+
+    [Fact]
+    public void A_contradicted_server_takes_a_snapshot_only_from_a_leader_that_shows_the_entries()
+    {
+        Bea.Beats(term: 5, previous: Id(2, 5));
+
+        Bea.Probes(term: 6, previous: Id(20, 5), outline: [Id(20, 5), Id(21, 6)]);   // It has restarted.
+        Bea.Sends(term: 6, Snapshot(20, 5));
+
+        Streams.HearsNothing();
+        Assert.True(Status().IsContradicted);
+
+        Ann.Probes(term: 7, previous: Id(20, 4), outline: [Id(1, 4), Id(21, 7)]);
+        Ann.Sends(term: 7, Snapshot(20, 4));
+
+        Streams.Hears<ReceiveChunk>();
+        Assert.Empty(Status().Problems);
+    }
 }
