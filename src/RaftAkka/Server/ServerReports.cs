@@ -90,7 +90,7 @@ internal static class ServerReports
         }
         else
         {
-            if (members.IsRemoved) yield return ServerProblems.Removed;
+            if (members.Removal is { } removal) yield return removal;
             else if (context.Identity.Doubt is { } doubt) yield return doubt;
             foreach (var member in members.Current.Members)
                 if (member.Disk == DiskId.RolledBack) yield return ServerProblems.MemberIsRolledBack(member.Id);

@@ -2,6 +2,7 @@ using RaftAkka.Protocol;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Messages.Peers;
 using RaftAkka.Server.State;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Server.Membership;
 
@@ -107,6 +108,11 @@ internal sealed class DiskIdentity(ServerContext server, Members members)
                 {
                     Refusal = ServerProblems.IsRemovedWithMajority(removed.Header.Sender);
                     server.Events.SeesSecondCluster(Refusal);
+                }
+                else if (members.SuccessorIn(removed.View) is { } successor)
+                {
+                    Refusal = ServerProblems.IsSucceeded(successor);
+                    server.Events.Warn(LogId.Removed, Refusal);
                 }
                 else
                 {

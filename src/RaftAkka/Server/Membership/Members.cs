@@ -6,6 +6,7 @@ using RaftAkka.Protocol.Membership;
 using RaftAkka.Server.State;
 using RaftAkka.Settings;
 using RaftAkka.Snapshots;
+using RaftAkka.Telemetry;
 
 namespace RaftAkka.Server.Membership;
 
@@ -50,8 +51,8 @@ internal sealed class Members
     /// <summary>The servers that a candidate asks for votes.</summary>
     public IEnumerable<ServerId> OtherVoters => Others.Where(Current.IsVoter);
 
-    /// <summary>Whether this server's removal is committed.</summary>
-    public bool IsRemoved { get; private set; }
+    /// <summary>This server's committed removal, for the operator; null if there is none.</summary>
+    public string? Removal { get; private set; }
 
     /// <summary>
     /// Whether the cluster is new, and its first leader has not yet written the members to the log.
@@ -173,11 +174,27 @@ internal sealed class Members
             _server.Events.MembersCommitted(Current);
         }
 
-        if (IsRemoved || !Current.Removed.Contains(_server.Id)) return;
+        if (Removal is not null || !Current.Removed.Contains(_server.Id)) return;
 
-        IsRemoved = true;
-        _server.Events.Removed(Current);
+        if (SuccessorIn(_server.View.Current) is { } successor)
+        {
+            Removal = ServerProblems.IsSucceeded(successor);
+            _server.Events.Warn(LogId.Removed, Removal);
+        }
+        else
+        {
+            Removal = ServerProblems.Removed;
+            _server.Events.Removed(Current);
+        }
     }
+
+    /// <summary>
+    /// A later generation of this server at its address; null if there is none. The cluster then still counts
+    /// on this machine, although its id is removed.
+    /// </summary>
+    public ServerId? SuccessorIn(ClusterView? view) => view?.Members.FirstOrDefault(
+        member => Generations.IsLater(member.Server, _server.Id)
+            && _server.Settings.OwnAddress is { } own && member.Address == Addresses.Canonical(own))?.Server;
 
     /// <summary>Decodes the configuration in an entry.</summary>
     public static Configuration Decode(LogIndex index, ReadOnlySpan<byte> bytes) =>

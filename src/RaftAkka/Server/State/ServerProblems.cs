@@ -91,6 +91,11 @@ internal static class ServerProblems
     public static string IsRemoved(ServerId by) =>
         $"It was removed from the cluster, according to {by}. Stop it. Its data can be deleted.";
 
+    public static string IsSucceeded(ServerId successor) =>
+        $"Its id was removed, but its successor {successor} was made a member at its address. Keep it "
+        + "running while 'raftakka member list' shows that address: with healing on, it asks the leader for "
+        + "that place.";
+
     public static string IsRemovedWithMajority(ServerId by) =>
         $"It was removed from the cluster, according to {by}, together with most voters that it knows, as after "
         + "'raftakka recover'. It takes no more writes. Keep its data: it may hold acknowledged writes that the "

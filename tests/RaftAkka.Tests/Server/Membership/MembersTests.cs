@@ -26,10 +26,10 @@ public sealed class MembersTests
     {
         _sam.Members.OnAppended(LogSlice.Of(OfMembers(2, 5, Configuration.Of(Members("ann bea").Members, [ServerStory.Sam]))));
         _sam.Members.OnCommitted();
-        Assert.False(_sam.Members.IsRemoved);
+        Assert.Null(_sam.Members.Removal);
 
         _sam.Server.State.Commit(At(2));
         _sam.Members.OnCommitted();
-        Assert.True(_sam.Members.IsRemoved);
+        Assert.NotNull(_sam.Members.Removal);
     }
 }
