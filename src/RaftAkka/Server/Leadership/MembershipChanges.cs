@@ -20,7 +20,9 @@ internal sealed class MembershipChanges(
 
     public void OnRequest(ChangeMembership change, IActorRef from)
     {
-        switch (Decide(ForPresentIds(change.Changes)))
+        // A new server passes on the addresses in the log, and a recovered copy has the original's there.
+        var addsToCopy = members.IsDisplaced && change.Changes.Any(one => one is MemberChange.Add);
+        switch (Decide([.. addsToCopy ? members.Moves : [], .. ForPresentIds(change.Changes)]))
         {
             case MembershipDecision.Refused refused:
                 from.Tell(new MembersNotChanged(change.Id, refused.Reason, refused.Facts, server.View.Current));

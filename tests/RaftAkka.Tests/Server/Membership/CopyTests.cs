@@ -49,6 +49,21 @@ public sealed class CopyTests : ServerStory
     }
 
     [Fact]
+    public void A_recovered_copy_logs_its_own_address_when_an_operator_adds_a_server()
+    {
+        StartsWith(OriginalSam);
+        Disk.CatchesUp();
+        Disk.CatchesUp();
+        var add = new MemberChange.Add(new Member(Cid.Id, Cid.Address, MemberRole.Learner));
+
+        Cora.Says(new ChangeMembership(Cluster, Group, 1, [add]));
+
+        Disk.CatchesUp();
+        var added = Cora.Hears<MembersChanged>();
+        Assert.Equal(["cid:4053", "sam:4053"], added.Members.Servers.Select(member => member.Address));
+    }
+
+    [Fact]
     public void A_copy_passes_on_no_members_from_a_notice_of_the_original()
     {
         Ann.Address = OriginalAnn.Address;
