@@ -151,7 +151,9 @@ internal sealed class PeerAdmission(ServerContext server, Members members, DiskI
         if (!members.IsRemovalCommitted(header.Sender)) return IsOnlyVoter;
 
         if (message is AppendEntries append) identity.Split.OnRemovedLeader(append);
-        SendNotice(message, from);
+
+        // Only an append can show a split, so a leader is not stopped before its next heartbeat.
+        if (message is not (InstallSnapshot or AskDigest or DigestVerdict)) SendNotice(message, from);
         return true;
     }
 

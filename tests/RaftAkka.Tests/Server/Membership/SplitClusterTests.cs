@@ -60,6 +60,19 @@ public sealed class SplitClusterTests : ServerStory
     }
 
     [Fact]
+    public void An_old_leader_that_begins_with_a_snapshot_is_stopped_once_its_heartbeat_shows_the_split()
+    {
+        LeadsAfterRecovery();
+
+        Ann.Sends(term: 5, Snapshot(1, 5));
+        Ann.HearsNothing();
+        Ann.Says(HeartbeatFromAnn(term: 5, commit: 50));
+
+        Ann.Hears<RemovalNotice>();
+        Assert.Contains("ann has led a second", Assert.Single(Status().Problems), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_late_heartbeat_from_before_the_removal_is_no_split()
     {
         LeadsAfterRecovery();
