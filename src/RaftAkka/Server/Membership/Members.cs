@@ -65,11 +65,13 @@ internal sealed class Members
         _history.At(index) is var (at, configuration) && at > LogIndex.Zero ? configuration : null;
 
     /// <summary>
-    /// Whether a server's removal is committed. A restart forgets the commit index, but a configuration is
-    /// only appended after the one before it is committed.
+    /// Whether a server's removal is committed. A restart forgets the commit index, but servers and voters
+    /// only change after the configuration before is committed. A disk is recorded without waiting for that.
     /// </summary>
     public bool IsRemovalCommitted(ServerId id) =>
-        (IsCommitted ? Current : At(Index.Previous))?.Removed.Contains(id) == true;
+        Committed?.Removed.Contains(id) == true
+        || _history.LatestFirst.Any(earlier => earlier.Removed.Contains(id)
+            && !(earlier.HasSameVoters(Current) && earlier.Servers.Length == Current.Servers.Length));
 
     /// <summary>Whether the members allow this server to campaign.</summary>
     public CampaignRight CampaignRight =>

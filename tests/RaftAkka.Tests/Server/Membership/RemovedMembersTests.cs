@@ -31,6 +31,22 @@ public sealed class RemovedMembersTests : ServerStory
     }
 
     [Fact]
+    public void The_disk_of_a_new_member_does_not_show_that_a_removal_before_it_is_committed()
+    {
+        Follows(term: 5);
+        var cid = new Member(Cid.Id, Cid.Address, MemberRole.Learner);
+        var members = Configuration.Of([new(Ann.Id, Ann.Address), cid, new(Sam, "sam:4053")], [Bea.Id]);
+        Configuration[] both = [members, members.WithDisk(Cid.Id, new DiskId(12))];
+        Ann.Appends(5, EntryId.Zero, LogSlice.Of([.. both.Select((one, at) =>
+            LogEntry.Create(Id(at + 1, 5), EntryKind.Configuration, ConfigurationCodec.Encode(one)))]));
+
+        Bea.AsksForVote(9, Id(99, 8));
+
+        Assert.Equal(At(2), Indexes().Last);
+        Bea.HearsNothing();
+    }
+
+    [Fact]
     public void A_removed_leader_is_followed_until_the_next_one()
     {
         FollowsAnnWithout(Ann.Id, commit: 0);
