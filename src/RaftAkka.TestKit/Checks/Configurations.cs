@@ -13,6 +13,8 @@ internal sealed class Configurations(Configuration initial)
     /// <summary>The first configuration of the cluster.</summary>
     public Configuration Initial { get; } = initial;
 
+    public IEnumerable<Configuration> All => _known.Values.Prepend(Initial);
+
     public void Add(LogEntry entry)
     {
         if (entry.Kind != EntryKind.Configuration || _known.ContainsKey((entry.Index, entry.Term))) return;

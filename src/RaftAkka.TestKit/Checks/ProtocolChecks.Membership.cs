@@ -255,8 +255,11 @@ internal sealed partial class ProtocolChecks
 
     // Members from before a server joined may be those of a copy's original, so it keeps what it has told:
     // its settings, or members that include it.
-    private static bool IsFromOutsideTheLog(ServerId server, ClusterView view, MemberAddress[] told) =>
-        view.MembersIndex == LogIndex.Zero || told.Any(member => member.Server == server);
+    private bool IsFromOutsideTheLog(ServerId server, ClusterView view, MemberAddress[] told) =>
+        (view.MembersIndex == LogIndex.Zero && told.All(member =>
+            member.Server == server || MembersInSettings(server).Any(listed => listed.Address == member.Address)))
+        || _configurations.All.Any(real =>
+            real.Find(server) is not null && (Says(real, told) || IsDisplacedView(server, real, told)));
 
     // A server whose settings give it another address than its log may be a copy. It tells the
     // addresses in its settings, and those of members that were added or moved since its start.
