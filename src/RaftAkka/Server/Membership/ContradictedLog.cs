@@ -30,7 +30,7 @@ internal sealed class ContradictedLog(ServerContext server)
     /// <summary>Call with each append that contradicts nothing.</summary>
     public void OnPlausible(AppendEntries append)
     {
-        if (RefusesSnapshots && append.Header.Term >= _found!.Value.Term
+        if (RefusesSnapshots && append.Header.Term >= server.State.Term
             && append.OutlinedTermAt(server.State.CommitIndex) is { } term
             && server.State.Log.Terms.Holds(new EntryId(term, server.State.CommitIndex)))
             _found = null;

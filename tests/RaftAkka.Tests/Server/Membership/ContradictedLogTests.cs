@@ -78,6 +78,16 @@ public sealed class ContradictedLogTests : ServerStory
     }
 
     [Fact]
+    public void The_problem_ends_when_the_rollback_is_undone_and_an_earlier_term_returns()
+    {
+        Bea.Beats(term: 9, previous: Id(2, 9));
+
+        Ann.Probes(term: 6, previous: Id(20, 4), outline: [Id(1, 4), Id(21, 6)]);
+
+        Assert.Empty(Status().Problems);
+    }
+
+    [Fact]
     public void A_contradicted_server_takes_a_snapshot_only_from_a_leader_that_shows_the_entries()
     {
         Bea.Beats(term: 5, previous: Id(2, 5));
