@@ -23,6 +23,8 @@ internal sealed class DataCenter(World world)
     /// </summary>
     public TimeSpan LastChange { get; set; }
 
+    public MemberDisks Disks { get; } = new();
+
     public int AcknowledgedWrites { get; set; }
 
     public void Add(SiteMachine machine) => _machines.Add(machine.Address, machine);

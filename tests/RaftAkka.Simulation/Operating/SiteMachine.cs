@@ -167,6 +167,8 @@ internal sealed class SiteMachine(ClusterSite site, string name, ServerId id, Vo
                 OnView(changed.View);
                 break;
             case OpenLog open: OnOpen(open); break;
+            case LogOpened opened: Volume.Disk = opened.Disk; break;
+            case WriteLog write: site.Center.Disks.OnWritten(write.Entries); break;
         }
 
         envelope = new Envelope(World.Break.Told(envelope.Message), envelope.Sender);
@@ -192,7 +194,7 @@ internal sealed class SiteMachine(ClusterSite site, string name, ServerId id, Vo
             !Volume.Founding.Contradicts(site.Founding), OperatorPromises.ForeignDataStays,
             $"{name} of the cluster {site.Founding} sets the data of {Volume.Founding} aside");
         World.Violations.Require(
-            Volume.IsUnsound || Volume.Founding == FoundingId.None, OperatorPromises.RepairIsHarmless,
+            Volume.IsUnsound || !site.Center.Disks.Contains(Volume.Disk), OperatorPromises.RepairIsHarmless,
             $"{name} gives up the sound log on {Volume.Name}");
     }
 

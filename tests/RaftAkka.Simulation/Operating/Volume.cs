@@ -28,6 +28,9 @@ internal sealed class Volume
     /// </summary>
     public FoundingId Founding { get; set; }
 
+    /// <summary>The id of the log that a server has last opened here.</summary>
+    public DiskId Disk { get; set; }
+
     /// <summary>Whether the log is damaged or an old copy, so that a repair may replace it.</summary>
     public bool IsUnsound { get; set; }
 
@@ -43,6 +46,7 @@ internal sealed class Volume
         var copy = new Volume(_center)
         {
             Founding = Founding,
+            Disk = Disk,
             IsUnsound = IsUnsound,
             HasOldData = HasOldData,
             Reserved = Reserved,
