@@ -21,7 +21,16 @@ public sealed class PlayingTheServerTests : Akka.TestKit.Xunit2.TestKit
     [Fact]
     public async Task A_command_survives_a_busy_leader_and_an_expired_session()
     {
-        var settings = new RaftClientSettings { Cluster = new ClusterId("tickets"), Seeds = ["n1:4053"] };
+        var settings = new RaftClientSettings
+        {
+            Cluster = new ClusterId("tickets"),
+            Seeds = ["n1:4053"],
+
+            // The client must not leave a probe that is slow to answer, nor ask it anything in between.
+            ServerTimeout = TimeSpan.FromMinutes(1),
+            KeepAliveInterval = TimeSpan.FromMinutes(1),
+            Timeout = TimeSpan.FromMinutes(2),
+        };
         await using var client = RaftClient.Start(Sys, settings, servers: _ => TestActor);
         var reservation = new TicketDesk(client).ReserveAsync("4A", "ann");
 

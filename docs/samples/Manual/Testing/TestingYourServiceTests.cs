@@ -10,7 +10,7 @@ public sealed class TestingYourServiceTests : Akka.TestKit.Xunit2.TestKit
     private readonly TicketDesk _desk;
 
     public TestingYourServiceTests() =>
-        _desk = new TicketDesk(new RaftClient(TestActor, timeout: TimeSpan.FromSeconds(3)));
+        _desk = new TicketDesk(new RaftClient(TestActor, timeout: TimeSpan.FromSeconds(30)));
 
     [Fact]
     public async Task A_reserved_seat_is_confirmed()
