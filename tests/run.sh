@@ -139,6 +139,14 @@ wait $second_lane
 run_tests $alone
 wait
 
+# A log's reader often sees only its end, so each failed test stands here again, with its message.
+for name in $projects; do
+  sed -nE '/<UnitTestResult .*outcome="Failed"/,/<\/UnitTestResult>/{
+    s/.*testName="([^"]*)".*/FAILED \1/p
+    s/^ *<Message>(.{0,400}).*/  \1/p
+  }' "$results/$name.trx" | head -20
+done
+
 printf '\n%-28s %6s %6s %6s %6s\n' 'stage (in seconds)' start time CPU status
 sort -s -n -k2,2 "$results/stages"
 printf '%-28s %6d %6d\n\n' all 0 $SECONDS
