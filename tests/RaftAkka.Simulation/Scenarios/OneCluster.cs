@@ -7,15 +7,28 @@ namespace RaftAkka.Simulation.Scenarios;
 /// <summary>A cluster stays one when it has outgrown its settings, and when its servers move.</summary>
 public sealed class OneCluster
 {
-    [Fact]
-    public void The_first_server_of_a_grown_cluster_rejoins_after_the_loss_of_its_disk()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]   // Its raft.members list only itself, so it could found a twin without 'init'.
+    public void The_first_server_of_a_grown_cluster_rejoins_after_the_loss_of_its_disk(bool discovers)
     {
-        var cluster = GrownFromOneServer();
+        var cluster = GrownFromOneServer(discovers: discovers);
 
         HealingStory.Wipes(cluster.World[1]);
 
         cluster.AwaitsRepairOf(cluster.World[1]);
         cluster.Story.EndsWell();
+    }
+
+    [Fact]
+    public void Without_replace_empty_a_lone_founder_waits_and_says_why()
+    {
+        var cluster = GrownFromOneServer(replacesEmpty: false, discovers: false);
+
+        HealingStory.Wipes(cluster.World[1]);
+
+        cluster.Story.RunFor(2 * Story.Second);
+        cluster.Waits(cluster.World[1], "the cluster has a voter at its address");
     }
 
     [Fact]
@@ -99,12 +112,12 @@ public sealed class OneCluster
     }
 
     // Discovery lists only the first server, which follows.
-    private static HealingStory GrownFromOneServer(bool replacesEmpty = true)
+    private static HealingStory GrownFromOneServer(bool replacesEmpty = true, bool discovers = true)
     {
         var cluster = new HealingStory(
-            servers: 1, settings: node => node with { ReplacesEmpty = replacesEmpty }, discovers: true);
+            servers: 1, settings: node => node with { ReplacesEmpty = replacesEmpty }, discovers: discovers);
         var (world, story) = (cluster.World, cluster.Story);
-        HealingWorkload.Found(world, world[1]);
+        if (discovers) HealingWorkload.Found(world, world[1]);
         cluster.InUse();
         world.AddServer().Start();
         world.AddServer().Start();
