@@ -23,7 +23,7 @@ namespace RaftAkka.Protocol.Membership;
 ///                 u8   length of the id
 ///                      id, ASCII
 /// </code>
-/// The founding id is one of the removed servers: see <see cref="FoundingId.ToRemoved"/>.
+/// The founding id and the mark of a recovery are among the removed servers: see <see cref="FoundingId.ToRemoved"/>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ConfigurationCodec
@@ -39,11 +39,11 @@ public static class ConfigurationCodec
         bytes.WriteByte(Version);
         Write(bytes, configuration.Members);
         Write(bytes, configuration.Outgoing);
-        var removed = configuration.Founding == FoundingId.None
-            ? configuration.Removed
-            : configuration.Removed.Add(configuration.Founding.ToRemoved()).Sort();
+        var removed = configuration.Removed;
+        if (configuration.Founding != FoundingId.None) removed = removed.Add(configuration.Founding.ToRemoved());
+        if (configuration.Recovery != RecoveryMark.None) removed = removed.Add(configuration.Recovery.ToRemoved());
         WriteNumber(bytes, removed.Length, sizeof(uint));
-        foreach (var id in removed) WriteText(bytes, id.Value, lengthBytes: 1);
+        foreach (var id in removed.Sort()) WriteText(bytes, id.Value, lengthBytes: 1);
         return bytes.ToArray();
     }
 
@@ -60,7 +60,7 @@ public static class ConfigurationCodec
             if (ReadMembers(ref rest) is not { } members || ReadMembers(ref rest) is not { } outgoing) return false;
 
             var count = rest.Number(sizeof(uint));
-            if (count is < 0 or > Configuration.RemovedMax + 1) return false;
+            if (count is < 0 or > Configuration.RemovedMax + 2) return false;
             var removed = new List<ServerId>();
             for (var i = 0; i < count; i++)
             {
@@ -72,7 +72,9 @@ public static class ConfigurationCodec
 
             var founding = removed.Select(FoundingId.FromRemoved).FirstOrDefault(id => id != FoundingId.None);
             if (founding != FoundingId.None) removed.Remove(founding.ToRemoved());
-            configuration = Configuration.Of(members, outgoing, removed).WithFounding(founding);
+            var recovery = removed.Select(RecoveryMark.FromRemoved).FirstOrDefault(mark => mark != RecoveryMark.None);
+            if (recovery != RecoveryMark.None) removed.Remove(recovery.ToRemoved());
+            configuration = Configuration.Of(members, outgoing, removed).WithFounding(founding).WithRecovery(recovery);
             return true;
         }
         catch (ArgumentException)

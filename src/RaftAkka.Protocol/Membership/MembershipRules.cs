@@ -78,8 +78,8 @@ public static class MembershipRules
     private static MembershipDecision.Refused? Add(
         Member added, Dictionary<ServerId, Member> members, Configuration current)
     {
-        if (FoundingId.FromRemoved(added.Id) != FoundingId.None)
-            return No(MembershipRefusal.IdUsedBefore, $"'{added.Id}' has the form of a founding id; give the server another id");
+        if (FoundingId.FromRemoved(added.Id) != FoundingId.None || RecoveryMark.FromRemoved(added.Id) != RecoveryMark.None)
+            return No(MembershipRefusal.IdUsedBefore, $"'{added.Id}' has a form that the cluster reserves; give the server another id");
         if (current.Removed.Contains(added.Id))
             return No(MembershipRefusal.IdUsedBefore, $"'{added.Id}' was removed from the cluster; give the server another id");
         if (members.TryGetValue(added.Id, out var member))

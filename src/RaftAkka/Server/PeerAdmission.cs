@@ -52,7 +52,7 @@ internal sealed class PeerAdmission(ServerContext server, Members members, DiskI
         // A notice answers any address, also that of a copy.
         if (message is not RemovalNotice) members.OnHeard(header.Sender, from);
         var problem = server.Rules.Problem(message, Receiver)
-            ?? ProblemOfMembers(message) ?? ProblemOfSnapshot(message);
+            ?? ProblemOfMembers(message) ?? ProblemOfSnapshot(message) ?? ProblemOfNotice(message);
         if (problem is null)
         {
             if (message is AppendEntries append) identity.Contradiction.OnPlausible(append);
@@ -153,7 +153,7 @@ internal sealed class PeerAdmission(ServerContext server, Members members, DiskI
         if (message is AppendEntries append) identity.Split.OnRemovedLeader(append);
 
         // Only an append can show a split, so a leader is not stopped before its next heartbeat.
-        if (message is not (InstallSnapshot or AskDigest or DigestVerdict)) SendNotice(message, from);
+        if (message is not (InstallSnapshot or AskDigest or DigestVerdict)) SendNotice(message, from, RecoveryMark.None);
         return true;
     }
 
@@ -171,6 +171,10 @@ internal sealed class PeerAdmission(ServerContext server, Members members, DiskI
         if (!hasOtherLeader && !IsOnlyVoter) return false;
 
         identity.Split.OnUnknownLeader(header.Sender);
+
+        // The notice waits for the report, because a leader that has stopped shows no split any more.
+        if (own.Recovery != RecoveryMark.None && identity.Split.Problem is not null)
+            SendNotice(message, from, own.Recovery);
         OnUnknown(header, from.Path.Address);
         return true;
     }
@@ -180,11 +184,20 @@ internal sealed class PeerAdmission(ServerContext server, Members members, DiskI
 
     // The server's current address is not known, so the answer goes to the sender's. As this could be
     // anyone, the number of answers is limited.
-    private void SendNotice(IPeerMessage message, IActorRef from)
+    private void SendNotice(IPeerMessage message, IActorRef from, RecoveryMark recovery)
     {
-        if (message is not RemovalNotice && _notices.TryTake(null, out _))
-            server.Parts.Peers.Answer(from, new RemovalNotice(server.Header) { View = server.View.Current }, server.Self);
+        if (message is RemovalNotice || !_notices.TryTake(null, out _)) return;
+
+        var notice = new RemovalNotice(server.Header) { View = server.View.Current, Recovery = recovery };
+        server.Parts.Peers.Answer(from, notice, server.Self);
     }
+
+    private string? ProblemOfNotice(IPeerMessage message) =>
+        message is RemovalNotice { Recovery: var recovery } && recovery != RecoveryMark.None
+        && !recovery.IsLaterThan(members.Current.Recovery)
+            ? $"its sender runs apart from this cluster, and names the recovery of term {recovery.Term}, which "
+                + "this cluster already has"
+            : null;
 
     private string? ProblemOfSnapshot(IPeerMessage message) =>
         message is InstallSnapshot && identity.Contradiction.RefusesSnapshots

@@ -40,6 +40,20 @@ public sealed class HealingTests
     }
 
     [Fact]
+    public void The_mark_of_a_recovery_survives_encoding_and_changes_and_is_no_removed_server()
+    {
+        var mark = new RecoveryMark(new Term(12));
+        var recovered = Logs.Members("ann bea cid").WithRecovery(mark).WithFounding(new FoundingId(0xabc));
+        var decision =
+            MembershipRules.Decide(recovered, true, true, [new MemberChange.Remove(new ServerId("cid"))]);
+        var next = Assert.IsType<MembershipDecision.Accepted>(decision).Next.LeaveJoint();
+
+        Assert.True(ConfigurationCodec.TryDecode(ConfigurationCodec.Encode(next), out var decoded));
+        Assert.Equal((mark, recovered.Founding), (decoded.Recovery, decoded.Founding));
+        Assert.Equal("cid", Assert.Single(decoded.Removed).Value);
+    }
+
+    [Fact]
     public void A_founding_id_that_a_cluster_gets_later_counts_once_it_is_committed()
     {
         var history = new ConfigurationHistory(LogIndex.Zero, Configuration.Empty);

@@ -38,6 +38,12 @@ internal sealed class MajorityIncidents(ClusterSite site, SiteOperator admin)
     /// <summary>A majority is taken for lost, and the operator recovers. Mostly it then returns.</summary>
     public void Lose()
     {
+        if (site.Discovers && Dice.Chance(0.4))
+        {
+            LoseAfterChange();
+            return;
+        }
+
         var lost = site.Pick(site.Majority);
         foreach (var machine in lost) site.Retire(machine);
         var survivor = admin.Recover();
@@ -53,6 +59,32 @@ internal sealed class MajorityIncidents(ClusterSite site, SiteOperator admin)
         var status = admin.Status.Read();
         CheckSplitEnds(survivor, lost, status);
         if (isCutOff) CheckSplitIsReported(survivor, lost, status);
+    }
+
+    // The survivor was down while a server joined, which then leads the majority that is taken for lost.
+    private void LoseAfterChange()
+    {
+        var survivor = site.Pick(1)[0];
+        site.Retire(survivor);
+        var joiner = site.Add(new Volume(Center));
+        joiner.Start();
+        Center.Wait(4);
+        for (var elections = 0; elections < 8 && !joiner.Leads; elections++)
+        {
+            site.Leader?.RestartOn(site.Leader.Volume);
+            Center.Await(() => site.Leader is not null, seconds: 5);
+        }
+
+        if (joiner.Leads) Center.Note("recovers beside a leader that the survivor never knew");
+        SiteMachine[] old = [.. site.Machines];
+        Center.Require(
+            survivor.Volume.Tool.TryRecover(address: null), OperatorPromises.AdviceHelps,
+            () => "recover fails");
+        site.Acknowledged.RemoveAll(key => !survivor.Holds(key));
+        site.TakeBack(survivor);
+
+        Center.Wait(8);
+        CheckSplitEnds(survivor, old, admin.Status.Read());
     }
 
     private void ServeApart(SiteMachine[] old)

@@ -36,6 +36,7 @@ public sealed class LostQuorumTests : IDisposable
         Assert.Equal(new Member(Ann, "ann:1", Disk: AnnsDisk), Assert.Single(members.Members));
         Assert.Equal([Bea, Cid], members.Removed.AsEnumerable());
         Assert.False(members.IsJoint);
+        Assert.Equal(new RecoveryMark(new Term(4)), members.Recovery);
     }
 
     [Fact]

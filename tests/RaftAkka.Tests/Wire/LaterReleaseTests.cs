@@ -37,6 +37,16 @@ public sealed class LaterReleaseTests : StillTestKit
     }
 
     [Fact]
+    public void A_notice_keeps_its_recovery_which_earlier_releases_do_not_send()
+    {
+        var notice = WireMessages.Golden.OfType<RemovalNotice>().Single();
+        var mark = new RecoveryMark(new Term(12));
+
+        Assert.Equal(RecoveryMark.None, Read(notice).Recovery);
+        Assert.Equal(mark, Read(notice with { Recovery = mark }).Recovery);
+    }
+
+    [Fact]
     public void An_unknown_role_of_a_server_is_accepted() => Assert.Equal(
         ServerRole.Unknown,
         Read(new ServerStatus(new("n1"), (ServerRole)99, ClusterView.Empty, default, default, default)).Role);

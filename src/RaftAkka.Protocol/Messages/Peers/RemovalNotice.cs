@@ -15,4 +15,10 @@ public sealed record RemovalNotice(MessageHeader Header) : IPeerMessage
     /// The sender's view of the cluster, for the receiver's clients, as in <see cref="DiskRefused"/>.
     /// </summary>
     public ClusterView? View { get; init; }
+
+    /// <summary>
+    /// Set for a leader that the sender never knew, and so has not removed by its id. The notice then holds
+    /// only if this recovery is later than the receiver's own.
+    /// </summary>
+    internal RecoveryMark Recovery { get; init; }
 }

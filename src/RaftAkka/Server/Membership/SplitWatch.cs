@@ -8,8 +8,7 @@ namespace RaftAkka.Server.Membership;
 /// <summary>
 /// Notices that the old majority has returned after <c>raftakka recover</c>, and runs beside the recovered
 /// cluster. The old side gives way, because the operator has declared it lost. Both sides report the split.
-/// Only servers whose ids were removed are stopped. Nothing proves that any other leader is of the old side:
-/// this server may as well run on a volume from before its cluster grew. So that split is only reported.
+/// A leader that the survivor never knew stops only if it lacks the <see cref="RecoveryMark"/>.
 /// </summary>
 internal sealed class SplitWatch(ServerContext server)
 {

@@ -107,9 +107,9 @@ internal static class ServerProblems
         + "lacks: stop them, and keep their data. This report ends after a day, or with a restart.";
 
     public static string SecondClusterRuns(ServerId leader) =>
-        $"The server {leader} leads a second cluster with this founding id, and counts this server as its member. Both "
-        + "take writes, and neither stops by itself. Check whether this server's disk was reset to an earlier state, "
-        + "or an old majority has returned after 'raftakka recover'. Stop the side that you do not want, and keep its "
+        $"The server {leader} leads a second cluster with this founding id, and counts this server as its member. An "
+        + "old majority that has returned after 'raftakka recover' is told to stop. Otherwise both take writes: check "
+        + "whether this server's disk was reset to an earlier state. Stop the side that you do not want, and keep its "
         + "data. This report ends after a day, or with a restart.";
 
     public static string IsRefusedByFew(IEnumerable<ServerId> voters) =>

@@ -8,6 +8,7 @@ namespace RaftAkka.Tests.Server.Membership;
 public sealed class SplitClusterTests : ServerStory
 {
     private static readonly FoundingId Founding = new(7);
+    private static readonly RecoveryMark Recovery = new(new Term(6));
 
     [Fact]
     public void The_leader_of_the_old_majority_stops_and_says_to_keep_its_data()
@@ -82,31 +83,35 @@ public sealed class SplitClusterTests : ServerStory
         Assert.Empty(Status().Problems);
     }
 
-    // The same log may be on a volume from before the cluster grew, and then that leader is the rightful one.
     [Theory]
     [InlineData("cid")]        // It has joined the old side while this server was down.
     [InlineData("ann.gen2")]   // It was repaired meanwhile, and has an address from the settings.
-    public void A_leader_whose_id_was_never_removed_is_reported_and_not_stopped(string id)
+    public void A_leader_that_the_survivor_never_knew_is_reported_and_told_of_the_recovery(string id)
     {
         LeadsAfterRecovery();
         var peer = id == "cid" ? Cid : Ann;
 
         ForBeats(80, () => peer.Says(HeartbeatFrom(id)));
 
-        Assert.Empty(peer.HearsAll());
+        Assert.Equal(Recovery, Assert.IsType<RemovalNotice>(peer.HearsAll().Last()).Recovery);
         Assert.Equal((ServerRole.Leader, 7), Role());
         Assert.Contains($"{id} leads a second", Assert.Single(Status().Problems), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void Its_unknown_followers_are_not_stopped_either()
+    [Theory]
+    [InlineData(0, ServerRole.Follower)]
+    [InlineData(5, ServerRole.Follower)]
+    [InlineData(6, ServerRole.Leader)]   // The sender runs on a volume from after that recovery.
+    [InlineData(7, ServerRole.Leader)]
+    public void Such_a_leader_stops_only_if_it_lacks_that_recovery(int ownRecovery, ServerRole role)
     {
-        LeadsAfterRecovery();
-        ForBeats(80, () => Cid.Says(HeartbeatFrom("cid")));
+        Member[] members = [new(Sam, "sam:4053"), new(Ann.Id, Ann.Address), new(Bea.Id, Bea.Address)];
+        StartsWith(Configuration.Of(members).WithRecovery(new RecoveryMark(new Term(ownRecovery))));
+        WinsTerm(7);
 
-        Tim.Says(new RequestPreVote(Tim.Header(9) with { Founding = Founding }, new Term(10), Id(1, 5)));
+        Bea.Says(NoticeFromBea(Bea) with { Recovery = Recovery });
 
-        Assert.Empty(Tim.HearsAll());
+        Assert.Equal(role, Status().Role);
     }
 
     [Fact]
@@ -124,7 +129,7 @@ public sealed class SplitClusterTests : ServerStory
     [Fact]
     public void A_lone_server_that_was_not_recovered_reports_the_split_and_stops_no_other_server()
     {
-        LeadsAloneWithout([]);
+        LeadsAlone(Configuration.Of([new Member(Sam, "sam:4053")], removed: [Ann.Id]));
 
         ForBeats(80, () => Cid.Says(HeartbeatFrom("cid")));
 
@@ -147,14 +152,24 @@ public sealed class SplitClusterTests : ServerStory
     private AppendEntries HeartbeatFromAnn(int term, int commit) => new(
         Ann.Header(term) with { Founding = Founding }, Id(1, 5), LogSlice.Empty, At(commit), ReadRound.None);
 
-    private void LeadsAfterRecovery() => LeadsAloneWithout([Ann.Id, Bea.Id]);
+    private void LeadsAfterRecovery() =>
+        LeadsAlone(Configuration.Of([new Member(Sam, "sam:4053")], [Ann.Id, Bea.Id]).WithRecovery(Recovery));
 
-    // Entry 2 has the members, and entry 3 is the first of term 7.
-    private void LeadsAloneWithout(ServerId[] removed)
+    // Entry 3 is the first of term 7.
+    private void LeadsAlone(Configuration configuration)
+    {
+        StartsWith(configuration);
+        Disk.CatchesUp();
+        Disk.CatchesUp();
+        MachineApplies();
+    }
+
+    // Entry 2 has the members.
+    private void StartsWith(Configuration configuration)
     {
         Starts();
         Disk.Hears<OpenLog>();
-        var members = Configuration.Of([new Member(Sam, "sam:4053")], removed).WithFounding(Founding);
+        var members = configuration.WithFounding(Founding);
         var entry = LogEntry.Create(Id(2, 6), EntryKind.Configuration, ConfigurationCodec.Encode(members));
         var log = LogSlice.Of([LogEntry.Create(Id(1, 5), EntryKind.NoOp, []), entry]);
         Disk.Says(Disk.Opened(6, vote: null, log, int.MaxValue) with
@@ -162,8 +177,5 @@ public sealed class SplitClusterTests : ServerStory
             Configurations = [(At(2), entry.Payload)],
         });
         OpensSnapshots(newest: null);
-        Disk.CatchesUp();
-        Disk.CatchesUp();
-        MachineApplies();
     }
 }

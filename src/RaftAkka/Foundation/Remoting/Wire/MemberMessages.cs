@@ -166,7 +166,8 @@ internal static class MemberMessages
     // Clients do not need the ids of removed servers, and ten thousand of them would make the message too
     // long. The last ones are included for display. Earlier releases would show the founding id among them.
     private static ByteString ToProto(Configuration members) => UnsafeByteOperations.UnsafeWrap(
-        ConfigurationCodec.Encode(members.WithRemovedAtMost(WireLimits.RemovedMax).WithFounding(FoundingId.None)));
+        ConfigurationCodec.Encode(
+            members.WithRemovedAtMost(WireLimits.RemovedMax).WithFounding(FoundingId.None).WithRecovery(RecoveryMark.None)));
 
     public static Configuration Members(string manifest, ByteString bytes) =>
         ConfigurationCodec.TryDecode(bytes.Span, out var members)

@@ -151,12 +151,14 @@ internal static class PeerMessages
     public static IMessage ToProto(RemovalNotice message) => new Proto.RemovalNotice
     {
         Header = Headers.ToProto(message.Header), View = message.View is { } view ? Views.ToProto(view) : null,
+        RecoveryTerm = message.Recovery.Term.Value,
     };
 
     public static RemovalNotice FromProto(string manifest, Proto.RemovalNotice proto) => new(
         Headers.FromProto(manifest, proto.Header))
     {
         View = ViewOf(manifest, proto.View),
+        Recovery = new RecoveryMark(Fields.Term(manifest, "the term of the recovery", proto.RecoveryTerm)),
     };
 
     public static IMessage ToProto(SnapshotChunkStored message) => new Proto.SnapshotChunkStored

@@ -60,7 +60,8 @@ internal static class LostQuorum
         var gone = before.Servers.Select(server => server.Id).Where(id => id != identity.Server).ToArray();
         return new LostQuorumPlan(
             identity, report.LogLast, report.SnapshotBeyondLog, report.HardState.Term, gone,
-            Configuration.Of([member], before.Removed.Union(gone)).WithFounding(before.Founding));
+            Configuration.Of([member], before.Removed.Union(gone)).WithFounding(before.Founding)
+                .WithRecovery(new RecoveryMark(report.HardState.Term.Next)));
     }
 
     /// <summary>Executes the plan. A crash before the end leaves the data unchanged.</summary>
