@@ -26,8 +26,7 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     private readonly List<SnapshotFileReader> _readers = [];
     private readonly List<IDisk> _deleted = [];   // Directories that other threads may still use.
     private volatile OpenedStore? _opened;
-    private IDiskFile? _endFile;
-    private volatile DiskException? _endFailure;
+    private JournalEndFile? _end;
 
     /// <summary>Whether a server writes a file of this name beside its snapshots.</summary>
     public static bool IsOwnFile(string name) =>
@@ -52,8 +51,7 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     /// <summary>The damage for which the node has restarted its actors, until the store is open.</summary>
     public Exception? Damage { get; set; }
 
-    /// <summary>The marker on disk; null unless the machine is a journal.</summary>
-    public OffsetMarker? JournalEnd { get; private set; }
+    public JournalEndFile JournalEnd => LazyInitializer.EnsureInitialized(ref _end, () => new(() => Disk));
 
     /// <summary>
     /// Opens the directory after a clean stop or a crash: deletes incomplete files, and finds the newest
@@ -235,31 +233,11 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     public bool HasOlder(LogIndex than) => Finished(Disk.List()).Select(last => last.Index)
         .Concat(State.Engine.ListCheckpoints()).Any(index => index < than);
 
-    /// <summary>Call after each batch. Only the next checkpoint syncs the file, so this is cheap.</summary>
-    public void Mark(OffsetMarker end)
-    {
-        // A start applies old entries again.
-        if (end.Index <= (JournalEnd?.Index ?? LogIndex.Zero)) return;
-        try
-        {
-            _endFile ??= JournalEnd is null ? Disk.Create(OffsetMarker.Name) : Disk.Open(OffsetMarker.Name);
-            end.WriteTo(_endFile);
-            (JournalEnd, _endFailure) = (end, null);
-        }
-        catch (DiskException e)
-        {
-            _endFailure = e;   // The earlier marker serves until the log is compacted.
-        }
-    }
-
-    /// <summary>Call after a checkpoint. Also throws if the last marker was not written.</summary>
-    public void SyncMarker() => (_endFailure is { } failure ? throw failure : _endFile)?.Sync();
-
     /// <inheritdoc/>
     public void Dispose()
     {
         State.Dispose();
-        _endFile?.Dispose();
+        _end?.Dispose();
         _opened?.Disk.Dispose();
         _deleted.ForEach(disk => disk.Dispose());
     }
@@ -274,10 +252,9 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     {
         var names = Disk.List();
         foreach (var name in names.Where(SnapshotFileNames.IsUnfinished)) Disk.Delete(name);
-        JournalEnd = OffsetMarker.Find(Disk);
         Found = Found with
         {
-            OutvotedAt = OutvotedMarker.Find(names), Divergences = OutvotedMarker.History(names), JournalEnd = JournalEnd,
+            OutvotedAt = OutvotedMarker.Find(names), Divergences = OutvotedMarker.History(names), JournalEnd = JournalEnd.Load(),
         };
         IsOnDisk = names.Contains(OnDiskMarker);
         var newest = FindNewest(names);

@@ -224,7 +224,7 @@ internal sealed class SnapshotWriter(SnapshotStore store) : UntypedActor
         Sender.Tell(CheckpointEnded.Instance);
         try
         {
-            store.SyncMarker();
+            store.JournalEnd.Sync();
         }
         catch (DiskException e)
         {
