@@ -82,13 +82,22 @@ internal sealed class CheckpointStore(string root, Func<string, string, bool> tr
             }
         });
 
-    public void Delete(LogIndex index) => StorageErrors.Guard("delete", PathOf(index), () =>
+    /// <summary>Makes a directory with the durable files of another server's checkpoint one of these.</summary>
+    public void Adopt(string directory, LogIndex index) => StorageErrors.Guard("create", PathOf(index), () =>
     {
-        if (!Directory.Exists(PathOf(index))) return;
+        Directory.Move(directory, PathOf(index));
+        SyncRoot();
+    });
+
+    public void Delete(LogIndex index) => DeleteDirectory(PathOf(index));
+
+    public void DeleteDirectory(string path) => StorageErrors.Guard("delete", path, () =>
+    {
+        if (!Directory.Exists(path)) return;
 
         // The name goes first, so a crash leaves no checkpoint without some of its files.
         var deleted = WorkFolder.NewPath(root);
-        Directory.Move(PathOf(index), deleted);
+        Directory.Move(path, deleted);
         SyncRoot();
         WorkFolder.TryDelete(deleted);
     });

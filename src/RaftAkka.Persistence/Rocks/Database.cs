@@ -97,6 +97,13 @@ internal sealed unsafe class Database : IDisposable
         }
     }
 
+    /// <summary>Reads every block of every table, without decoding it.</summary>
+    public void VerifyChecksums()
+    {
+        rocksdb_verify_checksum(Handle, out var error);
+        StorageErrors.Check(error, "verify", Location);
+    }
+
     /// <summary>Writes the memtables to durable tables.</summary>
     public void Flush()
     {

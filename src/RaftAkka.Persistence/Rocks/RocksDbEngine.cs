@@ -12,7 +12,7 @@ namespace RaftAkka.Persistence.Rocks;
 /// Checkpoints and working copies share their files by hard links. On a file system without those, each
 /// checkpoint and each start copies the whole state.
 /// </remarks>
-public sealed class RocksDbEngine : IStorageEngine, IScrubbable
+public sealed class RocksDbEngine : IStorageEngine, IScrubbable, IFileEngine
 {
     private readonly string _root;
     private readonly CheckpointStore _checkpoints;
@@ -37,6 +37,8 @@ public sealed class RocksDbEngine : IStorageEngine, IScrubbable
 
     private CheckpointStore Checkpoints =>
         _isDisposed ? throw new ObjectDisposedException(_root) : _checkpoints;
+
+    ICheckpointFiles IFileEngine.Files => new CheckpointFiles(_root, _checkpoints);
 
     /// <inheritdoc/>
     public IReadOnlyList<LogIndex> ListCheckpoints() => Checkpoints.List();

@@ -91,6 +91,9 @@ internal static unsafe partial class RocksNative
     public static partial void rocksdb_flushoptions_set_allow_write_stall(nint options, byte allows);
 
     [LibraryImport(Library)]
+    public static partial void rocksdb_verify_checksum(RocksHandle db, out nint error);
+
+    [LibraryImport(Library)]
     public static partial void rocksdb_flush(RocksHandle db, nint options, out nint error);
 
     [LibraryImport(Library)]

@@ -58,6 +58,8 @@ internal sealed partial class ProtocolChecks
     /// <summary>A server is about to send one of its checkpoints. All of one entry must have the same bytes.</summary>
     public void OnSnapshotMeasured(StoredSnapshot snapshot)
     {
+        if (snapshot.IsCheckpoint) return;   // It travels as the files that the server has taken.
+
         _snapshots.Add((snapshot.Last, snapshot.Bytes, snapshot.Checksum));
         _violations.Require(
             _exports.TryAdd(snapshot.Last, snapshot.Checksum) || _exports[snapshot.Last] == snapshot.Checksum,

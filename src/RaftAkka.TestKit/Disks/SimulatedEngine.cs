@@ -12,7 +12,7 @@ namespace RaftAkka.TestKit.Disks;
 /// An engine whose working copies are in memory, so a crash loses every write after the last checkpoint. A
 /// checkpoint is one file. Views, and writes now and then, touch the disk and so meet its faults.
 /// </summary>
-internal sealed class SimulatedEngine(IDisk disk) : IStorageEngine
+internal sealed class SimulatedEngine(IDisk disk) : IStorageEngine, IFileEngine
 {
     private const string Prefix = "checkpoint-";
     private const string Unfinished = "unfinished-checkpoint";
@@ -23,13 +23,18 @@ internal sealed class SimulatedEngine(IDisk disk) : IStorageEngine
 
     public int OpenViews => _openViews;
 
+    /// <summary>Whether its checkpoints travel as files, and not only as keys.</summary>
+    public bool HasFiles { get; init; }
+
+    public ICheckpointFiles? Files => HasFiles ? new SimulatedCheckpointFiles(disk, this) : null;
+
     public IReadOnlyList<LogIndex> ListCheckpoints() => OnDisk<IReadOnlyList<LogIndex>>(() =>
     [
         .. disk.List().Where(name => name.StartsWith(Prefix, StringComparison.Ordinal))
             .Select(name => new LogIndex(long.Parse(name[Prefix.Length..], CultureInfo.InvariantCulture))),
     ]);
 
-    public IWorkingCopy Open(LogIndex checkpoint) => Load(checkpoint);
+    public IWorkingCopy Open(LogIndex checkpoint) => Load(NameOf(checkpoint));
 
     public IWorkingCopy Import(IStateCursor pairs)
     {
@@ -38,7 +43,7 @@ internal sealed class SimulatedEngine(IDisk disk) : IStorageEngine
         return copy;
     }
 
-    public IStateView Read(LogIndex checkpoint) => Load(checkpoint).OpenView();
+    public IStateView Read(LogIndex checkpoint) => Load(NameOf(checkpoint)).OpenView();
 
     public void Delete(LogIndex checkpoint) => OnDisk(() => disk.Delete(NameOf(checkpoint)));
 
@@ -46,10 +51,10 @@ internal sealed class SimulatedEngine(IDisk disk) : IStorageEngine
     {
     }
 
-    private static string NameOf(LogIndex checkpoint) =>
+    public static string NameOf(LogIndex checkpoint) =>
         string.Create(CultureInfo.InvariantCulture, $"{Prefix}{checkpoint.Value:D20}");
 
-    private static void OnDisk(Action action) => OnDisk(() =>
+    public static void OnDisk(Action action) => OnDisk(() =>
     {
         action();
         return true;
@@ -67,18 +72,18 @@ internal sealed class SimulatedEngine(IDisk disk) : IStorageEngine
         }
     }
 
-    private WorkingCopy Load(LogIndex checkpoint) => OnDisk(() =>
+    public IWorkingCopy Load(string name) => OnDisk(() =>
     {
-        using var file = disk.Open(NameOf(checkpoint));
+        using var file = disk.Open(name);
         var bytes = new byte[file.Length];
         var length = file.Read(0, bytes) - sizeof(uint);
         if (length < 0
             || Crc32C.Compute(bytes.AsSpan(0, length))
             != BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(length)))
-            throw new DiskException($"{NameOf(checkpoint)} is damaged", DiskFailure.Broken);
+            throw new DiskException($"{name} is damaged", DiskFailure.Broken);
 
         using var pairs = StatePairs.Read(new MemoryStream(bytes, 0, length));
-        return (WorkingCopy)Import(pairs);
+        return Import(pairs);
     });
 
     private CheckpointFile Store(IStateReader state, LogIndex checkpoint) => OnDisk(() =>

@@ -297,7 +297,7 @@ internal sealed class SimulatedServer
             Snapshots = () => new SnapshotStore(() => SnapshotDisk.Mount(host)),
             SnapshotChunkBytes = _world.Settings.SnapshotChunkBytes,
             Machine = DecorateMachine,
-            Engine = _ => Engine = new SimulatedEngine(SnapshotDisk.Mount(host)),
+            Engine = _ => Engine = new SimulatedEngine(SnapshotDisk.Mount(host)) { HasFiles = _dice.Chance(0.7) },
             Executor = new SimulatedExecutor(host),
             Peers = _ =>
             {

@@ -48,11 +48,7 @@ public sealed class MachineOnDiskTests : IAsyncLifetime, IDisposable
         await Within.Eventually(
             "both have compared their states", () => admin.VerifyAsync(),
             comparison => comparison.Servers.Count(server => server.State == ReplicaState.Equal) == 2);
-        await Within.Eventually("a checkpoint replaces the received file", async () =>
-        {
-            await second.TakeSnapshotAsync(_addresses[1], Within.Deadline);
-            return LargestSnapshotOf("n2");
-        }, bytes => bytes < ValueBytes);
+        Assert.InRange(LargestSnapshotOf("n2"), 1, ValueBytes);   // It has got the files, and not the keys.
 
         await StopAllAsync();
         LostQuorum.Run(_folder["n2"], LostQuorum.Plan(_folder["n2"], address: null));

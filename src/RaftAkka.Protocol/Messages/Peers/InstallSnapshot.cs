@@ -26,6 +26,12 @@ public sealed record InstallSnapshot(
     /// and stay out of .NET's large object heap.
     /// </summary>
     public const int ChunkBytesMax = 60 * 1024;
+
+    /// <summary>
+    /// How many of the <see cref="Bytes"/> are the files of a checkpoint, which follow the snapshot's own
+    /// file; 0 if that file has the state.
+    /// </summary>
+    internal long CheckpointBytes { get; init; }
 }
 
 /// <summary>
@@ -38,4 +44,11 @@ public sealed record InstallSnapshot(
 /// has replaced the log. Before that, any chunk may be requested again.
 /// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SnapshotChunkStored(MessageHeader Header, EntryId Last, long NextOffset) : IPeerMessage;
+public sealed record SnapshotChunkStored(MessageHeader Header, EntryId Last, long NextOffset) : IPeerMessage
+{
+    /// <summary>
+    /// Whether the follower stores the files of a checkpoint. Without this, an answer to such a chunk asks
+    /// for the state's keys instead.
+    /// </summary>
+    internal bool TakesFiles { get; init; }
+}

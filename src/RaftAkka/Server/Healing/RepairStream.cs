@@ -40,7 +40,8 @@ internal sealed class RepairStream(
         }
         else if (snapshots.Newest is { } newest && newest.Last.Index > _stopped)
         {
-            if (_sent is null) server.Parts.Streams.Tell(new SendSnapshot(to.Peer, server.Header, newest));
+            if (_sent is null)
+                server.Parts.Streams.Tell(new SendSnapshot(to.Peer, server.Header, newest) { OffersFiles = !to.FileOffer.IsDeclined });
             _sent ??= newest;
         }
         else if (!_hasAskedForSnapshot && applier.DispatchedIndex > _stopped)
@@ -59,6 +60,12 @@ internal sealed class RepairStream(
 
         snapshots.VerifyOnDoubt();
         OnSnapshotUnusable();
+    }
+
+    /// <summary>Starts over with keys, if this is the follower that has declined the files.</summary>
+    public void OnFilesDeclined(PeerProgress follower)
+    {
+        if (follower == to) Stop();
     }
 
     /// <summary>Starts over if there is a newer snapshot.</summary>

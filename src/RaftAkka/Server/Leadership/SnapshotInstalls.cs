@@ -43,7 +43,7 @@ internal sealed class SnapshotInstalls(ServerContext server, SnapshotKeeper snap
         follower.StartInstalling(snapshot, server.Now);
         if (snapshot.IsCheckpoint) follower.Install!.Stage = InstallStage.Measuring;
         server.Metrics.SnapshotSent();
-        server.Parts.Streams.Tell(new SendSnapshot(follower.Peer, server.Header, snapshot));
+        server.Parts.Streams.Tell(new SendSnapshot(follower.Peer, server.Header, snapshot) { OffersFiles = !follower.FileOffer.IsDeclined });
     }
 
     /// <summary>Call when a follower has rejected an append, and so is not silent.</summary>
@@ -54,9 +54,11 @@ internal sealed class SnapshotInstalls(ServerContext server, SnapshotKeeper snap
 
     public void OnMeasured(PeerProgress follower, StoredSnapshot measured)
     {
-        snapshots.Retention.OnMeasured(measured.Bytes);
+        if (!follower.FileOffer.OnMeasured(measured)) return;
+
+        snapshots.Retention.OnMeasured(measured.TotalBytes);
         if (follower.Install is { Stage: InstallStage.Measuring } install && install.Snapshot.Last == measured.Last)
-            install.OnMeasured(measured.Bytes, server.Now);
+            install.OnMeasured(measured.TotalBytes, server.Now);
     }
 
     public void End(PeerProgress follower)

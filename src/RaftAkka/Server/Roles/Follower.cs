@@ -301,7 +301,10 @@ internal sealed class Follower : Role
     private void OnChunkReceived(ChunkReceived received)
     {
         if (received.Term == State.Term && _watch.Leader is { } leader)
-            Server.Tell(leader, new SnapshotChunkStored(Server.Header, received.Last, received.NextOffset));
+            Server.Tell(leader, new SnapshotChunkStored(Server.Header, received.Last, received.NextOffset)
+            {
+                TakesFiles = received.TakesFiles,
+            });
     }
 
     private sealed record ElectionTimer(Role Role, bool IsConfirmation) : RoleTimer(Role);

@@ -231,7 +231,15 @@ internal sealed class Leader : Role
 
     private void OnChunkStored(SnapshotChunkStored stored)
     {
-        if (_followers.TryFind(stored.Header.Sender, out var sender) && SnapshotInstalls.IsImpossible(sender, stored))
+        if (!_followers.TryFind(stored.Header.Sender, out var sender) || sender.FileOffer.IsLate(stored)) return;
+        if (stored.Header.Term == State.Term && sender.FileOffer.TryDecline(stored))
+        {
+            _healing.Verifications.Stream?.OnFilesDeclined(sender);
+            if (sender.Mode == PeerMode.Installing) _installs.Begin(sender);
+            return;
+        }
+
+        if (SnapshotInstalls.IsImpossible(sender, stored))
         {
             Server.Events.IgnoresInvalid(
                 stored, Sender.Path.Address, $"it has {stored.NextOffset} bytes of the {sender.Install!.Snapshot}");

@@ -241,7 +241,10 @@ internal sealed class SnapshotKeeper(
 
         // If there is a new leader by now, it finds the matching entry itself.
         if (server.View.Current.Leader is { } leader && leader != server.Id)
-            server.TellOnceDurable(write, leader, new SnapshotChunkStored(server.Header, snapshot.Last, snapshot.Bytes));
+            server.TellOnceDurable(write, leader, new SnapshotChunkStored(server.Header, snapshot.Last, snapshot.TotalBytes)
+            {
+                TakesFiles = snapshot.IsCheckpoint,
+            });
     }
 
     /// <summary>Call when the machine has restored a snapshot.</summary>

@@ -164,12 +164,16 @@ internal static class PeerMessages
     public static IMessage ToProto(SnapshotChunkStored message) => new Proto.SnapshotChunkStored
     {
         Header = Headers.ToProto(message.Header), Last = ToProto(message.Last), NextOffset = message.NextOffset,
+        TakesFiles = message.TakesFiles,
     };
 
     public static SnapshotChunkStored FromProto(string manifest, Proto.SnapshotChunkStored proto) => new(
         Headers.FromProto(manifest, proto.Header),
         Fields.EntryId(manifest, "the snapshot's last entry", proto.Last),
-        Fields.Number(manifest, "the next offset", proto.NextOffset));
+        Fields.Number(manifest, "the next offset", proto.NextOffset))
+    {
+        TakesFiles = proto.TakesFiles,
+    };
 
     private static Proto.EntryId ToProto(EntryId id) => new() { Term = id.Term.Value, Index = id.Index.Value };
 

@@ -16,6 +16,7 @@ internal static class SnapshotCodec
     private const int FileBytes = 4;
     private const int Checksum = 5;
     private const int Offset = 6;
+    private const int CheckpointBytes = 7;
     private const int Chunk = 15;
 
     public static byte[] Encode(InstallSnapshot message)
@@ -31,7 +32,7 @@ internal static class SnapshotCodec
         NestedFieldBytes(Headers.Bytes(message.Header))
         + NumberFieldBytes(message.Last.Term.Value) + NumberFieldBytes(message.Last.Index.Value)
         + NumberFieldBytes(message.Bytes) + NumberFieldBytes(message.Checksum) + NumberFieldBytes(message.Offset)
-        + BytesFieldBytes(message.Chunk.Length);
+        + NumberFieldBytes(message.CheckpointBytes) + BytesFieldBytes(message.Chunk.Length);
 
     public static void Write(ref ProtoWriter writer, InstallSnapshot message)
     {
@@ -42,6 +43,7 @@ internal static class SnapshotCodec
         writer.NumberField(FileBytes, message.Bytes);
         writer.NumberField(Checksum, message.Checksum);
         writer.NumberField(Offset, message.Offset);
+        writer.NumberField(CheckpointBytes, message.CheckpointBytes);
         writer.BytesField(Chunk, message.Chunk.Span);
     }
 
@@ -49,7 +51,7 @@ internal static class SnapshotCodec
     {
         const string manifest = Manifests.InstallSnapshot;
         MessageHeader? header = null;
-        long lastTerm = 0, lastIndex = 0, fileBytes = 0, checksum = 0, offset = 0;
+        long lastTerm = 0, lastIndex = 0, fileBytes = 0, checksum = 0, offset = 0, checkpointBytes = 0;
         var chunk = ReadOnlyMemory<byte>.Empty;
 
         var reader = new ProtoReader(manifest, bytes);
@@ -63,6 +65,7 @@ internal static class SnapshotCodec
                 case FileBytes << 3 | ProtoReader.Varint: fileBytes = reader.ReadNumber("the length"); break;
                 case Checksum << 3 | ProtoReader.Varint: checksum = reader.ReadNumber("the checksum"); break;
                 case Offset << 3 | ProtoReader.Varint: offset = reader.ReadNumber("the offset"); break;
+                case CheckpointBytes << 3 | ProtoReader.Varint: checkpointBytes = reader.ReadNumber("the files' length"); break;
                 case Chunk << 3 | ProtoReader.Bytes: chunk = reader.ReadBytes(); break;
                 default: reader.Skip(tag); break;
             }
@@ -71,7 +74,7 @@ internal static class SnapshotCodec
         header = Fields.Present(manifest, "the header", header);
         var last = new EntryId(new Term(lastTerm), new LogIndex(lastIndex));
         Check(header, last, fileBytes, checksum, offset, chunk.Length);
-        return new InstallSnapshot(header, last, fileBytes, (uint)checksum, offset, chunk);
+        return new InstallSnapshot(header, last, fileBytes, (uint)checksum, offset, chunk) { CheckpointBytes = checkpointBytes };
     }
 
     // Checks what the receiver relies on, because the bytes are untrusted.

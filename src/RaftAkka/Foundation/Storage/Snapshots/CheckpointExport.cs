@@ -10,6 +10,9 @@ internal interface IOutgoingSnapshot : IDisposable
     /// <returns>The snapshot as its receiver gets it; null if another call is needed.</returns>
     StoredSnapshot? Measure();
 
+    /// <summary>The offset at which a chunk that starts at another has to end, at the latest.</summary>
+    long EndOfPart(long offset) => long.MaxValue;
+
     /// <summary>Fills the buffer with bytes from any offset within the measured snapshot.</summary>
     /// <exception cref="DiskException">The snapshot's file cannot be read.</exception>
     void ReadExactly(long offset, Span<byte> buffer);

@@ -5,12 +5,26 @@ using RaftAkka.Protocol.Membership;
 
 namespace RaftAkka.Snapshots;
 
+/// <summary>A snapshot that is being received. <see cref="IncomingSnapshot"/> describes the members.</summary>
+internal interface IIncomingSnapshot : IDisposable
+{
+    StoredSnapshot Announced { get; }
+
+    long NextOffset { get; }
+
+    bool IsComplete { get; }
+
+    void Write(long offset, ReadOnlySpan<byte> bytes);
+
+    StoredSnapshot Finish(Configuration? known);
+}
+
 /// <summary>
 /// Stores the bytes of a snapshot that another server sends, in order. <see cref="Finish"/> verifies all of
 /// them, and only then is the snapshot used. If the object is disposed earlier, the bytes remain, and the
 /// next attempt with the same snapshot resumes there.
 /// </summary>
-internal sealed class IncomingSnapshot : IDisposable
+internal sealed class IncomingSnapshot : IIncomingSnapshot
 {
     private const long SyncEveryBytes = 8 * 1024 * 1024;   // For the same reason as in SnapshotFileWriter.
     private const int CopyBytes = 1024 * 1024;
@@ -99,7 +113,15 @@ internal sealed class IncomingSnapshot : IDisposable
         return new StoredSnapshot(blocks.Header.Head, file.Length, blocks.Checksum) { StateStart = start ?? 0 };
     }
 
-    private StoredSnapshot VerifyOrDelete(Configuration? known)
+    /// <summary>Reads the list of files in the complete snapshot of a checkpoint.</summary>
+    public CheckpointManifest ReadManifest()
+    {
+        using var reader = new SnapshotFileReader(_disk.Open(_name), _identity, Announced, _errors);
+        return CheckpointManifest.Read(reader.Open(SnapshotSection.Machine));
+    }
+
+    /// <summary>The first step of <see cref="Finish"/>, with the same exceptions.</summary>
+    public StoredSnapshot VerifyOrDelete(Configuration? known)
     {
         try
         {
@@ -119,9 +141,9 @@ internal sealed class IncomingSnapshot : IDisposable
 
     // This check comes before the file gets its name, because a restart loads every named snapshot. Without a
     // configuration, the snapshot comes from a cluster that has only ever had the members in its settings.
-    private static void Check(SnapshotHead head, Configuration? known)
+    private void Check(SnapshotHead head, Configuration? known)
     {
-        if (head.CheckpointBytes is not null)
+        if (head.CheckpointBytes != Announced.Head.CheckpointBytes)
             throw new UnusableLogException("it does not contain the state, but names a checkpoint of its sender");
         if (head.Configuration.IsEmpty && known is null) return;
         if (!ConfigurationCodec.TryDecode(head.Configuration.Span, out var members) || members.IsEmpty)

@@ -8,7 +8,7 @@ namespace RaftAkka.Snapshots;
 
 /// <summary>
 /// A snapshot file. In version 2, the section of the state machine is a <see cref="CheckpointManifest"/>; such a
-/// file never leaves its server. The first 192 bytes, and in them magic, version and checksum, have the same
+/// file only leaves its server with those files. The first 192 bytes, and in them magic, version and checksum, have the same
 /// offsets in every version, so that an unknown version can be distinguished from damage. The file contains
 /// no server id, because it is sent to other servers.
 /// All numbers are little-endian:

@@ -26,6 +26,7 @@ internal sealed class SnapshotReceiver(SnapshotStore store) : UntypedActor
     private Receiving? _receiving;
     private StoredSnapshot? _finished;
     private StoredSnapshot? _refused;
+    private Term? _declinesFilesIn;
     private Configuration? _known;
     private TimeSpan _resumesAt;
     private bool _isRefused;   // By the disk, for lack of space or resources.
@@ -65,6 +66,11 @@ internal sealed class SnapshotReceiver(SnapshotStore store) : UntypedActor
 
         if (IsOf(chunk, _refused) || IsOutdated(chunk)) return;
         if (Now < _resumesAt) return;   // The leader sends it again.
+        if (chunk.CheckpointBytes > 0 && (store.State.Files is null || _declinesFilesIn == chunk.Header.Term))
+        {
+            Sender.Tell(new ChunkReceived(chunk.Header.Term, chunk.Last, NextOffset: 0));
+            return;
+        }
 
         try
         {
@@ -72,6 +78,10 @@ internal sealed class SnapshotReceiver(SnapshotStore store) : UntypedActor
             if (_isRefused) _log.Info(
                 LogId.SnapshotReceiving, "the disk accepts files again: receiving the snapshot of {0}", chunk.Last);
             _isRefused = false;
+        }
+        catch (FilesDeclinedException e)
+        {
+            DeclineFiles(chunk, e.Message);
         }
         catch (DiskException e) when (e.Failure == DiskFailure.NotFound)
         {
@@ -90,6 +100,18 @@ internal sealed class SnapshotReceiver(SnapshotStore store) : UntypedActor
                     e.Failure == DiskFailure.NoSpace ? "space" : "resources", chunk.Last, chunk.Header.Sender, e.Message, e.Advice);
             _isRefused = true;
         }
+    }
+
+    // The leader's next chunk replaces the files that are here.
+    private void DeclineFiles(InstallSnapshot chunk, string facts)
+    {
+        _receiving?.Incoming.Dispose();
+        (_receiving, _declinesFilesIn) = (null, chunk.Header.Term);
+        _log.Warning(
+            LogId.SnapshotNotReceived,
+            "cannot use the files of the checkpoint of {0} from {1}: {2}. It asks for the keys instead, which takes longer.",
+            chunk.Last, chunk.Header.Sender, facts);
+        Sender.Tell(new ChunkReceived(chunk.Header.Term, chunk.Last, NextOffset: 0));
     }
 
     private void OnDiscardReceived()
@@ -120,13 +142,16 @@ internal sealed class SnapshotReceiver(SnapshotStore store) : UntypedActor
 
     private void Store(InstallSnapshot chunk)
     {
-        if (!IsOf(chunk, _receiving?.Incoming.Announced) && !TryBegin(chunk)) return;
+        // Equal lists of files from two servers do not stand for equal bytes.
+        var continues = IsOf(chunk, _receiving?.Incoming.Announced)
+            && (chunk.CheckpointBytes == 0 || chunk.Header.Disk == _receiving!.Source);
+        if (!continues && !TryBegin(chunk)) return;
 
         var (incoming, sender) = (_receiving!.Incoming, chunk.Header.Sender);
         _receiving.Term = chunk.Header.Term;
         if (chunk.Offset == incoming.NextOffset) incoming.Write(chunk.Offset, chunk.Chunk.Span);
         if (incoming.IsComplete) Finish(incoming, sender, chunk.Header.Term);
-        else Sender.Tell(new ChunkReceived(chunk.Header.Term, chunk.Last, incoming.NextOffset));
+        else Sender.Tell(new ChunkReceived(chunk.Header.Term, chunk.Last, incoming.NextOffset, incoming.Announced.IsCheckpoint));
     }
 
     private bool TryBegin(InstallSnapshot chunk)
@@ -136,7 +161,9 @@ internal sealed class SnapshotReceiver(SnapshotStore store) : UntypedActor
         var announced = Announced(chunk);
         try
         {
-            _receiving = new Receiving(store.BeginReceive(announced), chunk.Header.Term);
+            var (file, source) = (store.BeginReceive(announced), chunk.Header.Disk);
+            _receiving = new Receiving(
+                announced.IsCheckpoint ? new IncomingCheckpoint(file, store.State, source) : file, chunk.Header.Term, source);
         }
         catch (ArgumentException e)
         {
@@ -149,11 +176,11 @@ internal sealed class SnapshotReceiver(SnapshotStore store) : UntypedActor
         return true;
     }
 
-    private void Finish(IncomingSnapshot incoming, ServerId sender, Term term)
+    private void Finish(IIncomingSnapshot incoming, ServerId sender, Term term)
     {
         try
         {
-            _finished = incoming.Finish(_known);
+            _finished = incoming.Finish(_known) with { IsReceived = true };
             Sender.Tell(new SnapshotReceived(_finished));
         }
         catch (DamagedSnapshotException e)
@@ -195,15 +222,21 @@ internal sealed class SnapshotReceiver(SnapshotStore store) : UntypedActor
     }
 
     private static StoredSnapshot Announced(InstallSnapshot chunk) =>
-        new(new SnapshotHead(chunk.Last, ReadOnlyMemory<byte>.Empty), chunk.Bytes, chunk.Checksum);
+        new(new SnapshotHead(chunk.Last, ReadOnlyMemory<byte>.Empty)
+        {
+            CheckpointBytes = chunk.CheckpointBytes > 0 ? chunk.CheckpointBytes : null,
+        }, chunk.Bytes - chunk.CheckpointBytes, chunk.Checksum);
 
     private static bool IsOf(InstallSnapshot chunk, StoredSnapshot? snapshot) =>
         snapshot is not null && chunk.Last == snapshot.Last
-        && chunk.Bytes == snapshot.Bytes && chunk.Checksum == snapshot.Checksum;
+        && chunk.Bytes == snapshot.TotalBytes && chunk.Checksum == snapshot.Checksum;
 
-    private sealed class Receiving(IncomingSnapshot incoming, Term term)
+    private sealed class Receiving(IIncomingSnapshot incoming, Term term, DiskId source)
     {
-        public IncomingSnapshot Incoming { get; } = incoming;
+        public IIncomingSnapshot Incoming { get; } = incoming;
+
+        /// <summary>The disk of the first sender.</summary>
+        public DiskId Source { get; } = source;
 
         /// <summary>The term of the last received chunk.</summary>
         public Term Term { get; set; } = term;

@@ -12,7 +12,7 @@ namespace RaftAkka.Snapshots;
 /// which saves memory and keeps heartbeats on the same connection from waiting. The sender starts with a
 /// probe of one chunk, and repeats this after a time without an answer, because the follower may already have
 /// some of the snapshot, or have lost it. If the file cannot be read, the sender reports this to the server
-/// and retries later. A checkpoint is measured before its first chunk.
+/// and retries later. A checkpoint that travels as keys is measured before its first chunk.
 /// </summary>
 internal sealed class SnapshotSender : UntypedActor
 {
@@ -62,7 +62,7 @@ internal sealed class SnapshotSender : UntypedActor
     private void OnStored(SnapshotChunkStored stored)
     {
         var next = stored.NextOffset;
-        if (_measured is not { } snapshot || stored.Last != snapshot.Last || next >= snapshot.Bytes) return;
+        if (_measured is not { } snapshot || stored.Last != snapshot.Last || next >= snapshot.TotalBytes) return;
 
         // During the transfer, an answer without progress is late or repeated. The answer to a probe always
         // counts: a follower that restarted may have less than before.
@@ -70,7 +70,7 @@ internal sealed class SnapshotSender : UntypedActor
 
         _next = _isProbing ? next : Math.Max(_next, next);
         (_isProbing, _acknowledged, _lastProgress) = (false, next, Now);
-        while (_next < snapshot.Bytes && _next - _acknowledged < _pace.WindowBytes)
+        while (_next < snapshot.TotalBytes && _next - _acknowledged < _pace.WindowBytes)
             if (!TrySendNext()) return;
     }
 
@@ -93,7 +93,7 @@ internal sealed class SnapshotSender : UntypedActor
     {
         try
         {
-            _file ??= _store.Export(_job.Snapshot);
+            _file ??= _store.Export(_job.Snapshot, _job.OffersFiles);
             if (_measured is null && (_measured = _file.Measure()) is not null && _job.Snapshot.IsCheckpoint)
                 _server.Tell(new SnapshotMeasured(_job.To, _measured));
             if (_measured is not null) SendNext(_file, _measured);
@@ -114,11 +114,15 @@ internal sealed class SnapshotSender : UntypedActor
 
     private void SendNext(IOutgoingSnapshot file, StoredSnapshot snapshot)
     {
-        var chunk = new byte[(int)Math.Min(_pace.ChunkBytes, snapshot.Bytes - _next)];
+        var end = Math.Min(snapshot.TotalBytes, file.EndOfPart(_next));
+        var chunk = new byte[(int)Math.Min(_pace.ChunkBytes, end - _next)];
 
         // The follower verifies the whole file, and so detects wrong bytes.
         file.ReadExactly(_next, chunk);
-        var install = new InstallSnapshot(_job.Header, snapshot.Last, snapshot.Bytes, snapshot.Checksum, _next, chunk);
+        var install = new InstallSnapshot(_job.Header, snapshot.Last, snapshot.TotalBytes, snapshot.Checksum, _next, chunk)
+        {
+            CheckpointBytes = snapshot.Head.CheckpointBytes ?? 0,
+        };
         _peers.Tell(_job.To, install, _server);
         _next += chunk.Length;
     }

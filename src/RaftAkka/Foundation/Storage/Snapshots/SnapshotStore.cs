@@ -94,6 +94,7 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     /// disposed before.
     /// </summary>
     /// <exception cref="ArgumentException">The announced values are impossible.</exception>
+    /// <remarks>Of a checkpoint, this is the snapshot's own file.</remarks>
     public IncomingSnapshot BeginReceive(StoredSnapshot announced)
     {
         if (announced.Bytes is < SnapshotFileHeader.FixedBytes or > BytesMax
@@ -104,6 +105,7 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
         var names = Disk.List();
         foreach (var other in names.Where(other => SnapshotFileNames.ReceivedIn(other) is not null && other != name))
             Disk.Delete(other);
+        if (!announced.IsCheckpoint) DiscardIncomingFiles();
         return Create(disk => new IncomingSnapshot(
             disk, Identity, announced, name, isThere: names.Contains(name), ErrorsOf(name)));
     }
@@ -114,6 +116,7 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     {
         List<string> received = [.. Disk.List().Where(name => SnapshotFileNames.ReceivedIn(name) is not null)];
         received.ForEach(Disk.Delete);
+        DiscardIncomingFiles();
         if (received.Count > 0) Disk.SyncDirectory();   // The space of the deleted files is freed only after this.
         return received.Count > 0;
     }
@@ -131,7 +134,7 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
     }
 
     /// <summary>Opens a complete snapshot to send it. It is not deleted before the result is disposed.</summary>
-    public IOutgoingSnapshot Export(StoredSnapshot snapshot)
+    public IOutgoingSnapshot Export(StoredSnapshot snapshot, bool offersFiles = false)
     {
         if (!snapshot.IsCheckpoint) return Read(snapshot);
 
@@ -146,13 +149,17 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
             throw new DiskException(e.Message.TrimEnd('.'), DiskFailure.Broken, e);
         }
 
-        return found.IsCheckpoint ? new CheckpointExport(Read(found), () => Read(found), Identity, State) : Read(found);
+        if (!found.IsCheckpoint) return Read(found);
+        return offersFiles && State.Files is { } files
+            ? new OutgoingCheckpoint(Read(found), files)
+            : new CheckpointExport(Read(found), () => Read(found), Identity, State);
     }
 
     /// <summary>Takes the checkpoint for a snapshot.</summary>
     /// <exception cref="StorageException">The engine failed.</exception>
     public CheckpointManifest Checkpoint(IWorkingCopy copy, EntryId last)
     {
+        using var naming = State.Naming.EnterScope();
         DeleteUnnamedCheckpoints();
 
         // Its snapshot could not be read for a while, and the log may already depend on it.
@@ -209,6 +216,7 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
         DeleteReceived(names, through: oldest.Index.Previous);
         Disk.SyncDirectory();   // The space of the deleted files is freed only after this.
         if (checkpoints.Count > 0) DeleteUnnamedCheckpoints();
+        if (Disk.List().All(name => SnapshotFileNames.ReceivedIn(name) is null)) DiscardIncomingFiles();
         return old;
     }
 
@@ -331,9 +339,23 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
         }
     }
 
-    // One thread takes checkpoints and deletes them, so none is waiting for its snapshot.
+    private void DiscardIncomingFiles()
+    {
+        using var naming = State.Naming.EnterScope();
+        try
+        {
+            State.Files?.DiscardIncoming();
+        }
+        catch (StorageException e) when (e.IsDiskFull || e.IsMissing)
+        {
+            // The next snapshot tries again.
+        }
+    }
+
+    // One thread takes checkpoints and deletes them, and a received one gets its snapshot under the lock.
     private void DeleteUnnamedCheckpoints()
     {
+        using var naming = State.Naming.EnterScope();
         HashSet<LogIndex> named = [.. Finished(Disk.List()).Select(last => last.Index)];
         lock (_readers) named.UnionWith(_readers.Select(reader => reader.Snapshot.Last.Index));
         foreach (var checkpoint in State.Engine.ListCheckpoints().Except(named)) State.Engine.Delete(checkpoint);

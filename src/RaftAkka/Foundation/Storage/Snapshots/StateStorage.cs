@@ -18,6 +18,12 @@ internal sealed class StateStorage(Func<IStorageEngine?> create) : IDisposable
     /// <summary>Held while commands use the working copy, which must not be disposed meanwhile.</summary>
     public Lock InUse { get; } = new();
 
+    /// <summary>Held while a checkpoint is added, and while those without a snapshot are deleted.</summary>
+    public Lock Naming { get; } = new();
+
+    /// <summary>Null for a machine in memory, and if the engine's checkpoints only travel as keys.</summary>
+    public ICheckpointFiles? Files => (_engine.Value as IFileEngine)?.Files;
+
     public static string DirectoryIn(string data) => Path.GetFullPath(Path.Combine(data, Directory));
 
     public bool IsStopping => _isStopping;

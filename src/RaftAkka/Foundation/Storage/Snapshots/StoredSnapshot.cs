@@ -16,7 +16,8 @@ internal sealed record SnapshotHead(EntryId Last, ReadOnlyMemory<byte> Configura
 }
 
 /// <summary>
-/// A complete snapshot on a disk. Servers send each other the unchanged file, or a <see cref="CheckpointExport"/>.
+/// A complete snapshot on a disk. Servers send each other the unchanged file. For a checkpoint, they send an
+/// <see cref="OutgoingCheckpoint"/> or a <see cref="CheckpointExport"/>.
 /// </summary>
 /// <param name="Head">The snapshot's head. In an announcement it has no configuration.</param>
 /// <param name="Bytes">The file's length.</param>
@@ -28,6 +29,9 @@ internal sealed record StoredSnapshot(SnapshotHead Head, long Bytes, uint Checks
 
     /// <summary>The first 16 bytes of the machine's state, little-endian; 0 unless the file was verified.</summary>
     public UInt128 StateStart { get; init; }
+
+    /// <summary>Whether it has just come from another server, and replaces this one's history.</summary>
+    public bool IsReceived { get; init; }
 
     /// <summary>Whether the machine's state is in a checkpoint of its engine, and not in the file.</summary>
     public bool IsCheckpoint => Head.CheckpointBytes is not null;

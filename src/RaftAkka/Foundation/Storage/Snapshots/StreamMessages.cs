@@ -14,7 +14,11 @@ namespace RaftAkka.Snapshots;
 /// <param name="Header">The header of the messages to the follower.</param>
 /// <param name="Snapshot">The snapshot, which remains on disk while it is being sent.</param>
 internal sealed record SendSnapshot(ServerId To, MessageHeader Header, StoredSnapshot Snapshot)
-    : INoSerializationVerificationNeeded;
+    : INoSerializationVerificationNeeded
+{
+    /// <summary>Whether a checkpoint travels as its files, if the engine allows that.</summary>
+    public bool OffersFiles { get; init; }
+}
 
 /// <summary>The server stops the snapshot stream to a follower.</summary>
 internal sealed record StopSending(ServerId To);
@@ -49,7 +53,8 @@ internal sealed record ChunkHandled
 /// <param name="Term">The term in which it was sent.</param>
 /// <param name="Last">The last entry that the snapshot includes.</param>
 /// <param name="NextOffset">The offset of the next chunk.</param>
-internal sealed record ChunkReceived(Term Term, EntryId Last, long NextOffset);
+/// <param name="TakesFiles">As in <see cref="SnapshotChunkStored.TakesFiles"/>.</param>
+internal sealed record ChunkReceived(Term Term, EntryId Last, long NextOffset, bool TakesFiles = false);
 
 /// <summary>A snapshot is completely received, verified and durable.</summary>
 internal sealed record SnapshotReceived(StoredSnapshot Snapshot) : INoSerializationVerificationNeeded;

@@ -1,0 +1,28 @@
+using RaftAkka.Log;
+using RaftAkka.Protocol;
+using RaftAkka.Snapshots;
+
+namespace RaftAkka.Persistence.Rocks;
+
+/// <summary>Lets the checkpoints of RocksDB travel as files. Received ones wait in <c>incoming</c>.</summary>
+/// <param name="root">The engine's directory.</param>
+/// <param name="checkpoints">Its checkpoints.</param>
+internal sealed class CheckpointFiles(string root, CheckpointStore checkpoints) : ICheckpointFiles
+{
+    private string Incoming => Path.Combine(root, "incoming");
+
+    public IDisk OpenCheckpoint(LogIndex index) => ReadOnlyDisk.Unlocked(checkpoints.PathOf(index));
+
+    public IDisk OpenIncoming() => FileDisk.At(Incoming);
+
+    public void VerifyIncoming(LogIndex index)
+    {
+        StorageErrors.Guard("open", Incoming, () => CheckpointContents.ReadAndCheck(Incoming));
+        using var database = Database.OpenToRead(Incoming, RocksLibrary.Instance.UncachedReads);
+        database.VerifyChecksums();
+    }
+
+    public void AdoptIncoming(LogIndex index) => checkpoints.Adopt(Incoming, index);
+
+    public void DiscardIncoming() => checkpoints.DeleteDirectory(Incoming);
+}

@@ -1,0 +1,38 @@
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Messages.Peers;
+using RaftAkka.Snapshots;
+
+namespace RaftAkka.Server.Leadership;
+
+/// <summary>
+/// Whether a follower gets a checkpoint as its files. The first chunk is the offer. A follower that runs
+/// 0.3.0 or another engine, or that found the files damaged, answers as it would for keys, and then gets
+/// keys for the rest of the term.
+/// </summary>
+internal sealed class FileOffer
+{
+    private EntryId? _open;
+
+    public bool IsDeclined { get; private set; }
+
+    /// <returns>False for the late report of a sender whose files the follower has declined.</returns>
+    public bool OnMeasured(StoredSnapshot measured)
+    {
+        if (measured.IsCheckpoint && IsDeclined) return false;
+
+        _open = measured.IsCheckpoint ? measured.Last : null;
+        return true;
+    }
+
+    /// <summary>Whether an answer's offset is one in files that the leader no longer sends.</summary>
+    public bool IsLate(SnapshotChunkStored stored) => stored.TakesFiles && stored.Last != _open;
+
+    /// <returns>Whether the answer declines the files, so that the transfer has to start over.</returns>
+    public bool TryDecline(SnapshotChunkStored stored)
+    {
+        if (stored.TakesFiles || stored.Last != _open) return false;
+
+        (_open, IsDeclined) = (null, true);
+        return true;
+    }
+}
