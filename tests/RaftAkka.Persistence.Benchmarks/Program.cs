@@ -3,12 +3,13 @@ using RaftAkka.Persistence.Benchmarks;
 using RaftAkka.Persistence.Benchmarks.Healing;
 using RaftAkka.Persistence.Benchmarks.Sharding;
 using RaftAkka.Persistence.Benchmarks.Shopping;
+using RaftAkka.Persistence.Benchmarks.Size;
 
 const string Usage = """
     Usage: one of
       journal [ROUNDS]          three servers beside Akka.Persistence.Sql on PostgreSQL (default: 3 rounds)
       recovery [ACTORS] [DIR]   time and memory while actors of ten events recover (default: 1000000)
-      size [MB] [DIRECTORY]     a cluster with MB of events (default: 5000) beside one with a tenth of that
+      size [MB] [DIRECTORY]     a cluster with MB of events (default: 20000) beside one with a tenth of that
       fill MB DIRECTORY         only fills those two clusters, for a later 'size' in the same directory
       projection [SECONDS]      1, 4 and 16 workers at the full write rate (default: 20 s each)
       sharding [SECONDS] [SEED] Akka.Cluster.Sharding under kills and partitions (default: 600 s)
@@ -29,7 +30,7 @@ switch (args)
     case ["recovery", ..] when args.Length <= 3 && Number(1, 1_000_000) is > 0 and var actors:
         await RecoveryRun.RunAsync(actors, args.ElementAtOrDefault(2));
         return 0;
-    case ["size", ..] or ["fill", _, _] when args.Length <= 3 && Number(1, 5000) is >= 10 and var size:
+    case ["size", ..] or ["fill", _, _] when args.Length <= 3 && Number(1, 20_000) is >= 10 and var size:
         return await SizeRun.RunAsync(size, args.ElementAtOrDefault(2), onlyFills: args[0] == "fill");
     case ["projection", ..] when args.Length <= 2 && Number(1, 20) is > 0 and var duration:
         return await ProjectionRun.RunAsync(TimeSpan.FromSeconds(duration));

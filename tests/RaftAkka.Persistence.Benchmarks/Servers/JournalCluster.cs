@@ -4,33 +4,35 @@ using RaftAkka.Tool.Up;
 namespace RaftAkka.Persistence.Benchmarks.Servers;
 
 /// <summary>
-/// Three processes of the published <c>raftakka-journal</c> with default settings, and a fourth that may
-/// join. A directory that has been used before keeps its data and its ports.
+/// Three processes of the published <c>raftakka-journal</c> with default settings, or fewer, and further ones
+/// up to n4 that may join. A directory that has been used before keeps its data and its ports.
 /// </summary>
 internal sealed class JournalCluster : IDisposable
 {
-    private const int Founders = 3;
+    private const int ServersMax = 4;
 
     private static readonly Lazy<Task<string>> Executable = new(() =>
         PublishedTool.PublishAsync("RaftAkka.Persistence.Server", "raftakka-journal", "RAFTAKKA_JOURNAL"));
 
     private readonly string _directory;
+    private readonly int _founders;
     private readonly string[] _addresses;
     private readonly Dictionary<int, Child> _servers = [];
 
-    public JournalCluster(string directory)
+    public JournalCluster(string directory, int founders = 3)
     {
+        _founders = founders;
         _directory = Directory.CreateDirectory(directory).FullName;
         var file = Path.Combine(_directory, "addresses");
         if (!File.Exists(file))
-            File.WriteAllLines(file, FreePorts.Find(Founders + 1).Select(port => $"127.0.0.1:{port}"));
+            File.WriteAllLines(file, FreePorts.Find(ServersMax).Select(port => $"127.0.0.1:{port}"));
         _addresses = File.ReadAllLines(file);
     }
 
     /// <summary>Whether the servers run <c>raftakka</c>, and so the key-value store.</summary>
     public bool IsStore { get; init; }
 
-    public IEnumerable<string> Seeds => _addresses.Take(Founders);
+    public IEnumerable<string> Seeds => _addresses.Take(_founders);
 
     /// <summary>The most resident memory that a running server has had, in millions of bytes.</summary>
     public double PeakMegabytes => _servers.Values.Max(server => server.PeakMegabytes);
@@ -48,20 +50,20 @@ internal sealed class JournalCluster : IDisposable
     public async Task StartAsync()
     {
         await Program;
-        await Task.WhenAll(Enumerable.Range(1, Founders).Select(StartAsync));
+        await Task.WhenAll(Enumerable.Range(1, _founders).Select(StartAsync));
     }
 
     /// <summary>Starts a server, and waits until it says that it is ready.</summary>
     public async Task StartAsync(int server)
     {
         var file = Path.Combine(_directory, $"n{server}.conf");
-        var members = _addresses.Take(Math.Max(server, Founders))
+        var members = _addresses.Take(Math.Max(server, _founders))
             .Select((address, at) => $"{{ id = n{at + 1}, address = \"{address}\" }}");
         File.WriteAllText(file, $$"""
             raft {
               cluster-id = {{(IsStore ? "store" : "journal")}}
               id = n{{server}}
-              join = {{(server > Founders ? "on" : "off")}}
+              join = {{(server > _founders ? "on" : "off")}}
               members = [{{string.Join(", ", members)}}]
               data-directory = n{{server}}
             }

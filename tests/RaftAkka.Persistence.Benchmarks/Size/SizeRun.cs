@@ -6,83 +6,66 @@ using RaftAkka.Protocol;
 using RaftAkka.Testing;
 using RaftAkka.Testing.Disks;
 
-namespace RaftAkka.Persistence.Benchmarks;
+namespace RaftAkka.Persistence.Benchmarks.Size;
 
 /// <summary>
-/// A large journal beside one with a tenth of its events. The two clusters take turns, and then a fourth
-/// server joins the large one under load.
+/// A large journal beside one with a tenth of its events, one after the other. It needs a disk of about five
+/// times the larger one's size, and uses up the filled directories.
 /// </summary>
 internal static class SizeRun
 {
-    private const int Rounds = 3;
-    private const int Actors = 1000;
-    private const int Recovering = 50;
-    private const string Filled = "filled";
+    public static readonly TimeSpan Patience = TimeSpan.FromHours(1);
 
-    // Larger events than those of the measured load, so that filling takes minutes.
-    private static readonly Write Filling = new("tag") { EventBytes = 4000, EventsPerWrite = 5 };
+    private const int Rounds = 3;
+    private const int Erased = 100;
+
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(5);
 
     public static async Task<int> RunAsync(int megabytes, string? directory, bool onlyFills)
     {
         using var folder = new TempFolder();
-        directory ??= folder.Path;
-        Size large = new(directory, megabytes), small = new(directory, megabytes / 10);
-        await FillAsync(small);
-        await FillAsync(large);
+        int[] sizes = [megabytes / 10, megabytes];
+        foreach (var size in sizes) await JournalFill.RunAsync(DirectoryOf(size), size);
         if (onlyFills) return 0;
 
-        var table = new PairedFigures(large.Name, small.Name);
-        for (var round = 0; round < Rounds; round++)
+        var table = new PairedFigures($"{megabytes / 1000.0} GB", $"{megabytes / 10_000.0} GB");
+        foreach (var size in sizes)
         {
-            await MeasureAsync(large, (row, value) => table.Add(row, isLeft: true, value));
-            await MeasureAsync(small, (row, value) => table.Add(row, isLeft: false, value));
+            await MeasureAsync(DirectoryOf(size), (row, value) => table.Add(row, size == megabytes, value));
+            Directory.Delete(DirectoryOf(size), recursive: true);
         }
 
         table.Print();
-        return await JoinAsync(large) ? 0 : 1;
+        return 0;
+
+        string DirectoryOf(int size) => Path.Combine(directory ?? folder.Path, $"{size}");
     }
 
-    private static async Task FillAsync(Size size)
-    {
-        using var cluster = new JournalCluster(size.Directory);
-        var report = Path.Combine(size.Directory, Filled);
-        if (!File.Exists(report))
-        {
-            await cluster.StartAsync();
-            await using var application = Application.OnRaft(cluster.Seeds);
-            await using var writers = await application.StartAsync(Filled, Actors);
-            var clock = Stopwatch.StartNew();
-            for (var events = await writers.AskAsync("count"); events < size.EventsEach * Actors;)
-                events = await writers.AskAsync(Filling);
-            File.WriteAllText(
-                report,
-                $"{size.Name}: filled with {size.EventsEach * Actors:N0} events "
-                + $"in {clock.Elapsed.TotalSeconds:F0} s, "
-                + $"at most {cluster.PeakMegabytes:F0} MB resident");
-        }
+    /// <summary>The tagged events a second of 1,000 new actors.</summary>
+    public static Task<double> WriteRateAsync(Application application) =>
+        application.WriteRateAsync(1000, "tag", Turn);
 
-        Console.WriteLine(File.ReadAllText(report));
-    }
-
-    private static async Task MeasureAsync(Size size, Action<string, double> report)
+    private static async Task MeasureAsync(string directory, Action<string, double> report)
     {
-        using var cluster = new JournalCluster(size.Directory);
+        using var cluster = new JournalCluster(directory, founders: 1);
         await cluster.StartAsync();
         await using var application = Application.OnRaft(cluster.Seeds);
+        await Joins.MeasureAsync(cluster, application, report);
+        for (var round = 0; round < Rounds; round++)
+        {
+            report("events a second, 1,000 actors", await WriteRateAsync(application));
+            report("seconds to restart", await RestartAsync(cluster, application.Raft));
+        }
 
-        // Recoveries fill the leader's cache, and the first writes have the servers compile their code.
-        await application.RecoveryRateAsync(Filled, Recovering, Recovering * size.EventsEach);
-        await application.WriteRateAsync(100, "tag", Turn / 2);
-        report("tagged events a second, 1,000 actors", await application.WriteRateAsync(Actors, "tag", Turn));
+        report("ms to erase an id", await EraseAsync(application));
+        await LiveQueries.MeasureAsync(application, report);
         report("most resident MB of a server", cluster.PeakMegabytes);
-        report("seconds to restart", await RestartAsync(cluster, application.Raft));
     }
 
     // The length of the log since the last checkpoint varies, so a new checkpoint makes times comparable.
     private static async Task<double> RestartAsync(JournalCluster cluster, RaftClient client)
     {
-        var server = (await client.StatusAsync()).Leader == new ServerId("n1") ? 2 : 1;
+        var server = (await client.StatusAsync()).Leader == new ServerId("n2") ? 3 : 2;
         var address = cluster.AddressOf(server);
         var index = await client.TakeSnapshotAsync(address, Within.Deadline);
         cluster.Kill(server);
@@ -93,38 +76,12 @@ internal static class SizeRun
         return clock.Elapsed.TotalSeconds;
     }
 
-    private static async Task<bool> JoinAsync(Size size)
+    private static async Task<double> EraseAsync(Application application)
     {
-        using var cluster = new JournalCluster(size.Directory);
-        await cluster.StartAsync();
-        await cluster.StartAsync(4);
-        await using var application = Application.OnRaft(cluster.Seeds);
-        await using var writers = await application.StartAsync($"{Guid.NewGuid():N}", 100);
-        await writers.AskAsync(new Write("tag"));
-        var (admin, server) = (new RaftAdminClient(application.Raft), new ServerId("n4"));
-        var before = (await application.Raft.StatusAsync()).Term;
-
-        using var end = new CancellationTokenSource();
-        var (load, clock) = (writers.AskAsync(new Write("tag") { Until = end.Token }), Stopwatch.StartNew());
-        await admin.AddAsync(server, cluster.AddressOf(4));
-        await admin.CaughtUpAsync(server);
-        await end.CancelAsync();
-
-        var (events, seconds) = (await load, clock.Elapsed.TotalSeconds);
-        var elections = (await application.Raft.StatusAsync()).Term.Value - before.Value;
-        Console.WriteLine(
-            $"{size.Name}: a server joined in {seconds:F0} s beside {events / seconds:N0} events a second, "
-            + $"with {elections} elections and at most {cluster.PeakMegabytes:F0} MB resident");
-        return elections == 0;
-    }
-
-    private sealed record Size(string Root, int Megabytes)
-    {
-        public string Name => $"{Megabytes / 1000.0} GB";
-
-        public string Directory => Path.Combine(Root, $"{Megabytes}");
-
-        public long EventsEach => Filling.EventsPerWrite * (long)Math.Ceiling(
-            Megabytes * 1e6 / Filling.EventBytes / Filling.EventsPerWrite / Actors);
+        var (journal, clock) = (RaftPersistence.Get(application.System), Stopwatch.StartNew());
+        for (var number = 0; number < Erased; number++)
+            if (!await journal.EraseAsync(JournalFill.IdOf(number)))
+                throw new InvalidOperationException($"The journal lacks {JournalFill.IdOf(number)}.");
+        return clock.Elapsed.TotalMilliseconds / Erased;
     }
 }
