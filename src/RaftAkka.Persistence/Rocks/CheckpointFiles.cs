@@ -18,8 +18,17 @@ internal sealed class CheckpointFiles(string root, CheckpointStore checkpoints) 
     public void VerifyIncoming(LogIndex index)
     {
         StorageErrors.Guard("open", Incoming, () => CheckpointContents.ReadAndCheck(Incoming));
-        using var database = Database.OpenToRead(Incoming, RocksLibrary.Instance.UncachedReads);
+        using var options = RocksLibrary.CreateOptions();
+        using var database = Database.OpenToRead(Incoming, options.DangerousGetHandle());
         database.VerifyChecksums();
+
+        // The first read in a table loads its filters.
+        using var reader = new RocksReader(database, isFrozen: false);
+        foreach (var key in database.FirstKeys())
+        {
+            using var cursor = reader.Scan(key, before: [], descending: false);
+            cursor.MoveNext();
+        }
     }
 
     public void AdoptIncoming(LogIndex index) => checkpoints.Adopt(Incoming, index);

@@ -97,7 +97,21 @@ internal sealed unsafe class Database : IDisposable
         }
     }
 
-    /// <summary>Reads every block of every table, without decoding it.</summary>
+    /// <summary>The first key of each table.</summary>
+    public IReadOnlyList<byte[]> FirstKeys()
+    {
+        using var tables = new RocksHandle(rocksdb_livefiles(Handle), rocksdb_livefiles_destroy);
+        List<byte[]> keys = [];
+        for (var index = 0; index < rocksdb_livefiles_count(tables); index++)
+        {
+            var key = rocksdb_livefiles_smallestkey(tables, index, out var bytes);
+            keys.Add(new ReadOnlySpan<byte>(key, (int)bytes).ToArray());
+        }
+
+        return keys;
+    }
+
+    /// <summary>Reads every block of every table but its filters, without decoding it.</summary>
     public void VerifyChecksums()
     {
         rocksdb_verify_checksum(Handle, out var error);

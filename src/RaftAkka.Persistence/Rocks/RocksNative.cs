@@ -91,6 +91,21 @@ internal static unsafe partial class RocksNative
     public static partial void rocksdb_flushoptions_set_allow_write_stall(nint options, byte allows);
 
     [LibraryImport(Library)]
+    public static partial void rocksdb_options_destroy(nint options);
+
+    [LibraryImport(Library)]
+    public static partial nint rocksdb_livefiles(RocksHandle db);
+
+    [LibraryImport(Library)]
+    public static partial int rocksdb_livefiles_count(RocksHandle tables);
+
+    [LibraryImport(Library)]
+    public static partial byte* rocksdb_livefiles_smallestkey(RocksHandle tables, int index, out nint bytes);
+
+    [LibraryImport(Library)]
+    public static partial void rocksdb_livefiles_destroy(nint tables);
+
+    [LibraryImport(Library)]
     public static partial void rocksdb_verify_checksum(RocksHandle db, out nint error);
 
     [LibraryImport(Library)]
