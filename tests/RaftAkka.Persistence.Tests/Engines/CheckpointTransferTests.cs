@@ -82,6 +82,39 @@ public sealed class CheckpointTransferTests : IDisposable
         Assert.InRange(declined, 4 * Tables, 4 * files.Length);
     }
 
+    // A table ends with its filter, index and properties. RocksDB's own verification skips the filter.
+    [Fact]
+    public void A_flipped_bit_near_the_end_of_a_table_is_found()
+    {
+        using (var incoming = Begin(AnnsDisk)) Send(incoming, until: _sent.TotalBytes);
+        var received = Path.Combine(_folder["bea"], "state", "incoming");
+        var table = Directory.GetFiles(received, "*.sst").Min()!;
+        var sound = File.ReadAllBytes(table);
+
+        var accepted = Enumerable.Range(1, 60).Select(step => sound.Length - (step * 37)).Where(offset =>
+        {
+            byte[] damaged = [.. sound];
+            damaged[offset] ^= 4;
+            File.WriteAllBytes(table, damaged);
+            return Record.Exception(() => _bea.State.Files!.VerifyIncoming(Last.Index)) is null;
+        });
+
+        Assert.Empty(accepted);
+    }
+
+    [Fact]
+    public void A_checkpoint_that_a_crash_has_left_without_its_snapshot_is_replaced()
+    {
+        using (var none = new NoPairs())
+        using (var empty = _bea.State.Engine.Import(none))
+            empty.Checkpoint(Last.Index);
+        Restart();
+
+        Assert.False(IsDeclined());
+
+        HasAllKeys();
+    }
+
     [Fact]
     public void A_checkpoint_of_the_same_entry_that_the_receiver_has_taken_stays()
     {

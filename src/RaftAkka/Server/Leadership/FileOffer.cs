@@ -12,14 +12,16 @@ namespace RaftAkka.Server.Leadership;
 internal sealed class FileOffer
 {
     private EntryId? _open;
+    private LogIndex _latest;
 
     public bool IsDeclined { get; private set; }
 
-    /// <returns>False for the late report of a sender whose files the follower has declined.</returns>
+    /// <returns>False for the late report of a sender that was replaced.</returns>
     public bool OnMeasured(StoredSnapshot measured)
     {
-        if (measured.IsCheckpoint && IsDeclined) return false;
+        if (measured.Last.Index < _latest || (measured.IsCheckpoint && IsDeclined)) return false;
 
+        _latest = measured.Last.Index;
         _open = measured.IsCheckpoint ? measured.Last : null;
         return true;
     }
@@ -28,9 +30,16 @@ internal sealed class FileOffer
     public bool IsLate(SnapshotChunkStored stored) => stored.TakesFiles && stored.Last != _open;
 
     /// <returns>Whether the answer declines the files, so that the transfer has to start over.</returns>
-    public bool TryDecline(SnapshotChunkStored stored)
+    public bool TryDecline(SnapshotChunkStored stored) => !stored.TakesFiles && TryWithdraw(stored.Last);
+
+    /// <summary>
+    /// Call when the leader cannot read a snapshot. If that is due to a table, the pass over the keys finds
+    /// out, and the leader does not keep a follower waiting for it.
+    /// </summary>
+    /// <returns>Whether it was sent as files, so that the transfer has to start over.</returns>
+    public bool TryWithdraw(EntryId snapshot)
     {
-        if (stored.TakesFiles || stored.Last != _open) return false;
+        if (snapshot != _open) return false;
 
         (_open, IsDeclined) = (null, true);
         return true;

@@ -161,8 +161,19 @@ internal sealed class Leader : Role
 
     public override void OnSnapshotNotSent(SnapshotNotSent failed)
     {
-        if (failed.To is { } to && _followers.TryFind(to, out var follower)) _installs.OnNotSent(follower, failed);
+        if (failed.To is { } to && _followers.TryFind(to, out var follower))
+        {
+            if (follower.FileOffer.TryWithdraw(failed.Snapshot.Last)) SendKeys(follower);
+            else _installs.OnNotSent(follower, failed);
+        }
+
         _healing.Verifications.Stream?.OnSnapshotUnusable();
+    }
+
+    private void SendKeys(PeerProgress follower)
+    {
+        _healing.Verifications.Stream?.OnFilesDeclined(follower);
+        if (follower.Mode == PeerMode.Installing) _installs.Begin(follower);
     }
 
     private void OnPropose(Propose propose)
@@ -234,8 +245,7 @@ internal sealed class Leader : Role
         if (!_followers.TryFind(stored.Header.Sender, out var sender) || sender.FileOffer.IsLate(stored)) return;
         if (stored.Header.Term == State.Term && sender.FileOffer.TryDecline(stored))
         {
-            _healing.Verifications.Stream?.OnFilesDeclined(sender);
-            if (sender.Mode == PeerMode.Installing) _installs.Begin(sender);
+            SendKeys(sender);
             return;
         }
 

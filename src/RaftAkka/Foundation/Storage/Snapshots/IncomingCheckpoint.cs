@@ -1,4 +1,5 @@
 using RaftAkka.Log;
+using RaftAkka.Protocol;
 using RaftAkka.Protocol.Engines;
 using RaftAkka.Protocol.Membership;
 
@@ -44,19 +45,19 @@ internal sealed class IncomingCheckpoint(IncomingSnapshot head, StateStorage sto
     public StoredSnapshot Finish(Configuration? known)
     {
         head.VerifyOrDelete(known);
-        _files!.Finish();
-        var index = Announced.Last.Index;
         try
         {
-            Engine.VerifyIncoming(index);
+            Engine.VerifyIncoming(Announced.Last.Index);
+            _files!.Finish();
             lock (storage.Naming)
             {
-                if (storage.Engine.ListCheckpoints().Contains(index))
-                    throw new FilesDeclinedException($"this server has a checkpoint of entry {index} itself");
-
-                Engine.AdoptIncoming(index);
+                Adopt(Announced.Last.Index);
                 return head.Finish(known);
             }
+        }
+        catch (StorageException e) when (StateErrors.LacksFiles(e))
+        {
+            throw new DiskException(e.Message, DiskFailure.OutOfResources, e);
         }
         catch (StorageException e)
         {
@@ -68,6 +69,17 @@ internal sealed class IncomingCheckpoint(IncomingSnapshot head, StateStorage sto
     {
         _files?.Dispose();
         head.Dispose();
+    }
+
+    private void Adopt(LogIndex index)
+    {
+        if (storage.LastAdded >= index)
+            throw new FilesDeclinedException($"this server has reached entry {index} itself");
+
+        // A crash came before its snapshot, or the server would not need this one.
+        if (storage.Engine.ListCheckpoints().Contains(index)) storage.Engine.Delete(index);
+        Engine.AdoptIncoming(index);
+        storage.LastAdded = index;
     }
 
     private IncomingFiles OpenFiles()

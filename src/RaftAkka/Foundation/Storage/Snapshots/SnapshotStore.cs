@@ -166,6 +166,7 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
         if (State.Engine.ListCheckpoints().Contains(last.Index))
             throw new DiskException($"there is already one of {last}", DiskFailure.OutOfResources);
 
+        State.LastAdded = last.Index;
         return new CheckpointManifest(copy.Checkpoint(last.Index));
     }
 
@@ -346,9 +347,9 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
         {
             State.Files?.DiscardIncoming();
         }
-        catch (StorageException e) when (e.IsDiskFull || e.IsMissing)
+        catch (StorageException)
         {
-            // The next snapshot tries again.
+            // The next snapshot tries again, and the next write reports a disk that has failed.
         }
     }
 
