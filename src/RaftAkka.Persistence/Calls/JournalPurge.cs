@@ -41,8 +41,10 @@ internal sealed class JournalPurge(RaftClient raft, JournalClient journal)
         // A purged server may since have got the files of one that was not. It is quick if none has.
         if (problems.Count == 0)
             foreach (var member in leader.View.Members)
-                if (await PurgeAsync(member, leader.LastIndex, token).ConfigureAwait(false) is ({ } problem, _))
-                    problems.Add($"{member.Server}: {problem.TrimEnd('.')}.");
+            {
+                var (problem, _) = await PurgeAsync(member, leader.LastIndex, token).ConfigureAwait(false);
+                if (problem is not null) problems.Add($"{member.Server}: {problem.TrimEnd('.')}.");
+            }
 
         problems.AddRange(leader.View.Withheld.Select(
             member => $"{member.Server}: {leader.Server} withholds its address; see its status."));

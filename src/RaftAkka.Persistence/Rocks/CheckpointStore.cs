@@ -82,7 +82,7 @@ internal sealed class CheckpointStore(string root, Func<string, string, bool> tr
             }
         });
 
-    /// <summary>Makes a directory with the durable files of another server's checkpoint one of these.</summary>
+    /// <summary>Turns a directory of durable files from another server into a checkpoint.</summary>
     public void Adopt(string directory, LogIndex index) => StorageErrors.Guard("create", PathOf(index), () =>
     {
         Directory.Move(directory, PathOf(index));

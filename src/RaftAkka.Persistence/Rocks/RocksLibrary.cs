@@ -108,7 +108,8 @@ internal sealed class RocksLibrary
     private static Assembly Own => typeof(RocksLibrary).Assembly;
 
     /// <summary>Like <see cref="Options"/>, with a cache that has no block of any table yet.</summary>
-    public static RocksHandle CreateOptions() => new(Parse(string.Join(';', Settings)), rocksdb_options_destroy);
+    public static RocksHandle CreateOptions() =>
+        new(Parse(string.Join(';', Settings)), rocksdb_options_destroy);
 
     private static nint Parse(string settings)
     {

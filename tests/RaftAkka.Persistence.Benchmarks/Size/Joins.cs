@@ -32,7 +32,8 @@ internal static class Joins
     private static async Task<double> JoinAsync(JournalCluster cluster, RaftClient client, int server)
     {
         await cluster.StartAsync(server);
-        var (admin, id, clock) = (new RaftAdminClient(client), new ServerId($"n{server}"), Stopwatch.StartNew());
+        var (admin, id) = (new RaftAdminClient(client), new ServerId($"n{server}"));
+        var clock = Stopwatch.StartNew();
         await admin.AddAsync(id, cluster.AddressOf(server));
         await admin.CaughtUpAsync(id);
         return clock.Elapsed.TotalSeconds;

@@ -41,7 +41,10 @@ internal sealed class RepairStream(
         else if (snapshots.Newest is { } newest && newest.Last.Index > _stopped)
         {
             if (_sent is null)
-                server.Parts.Streams.Tell(new SendSnapshot(to.Peer, server.Header, newest) { OffersFiles = !to.FileOffer.IsDeclined });
+                server.Parts.Streams.Tell(new SendSnapshot(to.Peer, server.Header, newest)
+                {
+                    OffersFiles = !to.FileOffer.IsDeclined,
+                });
             _sent ??= newest;
         }
         else if (!_hasAskedForSnapshot && applier.DispatchedIndex > _stopped)

@@ -93,7 +93,7 @@ public sealed class SplitClusterTests : ServerStory
 
         ForBeats(80, () => peer.Says(HeartbeatFrom(id)));
 
-        Assert.Equal(Recovery, Assert.IsType<RemovalNotice>(peer.HearsAll().Last()).Recovery);
+        Assert.Equal(Recovery, Assert.IsType<RemovalNotice>(peer.HearsAll()[^1]).Recovery);
         Assert.Equal((ServerRole.Leader, 7), Role());
         Assert.Contains($"{id} leads a second", Assert.Single(Status().Problems), StringComparison.Ordinal);
     }

@@ -22,7 +22,7 @@ internal sealed class StateStorage(Func<IStorageEngine?> create) : IDisposable
     /// <summary>Held while a checkpoint is added, and while those without a snapshot are deleted.</summary>
     public Lock Naming { get; } = new();
 
-    /// <summary>The newest checkpoint that was added since the start. Use it under <see cref="Naming"/>.</summary>
+    /// <summary>The newest checkpoint added since the start. Use it under <see cref="Naming"/>.</summary>
     public LogIndex LastAdded { get; set; }
 
     /// <summary>Null for a machine in memory, and if the engine's checkpoints only travel as keys.</summary>
