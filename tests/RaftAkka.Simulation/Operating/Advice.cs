@@ -35,6 +35,8 @@ internal sealed class Advice
 
     public static Advice SecondCluster { get; } = new(ServerProblems.SecondClusterHasRun(AnyServer));
 
+    public static Advice UnknownLeader { get; } = new(ServerProblems.SecondClusterRuns(AnyServer));
+
     public static Advice KeepDisk { get; } =
         new(ServerProblems.IsContradicted(AnyServer, new Term(AnyNumber), new LogIndex(AnyNumber)));
 

@@ -83,7 +83,10 @@ internal sealed class SiteOperator
     private bool IsWell(ClusterStatus status) => status.FailuresTolerated == (_site.Size - 1) / 2
         && status.Servers.Count == _site.Size && _site.Machines.Count == _site.Size
         && status.Servers.All(server => server is { IsVoter: true, Status.Healing: HealingStep.None }
-            && server.Problems.All(Advice.SecondCluster.IsIn));
+            && server.Problems.All(IsReportOfSplit));
+
+    private static bool IsReportOfSplit(string problem) =>
+        Advice.SecondCluster.IsIn(problem) || Advice.UnknownLeader.IsIn(problem);
 
     private ClusterStatus Look()
     {
