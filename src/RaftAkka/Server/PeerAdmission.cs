@@ -165,10 +165,17 @@ internal sealed class PeerAdmission(ServerContext server, Members members, DiskI
     private bool IsFromOtherSide(IPeerMessage message, IActorRef from, bool hasOtherLeader)
     {
         var (header, own) = (message.Header, members.Current);
-        if (message is not (AppendEntries or InstallSnapshot)) return false;
+        if (message is not (AppendEntries or InstallSnapshot or RequestPreVote)) return false;
         if (own.IsEmpty || own.Find(header.Sender) is not null || own.Removed.Contains(header.Sender)) return false;
         if (header.Founding == FoundingId.None || header.Founding != server.View.Founding) return false;
         if (!hasOtherLeader && !IsOnlyVoter) return false;
+
+        // It may be the last server of an old majority, which would campaign for ever.
+        if (message is RequestPreVote)
+        {
+            if (own.Recovery != RecoveryMark.None) SendNotice(message, from, own.Recovery);
+            return false;
+        }
 
         identity.Split.OnUnknownLeader(header.Sender);
 
@@ -192,11 +199,12 @@ internal sealed class PeerAdmission(ServerContext server, Members members, DiskI
         server.Parts.Peers.Answer(from, notice, server.Self);
     }
 
+    // A server that is joining lacks the recovery only because it lacks the log.
     private string? ProblemOfNotice(IPeerMessage message) =>
         message is RemovalNotice { Recovery: var recovery } && recovery != RecoveryMark.None
-        && !recovery.IsLaterThan(members.Current.Recovery)
-            ? $"its sender runs apart from this cluster, and names the recovery of term {recovery.Term}, which "
-                + "this cluster already has"
+        && !(recovery.IsLaterThan(members.Current.Recovery) && members.Index > LogIndex.Zero
+            && members.Current.IsVoter(server.Id))
+            ? $"it concerns the voters from before the recovery of term {recovery.Term}, and this server is none"
             : null;
 
     private string? ProblemOfSnapshot(IPeerMessage message) =>

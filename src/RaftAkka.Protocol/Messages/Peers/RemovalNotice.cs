@@ -17,7 +17,7 @@ public sealed record RemovalNotice(MessageHeader Header) : IPeerMessage
     public ClusterView? View { get; init; }
 
     /// <summary>
-    /// Set for a leader that the sender never knew, and so has not removed by its id. The notice then holds
+    /// Set for a voter that the sender never knew, and so has not removed by its id. The notice then holds
     /// only if this recovery is later than the receiver's own.
     /// </summary>
     internal RecoveryMark Recovery { get; init; }

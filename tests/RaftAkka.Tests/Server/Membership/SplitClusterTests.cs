@@ -98,6 +98,16 @@ public sealed class SplitClusterTests : ServerStory
         Assert.Contains($"{id} leads a second", Assert.Single(Status().Problems), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_candidate_that_the_survivor_never_knew_is_told_of_the_recovery()
+    {
+        LeadsAfterRecovery();
+
+        Tim.Says(new RequestPreVote(Tim.Header(9) with { Founding = Founding }, new Term(10), Id(1, 5)));
+
+        Assert.Equal(Recovery, Tim.Hears<RemovalNotice>().Recovery);
+    }
+
     [Theory]
     [InlineData(0, ServerRole.Follower)]
     [InlineData(5, ServerRole.Follower)]
