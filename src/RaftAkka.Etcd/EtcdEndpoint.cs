@@ -115,6 +115,7 @@ internal sealed class EtcdEndpoint(WebApplication web, Backend backend) : IAsync
         var url = $"{(tls is null ? "http" : "https")}://{advertised}";
         RaftHost.Of(system).Groups[server.Group.Value].EndpointUrl = url;
         _ = backend.Urls.ReplicateAsync();
+        _ = backend.Jump.ReplicateAsync();
         if (options.WarmsUp) backend.WarmedUp = warmUp.RunAsync(backend);
         await backend.WarmedUp.WaitAsync(WarmUpWait).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         log.Info(LogId.EtcdListening, "raft {0}: serving etcd's API at {1}", server.Server, url);

@@ -29,6 +29,8 @@ public class EndpointCluster : IAsyncLifetime
     internal EndpointCluster(int servers) =>
         (_hosts, _ports) = (new IHost[servers], FreePorts.Find(2 * servers));
 
+    internal string Name { get; init; } = "tests";
+
     /// <summary>The access rules, in HOCON; null for a cluster without TLS.</summary>
     internal string? Rules { get; init; }
 
@@ -155,7 +157,7 @@ public class EndpointCluster : IAsyncLifetime
         builder.Services
             .AddRaft(raft =>
             {
-                (raft.Cluster, raft.Server) = ("tests", $"n{server}");
+                (raft.Cluster, raft.Server) = (Name, $"n{server}");
                 for (var at = 0; at < _hosts.Length; at++) raft.Members[$"n{at}"] = $"127.0.0.1:{_ports[at]}";
                 raft.DataDirectory = Path.Combine(_directory, $"n{server}");
                 raft.ConfigFile = Path.Combine(_directory, "raft.conf");

@@ -47,6 +47,7 @@ internal sealed class Backend : IAsyncDisposable
         Records = new EndpointRecords(Client, group);
         Auth = new Authenticator(Records, options, group, log, !TlsSettings.IsOn(system.Settings.Config));
         (Alarms, Urls) = (new Alarms(Records, group, Member), new ClientUrls(this));
+        Jump = new RevisionJump(this, group);
         (System, Server, MemberMetrics) = (system, server, new MemberMetrics(system, server, Member));
         _plan = RaftHost.Of(system).Memory;
         var (calls, renewals) = options.SharesOf(_plan.Heap);
@@ -84,6 +85,8 @@ internal sealed class Backend : IAsyncDisposable
     public Alarms Alarms { get; }
 
     public ClientUrls Urls { get; }
+
+    public RevisionJump Jump { get; }
 
     public CallMetrics CallMetrics { get; } = new();
 

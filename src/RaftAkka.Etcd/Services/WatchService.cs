@@ -112,7 +112,8 @@ internal sealed class WatchService : IDisposable
         await _responses.WriteAsync(response, _ended.Token);
 
         var memory = _call.Part(_events);
-        query = query with { From = request.StartRevision > 0 ? request.StartRevision : revision + 1 };
+        var start = request.StartRevision;
+        query = query with { From = start > 0 ? _call.Backend.Jump.FirstChangeFrom(start) : revision + 1 };
         var watcher = new EtcdWatcher(id, request, query, memory, _responses);
         var running = _watchers[id] = new Running(watcher, memory, cost, _ended.Token);
         running.Done = RunAsync(id, running);
@@ -173,7 +174,7 @@ internal sealed class WatchService : IDisposable
     }
 
     // Returns the last response of a watcher that the store has ended.
-    private static async Task<WatchResponse?> WatchAsync(Running running)
+    private async Task<WatchResponse?> WatchAsync(Running running)
     {
         using var watcher = running.Watcher;
         try
@@ -187,7 +188,7 @@ internal sealed class WatchService : IDisposable
         }
         catch (EtcdStoreException lost) when (lost.Error == EtcdError.Compacted)
         {
-            return new() { CompactRevision = lost.CompactRevision };
+            return new() { CompactRevision = _call.Backend.Jump.Readable(lost.CompactRevision) };
         }
         catch (Exception failure)
             when (EtcdErrors.From(failure) is { StatusCode: not StatusCode.Unavailable } error)

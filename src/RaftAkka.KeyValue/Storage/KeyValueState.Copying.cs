@@ -51,7 +51,7 @@ internal sealed partial class KeyValueState
     /// <summary>Returns the state that replaces this one: the same keys at a later revision, without history.</summary>
     public KeyValueState SkipTo(long revision) => new(_entries, _history.Successor(), new EntryTree(), revision)
     {
-        Revision = revision, Settings = Settings, _size = _size, Records = Records, Refused = Refused,
+        Revision = revision, SkippedTo = revision, Settings = Settings, _size = _size, Records = Records, Refused = Refused,
         MemoryLimit = MemoryLimit, Etcd = Etcd, Leases = Leases, _sharedThrough = _sharedThrough, _recycler = _recycler,
     };
 

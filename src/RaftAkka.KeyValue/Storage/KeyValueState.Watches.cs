@@ -12,6 +12,9 @@ internal sealed partial class KeyValueState
     /// <summary>The compacted changes that watches can still read.</summary>
     public HistoryTail Tail { get; }
 
+    /// <summary>The revision of the jump that made this state, which changed no key; otherwise 0.</summary>
+    public long SkippedTo { get; private init; }
+
     /// <summary>The revisions that lists are reading.</summary>
     public PinnedRevisions Pins { get; } = new();
 
