@@ -38,7 +38,7 @@ public sealed class EtcdUserTests(ClusterWithUsers cluster) : IClassFixture<Clus
     private EtcdCaller Root => cluster.Root;
 
     [Fact]
-    public async Task A_guest_gets_the_status_and_nothing_else()
+    public async Task A_guest_gets_nothing_but_health_checks()
     {
         var guest = cluster.Connect();
         using var watch = guest.Watch();
@@ -49,9 +49,34 @@ public sealed class EtcdUserTests(ClusterWithUsers cluster) : IClassFixture<Clus
         Assert.Equal(NoUser, await ErrorOf(guest.Users.UserListAsync(new())));
         Assert.Equal(NoUser, await ErrorOf(guest.Maintenance.HashKVAsync(new())));
         Assert.Equal(NoUser, await ErrorOf(watch.NextAsync()));
-        Assert.True((await guest.Users.AuthStatusAsync(new())).Enabled);
-        Assert.Empty((await guest.Maintenance.StatusAsync(new())).Errors);
-        Assert.Equal(2, (await guest.Cluster.MemberListAsync(new())).Members.Count);
+        Assert.StartsWith("200 ", await guest.GetAsync("/health"));
+    }
+
+    [Theory, InlineData("cluster/member/list"), InlineData("maintenance/status"), InlineData("auth/status")]
+    [InlineData("maintenance/alarm"), InlineData("lease/timetolive")]
+    public async Task Facts_about_the_cluster_need_a_login_and_no_right(string method)
+    {
+        var (guest, path) = (cluster.Connect(), $"/v3/{method}");
+        var user = cluster.AtLaggingEndpoint(await cluster.NewUserAsync(method));
+
+        Assert.StartsWith("200 ", await user.PostAsync(path, "{}"));
+        Assert.Contains("user name is empty", await guest.PostAsync(path, "{}"));
+        guest.Token = "false";
+        Assert.Contains("invalid auth token", await guest.PostAsync(path, "{}"));
+    }
+
+    [Fact]
+    public async Task The_list_of_leases_needs_the_right_to_read_all_their_keys()
+    {
+        var lea = await cluster.NewUserAsync("lea", May(Read, "\0", "~"));
+        var lease = await Root.GrantAsync();
+        await Root.PutAsync("readable", lease: lease);
+        Assert.Contains(lease, (await lea.Leases.LeaseLeasesAsync(new())).Leases.Select(one => one.ID));
+
+        await Root.PutAsync("~private", lease: lease);
+
+        Assert.Equal(Denied, await ErrorOf(lea.Leases.LeaseLeasesAsync(new())));
+        await Root.Leases.LeaseRevokeAsync(new() { ID = lease });
     }
 
     [Fact]
@@ -146,7 +171,7 @@ public sealed class EtcdUserTests(ClusterWithUsers cluster) : IClassFixture<Clus
     }
 
     [Fact]
-    public async Task A_new_token_counts_at_an_endpoint_that_lags_also_where_guests_may_call()
+    public async Task A_new_token_counts_at_an_endpoint_that_lags()
     {
         var jo = await cluster.NewUserAsync("jo", MayUse("j/"));
         var lease = await jo.GrantAsync();
@@ -238,7 +263,7 @@ public sealed class EtcdUserTests(ClusterWithUsers cluster) : IClassFixture<Clus
         using var limited = (await ida.LogInAsync("ida")).Maintenance.Snapshot(new());
         Assert.Equal(Denied, await ErrorOf(NextAsync(limited.ResponseStream)));
         Assert.Equal(Denied, await ErrorOf(ida.Maintenance.AlarmAsync(raise)));
-        Assert.Empty((await cluster.Connect().Maintenance.AlarmAsync(new())).Alarms);
+        Assert.Empty((await Root.Maintenance.AlarmAsync(new())).Alarms);
     }
 
     [Fact]

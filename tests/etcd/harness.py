@@ -47,11 +47,12 @@ def run(*words: object, text: str = "") -> str:
     return done.stdout
 
 
-def call(port: int, path: str, body: object = None) -> tuple[int, Any]:
+def call(port: int, path: str, body: object = None, token: str = "") -> tuple[int, Any]:
     """Sends JSON, or a GET without a body."""
     connection = http.client.HTTPConnection("127.0.0.1", port, timeout=20)
     try:
-        connection.request(*(("GET", path) if body is None else ("POST", path, json.dumps(body))))
+        request = ("GET", path) if body is None else ("POST", path, json.dumps(body))
+        connection.request(*request, headers={"Authorization": token} if token else {})
         response = connection.getresponse()
         text = response.read()
         return response.status, json.loads(text) if text.startswith(b"{") else text.decode()
@@ -145,9 +146,9 @@ class Cluster:
     def wait_until_healthy(self) -> None:
         eventually(90, lambda: all(call(port, "/health")[0] == 200 for port in self.ports))
 
-    def leader(self) -> int:
+    def leader(self, token: str = "") -> int:
         def find() -> list[int]:
-            statuses = [call(port, "/v3/maintenance/status", {})[1] for port in self.ports]
+            statuses = [call(port, "/v3/maintenance/status", {}, token)[1] for port in self.ports]
             return [at for at, one in enumerate(statuses)
                     if "leader" in one and one["leader"] == one["header"]["member_id"]]
 

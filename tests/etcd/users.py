@@ -51,6 +51,8 @@ def roles_limit_users() -> None:
     assert etcdctl(ROOT, "user", "list") == ["app", "root"]
     assert "permission denied" in refusal(APP, "get", "other")
     assert "user name is empty" in refusal("get", "app/a")
+    assert "user name is empty" in refusal("member", "list")
+    etcdctl(APP, "endpoint", "status", "--cluster")
     assert "authentication failed" in refusal("--user=app:wrong", "get", "app/a")
 
 
@@ -78,7 +80,8 @@ def a_watch_resumes_after_a_change_of_its_role() -> None:
 
 def an_endpoint_that_was_paused_knows_a_new_password() -> None:
     others = cluster.urls().split(",")
-    paused = others.pop(at := (cluster.leader() + 1) % 3)
+    login = call(cluster.ports[0], "/v3/auth/authenticate", {"name": "root", "password": "first"})[1]
+    paused = others.pop(at := (cluster.leader(login["token"]) + 1) % 3)
     cluster.processes[at].send_signal(signal.SIGSTOP)
     etcdctl(ROOT, "user", "passwd", "app", "--interactive=false", text="changed\n", urls=",".join(others))
     cluster.processes[at].send_signal(signal.SIGCONT)

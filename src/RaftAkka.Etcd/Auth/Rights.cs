@@ -30,9 +30,9 @@ internal sealed record Rights(Grant? Grant, CancellationToken Ended)
     public bool Permit(Roles role, ReadOnlySpan<byte> request) =>
         Grant?.DependsOnRequest(role) is not true || Grant.MissingFor(role, request) == Roles.None;
 
-    /// <summary>A guest may ask for the status, and reads no key.</summary>
+    /// <summary>A guest may only log in.</summary>
     public static Rights OfGuest(RpcException refusal) =>
-        new(new Grant("", [Limited(Roles.Read)], new UserPolicy([])), default) { Refusal = refusal.Status };
+        new(new Grant("", [], policy: null), default) { Refusal = refusal.Status };
 
     public static Rights OfUser(string name, Accounts accounts, CancellationToken ended)
     {

@@ -43,29 +43,34 @@ internal sealed class EndpointCaller(
     }
 
     /// <summary>Settles the rights at the start of a call. Most calls do not wait here.</summary>
-    /// <param name="admitsGuests">Whether the method checks its caller. Only a new token waits.</param>
-    /// <param name="isUnguarded">Whether it acts without a request to the store.</param>
-    /// <param name="stop">Ends the waits.</param>
-    public async ValueTask AdmitAsync(bool admitsGuests, bool isUnguarded, CancellationToken stop)
+    public async ValueTask AdmitAsync(Admission admission, CancellationToken stop)
     {
-        if (admitsGuests && (!IsGuest || (_rights.Refusal is not null && token is null))) return;
+        if (admission == Admission.Login && (!IsGuest || _rights.Refusal is not null)) return;
 
         // A restarted server has only its snapshot, until a leader commits the rest of its log. One that
         // has never had a leader has no data, and SendAsync checks what it gets from others.
-        if (!backend.Opened.IsCompletedSuccessfully && !backend.Options.SkipAuth && !admitsGuests
-            && (isUnguarded || backend.Member.View.Term != Term.Zero))
+        var isOpen = backend.Opened.IsCompletedSuccessfully || backend.Options.SkipAuth;
+        if (!isOpen && (admission == Admission.Unguarded
+            || (admission == Admission.Guarded && backend.Member.View.Term != Term.Zero)))
         {
             await backend.Opened.WaitAsync(timeout, stop);
             _rights = Find(backend, origin, token);
         }
 
-        if (IsGuest || isUnguarded)
+        var mayLag = admission switch
+        {
+            Admission.Unguarded => true,
+            Admission.Local => _rights is { User: not null, Grant: not null }
+                || (!isOpen && backend.Member.View.Leader is not null),
+            _ => false,
+        };
+        if (IsGuest || mayLag)
         {
             await backend.CatchUpAsync(stop);
             _rights = Find(backend, origin, token);
         }
 
-        if (IsGuest && !(admitsGuests && _rights.Refusal is not null)) throw _rights.Denial;
+        if (IsGuest && !(admission == Admission.Login && _rights.Refusal is not null)) throw _rights.Denial;
     }
 
     /// <summary>Gets the rights from the leader's accounts.</summary>

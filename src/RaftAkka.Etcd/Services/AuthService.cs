@@ -17,14 +17,8 @@ internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
     public void Bind(EtcdRoutes routes)
     {
         routes.Add<AuthenticateRequest, AuthenticateResponse>(
-            Route("Authenticate", "authenticate") with { AdmitsGuests = true }, AuthenticateAsync);
-        Read(Route("AuthStatus", "status") with { AdmitsGuests = true }, (AuthRequest _, EndpointCall call) =>
-            new AuthStatusResponse
-            {
-                Header = Header(call),
-                Enabled = All(call).Enabled,
-                AuthRevision = All(call).Revision + 1,
-            });
+            Route("Authenticate", "authenticate") with { Admission = Admission.Login }, AuthenticateAsync);
+        Read<AuthRequest, AuthStatusResponse>(Route("AuthStatus", "status"), GetStatus);
         Read(Route("UserList", "user/list"), (AuthRequest _, EndpointCall call) =>
             new AuthUsersResponse { Header = Header(call), Users = { Sorted(AsAdmin(call).Users.Keys) } });
         Read(Route("RoleList", "role/list"), (AuthRequest _, EndpointCall call) =>
@@ -78,6 +72,13 @@ internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
     {
         call.Require(Roles.Admin);
         return All(call);
+    }
+
+    private static AuthStatusResponse GetStatus(AuthRequest _, EndpointCall call)
+    {
+        call.Require(Roles.Client);
+        var all = All(call);
+        return new() { Header = Header(call), Enabled = all.Enabled, AuthRevision = all.Revision + 1 };
     }
 
     private static AuthRolesResponse GetUser(AuthNameRequest request, EndpointCall call)

@@ -20,8 +20,7 @@ internal sealed record EtcdRoute(string Service, string Name, params string[] Pa
     /// <summary>Whether the method renews leases.</summary>
     public bool Renews { get; init; }
 
-    /// <summary>Whether a call begins without a login and without a leader. The method checks it.</summary>
-    public bool AdmitsGuests { get; init; }
+    public Admission Admission { get; init; }
 }
 
 /// <summary>A protocol that serves the methods.</summary>
@@ -70,8 +69,7 @@ internal sealed class EtcdRoutes(ClusterService cluster, AuthService auth, IRout
         using var stop = call.Backend.Opened.IsCompleted ? null : call.LinkEnds(withRights: false);
         try
         {
-            await call.Caller.AdmitAsync(
-                route.AdmitsGuests, isUnguarded: route.Service == Maintenance, stop?.Token ?? call.Aborted);
+            await call.Caller.AdmitAsync(route.Admission, stop?.Token ?? call.Aborted);
         }
         catch (Exception failure)
         {
@@ -103,7 +101,7 @@ internal sealed class EtcdRoutes(ClusterService cluster, AuthService auth, IRout
         Add<LeaseRevokeRequest, LeaseRevokeResponse>(
             new(Leases, "LeaseRevoke", "lease/revoke", "kv/lease/revoke"), LeaseService.RevokeAsync);
         Add<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse>(
-            new(Leases, "LeaseTimeToLive", "lease/timetolive", "kv/lease/timetolive") { AdmitsGuests = true },
+            new(Leases, "LeaseTimeToLive", "lease/timetolive", "kv/lease/timetolive"),
             LeaseService.TimeToLiveAsync);
         Add<LeaseLeasesRequest, LeaseLeasesResponse>(
             new(Leases, "LeaseLeases", "lease/leases", "kv/lease/leases"), LeaseService.ListAsync);
@@ -131,24 +129,28 @@ internal sealed class EtcdRoutes(ClusterService cluster, AuthService auth, IRout
     private void BindCluster()
     {
         Add<MemberListRequest, MemberListResponse>(
-            Open("etcdserverpb.Cluster", "MemberList", "cluster/member/list"), cluster.ListMembersAsync);
+            Local("etcdserverpb.Cluster", "MemberList", "cluster/member/list"), cluster.ListMembersAsync);
         Add<StatusRequest, StatusResponse>(
-            Open(Maintenance, "Status", "maintenance/status"), cluster.StatusAsync);
-        Add<AlarmRequest, AlarmResponse>(Open(Maintenance, "Alarm", "maintenance/alarm"), cluster.AlarmAsync);
+            Local(Maintenance, "Status", "maintenance/status"), cluster.StatusAsync);
+        Add<AlarmRequest, AlarmResponse>(
+            Local(Maintenance, "Alarm", "maintenance/alarm"), cluster.AlarmAsync);
         Add<DefragmentRequest, DefragmentResponse>(
-            Open(Maintenance, "Defragment", "maintenance/defragment"), cluster.DefragmentAsync);
+            Local(Maintenance, "Defragment", "maintenance/defragment"), cluster.DefragmentAsync);
         AddStream<SnapshotRequest, SnapshotResponse>(
-            new(Maintenance, "Snapshot", "maintenance/snapshot"), SnapshotService.SendAsync);
-        Add<HashRequest, HashResponse>(Open(Maintenance, "Hash", "maintenance/hash"), cluster.HashAsync);
+            Unguarded("Snapshot", "maintenance/snapshot"), SnapshotService.SendAsync);
+        Add<HashRequest, HashResponse>(Local(Maintenance, "Hash", "maintenance/hash"), cluster.HashAsync);
         Add<HashKVRequest, HashKVResponse>(
-            Open(Maintenance, "HashKV", "maintenance/hashkv"), cluster.HashKeysAsync);
+            Local(Maintenance, "HashKV", "maintenance/hashkv"), cluster.HashKeysAsync);
         Add<MoveLeaderRequest, MoveLeaderResponse>(
-            new(Maintenance, "MoveLeader", "maintenance/transfer-leadership"), cluster.MoveLeaderAsync);
+            Unguarded("MoveLeader", "maintenance/transfer-leadership"), cluster.MoveLeaderAsync);
         Add<HealthCheckRequest, HealthCheckResponse>(new(Health, "Check"), cluster.CheckHealthAsync);
         AddStream<HealthCheckRequest, HealthCheckResponse>(new(Health, "Watch"), cluster.WatchHealthAsync);
 
-        static EtcdRoute Open(string service, string name, string path) =>
-            new(service, name, path) { AdmitsGuests = true };
+        static EtcdRoute Local(string service, string name, string path) =>
+            new(service, name, path) { Admission = Admission.Local };
+
+        static EtcdRoute Unguarded(string name, string path) =>
+            new(Maintenance, name, path) { Admission = Admission.Unguarded };
     }
 
     public void Add<TRequest, TResponse>(

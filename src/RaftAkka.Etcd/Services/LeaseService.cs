@@ -17,6 +17,8 @@ internal static class LeaseService
     private const int CoveredRenewals = 4;
     private const int RenewalBytes = 2048;
 
+    private const int ChecksInFlightMax = 16;
+
     public static async Task<LeaseGrantResponse> GrantAsync(LeaseGrantRequest request, EndpointCall call)
     {
         if (request.TTL > KeyValueLimits.TimeToLiveMax.TotalSeconds) throw EtcdErrors.LeaseTooLong;
@@ -34,16 +36,13 @@ internal static class LeaseService
     public static async Task<LeaseTimeToLiveResponse> TimeToLiveAsync(
         LeaseTimeToLiveRequest request, EndpointCall call)
     {
-        var maySearch = call.Caller.Rights.User is null || call.ReadsAllKeys;
-        var (revision, found) =
-            await call.Store.GetLeaseAsync(new LeaseId(request.ID), request.Keys, call.Aborted, maySearch);
+        var (revision, found) = await ReadAsync(new LeaseId(request.ID), request.Keys, call);
         var response =
             new LeaseTimeToLiveResponse { Header = call.Header(revision), ID = request.ID, TTL = -1 };
         if (found is null) return response;
 
         response.TTL = Math.Max(0, (long)found.Lease.Remaining.TotalSeconds);
         response.GrantedTTL = Seconds(found.Lease.TimeToLive);
-        foreach (var key in found.Keys) call.CheckWatch(new WatchQuery(key));   // Its name is data, too.
         if (request.Keys) response.Keys.AddRange(found.Keys.Select(KeyResponses.Bytes));
         return response;
     }
@@ -51,11 +50,21 @@ internal static class LeaseService
     public static async Task<LeaseLeasesResponse> ListAsync(LeaseLeasesRequest _, EndpointCall call)
     {
         var (revision, leases) = await call.Store.ListLeasesAsync(call.Aborted);
+
+        // As in etcd, a user needs the right to read the keys of all leases.
+        if (IsLimitedUser(call))
+            foreach (var some in leases.Chunk(ChecksInFlightMax)) await Task.WhenAll(some.Select(CheckAsync));
         return new LeaseLeasesResponse
         {
             Header = call.Header(revision),
             Leases = { leases.Select(lease => new LeaseStatus { ID = lease.Value }) },
         };
+
+        async Task CheckAsync(LeaseId lease)
+        {
+            using var part = call.Part();
+            await ReadAsync(lease, withKeys: true, part);
+        }
     }
 
     public static async Task KeepAliveAsync(
@@ -96,6 +105,18 @@ internal static class LeaseService
 
             if (isCounted) call.Release(RenewalBytes);
         }
+    }
+
+    private static bool IsLimitedUser(EndpointCall call) =>
+        call.Caller.Rights.User is not null && !call.ReadsAllKeys;
+
+    private static async Task<(long Revision, LeaseDetails? Lease)> ReadAsync(
+        LeaseId id, bool withKeys, EndpointCall call)
+    {
+        var (revision, found) =
+            await call.Store.GetLeaseAsync(id, withKeys, call.Aborted, maySearch: !IsLimitedUser(call));
+        foreach (var key in found?.Keys ?? []) call.CheckWatch(new WatchQuery(key));   // A name is data, too.
+        return (revision, found);
     }
 
     private static async Task<LeaseKeepAliveResponse> RenewAsync(
