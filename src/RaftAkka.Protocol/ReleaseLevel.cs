@@ -18,6 +18,9 @@ internal enum ReleaseLevel : byte
     /// <summary>Release 0.2.0, which compares states, limits their memory, and has endpoints.</summary>
     V020 = 3,
 
-    /// <summary>This release, the first that sends its level.</summary>
-    Current = 4,
+    /// <summary>Release 0.3.0, the first that sends its level.</summary>
+    V030 = 4,
+
+    /// <summary>This release, whose etcd endpoints notice new rights without a new secret.</summary>
+    Current = 5,
 }

@@ -131,7 +131,7 @@ internal sealed class EndpointRecords(RaftClient client, LocalGroup server)
                      .Concat(server.View.Roster))
         {
             var status = servers.FirstOrDefault(one => one.Status?.Server == member.Server)?.Status;
-            if (status is null || status.Release < ReleaseLevel.Current)
+            if (status is null || status.Release < ReleaseLevel.V030)
                 throw EtcdErrors.Of(
                     StatusCode.FailedPrecondition,
                     $"raftakka: this needs a release after 0.2.0 on every member, and {member.Server} "

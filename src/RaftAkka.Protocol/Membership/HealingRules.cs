@@ -49,7 +49,7 @@ internal static class HealingRules
                 && health(one.Id).Silence < LearnerIsGoneAfter) is { } learner)
             yield return (HealingGuard.OneAtATime, $"{learner.Id} has to catch up first");
 
-        if (others.FirstOrDefault(one => health(one.Id).Release < ReleaseLevel.Current) is { } old)
+        if (others.FirstOrDefault(one => health(one.Id).Release < ReleaseLevel.V030) is { } old)
             yield return (
                 HealingGuard.AllCanTakePart, $"{old.Id} is not known to run 0.3.0 or later; upgrade it");
 

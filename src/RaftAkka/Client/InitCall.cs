@@ -60,7 +60,7 @@ internal sealed class InitRequest(InitCall call, RaftClientSettings settings, IS
             case ServerStatus status when status.Role == ServerRole.Recovering:
                 Report($"{status.Server} is reading its log");
                 break;
-            case ServerStatus { Release: < ReleaseLevel.Current } old:
+            case ServerStatus { Release: < ReleaseLevel.V030 } old:
                 Report($"{old.Server} runs a release without init, and knows no leader");
                 break;
             case ServerStatus:

@@ -75,7 +75,7 @@ internal sealed class Autopilot(
         if (!IsSettled || members.Index == LogIndex.Zero) return;
 
         if (members.Current.Founding == FoundingId.None && server.Parts.Start.NewFounding != FoundingId.None
-            && members.Current.Members.All(member => HealthOf(member.Id).Release >= ReleaseLevel.Current))
+            && members.Current.Members.All(member => HealthOf(member.Id).Release >= ReleaseLevel.V030))
             changes.Append(members.Current.WithFounding(server.Parts.Start.NewFounding));
         else if (server.Settings.Heals && FindSpare() is { } spare) TakeOver(spare);
     }
