@@ -151,7 +151,7 @@ public sealed class EtcdUserTests(ClusterWithUsers cluster) : IClassFixture<Clus
     }
 
     [Theory, InlineData("password"), InlineData("permission"), InlineData("role"), InlineData("user")]
-    public async Task A_change_ends_a_token_also_at_an_endpoint_that_lags(string name)
+    public async Task A_loss_counts_also_at_an_endpoint_that_lags(string name)
     {
         var user = cluster.AtLaggingEndpoint(await cluster.NewUserAsync(name, MayUse("d/")));
         await user.PutAsync($"d/{name}");
@@ -159,14 +159,14 @@ public sealed class EtcdUserTests(ClusterWithUsers cluster) : IClassFixture<Clus
         await (name switch
         {
             "password" => Root.ResetPasswordAsync(name),
-            "permission" => Root.Users.RoleGrantPermissionAsync(new() { Name = name, Perm = MayUse("e/") })
-                .ResponseAsync,
+            "permission" => Root.RevokeAsync(name, "d/"),
             "role" => Root.Users.RoleDeleteAsync(new() { Role = name }).ResponseAsync,
             _ => Root.Users.UserDeleteAsync(new() { Name = name }).ResponseAsync,
         });
 
         Assert.Equal(
-            InvalidToken, await ErrorOf(name == "role" ? user.CountAsync("d/") : user.PutAsync("d/late")));
+            name is "password" or "user" ? InvalidToken : Denied,
+            await ErrorOf(name == "role" ? user.CountAsync("d/") : user.PutAsync("d/late")));
         Assert.Equal(0, await Root.CountAsync("d/late"));
     }
 
@@ -193,10 +193,7 @@ public sealed class EtcdUserTests(ClusterWithUsers cluster) : IClassFixture<Clus
 
         await Root.Users.RoleGrantPermissionAsync(new() { Name = "kim", Perm = MayUse("l/") });
 
-        // After this error, a client logs in and repeats the request.
-        Assert.Equal("Unavailable: etcdserver: invalid auth token", await ErrorOf(watch.CreateAsync("l/")));
-        using var again = (await kim.LogInAsync("kim")).Watch();
-        Assert.False((await again.CreateAsync("l/")).Canceled);
+        Assert.False((await watch.CreateAsync("l/")).Canceled);
     }
 
     [Fact]
@@ -258,10 +255,8 @@ public sealed class EtcdUserTests(ClusterWithUsers cluster) : IClassFixture<Clus
         await Root.Users.UserRevokeRoleAsync(new() { Name = "ida", Role = "root" });
 
         using var late = ida.Maintenance.Snapshot(new());
-        Assert.Equal(InvalidToken, await ErrorOf(NextAsync(late.ResponseStream)));
+        Assert.Equal(Denied, await ErrorOf(NextAsync(late.ResponseStream)));
         Assert.Equal(NoUser, await ErrorOf(cluster.Connect().Maintenance.AlarmAsync(raise)));
-        using var limited = (await ida.LogInAsync("ida")).Maintenance.Snapshot(new());
-        Assert.Equal(Denied, await ErrorOf(NextAsync(limited.ResponseStream)));
         Assert.Equal(Denied, await ErrorOf(ida.Maintenance.AlarmAsync(raise)));
         Assert.Empty((await Root.Maintenance.AlarmAsync(new())).Alarms);
     }

@@ -44,6 +44,13 @@ internal static class UserCalls
         return caller;
     }
 
+    public static Task RevokeAsync(this EtcdCaller root, string role, string prefix) =>
+        root.Users.RoleRevokePermissionAsync(
+            new() { Role = role, Key = Bytes(prefix), RangeEnd = EndOf(prefix) }).ResponseAsync;
+
+    public static Task PermitAsync(this EtcdCaller root, string role, Permission permission) =>
+        root.Users.RoleGrantPermissionAsync(new() { Name = role, Perm = permission }).ResponseAsync;
+
     public static Task ResetPasswordAsync(this EtcdCaller root, string name) =>
         root.Users.UserChangePasswordAsync(
             new AuthUserChangePasswordRequest { Name = name, HashedPassword = Hash }).ResponseAsync;

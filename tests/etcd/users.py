@@ -69,7 +69,7 @@ def wrong_passwords_are_slow() -> str:
     return f"{8 / (time.monotonic() - began):.1f} guesses a second"
 
 
-def a_watch_resumes_after_a_change_of_its_role() -> None:
+def a_watch_outlasts_a_change_of_its_role() -> None:
     watch = stage.start("watch", words(APP, "watch", "--prefix", "--rev=1", "app/a"))
     eventually(30, lambda: "app/a" in stage.log("watch"))
     etcdctl(ROOT, "role", "grant-permission", "app", "read", "other")
@@ -127,7 +127,7 @@ with Stage() as stage:
     cluster.wait_until_healthy()
     for step in (a_password_is_ignored_without_authentication, roles_limit_users,
                  the_log_and_the_status_warn_of_the_native_port, wrong_passwords_are_slow,
-                 a_watch_resumes_after_a_change_of_its_role, an_endpoint_that_was_paused_knows_a_new_password,
+                 a_watch_outlasts_a_change_of_its_role, an_endpoint_that_was_paused_knows_a_new_password,
                  a_lost_root_password_is_replaced_after_a_crash,
                  a_restored_backup_has_the_users_and_can_have_tls_alone):
         stage.check(step)

@@ -7,7 +7,7 @@ using User = RaftAkka.Etcd.Proto.Accounts.Types.User;
 
 namespace RaftAkka.Etcd.Auth;
 
-/// <summary>etcd's rules for changes of users and roles. A change ends the tokens that it affects.</summary>
+/// <summary>etcd's rules for changes of users and roles. A new password ends the user's tokens.</summary>
 internal static class AccountChanges
 {
     // A token holds the name, and must fit into an HTTP header.
@@ -41,7 +41,6 @@ internal static class AccountChanges
             throw AuthErrors.Unmet("root user does not have root role");
 
         all.Enabled = isEnabled;
-        foreach (var user in all.Users.Values) EndTokens(user);
     }
 
     public static void AddUser(this Accounts all, string name, string? hash)
@@ -66,14 +65,13 @@ internal static class AccountChanges
     {
         var user = all.User(name);
         if (role != Rights.Root) all.Role(role);
-        if (!user.Roles.Contains(role)) EndTokens(user).Roles.Add(role);
+        if (!user.Roles.Contains(role)) user.Roles.Add(role);
     }
 
     public static void RevokeRole(this Accounts all, string name, string role)
     {
         if (all.Enabled && (name, role) is (Rights.Root, Rights.Root)) throw AuthErrors.InvalidChange;
-        if (!EndTokens(all.User(name)).Roles.Remove(role))
-            throw AuthErrors.Unmet("role is not granted to the user");
+        if (!all.User(name).Roles.Remove(role)) throw AuthErrors.Unmet("role is not granted to the user");
     }
 
     public static void AddRole(this Accounts all, string name)
@@ -87,8 +85,7 @@ internal static class AccountChanges
         if (all.Enabled && name == Rights.Root) throw AuthErrors.InvalidChange;
         all.Role(name);
         all.Roles.Remove(name);
-        foreach (var user in all.Users.Values)
-            if (user.Roles.Remove(name)) EndTokens(user);
+        foreach (var user in all.Users.Values) user.Roles.Remove(name);
     }
 
     public static void GrantPermission(this Accounts all, string role, Permission? granted)
@@ -110,9 +107,23 @@ internal static class AccountChanges
             throw AuthErrors.Unmet("permission is not granted to the role");
     }
 
+    /// <summary>
+    /// An endpoint of release 0.3.0 keeps the rights that it has found for a user until the user's secret
+    /// changes. So while a member has that release, each change must end the tokens that it affects.
+    /// </summary>
+    public static void EndTokensForOlderEndpoints(this Accounts all, Accounts before)
+    {
+        foreach (var (name, user) in all.Users)
+            if (all.Enabled != before.Enabled || !user.Equals(before.Users.GetValueOrDefault(name))
+                || user.Roles.Any(HasChanged))
+                EndTokens(user);
+
+        bool HasChanged(string role) =>
+            !Equals(all.Roles.GetValueOrDefault(role), before.Roles.GetValueOrDefault(role));
+    }
+
     private static bool RemovePermission(this Accounts all, string role, ByteString key, ByteString end)
     {
-        foreach (var user in all.Users.Values.Where(user => user.Roles.Contains(role))) EndTokens(user);
         var list = all.Role(role).Permissions;
         return list.FirstOrDefault(one => one.Key == key && one.RangeEnd == end) is { } old
             && list.Remove(old);

@@ -3,6 +3,7 @@ using RaftAkka.Etcd.Auth;
 using RaftAkka.Etcd.Configuration;
 using RaftAkka.Etcd.Proto;
 using RaftAkka.Hosts;
+using RaftAkka.KeyValue.Storage;
 using RaftAkka.Telemetry;
 
 namespace RaftAkka.Etcd.Calls;
@@ -30,11 +31,12 @@ internal sealed class Authenticator : IDisposable
     private readonly ILoggingAdapter _log;
     private readonly bool _isNativePortOpen;
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, (Rights Rights, CancellationTokenSource End)> _users = [];
+    private readonly Dictionary<string, Rights> _users = [];
     private readonly Timer _timer;
-    private CancellationTokenSource _sameMode = new();
+    private CancellationTokenSource _outdated = new();
     private volatile Accounts _accounts = new();
     private long _version;
+    private long? _accountsVersion;
 
     public Authenticator(
         EndpointRecords records, EtcdOptions options, LocalGroup server, ILoggingAdapter log,
@@ -49,9 +51,10 @@ internal sealed class Authenticator : IDisposable
     /// <summary>The accounts at the last <see cref="Update"/>. Do not change them.</summary>
     public Accounts Accounts => _accounts;
 
-    private static long Now => DateTimeOffset.UtcNow.ToUnixTimeSeconds();
+    /// <summary>The time by which tokens age, in seconds of Unix time.</summary>
+    public static long Now => DateTimeOffset.UtcNow.ToUnixTimeSeconds();
 
-    /// <summary>Takes over the newest known accounts, and ends the rights that they outdate.</summary>
+    /// <summary>Takes over the newest known accounts, and marks all earlier rights as outdated.</summary>
     /// <returns>The version of the records that is now in effect.</returns>
     public long Update()
     {
@@ -60,30 +63,32 @@ internal sealed class Authenticator : IDisposable
 
         lock (_gate)
         {
-            if (table.Version > _version) Replace(AccountChanges.Parse(table.Find(RecordName)?.Value));
+            if (table.Version > _version) Replace(table.Find(RecordName));
             Volatile.Write(ref _version, Math.Max(_version, table.Version));
             return _version;
         }
     }
 
     /// <summary>As in etcd, a token names the user, or else the certificate does.</summary>
-    public Rights RightsOf(CallOrigin origin, string? token)
+    /// <param name="origin">The connection.</param>
+    /// <param name="token">The call's token; null if it has none.</param>
+    /// <param name="began">The start of the call, at which the token's age counts.</param>
+    public Rights RightsOf(CallOrigin origin, string? token, long began)
     {
         lock (_gate)
         {
-            if (!_accounts.Enabled || _options.SkipAuth) return new Rights(origin.Grant, _sameMode.Token);
+            if (!_accounts.Enabled || _options.SkipAuth) return new Rights(origin.Grant, _outdated.Token);
 
-            var earliest = _options.TokenTtl is { Ticks: > 0 } ttl ? Now - (long)ttl.TotalSeconds : 0;
+            var earliest = _options.TokenTtl is { Ticks: > 0 } ttl ? began - (long)ttl.TotalSeconds : 0;
             var name = token is null ? origin.CommonName : LoginTokens.UserOf(token, _accounts, earliest);
             if (name is null || !_accounts.Users.ContainsKey(name))
                 return Rights.OfGuest(
                     token is not null ? AuthErrors.InvalidToken
                     : name is null ? AuthErrors.NoUser
                     : EtcdErrors.PermissionDenied);
-            if (_users.TryGetValue(name, out var known)) return known.Rights;
+            if (_users.TryGetValue(name, out var known)) return known;
 
-            var end = new CancellationTokenSource();
-            return (_users[name] = (Rights.OfUser(name, _accounts, end.Token), end)).Rights;
+            return _users[name] = Rights.OfUser(name, _accounts, _outdated.Token);
         }
     }
 
@@ -91,18 +96,15 @@ internal sealed class Authenticator : IDisposable
 
     public void Dispose() => _timer.Dispose();
 
-    // CancelAsync runs the callbacks outside the lock.
-    private void Replace(Accounts next)
+    private void Replace(StoredRecord? record)
     {
-        var old = _accounts;
-        _accounts = next;
-        foreach (var (name, (_, end)) in _users)
-            if (next.Users.GetValueOrDefault(name)?.Secret != old.Users[name].Secret && _users.Remove(name))
-                _ = end.CancelAsync();
-        if (next.Enabled == old.Enabled) return;
+        if (record?.Version == _accountsVersion) return;
 
-        _ = Interlocked.Exchange(ref _sameMode, new()).CancelAsync();
-        if (!_options.SkipAuth) Warn();
+        var wasEnabled = _accounts.Enabled;
+        (_accounts, _accountsVersion) = (AccountChanges.Parse(record?.Value), record?.Version);
+        _users.Clear();
+        _ = Interlocked.Exchange(ref _outdated, new()).CancelAsync();   // Callbacks run outside the lock.
+        if (_accounts.Enabled != wasEnabled && !_options.SkipAuth) Warn();
     }
 
     private void Warn()

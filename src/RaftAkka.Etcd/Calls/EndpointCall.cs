@@ -104,9 +104,9 @@ internal sealed class EndpointCall(
     }
 
     /// <summary>Links everything that ends a lasting call.</summary>
-    public CancellationTokenSource LinkEnds(bool withRights = true) =>
+    public CancellationTokenSource LinkEnds() =>
         CancellationTokenSource.CreateLinkedTokenSource(
-            aborted, backend.Stopping, withRights ? caller.Ended : default,
+            aborted, backend.Stopping, caller.Lasting?.Ended ?? default,
             RequiresLeader ? backend.Member.Leaderless : default);
 
     public void Require(Roles role) => caller.Require(role);
@@ -189,6 +189,10 @@ internal sealed class EndpointCall(
 
     /// <summary>Throws unless the caller may read the changes of a watch now.</summary>
     public void CheckWatch(WatchQuery watch) => caller.Check(Roles.Read, EtcdStore.RequestOf(watch));
+
+    /// <summary>Until the result is disposed, the call ends with its right to a watch.</summary>
+    public IDisposable? NeedWatch(WatchQuery watch) =>
+        caller.Lasting?.Need(rights => rights.Permit(Roles.Read, EtcdStore.RequestOf(watch)));
 
     /// <summary>Takes memory for events of a size, if that leaves room for those of others.</summary>
     public bool TryHoldEvents(long bytes) => IsFair(Copies * bytes) && TryReserve(Copies * bytes);

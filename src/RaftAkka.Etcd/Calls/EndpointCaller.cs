@@ -1,4 +1,3 @@
-using Grpc.Core;
 using RaftAkka.Access;
 using RaftAkka.Etcd.Auth;
 using RaftAkka.KeyValue.Wire;
@@ -13,23 +12,20 @@ namespace RaftAkka.Etcd.Calls;
 /// <param name="backend">The endpoint's client and accounts.</param>
 /// <param name="origin">The connection.</param>
 /// <param name="token">The call's token; null if it has none.</param>
-/// <param name="isLasting">Whether the call ends with its rights, so that its client begins it again.</param>
+/// <param name="isLasting">Whether the call can outlast its rights, and then has to end.</param>
 /// <param name="timeout">How long the call waits for the endpoint to open.</param>
 internal sealed class EndpointCaller(
-    Backend backend, CallOrigin origin, string? token, bool isLasting, TimeSpan timeout)
+    Backend backend, CallOrigin origin, string? token, bool isLasting, TimeSpan timeout) : IDisposable
 {
-    private Rights _rights = Find(backend, origin, token);
-
-    /// <summary>Ends a lasting call. After this code, etcd's clients log in again and resume.</summary>
-    public static RpcException RightsEnded => AuthErrors.Of(StatusCode.Unavailable, "invalid auth token");
+    private readonly long _began = Authenticator.Now;
+    private Rights _rights = Find(backend, origin, token, Authenticator.Now);
 
     public CallOrigin Origin => origin;
 
-    /// <summary>Canceled when a lasting call must end with <see cref="RightsEnded"/>.</summary>
-    public CancellationToken Ended => isLasting ? _rights.Ended : default;
+    /// <summary>The rights of a lasting call, once it is admitted; otherwise null.</summary>
+    public LastingRights? Lasting { get; private set; }
 
-    /// <summary>Whether the caller has shown neither a user nor a certificate with a role.</summary>
-    public bool IsGuest => _rights.Refusal is not null || _rights.Grant?.Has(Roles.Client) is false;
+    public bool IsGuest => _rights.IsGuest;
 
     /// <summary>The rights now.</summary>
     public Rights Rights
@@ -37,8 +33,8 @@ internal sealed class EndpointCaller(
         get
         {
             backend.Auth.Update();
-            if (Ended.IsCancellationRequested) throw RightsEnded;
-            return _rights.Ended.IsCancellationRequested ? _rights = Find(backend, origin, token) : _rights;
+            if (Lasting is not null) return Lasting.Current;
+            return _rights.Outdated.IsCancellationRequested ? _rights = Find() : _rights;
         }
     }
 
@@ -54,7 +50,7 @@ internal sealed class EndpointCaller(
             || (admission == Admission.Guarded && backend.Member.View.Term != Term.Zero)))
         {
             await backend.Opened.WaitAsync(timeout, stop);
-            _rights = Find(backend, origin, token);
+            _rights = Find();
         }
 
         var mayLag = admission switch
@@ -67,10 +63,11 @@ internal sealed class EndpointCaller(
         if (IsGuest || mayLag)
         {
             await backend.CatchUpAsync(stop);
-            _rights = Find(backend, origin, token);
+            _rights = Find();
         }
 
         if (IsGuest && !(admission == Admission.Login && _rights.Refusal is not null)) throw _rights.Denial;
+        if (isLasting) Lasting = new LastingRights(_rights, Find);
     }
 
     /// <summary>Gets the rights from the leader's accounts.</summary>
@@ -78,12 +75,12 @@ internal sealed class EndpointCaller(
     {
         await backend.Opened.WaitAsync(timeout, stop);
         await backend.Records.RefreshAsync(stop);
-        _rights = Find(backend, origin, token);
+        _rights = Find();
     }
 
     public void Require(Roles role)
     {
-        if (Rights is { Grant: { } grant } rights && !grant.Has(role)) throw rights.Denial;
+        if (Rights is var rights && !rights.Has(role)) throw rights.Denial;
     }
 
     /// <summary>The one check of a request to the store, for users and for certificates.</summary>
@@ -126,9 +123,13 @@ internal sealed class EndpointCaller(
         }
     }
 
-    private static Rights Find(Backend backend, CallOrigin origin, string? token)
+    public void Dispose() => Lasting?.Dispose();
+
+    private Rights Find() => Find(backend, origin, token, _began);
+
+    private static Rights Find(Backend backend, CallOrigin origin, string? token, long began)
     {
         backend.Auth.Update();
-        return backend.Auth.RightsOf(origin, token);
+        return backend.Auth.RightsOf(origin, token, began);
     }
 }

@@ -129,7 +129,7 @@ internal sealed class CallDispatch(Backend backend, GrpcMethods grpc, JsonGatewa
         var (origin, ownLimit) = (context.Features.GetRequiredFeature<CallOrigin>(), headers.GrpcTimeout);
         var timeout = GrpcTimeout.Lengthen(backend.Options.Timeout, ownLimit);
         var needsRole = route.Paths.Length > 0;   // gRPC's health needs none.
-        var caller =
+        using var caller =
             new EndpointCaller(backend, origin, TokenIn(headers), route.IsLasting && needsRole, timeout);
         using var closing =
             route is { IsLasting: true, Renews: false } ? HalfClose.Aborts(context) : default;

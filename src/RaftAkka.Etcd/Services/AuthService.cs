@@ -4,6 +4,7 @@ using RaftAkka.Etcd.Auth;
 using RaftAkka.Etcd.Calls;
 using RaftAkka.Etcd.Proto;
 using RaftAkka.Inbound;
+using RaftAkka.Protocol;
 
 namespace RaftAkka.Etcd.Services;
 
@@ -74,6 +75,12 @@ internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
         return All(call);
     }
 
+    private static async Task RequireAdminAsync(EndpointCall call)
+    {
+        await call.Caller.RefreshAsync(call.Aborted);
+        call.Require(Roles.Admin);
+    }
+
     private static AuthStatusResponse GetStatus(AuthRequest _, EndpointCall call)
     {
         call.Require(Roles.Client);
@@ -127,7 +134,7 @@ internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
 
     private async Task<AuthResponse> AddUserAsync(AuthUserAddRequest request, EndpointCall call)
     {
-        call.Require(Roles.Admin);
+        await RequireAdminAsync(call);
         var hash = request.Options is { NoPassword: true }
             ? null
             : await _passwords.HashAsync(request.Password, request.HashedPassword);
@@ -137,7 +144,7 @@ internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
     private async Task<AuthResponse> ChangePasswordAsync(
         AuthUserChangePasswordRequest request, EndpointCall call)
     {
-        call.Require(Roles.Admin);
+        await RequireAdminAsync(call);
         var hash = request is { Password: "", HashedPassword: "" }
             ? ""   // As in etcd, no password is right afterwards.
             : await _passwords.HashAsync(request.Password, request.HashedPassword);
@@ -146,8 +153,8 @@ internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
 
     private async Task<AuthResponse> ChangeAsync(EndpointCall call, Action<Accounts> change)
     {
-        await call.Caller.RefreshAsync(call.Aborted);
-        call.Require(Roles.Admin);   // Others take no place in the queue of changes.
+        await RequireAdminAsync(call);   // Others take no place in the queue of changes.
+        var release = (await call.Backend.Member.StatusAsync(call.Aborted)).SharedRelease;
         await call.Backend.Records.ChangeAsync(Authenticator.RecordName, Changed, call.Aborted);
         call.Backend.Auth.Update();
         return new AuthResponse { Header = Header(call) };
@@ -156,9 +163,10 @@ internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
         byte[]? Changed(byte[]? record)
         {
             call.Require(Roles.Admin);
-            var all = AccountChanges.Parse(record);
+            var (before, all) = (AccountChanges.Parse(record), AccountChanges.Parse(record));
             change(all);
-            if (all.Equals(AccountChanges.Parse(record))) return record;
+            if (all.Equals(before)) return record;
+            if (release <= ReleaseLevel.V030) all.EndTokensForOlderEndpoints(before);
             if (rules is { LimitsWriters: false })
                 throw EtcdErrors.Of(
                     Grpc.Core.StatusCode.FailedPrecondition,

@@ -1,4 +1,5 @@
 using Grpc.Core;
+using RaftAkka.Access;
 using RaftAkka.Etcd.Calls;
 using RaftAkka.Etcd.Proto;
 using RaftAkka.KeyValue.Data;
@@ -61,6 +62,9 @@ internal static class ElectionService
     {
         var name = (await stream.ReadAsync(stop) ?? new LeaderRequest()).Name;
         var (line, told) = (new LockLine(name, call), 0L);
+        var all = new WatchQuery(line.Keys);
+        await call.Caller.CheckAsync(Roles.Read, EtcdStore.RequestOf(all), stop);
+        using var need = call.NeedWatch(all);
         while (true)
         {
             var (key, revision) = await TellLeaderAsync();

@@ -66,7 +66,7 @@ internal sealed class EtcdRoutes(ClusterService cluster, AuthService auth, IRout
     /// <summary>Finds out who calls, and refuses a caller who may not begin the call.</summary>
     public static async ValueTask AdmitAsync(EtcdRoute route, EndpointCall call)
     {
-        using var stop = call.Backend.Opened.IsCompleted ? null : call.LinkEnds(withRights: false);
+        using var stop = call.Backend.Opened.IsCompleted ? null : call.LinkEnds();
         try
         {
             await call.Caller.AdmitAsync(route.Admission, stop?.Token ?? call.Aborted);
@@ -207,7 +207,7 @@ internal sealed class EtcdRoutes(ClusterService cluster, AuthService auth, IRout
         if (call.Aborted.IsCancellationRequested || failure is IOException) return EtcdErrors.Canceled;
         if (wasStopped || failure is OperationCanceledException)
             return call.Backend.Stopping.IsCancellationRequested ? EtcdErrors.Stopped
-                : call.Caller.Ended.IsCancellationRequested ? EndpointCaller.RightsEnded
+                : call.Caller.Lasting?.Error is { } lost ? new RpcException(lost)
                 : EtcdErrors.NoLeader;
 
         var error = EtcdErrors.From(failure) ?? call.Backend.Unexpected(route.Name, failure);

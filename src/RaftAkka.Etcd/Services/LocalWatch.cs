@@ -17,6 +17,7 @@ internal sealed class LocalWatch(EndpointCall call, WatchQuery query, bool isRun
 {
     private const int IdleCapacityMax = 64;
 
+    private readonly IDisposable? _need = call.NeedWatch(query);
     private readonly Subscription _subscription = call.Backend.Feed.Subscribe(query);
 
     /// <summary>Whole revisions, in order, for the owner to remove.</summary>
@@ -97,7 +98,11 @@ internal sealed class LocalWatch(EndpointCall call, WatchQuery query, bool isRun
     /// <summary>Ends the wait, so that <see cref="Take"/> soon reaches a revision of the store.</summary>
     public void Reach(long revision) => _subscription.Reach(revision);
 
-    public void Dispose() => _subscription.Dispose();
+    public void Dispose()
+    {
+        _subscription.Dispose();
+        _need?.Dispose();
+    }
 
     // Watchers only collect the pages of a revision while few events are unsent, so none blocks another.
     private bool OnPage(int items)

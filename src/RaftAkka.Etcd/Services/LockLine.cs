@@ -1,8 +1,10 @@
 using System.Text;
 using Google.Protobuf;
+using RaftAkka.Access;
 using RaftAkka.Etcd.Calls;
 using RaftAkka.KeyValue.Data;
 using RaftAkka.KeyValue.Etcd;
+using RaftAkka.KeyValue.Wire;
 using RaftAkka.Protocol;
 
 namespace RaftAkka.Etcd.Services;
@@ -57,6 +59,8 @@ internal sealed class LockLine(ByteString name, EndpointCall call)
 
         try
         {
+            using var need = call.Caller.Lasting?.Need(
+                rights => rights.Permit(Roles.Command, Request.Transact(join, Dialect.Etcd)));
             return await WaitAsync(own, stop);
         }
         catch (Exception) when (!call.Backend.Stopping.IsCancellationRequested)

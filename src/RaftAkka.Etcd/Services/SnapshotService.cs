@@ -29,6 +29,7 @@ internal static class SnapshotService
         CallStream<SnapshotRequest, SnapshotResponse> stream, EndpointCall call, CancellationToken stop)
     {
         call.Require(Roles.Admin);
+        using var need = call.Caller.Lasting?.Need(rights => rights.Has(Roles.Admin));
         call.Reserve(WindowBytes);
         var answers = Channel.CreateUnbounded<(object Message, IActorRef Sender)>();
         var inbox = call.Backend.System.ActorOf(Props.Create(() => new Relay(answers.Writer)));
