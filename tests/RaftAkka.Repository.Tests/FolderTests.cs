@@ -96,6 +96,7 @@ public sealed partial class FolderTests
             Http          : Services Calls Auth
             Services      : Calls Auth
             Calls         : Auth Configuration
+            Import        : Auth
             Auth          :
             Configuration :
             """,

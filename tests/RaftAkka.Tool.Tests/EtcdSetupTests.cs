@@ -38,16 +38,16 @@ public sealed class EtcdSetupTests : IDisposable
     }
 
     [Fact]
-    public void Files_of_etcd_are_refused_with_the_way_to_move_their_keys()
+    public void A_data_directory_of_etcd_is_refused_with_the_way_to_move_it()
     {
         var snapshots = Directory.CreateDirectory(Path.Combine(_folder, "member", "snap")).FullName;
-        var (database, data) = (Path.Combine(snapshots, "db"), Path.Combine(_folder, "n1"));
-        File.WriteAllBytes(database, [.. new byte[16], 0xED, 0xDA, 0x0C, 0xED, .. new byte[4076]]);
+        var data = Path.Combine(_folder, "n1");
+        File.WriteAllBytes(Path.Combine(snapshots, "db"), []);
 
-        var called = _call.With("restore", database, "--data", data, "--cluster", "new", "--id", "n1");
+        var called = _call.With("restore", _folder, "--data", data, "--cluster", "new", "--id", "n1");
 
         Assert.Equal((2, false), (called.Status, Directory.Exists(data)));
-        Assert.Contains("'etcdctl make-mirror'", called.Error, StringComparison.Ordinal);
+        Assert.Contains("'etcdctl snapshot save'", called.Error, StringComparison.Ordinal);
         Assert.Throws<ToolException>(() => EtcdSetup.RefuseData(_folder));
 
         // A server that already has its log beside etcd's files keeps starting.

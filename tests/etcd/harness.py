@@ -42,7 +42,7 @@ def eventually(seconds: float, attempt: Callable[[], T]) -> T:
 
 def run(*words: object, text: str = "") -> str:
     done = subprocess.run(
-        list(map(str, words)), input=text, capture_output=True, text=True, timeout=60, check=False)
+        list(map(str, words)), input=text, capture_output=True, errors="replace", timeout=60, check=False)
     assert done.returncode == 0, f"{words} ended with {done.returncode}: {done.stderr[-500:]}"
     return done.stdout
 
@@ -169,3 +169,18 @@ class Cluster:
         return self._stage.start(name, [
             RAFTAKKA, "node", f"{self._name}.conf", "--id", f"n{server}", "--data", name,
             "--etcd", f"127.0.0.1:{self.ports[server]}"], env=self._environment)
+
+
+class Etcd:
+    """One real etcd. Its programs are in a folder, or on the PATH."""
+
+    def __init__(self, stage: Stage, name: str, *flags: str, programs: str = "") -> None:
+        self.port, self.peer = stage.port(), f"http://127.0.0.1:{stage.port()}"
+        self.process = stage.start(name, [
+            os.path.join(programs, "etcd"), f"--data-dir={name}", f"--listen-client-urls={self.urls()}",
+            f"--advertise-client-urls={self.urls()}", f"--listen-peer-urls={self.peer}",
+            f"--initial-advertise-peer-urls={self.peer}", f"--initial-cluster=default={self.peer}", *flags])
+        eventually(60, lambda: call(self.port, "/health")[0] == 200)
+
+    def urls(self) -> str:
+        return f"http://127.0.0.1:{self.port}"

@@ -7,7 +7,7 @@ import re
 import subprocess
 from base64 import b64encode
 
-from harness import RAFTAKKA, Cluster, Stage, call, eventually, run
+from harness import RAFTAKKA, Cluster, Etcd, Stage, call, eventually, run
 
 TOOLS = ["etcdctl", *filter(None, [os.environ.get("NEWER_ETCDCTL")])]
 
@@ -77,20 +77,13 @@ with Stage() as stage:
             restored.stop()
         return f"{file.stat().st_size >> 20} MiB from a heap of 256 MiB, revisions {revisions[1:]}"
 
-    def files_of_etcd_are_refused() -> None:
-        url, peer = (f"http://127.0.0.1:{stage.port()}" for _ in range(2))
-        etcd = stage.start("etcd", [
-            "etcd", "--data-dir=etcd", f"--listen-client-urls={url}", f"--advertise-client-urls={url}",
-            f"--listen-peer-urls={peer}", f"--initial-advertise-peer-urls={peer}",
-            f"--initial-cluster=default={peer}"])
-        file = stage.path / "etcd.db"
-        eventually(30, lambda: run("etcdctl", f"--endpoints={url}", "put", "a", "b"))
-        run("etcdctl", f"--endpoints={url}", "snapshot", "save", file)
-        stage.kill(etcd)
-        assert "make-mirror" in fails(
-            RAFTAKKA, "restore", file, "--data", stage.path / "none", "--cluster", "new", "--id", "n0")
-        assert "make-mirror" in fails(
+    def a_data_directory_of_etcd_is_refused() -> None:
+        stage.kill(Etcd(stage, "etcd").process)
+        assert "etcdctl snapshot save" in fails(
             RAFTAKKA, "node", stage.path / "old.conf", "--id", "n0", "--data", stage.path / "etcd")
+        assert "does not end with a hash" in fails(
+            RAFTAKKA, "restore", stage.path / "etcd/member/snap/db", "--data", stage.path / "none",
+            "--cluster", "new", "--id", "n0")
 
     def flags_and_variables_of_etcd_are_answered() -> str:
         usage = subprocess.run(["etcd", "--help"], capture_output=True, text=True, check=False)
@@ -115,6 +108,6 @@ with Stage() as stage:
     for step in (
             status_of_an_empty_store, a_full_store_has_an_alarm_until_it_has_room,
             metrics_name_the_leader_the_peers_and_a_nearly_full_store,
-            saved_snapshots_restore_with_growing_revisions, files_of_etcd_are_refused,
+            saved_snapshots_restore_with_growing_revisions, a_data_directory_of_etcd_is_refused,
             flags_and_variables_of_etcd_are_answered, a_dead_member_fails_the_health_check_after_a_restart):
         stage.check(step)

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text;
 using Google.Protobuf;
 using RaftAkka.Etcd.Proto;
 using RaftAkka.KeyValue.Data;
@@ -10,8 +11,10 @@ namespace RaftAkka.Etcd.Auth;
 /// <summary>etcd's rules for changes of users and roles. A new password ends the user's tokens.</summary>
 internal static class AccountChanges
 {
+    public const string RecordName = "auth";
+
     // A token holds the name, and must fit into an HTTP header.
-    private const int NameLengthMax = 512;
+    public const int NameLengthMax = 512;
 
     /// <summary>Reads the record. Only a native administrator can spoil it, which locks all out.</summary>
     public static Accounts Parse(byte[]? record)
@@ -88,11 +91,13 @@ internal static class AccountChanges
         foreach (var user in all.Users.Values) user.Roles.Remove(name);
     }
 
+    public static bool IsValid(Permission permission) =>
+        UserPolicy.KeysOf(permission) is var keys && keys.Fits(EtcdLimits.KeyBytesMax)
+        && keys.EndsAfter(keys.First.Span) && Enum.IsDefined(permission.PermType);
+
     public static void GrantPermission(this Accounts all, string role, Permission? granted)
     {
-        var keys = UserPolicy.KeysOf(granted ?? throw AuthErrors.Invalid("permission not given"));
-        if (!keys.Fits(EtcdLimits.KeyBytesMax) || !keys.EndsAfter(keys.First.Span)
-            || !Enum.IsDefined(granted.PermType))
+        if (!IsValid(granted ?? throw AuthErrors.Invalid("permission not given")))
             throw AuthErrors.InvalidChange;
         if (all.Role(role).Permissions.Contains(granted)) return;
 
@@ -120,6 +125,28 @@ internal static class AccountChanges
 
         bool HasChanged(string role) =>
             !Equals(all.Roles.GetValueOrDefault(role), before.Roles.GetValueOrDefault(role));
+    }
+
+    /// <summary>
+    /// Gives imported users their first secrets. Each server imports by itself, so they cannot be random.
+    /// </summary>
+    public static void DeriveSecrets(this Accounts all)
+    {
+        var key = SHA256.HashData(all.ToByteArray());
+        foreach (var (name, user) in all.Users)
+            user.Secret = ByteString.CopyFrom(HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(name)));
+        all.HasDerivedSecrets = all.Users.Count > 0;
+    }
+
+    /// <summary>Otherwise a reader of any snapshot of the old etcd could sign tokens.</summary>
+    /// <returns>The new record.</returns>
+    public static byte[]? ReplaceDerivedSecrets(byte[]? record)
+    {
+        if (Parse(record) is not { HasDerivedSecrets: true } all) return record;
+
+        foreach (var user in all.Users.Values) EndTokens(user);
+        all.HasDerivedSecrets = false;
+        return all.ToByteArray();
     }
 
     private static bool RemovePermission(this Accounts all, string role, ByteString key, ByteString end)

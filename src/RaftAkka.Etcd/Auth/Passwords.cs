@@ -28,6 +28,8 @@ internal sealed partial class Passwords(Func<Task> penalty)
     // A signature of each user's last right password and its hash. Go's client logs in for every stream.
     private readonly ConcurrentDictionary<string, byte[]> _verified = new();
 
+    public static bool IsHash(string text) => HashForm().IsMatch(text);
+
     /// <summary>The hash to store for a request, which may bring its own in Base64.</summary>
     public async Task<string> HashAsync(string password, string hashed)
     {
@@ -38,7 +40,7 @@ internal sealed partial class Passwords(Func<Task> penalty)
 
         var bytes = new byte[NoHash.Length];
         return Convert.TryFromBase64String(hashed, bytes, out _)
-            && Encoding.ASCII.GetString(bytes) is var hash && HashForm().IsMatch(hash)
+            && Encoding.ASCII.GetString(bytes) is var hash && IsHash(hash)
             ? hash
             : throw new RpcException(new(
                 StatusCode.InvalidArgument,

@@ -11,8 +11,6 @@ namespace RaftAkka.Etcd.Calls;
 /// <summary>Follows the replicated accounts, and finds the rights of callers. Thread-safe.</summary>
 internal sealed class Authenticator : IDisposable
 {
-    public const string RecordName = "auth";
-
     private const string OpenPortWarning =
         "etcd's authentication is on, but passwords do not guard the port of native clients: every caller "
         + "there may read and change all keys and users. Turn on raft.tls, or let only trusted machines "
@@ -63,7 +61,7 @@ internal sealed class Authenticator : IDisposable
 
         lock (_gate)
         {
-            if (table.Version > _version) Replace(table.Find(RecordName));
+            if (table.Version > _version) Replace(table.Find(AccountChanges.RecordName));
             Volatile.Write(ref _version, Math.Max(_version, table.Version));
             return _version;
         }

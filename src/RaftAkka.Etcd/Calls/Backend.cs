@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Grpc.Core;
 using RaftAkka.Client;
+using RaftAkka.Etcd.Auth;
 using RaftAkka.Etcd.Configuration;
 using RaftAkka.Hosts;
 using RaftAkka.KeyValue.Data;
@@ -198,7 +199,11 @@ internal sealed class Backend : IAsyncDisposable
                 if (older is null && leader?.SharedRelease is null or >= ReleaseLevel.V020)
                 {
                     Member.Floor.Raise(await new EtcdStore(Client).OpenAsync(Stopping).ConfigureAwait(false));
-                    await Records.RefreshAsync(Stopping).ConfigureAwait(false);
+
+                    // This also reads the records, and changes them only after an import.
+                    await Records.ChangeAsync(
+                            AccountChanges.RecordName, AccountChanges.ReplaceDerivedSecrets, Stopping)
+                        .ConfigureAwait(false);
                     return;
                 }
 

@@ -155,7 +155,7 @@ internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
     {
         await RequireAdminAsync(call);   // Others take no place in the queue of changes.
         var release = (await call.Backend.Member.StatusAsync(call.Aborted)).SharedRelease;
-        await call.Backend.Records.ChangeAsync(Authenticator.RecordName, Changed, call.Aborted);
+        await call.Backend.Records.ChangeAsync(AccountChanges.RecordName, Changed, call.Aborted);
         call.Backend.Auth.Update();
         return new AuthResponse { Header = Header(call) };
 

@@ -60,7 +60,10 @@ internal sealed class StateSnapshot(KeyValueState state, CapturedLease[] leases)
     public const long NotStarted = long.MaxValue;
 
     /// <inheritdoc/>
-    public void WriteTo(Stream destination)
+    public void WriteTo(Stream destination) => WriteTo(destination, state.Count, state.Entries);
+
+    /// <summary>Writes sorted entries in place of the state's own, so that they need not all be in memory.</summary>
+    public void WriteTo(Stream destination, int count, IEnumerable<StoredEntry> entries)
     {
         Span<byte> head = stackalloc byte[HeadBytes];
         var version = head[0] = state.Records.Version > 0 ? FormatVersion
@@ -69,7 +72,7 @@ internal sealed class StateSnapshot(KeyValueState state, CapturedLease[] leases)
             : leases.Length > 0 || HistoryHasLeases() ? VersionWithoutMemoryLimit
             : VersionWithoutLeases;
         BinaryPrimitives.WriteInt64LittleEndian(head[1..], state.Revision);
-        BinaryPrimitives.WriteInt32LittleEndian(head[9..], state.Count);
+        BinaryPrimitives.WriteInt32LittleEndian(head[9..], count);
         BinaryPrimitives.WriteInt64LittleEndian(head[13..], state.CompactedRevision);
         BinaryPrimitives.WriteInt64LittleEndian(head[21..], state.Settings.HistoryAge.Ticks);
         BinaryPrimitives.WriteInt64LittleEndian(head[29..], state.Settings.HistoryRevisions);
@@ -88,7 +91,7 @@ internal sealed class StateSnapshot(KeyValueState state, CapturedLease[] leases)
         if (version > VersionWithoutRecords) state.Records.WriteTo(destination);
         if (version > VersionWithoutRecords) Refusal.Write(destination, state.Refused);
         if (version > VersionWithoutLeases) WriteLeases(destination);
-        foreach (var entry in state.Entries) Write(destination, entry.Key, entry.Value, entry.Version);
+        foreach (var entry in entries) Write(destination, entry.Key, entry.Value, entry.Version);
 
         BinaryPrimitives.WriteInt32LittleEndian(head, state.History.Count);
         destination.Write(head[..sizeof(int)]);

@@ -1,5 +1,3 @@
-using RaftAkka.Log;
-
 namespace RaftAkka.Tool.Cli;
 
 /// <summary>Recognizes etcd's flags, variables and files, and says what to use instead.</summary>
@@ -72,26 +70,16 @@ internal static class EtcdSetup
     /// <summary>The same for the variables of this process.</summary>
     public static string? Warning() => Warning(Environment.GetEnvironmentVariables().Keys.Cast<string>());
 
-    /// <summary>Refuses etcd's database, and its data directory, where a server would start empty.</summary>
+    /// <summary>Refuses etcd's data directory, where a server would start empty.</summary>
     public static void RefuseData(string path)
     {
-        var isDirectory = File.Exists(Path.Combine(path, "member", "snap", "db"));
-        if (isDirectory ? Directory.GetFiles(path, "*.seg") is [] : IsDatabase(path))
+        if (File.Exists(Path.Combine(path, "member", "snap", "db"))
+            && Directory.GetFiles(path, "*.seg") is [])
             throw new ToolException(
                 ExitCode.Usage,
-                $"{path} holds data of etcd, whose files RaftAkka does not read. Nothing was changed. Start "
-                + $"etcd with it, and copy the keys to a new cluster with 'etcdctl make-mirror'. {Guide}");
-    }
-
-    // The first page of a bbolt file has its magic number after a header of 16 bytes.
-    private static bool IsDatabase(string path)
-    {
-        if (new FileInfo(path) is not { Exists: true, Length: > 0 } file) return false;
-
-        using var disk = ReadOnlyDisk.Unlocked(file.DirectoryName!);
-        using var opened = disk.Open(file.Name);
-        var magic = new byte[4];
-        return opened.Read(16, magic) == magic.Length && magic is [0xED, 0xDA, 0x0C, 0xED];
+                $"{path} is a data directory of etcd, which RaftAkka does not read. Nothing was changed. "
+                + "Take a snapshot of that etcd with 'etcdctl snapshot save', and pass it to 'raftakka "
+                + "restore' with a new directory, as docs/etcd-moving.md describes.");
     }
 
     private static string[] Translate(IEnumerable<string> names, Func<string, string> flagOf) =>

@@ -47,7 +47,7 @@ internal static class DataVerbs
 
     public static Verb Restore(ToolConsole console)
     {
-        var file = new Argument<string>("FILE") { Description = "The backup, written by 'raftakka backup' or 'etcdctl snapshot save'." };
+        var file = new Argument<string>("FILE") { Description = "The backup, written by 'raftakka backup' or 'etcdctl snapshot save', also from etcd 3.4 to 3.6." };
         var data = new Option<string>("--data")
         {
             Description = "The new server's data directory. It must be empty or missing.",
@@ -94,9 +94,9 @@ internal static class DataVerbs
         verb.SetAction(result =>
         {
             var (name, server) = (result.GetRequiredValue(cluster)!.Value, result.GetRequiredValue(id)!.Value);
-            EtcdSetup.RefuseData(result.GetRequiredValue(file));
+            using var ofEtcd = EtcdBackup.From(result.GetRequiredValue(file), console);
             var restored = Restoration.Run(
-                result.GetRequiredValue(file), result.GetRequiredValue(data), name, server, result.GetValue(group));
+                ofEtcd?.File ?? result.GetRequiredValue(file), result.GetRequiredValue(data), name, server, result.GetValue(group));
             using var snapshots = ReadOnlyDisk.Unlocked(
                 Path.Combine(result.GetRequiredValue(data), SnapshotFileNames.Directory));
             var end = OffsetMarker.Find(snapshots);

@@ -36,6 +36,13 @@ internal sealed class MemoryPlan(long heap)
     private long Divisible => heap - Reserve
         - (QueueBytes * Math.Max(0, _claims.Count(claim => claim.Share is StateShare) - 1));
 
+    /// <summary>The smallest heap whose <see cref="StateBytesMax"/> is enough for a state.</summary>
+    public static long HeapFor(long state)
+    {
+        var whole = (state + MiB - 1) / MiB * MiB;
+        return Math.Min((3 * whole) + (128 * MiB), 8 * whole);
+    }
+
     /// <summary>Adds shares, and sets the limits of all.</summary>
     public void Claim(object owner, params IEnumerable<MemoryShare> shares) =>
         Change(() => _claims.AddRange(shares.Select(share => (owner, share))));
