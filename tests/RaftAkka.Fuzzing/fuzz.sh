@@ -22,7 +22,7 @@ targets=("$@")
 [ "${#targets[@]}" -gt 0 ] || mapfile -t targets < <(dotnet "$work/bin/RaftAkka.Fuzzing.dll" --list)
 
 (cd ../.. && dotnet tool restore >/dev/null)
-for library in RaftAkka RaftAkka.Protocol RaftAkka.KeyValue; do
+for library in RaftAkka RaftAkka.Protocol RaftAkka.KeyValue RaftAkka.Etcd; do
   (cd ../.. && dotnet tool run sharpfuzz "$work/bin/$library.dll")
 done
 

@@ -7,7 +7,7 @@ internal static class FuzzTargets
     [
         new FrameTarget(), new WireTarget(), new EntryTarget(), new CommandBatchTarget(), new ClockTickTarget(),
         new ConfigurationTarget(), new SessionTableTarget(), new SegmentTarget(), new SnapshotTarget(),
-        new KeyValueRequestTarget(), new KeyValueStateTarget(), new HoconTarget(),
+        new KeyValueRequestTarget(), new KeyValueStateTarget(), new HoconTarget(), new EtcdSnapshotTarget(),
     ];
 
     public static FuzzTarget Named(string name) => All.Single(target => target.Name == name);
