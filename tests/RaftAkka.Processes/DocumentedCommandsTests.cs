@@ -33,6 +33,7 @@ public sealed partial class DocumentedCommandsTests : IDisposable
     {
         var pages = MarkdownPage.All.Where(page => Script(page).Contains("raftakka ", StringComparison.Ordinal))
             .Where(page => page.File != "docs/tutorial.md")   // It has its own servers; PackageTests runs it.
+            .Where(page => page.File != "docs/etcd-moving.md")   // It needs etcd; tests/etcd/moving.py runs it.
             .OrderBy(page => Script(page).Contains("kill ", StringComparison.Ordinal)).ToList();
         Assert.All(
             pages.Where(page => Script(page).Contains("hocon/", StringComparison.Ordinal)),

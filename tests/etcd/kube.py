@@ -10,7 +10,7 @@ import threading
 from pathlib import Path
 from typing import Any, Iterator
 
-from harness import Cluster, Stage, eventually, run
+from harness import Cluster, Etcd, Stage, eventually, run
 
 PROGRAMS = Path(os.environ["KUBERNETES"]) / "bin"
 DEFAULT = "/api/v1/namespaces/default"
@@ -24,7 +24,7 @@ def config_map(name: str, size: int = 1000) -> dict[str, Any]:
 class ApiServer:
     """Its defaults would listen on all addresses, name the host's address, and permit everything."""
 
-    def __init__(self, stage: Stage, name: str, cluster: Cluster, *flags: str) -> None:
+    def __init__(self, stage: Stage, name: str, cluster: Cluster | Etcd, *flags: str) -> None:
         self.port = stage.port()
         self.kubeconfig = stage.path / f"{name}.kubeconfig"
         self._cache = stage.path / "kubectl"

@@ -7,13 +7,16 @@
 #   openstack      the tests of etcd3gw, a client of the JSON gateway
 #   runbook        backups, alarms, metrics and health; NEWER_ETCDCTL names a second etcdctl to use
 #   users          etcdctl with passwords: restarts, a backup, a lost root password, TLS without certificates
+#   moving         the commands of docs/etcd-moving.md; the way back needs etcdutl, on the PATH or in NEWER_ETCD
 #   differential   the same random requests for etcd and for RaftAkka; REQUESTS of them, default 100000
 #   limits         large and slow callers of a server with a heap of 256 MiB
 #   kubernetes     kube-apiserver 1.34, with and without its watch cache
 #   failover       two kube-apiservers and kube-controller-manager, with 20 kills of the Raft leader
+#   kube-move      kube-apiserver on etcd, and then on three servers that were restored from its snapshot
 #   patroni        Patroni with PostgreSQL
 #   speed          watches, renewals and STM beside etcd, with its Go client; not in the default
-#   quick          clients, 2000 requests of differential, and four steps of limits
+#   snapshots      writes snapshots.zip anew, as snapshots.py describes; not in the default
+#   quick          clients, moving, 2000 requests of differential, and four steps of limits
 #
 # It installs what is missing: Debian's packages, and with micromamba Kubernetes from conda-forge (600 MB) into
 # KUBERNETES. RAFTAKKA is the executable; by default it is built. KEEP=1 keeps the logs.
@@ -56,13 +59,16 @@ run() {
     openstack) debian python3-etcd3gw python3-oslotest && python openstack.py ;;
     runbook) debian etcd-client etcd-server && python runbook.py ;;
     users) debian etcd-client openssl && python users.py ;;
+    moving) debian etcd-client etcd-server && python moving.py ;;
     differential) differential "${REQUESTS:-100000}" ;;
     limits) debian python3-etcd3 && python limits.py ;;
     kubernetes) kubernetes && python kube_checks.py ;;
     failover) kubernetes && python kube_failover.py ;;
+    kube-move) debian etcd-client etcd-server && kubernetes && python kube_move.py ;;
     patroni) debian patroni python3-etcd python3-psycopg2 postgresql && python patroni_checks.py ;;
     speed) debian etcd-server golang-go golang-etcd-server-dev && python speed.py ;;
-    quick) run clients && differential 2000 &&
+    snapshots) debian etcd-client etcd-server && python snapshots.py ;;
+    quick) run clients && run moving && differential 2000 &&
       python limits.py many_large_reads many_observers_of_a_large_value small_answers_that_nobody_reads \
         bursts_of_unfinished_requests ;;
     *) echo "Unknown part '$1'. The parts are listed in $0." >&2; exit 2 ;;
@@ -74,7 +80,7 @@ if [ -z "${RAFTAKKA:-}" ]; then
   export RAFTAKKA=$root/src/RaftAkka.Tool/bin/Release/net10.0/raftakka
 fi
 
-[ $# != 0 ] || set -- clients openstack runbook users differential limits kubernetes failover patroni
+[ $# != 0 ] || set -- clients openstack runbook users moving differential limits kubernetes failover kube-move patroni
 status=0
 for part in "$@"; do
   echo "== $part"
