@@ -147,6 +147,20 @@ public sealed class EtcdRightsChangeTests(ClusterWithUsers cluster) : IClassFixt
         Assert.Equal(users.Split(' '), replaced);
     }
 
+    // etcd stores a permission twice if another one has the same key, and an import keeps both.
+    [Theory, InlineData(false), InlineData(true)]
+    public void A_permission_that_a_role_has_twice_is_removed_whole(bool keepsReading)
+    {
+        var read = new Proto.Permission { Key = Bytes("a") };
+        var write = new Proto.Permission(read) { PermType = Proto.Permission.Types.Type.Readwrite };
+        var all = new Proto.Accounts { Roles = { ["app"] = new() { Permissions = { read, write, write } } } };
+
+        if (keepsReading) all.GrantPermission("app", read);
+        else all.RevokePermission("app", read.Key, read.RangeEnd);
+
+        Assert.Equal(keepsReading ? [read] : [], all.Role("app").Permissions);
+    }
+
     private async Task DisableAndEnableAsync(EtcdCaller user)
     {
         await Root.Users.AuthDisableAsync(new());

@@ -99,10 +99,12 @@ internal static class AccountChanges
     {
         if (!IsValid(granted ?? throw AuthErrors.Invalid("permission not given")))
             throw AuthErrors.InvalidChange;
-        if (all.Role(role).Permissions.Contains(granted)) return;
+        var list = all.Role(role).Permissions;
+        if (list.Where(one => one.Key == granted.Key && one.RangeEnd == granted.RangeEnd)
+            .SequenceEqual([granted]))
+            return;
 
         all.RemovePermission(role, granted.Key, granted.RangeEnd);
-        var list = all.Role(role).Permissions;
         list.Insert(list.Count(one => one.Key.Span.SequenceCompareTo(granted.Key.Span) <= 0), granted);
     }
 
@@ -152,8 +154,11 @@ internal static class AccountChanges
     private static bool RemovePermission(this Accounts all, string role, ByteString key, ByteString end)
     {
         var list = all.Role(role).Permissions;
-        return list.FirstOrDefault(one => one.Key == key && one.RangeEnd == end) is { } old
-            && list.Remove(old);
+
+        // A role from etcd can have several for the same keys.
+        var matches = list.Where(one => one.Key == key && one.RangeEnd == end).ToList();
+        foreach (var match in matches) list.Remove(match);
+        return matches.Count > 0;
     }
 
     private static void CheckName(string kind, string name, bool exists)
