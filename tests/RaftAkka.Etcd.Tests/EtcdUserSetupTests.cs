@@ -47,6 +47,13 @@ public sealed class EtcdUserSetupTests : IAsyncLifetime
         await ann.PutAsync("a/1");
         Assert.Equal(Denied, await ErrorOf(ann.PutAsync("b")));
         Assert.Equal(Denied, await ErrorOf(writer.PutAsync("a/1")));
+
+        // As in etcd, the certificate of a health check need not name a user.
+        Assert.Empty((await writer.Maintenance.AlarmAsync(new())).Alarms);
+        Assert.Single((await writer.Cluster.MemberListAsync(new())).Members);
+        Assert.Equal(0, (await writer.Maintenance.StatusAsync(new())).DbSizeQuota);
+        Assert.Equal(Denied, await ErrorOf(writer.Maintenance.HashKVAsync(new())));
+        Assert.Equal(Denied, await ErrorOf(writer.GrantAsync()));
         await Assert.ThrowsAsync<NotPermittedException>(
             () => _cluster.Raft.ExecuteAsync(RecordChange.None.Encode()));
         Assert.Empty((await _cluster.Raft.StatusAsync(Within.Deadline)).Servers[0].Status!.Problems);

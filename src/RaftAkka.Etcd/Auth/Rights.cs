@@ -39,6 +39,10 @@ internal sealed record Rights(Grant? Grant, CancellationToken Outdated)
     public static Rights OfGuest(RpcException refusal) =>
         new(new Grant("", [], policy: null), default) { Refusal = refusal.Status };
 
+    /// <summary>As in etcd, a certificate that names no user may also ask for the status.</summary>
+    public static Rights OfCertificate(RpcException refusal) =>
+        OfGuest(refusal) with { Grant = new Grant("", [Limited(Roles.Read)], new UserPolicy([])) };
+
     public static Rights OfUser(string name, Accounts accounts, CancellationToken outdated)
     {
         var roles = accounts.Users[name].Roles;

@@ -79,11 +79,9 @@ internal sealed class Authenticator : IDisposable
 
             var earliest = _options.TokenTtl is { Ticks: > 0 } ttl ? began - (long)ttl.TotalSeconds : 0;
             var name = token is null ? origin.CommonName : LoginTokens.UserOf(token, _accounts, earliest);
-            if (name is null || !_accounts.Users.ContainsKey(name))
-                return Rights.OfGuest(
-                    token is not null ? AuthErrors.InvalidToken
-                    : name is null ? AuthErrors.NoUser
-                    : EtcdErrors.PermissionDenied);
+            if (name is null)
+                return Rights.OfGuest(token is null ? AuthErrors.NoUser : AuthErrors.InvalidToken);
+            if (!_accounts.Users.ContainsKey(name)) return Rights.OfCertificate(EtcdErrors.PermissionDenied);
             if (_users.TryGetValue(name, out var known)) return known;
 
             return _users[name] = Rights.OfUser(name, _accounts, _outdated.Token);

@@ -66,7 +66,13 @@ internal sealed class EndpointCaller(
             _rights = Find();
         }
 
-        if (IsGuest && !(admission == Admission.Login && _rights.Refusal is not null)) throw _rights.Denial;
+        var isAdmitted = admission switch
+        {
+            Admission.Login => !IsGuest || _rights.Refusal is not null,
+            Admission.Local => _rights.Has(Roles.Client),
+            _ => !IsGuest,
+        };
+        if (!isAdmitted) throw _rights.Denial;
         if (isLasting) Lasting = new LastingRights(_rights, Find);
     }
 
