@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Google.Protobuf;
 using RaftAkka.Access;
 using RaftAkka.Etcd.Auth;
@@ -13,6 +14,9 @@ namespace RaftAkka.Etcd.Services;
 /// <param name="warnings">The log for wrong passwords.</param>
 internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
 {
+    // A change takes this long while a server is down.
+    private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(1);
+
     private readonly Passwords _passwords = new(() => Task.Delay(Passwords.Penalty));
 
     public void Bind(EtcdRoutes routes)
@@ -79,6 +83,22 @@ internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
     {
         await call.Caller.RefreshAsync(call.Aborted);
         call.Require(Roles.Admin);
+    }
+
+    // The leader remembers the release of a silent member. The own server may not have heard of any yet.
+    private static async Task<bool> HasOlderMemberAsync(EndpointCall call)
+    {
+        for (var began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began) < call.Timeout;)
+        {
+            var cluster = await call.Backend.Client.StatusAsync(StatusTimeout, call.Aborted);
+            if (cluster.Servers.FirstOrDefault(one => one.Server == cluster.Leader)?.Status is { } leader)
+                return leader.SharedRelease <= ReleaseLevel.V030
+                    || cluster.Servers.Any(one => one.Status?.Release <= ReleaseLevel.V030);
+
+            await call.Backend.Records.RefreshAsync(call.Aborted);   // Waits for the election.
+        }
+
+        throw EtcdErrors.TimedOut;
     }
 
     private static AuthStatusResponse GetStatus(AuthRequest _, EndpointCall call)
@@ -154,7 +174,7 @@ internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
     private async Task<AuthResponse> ChangeAsync(EndpointCall call, Action<Accounts> change)
     {
         await RequireAdminAsync(call);   // Others take no place in the queue of changes.
-        var release = (await call.Backend.Member.StatusAsync(call.Aborted)).SharedRelease;
+        var hasOlderMember = await HasOlderMemberAsync(call);
         await call.Backend.Records.ChangeAsync(AccountChanges.RecordName, Changed, call.Aborted);
         call.Backend.Auth.Update();
         return new AuthResponse { Header = Header(call) };
@@ -166,7 +186,7 @@ internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
             var (before, all) = (AccountChanges.Parse(record), AccountChanges.Parse(record));
             change(all);
             if (all.Equals(before)) return record;
-            if (release <= ReleaseLevel.V030) all.EndTokensForOlderEndpoints(before);
+            if (hasOlderMember) all.EndTokensForOlderEndpoints(before);
             if (rules is { LimitsWriters: false })
                 throw EtcdErrors.Of(
                     Grpc.Core.StatusCode.FailedPrecondition,
