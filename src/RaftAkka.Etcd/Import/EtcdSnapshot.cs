@@ -138,6 +138,7 @@ internal sealed class EtcdSnapshot
             $"the store would take {(Memory >> 20) + 1} MiB, and the memory plan gives it "
             + $"{plan.StateBytesMax >> 20} MiB of this process's heap of {plan.Heap >> 20} MiB. Each server "
             + $"needs a heap of more than {heap >> 20} MiB. Run this command with the memory of the servers, "
-            + "or name their heap in DOTNET_GCHeapHardLimit.");
+            + $"or name their heap in hexadecimal bytes, such as DOTNET_GCHeapHardLimit=0x{heap:x} for that "
+            + "size.");
     }
 }

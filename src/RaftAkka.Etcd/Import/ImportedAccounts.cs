@@ -51,7 +51,7 @@ internal static class ImportedAccounts
             if (permission.Key.IsEmpty || !AccountChanges.IsValid(permission))
                 obstacles.Add(
                     $"The role {Quote(stored.Name)} has an invalid permission, from {Quote(permission.Key)} "
-                    + $"to {Quote(permission.RangeEnd)}. Revoke it.");
+                    + $"to {Quote(permission.RangeEnd)}. Delete the role, and add it again without that.");
         all.Roles[name] = new() { Permissions = { stored.Permissions } };
     }
 
