@@ -1,9 +1,12 @@
-"""The commands of docs/etcd-moving.md. The way back needs etcd 3.5.10 or later: on the PATH, or in NEWER_ETCD."""
+"""The commands of docs/etcd-moving.md. The way back needs etcd 3.5.10 or later: on the PATH, or in NEWER_ETCD.
+
+--one-way leaves it out.
+"""
 from __future__ import annotations
 
 import os
 import re
-import shutil
+import sys
 from base64 import b64encode
 from pathlib import Path
 from typing import Any
@@ -16,11 +19,12 @@ FOLDERS = [os.path.dirname(RAFTAKKA), os.environ.get("NEWER_ETCD"), os.environ["
 os.environ["PATH"] = os.pathsep.join(filter(None, FOLDERS))
 
 
-def follow(commands: str) -> None:
-    variables = {"OLD": etcd.urls(), "NEW": cluster.urls().split(",")[1] if cluster else "",
+def follow(commands: str, old: str = "") -> str:
+    variables = {"OLD": old or etcd.urls(), "NEW": cluster.urls().split(",")[1] if cluster else "",
                  "ETCDCTL_USER": "root:secret", "ETCDCTL_DIAL_TIMEOUT": "30s", "ETCDCTL_COMMAND_TIMEOUT": "30s"}
     shell = stage.start("page", ["bash", "-eu", "-o", "pipefail", "-c", commands], env=os.environ | variables)
     assert shell.wait(120) == 0, stage.log("page")[-1000:]
+    return stage.log("page").splitlines()[-1]
 
 
 def ask(port: int, path: str, **body: Any) -> Any:
@@ -76,7 +80,8 @@ def later_writes_go_back() -> str:
 
     follow(REVOKE + BUMP)
     etcd = Etcd(stage, "etcd-again", "--bcrypt-cost=4")
-    follow(COPY)
+    assert follow(COPY, old=cluster.urls().split(",")[0]).startswith("Nothing was copied")
+    assert follow(COPY) == "etcd has all keys"
 
     assert [(entry["key"], entry.get("value")) for entry in keys(etcd.port)] == expected
     assert all(int(entry["mod_revision"]) > fences[-1] for entry in keys(etcd.port))
@@ -90,8 +95,5 @@ with Stage() as stage:
     etcd = Etcd(stage, "etcd", "--bcrypt-cost=4")
     cluster: Cluster | None = None
     fences: list[int] = []
-    if stage.check(a_held_lock_and_its_user_move):
-        if shutil.which("etcdutl"):
-            stage.check(later_writes_go_back)
-        else:
-            print("not run: the way back, because there is no etcdutl")
+    if stage.check(a_held_lock_and_its_user_move) and "--one-way" not in sys.argv:
+        stage.check(later_writes_go_back)
