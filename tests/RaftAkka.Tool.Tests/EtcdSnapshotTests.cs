@@ -4,7 +4,6 @@ using RaftAkka.Etcd.Import;
 using RaftAkka.KeyValue.Storage;
 using RaftAkka.Log;
 using RaftAkka.Memory;
-using RaftAkka.Testing;
 using static RaftAkka.Testing.EtcdSnapshots;
 
 namespace RaftAkka.Tool.Tests;

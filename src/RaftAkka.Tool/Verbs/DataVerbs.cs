@@ -47,7 +47,10 @@ internal static class DataVerbs
 
     public static Verb Restore(ToolConsole console)
     {
-        var file = new Argument<string>("FILE") { Description = "The backup, written by 'raftakka backup' or 'etcdctl snapshot save', also from etcd 3.4 to 3.6." };
+        var file = new Argument<string>("FILE")
+        {
+            Description = "The backup, written by 'raftakka backup' or 'etcdctl snapshot save', also from etcd 3.4 to 3.6.",
+        };
         var data = new Option<string>("--data")
         {
             Description = "The new server's data directory. It must be empty or missing.",
