@@ -38,7 +38,7 @@ public sealed class EtcdUserTests(ClusterWithUsers cluster) : IClassFixture<Clus
     private EtcdCaller Root => cluster.Root;
 
     [Fact]
-    public async Task A_guest_gets_the_status_and_nothing_else()
+    public async Task A_guest_gets_nothing_but_health_checks()
     {
         var guest = cluster.Connect();
         using var watch = guest.Watch();
@@ -49,9 +49,34 @@ public sealed class EtcdUserTests(ClusterWithUsers cluster) : IClassFixture<Clus
         Assert.Equal(NoUser, await ErrorOf(guest.Users.UserListAsync(new())));
         Assert.Equal(NoUser, await ErrorOf(guest.Maintenance.HashKVAsync(new())));
         Assert.Equal(NoUser, await ErrorOf(watch.NextAsync()));
-        Assert.True((await guest.Users.AuthStatusAsync(new())).Enabled);
-        Assert.Empty((await guest.Maintenance.StatusAsync(new())).Errors);
-        Assert.Equal(2, (await guest.Cluster.MemberListAsync(new())).Members.Count);
+        Assert.StartsWith("200 ", await guest.GetAsync("/health"));
+    }
+
+    [Theory, InlineData("cluster/member/list"), InlineData("maintenance/status"), InlineData("auth/status")]
+    [InlineData("maintenance/alarm"), InlineData("lease/timetolive")]
+    public async Task Facts_about_the_cluster_need_a_login_and_no_right(string method)
+    {
+        var (guest, path) = (cluster.Connect(), $"/v3/{method}");
+        var user = cluster.AtLaggingEndpoint(await cluster.NewUserAsync(method));
+
+        Assert.StartsWith("200 ", await user.PostAsync(path, "{}"));
+        Assert.Contains("user name is empty", await guest.PostAsync(path, "{}"));
+        guest.Token = "false";
+        Assert.Contains("invalid auth token", await guest.PostAsync(path, "{}"));
+    }
+
+    [Fact]
+    public async Task The_list_of_leases_needs_the_right_to_read_all_their_keys()
+    {
+        var lea = await cluster.NewUserAsync("lea", May(Read, "\0", "~"));
+        var lease = await Root.GrantAsync();
+        await Root.PutAsync("readable", lease: lease);
+        Assert.Contains(lease, (await lea.Leases.LeaseLeasesAsync(new())).Leases.Select(one => one.ID));
+
+        await Root.PutAsync("~private", lease: lease);
+
+        Assert.Equal(Denied, await ErrorOf(lea.Leases.LeaseLeasesAsync(new())));
+        await Root.Leases.LeaseRevokeAsync(new() { ID = lease });
     }
 
     [Fact]
@@ -126,7 +151,7 @@ public sealed class EtcdUserTests(ClusterWithUsers cluster) : IClassFixture<Clus
     }
 
     [Theory, InlineData("password"), InlineData("permission"), InlineData("role"), InlineData("user")]
-    public async Task A_change_ends_a_token_also_at_an_endpoint_that_lags(string name)
+    public async Task A_loss_counts_also_at_an_endpoint_that_lags(string name)
     {
         var user = cluster.AtLaggingEndpoint(await cluster.NewUserAsync(name, MayUse("d/")));
         await user.PutAsync($"d/{name}");
@@ -134,19 +159,19 @@ public sealed class EtcdUserTests(ClusterWithUsers cluster) : IClassFixture<Clus
         await (name switch
         {
             "password" => Root.ResetPasswordAsync(name),
-            "permission" => Root.Users.RoleGrantPermissionAsync(new() { Name = name, Perm = MayUse("e/") })
-                .ResponseAsync,
+            "permission" => Root.RevokeAsync(name, "d/"),
             "role" => Root.Users.RoleDeleteAsync(new() { Role = name }).ResponseAsync,
             _ => Root.Users.UserDeleteAsync(new() { Name = name }).ResponseAsync,
         });
 
         Assert.Equal(
-            InvalidToken, await ErrorOf(name == "role" ? user.CountAsync("d/") : user.PutAsync("d/late")));
+            name is "password" or "user" ? InvalidToken : Denied,
+            await ErrorOf(name == "role" ? user.CountAsync("d/") : user.PutAsync("d/late")));
         Assert.Equal(0, await Root.CountAsync("d/late"));
     }
 
     [Fact]
-    public async Task A_new_token_counts_at_an_endpoint_that_lags_also_where_guests_may_call()
+    public async Task A_new_token_counts_at_an_endpoint_that_lags()
     {
         var jo = await cluster.NewUserAsync("jo", MayUse("j/"));
         var lease = await jo.GrantAsync();
@@ -168,10 +193,7 @@ public sealed class EtcdUserTests(ClusterWithUsers cluster) : IClassFixture<Clus
 
         await Root.Users.RoleGrantPermissionAsync(new() { Name = "kim", Perm = MayUse("l/") });
 
-        // After this error, a client logs in and repeats the request.
-        Assert.Equal("Unavailable: etcdserver: invalid auth token", await ErrorOf(watch.CreateAsync("l/")));
-        using var again = (await kim.LogInAsync("kim")).Watch();
-        Assert.False((await again.CreateAsync("l/")).Canceled);
+        Assert.False((await watch.CreateAsync("l/")).Canceled);
     }
 
     [Fact]
@@ -233,12 +255,10 @@ public sealed class EtcdUserTests(ClusterWithUsers cluster) : IClassFixture<Clus
         await Root.Users.UserRevokeRoleAsync(new() { Name = "ida", Role = "root" });
 
         using var late = ida.Maintenance.Snapshot(new());
-        Assert.Equal(InvalidToken, await ErrorOf(NextAsync(late.ResponseStream)));
+        Assert.Equal(Denied, await ErrorOf(NextAsync(late.ResponseStream)));
         Assert.Equal(NoUser, await ErrorOf(cluster.Connect().Maintenance.AlarmAsync(raise)));
-        using var limited = (await ida.LogInAsync("ida")).Maintenance.Snapshot(new());
-        Assert.Equal(Denied, await ErrorOf(NextAsync(limited.ResponseStream)));
         Assert.Equal(Denied, await ErrorOf(ida.Maintenance.AlarmAsync(raise)));
-        Assert.Empty((await cluster.Connect().Maintenance.AlarmAsync(new())).Alarms);
+        Assert.Empty((await Root.Maintenance.AlarmAsync(new())).Alarms);
     }
 
     [Fact]

@@ -42,16 +42,17 @@ def eventually(seconds: float, attempt: Callable[[], T]) -> T:
 
 def run(*words: object, text: str = "") -> str:
     done = subprocess.run(
-        list(map(str, words)), input=text, capture_output=True, text=True, timeout=60, check=False)
+        list(map(str, words)), input=text, capture_output=True, errors="replace", timeout=60, check=False)
     assert done.returncode == 0, f"{words} ended with {done.returncode}: {done.stderr[-500:]}"
     return done.stdout
 
 
-def call(port: int, path: str, body: object = None) -> tuple[int, Any]:
+def call(port: int, path: str, body: object = None, token: str = "") -> tuple[int, Any]:
     """Sends JSON, or a GET without a body."""
     connection = http.client.HTTPConnection("127.0.0.1", port, timeout=20)
     try:
-        connection.request(*(("GET", path) if body is None else ("POST", path, json.dumps(body))))
+        request = ("GET", path) if body is None else ("POST", path, json.dumps(body))
+        connection.request(*request, headers={"Authorization": token} if token else {})
         response = connection.getresponse()
         text = response.read()
         return response.status, json.loads(text) if text.startswith(b"{") else text.decode()
@@ -145,9 +146,9 @@ class Cluster:
     def wait_until_healthy(self) -> None:
         eventually(90, lambda: all(call(port, "/health")[0] == 200 for port in self.ports))
 
-    def leader(self) -> int:
+    def leader(self, token: str = "") -> int:
         def find() -> list[int]:
-            statuses = [call(port, "/v3/maintenance/status", {})[1] for port in self.ports]
+            statuses = [call(port, "/v3/maintenance/status", {}, token)[1] for port in self.ports]
             return [at for at, one in enumerate(statuses)
                     if "leader" in one and one["leader"] == one["header"]["member_id"]]
 
@@ -168,3 +169,18 @@ class Cluster:
         return self._stage.start(name, [
             RAFTAKKA, "node", f"{self._name}.conf", "--id", f"n{server}", "--data", name,
             "--etcd", f"127.0.0.1:{self.ports[server]}"], env=self._environment)
+
+
+class Etcd:
+    """One real etcd. Its programs are in a folder, or on the PATH."""
+
+    def __init__(self, stage: Stage, name: str, *flags: str, programs: str = "") -> None:
+        self.port, self.peer = stage.port(), f"http://127.0.0.1:{stage.port()}"
+        self.process = stage.start(name, [
+            os.path.join(programs, "etcd"), f"--data-dir={name}", f"--listen-client-urls={self.urls()}",
+            f"--advertise-client-urls={self.urls()}", f"--listen-peer-urls={self.peer}",
+            f"--initial-advertise-peer-urls={self.peer}", f"--initial-cluster=default={self.peer}", *flags])
+        eventually(60, lambda: call(self.port, "/health")[0] == 200)
+
+    def urls(self) -> str:
+        return f"http://127.0.0.1:{self.port}"

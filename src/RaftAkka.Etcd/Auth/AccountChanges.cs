@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text;
 using Google.Protobuf;
 using RaftAkka.Etcd.Proto;
 using RaftAkka.KeyValue.Data;
@@ -7,11 +8,13 @@ using User = RaftAkka.Etcd.Proto.Accounts.Types.User;
 
 namespace RaftAkka.Etcd.Auth;
 
-/// <summary>etcd's rules for changes of users and roles. A change ends the tokens that it affects.</summary>
+/// <summary>etcd's rules for changes of users and roles. A new password ends the user's tokens.</summary>
 internal static class AccountChanges
 {
+    public const string RecordName = "auth";
+
     // A token holds the name, and must fit into an HTTP header.
-    private const int NameLengthMax = 512;
+    public const int NameLengthMax = 512;
 
     /// <summary>Reads the record. Only a native administrator can spoil it, which locks all out.</summary>
     public static Accounts Parse(byte[]? record)
@@ -41,7 +44,6 @@ internal static class AccountChanges
             throw AuthErrors.Unmet("root user does not have root role");
 
         all.Enabled = isEnabled;
-        foreach (var user in all.Users.Values) EndTokens(user);
     }
 
     public static void AddUser(this Accounts all, string name, string? hash)
@@ -66,14 +68,13 @@ internal static class AccountChanges
     {
         var user = all.User(name);
         if (role != Rights.Root) all.Role(role);
-        if (!user.Roles.Contains(role)) EndTokens(user).Roles.Add(role);
+        if (!user.Roles.Contains(role)) user.Roles.Add(role);
     }
 
     public static void RevokeRole(this Accounts all, string name, string role)
     {
         if (all.Enabled && (name, role) is (Rights.Root, Rights.Root)) throw AuthErrors.InvalidChange;
-        if (!EndTokens(all.User(name)).Roles.Remove(role))
-            throw AuthErrors.Unmet("role is not granted to the user");
+        if (!all.User(name).Roles.Remove(role)) throw AuthErrors.Unmet("role is not granted to the user");
     }
 
     public static void AddRole(this Accounts all, string name)
@@ -87,20 +88,23 @@ internal static class AccountChanges
         if (all.Enabled && name == Rights.Root) throw AuthErrors.InvalidChange;
         all.Role(name);
         all.Roles.Remove(name);
-        foreach (var user in all.Users.Values)
-            if (user.Roles.Remove(name)) EndTokens(user);
+        foreach (var user in all.Users.Values) user.Roles.Remove(name);
     }
+
+    public static bool IsValid(Permission permission) =>
+        UserPolicy.KeysOf(permission) is var keys && keys.Fits(EtcdLimits.KeyBytesMax)
+        && keys.EndsAfter(keys.First.Span) && Enum.IsDefined(permission.PermType);
 
     public static void GrantPermission(this Accounts all, string role, Permission? granted)
     {
-        var keys = UserPolicy.KeysOf(granted ?? throw AuthErrors.Invalid("permission not given"));
-        if (!keys.Fits(EtcdLimits.KeyBytesMax) || !keys.EndsAfter(keys.First.Span)
-            || !Enum.IsDefined(granted.PermType))
+        if (!IsValid(granted ?? throw AuthErrors.Invalid("permission not given")))
             throw AuthErrors.InvalidChange;
-        if (all.Role(role).Permissions.Contains(granted)) return;
+        var list = all.Role(role).Permissions;
+        if (list.Where(one => one.Key == granted.Key && one.RangeEnd == granted.RangeEnd)
+            .SequenceEqual([granted]))
+            return;
 
         all.RemovePermission(role, granted.Key, granted.RangeEnd);
-        var list = all.Role(role).Permissions;
         list.Insert(list.Count(one => one.Key.Span.SequenceCompareTo(granted.Key.Span) <= 0), granted);
     }
 
@@ -110,12 +114,51 @@ internal static class AccountChanges
             throw AuthErrors.Unmet("permission is not granted to the role");
     }
 
+    /// <summary>
+    /// An endpoint of release 0.3.0 keeps the rights that it has found for a user until the user's secret
+    /// changes. So while a member has that release, each change must end the tokens that it affects.
+    /// </summary>
+    public static void EndTokensForOlderEndpoints(this Accounts all, Accounts before)
+    {
+        foreach (var (name, user) in all.Users)
+            if (all.Enabled != before.Enabled || !user.Equals(before.Users.GetValueOrDefault(name))
+                || user.Roles.Any(HasChanged))
+                EndTokens(user);
+
+        bool HasChanged(string role) =>
+            !Equals(all.Roles.GetValueOrDefault(role), before.Roles.GetValueOrDefault(role));
+    }
+
+    /// <summary>
+    /// Gives imported users their first secrets. Each server imports by itself, so they cannot be random.
+    /// </summary>
+    public static void DeriveSecrets(this Accounts all)
+    {
+        var key = SHA256.HashData(all.ToByteArray());
+        foreach (var (name, user) in all.Users)
+            user.Secret = ByteString.CopyFrom(HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(name)));
+        all.HasDerivedSecrets = all.Users.Count > 0;
+    }
+
+    /// <summary>Otherwise a reader of any snapshot of the old etcd could sign tokens.</summary>
+    /// <returns>The new record.</returns>
+    public static byte[]? ReplaceDerivedSecrets(byte[]? record)
+    {
+        if (Parse(record) is not { HasDerivedSecrets: true } all) return record;
+
+        foreach (var user in all.Users.Values) EndTokens(user);
+        all.HasDerivedSecrets = false;
+        return all.ToByteArray();
+    }
+
     private static bool RemovePermission(this Accounts all, string role, ByteString key, ByteString end)
     {
-        foreach (var user in all.Users.Values.Where(user => user.Roles.Contains(role))) EndTokens(user);
         var list = all.Role(role).Permissions;
-        return list.FirstOrDefault(one => one.Key == key && one.RangeEnd == end) is { } old
-            && list.Remove(old);
+
+        // A role from etcd can have several for the same keys.
+        var matches = list.Where(one => one.Key == key && one.RangeEnd == end).ToList();
+        foreach (var match in matches) list.Remove(match);
+        return matches.Count > 0;
     }
 
     private static void CheckName(string kind, string name, bool exists)

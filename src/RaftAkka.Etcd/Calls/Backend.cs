@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Grpc.Core;
 using RaftAkka.Client;
+using RaftAkka.Etcd.Auth;
 using RaftAkka.Etcd.Configuration;
 using RaftAkka.Hosts;
 using RaftAkka.KeyValue.Data;
@@ -47,6 +48,7 @@ internal sealed class Backend : IAsyncDisposable
         Records = new EndpointRecords(Client, group);
         Auth = new Authenticator(Records, options, group, log, !TlsSettings.IsOn(system.Settings.Config));
         (Alarms, Urls) = (new Alarms(Records, group, Member), new ClientUrls(this));
+        Jump = new RevisionJump(this, group);
         (System, Server, MemberMetrics) = (system, server, new MemberMetrics(system, server, Member));
         _plan = RaftHost.Of(system).Memory;
         var (calls, renewals) = options.SharesOf(_plan.Heap);
@@ -84,6 +86,8 @@ internal sealed class Backend : IAsyncDisposable
     public Alarms Alarms { get; }
 
     public ClientUrls Urls { get; }
+
+    public RevisionJump Jump { get; }
 
     public CallMetrics CallMetrics { get; } = new();
 
@@ -195,7 +199,11 @@ internal sealed class Backend : IAsyncDisposable
                 if (older is null && leader?.SharedRelease is null or >= ReleaseLevel.V020)
                 {
                     Member.Floor.Raise(await new EtcdStore(Client).OpenAsync(Stopping).ConfigureAwait(false));
-                    await Records.RefreshAsync(Stopping).ConfigureAwait(false);
+
+                    // This also reads the records, and changes them only after an import.
+                    await Records.ChangeAsync(
+                            AccountChanges.RecordName, AccountChanges.ReplaceDerivedSecrets, Stopping)
+                        .ConfigureAwait(false);
                     return;
                 }
 

@@ -1,9 +1,11 @@
+using System.Diagnostics;
 using Google.Protobuf;
 using RaftAkka.Access;
 using RaftAkka.Etcd.Auth;
 using RaftAkka.Etcd.Calls;
 using RaftAkka.Etcd.Proto;
 using RaftAkka.Inbound;
+using RaftAkka.Protocol;
 
 namespace RaftAkka.Etcd.Services;
 
@@ -12,19 +14,16 @@ namespace RaftAkka.Etcd.Services;
 /// <param name="warnings">The log for wrong passwords.</param>
 internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
 {
+    // A change takes this long while a server is down.
+    private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(1);
+
     private readonly Passwords _passwords = new(() => Task.Delay(Passwords.Penalty));
 
     public void Bind(EtcdRoutes routes)
     {
         routes.Add<AuthenticateRequest, AuthenticateResponse>(
-            Route("Authenticate", "authenticate") with { AdmitsGuests = true }, AuthenticateAsync);
-        Read(Route("AuthStatus", "status") with { AdmitsGuests = true }, (AuthRequest _, EndpointCall call) =>
-            new AuthStatusResponse
-            {
-                Header = Header(call),
-                Enabled = All(call).Enabled,
-                AuthRevision = All(call).Revision + 1,
-            });
+            Route("Authenticate", "authenticate") with { Admission = Admission.Login }, AuthenticateAsync);
+        Read<AuthRequest, AuthStatusResponse>(Route("AuthStatus", "status"), GetStatus);
         Read(Route("UserList", "user/list"), (AuthRequest _, EndpointCall call) =>
             new AuthUsersResponse { Header = Header(call), Users = { Sorted(AsAdmin(call).Users.Keys) } });
         Read(Route("RoleList", "role/list"), (AuthRequest _, EndpointCall call) =>
@@ -80,6 +79,35 @@ internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
         return All(call);
     }
 
+    private static async Task RequireAdminAsync(EndpointCall call)
+    {
+        await call.Caller.RefreshAsync(call.Aborted);
+        call.Require(Roles.Admin);
+    }
+
+    // The leader remembers the release of a silent member. The own server may not have heard of any yet.
+    private static async Task<bool> HasOlderMemberAsync(EndpointCall call)
+    {
+        for (var began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began) < call.Timeout;)
+        {
+            var cluster = await call.Backend.Client.StatusAsync(StatusTimeout, call.Aborted);
+            if (cluster.Servers.FirstOrDefault(one => one.Server == cluster.Leader)?.Status is { } leader)
+                return leader.SharedRelease <= ReleaseLevel.V030
+                    || cluster.Servers.Any(one => one.Status?.Release <= ReleaseLevel.V030);
+
+            await call.Backend.Records.RefreshAsync(call.Aborted);   // Waits for the election.
+        }
+
+        throw EtcdErrors.TimedOut;
+    }
+
+    private static AuthStatusResponse GetStatus(AuthRequest _, EndpointCall call)
+    {
+        call.Require(Roles.Client);
+        var all = All(call);
+        return new() { Header = Header(call), Enabled = all.Enabled, AuthRevision = all.Revision + 1 };
+    }
+
     private static AuthRolesResponse GetUser(AuthNameRequest request, EndpointCall call)
     {
         var all = call.Caller.Rights.User == request.Name ? All(call) : AsAdmin(call);
@@ -126,7 +154,7 @@ internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
 
     private async Task<AuthResponse> AddUserAsync(AuthUserAddRequest request, EndpointCall call)
     {
-        call.Require(Roles.Admin);
+        await RequireAdminAsync(call);
         var hash = request.Options is { NoPassword: true }
             ? null
             : await _passwords.HashAsync(request.Password, request.HashedPassword);
@@ -136,7 +164,7 @@ internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
     private async Task<AuthResponse> ChangePasswordAsync(
         AuthUserChangePasswordRequest request, EndpointCall call)
     {
-        call.Require(Roles.Admin);
+        await RequireAdminAsync(call);
         var hash = request is { Password: "", HashedPassword: "" }
             ? ""   // As in etcd, no password is right afterwards.
             : await _passwords.HashAsync(request.Password, request.HashedPassword);
@@ -145,9 +173,9 @@ internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
 
     private async Task<AuthResponse> ChangeAsync(EndpointCall call, Action<Accounts> change)
     {
-        await call.Caller.RefreshAsync(call.Aborted);
-        call.Require(Roles.Admin);   // Others take no place in the queue of changes.
-        await call.Backend.Records.ChangeAsync(Authenticator.RecordName, Changed, call.Aborted);
+        await RequireAdminAsync(call);   // Others take no place in the queue of changes.
+        var hasOlderMember = await HasOlderMemberAsync(call);
+        await call.Backend.Records.ChangeAsync(AccountChanges.RecordName, Changed, call.Aborted);
         call.Backend.Auth.Update();
         return new AuthResponse { Header = Header(call) };
 
@@ -155,9 +183,10 @@ internal sealed class AuthService(AccessRules? rules, RemoteWarnings warnings)
         byte[]? Changed(byte[]? record)
         {
             call.Require(Roles.Admin);
-            var all = AccountChanges.Parse(record);
+            var (before, all) = (AccountChanges.Parse(record), AccountChanges.Parse(record));
             change(all);
-            if (all.Equals(AccountChanges.Parse(record))) return record;
+            if (all.Equals(before)) return record;
+            if (hasOlderMember) all.EndTokensForOlderEndpoints(before);
             if (rules is { LimitsWriters: false })
                 throw EtcdErrors.Of(
                     Grpc.Core.StatusCode.FailedPrecondition,
