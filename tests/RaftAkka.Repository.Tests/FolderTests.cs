@@ -60,6 +60,7 @@ public sealed partial class FolderTests
             Tls                 : Access Settings Telemetry Hocon Platform
             Access              : Hocon
             Settings            : Log Wire Hocon
+            Targets             : Log Platform
             Log                 : Dispatch Telemetry Platform
             UserCode            :
             Hocon               :
@@ -187,6 +188,7 @@ public sealed partial class FolderTests
             Settings            :
             Snapshots           : Log Support
             Log                 :
+            Targets             :
             Tcp                 : Tls Wire Support
             Telemetry           :
             Tls                 : Support

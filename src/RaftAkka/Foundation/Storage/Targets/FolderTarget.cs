@@ -1,0 +1,176 @@
+using RaftAkka.Log;
+using RaftAkka.Platform;
+
+namespace RaftAkka.Targets;
+
+/// <summary>
+/// A folder as a backup target. Each object is a file, to which only its owner has access. Several servers may
+/// share the folder. Reading creates nothing, so it works on a read-only mount.
+/// </summary>
+internal sealed class FolderTarget(string path) : IBackupTarget
+{
+    /// <inheritdoc/>
+    public string Location { get; } = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+
+    /// <inheritdoc/>
+    public IReadOnlyList<TargetObject> List(string folder, CancellationToken cancellation)
+    {
+        List<TargetObject> found = [];
+        Walk(ObjectNames.CheckedFolder(folder), cancellation, (directory, prefix, name) =>
+        {
+            if (ObjectNames.IsValid(name) && LengthOf(directory, name) is { } bytes)
+                found.Add(new TargetObject(prefix + name, bytes));
+        });
+        return [.. found.OrderBy(item => item.Name, StringComparer.Ordinal)];
+    }
+
+    /// <inheritdoc/>
+    public Stream Open(string name, CancellationToken cancellation) => Guarded(cancellation, () =>
+    {
+        var file = PathOf(name);
+        using var directory = DirectoryHandle.Open(Path.GetDirectoryName(file)!);
+        return new Content(directory.OpenFile("open", Path.GetFileName(file), OpenFlags.Read), cancellation);
+    });
+
+    /// <inheritdoc/>
+    public IUpload Begin(string name, CancellationToken cancellation) => Guarded(cancellation, () =>
+    {
+        var file = PathOf(name);
+        var folder = Location;
+        DirectoryHandle.Create(folder);
+        foreach (var part in name.Split('/')[..^1])
+        {
+            folder = Path.Combine(folder, part);
+            DirectoryHandle.Create(folder);
+        }
+
+        return FolderUpload.Begin(file, cancellation);
+    });
+
+    /// <inheritdoc/>
+    public void Delete(string name, CancellationToken cancellation)
+    {
+        try
+        {
+            Guarded(cancellation, () =>
+            {
+                using var disk = FileDisk.Beside(PathOf(name));
+                disk.Delete(name.Split('/')[^1]);
+                disk.SyncDirectory();
+            });
+        }
+        catch (BackupTargetException missing) when (missing.IsNotFound)
+        {
+            // Its folder does not exist.
+        }
+    }
+
+    /// <inheritdoc/>
+    public void DeleteAbandoned(string folder, CancellationToken cancellation) =>
+        Walk(ObjectNames.CheckedFolder(folder), cancellation, (directory, _, name) =>
+        {
+            if (!name.StartsWith(FolderUpload.Prefix, StringComparison.Ordinal)) return;
+
+            using var disk = FileDisk.Beside(Path.Combine(directory.Location, name));
+            disk.DeleteAbandoned(name);
+        });
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+    }
+
+    /// <summary>Runs file operations, and reports their failure as the target's.</summary>
+    internal static T Guarded<T>(CancellationToken cancellation, Func<T> operation)
+    {
+        cancellation.ThrowIfCancellationRequested();
+        try
+        {
+            return operation();
+        }
+        catch (DiskException failure)
+        {
+            throw Failed(failure);
+        }
+    }
+
+    internal static void Guarded(CancellationToken cancellation, Action operation) => Guarded(cancellation, () =>
+    {
+        operation();
+        return true;
+    });
+
+    internal static BackupTargetException Failed(DiskException failure) =>
+        new($"The backup target failed: {failure.Message}. {failure.Advice}", failure)
+        {
+            IsNotFound = failure.Failure == DiskFailure.NotFound,
+        };
+
+    private string PathOf(string name) => Path.Combine([Location, .. ObjectNames.Checked(name).Split('/')]);
+
+    // Visits each file with its directory, the folder's name and its own name.
+    private void Walk(string folder, CancellationToken cancellation, Action<DirectoryHandle, string, string> visit) =>
+        Guarded(cancellation, () =>
+        {
+            using var directory = TryOpen(Path.Combine(Location, folder));
+            if (directory is null) return;
+
+            var files = directory.Files();
+            foreach (var name in files) visit(directory, folder, name);
+            foreach (var name in directory.Names().Except(files))
+                if (ObjectNames.IsValid(name) && directory.HasDirectory(name))
+                    Walk($"{folder}{name}/", cancellation, visit);
+        });
+
+    private static DirectoryHandle? TryOpen(string folder)
+    {
+        try
+        {
+            return DirectoryHandle.Open(folder);
+        }
+        catch (DiskException failure) when (failure.Failure == DiskFailure.NotFound)
+        {
+            return null;
+        }
+    }
+
+    // Null if the file was deleted after the listing.
+    private static long? LengthOf(DirectoryHandle directory, string name)
+    {
+        try
+        {
+            using var file = directory.OpenFile("open", name, OpenFlags.Read);
+            return file.Length;
+        }
+        catch (DiskException failure) when (failure.Failure == DiskFailure.NotFound)
+        {
+            return null;
+        }
+    }
+
+    private sealed class Content(IDiskFile file, CancellationToken cancellation) : ObjectStream
+    {
+        private long _offset;
+
+        public override int Read(Span<byte> buffer)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            try
+            {
+                var count = file.Read(_offset, buffer);
+                _offset += count;
+                return count;
+            }
+            catch (DiskException failure)
+            {
+                throw Failed(failure);
+            }
+        }
+
+        protected override void Dispose(bool disposing)
+        {
+            if (disposing) file.Dispose();
+            base.Dispose(disposing);
+        }
+    }
+}

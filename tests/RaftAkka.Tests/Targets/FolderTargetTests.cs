@@ -1,0 +1,56 @@
+using RaftAkka.Targets;
+using RaftAkka.Testing.Disks;
+
+namespace RaftAkka.Tests.Targets;
+
+public sealed class FolderTargetTests : TargetContract, IDisposable
+{
+    private readonly TempFolder _folder = new();
+
+    private protected override IBackupTarget Target => BackupTargets.At(Root);
+
+    private string Root => Path.Combine(_folder.Path, "backups");
+
+    [SkippableFact]
+    public void Only_the_owner_has_access_to_files_and_folders()
+    {
+        Skip.If(OperatingSystem.IsWindows(), "Windows has no modes.");
+        Target.Put("raft/history/a", [1], Never);
+
+        var others = ~(UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        Assert.All(
+            Directory.GetFileSystemEntries(_folder.Path, "*", SearchOption.AllDirectories),
+            path => Assert.Equal(UnixFileMode.None, new FileInfo(path).UnixFileMode & others));
+    }
+
+    [Fact]
+    public void Listing_a_missing_folder_does_not_create_it()
+    {
+        Assert.Empty(Target.List("", Never));
+        Assert.False(Directory.Exists(Root));
+    }
+
+    [Fact]
+    public void The_upload_of_a_dead_process_is_not_listed_and_is_deleted()
+    {
+        Target.Put("raft/history/a", [1], Never);
+        var leftover = Path.Combine(Root, "raft", "history", FolderUpload.Prefix + "1");
+        File.WriteAllBytes(leftover, [1]);
+
+        Assert.Single(Target.List("", Never));
+        Target.DeleteAbandoned("raft/", Never);
+
+        Assert.False(File.Exists(leftover));
+        Assert.Single(Target.List("", Never));
+    }
+
+    [Fact]
+    public void A_file_in_place_of_the_folder_is_an_error_and_no_empty_target()
+    {
+        File.WriteAllBytes(Root, []);
+
+        Assert.Contains(Root, Assert.Throws<BackupTargetException>(() => Target.List("", Never)).Message);
+    }
+
+    public void Dispose() => _folder.Dispose();
+}
