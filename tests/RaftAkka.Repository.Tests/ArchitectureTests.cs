@@ -21,9 +21,10 @@ public sealed class ArchitectureTests
             ["RaftAkka.Hosting"],
             ["Akka.Persistence", "Akka.Persistence.Hosting", "Akka.Persistence.Query", "Akka.Streams", "RocksDB"]),
         ["RaftAkka.Persistence.Server"] = new(["RaftAkka.Persistence", "RaftAkka.Tool"], []),
+        ["RaftAkka.S3"] = new(["RaftAkka"], ["AWSSDK.S3", "AWSSDK.SecurityToken"]),
         ["RaftAkka.TestKit"] = new(["RaftAkka"], []),
         ["RaftAkka.Tool"] = new(
-            ["RaftAkka.Etcd", "RaftAkka.Hosting", "RaftAkka.KeyValue"],
+            ["RaftAkka.Etcd", "RaftAkka.Hosting", "RaftAkka.KeyValue", "RaftAkka.S3"],
             ["System.CommandLine", "OpenTelemetry.Exporter.Prometheus.AspNetCore", "HdrHistogram", "PrettyPrompt", "Spectre.Console"]),
     };
 

@@ -3,6 +3,9 @@ namespace RaftAkka.Targets;
 /// <summary>Opens targets by their setting, and has the short forms of their operations.</summary>
 internal static class BackupTargets
 {
+    // By name, so that only its users carry the AWS SDK, and load it only when they use it.
+    private const string S3Type = "RaftAkka.S3.S3Target, RaftAkka.S3";
+
     /// <summary>Opens the target that a setting names. This neither reads nor writes it.</summary>
     /// <param name="location">A folder's path, or <c>s3://bucket/prefix</c>.</param>
     /// <exception cref="BackupTargetException">The location is invalid, or its package is missing.</exception>
@@ -10,8 +13,15 @@ internal static class BackupTargets
     {
         if (!IsAddress(location)) return new FolderTarget(location);
 
-        throw new BackupTargetException(
-            "The backup target is an address of an unknown kind. Use a folder's path, or s3://bucket/prefix.");
+        // The message omits the address, because a password in it is a likely mistake.
+        var address = S3Address.Parse(location) ?? throw new BackupTargetException(
+            "The backup target is not a valid address. Use a folder's path, or s3://bucket/prefix with only "
+            + "letters, digits, '.', '-' and '_' between the slashes. Credentials and the endpoint come from "
+            + "the AWS SDK's sources, such as AWS_ACCESS_KEY_ID and AWS_ENDPOINT_URL.");
+        var type = Type.GetType(S3Type, throwOnError: false) ?? throw new BackupTargetException(
+            $"The backup target {address} needs the package RaftAkka.S3, which this program lacks. In an "
+            + "application, add a reference to it. The native raftakka has no S3: use its build for .NET.");
+        return (IBackupTarget)Activator.CreateInstance(type, address)!;
     }
 
     /// <summary>Whether a location is an address, and so no path.</summary>

@@ -1,0 +1,131 @@
+using Amazon.S3.Model;
+using RaftAkka.Targets;
+
+namespace RaftAkka.S3;
+
+/// <summary>The keys of a bucket that begin with a prefix, as a backup target.</summary>
+internal sealed class S3Target(S3Address address, S3Calls calls) : IBackupTarget
+{
+    /// <summary>The constructor that <see cref="BackupTargets"/> calls.</summary>
+    public S3Target(S3Address address)
+        : this(address, new S3Calls(address, S3Calls.DefaultClient))
+    {
+    }
+
+    /// <summary>S3 does not tell whether an upload's process lives, so its age decides.</summary>
+    public TimeSpan AbandonedAfter { get; init; } = TimeSpan.FromDays(1);
+
+    /// <inheritdoc/>
+    public string Location => $"{address}";
+
+    /// <inheritdoc/>
+    public IReadOnlyList<TargetObject> List(string folder, CancellationToken cancellation)
+    {
+        var request = new ListObjectsV2Request { BucketName = address.Bucket, Prefix = PrefixOf(folder) };
+        List<TargetObject> found = [];
+        do
+        {
+            var page = calls.Run(
+                $"list {folder}*", (s3, token) => s3.ListObjectsV2Async(request, token), cancellation);
+            found.AddRange(
+                from item in page.S3Objects ?? []
+                let name = item.Key[address.Prefix.Length..]
+                where ObjectNames.IsValid(name)
+                select new TargetObject(name, item.Size ?? 0));
+            request.ContinuationToken = page.IsTruncated == true ? page.NextContinuationToken : null;
+        }
+        while (request.ContinuationToken is not null);
+
+        // Some servers list folder by folder.
+        return [.. found.OrderBy(item => item.Name, StringComparer.Ordinal)];
+    }
+
+    /// <inheritdoc/>
+    public Stream Open(string name, CancellationToken cancellation)
+    {
+        var (key, what) = (KeyOf(name), $"read {name}");
+        var response =
+            calls.Run(what, (s3, token) => s3.GetObjectAsync(address.Bucket, key, token), cancellation);
+        return new Content(response, calls, what, cancellation);
+    }
+
+    /// <inheritdoc/>
+    public IUpload Begin(string name, CancellationToken cancellation) =>
+        new S3Upload(calls, address.Bucket, KeyOf(name), cancellation);
+
+    /// <inheritdoc/>
+    public void Delete(string name, CancellationToken cancellation)
+    {
+        var key = KeyOf(name);
+        UnlessGone(() => calls.Run(
+            $"delete {name}", (s3, token) => s3.DeleteObjectAsync(address.Bucket, key, token), cancellation));
+    }
+
+    /// <inheritdoc/>
+    public void DeleteAbandoned(string folder, CancellationToken cancellation)
+    {
+        // One page has a thousand uploads, and the next call takes any others.
+        var request = new ListMultipartUploadsRequest { BucketName = address.Bucket, Prefix = PrefixOf(folder) };
+        var page = calls.Run(
+            "list uploads", (s3, token) => s3.ListMultipartUploadsAsync(request, token), cancellation);
+        var limit = DateTime.UtcNow - AbandonedAfter;
+        foreach (var upload in page.MultipartUploads ?? [])
+            UnlessGone(() =>
+            {
+                if (StartOf(upload, cancellation)?.ToUniversalTime() <= limit) Abort(upload, cancellation);
+            });
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => calls.Dispose();
+
+    private static void UnlessGone(Action remove)
+    {
+        try
+        {
+            remove();
+        }
+        catch (BackupTargetException missing) when (missing.IsNotFound)
+        {
+            // Another server was faster.
+        }
+    }
+
+    // SeaweedFS only tells the times of the parts.
+    private DateTime? StartOf(MultipartUpload upload, CancellationToken cancellation) =>
+        upload.Initiated ?? calls.Run(
+            $"list the parts of {upload.Key}",
+            (s3, token) => s3.ListPartsAsync(address.Bucket, upload.Key, upload.UploadId, token),
+            cancellation).Parts?.Min(part => part.LastModified);
+
+    private void Abort(MultipartUpload upload, CancellationToken cancellation) => calls.Run(
+        $"abort the upload of {upload.Key}",
+        (s3, token) => s3.AbortMultipartUploadAsync(address.Bucket, upload.Key, upload.UploadId, token),
+        cancellation);
+
+    private string KeyOf(string name) => address.Prefix + ObjectNames.Checked(name);
+
+    private string PrefixOf(string folder) => address.Prefix + ObjectNames.CheckedFolder(folder);
+
+    private sealed class Content(
+        GetObjectResponse response, S3Calls calls, string what, CancellationToken cancellation) : ObjectStream
+    {
+        // Only an asynchronous read can be cancelled, and that takes no span.
+        private readonly byte[] _chunk = new byte[64 * 1024];
+
+        public override int Read(Span<byte> buffer)
+        {
+            var chunk = _chunk.AsMemory(0, Math.Min(_chunk.Length, buffer.Length));
+            var count = calls.Run(
+                what, (_, token) => response.ResponseStream.ReadAsync(chunk, token).AsTask(), cancellation);
+            chunk.Span[..count].CopyTo(buffer);
+            return count;
+        }
+
+        protected override void Dispose(bool disposing)
+        {
+            if (disposing) response.Dispose();
+            base.Dispose(disposing);
+        }
+    }
+}

@@ -1,0 +1,114 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
+using Amazon.Runtime;
+using RaftAkka.S3;
+using RaftAkka.Targets;
+using RaftAkka.Tool.Up;
+
+namespace RaftAkka.Tests.Targets;
+
+/// <summary>The S3 target with bad settings, and with a server that the test plays.</summary>
+public sealed class S3FailureTests : IDisposable
+{
+    private const string Location = "s3://backups/shop";
+
+    private static readonly CancellationToken Never = CancellationToken.None;
+    private static readonly S3Address Address = S3Address.Parse(Location)!;
+
+    private readonly TcpListener _server = new(IPAddress.Loopback, 0);
+
+    public S3FailureTests() => _server.Start();
+
+    private int Port => ((IPEndPoint)_server.LocalEndpoint).Port;
+
+    [Fact]
+    public void The_package_is_found_by_name_without_a_request()
+    {
+        using var target = BackupTargets.At("s3://backups/shop/");
+
+        Assert.Equal(Location, Assert.IsType<S3Target>(target).Location);
+    }
+
+    [Theory]
+    [InlineData("s3://key:hunter2@backups/shop"), InlineData("s3://backups/shop?secret=hunter2")]
+    [InlineData("https://key:hunter2@127.0.0.1/backups"), InlineData("s3://"), InlineData("s3://backups//shop")]
+    public void An_invalid_address_is_refused_and_not_repeated(string location) =>
+        Assert.DoesNotContain(
+            "hunter2", Assert.Throws<BackupTargetException>(() => BackupTargets.At(location)).Message);
+
+    [Fact]
+    public void A_server_that_is_down_fails_the_upload()
+    {
+        using var target = LoopbackS3.Target(FreePorts.Find(1)[0], Location);
+
+        var failure = Assert.Throws<BackupTargetException>(() => target.Put("raft/a", [1], Never));
+
+        Assert.Contains("write shop/raft/a", failure.Message);
+        Assert.Contains("refused", failure.Message);
+    }
+
+    [Fact]
+    public void A_server_that_never_answers_fails_the_call()
+    {
+        var calls = new S3Calls(Address, () => LoopbackS3.Client(Port)) { Timeout = TimeSpan.FromSeconds(0.1) };
+        using var target = new S3Target(Address, calls);
+
+        var failure = Assert.Throws<BackupTargetException>(() => target.List("", Never));
+
+        Assert.Contains("no answer within", failure.Message);
+    }
+
+    [Fact]
+    public async Task An_answer_that_quotes_a_secret_is_left_out()
+    {
+        const string body = "<Error><Code>InvalidToken</Code><Message>bad token hunter2</Message></Error>";
+        var answering = AnswerAsync($"HTTP/1.1 400 Bad Request\r\nContent-Length: {body.Length}\r\n\r\n{body}");
+        using var target = LoopbackS3.Target(Port, Location);
+
+        var failure = Assert.Throws<BackupTargetException>(() => target.Get("raft/a", Never));
+
+        Assert.Contains("400 InvalidToken", failure.Message);
+        Assert.DoesNotContain("hunter2", failure.ToString());
+        await answering;
+    }
+
+    [Fact]
+    public async Task A_download_that_breaks_is_an_error_and_no_shorter_object()
+    {
+        var answering = AnswerAsync("HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\nhalf");
+        using var target = LoopbackS3.Target(Port, Location);
+
+        Assert.Throws<BackupTargetException>(() => target.Get("raft/a", Never));
+        await answering;
+    }
+
+    [Fact]
+    public void A_failing_source_of_credentials_is_not_quoted_and_is_asked_again()
+    {
+        var attempts = 0;
+        var calls = new S3Calls(Address, () => throw new AmazonClientException($"hunter2, try {++attempts}"));
+        using var target = new S3Target(Address, calls);
+
+        Assert.Throws<BackupTargetException>(() => target.List("", Never));
+        var failure = Assert.Throws<BackupTargetException>(() => target.List("", Never));
+
+        Assert.Equal(2, attempts);
+        Assert.Contains("AWS_ACCESS_KEY_ID", failure.Message);
+        Assert.DoesNotContain("hunter2", failure.ToString());
+    }
+
+    public void Dispose() => _server.Dispose();
+
+    private Task AnswerAsync(string answer) => Task.Run(async () =>
+    {
+        using var client = await _server.AcceptTcpClientAsync();
+        var stream = client.GetStream();
+        using var request = new StreamReader(stream);
+        string? line;
+        do line = await request.ReadLineAsync();
+        while (!string.IsNullOrEmpty(line));
+
+        await stream.WriteAsync(Encoding.ASCII.GetBytes(answer));
+    });
+}
