@@ -9,7 +9,8 @@ namespace RaftAkka.Tests.Settings;
 internal sealed record ReferenceEntry(string Key, string Value, bool HasComment)
 {
     /// <summary>All entries except those that Akka reads.</summary>
-    public static IReadOnlyList<ReferenceEntry> All { get; } = [.. Read("reference.conf"), .. Read("healing.conf")];
+    public static IReadOnlyList<ReferenceEntry> All { get; } =
+        [.. Read("reference.conf"), .. Read("healing.conf"), .. Read("backup.conf")];
 
     private static IEnumerable<ReferenceEntry> Read(string file)
     {

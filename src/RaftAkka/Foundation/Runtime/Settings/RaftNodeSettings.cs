@@ -208,6 +208,27 @@ public sealed record RaftNodeSettings
     /// <summary>The most bytes that the scrub reads per second. Default 4 MiB.</summary>
     public int ScrubBytesPerSecond { get; init; } = 4 * 1024 * 1024;
 
+    /// <summary>
+    /// Where the leader keeps backups: a folder that all servers share, or <c>s3://bucket/prefix</c>.
+    /// Default: none, and no backups.
+    /// </summary>
+    public string? BackupTarget { get; init; }
+
+    /// <summary>The writes that the loss of all volumes may cost while the target works. Default 10 s.</summary>
+    public TimeSpan BackupLossMax { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>The time between two full backups. Default 1 d.</summary>
+    public TimeSpan BackupInterval { get; init; } = TimeSpan.FromDays(1);
+
+    /// <summary>How far back a restore can go. Default 7 d.</summary>
+    public TimeSpan BackupRetention { get; init; } = TimeSpan.FromDays(7);
+
+    /// <summary>
+    /// What servers that are all empty restore at their start: <c>latest</c>, or a time such as
+    /// <c>2026-03-01T12:00:00Z</c>. Default off, which is null.
+    /// </summary>
+    public string? BackupRestore { get; init; }
+
     /// <summary>Whether <see cref="Spares"/> names this server.</summary>
     internal bool IsSpare => Spares.Count > 0 && Spares.Any(
         spare => spare == Server.WithoutGeneration().Value || Addresses.Canonical(spare) == OwnAddress);

@@ -11,6 +11,7 @@ internal static class ReferenceFiles
     public static Config Default { get; } =
         Load("RaftAkka.reference.conf").WithFallback(Load("RaftAkka.tls.conf"))
             .WithFallback(Load("RaftAkka.healing.conf"))
+            .WithFallback(Load("RaftAkka.backup.conf"))
             .WithFallback(Load($"RaftAkka.{EndpointSection}.conf"));
 
     public static Config Load(string resource) =>

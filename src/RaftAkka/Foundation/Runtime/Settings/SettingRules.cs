@@ -24,6 +24,16 @@ internal static class SettingRules
         duration <= TimeSpan.Zero || duration > DurationMax,
         () => $"{name} is {Units.Duration(duration)}; expected more than 0 and at most {Units.Duration(DurationMax)}.");
 
+    public static IEnumerable<string> BackupDuration(TimeSpan duration, string name) => If(
+        duration < TimeSpan.FromSeconds(1) || duration > TimeSpan.FromDays(3650),
+        () => $"{name} is {Units.Duration(duration)}; expected 1 s to 3650 d.");
+
+    // The value is not shown, because an address may have a password in it.
+    public static IEnumerable<string> BackupTarget(string? target, string name)
+    {
+        if (target is not null && PathRules.Mistake(target) is { } mistake) yield return $"{name} {mistake}";
+    }
+
     public static IEnumerable<string> Bytes(int bytes, int min, int max, string name) => If(
         bytes < min || bytes > max,
         () => $"{name} is {Units.Bytes(bytes)}; expected {Units.Bytes(min)} to {Units.Bytes(max)}.");

@@ -81,6 +81,16 @@ internal static class SettingTables
             (interval, name) => interval == TimeSpan.Zero ? [] : SettingRules.Duration(interval, name))
         .Bytes("healing.scrub-bytes-per-second", s => s.ScrubBytesPerSecond,
             (s, x) => s with { ScrubBytesPerSecond = x }, 64 * KiB, 1024 * 1024 * KiB)
+        .Add("backup.target", s => s.BackupTarget, (s, x) => s with { BackupTarget = x },
+            (reader, key, _) => reader.Text(key), SettingRules.BackupTarget)
+        .Add("backup.loss-max", s => s.BackupLossMax, (s, x) => s with { BackupLossMax = x },
+            (reader, key, usual) => reader.Duration(key, usual), SettingRules.BackupDuration)
+        .Add("backup.interval", s => s.BackupInterval, (s, x) => s with { BackupInterval = x },
+            (reader, key, usual) => reader.Duration(key, usual), SettingRules.BackupDuration)
+        .Add("backup.retention", s => s.BackupRetention, (s, x) => s with { BackupRetention = x },
+            (reader, key, usual) => reader.Duration(key, usual), SettingRules.BackupDuration)
+        .Add("backup.restore", s => s.BackupRestore, (s, x) => s with { BackupRestore = x },
+            (reader, key, _) => reader.Text(key) is not "off" and var text ? text : null)
         .Bytes("batch-bytes-max", s => s.BatchBytesMax, (s, x) => s with { BatchBytesMax = x }, KiB, PayloadMax)
         .Count("batches-in-flight-max", s => s.BatchesInFlightMax, (s, x) => s with { BatchesInFlightMax = x })
         .Count("clients-max", s => s.ClientsMax, (s, x) => s with { ClientsMax = x })
@@ -101,6 +111,10 @@ internal static class SettingTables
             nameof(RaftNodeSettings.Address), nameof(RaftNodeSettings.Servers),
             s => s.Address is null || s.Servers.Count > 0,
             (_, address, servers) => $"{address} has no effect without {servers}. Remove it: the members have their addresses.")
+        .Relate(
+            nameof(RaftNodeSettings.BackupRestore), nameof(RaftNodeSettings.BackupTarget),
+            s => s.BackupRestore is null || s.BackupTarget is not null,
+            (_, restore, target) => $"{restore} is set, but {target} is not. Say where the backups are.")
         .Relate(
             nameof(RaftNodeSettings.ElectionTimeoutMin), nameof(RaftNodeSettings.ElectionTimeoutMax),
             s => s.ElectionTimeoutMin < s.ElectionTimeoutMax,
