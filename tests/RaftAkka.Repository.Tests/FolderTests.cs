@@ -60,6 +60,7 @@ public sealed partial class FolderTests
             Tls                 : Access Settings Telemetry Hocon Platform
             Access              : Hocon
             Settings            : Log Wire Hocon
+            Backups             : Targets
             Targets             : Log Platform
             Log                 : Dispatch Telemetry Platform
             UserCode            :

@@ -11,6 +11,7 @@ internal readonly record struct FoundingId(long Value)
     public static readonly FoundingId None;
 
     private const string Prefix = "founded.";
+    private const long OwnBits = uint.MaxValue;
 
     /// <summary>
     /// The id among a configuration's removed servers, where it is stored. Every release keeps that list, in
@@ -25,6 +26,20 @@ internal readonly record struct FoundingId(long Value)
         && value > 0 && new FoundingId(value).ToRemoved() == id
             ? new FoundingId(value)
             : None;
+
+    /// <summary>
+    /// The id of a cluster that is restored from this one's backups. It keeps the upper half, so that the new
+    /// cluster can show that it may continue them.
+    /// </summary>
+    /// <param name="random">A random number for the lower half.</param>
+    public FoundingId Successor(long random)
+    {
+        var successor = new FoundingId((Value & ~OwnBits) | (random & OwnBits));
+        return successor == this || successor == None ? Successor(random + 1) : successor;
+    }
+
+    /// <summary>Whether both clusters go back to one founding, through any number of restores.</summary>
+    public bool IsRelatedTo(FoundingId other) => ((Value ^ other.Value) & ~OwnBits) == 0;
 
     /// <summary>Whether both ids are known, and differ.</summary>
     public bool Contradicts(FoundingId other) => this != None && other != None && this != other;

@@ -1,0 +1,97 @@
+using System.Globalization;
+using RaftAkka.Protocol;
+
+namespace RaftAkka.Backups;
+
+/// <summary>
+/// The name of an object in a backup target. Names say all that a restore needs to choose its objects, so a
+/// listing is the catalogue, and no object ever changes:
+/// <code>
+/// GROUP/HISTORY/full-INDEX-TERM-TIME.backup     a backup file, as 'raftakka backup' writes it
+/// GROUP/HISTORY/full-INDEX-TERM-TIME.verified   empty; a leader has read that file back
+/// GROUP/HISTORY/log-AFTER-INDEX-TERM-TIME.v1    a <see cref="LogPiece"/>
+/// </code>
+/// Indexes have 19 digits, and times are UTC, such as <c>20260301T120000123Z</c>. Other names are ignored.
+/// </summary>
+/// <param name="Group">The Raft group.</param>
+/// <param name="History">The history.</param>
+/// <param name="Last">The last entry that the object includes.</param>
+/// <param name="Time">A leader's calendar time, in whole milliseconds.</param>
+internal abstract record BackupName(GroupName Group, HistoryId History, EntryId Last, DateTimeOffset Time)
+{
+    private const string TimeFormat = "yyyyMMdd'T'HHmmssfff'Z'";
+
+    /// <summary>The whole name in the target.</summary>
+    public abstract string Path { get; }
+
+    /// <summary>The folder with all objects of a group.</summary>
+    public static string FolderOf(GroupName group) => $"{group}/";
+
+    /// <summary>Drops the fractions of a millisecond, which names do not have.</summary>
+    public static DateTimeOffset Truncate(DateTimeOffset time) =>
+        DateTimeOffset.FromUnixTimeMilliseconds(time.ToUnixTimeMilliseconds());
+
+    /// <summary>The reverse of <see cref="Path"/>; null for any other text.</summary>
+    public static BackupName? Parse(string path)
+    {
+        if (path.Split('/') is not [var groupText, var historyText, var file] || !Names.IsValid(groupText)
+            || HistoryId.Parse(historyText) is not { } history
+            || file.Split('-', '.') is not [.., var indexText, var termText, var timeText, _] parts
+            || NumberIn(indexText) is not { } index || NumberIn(termText) is not { } term
+            || !DateTimeOffset.TryParseExact(
+                timeText, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal,
+                out var time))
+            return null;
+
+        var (group, last) = (new GroupName(groupText), new EntryId(new Term(term), new LogIndex(index)));
+        BackupName? name = parts switch
+        {
+            ["full", _, _, _, "backup"] => new FullBackupName(group, history, last, time),
+            ["full", _, _, _, "verified"] => new VerifiedName(group, history, last, time),
+            ["log", var afterText, _, _, _, _] when NumberIn(afterText) is { } after && after <= index =>
+                new PieceName(group, history, new LogIndex(after), last, time),
+            _ => null,
+        };
+        return name?.Path == path ? name : null;
+    }
+
+    /// <inheritdoc/>
+    public sealed override string ToString() => Path;
+
+    protected static string Digits(LogIndex index) => index.Value.ToString("D19", CultureInfo.InvariantCulture);
+
+    protected string PathOf(string start, string extension) => string.Create(
+        CultureInfo.InvariantCulture,
+        $"{Group}/{History}/{start}-{Digits(Last.Index)}-{Last.Term.Value}-"
+        + $"{Time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}.{extension}");
+
+    private static long? NumberIn(string text) =>
+        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+}
+
+/// <summary>A full backup. Its state has no write from after its time, and may lack some from before.</summary>
+internal sealed record FullBackupName(GroupName Group, HistoryId History, EntryId Last, DateTimeOffset Time)
+    : BackupName(Group, History, Last, Time)
+{
+    public override string Path => PathOf("full", "backup");
+
+    public VerifiedName Verified => new(Group, History, Last, Time);
+}
+
+/// <summary>The mark that a full backup was read back, and found complete.</summary>
+internal sealed record VerifiedName(GroupName Group, HistoryId History, EntryId Last, DateTimeOffset Time)
+    : BackupName(Group, History, Last, Time)
+{
+    public override string Path => PathOf("full", "verified");
+}
+
+/// <summary>
+/// A piece of the log, with the committed entries after one index and up to another. The log up to its last
+/// entry has every write that was acknowledged before its time. An idle cluster writes pieces without entries.
+/// </summary>
+internal sealed record PieceName(
+    GroupName Group, HistoryId History, LogIndex After, EntryId Last, DateTimeOffset Time)
+    : BackupName(Group, History, Last, Time)
+{
+    public override string Path => PathOf($"log-{Digits(After)}", "v1");
+}
