@@ -51,6 +51,7 @@ internal sealed class CommandLine
         _root.Add(CheckVerb.Make(console, Node.NodeMachine.Store, "raftakka"));
         _root.Add(DataVerbs.Inspect(console));
         _root.Add(DataVerbs.Restore(console));
+        _root.Add(BackupsVerbs.Make(console));
         _root.Add(RecoverVerb.Make(console));
         _root.Add(CertificateVerbs.Make(console));
         _root.Add(BenchVerb.Make(services));
@@ -65,7 +66,8 @@ internal sealed class CommandLine
     /// <summary>Whether the verb of a command line handles cancellation, and then ends cleanly.</summary>
     public static bool HandlesCancellation(IReadOnlyList<string> arguments) => arguments.Count > 0 && arguments[0]
         is "node" or "put" or "get" or "del" or "cas" or "list" or "txn" or "compact" or "watch" or "status" or "snapshot" or "backup"
-            or "store" or "lease" or "member" or "transfer" or "lock" or "elect" or "verify" or "repair" or "page" or "init";
+            or "store" or "lease" or "member" or "transfer" or "lock" or "elect" or "verify" or "repair" or "page" or "init"
+            or "backups";
 
     /// <param name="arguments">The command line.</param>
     /// <param name="stop">Cancels a verb that handles cancellation.</param>

@@ -182,6 +182,7 @@ public sealed class RaftNode : UntypedActor
             Incarnation = incarnation,
             FoundingOfData = _parts.ReadFounding?.Invoke() ?? FoundingId.None,
             NewFounding = _parts.Founding ?? new(incarnation),
+            Backups = _parts.EarlierBackups,
             HasEndpoint = () => group.EndpointUrl.Length > 0,
         };
         _life.OnStarted(_actors.Start(Settings, _parts, start, group));

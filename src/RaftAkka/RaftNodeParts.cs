@@ -14,6 +14,7 @@ using RaftAkka.Server.State;
 using RaftAkka.Sessions;
 using RaftAkka.Settings;
 using RaftAkka.Snapshots;
+using RaftAkka.Targets;
 
 namespace RaftAkka;
 
@@ -56,6 +57,9 @@ internal sealed record RaftNodeParts
 
     /// <inheritdoc cref="ServerStart.Discover"/>
     public Func<Task<IReadOnlyList<string>>>? Discover { get; init; }
+
+    /// <inheritdoc cref="ServerStart.Backups"/>
+    public IRestoreSource? EarlierBackups { get; init; }
 
     /// <summary>Remembers where the members are; null if there is no place for that.</summary>
     public AddressBook? Addresses { get; init; }
@@ -100,14 +104,17 @@ internal sealed record RaftNodeParts
     public NodeIdentity IdentityOf(RaftNodeSettings settings) => new(settings, Discover, Addresses, Rules);
 
     public static RaftNodeParts OfProduction(RaftNodeSettings settings, Func<IStateMachine> machine) =>
-        OfProduction(settings, machine, new(settings.DataDirectory, StateStorage.DirectoryIn(settings.DataDirectory)));
+        OfProduction(
+            settings, machine, new(settings.DataDirectory, StateStorage.DirectoryIn(settings.DataDirectory)),
+            settings.BackupTarget is { } location ? new(settings, () => BackupTargets.At(location)) : null);
 
-    private static RaftNodeParts OfProduction(RaftNodeSettings settings, Func<IStateMachine> machine, DiskMeter meter) => new()
+    private static RaftNodeParts OfProduction(
+        RaftNodeSettings settings, Func<IStateMachine> machine, DiskMeter meter, RestoreAtStart? restore) => new()
     {
         Meter = meter,
         Scrubs = true,
         Log = DurableLog.Props(
-            () => FileDisk.At(settings.DataDirectory),
+            () => restore?.OpenLog() ?? FileDisk.At(settings.DataDirectory),
             new LogSettings
             {
                 SegmentBytes = settings.SegmentBytes, TailBytesMax = settings.CacheBytesMax, Meter = meter,
@@ -118,6 +125,7 @@ internal sealed record RaftNodeParts
         Snapshots = () => new SnapshotStore(
             () => FileDisk.Below(settings.DataDirectory, SnapshotFileNames.Directory), StateStorage.DirectoryIn(settings.DataDirectory)),
         Machine = machine,
+        EarlierBackups = restore,
         Engine = disk => disk.CreateEngine(StateStorage.DirectoryIn(settings.DataDirectory)),
         Capacity = MemoryPlan.Process.StateBytesMax,
         Memory = MemoryPlan.Process,

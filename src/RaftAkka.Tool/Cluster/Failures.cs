@@ -1,3 +1,4 @@
+using RaftAkka.Backups;
 using RaftAkka.Client;
 using RaftAkka.KeyValue;
 using RaftAkka.KeyValue.Recipes;
@@ -5,6 +6,7 @@ using RaftAkka.Log;
 using RaftAkka.Operations;
 using RaftAkka.Settings;
 using RaftAkka.Snapshots;
+using RaftAkka.Targets;
 using RaftAkka.Tool.Cli;
 
 namespace RaftAkka.Tool.Cluster;
@@ -31,7 +33,8 @@ internal static class Failures
         OperationRefusedException refused => (ExitCode.Usage, refused.Message),
         DiskException disk => (
             ExitCode.Failed, disk.Message.EndsWith('.') ? disk.Message : $"{disk.Message}. {disk.Advice}"),
-        DamagedSnapshotException or UnusableLogException => (ExitCode.Failed, exception.Message),
+        DamagedSnapshotException or UnusableLogException or UnusableBackupException or BackupTargetException =>
+            (ExitCode.Failed, exception.Message),
         IOException broken => (
             ExitCode.Failed, $"The output could not be written: {broken.Message} What the command changed in the cluster remains."),
         NotPermittedException denied => (ExitCode.NotPermitted, denied.Message),

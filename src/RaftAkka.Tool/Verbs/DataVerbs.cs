@@ -56,10 +56,10 @@ internal static class DataVerbs
         };
         var cluster = new Option<ClusterId?>("--cluster")
         {
-            Description = "The new cluster's name. It must differ from the old name, so that the clusters cannot be confused.",
+            Description = "The new cluster's name. A file needs one that differs from the old name, so that the clusters "
+                + "cannot be confused. With a target, give one for a rehearsal; the default is the old name.",
             HelpName = "NAME",
             CustomParser = Parse.ClusterId,
-            Required = true,
         };
         var id = new Option<ServerId?>("--id")
         {
@@ -70,13 +70,17 @@ internal static class DataVerbs
         };
         var group = new Option<GroupName?>("--group")
         {
-            Description = "The group's new name, so that it can share a port with another group. Default: the name in the backup.",
+            Description = "The group's new name, so that it can share a port with another group. Default: the name in the backup. "
+                + "With a target, the only group to restore.",
             HelpName = "NAME",
             CustomParser = Parse.GroupName,
         };
+        var time = BackupsVerbs.TimeOption();
         var verb = new Verb(
             "restore",
-            "Creates the data directory of one server of a new cluster from a backup. Run it for each server of the new "
+            "Creates the data directory of one server of a new cluster from a backup. FILE may be a backup target: a folder "
+                + "or s3://bucket/prefix. Then run it for one server, and start the others empty. Several groups get a folder "
+                + "each. With a file, run it for each server of the new "
                 + "cluster, with the same FILE and NAME and with the server's own id and directory. Then start the servers as "
                 + "usual, with the new name in their files. They start with the state of the backup and with its client "
                 + "sessions, so a command that was applied before is not applied again. The members are those of the servers' "
@@ -86,13 +90,30 @@ internal static class DataVerbs
                 + "Keys keep their revisions; the store's own revision jumps ahead, so that fencing tokens do not repeat. "
                 + "A journal's offsets jump likewise, and readers beyond the printed last offset fail. "
                 + "Exit status 0: done; 1: the backup is damaged, or a disk error; 2: wrong usage, nothing was changed.",
+            "raftakka restore s3://backups/orders --data /var/lib/raft/n1 --id n1 --to 2026-03-01T12:00:00Z",
             "raftakka restore friday.backup --data /var/lib/raft/n1 --cluster orders-2 --id n1",
             "raftakka restore friday.backup --data /var/lib/raft/n2 --cluster orders-2 --id n2")
         {
-            file, data, cluster, id, group,
+            file, data, cluster, id, group, time,
         };
         verb.SetAction(result =>
         {
+            if (BackupsVerbs.IsTarget(result.GetRequiredValue(file)))
+            {
+                using var target = BackupsVerbs.Open(result.GetRequiredValue(file));
+                var restore = new DirectoryRestore(target)
+                {
+                    Time = result.GetValue(time), Group = result.GetValue(group), Cluster = result.GetValue(cluster),
+                };
+                return BackupsVerbs.Restore(restore, result.GetRequiredValue(data), result.GetRequiredValue(id)!.Value, console);
+            }
+
+            if (result.GetValue(cluster) is null)
+                throw ToolException.Usage(
+                    $"Option '--cluster' is required, because {result.GetRequiredValue(file)} is no folder with backups.");
+            if (result.GetValue(time) is not null)
+                throw ToolException.Usage("--to needs a backup target. A backup file has only one moment.");
+
             var (name, server) = (result.GetRequiredValue(cluster)!.Value, result.GetRequiredValue(id)!.Value);
             EtcdSetup.RefuseData(result.GetRequiredValue(file));
             var restored = Restoration.Run(

@@ -83,6 +83,7 @@ internal sealed class RaftServer : UntypedActor, IRoleFrame
     {
         if (message is IClusterRequest request && !IsForThisGroup(request)) return true;
         if (message is not IPeerMessage peer) return base.AroundReceive(receive, message);
+        if (_context.Applicant.Founding.Restored.Ignores(peer.Header, Sender)) return true;
         _context.Applicant.Founding.OnMessage(peer.Header, Sender);
         if (TryHandleJoining(peer)) return true;
         if (!_role.HearsPeers) return base.AroundReceive(receive, message);

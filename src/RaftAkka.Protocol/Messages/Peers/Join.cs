@@ -61,6 +61,9 @@ internal sealed record JoinAnswer(
     /// <summary>Whether the sender is a spare, and so no founder.</summary>
     public bool IsSpare { get; init; }
 
+    /// <summary>Whether the sender has a restored backup, with which no cluster was founded yet.</summary>
+    public bool IsRestored { get; init; }
+
     /// <summary>Why the leader has not done what was requested; otherwise empty.</summary>
     public string Obstacle { get; init; } = "";
 }

@@ -123,7 +123,11 @@ internal sealed class Applicant
         if (Searches) AskForPlace();
     }
 
-    public void Stop() => _timer?.Cancel();
+    public void Stop()
+    {
+        _timer?.Cancel();
+        Founding.Backups.Stop();
+    }
 
     public void OnAnswer(JoinAnswer answer, IActorRef from)
     {
@@ -211,6 +215,9 @@ internal sealed class Applicant
         if (Founding.YieldsTo is { } sender)
             return (HealingStep.Searching, HealingTexts.WillRejoin(sender));
 
+        if (Founding.RestoreStep is { } restore)
+            return (Founding.Backups.NeedOperator ? HealingStep.Blocked : HealingStep.Searching, WithUnanswered(restore));
+
         // The bootstrap and the refusals have their own problems.
         if (Damage is null && (!Discovers || _wasRefused)) return null;
 
@@ -218,9 +225,11 @@ internal sealed class Applicant
             : !_members.Current.IsEmpty ? HealingTexts.Founds(_members.Current)
             : _server.Settings.IsFoundedByApplication ? HealingTexts.WaitsForAllServers
             : HealingTexts.WaitsForInit;
-        return (Damage is null ? HealingStep.Searching : HealingStep.AwaitingAdmission,
-            _survey.Unanswered.Any() ? $"{step} {HealingTexts.Unanswered(_survey.Unanswered)}" : step);
+        return (Damage is null ? HealingStep.Searching : HealingStep.AwaitingAdmission, WithUnanswered(step));
     }
+
+    private string WithUnanswered(string step) =>
+        _survey.Unanswered.Any() ? $"{step} {HealingTexts.Unanswered(_survey.Unanswered)}" : step;
 
     // The first answers take a moment.
     private void LogStep()

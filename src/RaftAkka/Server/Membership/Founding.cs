@@ -25,6 +25,16 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
     private bool _isForbidden;
     private string? _heardFrom;   // The latest sender that has written on behalf of a cluster.
 
+    public EarlierBackups Backups { get; } = new(server, survey);
+
+    public RestoredStart Restored { get; } = new(server, members);
+
+    /// <summary>What a restore or the backups make this server wait for, in sentences; null if nothing.</summary>
+    public string? RestoreStep => Restored.Problem ?? (
+        !IsPossible ? null
+        : Restored.FoundsByItself && members.Current.IsEmpty ? RestoreTexts.AwaitsFounders
+        : Backups.Problem);
+
     /// <summary>What this server knows of a cluster, unless it leads one.</summary>
     public Standing Standing => FoundingRule.StandingOf(
         HasData, hasHeard: survey.HasSeenCluster || _heardFrom is not null, isTold: server.Now < _toldUntil);
@@ -33,13 +43,16 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
     public bool IsPossible => Standing != Standing.KnowsCluster;
 
     /// <summary>Whether this server must not elect itself, although it needs no other vote.</summary>
-    public bool HoldsBack => IsLoneFounder && (server.Now < _listensUntil || _heardFrom is not null);
+    public bool HoldsBack =>
+        Backups.ForbidEmptyCluster || (IsLoneFounder && (server.Now < _listensUntil || _heardFrom is not null));
 
     /// <summary>The server for whose cluster a lone founder founds none; null if there is none.</summary>
     public string? YieldsTo => IsLoneFounder ? _heardFrom : null;
 
     private bool HasData => members.Index > LogIndex.Zero || server.Parts.Start.Damage is not null
         || server.Id != server.Id.WithoutGeneration() || server.Settings.Joins || _isForbidden;
+
+    private bool HasAllAnswers => survey.Discovered is not null && !survey.Unanswered.Any();
 
     private bool Discovers => server.Settings.Servers.Count > 0;
 
@@ -93,6 +106,12 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
             return Answer(
                 InitOutcome.Refused, "it has, or has seen, data of an earlier cluster, or has raft.join "
                 + "= on. A new cluster needs servers that have all started with empty directories");
+
+        // A restored server among the others is no reason to refuse, so all must have answered.
+        if ((Restored.Problem ?? Backups.Problem)?.TrimEnd('.') is { } problem)
+            return Answer(
+                Backups.NeedOperator && HasAllAnswers ? InitOutcome.Refused : InitOutcome.Waiting,
+                char.ToLowerInvariant(problem[0]) + problem[1..]);
         if (!Discovers)
             return Answer(InitOutcome.Founding, "servers with raft.members found their cluster when all run");
         if (survey.Discovered is not { } others)
@@ -132,6 +151,8 @@ internal sealed class Founding(ServerContext server, Members members, Survey sur
         if (members.Index == LogIndex.Zero
             && (survey.LatestMembers is not null || (Discovers && server.Now >= _keptUntil)))
             members.Assume(Configuration.Empty);
+        Backups.Check(knowsCluster: !IsPossible, hasListened: server.Now >= _listensUntil);
+        if (Restored.FoundsByItself) OnInit();
     }
 
     private void Take(Configuration founders)

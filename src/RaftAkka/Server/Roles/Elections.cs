@@ -25,7 +25,10 @@ internal sealed class Elections(
     public bool IsSyncing => !server.State.Ledger.IsDurable(server.State.HardStateWrite);
 
     // The checksum of the backup from which this server was restored, while it awaits bootstrap; otherwise 0.
-    private uint RestoredFrom => members.AwaitsBootstrap && snapshots.Newest is { } snapshot ? snapshot.Checksum : 0;
+    // Restores of two times may begin with the same backup, so the last restored entry counts, too.
+    private uint RestoredFrom => members.AwaitsBootstrap && snapshots.Newest is { } snapshot
+        ? snapshot.Checksum ^ unchecked((uint)(server.State.Restored?.Last.Index.Value ?? 0))
+        : 0;
 
     /// <inheritdoc cref="ElectionTimeouts.DrawBackoff"/>
     public TimeSpan DrawBackoff() => Timeouts.DrawBackoff(server.State.CommitIndex, disk.SyncAllowance);
@@ -68,7 +71,7 @@ internal sealed class Elections(
         Doubt.OnRequest(request.Header, request.LastLog);
 
         // While this server syncs its term or vote, the running election waits for it, and has not failed.
-        var granted = IsOfSameCluster(request.Header.Sender, request.Bootstrap, request.RestoredFrom)
+        var granted = IsOfSameCluster(request.Header.Sender, request.Bootstrap, request.RestoredFrom, request.LastLog)
             && !refusesElections && !lease.IsGranted && !disk.IsImpaired && !IsSyncing
             && VoteRule.WouldGrant(server.State.Term, server.State.Log.Last, request.ProposedTerm, request.LastLog);
         var reply = new PreVoteReply(server.Header, request.ProposedTerm, Granted: false);
@@ -89,7 +92,7 @@ internal sealed class Elections(
         if (lease.IsGranted && !request.IsTransfer) return false;
 
         var (state, candidate) = (server.State, request.Header.Sender);
-        if (!IsOfSameCluster(candidate, request.Bootstrap, request.RestoredFrom)
+        if (!IsOfSameCluster(candidate, request.Bootstrap, request.RestoredFrom, request.LastLog)
             || !server.Rules.Vote(state.HardState, state.Log.Last, candidate, request.Header.Term, request.LastLog))
         {
             server.Tell(candidate, new VoteReply(server.Header, Granted: false));
@@ -107,8 +110,8 @@ internal sealed class Elections(
         return true;
     }
 
-    private bool IsOfSameCluster(ServerId candidate, Configuration? list, uint restoredFrom) =>
-        bootstrap.AgreesOnMembers(candidate, list) && IsOfSameBackup(candidate, restoredFrom);
+    private bool IsOfSameCluster(ServerId candidate, Configuration? list, uint restoredFrom, EntryId last) =>
+        bootstrap.AgreesOnMembers(candidate, list) && bootstrap.AcceptsLog(last) && IsOfSameBackup(candidate, restoredFrom);
 
     // Servers restored from different backups have different states, and must not elect each other.
     private bool IsOfSameBackup(ServerId candidate, uint restoredFrom)

@@ -91,8 +91,9 @@ internal sealed class Leader : Role
         Context.Frame.StartTimer(Server.Settings.HeartbeatInterval, new HeartbeatTimer(this));
 
         Context.Doubt.OnElected();
+        var random = Server.Parts.Start.NewFounding;
         var founders = Members.AwaitsBootstrap
-            ? Members.Current.WithDisks(_ballot.DiskOf).WithFounding(Server.Parts.Start.NewFounding)
+            ? Members.Current.WithDisks(_ballot.DiskOf).WithFounding(State.Restored?.FoundingFrom(random) ?? random)
             : null;
         _replicator.Append(FirstEntries.Of(Server, Members, founders, Context.Applier.EarlierEnd));
     }

@@ -89,6 +89,7 @@ internal sealed class Recovering(RoleContext context) : Role(context)
         Context.Replica.Recover(snapshots, isLost: lost is not null);
         Context.Applier.EarlierEnd = snapshots.JournalEnd;
         Server.State.Stored = (snapshots.Newest?.StateStart ?? 0, opened.LastLoss);
+        Server.State.Restored = snapshots.Restored;
         if (Members.AddressProblem is { } problem) Server.Events.AddressesDiffer(problem);
 
         Context.Applicant.Begin(opened.OldData);

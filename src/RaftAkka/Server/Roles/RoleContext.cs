@@ -44,7 +44,8 @@ internal sealed class RoleContext
         var applier = new Applier(server, Reads);
         Snapshots = new SnapshotKeeper(server, Members, Log, applier, new OwnReplica(server, applier));
         Scrub = new ScrubFindings(server, Members, Applier, Snapshots);
-        Elections = new Elections(server, Members, new Bootstrap(server, Members), VoteLease, Disk, Snapshots);
+        var bootstrap = new Bootstrap(server, Members, Applicant.Founding.Backups);
+        Elections = new Elections(server, Members, bootstrap, VoteLease, Disk, Snapshots);
     }
 
     public ServerContext Server { get; }

@@ -5,6 +5,7 @@ using RaftAkka.Protocol;
 using RaftAkka.Protocol.Entries;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Protocol.Rules;
+using RaftAkka.Snapshots;
 
 namespace RaftAkka.Server.State;
 
@@ -37,6 +38,9 @@ internal sealed class RaftState(IActorRef log, ITimeProvider clock)
 
     /// <summary>What snapshot and log told at the start, before the machine has them.</summary>
     public (UInt128 StateStart, long LastLoss) Stored { get; set; }
+
+    /// <summary>Null unless the data began with a restore from a backup target.</summary>
+    public RestoreNote? Restored { get; set; }
 
     /// <summary>
     /// Whether an entry of this term is committed. Only then does the commit index cover everything that was

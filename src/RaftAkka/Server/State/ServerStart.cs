@@ -25,6 +25,9 @@ internal sealed record ServerStart
     /// </summary>
     public Func<Task<IReadOnlyList<string>>>? Discover { get; init; }
 
+    /// <summary>The backups that may exist of an earlier cluster; null without a backup target.</summary>
+    public IRestoreSource? Backups { get; init; }
+
     /// <summary>
     /// Whether the log may belong to another id, which then replaces the one in the settings.
     /// </summary>

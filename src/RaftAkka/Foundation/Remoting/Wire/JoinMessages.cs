@@ -40,6 +40,7 @@ internal static class JoinMessages
         Seat = message.Seat?.Value ?? "",
         WasRemoved = message.WasRemoved,
         IsSpare = message.IsSpare,
+        IsRestored = message.IsRestored,
         Obstacle = Fields.CutText(message.Obstacle),
     };
 
@@ -52,6 +53,7 @@ internal static class JoinMessages
         Seat = proto.Seat.Length == 0 ? null : Fields.Server(manifest, "the seat", proto.Seat),
         WasRemoved = proto.WasRemoved,
         IsSpare = proto.IsSpare,
+        IsRestored = proto.IsRestored,
         Obstacle = Fields.Text(manifest, "the obstacle", proto.Obstacle),
     };
 

@@ -90,7 +90,7 @@ internal static class SettingTables
         .Add("backup.retention", s => s.BackupRetention, (s, x) => s with { BackupRetention = x },
             (reader, key, usual) => reader.Duration(key, usual), SettingRules.BackupDuration)
         .Add("backup.restore", s => s.BackupRestore, (s, x) => s with { BackupRestore = x },
-            (reader, key, _) => reader.Text(key) is not "off" and var text ? text : null)
+            (reader, key, _) => reader.Text(key) is not "off" and var text ? text : null, RestoreTimes.Mistakes)
         .Bytes("batch-bytes-max", s => s.BatchBytesMax, (s, x) => s with { BatchBytesMax = x }, KiB, PayloadMax)
         .Count("batches-in-flight-max", s => s.BatchesInFlightMax, (s, x) => s with { BatchesInFlightMax = x })
         .Count("clients-max", s => s.ClientsMax, (s, x) => s with { ClientsMax = x })
@@ -115,6 +115,15 @@ internal static class SettingTables
             nameof(RaftNodeSettings.BackupRestore), nameof(RaftNodeSettings.BackupTarget),
             s => s.BackupRestore is null || s.BackupTarget is not null,
             (_, restore, target) => $"{restore} is set, but {target} is not. Say where the backups are.")
+        .Relate(
+            nameof(RaftNodeSettings.BackupRestore), nameof(RaftNodeSettings.Servers),
+            s => s.BackupRestore is null || !s.Servers.Any(entry => entry.Contains("dns:", StringComparison.Ordinal)),
+            (_, restore, servers) => $"{restore} is set, but {servers} has dns:, which may show only a part of a living "
+                + "cluster. List the servers, or use 'raftakka restore' and 'raftakka init'.")
+        .Relate(
+            nameof(RaftNodeSettings.BackupRestore), nameof(RaftNodeSettings.Joins),
+            s => s.BackupRestore is null || !s.Joins,
+            (_, restore, join) => $"{restore} is set, but with {join} on, the server founds no cluster. Remove one.")
         .Relate(
             nameof(RaftNodeSettings.ElectionTimeoutMin), nameof(RaftNodeSettings.ElectionTimeoutMax),
             s => s.ElectionTimeoutMin < s.ElectionTimeoutMax,

@@ -77,6 +77,7 @@ internal enum LogId
     SnapshotUnusable = 607, // The newest snapshot is damaged, and the server replaces it.
     BackupStarted = 608, // The server sends a backup.
     BackupFailed = 609, // A backup ended early.
+    RestoredAtStart = 620, // All servers were empty, and this one has restored the backups.
 
     Busy = 700, // The server refuses requests as busy.
     MachineSuspended = 701, // The state machine does not know a committed command.

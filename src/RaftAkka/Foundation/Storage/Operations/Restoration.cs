@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using RaftAkka.Log;
 using RaftAkka.Protocol;
+using RaftAkka.Protocol.Entries;
 using RaftAkka.Protocol.Membership;
 using RaftAkka.Snapshots;
 
@@ -62,15 +63,42 @@ internal static class Restoration
         using var snapshots = openSnapshots();
         CleanUp(data, snapshots);
 
+        var restored = WriteState(backup, snapshots, identity);
+        WriteLog(data, identity, restored.Last, entries: [], settings);
+        data.Delete(SegmentedLog.RestoreMarker);
+        data.SyncDirectory();
+        return restored;
+    }
+
+    /// <summary>Writes a backup as a server's snapshot, without the members.</summary>
+    public static StoredSnapshot WriteState(Backup backup, IDisk snapshots, LogIdentity identity)
+    {
         var restored = WriteSnapshot(backup, snapshots, identity);
         using (var reader = backup.Read())
             if (OffsetMarker.In(reader) is { } end)
                 using (var file = snapshots.Create(OffsetMarker.Name))
                     end.WriteTo(file);
-        WriteLog(data, identity, restored.Last, settings);
-        data.Delete(SegmentedLog.RestoreMarker);
-        data.SyncDirectory();
         return restored;
+    }
+
+    /// <summary>Writes a new log that starts after a snapshot, in the term of its last entry.</summary>
+    /// <returns>That entry.</returns>
+    public static EntryId WriteLog(
+        IDisk data, LogIdentity identity, EntryId snapshot, IEnumerable<LogEntry> entries, LogSettings settings)
+    {
+        using var journal = SegmentedLog.Open(
+            new WithoutMarker(data), identity, settings, new DiskId(Incarnations.Draw()));
+        journal.Append(new HardState(snapshot.Term, Vote: null));
+        journal.Compact(snapshot);
+        foreach (var entry in entries)
+        {
+            if (entry.Term > journal.Contents.HardState.Term) journal.Append(new HardState(entry.Term, Vote: null));
+            journal.Append(entry);
+        }
+
+        journal.Sync();
+        journal.Finish();
+        return journal.Contents.Last;
     }
 
     private static void RefuseSameName(Backup backup, ClusterId cluster)
@@ -105,7 +133,8 @@ internal static class Restoration
         data.SyncDirectory();
     }
 
-    private static string MarkIn(IDisk data)
+    /// <summary>The text of a directory's marker.</summary>
+    public static string MarkIn(IDisk data)
     {
         using var marker = data.Open(SegmentedLog.RestoreMarker);
         var bytes = new byte[(int)Math.Min(marker.Length, MarkBytesMax)];
@@ -155,18 +184,8 @@ internal static class Restoration
         return writer.Commit();
     }
 
-    private static void WriteLog(IDisk data, LogIdentity identity, EntryId last, LogSettings settings)
-    {
-        using var journal = SegmentedLog.Open(
-            new WithoutMarker(data), identity, settings, new DiskId(Incarnations.Draw()));
-        journal.Append(new HardState(last.Term, Vote: null));
-        journal.Compact(last);
-        journal.Sync();
-        journal.Finish();
-    }
-
     /// <summary>Hides the marker from the log.</summary>
-    private sealed class WithoutMarker(IDisk disk) : IDisk
+    internal sealed class WithoutMarker(IDisk disk) : IDisk
     {
         public string Location => disk.Location;
 

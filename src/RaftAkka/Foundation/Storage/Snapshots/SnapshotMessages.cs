@@ -25,6 +25,8 @@ internal sealed record SnapshotsOpened(StoredSnapshot? Newest) : INoSerializatio
 
     public OffsetMarker? JournalEnd { get; init; }
 
+    public RestoreNote? Restored { get; init; }
+
     /// <summary>Whether the disk failed to read a snapshot, which proves no damage.</summary>
     public bool HasReadErrors { get; init; }
 }

@@ -31,7 +31,7 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
 
     /// <summary>Whether a server writes a file of this name beside its snapshots.</summary>
     public static bool IsOwnFile(string name) =>
-        name is OnDiskMarker or OffsetMarker.Name
+        name is OnDiskMarker or OffsetMarker.Name or RestoreNote.Name
         || SnapshotFileNames.IsAny(name) || OutvotedMarker.IsAny(name);
 
     /// <summary>The server to which the snapshots belong.</summary>
@@ -278,6 +278,7 @@ internal sealed class SnapshotStore(Func<IDisk> openDisk, string? stateDirectory
         Found = Found with
         {
             OutvotedAt = OutvotedMarker.Find(names), Divergences = OutvotedMarker.History(names), JournalEnd = JournalEnd,
+            Restored = RestoreNote.Find(Disk),
         };
         IsOnDisk = names.Contains(OnDiskMarker);
         var newest = FindNewest(names);

@@ -1,0 +1,91 @@
+using RaftAkka.Backups;
+using RaftAkka.Log;
+using RaftAkka.Protocol;
+using RaftAkka.Targets;
+
+namespace RaftAkka.Operations;
+
+/// <summary>
+/// Restores the groups of a backup target into a stopped server's directory. A single group gets the
+/// directory itself. Several get a folder each, as <c>WithRaftCluster</c> has them.
+/// </summary>
+/// <param name="target">The target, which is only read.</param>
+internal sealed class DirectoryRestore(IBackupTarget target)
+{
+    /// <summary>The moment to restore; null for each group's latest.</summary>
+    public DateTimeOffset? Time { get; init; }
+
+    /// <summary>The only group to restore; null for all.</summary>
+    public GroupName? Group { get; init; }
+
+    /// <inheritdoc cref="TargetRestore.Cluster"/>
+    public ClusterId? Cluster { get; init; }
+
+    /// <summary>What a target has of each group, or of one.</summary>
+    /// <exception cref="UnusableBackupException">It has nothing.</exception>
+    /// <exception cref="BackupTargetException">The target failed.</exception>
+    public static IReadOnlyList<Catalogue> CataloguesOf(
+        IBackupTarget target, GroupName? only, CancellationToken cancellation)
+    {
+        var listing = target.List("", cancellation);
+        var groups = Catalogue.GroupsIn(listing);
+        if (groups.Count == 0)
+            throw new UnusableBackupException(
+                $"There are no backups in {target.Location}. Name the backup target as the servers' settings "
+                + "have it, without the folder of a group.");
+        if (only is { } group && !groups.Contains(group))
+            throw new UnusableBackupException(
+                $"{target.Location} has no backups of group {group}, only of {string.Join(" and ", groups)}.");
+
+        return [.. (only is { } one ? [one] : groups).Select(name => new Catalogue(name, listing))];
+    }
+
+    /// <summary>No node uses any of the groups until all are written.</summary>
+    /// <returns>Each group with its directory.</returns>
+    /// <exception cref="OperationRefusedException">A directory is not empty; nothing was changed.</exception>
+    /// <exception cref="UnusableBackupException">The moment is missing, or an object is damaged.</exception>
+    /// <exception cref="BackupTargetException">The target failed.</exception>
+    /// <exception cref="DiskException">A disk failed, or a node uses a directory.</exception>
+    public IReadOnlyList<(string Directory, RestoredGroup Group)> Run(
+        string directory, ServerId server, CancellationToken cancellation)
+    {
+        var catalogues = CataloguesOf(target, Group, cancellation);
+        var restores = catalogues.Select(group => new TargetRestore(target, group, Time) { Cluster = Cluster })
+            .ToList();
+        List<IDisk> logs = [];
+        List<IDisk> snapshots = [];
+        try
+        {
+            if (catalogues.Count > 1) RefuseOneGroupsDirectory(directory, catalogues);
+            foreach (var group in catalogues)
+                logs.Add(FileDisk.At(catalogues.Count == 1 ? directory : Path.Combine(directory, $"{group.Group}")));
+
+            var places = logs.ConvertAll(log => new RestoreDirectory(log));
+            foreach (var place in places) place.RequireEmpty();
+            foreach (var place in places) snapshots.Add(place.Begin());
+
+            List<(string, RestoredGroup)> restored = [];
+            for (var i = 0; i < restores.Count; i++)
+                restored.Add((logs[i].Location, restores[i].WriteTo(logs[i], snapshots[i], server, cancellation)));
+
+            foreach (var place in places) place.End();
+            return restored;
+        }
+        finally
+        {
+            foreach (var disk in snapshots.Concat(logs)) disk.Dispose();
+        }
+    }
+
+    // Its server would start empty beside the folders.
+    private void RefuseOneGroupsDirectory(string directory, IEnumerable<Catalogue> catalogues)
+    {
+        if (ReadOnlyDisk.NamesIn(directory).Any(SetAside.IsOfLog))
+            throw new OperationRefusedException(
+                $"The directory {Path.GetFullPath(directory)} has the log of one group, but {target.Location} "
+                + $"has the groups {string.Join(" and ", catalogues.Select(group => group.Group))}. Choose one "
+                + "with --group, or name the directory that has a folder for each. Nothing was changed.");
+
+        DirectoryHandle.Create(directory);   // For its owner only, which a missing parent would not be.
+    }
+}

@@ -1,0 +1,134 @@
+using RaftAkka.Backups;
+using RaftAkka.Log;
+using RaftAkka.Protocol;
+using RaftAkka.Protocol.Entries;
+using RaftAkka.Protocol.Membership;
+using RaftAkka.Snapshots;
+using RaftAkka.Targets;
+
+namespace RaftAkka.Operations;
+
+/// <summary>What a <see cref="TargetRestore"/> has written.</summary>
+/// <param name="Identity">The server whose data it is.</param>
+/// <param name="Plan">The objects that it has used.</param>
+/// <param name="Last">The last entry.</param>
+/// <param name="Damages">The later full backups that it could not use, each in a sentence.</param>
+internal sealed record RestoredGroup(
+    LogIdentity Identity, RestorePlan Plan, EntryId Last, IReadOnlyList<string> Damages)
+{
+    public override string ToString() =>
+        $"group {Identity.Group} of cluster {Identity.Cluster} as of {Catalogue.Text(Plan.Moment)}, "
+        + $"up to index {Last.Index}";
+}
+
+/// <summary>
+/// Restores one group from a backup target, which it only reads. It needs no state machine: a full backup
+/// becomes the snapshot, and the entries after it become a log that the new cluster commits and applies.
+/// </summary>
+internal sealed class TargetRestore
+{
+    /// <summary>The name of the full backup's copy beside the snapshots, while the restore runs.</summary>
+    public const string DownloadName = "restore-download";
+
+    private const int ChunkBytes = 64 * 1024;
+    private const long SyncEveryBytes = 8 * 1024 * 1024;
+
+    private readonly IBackupTarget _target;
+    private readonly Catalogue _catalogue;
+    private readonly IReadOnlyList<RestorePlan> _plans;
+
+    /// <param name="target">The target.</param>
+    /// <param name="catalogue">What it has of the group.</param>
+    /// <param name="time">The moment to restore; null for the latest.</param>
+    /// <exception cref="UnusableBackupException">The target lacks that moment.</exception>
+    public TargetRestore(IBackupTarget target, Catalogue catalogue, DateTimeOffset? time)
+    {
+        (_target, _catalogue) = (target, catalogue);
+        _plans = time is { } moment ? catalogue.PlansFor(moment) : catalogue.PlansForLatest();
+    }
+
+    /// <summary>The new cluster's name; null to keep that of the backup, and so to replace its cluster.</summary>
+    public ClusterId? Cluster { get; init; }
+
+    /// <summary>The settings of the new log.</summary>
+    public LogSettings Settings { get; init; } = new();
+
+    /// <summary>Whether a restored cluster has already succeeded the one that had the moment.</summary>
+    public bool IsSuperseded => _catalogue.Head!.Id.Founding != _plans[0].Full.History.Founding;
+
+    /// <summary>Writes a server's data to empty disks. After a failure they have a part of it.</summary>
+    /// <exception cref="UnusableBackupException">An object is damaged or missing.</exception>
+    /// <exception cref="UnusableLogException">A full backup has an unknown format.</exception>
+    /// <exception cref="BackupTargetException">The target failed.</exception>
+    /// <exception cref="DiskException">A disk failed.</exception>
+    public RestoredGroup WriteTo(IDisk log, IDisk snapshots, ServerId server, CancellationToken cancellation)
+    {
+        List<string> damages = [];
+        foreach (var plan in _plans)
+        {
+            if (Fetch(plan.Full, snapshots, damages, cancellation) is not { } backup) continue;
+
+            var identity = new LogIdentity(Cluster ?? backup.Cluster, _catalogue.Group, server);
+            Restoration.WriteState(backup, snapshots, identity);
+            snapshots.Delete(DownloadName);
+            var entries = BackupLog.Read(_target, plan, cancellation).Select(WithoutMembers);
+            var last = Restoration.WriteLog(log, identity, plan.Full.Last, entries, Settings);
+
+            var predecessor = identity.Cluster == backup.Cluster ? plan.Full.History.Founding : FoundingId.None;
+            var earlier = _catalogue.Histories.Select(history => history.Id.Founding).Distinct();
+            new RestoreNote(last, predecessor, [.. earlier]).WriteTo(snapshots);
+            snapshots.SyncDirectory();
+            return new RestoredGroup(identity, plan, last, damages);
+        }
+
+        throw new UnusableBackupException(
+            $"Group {_catalogue.Group} has no usable full backup for this moment. {string.Join(' ', damages)}");
+    }
+
+    // The old members and their founding id must not come back. The entry keeps its place, because sessions
+    // and some tokens are log indexes.
+    private static LogEntry WithoutMembers(LogEntry entry) =>
+        entry.Kind == EntryKind.Configuration ? LogEntry.Create(entry.Id, EntryKind.NoOp, []) : entry;
+
+    private Backup? Fetch(
+        FullBackupName full, IDisk snapshots, List<string> damages, CancellationToken cancellation)
+    {
+        try
+        {
+            Download(full, snapshots, cancellation);
+            var backup = Backup.Open(snapshots, DownloadName);
+            if (backup.Group == full.Group && backup.Snapshot.Last == full.Last) return backup;
+
+            damages.Add(
+                $"The object {full} is another backup: it has group {backup.Group} up to entry "
+                + $"{backup.Snapshot.Last}.");
+        }
+        catch (DamagedSnapshotException damage)
+        {
+            damages.Add($"The object {full} is damaged: its copy as {damage.Facts}.");
+        }
+        catch (BackupTargetException missing) when (missing.IsNotFound)
+        {
+            damages.Add($"The object {full} has been deleted since it was listed.");
+        }
+
+        return null;
+    }
+
+    private void Download(FullBackupName full, IDisk snapshots, CancellationToken cancellation)
+    {
+        using var content = _target.Open(full.Path, cancellation);
+        using var file = snapshots.Create(DownloadName);
+        var chunk = new byte[ChunkBytes];
+        var (length, synced) = (0L, 0L);
+        while (content.Read(chunk) is > 0 and var count)
+        {
+            file.Write(length, chunk.AsSpan(0, count));
+            length += count;
+            if (length - synced < SyncEveryBytes) continue;
+
+            file.Sync();   // Gigabytes of unwritten pages would stall the syncs of another group's log.
+            synced = length;
+        }
+    }
+}

@@ -1,0 +1,181 @@
+// It moves files between directories and waits for a network, which only real nodes do.
+#pragma warning disable RS0030
+
+using RaftAkka.Backups;
+using RaftAkka.Log;
+using RaftAkka.Operations;
+using RaftAkka.Server.State;
+using RaftAkka.Settings;
+using RaftAkka.Snapshots;
+using RaftAkka.Targets;
+
+namespace RaftAkka;
+
+/// <summary>
+/// Restores a node's own directory. The download goes into folders of its own while the empty server runs, so
+/// that the server still answers probes, and still hears a living cluster. The files move into place when the
+/// log opens the next time. A crash at any step leaves an empty server, which begins again.
+/// </summary>
+/// <param name="settings">The node's settings.</param>
+/// <param name="openTarget">Opens its backup target.</param>
+#pragma warning disable CA1001 // The token's source has no timer, and so nothing to free.
+internal sealed class RestoreAtStart(RaftNodeSettings settings, Func<IBackupTarget> openTarget) : IRestoreSource
+#pragma warning restore CA1001
+{
+    public const string StagingName = "restoring";
+
+    private readonly Lock _staging = new();
+    private volatile CancellationTokenSource? _preparation;
+    private volatile bool _isAdopted;
+
+    private string Snapshots => Path.Combine(settings.DataDirectory, SnapshotFileNames.Directory);
+
+    // One in each directory, because the snapshots may be on another volume.
+    private string StagedLog => Path.Combine(settings.DataDirectory, StagingName);
+
+    private string StagedSnapshots => Path.Combine(Snapshots, StagingName);
+
+    /// <inheritdoc/>
+    public Task<bool> HasBackupsAsync() => InBackground(() =>
+    {
+        using var target = openTarget();
+        return Catalogue.Read(target, settings.Group, CancellationToken.None).Histories.Count > 0;
+    });
+
+    /// <inheritdoc/>
+    public Task<string> PrepareAsync(LogIdentity identity)
+    {
+        var cancellation = (_preparation = new CancellationTokenSource()).Token;
+        return InBackground(() =>
+        {
+            lock (_staging)
+            {
+                try
+                {
+                    return Prepare(identity, cancellation);
+                }
+                catch
+                {
+                    DeleteStaged();
+                    throw;
+                }
+            }
+        });
+    }
+
+    /// <inheritdoc/>
+    public void Adopt() => (_isAdopted, _preparation) = (true, null);
+
+    /// <inheritdoc/>
+    public void Discard()
+    {
+        if (_preparation is not { } preparation) return;
+
+        _preparation = null;
+        _ = preparation.CancelAsync();
+        _ = InBackground(() =>
+        {
+            lock (_staging)
+                if (_preparation is null && !_isAdopted)
+                    DeleteStaged();
+            return true;
+        });
+    }
+
+    /// <summary>Locks the directory for the log, with the adopted data in it if there is some.</summary>
+    /// <exception cref="DiskException">The disk failed.</exception>
+    public IDisk OpenLog()
+    {
+        var log = FileDisk.At(settings.DataDirectory);
+        try
+        {
+            lock (_staging) Install(log);
+            return log;
+        }
+        catch
+        {
+            log.Dispose();
+            throw;
+        }
+    }
+
+    private static Task<T> InBackground<T>(Func<T> work) => Task.Factory.StartNew(
+        work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    private string Prepare(LogIdentity identity, CancellationToken cancellation)
+    {
+        _ = RestoreTimes.TryParse(settings.BackupRestore!, out var time);
+        using var target = openTarget();
+        var restore = new TargetRestore(target, Catalogue.Read(target, settings.Group, cancellation), time)
+        {
+            Cluster = identity.Cluster,
+            Settings = new LogSettings { SegmentBytes = settings.SegmentBytes },
+        };
+
+        // Otherwise, a time that was left in the settings would undo all that was written since.
+        if (restore.IsSuperseded)
+            throw new UnusableBackupException(
+                $"The backups have been restored since {settings.BackupRestore}, and have later writes. Set "
+                + "backup.restore = latest. To go back to that time all the same, use 'raftakka restore --to'.");
+
+        DeleteStaged();
+        using var log = FileDisk.At(StagedLog);
+        using var snapshots = FileDisk.At(StagedSnapshots);
+        var restored = restore.WriteTo(log, snapshots, identity.Server, cancellation);
+        return string.Join(' ', [$"It has restored {restored}, from {target.Location}.", .. restored.Damages]);
+    }
+
+    private void Install(IDisk log)
+    {
+        var (directory, isAdopted) = (new RestoreDirectory(log), _isAdopted);
+        _isAdopted = false;
+
+        // Without the setting, the marker of an interrupted restore keeps the node from starting.
+        var wasInterrupted = settings.BackupRestore is not null && directory.IsMarked;
+        if ((isAdopted || wasInterrupted) && directory.Contents is null)
+        {
+            directory.Begin().Dispose();
+            if (isAdopted)
+            {
+                MoveFiles(StagedSnapshots, Snapshots);
+                MoveFiles(StagedLog, settings.DataDirectory);
+            }
+
+            directory.End();
+        }
+
+        DeleteStaged();
+    }
+
+    private static void MoveFiles(string from, string to)
+    {
+        try
+        {
+            foreach (var file in Directory.GetFiles(from))
+                File.Move(file, Path.Combine(to, Path.GetFileName(file)), overwrite: true);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new DiskException(
+                $"move the restored files from {from}: {e.Message.TrimEnd('.')}", DiskFailure.Refused, e);
+        }
+
+        using var directory = DirectoryHandle.Open(to);
+        directory.Sync();
+    }
+
+    private void DeleteStaged()
+    {
+        foreach (var folder in ((string[])[StagedSnapshots, StagedLog]).Where(Directory.Exists))
+        {
+            try
+            {
+                Directory.Delete(folder, recursive: true);
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                throw new DiskException($"delete {folder}: {e.Message.TrimEnd('.')}", DiskFailure.Refused, e);
+            }
+        }
+    }
+}

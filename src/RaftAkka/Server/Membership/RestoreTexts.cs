@@ -1,0 +1,33 @@
+namespace RaftAkka.Server.Membership;
+
+/// <summary>What backups mean for a server without a cluster, as sentences for the operator.</summary>
+internal static class RestoreTexts
+{
+    public const string AwaitsFounders =
+        "It has restored a backup, and founds the cluster once all other servers answer with empty directories.";
+
+    public static string AreUnknown(string? failure) =>
+        "Its data directory is empty. It founds no cluster until it knows that its backup target has no "
+        + $"backups of an earlier one. {failure ?? "The target has not answered yet."}";
+
+    public static string AreNotRestored(string target) =>
+        $"Its data directory is empty, but {target} has backups, so it founds no new cluster, which would lack "
+        + "their data. If a volume is not mounted, mount it. If all servers have lost their data, set "
+        + $"backup.restore = latest beside backup.target, or run 'raftakka restore {target}' for one server. "
+        + "To begin an empty cluster, give it another target.";
+
+    public static string AwaitAllServers(string target) =>
+        "Its data directory is empty. Once all servers answer with empty directories, the one with the first "
+        + $"id restores the backups in {target}. Its log tells how that goes.";
+
+    public static string Restores(string target) =>
+        $"All servers have empty data directories, and it is restoring the backups in {target}.";
+
+    public static string Failed(string failure) =>
+        $"It could not restore the backups, and founds no cluster without them. {failure}";
+
+    public static string OldClusterRuns(string address) =>
+        $"It has a restored backup, but {address} still runs the cluster of those backups, so it takes no part. "
+        + "To replace that cluster by the backup, stop all servers, move the data directories of the others "
+        + "away, and start all again. To join that cluster, start this server with an empty directory.";
+}
